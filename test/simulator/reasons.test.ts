@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Entry, Membership } from '../../cluster/raft/ready.ts';
-import { REASONS } from '../../cluster/simulator/invariants/checker.ts';
+import { REASONS, STATES } from '../../cluster/simulator/invariants/checker.ts';
 import { logCut } from '../../cluster/simulator/invariants/log-cut.ts';
 import { command, doctoredWorld, frame, MEMBERS } from './doctored.ts';
 import { SECOND } from './stand-in.ts';
@@ -207,6 +207,26 @@ describe('a step needs its reason', () => {
     a.host.send('n2', frame('snapshot', 1, { ...snapshot, membership: MEMBERS }));
     b.host.halt('removed', 'told so');
     expect(broken().slice(before.length)).toEqual(['membership of a snapshot', 'justified removal']);
+  });
+
+  it.each([
+    [2, false],
+    [1, true],
+  ])('justified removal: a node added again in term 1, while term %i commits without it', (term, isWrong) => {
+    const { a, c, later, broken } = doctoredWorld([...STATES, ...REASONS]);
+    const removal: Entry = { index: 1, term: 1, kind: 'membership', membership: WITHOUT_N3 };
+    c.entries = [removal, command(2, 1), { index: 3, term: 1, kind: 'membership', membership: MEMBERS }];
+    c.membershipIndex = 3;
+    Object.assign(a, {
+      term,
+      entries: [removal, command(2, term)],
+      membership: WITHOUT_N3,
+      membershipIndex: 1,
+      commit: 2,
+    });
+    later();
+    c.host.halt('removed', 'told so');
+    expect(broken().includes('justified removal')).toBe(isWrong);
   });
 
   it('leader left out: a leader that goes on without a vote', () => {

@@ -10,6 +10,8 @@ import type { Json } from '../../../history/operation.ts';
 import type { SnapshotChunk } from '../../raft/messages.ts';
 import type { Membership } from '../../raft/ready.ts';
 import type { NodeId } from '../../raft/types.ts';
+import type { Core } from '../core.ts';
+import type { CommittedHistory } from './committed-history.ts';
 import type { Invariant, Shared } from './invariant.ts';
 import { sameMembership } from './membership-from-log.ts';
 import type { Observed } from './observed.ts';
@@ -20,7 +22,12 @@ interface Committed {
   readonly membership: Membership;
 }
 
-export function memberReasons(shared: Shared): Invariant {
+export function memberReasons(shared: Shared, history: CommittedHistory, core: Core): Invariant {
+  const founding: Committed = {
+    index: 0,
+    term: 0,
+    membership: { voters: core.options.founders, outgoing: null, learners: [] },
+  };
   /** All memberships that ever committed, by index. */
   const committed: Committed[] = [];
 
@@ -76,9 +83,14 @@ export function memberReasons(shared: Shared): Invariant {
       const { membership, membershipIndex, commit } = view;
       if (membershipIndex <= commit && !isMember(membership, id)) return;
       const ownTerm = view.termAt(membershipIndex);
-      const isNewer = ({ index, term }: Committed): boolean =>
-        ownTerm === null || term === ownTerm ? index >= membershipIndex : term > ownTerm;
-      if (committed.some((one) => isNewer(one) && !isMember(one.membership, id))) return;
+      // A snapshot dates its membership by its own last entry, so a membership is as new as the last entry committed under it.
+      const isNewer = (one: Committed, next: Committed | undefined): boolean => {
+        const index = next === undefined ? Math.max(one.index, history.lastIndex) : next.index - 1;
+        const term = Math.max(one.term, history.at(index).committedTerm);
+        return ownTerm === null || term === ownTerm ? index >= membershipIndex : term > ownTerm;
+      };
+      if ([founding, ...committed].some((one, at) => isNewer(one, committed[at]) && !isMember(one.membership, id)))
+        return;
       shared.broken(
         'justified removal',
         `${id} ended as if it had been removed, although no membership without it has committed since it joined`,
