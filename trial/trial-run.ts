@@ -20,6 +20,11 @@ export interface DriveOptions {
 }
 
 const PROGRESS_EVERY_MS = 250;
+/**
+ * An unconfirmed read is usually followed by a stale one, whose report can show the write that it missed. So this invariant does not end
+ * a trial, and is reported only if no other one breaks.
+ */
+const REPORTED_LAST = 'justified read';
 
 /** Collects what a world reports: the record goes to the recorder, what decides the outcome stays here. */
 export class TrialRun {
@@ -30,6 +35,7 @@ export class TrialRun {
   readonly anomalies: Anomaly[] = [];
   readonly observer: SystemObserver;
   readonly workload: KnownWorkload;
+  readonly #reportedLast: Anomaly[] = [];
   #drive: DriveResult | null = null;
   /** Called once there is a reason to end the trial early. */
   #onSpoiled: () => void = () => {};
@@ -49,8 +55,12 @@ export class TrialRun {
         this.#onSpoiled();
       },
       invariantBroken: (violation, client) => {
-        this.anomalies.push(brokenInvariant(violation, client === null ? null : this.#operationOf(client)));
-        this.#onSpoiled();
+        const anomaly = brokenInvariant(violation, client === null ? null : this.#operationOf(client));
+        if (violation.invariant === REPORTED_LAST) this.#reportedLast.push(anomaly);
+        else {
+          this.anomalies.push(anomaly);
+          this.#onSpoiled();
+        }
       },
     };
   }
@@ -100,7 +110,8 @@ export class TrialRun {
 
   /** The verdict on the trial, whose clients recorded these operations. */
   async conclude(operations: readonly Operation[], interrupted: boolean): Promise<Verdict> {
-    const { spec, faults, failures, anomalies } = this;
+    const { spec, faults, failures } = this;
+    const anomalies = this.anomalies.length > 0 ? this.anomalies : this.#reportedLast;
     const judged = await judge(operations, judgingOf(spec));
     const drive = this.#drive;
     const seen = { operations, judged, faults: [...faults.values()], failures, anomalies };
