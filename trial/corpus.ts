@@ -90,11 +90,13 @@ export async function checkEntry({ spec, oracle, name }: CorpusEntry): Promise<s
     const now = oracleOf(verdict);
     return now === null ? null : `${name} fails again: ${describeOracle(now)}`;
   }
-  for (let seed = spec.seed; seed < spec.seed + SEEDS; seed++) {
-    const { verdict } = await simulateTrial({ ...spec, seed }, { details: false });
-    const now = oracleOf(verdict);
-    // An invariant may see the mistake before the harm that the entry was found by.
-    if (sameOracle(now, oracle) || now?.violation === 'invariant') return null;
-  }
+  // Shrinking kept only the operations that one order of events needed; another order may need the others.
+  for (const operations of new Set([spec.operations, null]))
+    for (let seed = spec.seed; seed < spec.seed + SEEDS; seed++) {
+      const { verdict } = await simulateTrial({ ...spec, seed, operations }, { details: false });
+      const now = oracleOf(verdict);
+      // An invariant may see the mistake before the harm that the entry was found by.
+      if (sameOracle(now, oracle) || now?.violation === 'invariant') return null;
+    }
   return `${name} is not found any more: no seed from ${spec.seed} to ${spec.seed + SEEDS - 1} fails by ${describeOracle(oracle)} or an invariant`;
 }
