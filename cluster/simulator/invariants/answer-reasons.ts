@@ -40,7 +40,7 @@ export function answerReasons(shared: Shared, _history: CommittedHistory, core: 
 
   return {
     name: 'justified answer',
-    changed({ id, node, role, view, membershipIndex }) {
+    statusChanged({ id, node, role, view, membershipIndex }) {
       if (view.membershipIndex !== membershipIndex || view.role !== role) busyAt[node.index] = core.now;
       if (role !== 'leader' || view.role === 'leader' || node.life === null) return;
       const left = [...node.life.requests.values()].filter(

@@ -7,7 +7,6 @@
  */
 
 import type { SnapshotChunk } from '../../raft/messages.ts';
-import type { PeerFrame } from '../../raft/types.ts';
 import type { Core } from '../core.ts';
 import type { Observed } from './observed.ts';
 
@@ -47,10 +46,8 @@ export class CatchingUp {
     this.boundNs = isHeldUp ? Number.POSITIVE_INFINITY : (TIMEOUTS * this.electionNs) / (arrives * arrives);
   }
 
-  /** A node is about to handle a frame. */
-  hears({ node }: Observed, frame: PeerFrame): void {
-    if (frame.type !== 'snapshot') return;
-    const { index, offset } = frame as SnapshotChunk;
+  /** A node is about to handle a chunk of a snapshot. */
+  hears({ node }: Observed, { index, offset }: SnapshotChunk): void {
     const standing = this.standings[node.index] as Standing;
     if (index < standing.snapshot || (index === standing.snapshot && offset <= standing.offset)) return;
     standing.snapshot = index;

@@ -4,6 +4,7 @@
  */
 
 import type { Json } from '../../../history/operation.ts';
+import type { SnapshotChunk } from '../../raft/messages.ts';
 import type { NodeId, PeerFrame } from '../../raft/types.ts';
 import type { ClientResponse } from '../../replica/client-protocol.ts';
 import type { Core } from '../core.ts';
@@ -17,7 +18,7 @@ import { durableBeforeVisible } from './durable-before-visible.ts';
 import { ElectionDuties } from './election-duties.ts';
 import { electionReasons } from './election-reasons.ts';
 import { electionSafety } from './election-safety.ts';
-import type { Heard, Invariant, Shared } from './invariant.ts';
+import type { FrameHook, Heard, Invariant, Shared } from './invariant.ts';
 import { leaderAppendOnly } from './leader-append-only.ts';
 import { leaderCompleteness } from './leader-completeness.ts';
 import { Leadership } from './leadership.ts';
@@ -36,7 +37,7 @@ import { voteReasons } from './vote-reasons.ts';
 import type { Watch } from './watch.ts';
 
 /** The hooks of an invariant, each with the invariants that have it. */
-type Hooks = { readonly [hook in keyof Omit<Invariant, 'name'>]-?: readonly NonNullable<Invariant[hook]>[] };
+type Hooks = { readonly [hook in keyof Omit<Invariant, 'name' | 'frames'>]-?: readonly NonNullable<Invariant[hook]>[] };
 
 type MakeInvariant = (shared: Shared, history: CommittedHistory, core: Core) => Invariant;
 
@@ -69,7 +70,9 @@ export const REASONS: readonly MakeInvariant[] = [
 export class InvariantChecker implements Watch, Shared {
   readonly nodes: readonly Observed[];
   private readonly core: Core;
-  private readonly hooks: Hooks;
+  private readonly invariants: readonly Invariant[];
+  private readonly hooks: Omit<Hooks, FrameHook>;
+  private readonly byType = new Map<string, Pick<Hooks, FrameHook>>();
   private readonly history = new CommittedHistory();
   private readonly leadership: Leadership;
   private readonly duties: ElectionDuties;
@@ -77,6 +80,7 @@ export class InvariantChecker implements Watch, Shared {
 
   /** The message that a node is handling. */
   private cause: Heard | null = null;
+  private afterCause: Hooks['heard'] = [];
   private handling: SimulatedNode | null = null;
 
   constructor(core: Core, invariantsOf: readonly MakeInvariant[] = [...STATES, ...REASONS]) {
@@ -85,20 +89,17 @@ export class InvariantChecker implements Watch, Shared {
     this.leadership = new Leadership(core, this.nodes);
     this.duties = new ElectionDuties(core, this, this.nodes);
     this.catchingUp = new CatchingUp(core, this.nodes);
-    const invariants = invariantsOf.map((make) => make(this, this.history, this.core));
-    const having = <Hook extends keyof Hooks>(hook: Hook) =>
-      invariants.flatMap((invariant) => invariant[hook] ?? []) as unknown as Hooks[Hook];
+    this.invariants = invariantsOf.map((make) => make(this, this.history, this.core));
+    const having = <Hook extends keyof Hooks>(hook: Hook) => hooksOf(this.invariants, hook);
     this.hooks = {
       started: having('started'),
-      hears: having('hears'),
-      heard: having('heard'),
       logChanged: having('logChanged'),
       becameLeader: having('becameLeader'),
       committed: having('committed'),
       applied: having('applied'),
       changed: having('changed'),
       leaderHeard: having('leaderHeard'),
-      sent: having('sent'),
+      statusChanged: having('statusChanged'),
       responded: having('responded'),
       ended: having('ended'),
     };
@@ -156,14 +157,16 @@ export class InvariantChecker implements Watch, Shared {
     const { view } = seen;
     const cause = heard ? this.cause : null;
     this.handling = null;
+    const hasNewStatus = seen.statusDiffers();
     this.leadership.afterEvent(seen);
-    this.duties.afterEvent(seen);
+    this.duties.afterEvent(seen, cause);
     this.catchingUp.afterEvent();
-    if (cause !== null) for (const hook of hooks.heard) hook(seen, cause.from, cause.frame);
+    if (cause !== null) for (const hook of this.afterCause) hook(seen, cause.from, cause.frame);
     if (heard && seen.role === 'leader' && view.role === 'leader') for (const hook of hooks.leaderHeard) hook(seen);
-    if (!seen.differs()) return;
+    if (!hasNewStatus && !seen.logDiffers()) return;
     seen.noteVote();
     for (const changed of hooks.changed) changed(seen, cause);
+    if (hasNewStatus) for (const hook of hooks.statusChanged) hook(seen, cause);
     const from = seen.firstChange();
     if (from !== Number.POSITIVE_INFINITY) for (const hook of hooks.logChanged) hook(seen, from, cause);
     if (view.role === 'leader' && (seen.role !== 'leader' || seen.term !== view.term))
@@ -177,19 +180,23 @@ export class InvariantChecker implements Watch, Shared {
     this.cause = { from: from.id, frame };
     this.handling = node;
     const seen = this.nodes[node.index] as Observed;
-    for (const hears of this.hooks.hears) hears(seen, this.nodes[from.index] as Observed, frame, sentAt);
+    const { type } = frame;
+    const hooks = this.hooksFor(type);
+    this.afterCause = hooks.heard;
+    for (const hears of hooks.hears) hears(seen, this.nodes[from.index] as Observed, frame, sentAt);
     this.leadership.heard(node.index, from.index);
-    this.duties.hears(seen, from, frame);
-    this.catchingUp.hears(seen, frame);
+    this.duties.hears(seen, type, frame);
+    if (type === 'snapshot') this.catchingUp.hears(seen, frame as SnapshotChunk);
   }
 
   onSend(from: SimulatedNode, to: SimulatedNode, frame: PeerFrame): void {
     const seen = this.nodes[from.index] as Observed;
     if (seen.replica === null) return;
-    if (frame.type === 'timeout-now') this.leadership.handedOver();
-    this.duties.sent(seen, frame);
+    const { type } = frame;
+    if (type === 'timeout-now') this.leadership.handedOver();
+    this.duties.sent(seen, type);
     const cause = this.handling === from ? this.cause : null;
-    for (const sent of this.hooks.sent) sent(seen, to.id, frame, cause);
+    for (const sent of this.hooksFor(type).sent) sent(seen, to.id, frame, cause);
   }
 
   onRequest(request: OpenRequest): void {
@@ -206,4 +213,23 @@ export class InvariantChecker implements Watch, Shared {
   onDurable(node: SimulatedNode, file: string): void {
     (this.nodes[node.index] as Observed).durable.update(node.files, file);
   }
+
+  private hooksFor(type: string): Pick<Hooks, FrameHook> {
+    return this.byType.get(type) ?? this.collectHooks(type);
+  }
+
+  private collectHooks(type: string): Pick<Hooks, FrameHook> {
+    const having = <Hook extends FrameHook>(hook: Hook) =>
+      hooksOf(
+        this.invariants.filter(({ frames }) => frames?.[hook]?.some((one) => one === type) ?? true),
+        hook,
+      );
+    const hooks = { hears: having('hears'), heard: having('heard'), sent: having('sent') };
+    this.byType.set(type, hooks);
+    return hooks;
+  }
+}
+
+function hooksOf<Hook extends keyof Hooks>(invariants: readonly Invariant[], hook: Hook): Hooks[Hook] {
+  return invariants.map((invariant) => invariant[hook]).filter((one) => one !== undefined) as unknown as Hooks[Hook];
 }

@@ -4,12 +4,11 @@
  */
 
 import type { NodeId } from '../../raft/types.ts';
-import { HEADER_BYTES, type SegmentStart, segmentNumber } from '../../replica/log-format.ts';
+import { HEADER_BYTES, segmentNumber } from '../../replica/log-format.ts';
 import { SNAPSHOT_FILE } from '../../replica/snapshot-file.ts';
 import type { SimulatedFiles } from '../disk.ts';
 
 const LINE_END = 10;
-const COLON = 0x3a;
 const QUOTE = 0x22;
 
 export class DurableState {
@@ -65,7 +64,7 @@ export class DurableState {
   /** Bytes of a file have become durable. Returns whether it was one that counts. */
   update(files: SimulatedFiles, name: string): boolean {
     if (name === SNAPSHOT_FILE) {
-      this.readSnapshot(files.bytesOf(name).subarray(0, files.durableLength(name)));
+      this.readSnapshot(files.bytesOf(name), files.durableLength(name));
       return true;
     }
     const segment = name === this.segmentName ? this.segment : segmentNumber(name);
@@ -87,18 +86,15 @@ export class DurableState {
     }
   }
 
-  private readSnapshot(bytes: Uint8Array): void {
-    const lineEnd = bytes.indexOf(LINE_END, HEADER_BYTES);
-    if (lineEnd < 0) return;
-    const meta = parsed(bytes, HEADER_BYTES, lineEnd) as { index?: number; term?: number } | null;
-    this.snapshotIndex = meta?.index ?? 0;
-    this.snapshotTerm = meta?.term ?? 0;
+  private readSnapshot(bytes: Uint8Array, end: number): void {
+    const index = after(bytes, '"index":', HEADER_BYTES, end);
+    this.snapshotIndex = numberAt(bytes, index);
+    this.snapshotTerm = numberAt(bytes, after(bytes, '"term":', index, end));
   }
 
   private readRecords(bytes: Uint8Array, from: number, end: number): void {
     for (let line = from; line < end; ) {
-      const found = bytes.indexOf(LINE_END, line);
-      const lineEnd = found < 0 || found > end ? end : found;
+      const next = after(bytes, '\n', line, end);
       switch (bytes[line]) {
         case 0x45:
           this.readEntry(bytes, line);
@@ -107,21 +103,21 @@ export class DurableState {
           this.readHardState(bytes, line);
           break;
         case 0x53: {
-          const start = parsed(bytes, line + 1, lineEnd) as SegmentStart | null;
-          if (start === null) break;
-          this.baseIndex = start.base.index;
-          this.baseTerm = start.base.term;
+          const index = after(bytes, '"index":', line, next);
+          if (index === next) break;
+          this.baseIndex = numberAt(bytes, index);
+          this.baseTerm = numberAt(bytes, after(bytes, '"term":', index, next));
           this.terms.length = 0;
         }
       }
-      line = lineEnd + 1;
+      line = next;
     }
   }
 
   /** Entries are most of it: two numbers behind names of known length, read without decoding the rest. */
   private readEntry(bytes: Uint8Array, line: number): void {
     const index = numberAt(bytes, line + 'E{"index":'.length);
-    const termAt = bytes.indexOf(COLON, line + 'E{"index":'.length) + 1;
+    const termAt = after(bytes, ':', line + 'E{"index":'.length, bytes.length);
     const place = index - this.baseIndex - 1;
     if (place < 0 || place > this.terms.length) return;
     if (place < this.terms.length) this.terms.length = place;
@@ -131,7 +127,7 @@ export class DurableState {
   private readHardState(bytes: Uint8Array, line: number): void {
     const termAt = line + 'H{"term":'.length;
     this.term = numberAt(bytes, termAt);
-    let at = bytes.indexOf(COLON, termAt) + 1;
+    let at = after(bytes, ':', termAt, bytes.length);
     this.vote = null;
     if (bytes[at] !== QUOTE) return;
     // Names of nodes are plain text.
@@ -162,11 +158,14 @@ function numberAt(bytes: Uint8Array, at: number): number {
   }
 }
 
-function parsed(bytes: Uint8Array, from: number, to: number): unknown {
-  try {
-    return JSON.parse(new TextDecoder().decode(bytes.subarray(from, to)));
-  } catch {
-    // A damaged record says nothing; what the replica makes of it is for other invariants to see.
-    return null;
+/** The offset behind the first occurrence of an ASCII text in from..end; `end` if there is none. */
+function after(bytes: Uint8Array, text: string, from: number, end: number): number {
+  const first = text.charCodeAt(0);
+  for (let at = from; at + text.length <= end; at++) {
+    if (bytes[at] !== first) continue;
+    let same = 1;
+    while (same < text.length && bytes[at + same] === text.charCodeAt(same)) same++;
+    if (same === text.length) return at + same;
   }
+  return end;
 }

@@ -11,8 +11,7 @@
 
 import type { PeerFrame } from '../../raft/types.ts';
 import type { Core } from '../core.ts';
-import type { SimulatedNode } from '../node.ts';
-import type { Shared } from './invariant.ts';
+import type { Heard, Shared } from './invariant.ts';
 import type { Observed } from './observed.ts';
 
 const MILLION = 1_000_000;
@@ -31,8 +30,6 @@ export class ElectionDuties {
   private readonly excusedAt: number[];
   /** By node: told that it is no member, by which it no longer campaigns. */
   private readonly sentAway: boolean[];
-  /** The frame that is being handled; an event that ends in a crash leaves it behind. */
-  private handling: { readonly by: Observed; readonly from: SimulatedNode; readonly frame: PeerFrame } | null = null;
   private nextLookAt = 0;
 
   constructor(core: Core, shared: Pick<Shared, 'broken'>, nodes: readonly Observed[]) {
@@ -52,32 +49,29 @@ export class ElectionDuties {
   }
 
   /** The node is about to handle a frame. */
-  hears(node: Observed, from: SimulatedNode, frame: PeerFrame): void {
-    this.handling = { by: node, from, frame };
-    if (isOfLeader(frame) && frame.term >= node.view.term) this.excusedAt[node.node.index] = this.core.now;
-    if (frame.type === 'removed') this.sentAway[node.node.index] = true;
+  hears(node: Observed, type: string, frame: PeerFrame): void {
+    if (isOfLeader(type) && frame.term >= node.view.term) this.excusedAt[node.node.index] = this.core.now;
+    if (type === 'removed') this.sentAway[node.node.index] = true;
   }
 
-  sent(node: Observed, frame: PeerFrame): void {
-    if (frame.type === 'pre-vote' || frame.type === 'vote') this.excusedAt[node.node.index] = this.core.now;
+  sent(node: Observed, type: string): void {
+    if (type === 'pre-vote' || type === 'vote') this.excusedAt[node.node.index] = this.core.now;
   }
 
   /** The node has handled an event; its mirror still shows what was before. */
-  afterEvent(node: Observed): void {
+  afterEvent(node: Observed, cause: Heard | null): void {
     const { now } = this.core;
     const { view } = node;
-    const { handling } = this;
-    this.handling = null;
     const { index } = node.node;
     if (view.role !== node.role || view.membershipIndex !== node.membershipIndex) this.excusedAt[index] = now;
-    if (handling?.by === node && handling.frame.term === view.term) {
-      const { from, frame } = handling;
-      if (frame.type === 'vote' && view.vote === from.id) this.excusedAt[index] = now;
-      if (isOfLeader(frame) && (view.role === 'candidate' || view.role === 'pre-candidate'))
+    if (cause !== null && view.role !== 'leader' && cause.frame.term === view.term) {
+      const { from, frame } = cause;
+      if (frame.type === 'vote' && view.vote === from) this.excusedAt[index] = now;
+      if ((view.role === 'candidate' || view.role === 'pre-candidate') && isOfLeader(frame.type))
         this.shared.broken(
           'leader followed',
-          `${node.id} has heard from ${from.id}, the leader of its term ${view.term}, and still is a ${view.role}`,
-          [node.id, from.id],
+          `${node.id} has heard from ${from}, the leader of its term ${view.term}, and still is a ${view.role}`,
+          [node.id, from],
           { term: view.term, role: view.role, frame: frame.type },
         );
     }
@@ -115,6 +109,6 @@ export class ElectionDuties {
 }
 
 /** Frames that only the leader of their term sends to its followers. */
-function isOfLeader({ type }: PeerFrame): boolean {
+function isOfLeader(type: string): boolean {
   return type === 'append' || type === 'snapshot';
 }

@@ -79,9 +79,10 @@ export function electionReasons(shared: Shared, _history: CommittedHistory, core
 
   return {
     name: 'justified election',
+    frames: { sent: ['timeout-now'] },
     heard(seen, from, frame) {
       const { index } = seen.node;
-      const { type, term, forTerm, granted } = frame as Reply;
+      const { type, term } = frame;
       // A node that starts for the first time hears nothing before it has a disk to remember it on.
       if (term > seen.view.term && ANNOUNCING.has(type) && seen.node.hasReported)
         shared.broken(
@@ -90,6 +91,8 @@ export function electionReasons(shared: Shared, _history: CommittedHistory, core
           [seen.id, from],
           { frame: type, term, ownTerm: seen.view.term, role: seen.view.role },
         );
+      if (type !== 'pre-vote-reply' && type !== 'vote-reply') return;
+      const { forTerm, granted } = frame as Reply;
       if (granted !== true) return;
       if (type === 'pre-vote-reply') (preVotes[index] as Grants).add(forTerm ?? term, from);
       if (type !== 'vote-reply') return;
@@ -104,7 +107,7 @@ export function electionReasons(shared: Shared, _history: CommittedHistory, core
         outgoing: view.membership.outgoing === null ? null : [...view.membership.outgoing],
       });
     },
-    changed(seen, cause) {
+    statusChanged(seen, cause) {
       const { id, view, term } = seen;
       if (view.term > term + 1 && cause?.frame.term !== view.term)
         shared.broken('justified term', `${id} went from term ${term} to ${view.term} without hearing of it`, [id], {
@@ -141,8 +144,8 @@ export function electionReasons(shared: Shared, _history: CommittedHistory, core
         },
       );
     },
-    sent({ id, view, lastIndex }, to, frame) {
-      if (frame.type !== 'timeout-now' || !view.membership.voters.includes(id)) return;
+    sent({ id, view, lastIndex }, to) {
+      if (!view.membership.voters.includes(id)) return;
       const heir = shared.find(to);
       // The event may have added an entry after it decided to hand over.
       const holds = (index: number): boolean => heir?.durable.holds(index, view.termAt(index)) ?? false;

@@ -7,10 +7,9 @@ import type { Observed } from './observed.ts';
 export function electionSafety(shared: Shared): Invariant {
   const leaders = new Map<number, NodeId>();
   /** Last term claimed by each node, by its index: most claims repeat. */
-  const lastClaim: number[] = [];
+  const lastClaim = shared.nodes.map(() => -1);
 
   const claim = ({ id, node }: Observed, term: number, how: string): void => {
-    if (lastClaim[node.index] === term) return;
     lastClaim[node.index] = term;
     const leader = leaders.get(term);
     if (leader === undefined) leaders.set(term, id);
@@ -23,11 +22,12 @@ export function electionSafety(shared: Shared): Invariant {
 
   return {
     name: 'election safety',
+    // Only the leader of a term sends these.
+    frames: { sent: ['append', 'snapshot', 'timeout-now'] },
     becameLeader: (node) => claim(node, node.view.term, 'role'),
     // A leader that steps down within one event never shows as one between events, but what it sends does.
     sent(node, _to, { type, term }) {
-      // Only the leader of a term sends these.
-      if (type === 'append' || type === 'snapshot' || type === 'timeout-now') claim(node, term, `sent ${type}`);
+      if (lastClaim[node.node.index] !== term) claim(node, term, `sent ${type}`);
     },
   };
 }

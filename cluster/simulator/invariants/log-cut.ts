@@ -24,7 +24,8 @@ export function logCut(shared: Shared, _history: CommittedHistory, core: Core): 
     applied({ id, node, view, durable }) {
       const { index, files, diskFault } = node;
       const entries = view.applied - durable.baseIndex;
-      const isLong = entries * ENTRY_BYTES > FACTOR * Math.max(threshold, files.lengths(SNAPSHOT_FILE).length);
+      const share = (entries * ENTRY_BYTES) / FACTOR;
+      const isLong = share > threshold && share > files.lengths(SNAPSHOT_FILE).length;
       if (!isLong || disk.slowSyncPpm > 0 || diskFault.disk !== 'healthy') {
         since[index] = Number.POSITIVE_INFINITY;
         return;

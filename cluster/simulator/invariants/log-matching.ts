@@ -5,6 +5,7 @@
  */
 
 import type { Json } from '../../../history/operation.ts';
+import { jsonEqual } from '../../kv/json-value.ts';
 import type { Entry } from '../../raft/ready.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Invariant, Shared } from './invariant.ts';
@@ -77,20 +78,13 @@ export function logMatching(shared: Shared): Invariant {
 }
 
 function sameEntry(a: Entry, b: Entry): boolean {
-  return a.index === b.index && a.term === b.term && a.kind === b.kind && sameData(contentOf(a), contentOf(b));
+  return a.index === b.index && a.term === b.term && a.kind === b.kind && jsonEqual(contentOf(a), contentOf(b));
 }
 
-function contentOf(entry: Entry): unknown {
-  return entry.kind === 'command' ? entry.data : entry.kind === 'membership' ? entry.membership : null;
-}
-
-function sameData(a: unknown, b: unknown): boolean {
-  if (a === b) return true;
-  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
-  const left = Object.entries(a);
-  const right = b as { readonly [name: string]: unknown };
-  return (
-    left.length === Object.keys(b).length &&
-    left.every(([name, value]) => name in right && sameData(value, right[name]))
-  );
+function contentOf(entry: Entry): Json {
+  return entry.kind === 'command'
+    ? entry.data
+    : entry.kind === 'membership'
+      ? (entry.membership as unknown as Json)
+      : null;
 }

@@ -12,7 +12,6 @@
 import type { Append, AppendReply, SnapshotChunk, SnapshotReply } from '../../raft/messages.ts';
 import type { NodeId, PeerFrame } from '../../raft/types.ts';
 import type { Invariant, Shared } from './invariant.ts';
-import type { Observed } from './observed.ts';
 
 interface Acknowledged {
   term: number;
@@ -20,26 +19,23 @@ interface Acknowledged {
 }
 
 export function logReasons(shared: Shared): Invariant {
-  /** By term: who led it last was seen to lead. */
-  const leaders = new Map<number, Observed>();
   /** By leader: what its followers acknowledged in its term. */
   const acknowledged: Acknowledged[] = shared.nodes.map(() => ({ term: -1, upTo: new Map() }));
 
   return {
     name: 'justified log',
-    becameLeader(node) {
-      leaders.set(node.view.term, node);
-    },
+    frames: { heard: ['append-reply', 'snapshot-reply'], sent: ['append-reply'] },
     heard({ id, node, view }, from, frame) {
       const known = acknowledged[node.index] as Acknowledged;
       const upTo = acknowledgedBy(frame);
-      if (upTo === null || frame.term !== view.term || view.role !== 'leader') return;
+      if (frame.term !== view.term || view.role !== 'leader') return;
       if (known.term !== view.term) {
         known.term = view.term;
         known.upTo.clear();
       }
-      const most = Math.max(upTo, known.upTo.get(from) ?? 0);
-      known.upTo.set(from, most);
+      const before = known.upTo.get(from) ?? 0;
+      if (upTo > before) known.upTo.set(from, upTo);
+      const most = Math.max(upTo, before);
       const match = view.progress.get(from)?.match ?? 0;
       if (match > most)
         shared.broken(
@@ -50,10 +46,10 @@ export function logReasons(shared: Shared): Invariant {
         );
     },
     sent({ id, view }, to, frame) {
-      if (frame.type !== 'append-reply' || frame.term !== view.term) return;
+      if (frame.term !== view.term) return;
       const { accepted, index } = frame as AppendReply;
-      const leader = leaders.get(frame.term);
-      if (!accepted || leader?.id !== to || leader.replica === null || leader.view.term !== frame.term) return;
+      const leader = shared.find(to);
+      if (!accepted || leader === undefined || leader.replica === null || leader.view.term !== frame.term) return;
       if (leader.view.role !== 'leader') return;
       const own = view.termAt(index);
       const theirs = leader.view.termAt(index);
@@ -105,13 +101,13 @@ export function logReasons(shared: Shared): Invariant {
   };
 }
 
-/** How far a follower's log matches the leader's by its own words; null for a frame that does not say. */
-function acknowledgedBy(frame: PeerFrame): number | null {
+/** How far a follower's log matches the leader's by its own words. */
+function acknowledgedBy(frame: PeerFrame): number {
   if (frame.type === 'append-reply') {
     const { accepted, index } = frame as AppendReply;
     return accepted ? index : 0;
   }
-  return frame.type === 'snapshot-reply' ? (frame as SnapshotReply).match : null;
+  return (frame as SnapshotReply).match;
 }
 
 /** How far a message lets its receiver commit. */

@@ -53,12 +53,12 @@ export function memberReasons(shared: Shared, history: CommittedHistory, core: C
 
   return {
     name: 'justified members',
+    frames: { sent: ['snapshot'] },
     started({ id, view }) {
       if (view.membershipIndex > 0 && view.membershipIndex === view.baseIndex)
         checkSnapshot(id, view.baseIndex, view.membership, 'restarted from');
     },
     sent({ id }, _to, frame) {
-      if (frame.type !== 'snapshot') return;
       const { index, offset, membership } = frame as SnapshotChunk;
       if (offset === 0) checkSnapshot(id, index, membership, 'sent');
     },

@@ -60,19 +60,26 @@ export class Observed {
     this.id = node.id;
   }
 
-  /** Whether the present differs from the mirror in anything but what a leader knows of its followers. */
-  differs(): boolean {
+  /** Whether term, vote, role or membership differ from the mirror. */
+  statusDiffers(): boolean {
+    const { view } = this;
+    return (
+      view.term !== this.term ||
+      view.role !== this.role ||
+      view.vote !== this.vote ||
+      view.membershipIndex !== this.membershipIndex
+    );
+  }
+
+  /** Whether the log, or how much of it is committed, applied or in a snapshot, differs from the mirror. */
+  logDiffers(): boolean {
     const { view } = this;
     return (
       view.lastIndex !== this.lastIndex ||
       view.commit !== this.commit ||
       view.applied !== this.applied ||
-      view.term !== this.term ||
-      view.role !== this.role ||
-      view.vote !== this.vote ||
       view.baseIndex !== this.baseIndex ||
       view.snapshotIndex !== this.snapshotIndex ||
-      view.membershipIndex !== this.membershipIndex ||
       view.lastTerm !== this.lastTerm
     );
   }

@@ -37,6 +37,7 @@ export function oneVote(shared: Shared): Invariant {
   };
   return {
     name: 'one vote per term',
+    frames: { sent: ['vote', 'vote-reply'] },
     becameLeader({ id, view }) {
       const led = leaders.get(view.term);
       if (led === undefined) leaders.set(view.term, new Set([id]));
@@ -47,7 +48,7 @@ export function oneVote(shared: Shared): Invariant {
       if (view.vote !== null) vote(id, view.term, view.vote, 'restored');
     },
     // A vote that is only in memory may be forgotten by a crash, and nobody knows of it; but not changed while the node lives.
-    changed({ id, view, term, vote: before }) {
+    statusChanged({ id, view, term, vote: before }) {
       if (before === null || view.vote === null || view.vote === before || view.term !== term) return;
       if (mayBeTakenBack(id, term, before)) return;
       const summary = `${id} voted for ${before} and then for ${view.vote} in term ${term}`;

@@ -63,14 +63,14 @@ export function readReasons(shared: Shared, _history: CommittedHistory, core: Co
 
   return {
     name: 'justified read',
+    frames: { hears: ['append-reply', 'snapshot-reply'], sent: ['timeout-now'] },
     hears({ view, node }, from, frame: PeerFrame, sentAt) {
-      if (frame.type !== 'append-reply' && frame.type !== 'snapshot-reply') return;
       const office = offices[node.index] as Office;
       if (office.term !== frame.term || view.term !== frame.term) return;
       const { index } = from.node;
       if (sentAt > (office.repliedAt[index] as number)) office.repliedAt[index] = sentAt;
     },
-    changed(seen) {
+    statusChanged(seen) {
       const { view, role, term, node, membershipIndex } = seen;
       const office = offices[node.index] as Office;
       if (role === 'leader' && (view.role !== 'leader' || view.term !== term)) leave(seen, office);
@@ -85,8 +85,7 @@ export function readReasons(shared: Shared, _history: CommittedHistory, core: Co
     },
     sent({ node }, _to, frame) {
       const office = offices[node.index] as Office;
-      if (frame.type === 'timeout-now' && frame.term === office.term)
-        office.handedOverAt = Math.min(office.handedOverAt, shared.now);
+      if (frame.term === office.term) office.handedOverAt = Math.min(office.handedOverAt, shared.now);
     },
     ended(seen) {
       leave(seen, offices[seen.node.index] as Office);

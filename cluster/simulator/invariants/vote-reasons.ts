@@ -55,15 +55,19 @@ export function voteReasons(shared: Shared, _history: CommittedHistory, core: Co
 
   return {
     name: 'justified answers in elections',
+    frames: {
+      hears: reads === 'lease' ? ['append', 'snapshot'] : [],
+      heard: ['vote'],
+      sent: ['vote-reply', 'pre-vote-reply'],
+    },
     started({ node, view }) {
       const isFresh = view.term === 0 && view.lastIndex === 0;
       heardAt[node.index] = isFresh ? NEVER : core.now;
     },
-    hears({ node, view }, _from, { type, term }) {
-      if ((type === 'append' || type === 'snapshot') && term >= view.term) heardAt[node.index] = core.now;
+    hears({ node, view }, _from, { term }) {
+      if (term >= view.term) heardAt[node.index] = core.now;
     },
     heard(node, from, frame: PeerFrame) {
-      if (frame.type !== 'vote') return;
       const { view, term, vote } = node;
       const request = frame as Vote;
       if (request.term > term && view.term >= request.term && !request.transfer && isNear(node))
