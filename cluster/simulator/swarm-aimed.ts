@@ -9,7 +9,7 @@
 import { below, between, chance, type Draw, draws, pick, shuffled } from '../../seed/draw.ts';
 import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, type NetworkOptions } from './options.ts';
 import type { SwarmConfiguration } from './swarm-configuration.ts';
-import { leastPatienceMs, magnitude, roundTripNs } from './swarm-draws.ts';
+import { heartbeatTicksOf, leastPatienceMs, magnitude, roundTripNs } from './swarm-draws.ts';
 
 const US = 1_000;
 const MS = 1_000_000;
@@ -97,13 +97,36 @@ export function drawLagging(seed: number, faults: readonly string[]): SwarmConfi
   };
 }
 
+/** Worlds in which whole snapshots arrive late and twice, at nodes that have moved on or are writing a snapshot of their own. */
+export function drawLateSnapshots(seed: number, faults: readonly string[]): SwarmConfiguration {
+  const drawn = drawChased(seed, faults);
+  const draw = draws(seed, 'swarm.late snapshots');
+  const { latencyNs } = drawn.network;
+  const electionNs = drawn.replica.tickNs * drawn.replica.electionTicks;
+  return {
+    ...drawn,
+    kind: 'lagging',
+    clients: pick(draw(0), [5, 8]),
+    ratePerSecond: 400,
+    replica: { ...drawn.replica, snapshotThresholdBytes: 1_000, snapshotChunkBytes: 1_000 },
+    network: {
+      ...CALM_NETWORK,
+      latencyNs,
+      troubledFrames: ['snapshot'],
+      duplicatePpm: between(draw(1), 500_000, 1_000_000),
+      veryLatePpm: between(draw(2), 200_000, 500_000),
+      veryLateNs: { min: latencyNs.max, max: electionNs * between(draw(3), 1, 3) },
+    },
+  };
+}
+
 export function drawChased(seed: number, faults: readonly string[]): SwarmConfiguration {
   const of = (purpose: string): Draw => draws(seed, `swarm.aimed.${purpose}`);
   const size = of('size');
   const founders = pick(size(0), [3, 3, 4, 4, 5, 5]);
-  const heartbeatTicks = pick(size(1), [1, 1, 2]);
-  const electionTicks = heartbeatTicks * between(size(2), 5, 10);
-  const tickNs = pick(size(3), [2, 3, 5]) * MS;
+  const electionTicks = 2 * pick(size(1), [1, 1, 2]) * between(size(2), 5, 10);
+  const heartbeatTicks = heartbeatTicksOf(size(22), electionTicks);
+  const tickNs = pick(size(3), [1000, 1500, 2500]) * US;
   const electionNs = tickNs * electionTicks;
   const latencyMax = Math.min(pick(size(4), [200 * US, MS, MS, 3 * MS]), Math.floor(electionNs / 12));
   const lease = chance(size(6), 300_000);

@@ -1,6 +1,6 @@
 /** Draws that the swarm's configurations share: numbers whose order of magnitude matters. */
 
-import { below } from '../../seed/draw.ts';
+import { below, pick } from '../../seed/draw.ts';
 import type { NetworkOptions, Range } from './options.ts';
 
 /** Beyond this share, being reordered is the usual thing for a message. */
@@ -9,6 +9,11 @@ export const USUAL_PPM = 200_000;
 /** What most messages take at most. */
 export function usualLatencyMaxNs({ latencyNs, reorderPpm, reorderNs }: NetworkOptions): number {
   return latencyNs.max + (reorderPpm > USUAL_PPM ? reorderNs.max : 0);
+}
+
+/** Three to eight heartbeats in an election timeout; mostly few, since those that carry nothing new are the most common event. */
+export function heartbeatTicksOf(drawn: number, electionTicks: number): number {
+  return Math.max(1, Math.round(electionTicks / pick(drawn, [3, 3, 3, 3, 3, 4, 4, 8])));
 }
 
 /** There and back, both ends writing to disk on the way. */

@@ -15,28 +15,37 @@ import {
   type NetworkOptions,
   type ProcessOptions,
 } from './options.ts';
-import { drawChased, drawGentle, drawLagging } from './swarm-aimed.ts';
+import { drawChased, drawGentle, drawLagging, drawLateSnapshots } from './swarm-aimed.ts';
 import type { SwarmConfiguration } from './swarm-configuration.ts';
-import { leastPatienceMs, magnitude, range, roundTripNs, USUAL_PPM, usualLatencyMaxNs } from './swarm-draws.ts';
+import {
+  heartbeatTicksOf,
+  leastPatienceMs,
+  magnitude,
+  range,
+  roundTripNs,
+  USUAL_PPM,
+  usualLatencyMaxNs,
+} from './swarm-draws.ts';
 
 const US = 1_000;
 const MS = 1_000_000;
 
-/**
- * Of ten seeds, how many are drawn from which kind of world. Chosen by what each kind finds of the planted bugs; the best
- * shares lie close together, and these leave some breadth.
- */
-const KINDS = { broad: 2, chased: 5, gentle: 2, lagging: 1 } as const;
+/** Twenty equally likely draws. The shares were chosen by what each kind finds of the planted bugs, and leave some breadth. */
+const KINDS = (
+  [
+    [drawBroad, 4],
+    [drawChased, 9],
+    [drawLateSnapshots, 1],
+    [drawGentle, 4],
+    [drawLagging, 2],
+  ] as const
+).flatMap(([draw, share]) => Array.from({ length: share }, () => draw));
 
 /** Draws the configuration of a seed. `faults`: names of the nemesis' faults to choose from. */
 export function drawSwarm(seed: number, faults: readonly string[]): SwarmConfiguration {
   // The others are made for replicas, whose leader is there to be chased.
   if (!faults.includes('chase')) return drawBroad(seed, faults);
-  const { broad, chased, gentle, lagging } = KINDS;
-  const drawn = below(draws(seed, 'swarm.kind')(), broad + chased + gentle + lagging);
-  if (drawn < broad) return drawBroad(seed, faults);
-  if (drawn < broad + chased) return drawChased(seed, faults);
-  return drawn < broad + chased + gentle ? drawGentle(seed, faults) : drawLagging(seed, faults);
+  return pick(draws(seed, 'swarm.kind')(), KINDS)(seed, faults);
 }
 
 function drawBroad(seed: number, faults: readonly string[]): SwarmConfiguration {
@@ -89,8 +98,8 @@ function drawFaults(draw: Draw, faults: readonly string[]): string[] {
 }
 
 function drawReplica(draw: Draw, latencyMaxNs: number): SwarmConfiguration['replica'] {
-  const heartbeatTicks = between(draw(0), 1, 6);
-  const electionTicks = heartbeatTicks * between(draw(1), 4, 10);
+  const electionTicks = between(draw(0), 1, 6) * between(draw(1), 4, 10);
+  const heartbeatTicks = heartbeatTicksOf(draw(9), electionTicks);
   // An election needs several round trips within its timeout, or there is never a leader.
   const tickNs = Math.max(pick(draw(2), [5, 10, 10, 20]) * MS, Math.ceil((latencyMaxNs * 12) / electionTicks));
   return {
