@@ -31,6 +31,8 @@ export interface ClientOptions {
 
 const RETRY_PAUSE_NS = 10_000_000;
 const RETRY_JITTER_NS = 20_000_000;
+/** The pause grows with each round over all nodes that brought no answer, up to this many times the first. */
+const BACKOFF_MAX = 4;
 
 /** What is common to the attempts of one operation. */
 interface Attempts {
@@ -154,8 +156,11 @@ export class Client {
   }
 
   #retry(attempts: Attempts): void {
-    const pause = RETRY_PAUSE_NS + below(this.#options.jitter(this.#pauses++), RETRY_JITTER_NS);
-    this.#options.world.clock.after(pause, () => this.#attempt(attempts));
+    const { world, jitter } = this.#options;
+    const pause = RETRY_PAUSE_NS + below(jitter(this.#pauses++), RETRY_JITTER_NS);
+    const backoff = Math.min(BACKOFF_MAX, Math.ceil(attempts.tries / world.nodes.length));
+    const left = attempts.deadline - world.clock.now();
+    world.clock.after(Math.max(pause, Math.min(backoff * pause, left)), () => this.#attempt(attempts));
   }
 
   #nodeAfter(node: NodeId): NodeId {

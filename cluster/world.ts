@@ -124,8 +124,8 @@ export interface World {
   /** All nodes, in a fixed order, including those that do not belong to the cluster yet. */
   readonly nodes: readonly NodeId[];
   view(node: NodeId): NodeView;
-  /** Calls `fire` once, after the next event in which a node reports another role, term, leader or membership. Not every world can tell. */
-  whenReported?(fire: () => void): void;
+  /** Calls `fire` once, after the next event in which a node becomes leader. Not every world can tell. */
+  whenElected?(fire: () => void): void;
 
   /** Replaces the rules of the given directed links; other links keep theirs. */
   setLinks(rules: readonly (DirectedLink & { readonly rule: LinkRule })[], done: () => void): void;

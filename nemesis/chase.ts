@@ -31,8 +31,10 @@ const schema = z.object({
 });
 
 const MS = 1_000_000;
-/** How many times less often the cluster is looked at without a leader to strike, in a world that tells when nodes report. */
-const LOOKS_SPARED = 20;
+/** How often the cluster is looked at without a leader to strike, in a world that tells of elections. */
+const IDLE_LOOK_NS = 20 * MS;
+/** How often it is looked at for a member that lags, which lasts longer than the other moments. */
+const LASTING_LOOK_NS = 2 * MS;
 const SPARED_NS = 20 * MS;
 /** Longer than most leaders without a majority go on leading. */
 const STAYED_NS = 200 * MS;
@@ -101,8 +103,9 @@ class Chase {
   /** The members are to be put right again. */
   #membersAsked = false;
   #over = false;
-  /** Counts looks, planned and done: of those that are planned only the newest counts. */
-  #looks = 0;
+  /** Cancels the look that is planned; null while a hop is under way. */
+  #cancelLook: (() => void) | null = null;
+  #awaitsElection = false;
 
   constructor(field: NemesisContext, order: readonly NodeId[], hops: readonly Hop[], lookNs: number) {
     this.#field = field;
@@ -151,7 +154,7 @@ class Chase {
   /** Looks at the cluster, again and again; one hop at a time is under way. */
   #look(): void {
     if (this.#over) return;
-    this.#looks++;
+    this.#cancelLook = null;
     const { world, operator } = this.#field;
     const hop = this.#hops[this.#hop % this.#hops.length] as Hop;
     const leader = currentLeader(this.#field);
@@ -171,20 +174,26 @@ class Chase {
         return;
       }
     }
-    this.#lookLater(near);
+    this.#lookLater(near, hop);
   }
 
-  /** `near`: a leader is watched that may be struck at any moment. Until there is one, only reports of nodes matter. */
-  #lookLater(near: boolean): void {
+  /** `near`: a leader is watched that may be struck at any moment. Until there is one, little matters but an election. */
+  #lookLater(near: boolean, { moment }: Hop): void {
     const { world } = this.#field;
-    const number = ++this.#looks;
-    const look = (): void => {
-      if (number === this.#looks) this.#look();
-    };
-    const reports = !near && world.whenReported !== undefined;
-    world.clock.after(reports ? LOOKS_SPARED * this.#lookNs : this.#lookNs, look);
-    if (reports) world.whenReported?.(look);
+    const waits = !near && world.whenElected !== undefined;
+    const leastNs = waits ? IDLE_LOOK_NS : moment === 'behind' || moment === 'members' ? LASTING_LOOK_NS : 0;
+    this.#cancelLook = world.clock.after(Math.max(leastNs, this.#lookNs), this.#lookAgain);
+    if (!waits || this.#awaitsElection) return;
+    this.#awaitsElection = true;
+    world.whenElected?.(() => {
+      this.#awaitsElection = false;
+      if (this.#cancelLook === null) return;
+      this.#cancelLook();
+      this.#look();
+    });
   }
+
+  readonly #lookAgain = (): void => this.#look();
 
   /**
    * Whether a leader may be struck: once in its term, and again if it goes on committing after that, or leads for so long that a

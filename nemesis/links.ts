@@ -81,7 +81,9 @@ export function difference(after: LinkSums, before: LinkSums): LinkSums {
 
 /** Every ordered pair of different nodes. */
 export function allLinks(nodes: readonly NodeId[]): DirectedLink[] {
-  return nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => ({ from, to })));
+  const links: DirectedLink[] = [];
+  for (const from of nodes) for (const to of nodes) if (to !== from) links.push({ from, to });
+  return links;
 }
 
 function linkName(link: DirectedLink): string {

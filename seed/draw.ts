@@ -16,7 +16,7 @@ export const SEED_MAX = 2 ** 48 - 1;
 function mix(h: number): number {
   h = Math.imul(h ^ (h >>> 16), 0x85ebca6b);
   h = Math.imul(h ^ (h >>> 13), 0xc2b2ae35);
-  return (h ^ (h >>> 16)) >>> 0;
+  return h ^ (h >>> 16);
 }
 
 function absorb(h: number, word: number): number {
@@ -38,7 +38,7 @@ export function draws(seed: number, purpose: string): Draw {
   let base = absorbInteger(0x9747b28c, seed);
   for (let i = 0; i < purpose.length; i++) base = absorb(base, purpose.charCodeAt(i));
   base = absorb(base, purpose.length);
-  return (a = 0, b = 0, c = 0) => absorbInteger(absorbInteger(absorbInteger(base, a), b), c);
+  return (a = 0, b = 0, c = 0) => absorbInteger(absorbInteger(absorbInteger(base, a), b), c) >>> 0;
 }
 
 /** Maps a 32-bit draw to 0..count-1, evenly up to a bias of count / 2^32. `count` must be 1..2^32. */

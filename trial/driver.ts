@@ -282,15 +282,17 @@ export class Driver {
     this.#open++;
     // Two operations of one client never touch: at one and the same time they would count as concurrent.
     const invokedAt = Math.max(this.#world.clock.now(), worker.completedAt + 1);
-    const index = this.#recorder.invoke({ process: worker.process, ...invocation, invokedAt, node: worker.home });
+    const { f, key, value } = invocation;
+    const index = this.#recorder.invoke({ process: worker.process, f, key, value, invokedAt, node: worker.home });
     this.#underWay[worker.number] = index;
     const timeoutNs = this.#phase === 'ordeal' ? this.#spec.operationTimeoutMs * MS : this.#calmTimeoutNs();
-    worker.connection.invoke(invocation, timeoutNs, ({ node, ...answer }) => {
+    worker.connection.invoke(invocation, timeoutNs, (answer) => {
       if (this.#phase === 'done') return;
       this.#underWay[worker.number] = null;
       const completion = this.#workload.completed(worker.number, invocation, answer);
       worker.completedAt = Math.max(this.#world.clock.now(), invokedAt);
-      this.#recorder.complete(index, { ...completion, completedAt: worker.completedAt, node });
+      const { outcome, result, error } = completion;
+      this.#recorder.complete(index, { outcome, result, error, completedAt: worker.completedAt, node: answer.node });
       this.#counts[completion.outcome]++;
       if (completion.outcome === 'info') this.#reconnect(worker);
       this.#open--;

@@ -6,7 +6,7 @@ import { reachedByQuorum } from './quorum.ts';
 
 /** Advances a leader's commit index as far as acknowledgements allow. */
 export function advanceCommit(core: Core): void {
-  if (core.role !== 'leader') return;
+  if (core.role !== 'leader' || core.commit === core.log.lastIndex) return;
   const quorumIndex = reachedByQuorum(
     core.votingSets,
     (node) => (node === core.id ? core.durableIndex : (core.progress.get(node)?.match ?? 0)),

@@ -253,7 +253,10 @@ export class Core {
 
   /** Sends what may only leave once everything up to here is durable. */
   promise(to: NodeId, message: Message): void {
-    this.promises.push({ to, frame: message satisfies PeerFrame });
+    const outgoing = { to, frame: message satisfies PeerFrame };
+    // Most batches have one, and a push would make room for many.
+    if (this.promises.length === 0) this.promises = [outgoing];
+    else this.promises.push(outgoing);
   }
 
   setLeader(leader: NodeId | null): void {

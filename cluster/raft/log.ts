@@ -53,19 +53,19 @@ export class RaftLog {
   }
 
   get lastTerm(): number {
-    const last = this.#entries[this.#entries.length - 1];
+    const last = this.#entries.at(-1);
     return last === undefined ? this.#baseTerm : last.term;
   }
 
   /** The term at an index from baseIndex to lastIndex, or null beyond them. */
   termAt(index: number): number | null {
-    if (index === this.#baseIndex) return this.#baseTerm;
+    if (index <= this.#baseIndex) return index === this.#baseIndex ? this.#baseTerm : null;
     const entry = this.#entries[index - this.#baseIndex - 1];
     return entry === undefined ? null : entry.term;
   }
 
   entryAt(index: number): Entry | null {
-    return this.#entries[index - this.#baseIndex - 1] ?? null;
+    return index > this.#baseIndex ? (this.#entries[index - this.#baseIndex - 1] ?? null) : null;
   }
 
   /** Adds entries at the end. Throws RangeError unless they continue the log without a gap. */

@@ -56,9 +56,7 @@ export class Progress {
     if (index <= this.match) return false;
     this.match = index;
     if (this.next <= index) this.next = index + 1;
-    let done = 0;
-    while (done < this.#inflight.length && (this.#inflight[done] as number) <= index) done++;
-    if (done > 0) this.#inflight.splice(0, done);
+    while (this.#inflight.length > 0 && (this.#inflight[0] as number) <= index) this.#inflight.shift();
     return true;
   }
 

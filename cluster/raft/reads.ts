@@ -153,6 +153,7 @@ export class ForwardedReads {
 
   /** The leader is lost: returns all reads. */
   close(): readonly number[] {
+    if (this.#size === 0) return [];
     const left = [...this.#asked.values()].flatMap((asked) => asked.contexts).concat(this.#waiting);
     this.#asked.clear();
     this.#waiting = [];

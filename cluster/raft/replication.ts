@@ -27,12 +27,16 @@ export function flush(core: Core): void {
 }
 
 function sendAll(core: Core): void {
-  const broadcast = beginRound(core, hasNewEntries(core));
+  const broadcast = beginRound(core, core.reads.waiting.length > 0 && hasNewEntries(core));
   const shared: SharedRun = { from: 0, to: 0, entries: [] };
+  // What reaches every follower does a heartbeat's job, unless a lease needs a new round or a follower a retry.
+  let replacesHeartbeat = broadcast || core.rules.readMode(core.options.reads) !== 'lease';
   for (const [node, progress] of core.progress) {
     if (core.heartbeatDue) retryLost(core, progress);
-    sendTo(core, node, progress, broadcast, shared);
+    const sent = sendTo(core, node, progress, broadcast, shared);
+    replacesHeartbeat &&= sent && progress.state === 'replicate';
   }
+  if (replacesHeartbeat) core.heartbeatElapsed = 0;
   core.heartbeatDue = false;
 }
 
@@ -74,8 +78,9 @@ function place(core: Core, from: NodeId, request: Append, prevIndex: number, rec
   const entries = rules.placedEntries(received, log.lastIndex);
   const cut = rules.truncateAt(firstConflict(core, entries), prevIndex, lastNew, log.lastIndex);
   if (cut !== null && cut <= log.lastIndex) core.truncateFrom(cut);
-  const missing = entries.findIndex((entry) => entry.index > log.lastIndex);
-  if (missing >= 0) core.append(missing === 0 ? entries : entries.slice(missing));
+  let missing = 0;
+  while (missing < entries.length && (entries[missing] as Entry).index <= log.lastIndex) missing++;
+  if (missing < entries.length) core.append(missing === 0 ? entries : entries.slice(missing));
   core.commit = Math.max(core.commit, rules.followerCommit(request.commit, lastNew, log.lastIndex));
   core.promise(from, {
     type: 'append-reply',

@@ -49,8 +49,8 @@ export function sendHeartbeat(core: Core, node: NodeId, progress: Progress): voi
   sendAppend(core, node, progress, prevIndex, NO_ENTRIES);
 }
 
-/** Sends all that a follower needs now and its window allows; at least a heartbeat if `heartbeat`. */
-export function sendTo(core: Core, node: NodeId, progress: Progress, heartbeat: boolean, shared: SharedRun): void {
+/** Sends all that a follower needs now and its window allows; at least a heartbeat if `heartbeat`. True if an AppendEntries left. */
+export function sendTo(core: Core, node: NodeId, progress: Progress, heartbeat: boolean, shared: SharedRun): boolean {
   if (progress.state !== 'snapshot' && progress.next <= core.log.baseIndex) beginSnapshot(core, progress);
   let sent = false;
   if (progress.state === 'snapshot') sendChunk(core, node, progress);
@@ -58,6 +58,7 @@ export function sendTo(core: Core, node: NodeId, progress: Progress, heartbeat: 
   else if (progress.state === 'replicate') sent = sendPipelined(core, node, progress, shared);
   else sent = sendProbe(core, node, progress, heartbeat, shared);
   if (heartbeat && !sent) sendHeartbeat(core, node, progress);
+  return heartbeat || sent;
 }
 
 function sendPipelined(core: Core, node: NodeId, progress: Progress, shared: SharedRun): boolean {

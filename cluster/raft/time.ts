@@ -18,7 +18,7 @@ export function passTicks(core: Core, count: number): void {
   if (core.role === 'leader') passLeaderTicks(core, count);
   else {
     tickElection(core);
-    tickReads(core, count);
+    if (core.forwarded.size > 0) tickReads(core, count);
   }
 }
 

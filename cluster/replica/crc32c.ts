@@ -6,7 +6,7 @@
 const POLYNOMIAL_REFLECTED = 0x82f63b78;
 
 /** Table k holds, for each byte, its remainder after k further zero bytes. */
-const TABLES = makeTables();
+const [t0, t1, t2, t3] = makeTables();
 
 function makeTables(): readonly [Int32Array, Int32Array, Int32Array, Int32Array] {
   const first = new Int32Array(256);
@@ -26,7 +26,6 @@ function makeTables(): readonly [Int32Array, Int32Array, Int32Array, Int32Array]
 
 /** The checksum of bytes from..to (not included), as an unsigned 32-bit number. */
 export function crc32c(bytes: Uint8Array, from = 0, to = bytes.length): number {
-  const [t0, t1, t2, t3] = TABLES;
   let crc = -1;
   let at = from;
   for (const end = to - 3; at < end; at += 4) {

@@ -62,13 +62,13 @@ export function entryRecord(entry: Entry): string {
 }
 
 const encoder = new TextEncoder();
+const decoder = new TextDecoder();
 
 /** Frames records as the batch of this number. */
 export function encodeBatch(number: number, records: string): Uint8Array {
-  const batch = new Uint8Array(HEADER_BYTES + records.length * 3);
-  const end = HEADER_BYTES + encoder.encodeInto(records, batch.subarray(HEADER_BYTES)).written;
-  writeHeader(batch, number, end);
-  return batch.slice(0, end);
+  const batch = encoder.encode(' '.repeat(HEADER_BYTES) + records);
+  writeHeader(batch, number, batch.length);
+  return batch;
 }
 
 /** Writes the header of a batch whose records lie from HEADER_BYTES to `end`. */
@@ -147,7 +147,7 @@ export function judgeBatch(bytes: Uint8Array, at: number, expected: number | nul
   const end = from + header.length;
   if (end > bytes.length) return { kind: 'torn', reason: `batch ${header.number} is cut short` };
   if (crc32c(bytes, from, end) === header.crc) {
-    return { kind: 'batch', number: header.number, records: new TextDecoder().decode(bytes.subarray(from, end)), end };
+    return { kind: 'batch', number: header.number, records: decoder.decode(bytes.subarray(from, end)), end };
   }
   if (end < bytes.length) {
     return { kind: 'corrupt', reason: `batch ${header.number} fails its checksum, and a later one follows` };

@@ -99,7 +99,7 @@ export class Replica {
     this.#machine = new KvMachine(this.#rules);
     this.#applied = base.index > 0 ? base : { ...base, membership: { ...base.membership, voters: options.founders } };
     this.#raft = this.#startCore(recovered, rules.raft);
-    this.#answers = new Answers(host, () => this.#raft.status().leader);
+    this.#answers = new Answers(host, () => this.#raft.inspect().leader);
     const patience = PATIENCE_ELECTIONS * options.electionTicks;
     this.#commands = new Commands(this.#answers, this.#machine, this.#rules);
     this.#reads = new ReadRounds(this.#answers, this.#machine, patience);
@@ -440,7 +440,12 @@ export class Replica {
       done(durableIndex);
       return;
     }
-    const snapshot = { ...meta, data: this.#machine.serialize() };
+    const snapshot = {
+      index: meta.index,
+      term: meta.term,
+      membership: meta.membership,
+      data: this.#machine.serialize(),
+    };
     if (!this.#rules.logAwaitsSnapshot) this.#wal.compact(meta);
     this.#snapshots.write(snapshot, (written) => {
       if (this.#state === 'halted') return;

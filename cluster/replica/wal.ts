@@ -136,7 +136,7 @@ export class Wal {
       if (kept !== this.#entries.length) this.#entries.length = kept;
       for (const entry of entries) this.#entries.push(entry);
       this.#unwrittenFrom = Math.min(this.#unwrittenFrom, first.index);
-      const lastWritten = this.#lastBatch[this.#lastBatch.length - 1];
+      const lastWritten = this.#lastBatch.at(-1);
       if (lastWritten !== undefined && lastWritten.index >= first.index)
         this.#lastBatch = this.#lastBatch.filter((entry) => entry.index < first.index);
     }
@@ -186,13 +186,14 @@ export class Wal {
 
   #appendUnwritten(): void {
     const fresh = this.#entries.slice(this.#unwrittenFrom - this.#base.index - 1);
-    const [first = [], ...more] = this.#rules.entryBatches(this.#lastBatch, fresh);
+    const batches = this.#rules.entryBatches(this.#lastBatch, fresh);
+    const more = batches.length > 1;
     const hardState = this.#hardStateUnwritten ? hardStateRecord(this.#hardState) : '';
     this.#unwrittenFrom = this.lastIndex + 1;
     this.#hardStateUnwritten = false;
     this.#lastBatch = fresh;
-    this.#split = more;
-    this.#append(hardState, first, more.length > 0);
+    if (more) this.#split = batches.slice(1);
+    this.#append(hardState, batches[0] ?? NOTHING, more);
   }
 
   #append(hardState: string, entries: readonly Entry[], more: boolean): void {
@@ -249,7 +250,7 @@ export class Wal {
   }
 
   #described(): DurableLog {
-    const last = this.#entries[this.#entries.length - 1] ?? this.#base;
+    const last = this.#entries.at(-1) ?? this.#base;
     return { hardState: this.#hardState, baseIndex: this.#base.index, lastIndex: last.index, lastTerm: last.term };
   }
 }

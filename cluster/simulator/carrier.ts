@@ -32,8 +32,8 @@ export class Carrier {
   private readonly core: Core;
   private readonly links: SimulatedLink[] = [];
   private messages = 0;
-  /** By node: the last replies it got, by type and sender. */
-  private readonly replies: readonly Map<string, Message[]>[];
+  /** By receiver and sender: the replies that arrived, by type. */
+  private readonly replies: readonly (readonly Map<string, Message[]>[])[];
   private readonly replyDraw: Draw;
   private repeated = 0;
 
@@ -41,7 +41,7 @@ export class Carrier {
     this.core = core;
     for (const from of core.nodes)
       for (const to of core.nodes) this.links.push(new SimulatedLink(from.id, to.id, core.seed));
-    this.replies = core.nodes.map(() => new Map());
+    this.replies = core.nodes.map(() => core.nodes.map(() => new Map()));
     this.replyDraw = draws(core.seed, 'simulator.old replies');
   }
 
@@ -103,12 +103,13 @@ export class Carrier {
     const { core } = this;
     const { oldRepliesPpm, latencyNs } = core.network;
     if (oldRepliesPpm === 0) return;
-    for (const replies of (this.replies[node.index] as Map<string, Message[]>).values())
-      for (const reply of replies) {
-        const which = this.repeated++;
-        if (chance(this.replyDraw(which, 0), oldRepliesPpm))
-          this.repeat(node, reply, OLD_REPLY_LATENCIES * latencyNs.max);
-      }
+    for (const other of core.nodes)
+      for (const replies of this.repliesTo(node, other).values())
+        for (const reply of replies) {
+          const which = this.repeated++;
+          if (chance(this.replyDraw(which, 0), oldRepliesPpm))
+            this.repeat(node, reply, OLD_REPLY_LATENCIES * latencyNs.max);
+        }
   }
 
   /** A node sends a request: an earlier reply to one of its type may arrive before that to this one. */
@@ -116,24 +117,36 @@ export class Carrier {
     const { oldRepliesPpm, latencyNs } = this.core.network;
     const which = this.repeated++;
     if (!chance(this.replyDraw(which, 0), oldRepliesPpm / REQUESTS_SPARED)) return;
-    const replies = (this.replies[node.index] as Map<string, Message[]>).get(`${request.type}-reply ${other.index}`);
+    const replies = this.repliesTo(node, other).get(`${request.type}-reply`);
     const reply = replies?.[below(this.replyDraw(which, 2), replies.length)];
     if (reply !== undefined) this.repeat(node, reply, latencyNs.max);
   }
 
   private repeat(node: SimulatedNode, reply: Message, withinNs: number): void {
     const { core } = this;
-    const { link } = reply;
+    const { link, from, number, frame, sentAt, id } = reply;
     link.inFlight++;
     link.duplicated++;
     core.reached('old-reply-again');
     const delay = within({ min: 0, max: withinNs }, this.replyDraw(this.repeated, 1));
-    core.heap.push(core.now + delay, EVENT.message, node.index, { ...reply, connection: link.connection });
+    core.heap.push(core.now + delay, EVENT.message, node.index, {
+      link,
+      from,
+      number,
+      connection: link.connection,
+      frame,
+      sentAt,
+      id,
+    });
+  }
+
+  private repliesTo(node: SimulatedNode, from: SimulatedNode): Map<string, Message[]> {
+    return this.replies[node.index]?.[from.index] as Map<string, Message[]>;
   }
 
   private remember(node: SimulatedNode, message: Message): void {
-    const replies = this.replies[node.index] as Map<string, Message[]>;
-    const kind = `${message.frame.type} ${message.from.index}`;
+    const replies = this.repliesTo(node, message.from);
+    const kind = message.frame.type;
     const kept = replies.get(kind);
     if (kept === undefined) replies.set(kind, [message]);
     else if (!kept.some(({ id }) => id === message.id)) {

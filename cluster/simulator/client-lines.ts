@@ -62,7 +62,8 @@ export class ClientLines {
   arrived(open: OpenRequest): void {
     if (open.settled) return;
     const response = open.response as ClientResponse;
-    this.core.handling(EVENT.response, open.node.index, digestOfData(response));
+    const gist = response.ok ? 'result' in response && response.result : response.error;
+    this.core.handling(EVENT.response, open.node.index, response.id ^ digestOfData(gist));
     settle(open, { kind: 'response', response });
   }
 

@@ -51,6 +51,7 @@ export class Conditions {
 }
 
 function isClear(rule: LinkRule): boolean {
+  if (rule === CLEAR_LINK) return true;
   for (const name of Object.keys(CLEAR_LINK) as (keyof LinkRule)[]) if (rule[name] !== CLEAR_LINK[name]) return false;
   return true;
 }

@@ -55,8 +55,8 @@ export class Core {
   /** What is done to nodes and links at present. */
   readonly conditions: Conditions;
   readonly watch: Watch | null;
-  /** Called after the next event in which a node reported a status. */
-  reportWaiters: (() => void)[] = [];
+  /** Called after the next event in which a node becomes leader. */
+  electionWaiters: (() => void)[] = [];
   private readonly byId = new Map<NodeId, SimulatedNode>();
 
   constructor(options: SimulatorOptions, observer: SimulatedObserver, parts: SimulatorParts) {

@@ -98,8 +98,9 @@ export class NodeLifecycle implements Surroundings {
     const digest = digestOfName(status.role) ^ status.term;
     this.core.traced(EVENT.status, node.index, digest, `${status.role} of term ${status.term}`);
     const { leader, voters, learners } = status;
-    this.core.report(node, 'status', { leader, voters: [...voters], learners: [...learners] });
-    for (const waiter of this.core.reportWaiters.splice(0)) this.core.after(0, waiter);
+    this.core.report(node, 'status', { leader, voters, learners });
+    if (status.role === 'leader' && was !== 'leader')
+      for (const waiter of this.core.electionWaiters.splice(0)) this.core.after(0, waiter);
   }
 
   mark(name: string): void {

@@ -15,6 +15,7 @@ import {
   type BitChoice,
   CAPABILITIES,
   type Capability,
+  CLEAR_LINK,
   type Clock,
   type ClockSetting,
   type DirectedLink,
@@ -147,8 +148,8 @@ export class SimulatedWorld implements ReplicaWorld {
     return { id, state: this.node(id).state };
   }
 
-  whenReported(fire: () => void): void {
-    this.core.reportWaiters.push(fire);
+  whenElected(fire: () => void): void {
+    this.core.electionWaiters.push(fire);
   }
 
   status(id: NodeId): ReplicaStatus | null {
@@ -166,7 +167,12 @@ export class SimulatedWorld implements ReplicaWorld {
     for (const { from, to, rule } of rules) {
       this.carrier.link(this.node(from), this.node(to)).setRule(rule);
       this.core.conditions.linkTouched(this.node(from).index, this.node(to).index, rule, this.now);
-      this.core.traced(EVENT.links, this.node(from).index, digestOfName(to) ^ digestOfData(rule), to);
+      this.core.traced(
+        EVENT.links,
+        this.node(from).index,
+        digestOfName(to) ^ (rule === CLEAR_LINK ? 0 : digestOfData(rule)),
+        to,
+      );
     }
     this.core.after(0, done);
   }
