@@ -21,10 +21,10 @@ import { type Provenance, type TrialData, trialOfHistory } from '../reports/tria
 import { capital } from '../reports/wording.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { CHECK_MEMORY_MB, CHECK_TIME_MS, checkCommandLine } from '../trial/check-command-line.ts';
+import { isFileName } from '../trial/file-name.ts';
 import { saidOf } from '../trial/history-reading.ts';
 import { InputError, unknownName } from '../trial/input-error.ts';
 import { provenance } from '../trial/provenance.ts';
-import { giveFiles } from '../trial/user-files.ts';
 import { unwritable, writeWhole } from '../trial/write-file.ts';
 import { columnsFlag, jsonFlag, positiveDurationFlag, positiveFlag } from './flags.ts';
 import { complain, print, printJson, say } from './print.ts';
@@ -110,7 +110,8 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
 }
 
 async function check(files: readonly string[], flags: CheckFlags): Promise<number> {
-  await giveFiles({ model: flags.model });
+  // Loading users' files brings in every system and schema, which takes longer than most checks.
+  if (isFileName(flags.model)) await (await import('../trial/user-files.ts')).giveFiles({ model: flags.model });
   const models = ['auto', ...modelNames()];
   const formats = ['auto', ...FORMATS.map(({ name }) => name)];
   const model = MODEL_ALIASES[flags.model] ?? flags.model;

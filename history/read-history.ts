@@ -1,7 +1,7 @@
 /** Reads a history from a file or stream: unpacks and decodes it, and finds its operations as it comes. */
 
 import { isUtf8 } from 'node:buffer';
-import { createReadStream } from 'node:fs';
+import { createReadStream, readFileSync, statSync } from 'node:fs';
 import { pipeline, type Readable } from 'node:stream';
 import { TextDecoder } from 'node:util';
 import { createGunzip } from 'node:zlib';
@@ -29,6 +29,8 @@ export interface ReadHistory {
   readonly lineOf: (index: number) => number | null;
 }
 
+type Chunks = AsyncIterable<Buffer | string>;
+
 const CHUNK_BYTES = 1 << 20;
 /** A gzip file may unpack to no more than this. */
 const UNPACKED_BYTES_MAX = 16 * 2 ** 30;
@@ -39,8 +41,10 @@ const UNPACKED_BYTES_MAX = 16 * 2 ** 30;
  */
 export async function readHistory(source: string | Readable, options: ReadHistoryOptions = {}): Promise<ReadHistory> {
   const wanted = formatNamed(options.format ?? 'auto');
-  const stream = typeof source === 'string' ? createReadStream(source, { highWaterMark: CHUNK_BYTES }) : source;
+  let stream: Readable | undefined;
   try {
+    if (typeof source === 'string' && isSmallFile(source)) return await parse(atOnce(source), wanted, options);
+    stream = typeof source === 'string' ? createReadStream(source, { highWaterMark: CHUNK_BYTES }) : source;
     return await parse(stream, wanted, options);
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code ?? '';
@@ -54,8 +58,18 @@ export async function readHistory(source: string | Readable, options: ReadHistor
         : new HistoryError(where + message);
     throw Object.assign(told, { line });
   } finally {
-    stream.destroy();
+    stream?.destroy();
   }
+}
+
+/** For a small file, setting up a stream takes longer than reading it. */
+function isSmallFile(path: string): boolean {
+  const stats = statSync(path);
+  return stats.isFile() && stats.size <= CHUNK_BYTES;
+}
+
+async function* atOnce(path: string): Chunks {
+  yield readFileSync(path);
 }
 
 function systemMessage(code: string, error: Error): string {
@@ -77,7 +91,7 @@ const ALIKE = /^(?:jepsen-edn|knossos-edn|porcupine-kv)$/;
 /** An empty file of a known format is a history without operations. */
 const NOTHING: ParsedHistory = { operations: [], notes: [], lineOf: () => null };
 
-async function parse(stream: Readable, wanted: string | null, options: ReadHistoryOptions): Promise<ReadHistory> {
+async function parse(stream: Chunks, wanted: string | null, options: ReadHistoryOptions): Promise<ReadHistory> {
   const finder = new EventFinder(options);
   let head = Buffer.alloc(0);
   for await (const piece of decoded(await unpacked(stream))) {
@@ -155,8 +169,8 @@ function unrecognised(head: Buffer, signs: SignsOfHistory): HistoryError {
 }
 
 /** Unpacks gzip, recognised by its first two bytes. */
-async function unpacked(stream: Readable): Promise<AsyncIterable<Buffer>> {
-  const chunks = (stream as AsyncIterable<Buffer | string>)[Symbol.asyncIterator]();
+async function unpacked(stream: Chunks): Promise<AsyncIterable<Buffer>> {
+  const chunks = stream[Symbol.asyncIterator]();
   const first = await chunks.next();
   const bytes = first.done === true ? Buffer.alloc(0) : Buffer.from(first.value);
   async function* all(): AsyncGenerator<Buffer> {

@@ -33,7 +33,7 @@ const EXPECTED = 'expected an event like {:process 0, :type :invoke, :f :read, :
 /** An object's first name, and the colon after it: a keyword of EDN has its first letter right behind. */
 const JSON_OBJECT = /^\{\s*"(?:[^"\\]|\\.)*"\s*:(?!(?!true|false|null)[a-zA-Z])/;
 /** The type of an event, before any map within it. */
-const TYPED = /^[^{]*\{?[^{]*[:"]type"?\s*:?\s*[:"]+(?:invoke|ok|fail|info)\b/;
+const TYPED = /^(?:[^{]*\{)?[^{]*[:"]type"?\s*:?\s*[:"]+(?:invoke|ok|fail|info)\b/;
 /** Names of a list of events within a map. */
 const LIST = /^(?:history|operations|ops|events|entries|records|calls|log)$/;
 const ROW_AS_VECTOR = /^[[(]\s*(?:"[^"]*"|[\w:-]+)[\s,]+:(?:invoke|ok|fail|info)[\s,]/;
@@ -293,7 +293,8 @@ export class EventFinder {
 
   #line(given: string, line: number): void {
     const bare = given.includes('\x1b') ? stripVTControlCharacters(given) : given;
-    const text = PYTHON.test(bare) ? fromPython(bare) : GO.test(bare) ? fromGo(bare) : bare;
+    const brace = bare.includes('{');
+    const text = !brace ? bare : PYTHON.test(bare) ? fromPython(bare) : GO.test(bare) ? fromGo(bare) : bare;
     if (this.#builder.count > 0 && REPORT.test(text)) {
       this.#reportOn = line;
       return;
@@ -301,7 +302,8 @@ export class EventFinder {
     if (this.#builder.count === 0) this.signs.see(text);
     this.#unlessOther(() => {
       // A log may print its events as maps.
-      const map = TYPED.test(text) || this.#names.makeRecords(jsonNames(text)) ? text.slice(text.indexOf('{')) : '';
+      const map =
+        brace && (TYPED.test(text) || this.#names.makeRecords(jsonNames(text))) ? text.slice(text.indexOf('{')) : '';
       if (map.startsWith('{')) {
         const reader = ValueReader.of(map);
         reader.json = JSON_OBJECT.test(map);

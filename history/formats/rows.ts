@@ -286,6 +286,9 @@ function cellValue(cell: string): Json {
 
 /** The EDN value at the start of the text, and what is left of it. What did not happen may carry anything. */
 function readValue(text: string, line: number, lenient: boolean): [Json, string] {
+  // Most values need no reader.
+  if (text === 'nil') return [null, ''];
+  if (/^(?:0|[1-9]\d{0,8})$/.test(text)) return [Number(text), ''];
   const reader = ValueReader.of(text);
   try {
     const value = reader.value(0);
