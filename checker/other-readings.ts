@@ -83,6 +83,7 @@ const quoted = (json: string): string => (/^[\w.-]+$/.test(json) ? json : `'${js
 function numbersForTexts(
   operations: readonly Operation[],
 ): { readonly operations: Operation[]; readonly number: string; readonly written: 'number' | 'text' } | null {
+  if (!operations.some(({ value, result }) => hasText(value) || hasText(result))) return null;
   const kinds = new Map<string, Set<string>>();
   const see = (value: Json, where: string): void => {
     if (Array.isArray(value)) for (const item of value as readonly Json[]) see(item, where);
@@ -109,6 +110,8 @@ function numbersForTexts(
         };
   return null;
 }
+
+const hasText = (value: Json): boolean => typeof value === 'string' || (Array.isArray(value) && value.some(hasText));
 
 function numeric(value: Json): Json {
   if (Array.isArray(value)) return (value as readonly Json[]).map(numeric);

@@ -1,7 +1,6 @@
 /** Counts of a history, for the verdict and for deciding whether it says anything. */
 
 import type { Operation } from '../history/operation.ts';
-import { keyTag } from './history-model.ts';
 
 export interface HistoryCounts {
   readonly operations: number;
@@ -14,37 +13,53 @@ export interface HistoryCounts {
 }
 
 export function countHistory(operations: readonly Operation[]): HistoryCounts {
-  const outcomes = { ok: 0, fail: 0, info: 0 };
-  const byKey = new Map<string, Operation[]>();
-  for (const operation of operations) {
-    outcomes[operation.outcome]++;
-    const tag = keyTag(operation.key);
-    const list = byKey.get(tag);
-    if (list === undefined) byKey.set(tag, [operation]);
-    else list.push(operation);
+  let [ok, fail] = [0, 0];
+  const byKey = new Map<string | null, Times>();
+  for (const { key, outcome, invokedAt, completedAt } of operations) {
+    let times = byKey.get(key);
+    if (times === undefined) {
+      times = { calls: [], returns: [] };
+      byKey.set(key, times);
+    }
+    if (outcome === 'fail') fail++;
+    if (outcome !== 'ok') continue;
+    ok++;
+    if (completedAt === null) continue;
+    times.calls.push(invokedAt);
+    times.returns.push(completedAt);
   }
   let overlappingPairs = 0;
-  for (const list of byKey.values()) overlappingPairs += overlaps(list);
-  return { operations: operations.length, ...outcomes, keys: byKey.size, overlappingPairs };
+  for (const times of byKey.values()) overlappingPairs += overlaps(times);
+  return {
+    operations: operations.length,
+    ok,
+    fail,
+    info: operations.length - ok - fail,
+    keys: byKey.size,
+    overlappingPairs,
+  };
+}
+
+interface Times {
+  readonly calls: number[];
+  readonly returns: number[];
 }
 
 /** Each invocation overlaps those invoked before it that were not completed yet. */
-function overlaps(operations: readonly Operation[]): number {
-  // Typed arrays sort a million numbers ten times as fast.
-  const calls = new Float64Array(operations.length);
-  const returns = new Float64Array(operations.length);
-  let completed = 0;
-  for (const { outcome, invokedAt, completedAt } of operations)
-    if (outcome === 'ok' && completedAt !== null) {
-      calls[completed] = invokedAt;
-      returns[completed++] = completedAt;
-    }
-  returns.subarray(0, completed).sort();
+function overlaps(times: Times): number {
+  const [calls, returns] = [sorted(times.calls), sorted(times.returns)];
   let pairs = 0;
   let returned = 0;
-  for (const [before, call] of calls.subarray(0, completed).sort().entries()) {
-    while (returned < completed && (returns[returned] ?? 0) < call) returned++;
+  for (let before = 0; before < calls.length; before++) {
+    while (returned < returns.length && (returns[returned] as number) < (calls[before] as number)) returned++;
     pairs += before - returned;
   }
   return pairs;
+}
+
+/** Calls are usually in order already. Typed arrays sort a million numbers ten times as fast as plain ones. */
+function sorted(times: readonly number[]): ArrayLike<number> {
+  for (let at = 1; at < times.length; at++)
+    if ((times[at] as number) < (times[at - 1] as number)) return new Float64Array(times).sort();
+  return times;
 }

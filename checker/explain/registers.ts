@@ -101,6 +101,17 @@ function latestBegun(calls: readonly Call[]): readonly Call[] {
   });
 }
 
+/** Writers in order of call, and the latest end among those up to each place. */
+function writeTimes(writers: readonly Call[]): {
+  readonly calls: readonly Call[];
+  readonly lastEnds: readonly number[];
+} {
+  const calls = writers.toSorted((a, b) => a.call - b.call);
+  const lastEnds: number[] = [];
+  for (const call of calls) lastEnds.push(Math.max(endOf(call), lastEnds.at(-1) ?? endOf(call)));
+  return { calls, lastEnds };
+}
+
 function* replacedValues(register: Register): Generator<Found> {
   const { part, initial, writers } = register;
   const valueAfter = (call: Call): Value | undefined => writtenBy(call, part.initial) ?? seenBy(call);
@@ -113,19 +124,26 @@ function* replacedValues(register: Register): Generator<Found> {
     const seen = seenBy(call);
     if (seen !== undefined && !firstSeen.has(identity(seen))) firstSeen.set(identity(seen), call);
   }
+  const timesOf = new Map([...writers].map(([value, calls]) => [value, writeTimes(calls)]));
   for (const read of ended) {
-    if (part.isOver()) return;
     const seen = seenBy(read);
     if (seen === undefined) continue;
     const value = identity(seen);
-    const sources = (writers.get(value) ?? []).filter((one) => one !== read && one.call <= endOf(read));
+    // Of a value that is written again and again, most reads are explained without going through its writers.
+    const { calls: begun, lastEnds } = timesOf.get(value) ?? { calls: [], lastEnds: [] };
+    const count = countWhile(begun, (one) => one.call <= endOf(read));
+    const newest = evidence.map(({ calls, latest }) => latest[countWhile(calls, (one) => endOf(one) < read.call) - 1]);
+    const others = newest.filter(
+      (one): one is Call => one !== undefined && identity(valueAfter(one) ?? null) !== value,
+    );
+    if (others.every((newer) => count > 1 && (lastEnds[count - 1] as number) >= newer.call)) continue;
+    if (part.isOver()) return;
+    const sources = begun.slice(0, count);
     // Of a value with one source, whoever saw it shows that it had been written by then.
     const shownBy = sources.length === 1 && value !== initial ? firstSeen.get(value) : undefined;
     const settled = (source: Call): Call =>
       shownBy !== undefined && shownBy !== read && endOf(shownBy) < endOf(source) ? shownBy : source;
-    for (const { calls, latest } of evidence) {
-      const newer = latest[endedBefore(calls, read.call) - 1];
-      if (newer === undefined || identity(valueAfter(newer) ?? null) === value) continue;
+    for (const newer of others) {
       if (!sources.every((source) => isBefore(settled(source), newer))) continue;
       const [source] = [...sources].sort((a, b) => endOf(settled(b)) - endOf(settled(a)));
       const proof = source === undefined ? [newer, read] : [source, settled(source), newer, read];
@@ -152,12 +170,12 @@ function replaced(
   return found('stale-read', { read: read.id, overwrittenBy: newer.id }, facts, proof);
 }
 
-/** How many of these, which are in order of their end, ended before the moment. */
-function endedBefore(calls: readonly Call[], moment: number): number {
+/** The length of the prefix for which `holds` is true, by binary search. */
+function countWhile(calls: readonly Call[], holds: (call: Call) => boolean): number {
   let [low, high] = [0, calls.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (endOf(calls[middle] as Call) < moment) low = middle + 1;
+    if (holds(calls[middle] as Call)) low = middle + 1;
     else high = middle;
   }
   return low;

@@ -72,3 +72,9 @@ test('where time runs out the limit is named as it was given', async () => {
   expect(verdict.reasons[0]).toContain(`out of time after ${1.2 * SLOW_LOOK_MS} ms; at the widest moment`);
   expect(verdict.keys[0]?.reason).toContain(`out of time after ${1.2 * SLOW_LOOK_MS} ms`);
 });
+
+test('a stale read among values that are written again and again is named within the time', async () => {
+  const operations = row('x', 20_000).map((one) => ({ ...one, f: one.f === 'enqueue' ? 'write' : 'read' }));
+  const { verdict } = await timed(numbered(operations), 2000);
+  expect(verdict.anomalies).toMatchObject([{ shape: 'stale-read', culprit: 19_999 }]);
+});

@@ -90,8 +90,9 @@ interface Part<I, O> extends Partition<I, O> {
   ms: number;
 }
 
-const partOf = <I, O>(partition: Partition<I, O>): Part<I, O> => ({
-  ...partition,
+const partOf = <I, O>({ key, operations }: Partition<I, O>): Part<I, O> => ({
+  key,
+  operations,
   result: null,
   timeline: null,
   found: null,

@@ -142,6 +142,9 @@ export interface Partition<Input, Output> {
 export const partitionBy =
   <Input, Output>(keyOf: (input: Input) => string) =>
   (operations: readonly CheckOperation<Input, Output>[]): readonly Partition<Input, Output>[] => {
+    const first = operations[0] && keyOf(operations[0].input);
+    if (first !== undefined && operations.every(({ input }) => keyOf(input) === first))
+      return [{ key: first, operations }];
     const byKey = new Map<string, CheckOperation<Input, Output>[]>();
     for (const operation of operations) {
       const key = keyOf(operation.input);

@@ -59,28 +59,20 @@ export const operationsFromEvents = <Input, Output>(
   return operations as CheckOperation<Input, Output>[];
 };
 
-/**
- * @returns whether the operations are in order of call
- * @throws HistoryError on a duplicate id, a time that is not a number, and a return before its call.
- */
-export const validateOperations = (operations: readonly CheckOperation<unknown, unknown>[]): boolean => {
+/** @throws HistoryError on a duplicate id, a time that is not a number, and a return before its call. */
+export const validateOperations = (operations: readonly CheckOperation<unknown, unknown>[]): void => {
   if (!Array.isArray(operations)) refuseOddOnes(operations);
   let ascending = true;
-  let inOrder = true;
   let previous = Number.NEGATIVE_INFINITY;
-  let previousCall = Number.NEGATIVE_INFINITY;
   for (let at = 0; at < operations.length; at++) {
     const operation = operations[at]!;
     const { id, call, return: end } = operation;
     if (!(id > previous)) ascending = false;
     previous = id;
-    if (call < previousCall) inOrder = false;
-    previousCall = call;
     if (!Number.isFinite(call) || (end !== null && !(end >= call && end < Number.POSITIVE_INFINITY)))
       throw new HistoryError(wrongTime(operation));
   }
   if (!ascending) validateIds(operations);
-  return inOrder;
 };
 
 const wrongTime = ({ id, call, return: end }: CheckOperation<unknown, unknown>): string => {

@@ -40,7 +40,7 @@ import { RegisterConfiguration } from './state.ts';
 import { openClasses } from './unreturned.ts';
 
 const POLL_EVERY_STEPS = 256;
-const INITIAL_FRAMES = 1024;
+const INITIAL_FRAMES = 128;
 
 export const registerSearch = (history: RegisterHistory): Search => new RegisterSearch(history);
 

@@ -41,7 +41,7 @@ export const searchScope = <S, I, O>(
   const able = optional.filter((one) => !model.observes?.(one.input, one.output));
   const operations = [...able, ...bound].sort((a, b) => a.call - b.call);
   const timeline = layOut(operations);
-  const flags = Uint8Array.from(operations, (one) => (isBound.has(one) ? 0 : 1));
+  const flags = new Uint8Array(operations.map((one) => (isBound.has(one) ? 0 : 1)));
   let steps = 0;
   for (const initial of states) {
     const relaxation = { optional: flags, initial, unlimited };
