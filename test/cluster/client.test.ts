@@ -9,7 +9,7 @@ function scripted(answers: (node: string, request: ClientRequest, call: number) 
   const queue: { at: number; fire: () => void }[] = [];
   let now = 0;
   let calls = 0;
-  const asked: { node: string; request: ClientRequest }[] = [];
+  const asked: { node: string; request: ClientRequest; at: number }[] = [];
   const clock: Clock = {
     now: () => now,
     after(delayNs, fire) {
@@ -19,7 +19,7 @@ function scripted(answers: (node: string, request: ClientRequest, call: number) 
     },
   };
   const request: ReplicaWorld['request'] = (node, asking, _timeoutNs, done) => {
-    asked.push({ node, request: asking });
+    asked.push({ node, request: asking, at: now });
     const result = answers(node, asking, calls++);
     clock.after(1_000_000, () => done(result));
   };
@@ -106,6 +106,12 @@ describe('a client of the cluster', () => {
       request.kind === 'open-session' ? ok(4) : call === 1 ? silence : error('bad-session', true),
     );
     expect(outcome.outcome).toBe('info');
+  });
+
+  it('asks less often the longer no node serves', () => {
+    const { asked } = outcomeOf(() => error('unavailable', true), { f: 'get', key: 'k' });
+    const pauses = asked.slice(1).map(({ at }, before) => at - asked[before]!.at);
+    expect(pauses.slice(0, 5).map((ns) => ns / 1_000_000)).toEqual([11, 11, 21, 21, 31]);
   });
 
   it('reads without a session, at its home first', () => {
