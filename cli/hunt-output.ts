@@ -73,7 +73,10 @@ export function asText(
   lines.push(
     `  outcomes ${violation} violation, ${broken} broken, ${unknown} unknown, ${vacuous} vacuous, ${pass} pass`,
   );
-  const known = Object.keys({ ...RAFT_MARKS, ...REPLICA_MARKS, ...WORLD_MARKS });
+  // Only a planted bug cuts off a corrupt tail.
+  const known = Object.keys({ ...RAFT_MARKS, ...REPLICA_MARKS, ...WORLD_MARKS }).filter(
+    (name) => name !== 'corrupt-tail',
+  );
   const missing = known.filter((name) => !result.marks.has(name));
   // After a find the hunt was over: what else it would have reached says nothing.
   if (flags.system === undefined && (result.finds.length === 0 || flags.keepGoing))
