@@ -177,11 +177,15 @@ export class Wal {
     this.#split = [];
   }
 
+  get #hasUnwritten(): boolean {
+    return this.#unwrittenFrom <= this.lastIndex || this.#hardStateUnwritten;
+  }
+
   #flush(): void {
     if (this.#syncing || this.#held > 0) return;
     if (this.#newSegment) this.#beginSegment();
     else if (this.#split.length > 0) this.#append('', this.#split.shift() ?? [], this.#split.length > 0);
-    else if (this.#unwrittenFrom <= this.lastIndex || this.#hardStateUnwritten) this.#appendUnwritten();
+    else if (this.#hasUnwritten) this.#appendUnwritten();
   }
 
   #appendUnwritten(): void {
@@ -238,7 +242,8 @@ export class Wal {
       if (!more) {
         this.#durable = state;
         // What this sets free to be proposed joins what waits already: both are one next batch.
-        this.#onDurable(upTo);
+        // Batches taken during the sync that had nothing to write are durable with it: no later sync would report them.
+        this.#onDurable(this.#newSegment || this.#hasUnwritten ? upTo : this.#taken);
       }
       this.#flush();
     });

@@ -391,3 +391,13 @@ test('after a compaction only the newest segment and the snapshot are left', () 
     expect(bench.disk.list().length).toBe(2);
   }
 });
+
+test('a batch with nothing to write is durable as soon as the sync before it is done', () => {
+  const bench = new Bench();
+  bench.disk.finishAll();
+  bench.save({ term: 1, vote: 'n2', commit: 0 }, []);
+  bench.save(null, []);
+  expect(bench.durableBatch).toBe(0);
+  bench.disk.finishAll();
+  expect(bench.durableBatch).toBe(2);
+});
