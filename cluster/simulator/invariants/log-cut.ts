@@ -19,10 +19,15 @@ export function logCut(shared: Shared, _history: CommittedHistory, core: Core): 
   const threshold = replica.snapshotThresholdBytes;
   /** By node: since when its log is too long. */
   const since = shared.nodes.map(() => Number.POSITIVE_INFINITY);
+  /** By node: where its log began when it last applied entries. */
+  const bases = shared.nodes.map(() => 0);
   return {
     name: 'log cut',
     applied({ id, node, view, durable }) {
       const { index, files, diskFault } = node;
+      // A node that catches up twice has a long log both times, although it cut it in between.
+      if (durable.baseIndex > (bases[index] as number)) since[index] = Number.POSITIVE_INFINITY;
+      bases[index] = durable.baseIndex;
       const entries = view.applied - durable.baseIndex;
       const share = (entries * ENTRY_BYTES) / FACTOR;
       const isLong = share > threshold && share > files.lengths(SNAPSHOT_FILE).length;

@@ -65,7 +65,8 @@ export function voteReasons(shared: Shared, _history: CommittedHistory, core: Co
       heardAt[node.index] = isFresh ? NEVER : core.now;
     },
     hears({ node, view }, _from, { term }) {
-      if (term >= view.term) heardAt[node.index] = core.now;
+      // A node that starts for the first time ignores all messages until its disk holds its identity.
+      if (term >= view.term && node.hasReported) heardAt[node.index] = core.now;
     },
     heard(node, from, frame: PeerFrame) {
       const { view, term, vote } = node;
