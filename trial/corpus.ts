@@ -8,14 +8,13 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { InputError } from './input-error.ts';
-import { describeOracle, type Oracle, oracleOf, sameOracle } from './oracle.ts';
+import { NEARBY_SEEDS, nearbyFailure } from './nearby-failure.ts';
+import { describeOracle, type Oracle, oracleOf } from './oracle.ts';
 import { simulateTrial } from './simulate.ts';
 import { type CompleteSpec, parseSpec } from './spec.ts';
 import { writeWhole } from './write-file.ts';
 
 export const CORPUS_DIRECTORY = 'test/corpus';
-/** Seeds from the recorded one that are tried for a planted bug. */
-const SEEDS = 30;
 
 const entrySchema = z.strictObject({
   name: z.string(),
@@ -90,13 +89,6 @@ export async function checkEntry({ spec, oracle, name }: CorpusEntry): Promise<s
     const now = oracleOf(verdict);
     return now === null ? null : `${name} fails again: ${describeOracle(now)}`;
   }
-  // Shrinking kept only the operations that one order of events needed; another order may need the others.
-  for (const operations of new Set([spec.operations, null]))
-    for (let seed = spec.seed; seed < spec.seed + SEEDS; seed++) {
-      const { verdict } = await simulateTrial({ ...spec, seed, operations }, { details: false });
-      const now = oracleOf(verdict);
-      // An invariant may see the mistake before the harm that the entry was found by.
-      if (sameOracle(now, oracle) || now?.violation === 'invariant') return null;
-    }
-  return `${name} is not found any more: no seed from ${spec.seed} to ${spec.seed + SEEDS - 1} fails by ${describeOracle(oracle)} or an invariant`;
+  if ((await nearbyFailure(spec, oracle)) !== null) return null;
+  return `${name} is not found any more: no seed from ${spec.seed} to ${spec.seed + NEARBY_SEEDS - 1} fails by ${describeOracle(oracle)} or an invariant`;
 }

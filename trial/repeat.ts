@@ -8,6 +8,7 @@ import type { TrialRow } from '../history/stored-trial.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { historySourceOf } from './history-source.ts';
 import { InputError } from './input-error.ts';
+import { nearbyFailure } from './nearby-failure.ts';
 import { describeOracle, type Oracle, oracleOf, sameOracle } from './oracle.ts';
 import { isThisCode, provenance } from './provenance.ts';
 import { runTrial, type TrialResult } from './run.ts';
@@ -85,6 +86,9 @@ export interface RepeatOptions {
   readonly onTry?: (so: { readonly tries: number; readonly same: number }) => void;
 }
 
+/** How long other seeds are tried for a failure that changed code no longer shows with the recorded one. */
+const NEARBY_MS = 10_000;
+
 /** Runs a spec `tries` times, each stored. `oracle` is what the recorded trial failed by, or null. */
 export async function repeat(
   store: Store,
@@ -100,7 +104,14 @@ export async function repeat(
   let sameTrace: boolean | null = null;
   for (let attempt = 0; attempt < options.tries && !signal?.aborted; attempt++) {
     const origin = { repeatOf: options.of };
-    const trial = await runTrial({ ...spec, schedule, faults }, { store, origin, ...(signal && { signal }) });
+    const run = (one: CompleteSpec) => runTrial(one, { store, origin, ...(signal && { signal }) });
+    let trial = await run({ ...spec, schedule, faults });
+    const isShifted = spec.world === 'simulator' && without.length === 0 && trial.traceHash !== options.traceHash;
+    if (isShifted && oracle !== null && ['pass', 'vacuous'].includes(trial.verdict.outcome)) {
+      const until = performance.now() + NEARBY_MS;
+      const nearby = await nearbyFailure(spec, oracle, () => signal?.aborted || performance.now() > until);
+      if (nearby !== null) trial = await run(nearby);
+    }
     // A trial that was cut short tells nothing of the recorded one.
     if (trial.interrupted) break;
     trials.push(trial);
