@@ -8,6 +8,8 @@ import type { CheckOperation } from '../src/operation.ts';
 import { textbookSearch } from '../src/textbook-search.ts';
 import { layOut } from '../src/timeline.ts';
 import { randomHistory } from './histories.ts';
+import { longerHistory } from './longer-histories.ts';
+import { LONGER_CASES } from './longer-subjects.ts';
 import { counterSubject } from './subjects.ts';
 
 const HISTORIES = 400;
@@ -81,6 +83,13 @@ describe('an answer that nothing accounts for', () => {
       confirmedBy: 'enumeration',
       stuckAt: 1500,
     });
+  });
+
+  it.each(['queue', 'stack'])('decides a %s of unique values in which many takes never returned', (name) => {
+    const { subject } = LONGER_CASES[`${name}, unique values`]!;
+    const { operations } = longerHistory(subject, { operations: 1000, clients: 7 }, 13);
+    const [part] = check(subject.model, operations, { stepsMax: 100_000 }).partitions;
+    expect(part!.violation).toMatchObject({ confirmedBy: 'enumeration' });
   });
 
   it('of a set that is read as a whole is a core of its own, however many were adding what else it found', () => {

@@ -67,7 +67,9 @@ describe('a few values of a container', () => {
         const focus = subject.model.focus!(operations, 0, () => false, null);
         if (focus === null) continue;
         const isUnknown = operations.some(({ input, output }) => input.f === 'take' && output === undefined);
-        expect(focus.about === null, `seed ${seed}`).toBe(!isUnknown);
+        // A value found before its put says all by itself.
+        const isAlone = focus.operations.length === 1;
+        expect(focus.about === null, `seed ${seed}`).toBe(!isUnknown || isAlone);
         expect(isLegal(subject.model, focus.operations), `seed ${seed}`).toBe(false);
         const answers = new Map(operations.map(({ id, output }) => [id, output]));
         for (const { id, output } of focus.operations) expect(output, `seed ${seed}`).toBe(answers.get(id));

@@ -27,7 +27,7 @@ const STEPS_PER_OPERATION = 10;
  * @param operations in order of call
  * @param stuck position of an operation that has no place: values near it are looked at first
  * @param blamed some that have no order, whatever the others did: then it is their values; null if none are known
- * @returns null if there are no such values, or time has run out; without `blamed`, also if no value is put twice
+ * @returns null if there are no such values, or time has run out. If no value is put twice, it looks only for one found before its put.
  */
 export const projectValues = <I extends Step>(
   operations: Operations<I>,
@@ -43,7 +43,15 @@ export const projectValues = <I extends Step>(
     return { operations: ofValues(operations, values, chosen), about: null };
   }
   const puts = values.filter((_, at) => operations[at]!.input.f === 'put');
-  if (new Set(puts).size === puts.length) return null;
+  if (new Set(puts).size === puts.length) {
+    const putAt = new Map(
+      operations.flatMap(({ input, call }, at) => (input.f === 'put' ? [[values[at]!, call]] : [])),
+    );
+    const early = operations.find(
+      (one, at) => values[at]! >= 0 && one.return !== null && one.return < (putAt.get(values[at]!) ?? Infinity),
+    );
+    return early === undefined ? null : { operations: [early], about: null };
+  }
   for (const chosen of combinations(nearest(values, stuck))) {
     if (isOver()) return null;
     const part = ofValues(operations, values, new Set(chosen));

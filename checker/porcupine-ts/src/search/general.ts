@@ -19,10 +19,10 @@
 import type { Model } from '../model.ts';
 import type { Timeline } from '../timeline.ts';
 import {
+  type DeadEndCheck,
   FINE,
   lostBy,
   type OpenSlots,
-  type Outlook,
   type Relaxation,
   type Search,
   type SearchStatus,
@@ -51,9 +51,9 @@ export const generalSearch = <S, I, O>(
   model: Model<S, I, O>,
   timeline: Timeline<I, O>,
   relaxation: Relaxation<S> = {},
-  outlook: Outlook<S> | null = null,
+  deadEnds: DeadEndCheck<S> | null = null,
   method = 'just-in-time search',
-): Search => new GeneralSearch(model, timeline, relaxation, outlook, method);
+): Search => new GeneralSearch(model, timeline, relaxation, deadEnds, method);
 
 class GeneralSearch<S, I, O> implements Search, OpenSlots {
   readonly method: string;
@@ -63,7 +63,7 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
   readonly occupants: Int32Array;
   private readonly model: Model<S, I, O>;
   private readonly timeline: Timeline<I, O>;
-  private readonly outlook: Outlook<S> | null;
+  private readonly deadEnds: DeadEndCheck<S> | null;
   private readonly optional: Uint8Array | null;
   private readonly table: StepTable<S, I, O>;
   private readonly observer: Int32Array;
@@ -95,14 +95,14 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
     model: Model<S, I, O>,
     timeline: Timeline<I, O>,
     relaxation: Relaxation<S>,
-    outlook: Outlook<S> | null,
+    deadEnds: DeadEndCheck<S> | null,
     method: string,
   ) {
     const { operations, slotCount } = timeline;
     this.method = method;
     this.model = model;
     this.timeline = timeline;
-    this.outlook = outlook;
+    this.deadEnds = deadEnds;
     this.optional = relaxation.optional ?? null;
     this.table = new StepTable(model, timeline);
     this.observer = new Int32Array(operations.length);
@@ -287,7 +287,7 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
       return true;
     }
     const perRound = slotCount + 1;
-    const end = this.outlook?.lost === undefined ? perRound : 2 * perRound;
+    const end = this.deadEnds?.lost === undefined ? perRound : 2 * perRound;
     while (frames[at]! < end) {
       // Each candidate is compared with all that are open: where they are many, one choice takes long.
       this.untilPoll -= slotCount;
@@ -314,10 +314,10 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
 
   /** Linearizes the operation, unless nothing can come of it, a twin is better, or it is not the round for it. */
   private take(index: number, slot: number, next: number, isLastRound: boolean): boolean {
-    const { outlook, table } = this;
+    const { deadEnds, table } = this;
     this.linearize(index);
-    const obstacle = outlook === null ? FINE : outlook.of(table.stateOf(next), this.position, this);
-    const loses = obstacle < FINE && outlook?.lost !== undefined;
+    const obstacle = deadEnds === null ? FINE : deadEnds.of(table.stateOf(next), this.position, this);
+    const loses = obstacle < FINE && deadEnds?.lost !== undefined;
     if (obstacle > FINE || loses !== isLastRound || this.hasBetterTwin(index)) {
       if (obstacle > this.furthestEvent) this.furthestEvent = obstacle;
       this.trailLength--;
@@ -325,7 +325,7 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
       return false;
     }
     if (loses) this.furthestEvent = Math.max(this.furthestEvent, lostBy(obstacle));
-    this.moveTo(loses ? table.numberOf(outlook!.lost!) : next);
+    this.moveTo(loses ? table.numberOf(deadEnds!.lost!) : next);
     return true;
   }
 

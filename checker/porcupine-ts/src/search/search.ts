@@ -38,7 +38,7 @@ export interface OpenSlots {
 }
 
 /** Looks ahead from a configuration, for special kinds of history. */
-export interface Outlook<S> {
+export interface DeadEndCheck<S> {
   /**
    * FINE where nothing can be told; `lostBy(event)` where the state no longer matters, for what happens up to the event
    * shows that it is replaced before anybody sees it; else the event, a return, that the configuration can't get past.

@@ -14,7 +14,7 @@
 
 import type { Model, Value } from '../model.ts';
 import { generalSearch } from '../search/general.ts';
-import { FINE, lostBy, type OpenSlots, type Outlook, type Relaxation, type Search } from '../search/search.ts';
+import { type DeadEndCheck, FINE, lostBy, type OpenSlots, type Relaxation, type Search } from '../search/search.ts';
 import type { Timeline } from '../timeline.ts';
 import { isAt } from '../value.ts';
 
@@ -47,12 +47,12 @@ export const appendPath = <I, O>(
   };
   return (timeline, relaxation = {}) => {
     const isBlind = timeline.operations.every(({ input, output }) => growth.isBlind(input, output));
-    const outlook = new TargetOutlook(timeline, growth, relaxation.optional ?? null, isBlind);
-    return generalSearch(isBlind ? withLost : model, timeline, relaxation, outlook, 'append-only strings');
+    const deadEnds = new NextGetCheck(timeline, growth, relaxation.optional ?? null, isBlind);
+    return generalSearch(isBlind ? withLost : model, timeline, relaxation, deadEnds, 'append-only strings');
   };
 };
 
-class TargetOutlook<I, O> implements Outlook<Value> {
+class NextGetCheck<I, O> implements DeadEndCheck<Value> {
   readonly lost: Value | undefined;
   private readonly returns: Int32Array;
   private readonly slots: Int32Array;
