@@ -7,6 +7,8 @@ import { commonError } from '../history/common-error.ts';
 import type { Json, Operation } from '../history/operation.ts';
 import { observes, tellsOfState } from '../history/operation-names.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
+import { MODELS } from './models.ts';
+import { userModelFor } from './user-model.ts';
 import type { CheckStatistics } from './verdict.ts';
 
 /** Fewer operations that succeeded than this say nothing of a cluster. */
@@ -71,12 +73,13 @@ export function neverDoneReasons(operations: readonly Operation[]): string[] {
  * Why a history from elsewhere that has no violation says nothing: less is asked of it, as nobody knows how it came about. But one
  * answer at least must have been able to be wrong.
  */
-export function vacuousHistoryReasons(operations: readonly Operation[]): string[] {
+export function vacuousHistoryReasons(operations: readonly Operation[], model?: string): string[] {
   if (operations.length === 0) return ['the history has no operation'];
   const isBank = operations.some(({ f }) => f === 'transfer');
   if (!isBank && operations.some((one) => one.outcome === 'ok' && one.result !== null && tells(one))) return [];
   const ok = operations.filter(({ outcome }) => outcome === 'ok');
   if (ok.length === 0) return [`none of the ${operations.length} operations succeeded`];
+  if (!isBank && model !== undefined && modelNeedsAnswer(model, ok)) return [];
   const telling = ok.filter(tells);
   if (telling.length === 0)
     return [`none of the ${ok.length} operations that succeeded says what it found: no answer could have been wrong`];
@@ -87,6 +90,18 @@ export function vacuousHistoryReasons(operations: readonly Operation[]): string[
   );
   if (changed || telling.some(({ result }) => result !== null)) return [];
   return ['nothing was ever written, and nothing was found: no answer was put to the test'];
+}
+
+/** A model may have operations of any name. An answer that it rejects in its initial state depends on the state, and could have been wrong. */
+function modelNeedsAnswer(name: string, ok: readonly Operation[]): boolean {
+  const answered = ok.filter(({ f, result }) => result !== null && f !== 'txn');
+  const model = userModelFor(name, ok) ?? MODELS.find((one) => one.name === name);
+  if (model === undefined || answered.length === 0) return false;
+  const checked = model.checked(model.initial);
+  return answered.some((one) => {
+    const { input, output } = model.meaning(one);
+    return checked.step(checked.init(), input, output) === undefined;
+  });
 }
 
 function tells({ f, value, result }: Operation): boolean {

@@ -48,7 +48,7 @@ export async function check(
     : await recordedOperations(history);
   if (operations === null) throw new TypeError('check takes what record() returned, or a list of operations');
   const verdict = await judge(operations, { model: modelName(model), timeMs });
-  const vacuous = verdict.outcome === 'pass' ? vacuousHistoryReasons(operations) : [];
+  const vacuous = verdict.outcome === 'pass' ? vacuousHistoryReasons(operations, verdict.model) : [];
   const outcome = vacuous.length > 0 ? 'vacuous' : verdict.outcome;
   if (outcome === 'pass') return verdict;
   const judged: Verdict = { ...verdict, outcome, reasons: [...vacuous, ...verdict.reasons] };
