@@ -62,7 +62,7 @@ export function trialData(store: Store, id: string, bundle: string | null = null
     marks: trial.marks,
     repeat: repeatCommands(store, id, bundle),
     ...(source === null ? {} : asRead(source.notes)),
-    repeatIn: `the folder that contains ${bundle === null ? `${storeName(store)}/` : bundle}`,
+    repeatIn: `the folder that contains ${bundle === null ? `${storeName(store)}/` : `${bundle} (put it inside a project that has Ordeal installed)`}`,
   };
 }
 

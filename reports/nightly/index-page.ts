@@ -28,7 +28,7 @@ ${head(night, sentence)}
 ${failures(page)}
 ${notRun(night)}
 ${gone(page)}
-${items(night, 'canary', 'Known failures', 'Planted bugs, and systems that must fail: they test the checker. If one is missed, don’t trust a green night.')}
+${items(night, 'canary', 'Checks that must fail (canaries)', 'Planted bugs, and systems that must fail: they test the checker. If one is missed, don’t trust a green night.')}
 ${items(night, 'trial', 'Trials', 'Each links to its report.')}
 ${items(night, 'hunt', 'Hunt', 'Random simulated trials, for as long as time was left.')}
 ${items(night, 'corpus', 'Regressions', 'Failures found earlier. Fixed bugs must stay fixed, and planted bugs must still be caught.')}
@@ -54,7 +54,7 @@ function head(night: Night, sentence: string): Markup {
 
 function failures({ failures: all }: NightPage): Markup | null {
   if (all.length === 0) return null;
-  return html`<section id="failures" aria-labelledby="failures-title"><h2 id="failures-title">What failed</h2><p class="note">To run a failure again, go to the folder of this page and type the command below it. It needs the <code>bundles</code> folder beside this page.</p>${all.map(
+  return html`<section id="failures" aria-labelledby="failures-title"><h2 id="failures-title">What failed</h2><p class="note">To run a failure again, put the folder of this page inside a project that has Ordeal installed, go to that folder and type the failure’s command. It needs the <code>bundles</code> folder beside this page.</p>${all.map(
     ({ fingerprint, items: having, memory }) =>
       html`<article class="failure ${fingerprint.outcome}"><h3>${capital(failureTitle(fingerprint))}${memory.seenOn === 0 ? html` <span class="fresh">new</span>` : null}</h3>
 <p class="note">${outcomeBadge(fingerprint.outcome)} <span>${describeMemory(memory)}</span> <code>${fingerprint.id}</code></p>
@@ -167,5 +167,5 @@ function trends({ trends: all }: NightPage): Markup | null {
 }
 
 function again(night: Night): Markup {
-  return html`<section aria-labelledby="again-title"><h2 id="again-title">Run this night again</h2><p><code>${repeatOfNight(night)}</code></p><p>${night.commit === null ? 'Use the same code.' : 'Use the commit above.'} Simulated trials repeat exactly. Trials on real processes get the same faults at the same times but can end differently.</p></section>`;
+  return html`<section aria-labelledby="again-title"><h2 id="again-title">Run this night again</h2><p><code>${repeatOfNight(night)}</code></p><p>${night.commit === null ? 'Type this in the project in which the night ran.' : 'Type this in the project in which the night ran, at the commit above.'} Simulated trials repeat exactly. Trials on real processes get the same faults at the same times but can end differently.</p></section>`;
 }

@@ -43,7 +43,7 @@ export function sentenceOfNight(night: Night): string {
   const missed = items.filter((item) => item.kind === 'canary' && item.outcome === 'broken').length;
   const found = [
     ...(tally.violation > 0 ? [plural(tally.violation, 'violation')] : []),
-    ...(missed > 0 ? [`${plural(missed, 'known failure')} not caught, so don’t trust a pass`] : []),
+    ...(missed > 0 ? [`${plural(missed, 'expected failure')} not caught, so don’t trust a pass`] : []),
     ...(tally.broken > missed ? [`${tally.broken - missed} broken`] : []),
     ...(tally.unknown > 0 ? [`${tally.unknown} undecided`] : []),
     ...(tally.vacuous > 0 ? [`${tally.vacuous} inconclusive`] : []),

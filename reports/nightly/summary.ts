@@ -100,13 +100,14 @@ function notRun({ night }: NightPage): string {
 
 function canaries({ night }: NightPage): string {
   const items = night.items.filter(({ kind }) => kind === 'canary');
-  if (items.length === 0) return '### Known failures\n\nNone were run, so nothing shows that the checker works.';
+  if (items.length === 0)
+    return '### Checks that must fail (canaries)\n\nNone were run, so nothing shows that the checker works.';
   const lines = items.map((item) => {
     const mark = outcomeOfItem(item) === 'pass' ? 'caught' : `**${item.outcome ?? 'not run'}**`;
     const shard = item.shard === null ? '' : ` (shard ${item.shard})`;
     return `| ${escapeMarkdown(item.id.replace(/^canary\//, ''))}${shard} | ${mark} | ${item.measures.detectedMs === null ? '–' : duration(item.measures.detectedMs * 1e6)} |`;
   });
-  return ['### Known failures', '', '| known failure | | after |', '|---|---|---:|', ...lines].join('\n');
+  return ['### Checks that must fail (canaries)', '', '| canary | | after |', '|---|---|---:|', ...lines].join('\n');
 }
 
 function trends({ trends: all }: NightPage): string {
@@ -145,6 +146,6 @@ function foot({ night }: NightPage): string {
   const bugs = night.bugs.length === 0 ? '' : `, with the bug ${night.bugs.join(' and ')} planted everywhere`;
   const text =
     `Plan ${night.plan} of ${night.date}${bugs}; commit ${night.commit ?? 'unknown'}; took ${took} of ` +
-    `${duration(night.budgetMs * 1e6)}; exit code ${exitCodeOfNight(night)}. The same plan again:`;
+    `${duration(night.budgetMs * 1e6)}; exit code ${exitCodeOfNight(night)}. The same plan again, in the project in which it ran:`;
   return `${escapeMarkdown(text)} \`${repeatOfNight(night)}\``;
 }

@@ -76,7 +76,9 @@ export function goneSince(night: Night, earlier: readonly Night[], nights = MEMO
 
 /** What a fingerprint is made of, without the outcome that stands beside it. */
 export function failureTitle({ title, outcome }: Fingerprint): string {
-  return title.startsWith(`${outcome}: `) ? title.slice(outcome.length + 2) : title;
+  const words = title.startsWith(`${outcome}: `) ? title.slice(outcome.length + 2) : title;
+  // A fingerprint has # in place of each number.
+  return words.replace(/ \(at least #[^)]*\)/g, '').replaceAll('#', 'N');
 }
 
 /** "new", "seen on 3 of the last 14 nights, first on 2026-11-08". */

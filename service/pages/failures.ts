@@ -11,7 +11,7 @@ const GROUPS_MAX = 100;
 export function failuresPage(trialService: TrialService): Page {
   const { groups, complete } = trialService.parts.failures.groups();
   const body = html`<h1>Failures</h1>
-<p>Failures with the same cause are grouped together.</p>
+<p>Failures with the same symptom are grouped together.</p>
 ${complete ? null : html`<p class="note">Older failures are still being grouped: load the page again to see more.</p>`}
 ${groups.length === 0 ? html`<p>There were no failures.</p>` : null}
 ${groups

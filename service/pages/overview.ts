@@ -70,6 +70,16 @@ function attention(trialService: TrialService, nights: readonly Night[]): Markup
       trial === null ? '–' : trialLink(trial),
     ];
   });
+  // An interrupted item has no fingerprint, and still keeps the night from passing.
+  for (const item of night.items)
+    if (item.state !== 'not-run' && item.fingerprint === null && item.outcome !== null && item.outcome !== 'pass')
+      rows.push([
+        outcome(item.outcome, ''),
+        html`${shortened(item.id, 200)}<br><small>${shortened(item.sentence, 300)}</small>`,
+        1,
+        '–',
+        '–',
+      ]);
   const columns = [
     { title: 'outcome', kind: 'bare' },
     { title: 'failure', kind: 'head' },
@@ -77,7 +87,7 @@ function attention(trialService: TrialService, nights: readonly Night[]): Markup
     'seen before',
     'trial',
   ] as const;
-  return html`${failures.length === 0 ? null : html`<section><h2>Needs attention</h2>${table('Failures of the night', columns, rows)}</section>`}
+  return html`${rows.length === 0 ? null : html`<section><h2>Needs attention</h2>${table('Failures of the night', columns, rows)}</section>`}
 ${left.length === 0 ? null : html`<section><h2>Not run</h2><ul>${left.slice(0, NOT_RUN_MAX).map(({ id, sentence }) => html`<li>${shortened(id, 100)}: ${shortened(sentence.replace(/^not run: /, ''), 300)}</li>`)}</ul>${left.length > NOT_RUN_MAX ? html`<p>and ${count(left.length - NOT_RUN_MAX)} more</p>` : null}</section>`}
 ${gone.length === 0 ? null : html`<section><h2>No longer failing</h2><ul>${gone.map(({ fingerprint, seenOn, last }) => html`<li>${shortened(failureTitle(fingerprint), 200)}: seen on ${plural(seenOn, 'night')}, last on ${last}</li>`)}</ul></section>`}`;
 }

@@ -63,7 +63,7 @@ describe('the outcome of a night', () => {
       'Night of 2026-11-01: 1 violation, 1 broken, 1 undecided and 1 inconclusive. 7 of 8 checks ran; not run: trial/later.',
     );
     expect(sentenceOfNight(night(1, [failing('broken', 'missed', { kind: 'canary' })]))).toMatch(
-      /1 known failure not caught, so don’t trust a pass\. 1 check ran\.$/,
+      /1 expected failure not caught, so don’t trust a pass\. 1 check ran\.$/,
     );
     expect(sentenceOfNight(night(1, [hunt]))).toMatch(/no inconsistency found in/);
   });

@@ -58,7 +58,7 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
   const outcome = outcomeOf(outcomes, finds.length, doing.signal.aborted);
   const [bad] = spoiled;
   const sentence =
-    `${plural(seeds, 'seed')}, ${duration(virtualNs)} of virtual time: ${plural(finds.length, 'violation')}` +
+    `${plural(seeds, 'seed')}, ${duration(virtualNs)} of virtual time: ${finds.length === 0 ? 'no violation' : `no violation besides the ${finds.length} listed separately`}` +
     (outcomes.vacuous === 0 ? '' : `, ${outcomes.vacuous} seeds in which some fault had no effect`) +
     (bad === undefined ? '' : `; seed ${bad.seed} ended ${bad.outcome}: ${bad.summary}`) +
     (doing.signal.aborted ? '; interrupted' : '');

@@ -2,7 +2,7 @@
  * When are two failures the same one? A fingerprint is a hash over what stays the same when a defect shows again on another
  * night, with other seeds, on another machine: the outcome, the system, the kind of promise that was broken, and by it the
  * invariant's name, the shape of the contradiction, or the words of an error without its numbers and names. Seeds, keys, times,
- * faults and the size of the core are left out: they differ from find to find of one and the same defect.
+ * faults and the size of the core are left out: they differ between occurrences of the same bug.
  */
 
 import { createHash } from 'node:crypto';

@@ -1,6 +1,6 @@
 /** From a trial in the store to the item of a night: its sentence, fingerprint, numbers, and the files that are kept of it. */
 
-import { copyFileSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeBundle } from '../../history/bundle.ts';
 import type { Measures } from '../../history/night-records.ts';
@@ -47,7 +47,7 @@ export function resultOfTrial(
     }),
     trial: trial.id,
     seed: data.trial.seed,
-    report: reportOf(data, trial.reportPath, places, file, bundle !== null),
+    report: trial.reportPath === null ? null : reportOf(failed ? data : withoutStore(data, names.again), places, file),
     bundle,
     again: bundle === null ? names.again : ordealCommand('repro', bundle),
     measures: measuresOf(data),
@@ -65,19 +65,17 @@ function bundleOf(store: Store, id: string, places: Places, file: string): strin
   return `bundles/${file}.ordeal`;
 }
 
-/** The trial's page in the night's directory. One of a failure is drawn anew: its commands use the bundle beside it. */
-function reportOf(
-  data: TrialData,
-  written: string | null,
-  { out }: Places,
-  file: string,
-  withBundle: boolean,
-): string | null {
-  if (written === null) return null;
+/** A downloaded night has no store, and no bundle of a pass: such a trial is started anew. */
+function withoutStore(data: TrialData, command: string | null): TrialData {
+  const repeat = command === null ? [] : [{ name: 'repro', command, expect: null } as const];
+  return { ...data, repeat, repeatIn: 'the project in which the night ran' };
+}
+
+/** Writes the trial's page into the night's directory. */
+function reportOf(data: TrialData, { out }: Places, file: string): string {
   const target = join(out, 'reports', `${file}.html`);
   mkdirSync(join(out, 'reports'), { recursive: true });
-  if (withBundle) writeFileSync(`${target}.tmp`, renderReport(data));
-  else copyFileSync(written, `${target}.tmp`);
+  writeFileSync(`${target}.tmp`, renderReport(data));
   renameSync(`${target}.tmp`, target);
   return `reports/${file}.html`;
 }
