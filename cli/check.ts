@@ -52,8 +52,8 @@ Examples:
   ordeal check --report out/ history.edn         also writes an HTML report per file
   ssh db1 cat history.edn | ordeal check -       what comes through a pipe
 
-Each file is judged for itself. The exit code is the worst of all: 1 violation, then 4 broken (a file that can't be
-read, or a report that can't be written), 2 unknown, 3 vacuous, 0 pass. In a folder, what is no history is skipped and
+Each file is judged separately. The worst outcome sets the exit code: violation (1), then broken (4: a file that can't be
+read, or a report that can't be written), unknown (2), vacuous (3), pass (0). In a folder, what is no history is skipped and
 named; a file that is called a history, or looks like one, and can't be read is broken.`;
 
 export function checkCommand(finished: (exitCode: number) => void): Command {

@@ -46,7 +46,7 @@ Examples:
   ordeal compare ./my-store.js ./my-store.js:sync=true --workload queue
 
 A system is named as in ordeal run --system; behind a colon stand its options, as in --set. The exit code is the worst of
-all trials: 1 violation, then 4 broken, 2 unknown, 3 vacuous, 0 pass.`;
+all trials: violation (1), then broken (4), unknown (2), vacuous (3), pass (0).`;
 
 export function compareCommand(finished: (exitCode: number) => void): Command {
   return new Command('compare')

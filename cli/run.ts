@@ -265,11 +265,11 @@ export function freshSeed(): number {
 function announce(spec: CompleteSpec): string {
   const bugs = spec.bugs.length === 0 ? '' : `, with the bug ${spec.bugs.join(' and ')}`;
   const faults = spec.faults.length === 0 ? 'no faults' : spec.faults.join(', ');
-  const rate = spec.ratePerSecond === 0 ? 'flat out' : `${spec.ratePerSecond} ops/s`;
+  const rate = spec.ratePerSecond === 0 ? 'full speed' : `${spec.ratePerSecond} ops/s`;
   const leftOut = faultsLeftOut(spec).filter((name) => !spec.faults.includes(name));
   const without = leftOut.length === 0 ? '' : ` (not with ${spec.system}: ${leftOut.join(', ')})`;
   return (
-    `seed ${spec.seed}: ${plural(spec.nodes, 'node')} (${spec.world}), ${spec.clients} clients at ${rate} for ${spec.timeMs / 1000} s; ` +
+    `seed ${spec.seed}: ${plural(spec.nodes, 'node')} (${spec.world}), ${plural(spec.clients, 'client')} at ${rate} for ${spec.timeMs / 1000} s; ` +
     `${faults}${without}${bugs}`
   );
 }

@@ -12,7 +12,7 @@ export interface FaultRecord {
   readonly kind: string;
   readonly targets: readonly string[];
   readonly startedAt: number;
-  /** When its heal had taken effect; null while it lasts. */
+  /** When the fault ended; null while it lasts. */
   readonly endedAt: number | null;
   /** The parameters as drawn from the seed, in the fault's own terms, with a `summary` a person can read. */
   readonly asked: Json;

@@ -17,12 +17,12 @@ export interface AdminAnswer {
 
 /** Asks the leader (or, without one, any running node) until it accepts, for at most `timeoutNs`. */
 export function askLeader(
-  field: NemesisContext,
+  context: NemesisContext,
   order: Order,
   timeoutNs: number,
   done: (answer: AdminAnswer) => void,
 ): void {
-  const { clock } = field.world;
+  const { clock } = context.world;
   const deadline = clock.now() + timeoutNs;
   let hint: NodeId | null = null;
   const attempt = (message: string): void => {
@@ -31,14 +31,14 @@ export function askLeader(
       done({ accepted: false, node: null, message });
       return;
     }
-    const running = field.world.nodes.find((node) => field.world.view(node).state === 'running');
-    const node = hint ?? currentLeader(field) ?? running;
+    const running = context.world.nodes.find((node) => context.world.view(node).state === 'running');
+    const node = hint ?? currentLeader(context) ?? running;
     const again = (why: string): void => void clock.after(PAUSE_NS, () => attempt(why));
     if (node === undefined) {
       again('no node is running');
       return;
     }
-    askNode(field, node, order, Math.min(left, ATTEMPT_NS), (answer, leader) => {
+    askNode(context, node, order, Math.min(left, ATTEMPT_NS), (answer, leader) => {
       hint = leader;
       if (answer.accepted) done(answer);
       else again(answer.message);
@@ -49,13 +49,13 @@ export function askLeader(
 
 /** Asks one node once. `done` is told whom that node takes for the leader, if it refused and knows one. */
 export function askNode(
-  field: NemesisContext,
+  context: NemesisContext,
   node: NodeId,
   order: Order,
   timeoutNs: number,
   done: (answer: AdminAnswer, leader: NodeId | null) => void,
 ): void {
-  field.operator.ask(node, order, timeoutNs, ({ accepted, message, leader }) =>
+  context.operator.ask(node, order, timeoutNs, ({ accepted, message, leader }) =>
     done({ accepted, node, message }, leader),
   );
 }

@@ -111,8 +111,33 @@ function drawHop(draw: Draw, which: number, at: number): Hop {
   };
 }
 
+const WHEN: Record<Hop['moment'], string> = {
+  elected: 'once elected',
+  appended: 'with uncommitted entries',
+  committed: 'after a commit',
+  settled: 'when idle',
+  members: 'while members change',
+  behind: 'while a follower lags',
+};
+const ASKED: Record<Hop['order'], string> = {
+  none: '',
+  compact: 'asked to compact and ',
+  transfer: 'asked to hand over and ',
+  add: 'asked to add a member and ',
+  remove: 'asked to remove a member and ',
+};
+const DONE: Record<Hop['strike'], string> = {
+  isolate: 'partitioned off',
+  narrow: 'cut off',
+  deafen: 'kept from receiving',
+  mute: 'kept from sending',
+  kill: 'killed',
+  pause: 'paused',
+  bounce: 'cut off from restarting followers',
+  spare: 'left alone',
+};
+
 export function describeHop({ moment, order, strike, company }: Hop): string {
-  const asked = order === 'none' ? '' : `, asked to ${order}`;
-  const left = company > 0 && ['isolate', 'narrow', 'bounce'].includes(strike) ? ` but for ${company}` : '';
-  return `${moment}${asked}, ${strike}${left}`;
+  const left = company > 0 && ['isolate', 'narrow', 'bounce'].includes(strike) ? ` (still reaching ${company})` : '';
+  return `${ASKED[order]}${DONE[strike]}${left} ${WHEN[moment]}`;
 }

@@ -51,17 +51,17 @@ export const chase: Fault = {
     lookNs: pick(draw(which, 100, 0), [MS / 5, MS / 5, MS]),
     hops: drawHops(draw, which),
   }),
-  begin(field, asked, done) {
+  begin(context, asked, done) {
     const { order, lookNs, hops } = schema.parse(asked);
-    field.links.counts(allLinks(field.world.nodes), (before) => {
-      const running = new Chase(field, order, hops, lookNs);
+    context.links.counts(allLinks(context.world.nodes), (before) => {
+      const running = new Chase(context, order, hops, lookNs);
       done({
         targets: order,
-        summary: `leaders are chased: ${hops.map(describeHop).join('; ')}`,
+        summary: `attacks on the leader: ${hops.map(describeHop).join('; ')}`,
         evidence: { hops: hops.length },
         heal: (healed) =>
           running.end((struck) =>
-            field.links.counts(allLinks(field.world.nodes), (after) => {
+            context.links.counts(allLinks(context.world.nodes), (after) => {
               const { dropped } = difference(after, before);
               // A kill and a pause are proved by the process, being cut off by what was lost on the links.
               const bit = struck.some(({ proved }) => proved ?? dropped > 0);
@@ -83,7 +83,7 @@ interface Victim {
 }
 
 class Chase {
-  readonly #field: NemesisContext;
+  readonly #context: NemesisContext;
   readonly #order: readonly NodeId[];
   readonly #hops: readonly Hop[];
   readonly #lookNs: number;
@@ -107,8 +107,8 @@ class Chase {
   #cancelLook: (() => void) | null = null;
   #awaitsElection = false;
 
-  constructor(field: NemesisContext, order: readonly NodeId[], hops: readonly Hop[], lookNs: number) {
-    this.#field = field;
+  constructor(context: NemesisContext, order: readonly NodeId[], hops: readonly Hop[], lookNs: number) {
+    this.#context = context;
     this.#order = order;
     this.#hops = hops;
     this.#lookNs = lookNs;
@@ -125,9 +125,9 @@ class Chase {
           finish();
           return;
         }
-        const { world, losses, founders } = this.#field;
-        changeVoters(this.#field, losses.restored(world, founders), RESTORE_TIMEOUT_NS, ({ accepted }) => {
-          losses.end(accepted);
+        const { world, lostNodes, founders } = this.#context;
+        changeVoters(this.#context, lostNodes.restored(world, founders), RESTORE_TIMEOUT_NS, ({ accepted }) => {
+          lostNodes.end(accepted);
           finish();
         });
       };
@@ -155,9 +155,9 @@ class Chase {
   #look(): void {
     if (this.#over) return;
     this.#cancelLook = null;
-    const { world, operator } = this.#field;
+    const { world, operator } = this.#context;
     const hop = this.#hops[this.#hop % this.#hops.length] as Hop;
-    const leader = currentLeader(this.#field);
+    const leader = currentLeader(this.#context);
     const status = leader === null ? null : operator.status(leader);
     const now = world.clock.now();
     const near = leader !== null && status !== null && this.#mayBeStruck(leader, status, hop, now);
@@ -179,7 +179,7 @@ class Chase {
 
   /** `near`: a leader is watched that may be struck at any moment. Until there is one, little matters but an election. */
   #lookLater(near: boolean, { moment }: Hop): void {
-    const { world } = this.#field;
+    const { world } = this.#context;
     const waits = !near && world.whenElected !== undefined;
     const leastNs = waits ? IDLE_LOOK_NS : moment === 'behind' || moment === 'members' ? LASTING_LOOK_NS : 0;
     this.#cancelLook = world.clock.after(Math.max(leastNs, this.#lookNs), this.#lookAgain);
@@ -209,7 +209,7 @@ class Chase {
   }
 
   #momentOf(hop: Hop, leader: NodeId, status: NodeStatus, commitBefore: number): boolean {
-    const { world, operator } = this.#field;
+    const { world, operator } = this.#context;
     /** Whether a member that runs, beside the leader, reports this. */
     const someMember = (reports: (other: NodeStatus) => boolean): boolean =>
       world.nodes.some((node) => {
@@ -234,7 +234,7 @@ class Chase {
   }
 
   #carryOut(hop: Hop, leader: NodeId, status: NodeStatus): void {
-    const { world } = this.#field;
+    const { world } = this.#context;
     this.#give(hop, leader, status);
     this.#underWay++;
     world.clock.after(hop.lagNs, () => {
@@ -259,11 +259,11 @@ class Chase {
 
   /** An operator's request; what becomes of it is for the cluster to decide. */
   #give({ order, turn }: Hop, leader: NodeId, { voters }: NodeStatus): void {
-    const { world, losses } = this.#field;
+    const { world, lostNodes } = this.#context;
     const inTurn = this.#inTurn(turn);
     const ask = (wanted: Order): void => {
       this.#underWay++;
-      askNode(this.#field, leader, wanted, ORDER_TIMEOUT_NS, this.#stepDone);
+      askNode(this.#context, leader, wanted, ORDER_TIMEOUT_NS, this.#stepDone);
     };
     switch (order) {
       case 'none':
@@ -278,14 +278,14 @@ class Chase {
       }
       case 'add':
       case 'remove': {
-        const sound = losses.sound(inTurn);
+        const sound = lostNodes.sound(inTurn);
         const outside = order === 'add' ? sound.find((candidate) => !voters.includes(candidate)) : undefined;
         // Where everybody is a member already, one goes: the next time there is somebody to add.
         const adding = outside !== undefined;
         const leaving = sound.find((candidate) => voters.includes(candidate) && candidate !== leader);
         const node = adding || voters.length === 1 ? outside : leaving;
         // Members are changed by one operator at a time (lost-nodes.ts).
-        if (node === undefined || (!this.#membersAsked && !losses.begin())) return;
+        if (node === undefined || (!this.#membersAsked && !lostNodes.begin())) return;
         this.#membersAsked = true;
         if (adding) this.#newcomer = node;
         const wanted = adding ? [...voters, node] : voters.filter((voter) => voter !== node);
@@ -297,7 +297,7 @@ class Chase {
   }
 
   #strike({ strike, company, turn }: Hop, leader: NodeId, done: (victim: Victim | null) => void): void {
-    const { world, losses } = this.#field;
+    const { world, lostNodes } = this.#context;
     const told = (victim: Victim | null, proved: boolean | null = null): void => {
       if (victim !== null) this.#struck.push({ node: leader, strike, at: world.clock.now(), proved });
       done(victim);
@@ -309,7 +309,9 @@ class Chase {
       case 'kill':
         world.kill(leader, (evidence) => {
           const release = (then: () => void): void => {
-            const down = losses.sound([leader]).filter((node) => ['killed', 'exited'].includes(world.view(node).state));
+            const down = lostNodes
+              .sound([leader])
+              .filter((node) => ['killed', 'exited'].includes(world.view(node).state));
             forEachOf(down, world.restart.bind(world), then);
           };
           told({ node: leader, release }, provesKill(evidence));
@@ -322,10 +324,10 @@ class Chase {
         return;
       default: {
         const blocked = this.#blocked(strike, leader, company, turn);
-        const id = this.#field.links.add(
+        const id = this.#context.links.add(
           blocked.map((link) => ({ ...link, rule: { drop: true } })),
           () => {
-            const victim = { node: leader, release: (then: () => void) => this.#field.links.remove(id, then) };
+            const victim = { node: leader, release: (then: () => void) => this.#context.links.remove(id, then) };
             if (strike !== 'bounce') told(victim);
             else {
               const beyond = blocked.filter(({ from }) => from === leader).map(({ to }) => to);
@@ -339,12 +341,12 @@ class Chase {
 
   /** Those that follow somebody, among these nodes, die and are started again at once. */
   #bounce(among: readonly NodeId[], done: () => void): void {
-    const { world, operator, losses } = this.#field;
-    const followers = losses
+    const { world, operator, lostNodes } = this.#context;
+    const followers = lostNodes
       .sound(among)
       .filter((node) => world.view(node).state === 'running' && operator.status(node)?.role === 'follower');
     forEachOf(followers, world.kill.bind(world), () => {
-      const down = losses.sound(followers).filter((node) => world.view(node).state === 'killed');
+      const down = lostNodes.sound(followers).filter((node) => world.view(node).state === 'killed');
       // The chase goes on before they serve again.
       this.#underWay++;
       forEachOf(down, world.restart.bind(world), this.#stepDone);
@@ -358,10 +360,10 @@ class Chase {
     company: number,
     turn: number,
   ): DirectedLink[] {
-    const links = allLinks(this.#field.world.nodes);
+    const links = allLinks(this.#context.world.nodes);
     const others = this.#inTurn(turn).filter((node) => node !== leader);
     // A new member first where the leader took it in: it knows most of what was begun. To any other leader it is of no use.
-    const members = this.#field.operator.status(leader)?.voters ?? [];
+    const members = this.#context.operator.status(leader)?.voters ?? [];
     const newcomers = others.filter((node) => node === this.#newcomer);
     const rest = others.filter((node) => node !== this.#newcomer);
     const near = newcomers.some((node) => members.includes(node)) ? [...newcomers, ...rest] : [...rest, ...newcomers];
@@ -380,7 +382,7 @@ class Chase {
   }
 
   #inTurn(turn: number): readonly NodeId[] {
-    const { nodes } = this.#field.world;
+    const { nodes } = this.#context.world;
     const known = this.#order.filter((node) => nodes.includes(node));
     const first = turn % Math.max(1, known.length);
     return [...known.slice(first), ...known.slice(0, first)];

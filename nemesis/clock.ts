@@ -31,10 +31,10 @@ export const clock: Fault = {
       ratePpm: jumps ? 0 : pick(draw(which, 6), RATES_PPM),
     };
   },
-  begin(field, asked, done) {
-    const { world } = field;
+  begin(context, asked, done) {
+    const { world } = context;
     const { offsetNs, ratePpm, ...target } = schema.parse(asked);
-    const nodes = resolveTargets(field, target);
+    const nodes = resolveTargets(context, target);
     if (nodes.length === 0) {
       done(null);
       return;

@@ -13,18 +13,18 @@ export const compact: Fault = {
   needs: ['compact'],
   asked: targetSchema,
   draw: (draw, which, nodes) => drawTarget(draw, which, nodes, ['one', 'leader', 'majority', 'all']),
-  begin(field, asked, done) {
-    const nodes = resolveTargets(field, targetSchema.parse(asked));
+  begin(context, asked, done) {
+    const nodes = resolveTargets(context, targetSchema.parse(asked));
     if (nodes.length === 0) {
       done(null);
       return;
     }
-    const firstIndexOf = (node: NodeId): number => field.operator.status(node)?.firstIndex ?? 0;
+    const firstIndexOf = (node: NodeId): number => context.operator.status(node)?.firstIndex ?? 0;
     const before = nodes.map(firstIndexOf);
     forEachOf(
       nodes,
       (node, answered: (accepted: boolean) => void) =>
-        askNode(field, node, { order: 'compact' }, TIMEOUT_NS, ({ accepted }) => answered(accepted)),
+        askNode(context, node, { order: 'compact' }, TIMEOUT_NS, ({ accepted }) => answered(accepted)),
       (accepted) =>
         done({
           targets: nodes,

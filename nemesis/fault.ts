@@ -22,7 +22,7 @@ export interface NemesisContext {
   /** All link faults go through here, so that two of them on one link add up instead of undoing each other. */
   readonly links: LinkTable;
   /** Nodes that can't come back, and who may change the members now. */
-  readonly losses: LostNodes;
+  readonly lostNodes: LostNodes;
 }
 
 /** A fault that has begun. */
@@ -45,5 +45,5 @@ export interface Fault {
   /** Parameters of the `which`-th occurrence: plain data, stored in the schedule. */
   draw(draw: Draw, which: number, nodes: readonly NodeId[]): Json;
   /** `done` gets null when there was nothing to do it to (say, every node is down already). */
-  begin(field: NemesisContext, asked: Json, done: (active: ActiveFault | null) => void): void;
+  begin(context: NemesisContext, asked: Json, done: (active: ActiveFault | null) => void): void;
 }

@@ -28,11 +28,11 @@ export const kill: Fault = {
     ...drawTarget(draw, which, nodes),
     holdNs: chance(draw(which, 2), 750_000) ? between(draw(which, 3), 5, 150) * MS : 0,
   }),
-  begin(field, asked, done) {
-    const { world, losses } = field;
+  begin(context, asked, done) {
+    const { world, lostNodes } = context;
     const { holdNs: asksToHold, ...target } = schema.parse(asked);
     const holdNs = world.capabilities.has('disk') ? asksToHold : 0;
-    const nodes = resolveTargets(field, target, ['running', 'paused']);
+    const nodes = resolveTargets(context, target, ['running', 'paused']);
     if (nodes.length === 0) {
       done(null);
       return;
@@ -46,7 +46,9 @@ export const kill: Fault = {
             evidence,
             heal: (healed) => {
               // A node that somebody else has started in the meantime needs nothing.
-              const down = losses.sound(nodes).filter((node) => ['killed', 'exited'].includes(world.view(node).state));
+              const down = lostNodes
+                .sound(nodes)
+                .filter((node) => ['killed', 'exited'].includes(world.view(node).state));
               forEachOf(down, world.restart.bind(world), (restarted) =>
                 healed({ evidence: { killed: evidence, restarted }, bit: evidence.some(provesKill) }),
               );

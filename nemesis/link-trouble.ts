@@ -33,17 +33,17 @@ export function linkTrouble(trouble: LinkTrouble): Fault {
       target: drawTarget(draw, which, nodes, ['one', 'minority', 'leader', 'all', 'all']),
       parameters: trouble.draw(draw, which),
     }),
-    begin(field, asked, done) {
+    begin(context, asked, done) {
       const { target, parameters } = askedSchema.parse(asked);
       const rule = parameters;
-      const nodes = resolveTargets(field, target);
-      const touched = linksOf(field.world.nodes, nodes);
+      const nodes = resolveTargets(context, target);
+      const touched = linksOf(context.world.nodes, nodes);
       if (touched.length === 0) {
         done(null);
         return;
       }
-      field.links.counts(touched, (before) => {
-        const id = field.links.add(
+      context.links.counts(touched, (before) => {
+        const id = context.links.add(
           touched.map((link) => ({ ...link, rule })),
           () =>
             done({
@@ -51,8 +51,8 @@ export function linkTrouble(trouble: LinkTrouble): Fault {
               summary: `links of ${nodes.join(', ')}: ${trouble.describe(rule)}`,
               evidence: { links: touched.length },
               heal: (healed) =>
-                field.links.counts(touched, (after) =>
-                  field.links.remove(id, () => {
+                context.links.counts(touched, (after) =>
+                  context.links.remove(id, () => {
                     const seen = difference(after, before);
                     healed({ evidence: { ...seen }, bit: trouble.proves(seen) });
                   }),

@@ -17,17 +17,14 @@ export class LostNodes {
   /** A change of members, or a loss and its replacement, is under way. */
   #busy = false;
 
-  /** Takes the only place in surgery; false if it is taken. */
+  /** Starts a membership change; false if one is already running. */
   begin(): boolean {
     if (this.#busy) return false;
     this.#busy = true;
     return true;
   }
 
-  /**
-   * Gives the place back. Not where the last change was not seen to be done: it may be half done, and take effect under any later
-   * leader, so the place stays taken.
-   */
+  /** Ends the change. If it was not seen to finish, a later leader may still complete it, so no other change may start. */
   end(settled: boolean): void {
     this.#busy = !settled;
   }

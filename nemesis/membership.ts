@@ -25,27 +25,27 @@ export const membership: Fault = {
     size: nodes.length <= 3 ? Math.max(1, nodes.length - 1) : pick(draw(which, 0), sizesOf(nodes.length)),
     order: shuffled(draw, which, nodes),
   }),
-  begin(field, asked, done) {
+  begin(context, asked, done) {
     const { size, order } = schema.parse(asked);
-    const { losses, world } = field;
-    const before = [...currentMembers(field)].sort();
-    const able = losses.sound(order);
+    const { lostNodes, world } = context;
+    const before = [...currentMembers(context)].sort();
+    const able = lostNodes.sound(order);
     const drawn = able.slice(0, size);
     // What is there already would be no change: one less, then.
     const voters = (sameNodes(drawn, before) ? drawn.slice(0, -1) : drawn).sort();
-    if (voters.length === 0 || before.some((node) => losses.lost.has(node)) || !losses.begin()) {
+    if (voters.length === 0 || before.some((node) => lostNodes.lost.has(node)) || !lostNodes.begin()) {
       done(null);
       return;
     }
-    changeVoters(field, voters, CHANGE_TIMEOUT_NS, (answer) =>
+    changeVoters(context, voters, CHANGE_TIMEOUT_NS, (answer) =>
       done({
         targets: order.filter((node) => !voters.includes(node)),
         summary: `voters ${group(before)} → ${group(voters)}`,
         evidence: { ...answer, votersBefore: before },
         heal: (healed) => {
-          const seen = votersNow(field);
-          changeVoters(field, losses.restored(world, field.founders), RESTORE_TIMEOUT_NS, (restored) => {
-            losses.end(restored.accepted);
+          const seen = votersNow(context);
+          changeVoters(context, lostNodes.restored(world, context.founders), RESTORE_TIMEOUT_NS, (restored) => {
+            lostNodes.end(restored.accepted);
             healed({
               evidence: { votersSeen: seen, restored: { ...restored } },
               bit: answer.accepted || !sameNodes(seen, before),

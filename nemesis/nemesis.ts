@@ -30,11 +30,11 @@ const LASTS_MIN_NS = 200_000_000;
 
 /** Starts carrying out the schedule; its times count from now. */
 export function startNemesis(
-  field: NemesisContext,
+  context: NemesisContext,
   schedule: readonly ScheduledFault[],
   observer: NemesisObserver,
 ): Nemesis {
-  const { world } = field;
+  const { world } = context;
   const inForce = new Map<number, { record: FaultRecord; fault: ActiveFault }>();
   /** Steps (beginning or ending) that were started and have not reported back yet. */
   let underWay = 0;
@@ -68,7 +68,7 @@ export function startNemesis(
     underWay++;
     const startedAt = world.clock.now();
     const base = { index, kind: planned.kind, startedAt, asked: planned.asked as Json };
-    kind.begin(field, planned.asked as Json, (fault) => {
+    kind.begin(context, planned.asked as Json, (fault) => {
       const triedNs = world.clock.now() - firstTriedAt;
       if (fault === null && triedNs < Math.max(PATIENCE_NS, planned.durationNs) && stopping === null) {
         cancels.push(world.clock.after(RETRY_NS, () => begin(planned, index, firstTriedAt)));
@@ -104,7 +104,7 @@ export function startNemesis(
     healAll(done) {
       for (const cancel of cancels) cancel();
       underWay++;
-      stopping = () => putRight(field, done);
+      stopping = () => putRight(context, done);
       for (const index of [...inForce.keys()]) end(index);
       stepDone();
     },
@@ -112,7 +112,7 @@ export function startNemesis(
 }
 
 /** Whatever the faults left behind: clears all links, resumes and restarts nodes (lost ones stay down), and steadies clocks and disks. */
-function putRight({ world, losses }: NemesisContext, done: () => void): void {
+function putRight({ world, lostNodes }: NemesisContext, done: () => void): void {
   type Step = (next: () => void) => void;
   const links: Step = (next) =>
     world.setLinks(
@@ -130,7 +130,7 @@ function putRight({ world, losses }: NemesisContext, done: () => void): void {
       next,
     );
   const restart: Step = (next) => {
-    const down = losses.sound(world.nodes).filter((node) => ['killed', 'exited'].includes(world.view(node).state));
+    const down = lostNodes.sound(world.nodes).filter((node) => ['killed', 'exited'].includes(world.view(node).state));
     forEachOf(down, world.restart.bind(world), next);
   };
   const steadyClocks: Step = (next) => {

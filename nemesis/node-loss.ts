@@ -41,12 +41,12 @@ export function nodeLoss<Harm extends { readonly [name: string]: Json }>(loss: N
       ...drawTarget(draw, which, nodes, ['one', 'leader']),
       ...loss.draw(draw, which),
     }),
-    begin(field, asked, done) {
-      const { world, losses } = field;
+    begin(context, asked, done) {
+      const { world, lostNodes } = context;
       const { target, order, ...rest } = schema.parse(asked);
-      const voters = losses.votersToSpare(field);
-      const [node] = voters === null ? [] : resolveTargets(field, { target, order });
-      if (node === undefined || !losses.begin()) {
+      const voters = lostNodes.votersToSpare(context);
+      const [node] = voters === null ? [] : resolveTargets(context, { target, order });
+      if (node === undefined || !lostNodes.begin()) {
         done(null);
         return;
       }
@@ -54,14 +54,14 @@ export function nodeLoss<Harm extends { readonly [name: string]: Json }>(loss: N
         loss.harm(world, node, rest as unknown as Harm, (harmed) =>
           world.restart(node, (restarted) => {
             const serves = restarted.served === true || restarted.serving === true;
-            if (!serves) losses.lost.add(node);
+            if (!serves) lostNodes.lost.add(node);
             done({
               targets: [node],
               summary: `${node} ${loss.what}, and ${serves ? 'serves again' : 'refuses to start'}`,
               evidence: { killed, harmed, restarted, refused: !serves },
               heal: (healed) =>
-                replace(field, node, (replaced) => {
-                  losses.end(replaced.settled === true);
+                replace(context, node, (replaced) => {
+                  lostNodes.end(replaced.settled === true);
                   healed({ evidence: replaced, bit: loss.proves(harmed) });
                 }),
             });
@@ -73,10 +73,10 @@ export function nodeLoss<Harm extends { readonly [name: string]: Json }>(loss: N
 }
 
 /** Puts a sound node in the place of a lost one, if it still has a place. */
-function replace(field: NemesisContext, node: NodeId, done: (evidence: Evidence) => void): void {
-  const { world, losses } = field;
-  const voters = votersNow(field);
-  if (!losses.lost.has(node)) {
+function replace(context: NemesisContext, node: NodeId, done: (evidence: Evidence) => void): void {
+  const { world, lostNodes } = context;
+  const voters = votersNow(context);
+  if (!lostNodes.lost.has(node)) {
     done({ replaced: false, settled: true, note: 'it is back' });
     return;
   }
@@ -85,11 +85,11 @@ function replace(field: NemesisContext, node: NodeId, done: (evidence: Evidence)
     return;
   }
   // Without a leader in sight, whoever is elected is asked for what there should be.
-  const before = voters.length > 0 ? voters : losses.restored(world, field.founders);
+  const before = voters.length > 0 ? voters : lostNodes.restored(world, context.founders);
   const kept = before.filter((voter) => voter !== node);
-  const heir = losses.replacement(world, before);
+  const heir = lostNodes.replacement(world, before);
   const wanted = heir === null ? kept : [...kept, heir];
-  changeVoters(field, wanted, REPLACE_TIMEOUT_NS, (answer) =>
+  changeVoters(context, wanted, REPLACE_TIMEOUT_NS, (answer) =>
     done({
       replaced: answer.accepted,
       settled: answer.accepted,

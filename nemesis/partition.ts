@@ -42,15 +42,15 @@ export const partition: Fault = {
     mode: pick(draw(which, 1), ['drop', 'drop', 'cut'] as const),
     order: shuffled(draw, which, nodes),
   }),
-  begin(field, asked, done) {
+  begin(context, asked, done) {
     const { shape, mode, order } = schema.parse(asked);
-    const closes = mode === 'cut' && field.world.capabilities.has('close');
-    const known = membersFirst(order, currentMembers(field));
-    const arranged = shape.startsWith('leader') ? leaderFirst(known, currentLeader(field)) : known;
+    const closes = mode === 'cut' && context.world.capabilities.has('close');
+    const known = membersFirst(order, currentMembers(context));
+    const arranged = shape.startsWith('leader') ? leaderFirst(known, currentLeader(context)) : known;
     const blocked = blockedLinks(shape, arranged);
     const rule = closes ? { cut: true } : { drop: true };
-    field.links.counts(blocked, (before) => {
-      const id = field.links.add(
+    context.links.counts(blocked, (before) => {
+      const id = context.links.add(
         blocked.map((link) => ({ ...link, rule })),
         () =>
           done({
@@ -58,8 +58,8 @@ export const partition: Fault = {
             summary: `${describe(shape, arranged)}${closes ? ' (connections cut)' : ''}`,
             evidence: { blockedLinks: blocked.map((link) => `${link.from}>${link.to}`) },
             heal: (healed) =>
-              field.links.counts(blocked, (after) =>
-                field.links.remove(id, () => {
+              context.links.counts(blocked, (after) =>
+                context.links.remove(id, () => {
                   const seen = difference(after, before);
                   healed({ evidence: { dropped: seen.dropped, delivered: seen.delivered }, bit: seen.dropped > 0 });
                 }),

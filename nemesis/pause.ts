@@ -10,10 +10,10 @@ export const pause: Fault = {
   needs: ['pause'],
   asked: targetSchema,
   draw: (draw, which, nodes) => drawTarget(draw, which, nodes),
-  begin(field, asked, done) {
-    const { world } = field;
+  begin(context, asked, done) {
+    const { world } = context;
     const target = targetSchema.parse(asked);
-    const nodes = resolveTargets(field, target);
+    const nodes = resolveTargets(context, target);
     if (nodes.length === 0) {
       done(null);
       return;

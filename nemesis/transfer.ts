@@ -19,14 +19,14 @@ export const transfer: Fault = {
   needs: ['transfer'],
   asked: schema,
   draw: (draw: Draw, which, nodes) => ({ order: shuffled(draw, which, nodes) }),
-  begin(field, asked, done) {
+  begin(context, asked, done) {
     const { order } = schema.parse(asked);
-    const { world } = field;
+    const { world } = context;
     const deadline = world.clock.now() + TRY_NS;
     // In the middle of other faults there may be no leader, or an heir that can't be reached: one after the other is tried.
     const attempt = (tries: number): void => {
-      const leader = currentLeader(field);
-      const members = currentMembers(field);
+      const leader = currentLeader(context);
+      const members = currentMembers(context);
       const able = order.filter((node) => members.includes(node) && world.view(node).state === 'running');
       const heirs = able.filter((node) => node !== leader);
       const heir = heirs[tries % Math.max(1, heirs.length)];
@@ -36,7 +36,7 @@ export const transfer: Fault = {
         else world.clock.after(PAUSE_NS, () => attempt(tries));
         return;
       }
-      askNode(field, leader, { order: 'transfer', to: heir }, ATTEMPT_NS, (answer) => {
+      askNode(context, leader, { order: 'transfer', to: heir }, ATTEMPT_NS, (answer) => {
         if (!answer.accepted && !late) {
           world.clock.after(PAUSE_NS, () => attempt(tries + 1));
           return;
@@ -46,7 +46,7 @@ export const transfer: Fault = {
           summary: `leadership ${leader} → ${heir}`,
           evidence: { ...answer, tries: tries + 1 },
           heal: (healed) =>
-            healed({ evidence: { leaderBefore: leader, leaderNow: currentLeader(field) }, bit: answer.accepted }),
+            healed({ evidence: { leaderBefore: leader, leaderNow: currentLeader(context) }, bit: answer.accepted }),
         });
       });
     };

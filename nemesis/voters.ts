@@ -12,12 +12,12 @@ const WAKE_EVERY_NS = 200_000_000;
  * started, also those that end while the change waits for them to catch up.
  */
 export function changeVoters(
-  field: NemesisContext,
+  context: NemesisContext,
   voters: readonly NodeId[],
   timeoutNs: number,
   done: (answer: AdminAnswer) => void,
 ): void {
-  const { world } = field;
+  const { world } = context;
   let over = false;
   const wake = (then: () => void): void => {
     const asleep = voters.filter((node) => world.view(node).state === 'exited');
@@ -28,7 +28,7 @@ export function changeVoters(
   };
   wake(() => {
     keepAwake();
-    askLeader(field, { order: 'voters', voters }, timeoutNs, (answer) => {
+    askLeader(context, { order: 'voters', voters }, timeoutNs, (answer) => {
       over = true;
       done(answer);
     });

@@ -18,7 +18,7 @@ const WEIGHED_MAX = 200;
 const orders = new WeakMap<TrialData, readonly Anomaly[]>();
 
 /**
- * All anomalies, the exhibit first, the others in the checker's order. Of missing writes it is the one that a second method
+ * All anomalies, the primary one first, the others in the checker's order. Of missing writes it is the one that a second method
  * confirmed, with few operations, whose write was acknowledged well before any fault began, whose nodes were at the answer what
  * they had been at the call, with the longest time between the two (by doublings), answered by a leader rather than a follower.
  */
@@ -35,8 +35,8 @@ export function anomaliesInOrder(data: TrialData): readonly Anomaly[] {
       .map((anomaly) => ({ anomaly, weight: weightOf(data, anomaly) }));
     // A stable sort: equals stay as the checker ordered them.
     weighed.sort((a, b) => compared(b.weight, a.weight));
-    const exhibit = weighed[0]?.anomaly ?? first;
-    order = [exhibit, ...anomalies.filter((anomaly) => anomaly !== exhibit)];
+    const primary = weighed[0]?.anomaly ?? first;
+    order = [primary, ...anomalies.filter((anomaly) => anomaly !== primary)];
   }
   orders.set(data, order);
   return order;
@@ -67,7 +67,7 @@ function weightOf(data: TrialData, anomaly: Anomaly): readonly number[] {
   ];
 }
 
-/** How much the node of an operation is known to have changed while it ran: role, term, standing still. */
+/** Scores the role changes, term changes and pauses of an operation's node while it ran. */
 function changes({ spans }: SentenceContext, operation: Operation): number {
   const { call, end, pausedMeanwhile } = attendance(spans, operation);
   const stood = Number(pausedMeanwhile || call?.paused === true);

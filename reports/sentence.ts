@@ -33,7 +33,7 @@ export function verdictSentence(data: TrialData): string {
     case 'unknown':
       return unknownSentence(data);
     case 'vacuous':
-      return `Inconclusive: ${reasonsOr(verdict.reasons, 'too little happened to test anything')}`;
+      return `Inconclusive: ${reasonsOr(verdict.reasons, 'too little happened to test anything')}${verdict.reasons.some((reason) => reason.includes('overlapped')) ? ' Use more clients or fewer keys.' : ''}`;
     case 'broken':
       return `Broken: the test itself failed, which says nothing about the system: ${reasonsOr(verdict.reasons, 'no reason was recorded')}`;
   }
@@ -50,7 +50,8 @@ function reasonsOr(reasons: readonly string[], otherwise: string): string {
 function passSentence({ verdict, faults }: TrialData): string {
   const { operations, keys } = verdict.statistics;
   const on = keys > 1 ? ` on ${count(keys)} keys` : '';
-  const active = faults.length === 0 ? '' : `, with ${plural(faults.filter(({ bit }) => bit).length, 'fault')} active`;
+  const active =
+    faults.length === 0 ? '' : `, with ${plural(faults.filter(({ bit }) => bit).length, 'fault')} that took effect`;
   if (verdict.isolation !== undefined)
     return `Pass: none of ${plural(operations, 'transaction')} saw what ${verdict.isolation.expected.map(levelWords).join(' or ')} forbids${active}.`;
   return `Pass: no inconsistency found in ${plural(operations, 'operation')}${on}${active}.`;
@@ -135,8 +136,8 @@ function staleAnswer(context: SentenceContext, stale: StaleAnswer, scale: TimeSc
   const told = phrases?.answered() ?? `a read of ${keyWords(key)} (via ${node}) returned ${value(answer)}`;
   if (!isWrong(stale)) {
     const entries = lacks === 1 ? 'the newest log entry' : `the newest ${count(lacks)} log entries`;
-    if (stale.wouldBe === undefined) return `${told}, without ${entries}`;
-    return `${told}, without ${entries}. The answer was right by luck, because ${lacks === 1 ? 'that entry does' : 'they do'} not touch ${keyWords(key)}`;
+    if (stale.wouldBe === undefined) return `${told}, while ${node} lacked ${entries}`;
+    return `${told}, while ${node} lacked ${entries}. The answer was right by luck, because ${lacks === 1 ? 'that entry does' : 'they do'} not touch ${keyWords(key)}`;
   }
   const write = acknowledgedBefore(stale);
   if (write !== null && phrases !== null)
@@ -156,7 +157,9 @@ function noOrder(context: SentenceContext, scale: TimeScale): string {
   const during = faultClause(data.faults, anomaly.at);
   const fault = during === '' ? '' : `. It shows at ${moment(anomaly.at, scale)}${during}`;
   const what = operations.length === 0 ? 'the operations' : `these ${plural(operations.length, 'operation')}`;
-  if (operations.length === 1) return `nothing explains what one operation${key} returned${fault}`;
+  const [only, second] = operations;
+  if (only !== undefined && second === undefined)
+    return `${phrasesOf(context, scale, only).answered()}, which no other operation explains${fault}`;
   const from = Math.min(...operations.map(({ invokedAt }) => invokedAt));
   const then = operations.length === 0 ? '' : `, from ${stretch(from, Math.max(...operations.map(ended)), scale)},`;
   return `no order of ${what}${key}${then} explains what they returned${fault}`;

@@ -72,7 +72,7 @@ function whetherNoticed(data: TrialData, anomaly: Anomaly): string | null {
   if (verdict.keys.length > 0 || verdict.statistics.operations === 0) return seen;
   return anomaly.violation === 'liveness'
     ? `${seen} Clients may have waited, but got no wrong answer.`
-    : `${seen} No client got a wrong answer until then.`;
+    : `${seen} No client had received a wrong answer yet.`;
 }
 
 /** Facts that the sentence and the line below it tell already. */

@@ -24,7 +24,7 @@ const PROGRAMS = {
   'replay-batch': 'trial/replay-batch.ts',
   'night-worker': 'trial/nightly/worker-main.ts',
   'service-job': 'service/queue/child.ts',
-  'service-errands': 'service/work/background-tasks.ts',
+  'background-tasks': 'service/work/background-tasks.ts',
   'parent-watch': 'runtime/parent-watch.ts',
 };
 /** Nodes are killed and started all the time: one file each starts fastest. */

@@ -1,4 +1,4 @@
-/** What a visitor can have done, the same for the API and for the pages. Each throws a Problem where it can't be. */
+/** Operations that the API and the pages share. Each throws a Problem if it fails. */
 
 import { existsSync } from 'node:fs';
 import type { Store } from '../history/store.ts';

@@ -167,9 +167,9 @@ export class Driver {
     this.#phase = 'ordeal';
     this.#beganAt = this.#world.clock.now();
     const founders = this.#world.nodes.slice(0, this.#spec.nodes);
-    const losses = new LostNodes();
-    const field = { world: this.#world, operator: this.#system.operator, founders, links: this.#links, losses };
-    this.#nemesis = startNemesis(field, this.#spec.schedule, this.#recorder);
+    const lostNodes = new LostNodes();
+    const context = { world: this.#world, operator: this.#system.operator, founders, links: this.#links, lostNodes };
+    this.#nemesis = startNemesis(context, this.#spec.schedule, this.#recorder);
     for (const worker of this.#workers) worker.dueAt = this.#beganAt;
     this.#world.clock.after(this.#spec.timeMs * MS, () => this.stop());
   }

@@ -78,7 +78,7 @@ export const CLIENT_AND_READ_BUGS: readonly Bug[] = [
   {
     name: 'timeout-as-failure',
     group: 'clients and reads',
-    what: 'a command whose leader lost its office is reported as surely not done',
+    what: 'a command whose leader stepped down is reported as surely not done',
     exposedBy: 'the command that "failed" commits under the next leader',
     breaks: ['linearizability'],
     source: 'dissertation, section 6.3 (a client can not know); Jepsen: indeterminate is not failed',

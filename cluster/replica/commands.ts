@@ -1,6 +1,6 @@
 /**
  * Commands of clients on their way through the log: first queued (while the disk is busy, so that they share a batch), then in
- * this leader's log at an index, until the entry there is applied or the leader loses its office.
+ * this leader's log at an index, until the entry there is applied or the leader steps down.
  */
 
 import type { Json } from '../../history/operation.ts';

@@ -42,7 +42,7 @@ export interface ReplicaRules extends SessionRules {
   // ── clients ──
   /** A command is answered when it has committed and been applied; 'append': as soon as it is in the leader's log. */
   readonly answersAt: 'apply' | 'append';
-  /** Whether a command whose leader lost its office is reported as surely without effect: nobody knows. */
+  /** Whether a command whose leader stepped down is reported as surely without effect: nobody knows. */
   readonly lostLeadershipIsDefinite: boolean;
   /** Whether a node in this role answers reads from its own state, unconfirmed: none does. */
   readonly readsUnconfirmed: (role: Role) => boolean;

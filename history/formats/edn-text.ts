@@ -1,4 +1,4 @@
-/** JSON as EDN, such that reading it (edn.ts) gives the same JSON. */
+/** JSON as EDN, such that reading it gives the same JSON. */
 
 import type { Json } from '../operation.ts';
 import { keyOfName } from './map-name.ts';

@@ -210,8 +210,8 @@ function describeNode(model: Model, node: string, at: number): Described | null 
   }
   const clock = lastKnown(events, position, (event) => offsetOf(event) !== null);
   if (clock !== null) rows.push(['clock offset', duration(offsetOf(clock) ?? 0)]);
-  const rivalry = model.atOnce.find((one) => one.from <= at && at < one.to);
-  if (rivalry !== undefined) rows.push(['two leaders', rivalry.words]);
+  const overlap = model.atOnce.find((one) => one.from <= at && at < one.to);
+  if (overlap !== undefined) rows.push(['two leaders', overlap.words]);
   return { title: `node ${node}`, rows, raw: last, node, since: at, at, key: null };
 }
 

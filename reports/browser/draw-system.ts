@@ -128,14 +128,14 @@ function drawNodeMarks(pen: Pen, node: string, y: number): void {
 /** A line above the nodes wherever several of them think to lead at once, with their terms. */
 export function drawRivalries(pen: Pen, y: number): void {
   const { context, model, state, palette } = pen;
-  for (const rivalry of model.atOnce) {
-    if (rivalry.to < state.from || rivalry.from > state.to) continue;
-    const x = Math.max(pen.left, pen.x(rivalry.from));
-    const width = Math.max(2, Math.min(pen.width, pen.x(rivalry.to)) - x);
+  for (const overlap of model.atOnce) {
+    if (overlap.to < state.from || overlap.from > state.to) continue;
+    const x = Math.max(pen.left, pen.x(overlap.from));
+    const width = Math.max(2, Math.min(pen.width, pen.x(overlap.to)) - x);
     context.fillStyle = palette.bad;
     context.fillRect(x, y + 17, width, 3);
     context.font = FONT_BOLD;
-    const text = `two leaders at once: ${rivalry.words}`;
+    const text = `two leaders at once: ${overlap.words}`;
     const room = pen.width - x - 4;
     drawText(context, width > 60 ? fitted(context, text, room) : '', x, y + 13);
   }

@@ -12,7 +12,7 @@ import { asVerdict, outcomeSchema, statisticsSchema } from '../work/verdict-sche
 export const moment = z.iso.datetime();
 const length = z.number().min(0);
 
-/** Name of a trial, as in an address. */
+/** A trial's name in a URL. */
 export const trialParams = z.strictObject({
   trial: z
     .string()

@@ -7,7 +7,7 @@ import { Problem } from '../problem.ts';
 import type { TrialSeries } from './background-tasks.ts';
 
 const WAITING_MAX = 16;
-const ERRAND_MS_MAX = 60_000;
+const TASK_MS_MAX = 60_000;
 const HEAP_MB_MAX = 1024;
 /** An idle thread goes after this, and its memory with it. */
 const IDLE_MS = 60_000;
@@ -24,7 +24,7 @@ export class BackgroundTasks {
   constructor(store: string) {
     this.#store = store;
     this.#pool = new Piscina({
-      filename: compiled('service-errands.mjs'),
+      filename: compiled('background-tasks.mjs'),
       minThreads: 0,
       maxThreads: 1,
       maxQueue: WAITING_MAX,
@@ -66,12 +66,12 @@ export class BackgroundTasks {
   async #run(name: string, what: object): Promise<unknown> {
     if (this.#pool.queueSize >= WAITING_MAX)
       throw new Problem(503, 'busy', 'too many requests of this kind wait: try again later', { retryAfter: 5 });
-    const signal = AbortSignal.timeout(ERRAND_MS_MAX);
+    const signal = AbortSignal.timeout(TASK_MS_MAX);
     try {
       return await this.#pool.run({ store: this.#store, ...what }, { name, signal });
     } catch (error) {
       if (signal.aborted)
-        throw new Problem(503, 'took-too-long', `this took longer than ${ERRAND_MS_MAX / 1000} s, and was ended`);
+        throw new Problem(503, 'took-too-long', `this took longer than ${TASK_MS_MAX / 1000} s, and was ended`);
       if (error instanceof Error && 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY')
         throw new Problem(503, 'too-large', 'this trial is too large for the service: the command line can do it');
       throw asThrown(error);

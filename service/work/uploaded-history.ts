@@ -26,7 +26,7 @@ export function isUploadedHistory(trial: Pick<TrialRow, 'spec' | 'workload'>): b
 
 /**
  * Reads an uploaded file into the store as a trial without a verdict. Throws HistoryError, naming what the uploader called it,
- * for a file that is no history or that makes no sense under its model: of such a one nothing is kept, as it can't be judged.
+ * for a file that is no history or that makes no sense under its model; nothing of that file is kept.
  */
 export async function keepHistory(
   store: Store,

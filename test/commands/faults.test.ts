@@ -34,7 +34,7 @@ it('a partition, a kill and a pause of any programs are proved and healed', asyn
       });
   };
   const operator = { status: () => null, ask: () => {} };
-  const field = { world, operator, founders: THREE, links: new LinkTable(world), losses: new LostNodes() };
+  const field = { world, operator, founders: THREE, links: new LinkTable(world), lostNodes: new LostNodes() };
   const lasting = { at: 0, durationNs: 3_600_000_000_000 };
   const nemesis = startNemesis(
     field,

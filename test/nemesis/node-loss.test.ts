@@ -26,7 +26,7 @@ interface LossEffect {
   readonly whileItLasted: { readonly replaced: boolean; readonly by?: string | null };
 }
 
-const losses = ({ recording }: Simulated): FaultRecord[] =>
+const lostNodes = ({ recording }: Simulated): FaultRecord[] =>
   recording.faults.filter(({ kind, targets }) => ['wipe', 'flip'].includes(kind) && targets.length > 0);
 const effectOf = (fault: FaultRecord): LossEffect => fault.effect as unknown as LossEffect;
 
@@ -38,7 +38,7 @@ describe('a node that loses its disk, or a bit of it', () => {
       const { verdict, recording } = simulated;
       expect([verdict.outcome, seed]).not.toEqual(['violation', seed]);
       expect([verdict.outcome, seed]).not.toEqual(['broken', seed]);
-      for (const fault of losses(simulated)) {
+      for (const fault of lostNodes(simulated)) {
         const { atBegin, whileItLasted } = effectOf(fault);
         if (!atBegin.refused) continue;
         refused++;
@@ -55,7 +55,7 @@ describe('a node that loses its disk, or a bit of it', () => {
 
   it('is never one of two that are lost at once', async () => {
     for (let seed = 1; seed <= 12; seed++) {
-      const happened = losses(await trialWith(seed)).sort((a, b) => a.startedAt - b.startedAt);
+      const happened = lostNodes(await trialWith(seed)).sort((a, b) => a.startedAt - b.startedAt);
       happened.forEach((fault, at) => {
         const next = happened[at + 1];
         if (next !== undefined) expect([seed, next.startedAt >= (fault.endedAt ?? 0)]).toEqual([seed, true]);
@@ -65,12 +65,12 @@ describe('a node that loses its disk, or a bit of it', () => {
 
   it('comes back and breaks the cluster when the planted bug lets it', async () => {
     const simulated = await trialWith(1, { bugs: ['wiped-disk-same-id'], faults: ['wipe'] });
-    const [first] = losses(simulated);
+    const [first] = lostNodes(simulated);
     expect(effectOf(first as FaultRecord).atBegin.refused).toBe(false);
   });
 
   it('has its proof: the byte before and after, or the files that are gone', async () => {
-    for (const fault of losses(await trialWith(2))) {
+    for (const fault of lostNodes(await trialWith(2))) {
       const { harmed } = effectOf(fault).atBegin;
       if (fault.kind === 'wipe') expect(harmed).toMatchObject({ wiped: true });
       else {

@@ -76,8 +76,8 @@ function claims(name: string, which: number, counted?: Partial<LinkCounts>): boo
   const fault = FAULTS.get(name);
   if (fault === undefined) throw new Error(`there is no fault ${name}`);
   const { world, operator, run } = deafWorld(counted);
-  const losses = new LostNodes();
-  const field: NemesisContext = { world, operator, founders: NODES, links: new LinkTable(world), losses };
+  const lostNodes = new LostNodes();
+  const field: NemesisContext = { world, operator, founders: NODES, links: new LinkTable(world), lostNodes };
   const asked = fault.asked.parse(fault.draw(draws(3, name), which, NODES)) as Json;
   let bit: boolean | null | undefined;
   fault.begin(field, asked, (active) => {

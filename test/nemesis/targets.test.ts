@@ -48,24 +48,24 @@ describe('the voters that can be spared', () => {
 
   it('are none while one of them has ended or is lost, or while nobody leads', () => {
     expect(new LostNodes().votersToSpare(clusterOf(5, 5, { n4: 'exited' }))).toBeNull();
-    const losses = new LostNodes();
-    losses.lost.add('n4');
-    expect(losses.votersToSpare(clusterOf(5, 5))).toBeNull();
-    expect(losses.votersToSpare(clusterOf(6, 3))).toEqual(['n1', 'n2', 'n3']);
+    const lostNodes = new LostNodes();
+    lostNodes.lost.add('n4');
+    expect(lostNodes.votersToSpare(clusterOf(5, 5))).toBeNull();
+    expect(lostNodes.votersToSpare(clusterOf(6, 3))).toEqual(['n1', 'n2', 'n3']);
     expect(new LostNodes().votersToSpare(clusterOf(5, 5, { n1: 'killed' }))).toBeNull();
   });
 
   it('are asked for by one operation on members at a time', () => {
-    const losses = new LostNodes();
-    expect([losses.begin(), losses.begin()]).toEqual([true, false]);
-    losses.end(true);
-    expect(losses.begin()).toBe(true);
+    const lostNodes = new LostNodes();
+    expect([lostNodes.begin(), lostNodes.begin()]).toEqual([true, false]);
+    lostNodes.end(true);
+    expect(lostNodes.begin()).toBe(true);
   });
 
   it('are asked for by nobody after a change that was not seen to be done', () => {
-    const losses = new LostNodes();
-    losses.begin();
-    losses.end(false);
-    expect(losses.begin()).toBe(false);
+    const lostNodes = new LostNodes();
+    lostNodes.begin();
+    lostNodes.end(false);
+    expect(lostNodes.begin()).toBe(false);
   });
 });

@@ -134,7 +134,7 @@ describe('shapes without operations, and what facts leave out', () => {
 describe('the sentence of other outcomes', () => {
   test('says what was proved, what is open, or why nothing is known', async () => {
     expect(verdictSentence(await passing())).toMatch(
-      /^Pass: no inconsistency found in [\d,]+ operations on 12 keys, with 4 faults active\.$/,
+      /^Pass: no inconsistency found in [\d,]+ operations on 12 keys, with 4 faults that took effect\.$/,
     );
     expect(verdictSentence(await unknown())).toBe(
       'Unknown: the checker could not decide keys k3 and k9: out of time after 30 s, 61 unknown outcomes on this key. No inconsistency was found on the other 10 keys.',

@@ -236,7 +236,7 @@ describe('the times of a sentence', () => {
   });
 });
 
-describe('the exhibit among several anomalies', () => {
+describe('the primary one among several anomalies', () => {
   const missing = (key: string, acknowledged: number, from: number, node: string): Omit<Operation, 'index'>[] =>
     ofKey(key, [
       [key.charCodeAt(1), 'write', 7, null, 'n3', acknowledged - 1e6, acknowledged],

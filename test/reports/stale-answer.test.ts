@@ -115,7 +115,7 @@ describe('an answer from an old state, seen inside a node', () => {
     const anomaly = seen({ wouldBe: 12, missed: 0, operation: read.index });
     expect(anomalyTitle(data, anomaly)).toBe('Read from an old state');
     expect(told(anomaly)).toMatch(
-      /^Read from an old state: .*returned 12, without the newest 3 log entries\. The answer was right by luck, because they do not touch k77\. The read ran during the partition /,
+      /^Read from an old state: .*returned 12, while n2 lacked the newest 3 log entries\. The answer was right by luck, because they do not touch k77\. The read ran during the partition /,
     );
   });
 
@@ -124,7 +124,9 @@ describe('an answer from an old state, seen inside a node', () => {
     expect(nobody).toContain('a read of k77 (via n2) returned 12, although');
     const elsewhere = { ...PUT, change: { f: 'put', key: 'k77', value: 999 }, operation: read.index };
     expect(told(seen(elsewhere))).toContain('although a newer value had been committed before n2 was asked');
-    expect(told(seen({ operation: read.index }))).toContain('without the newest 3 log entries. The read ran during');
+    expect(told(seen({ operation: read.index }))).toContain(
+      'while n2 lacked the newest 3 log entries. The read ran during',
+    );
     const { key: _, answer: __, ...old } = seen({}).facts;
     expect(told({ ...seen({}), facts: old })).toContain('n2 answered a read from its state at index 40, but 43');
   });

@@ -1,6 +1,6 @@
 /**
  * A read is answered from a state that holds everything that was committed anywhere when the read reached its node. ReadIndex
- * and leases promise that (dissertation, section 6.4), and linearizability follows: what was acknowledged had committed.
+ * and leases promise that (dissertation, section 6.4), and linearizability follows, since every acknowledged write is committed.
  * Clients see a stale read only if somebody happened to write what it missed; here it shows at once.
  */
 

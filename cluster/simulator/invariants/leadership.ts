@@ -2,7 +2,7 @@
  * Leadership as a promise of bounded time. Four oracles of liveness, each judged only where the world leaves the cluster what
  * it needs, so that none ever speaks of a correct replica:
  *
- * - needless election: a leader that a majority has heard undisturbed for an election timeout keeps its office. PreVote and
+ * - needless election: a leader whose heartbeats have reached a majority for an election timeout must stay leader. PreVote and
  *   the refusal to vote near a leader promise that (dissertation, sections 4.2.3 and 9.6).
  * - disrupted leader: the same, where the campaign was that of a node that is no voter (dissertation, section 4.2.3).
  * - cut-off leader: a leader that has heard from no majority for three election timeouts has stepped down (section 6.2).
