@@ -15,6 +15,9 @@ const simulationSchema = z.strictObject({
     snapshotChunkBytes: z.number().int().min(1),
     appendEntriesMax: z.number().int().min(1),
     inflightMax: z.number().int().min(1),
+    limits: z
+      .partialRecord(z.enum(['sessionsMax', 'pendingMax', 'uncommittedMax', 'appendBytesMax']), z.number().int().min(1))
+      .optional(),
   }),
   network: z.strictObject({
     latencyNs: range,

@@ -110,14 +110,14 @@ async function startSimulated(
 }
 
 function replicaSettings({ simulation, reads, maxClockDriftPpm, snapshotThresholdBytes, bugs }: RaftSettings) {
-  const { appendEntriesMax, inflightMax, snapshotChunkBytes, ...timing } = simulation?.replica ?? TUNING;
+  const { appendEntriesMax, inflightMax, snapshotChunkBytes, limits, ...timing } = simulation?.replica ?? TUNING;
   return {
     ...timing,
     reads,
     maxClockDriftPpm,
     snapshotThresholdBytes,
     snapshotChunkBytes,
-    limits: { ...DEFAULT_LIMITS, appendEntriesMax, inflightMax },
+    limits: { ...DEFAULT_LIMITS, appendEntriesMax, inflightMax, ...limits },
     bugs,
   };
 }

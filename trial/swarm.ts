@@ -1,6 +1,6 @@
 /** From a seed to a trial in a world of its own: what the swarm draws, as a spec. */
 
-import { drawSwarm } from '../cluster/simulator/swarm.ts';
+import { drawSmallLimits, drawSwarm } from '../cluster/simulator/swarm.ts';
 import type { SwarmConfiguration } from '../cluster/simulator/swarm-configuration.ts';
 import { chase } from '../nemesis/chase.ts';
 import { FAULTS } from '../nemesis/registry.ts';
@@ -48,7 +48,13 @@ export function swarmSpec(seed: number, options: SwarmOptions): CompleteSpec {
     reads,
     maxClockDriftPpm,
     snapshotThresholdBytes,
-    simulation: { replica, network, disk, process, clock },
+    simulation: {
+      replica: { ...replica, limits: drawSmallLimits(seed, drawn.clients) },
+      network,
+      disk,
+      process,
+      clock,
+    },
   });
 }
 

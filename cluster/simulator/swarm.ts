@@ -6,6 +6,7 @@
  */
 
 import { below, between, chance, type Draw, draws, pick } from '../../seed/draw.ts';
+import type { ReplicaOptions } from '../replica/options.ts';
 import {
   CALM_DISK,
   CALM_NETWORK,
@@ -46,6 +47,13 @@ export function drawSwarm(seed: number, faults: readonly string[]): SwarmConfigu
   // The others are made for replicas, whose leader is there to be chased.
   if (!faults.includes('chase')) return drawBroad(seed, faults);
   return pick(draws(seed, 'swarm.kind')(), KINDS)(seed, faults);
+}
+
+/** Limits that no trial would reach at their usual size: each is small in one seed of ten. */
+export function drawSmallLimits(seed: number, clients: number): Partial<ReplicaOptions['limits']> {
+  const draw = draws(seed, 'swarm.limits');
+  const small = { sessionsMax: Math.max(2, clients - 1), pendingMax: 4, uncommittedMax: 4, appendBytesMax: 300 };
+  return Object.fromEntries(Object.entries(small).filter((_, at) => chance(draw(at), 100_000)));
 }
 
 function drawBroad(seed: number, faults: readonly string[]): SwarmConfiguration {
