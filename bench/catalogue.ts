@@ -1,14 +1,13 @@
 /**
  * How soon the swarm finds each planted bug, and how small the find becomes:
  * `npx tsx bench/catalogue.ts [SEEDS] [SHRINK_SECONDS] [BUG,BUG,…]` prints the table of docs/finding.md. Each bug is hunted for from seed 1 on, first
- * with all oracles and then by the clients' history alone. A seed counts only if the bug's aid alone does not fail there in the same way.
+ * with all oracles and then by the clients' history alone.
  */
 
 import type { Bug } from '../cluster/bugs/bug.ts';
-import { AID_OF, BUGS } from '../cluster/bugs/catalogue.ts';
+import { BUGS } from '../cluster/bugs/catalogue.ts';
 import { hunt, startHunters } from '../trial/hunt.ts';
 import type { SeedFinding } from '../trial/hunting-batch.ts';
-import { sameOracle } from '../trial/oracle.ts';
 import { provenance } from '../trial/provenance.ts';
 import { shrinkSpec } from '../trial/shrink.ts';
 import { swarmSpec } from '../trial/swarm.ts';
@@ -28,25 +27,10 @@ const hunters = startHunters();
 
 /** The first seed that shows the bug itself, or null if none of `seeds` does. */
 async function firstFind(bug: Bug, invariants: boolean): Promise<(Found & { readonly find: SeedFinding }) | null> {
-  let cpuMs = 0;
-  for (let from = 1; from <= seeds; ) {
-    const options = { from, seedsMax: seeds + 1 - from, budgetMs: null, timeMs: TIME_MS, keepGoing: false, invariants };
-    const result = await hunt(hunters, { ...options, bugs: [bug.name] });
-    cpuMs += result.firstFind?.cpuMs ?? result.cpuMs;
-    const [find] = result.finds;
-    if (find === undefined) return null;
-    if (!(await aidAloneFails(bug, find, invariants))) return { bug, seed: find.seed, cpuMs, find };
-    from = find.seed + 1;
-  }
-  return null;
-}
-
-async function aidAloneFails({ name, aid }: Bug, { seed, oracle }: SeedFinding, invariants: boolean): Promise<boolean> {
-  if (aid === undefined) return false;
-  const bugs = [AID_OF + name];
-  const options = { from: seed, seedsMax: 1, budgetMs: null, timeMs: TIME_MS, keepGoing: true, invariants, bugs };
-  const { finds } = await hunt(hunters, options);
-  return finds.some((other) => sameOracle(oracle, other.oracle));
+  const options = { from: 1, seedsMax: seeds, budgetMs: null, timeMs: TIME_MS, keepGoing: false, invariants };
+  const { finds, firstFind: effort } = await hunt(hunters, { ...options, bugs: [bug.name] });
+  const [find] = finds;
+  return find === undefined || effort === null ? null : { bug, seed: find.seed, cpuMs: effort.cpuMs, find };
 }
 
 const wanted = BUGS.filter(({ name }) => only === undefined || only.includes(name));

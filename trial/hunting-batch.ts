@@ -1,7 +1,8 @@
 /** What a hunting thread does: a few seeds of the swarm, one after the other, each judged. */
 
+import { AID_OF, findBug } from '../cluster/bugs/catalogue.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
-import { type Oracle, oracleOf } from './oracle.ts';
+import { type Oracle, oracleOf, sameOracle } from './oracle.ts';
 import { simulateTrial } from './simulate.ts';
 import { type Hunted, swarmSpec } from './swarm.ts';
 import { type GivenFile, takeFiles } from './user-files.ts';
@@ -72,7 +73,11 @@ export async function huntBatch(task: HuntTask): Promise<HuntBatch> {
     }
     const oracle = oracleOf(verdict);
     const seen = task.invariants || oracle === null || oracle.violation === 'linearizability';
-    const outcome = seen ? verdict.outcome : 'pass';
+    const outcome = !seen
+      ? 'pass'
+      : oracle !== null && (await aidAloneFails(seed, task, oracle))
+        ? 'vacuous'
+        : verdict.outcome;
     outcomes[outcome]++;
     if (outcome === 'pass' || outcome === 'vacuous') continue;
     const [anomaly] = verdict.anomalies;
@@ -91,4 +96,13 @@ export async function huntBatch(task: HuntTask): Promise<HuntBatch> {
     if (outcome === 'violation' && task.stopAtFind) break;
   }
   return { task, seeds, operations, virtualNs, outcomes, marks, findings };
+}
+
+/** A planted bug's aid switches off another safeguard. A seed that fails in the same way by that alone says nothing of the bug. */
+async function aidAloneFails(seed: number, task: HuntTask, oracle: Oracle): Promise<boolean> {
+  const [bug, another] = task.bugs;
+  if (bug === undefined || another !== undefined || findBug(bug).aid === undefined) return false;
+  const spec = swarmSpec(seed, { ...task, bugs: [AID_OF + bug] });
+  const { verdict } = await simulateTrial(spec, { details: false, invariants: task.invariants });
+  return sameOracle(oracle, oracleOf(verdict));
 }
