@@ -216,7 +216,7 @@ function asText(
   const [asRecorded] = rows;
   const lines = [
     `${trial.id}: ${asRecorded === undefined ? wanted : headline(asRecorded, wanted)}`,
-    `  history   judged again: ${judged}, the same as before`,
+    `  history   judged again: ${judged === 'pass' ? 'no client saw a wrong answer' : judged}, the same as before`,
   ];
   for (const row of rows) {
     const what = row.without.length === 0 ? 'as it was' : `without ${row.without.join(', ')}`;

@@ -228,7 +228,7 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
       'A committed entry stays in its place in the log, the same on every node. Otherwise nodes apply different commands, and their answers differ.',
   },
   'stuck change': {
-    title: 'Change of members that never ends',
+    title: 'Change of members or leader that never ends',
     meaning:
       'A change of members or a transfer is done or given up after some time. A leader that refuses all others after that lets nobody repair the cluster.',
   },

@@ -132,7 +132,7 @@ describe('an answer from an old state, seen inside a node', () => {
   });
 
   test('comes from the simulator with the operation that waited for it, and the change that it lacks', async () => {
-    const spec = parseSpec({ seed: 4, world: 'simulator', bugs: ['follower-read'], faults: [], timeMs: 5000 });
+    const spec = parseSpec({ seed: 4, keys: 1, world: 'simulator', bugs: ['follower-read'], faults: [], timeMs: 5000 });
     const { verdict, recording } = await simulateTrial(spec);
     const anomaly = verdict.anomalies.find(({ facts }) => facts.invariant === 'current reads');
     expect(anomaly).toBeDefined();
