@@ -6,6 +6,7 @@
 
 import type { Bug } from '../cluster/bugs/bug.ts';
 import { BUGS } from '../cluster/bugs/catalogue.ts';
+import { plural } from '../reports/wording.ts';
 import { hunt, startHunters } from '../trial/hunt.ts';
 import type { SeedFinding } from '../trial/hunting-batch.ts';
 import { provenance } from '../trial/provenance.ts';
@@ -82,5 +83,5 @@ console.log(`
 * Found: ${found.length} of ${real.length}, after a median of ${seconds(median(cpuOf(found)))} of processor time and ${seconds(Math.max(...cpuOf(found)))} at most.
 * By the clients' history alone, as in a system that can't be looked into: ${byHistory.length} of the ${visible.length} that break linearizability, after a median of
   ${seconds(median(cpuOf(byHistory)))} and ${seconds(Math.max(...cpuOf(byHistory)))} at most.
-* Shrunk for at most ${shrinkMs / 1000} s each, half of the finds have at most ${median(sizes.map(({ operations }) => operations))} operations and ${median(sizes.map(({ faults }) => faults))} faults.
+* Shrunk for at most ${shrinkMs / 1000} s each, half of the finds have at most ${plural(median(sizes.map(({ operations }) => operations)), 'operation')} and ${plural(median(sizes.map(({ faults }) => faults)), 'fault')}.
 * The harmless change that must not be found: ${falseFinds.length === 0 ? 'not found' : `FOUND: ${falseFinds.join(', ')}`}.`);

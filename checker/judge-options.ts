@@ -5,6 +5,8 @@ import type { Value } from './porcupine-ts/src/model.ts';
 import type { CheckOptions } from './porcupine-ts/src/outcome.ts';
 
 export interface JudgeOptions {
+  /** The caller asks only whether it passes: a rejected key is neither confirmed nor explained, and counts as unknown. */
+  readonly onlyPass?: boolean;
   /** A name from MODELS, or "auto". */
   readonly model?: string;
   /** Wall time for all keys together, explanations included. Default: one minute. */

@@ -134,6 +134,8 @@ function judgeReading(
       broken.push(`the order found for ${shown} does not replay: ${wrong}`);
     } else if (outcome === 'unknown') {
       unproved.push(`${shown} is undecided: ${whyUnknown(part, timeMs)}`);
+    } else if (options.onlyPass === true) {
+      unproved.push(`${shown} was rejected`);
     } else if (anomalies.length >= EXPLAIN_MAX || (anomalies.length > 0 && performance.now() > explainUntil)) {
       valid = false;
     } else {

@@ -31,7 +31,9 @@ export async function otherReadings(
   const passes = async (read: readonly Operation[], other: JudgeOptions = {}): Promise<boolean> => {
     const timeMs = Math.min(READING_MS, until - performance.now());
     if (timeMs <= 0) return false;
-    return (await judge(read, { ...options, model: model.name, timeMs, ...other })).outcome === 'pass';
+    // That reading of nil is tried only after a confirmed violation.
+    const onlyPass = options.nilReads !== 'any if 0 at first';
+    return (await judge(read, { ...options, model: model.name, timeMs, onlyPass, ...other })).outcome === 'pass';
   };
   if (!initialGiven) {
     const values = likelyFirstValues(operations, model);

@@ -129,21 +129,20 @@ function* replacedValues(register: Register): Generator<Found> {
     const seen = seenBy(read);
     if (seen === undefined) continue;
     const value = identity(seen);
-    // Of a value that is written again and again, most reads are explained without going through its writers.
     const { calls: begun, lastEnds } = timesOf.get(value) ?? { calls: [], lastEnds: [] };
-    const count = countWhile(begun, (one) => one.call <= endOf(read));
-    const newest = evidence.map(({ calls, latest }) => latest[countWhile(calls, (one) => endOf(one) < read.call) - 1]);
-    const others = newest.filter(
-      (one): one is Call => one !== undefined && identity(valueAfter(one) ?? null) !== value,
-    );
-    if (others.every((newer) => count > 1 && (lastEnds[count - 1] as number) >= newer.call)) continue;
-    if (part.isOver()) return;
-    const sources = begun.slice(0, count);
-    // Of a value with one source, whoever saw it shows that it had been written by then.
-    const shownBy = sources.length === 1 && value !== initial ? firstSeen.get(value) : undefined;
-    const settled = (source: Call): Call =>
-      shownBy !== undefined && shownBy !== read && endOf(shownBy) < endOf(source) ? shownBy : source;
-    for (const newer of others) {
+    for (const { calls, latest } of evidence) {
+      const before = countWhile(calls, (one) => endOf(one) < read.call);
+      const newer = before === 0 ? undefined : latest[before - 1];
+      if (newer === undefined || identity(valueAfter(newer) ?? null) === value) continue;
+      // Of a value that is written again and again, most reads are explained without going through its writers.
+      const count = countWhile(begun, (one) => one.call <= endOf(read));
+      if (count > 1 && (lastEnds[count - 1] as number) >= newer.call) continue;
+      if (part.isOver()) return;
+      const sources = begun.slice(0, count);
+      // Of a value with one source, whoever saw it shows that it had been written by then.
+      const shownBy = count === 1 && value !== initial ? firstSeen.get(value) : undefined;
+      const settled = (source: Call): Call =>
+        shownBy !== undefined && shownBy !== read && endOf(shownBy) < endOf(source) ? shownBy : source;
       if (!sources.every((source) => isBefore(settled(source), newer))) continue;
       const [source] = [...sources].sort((a, b) => endOf(settled(b)) - endOf(settled(a)));
       const proof = source === undefined ? [newer, read] : [source, settled(source), newer, read];
