@@ -83,7 +83,8 @@ describe('a node that is a program of any make', () => {
     expect(reason).toContain('all is well');
     expect(reason).toContain('the disk is on fire');
     expect(detail).toMatchObject({ node: 'n2', code: 3 });
-    expect(fs.readFileSync(path.join(directory, String(trials), 'nodes', 'n2.log'), 'utf8')).toContain('on fire');
+    const log = path.join(directory, String(trials), 'nodes', 'n2.log');
+    await expect.poll(() => fs.readFileSync(log, 'utf8'), { timeout: 10_000 }).toContain('on fire');
     const { restart, view } = world as CommandsWorld;
     expect(view('n2').state).toBe('exited');
     expect(await act((done) => restart('n2', done))).toMatchObject({ served: true });
