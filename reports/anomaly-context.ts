@@ -1,6 +1,6 @@
 /**
- * What was special about an anomaly, in the few words that stand behind its title: two of one kind can be very different. Only
- * what was observed, each proved by the record by itself; never said to be the cause.
+ * A few words after an anomaly's title that describe its circumstances, since two anomalies of one kind can be very different. They
+ * state only facts that the record proves, and never claim a cause.
  */
 
 import type { Operation } from '../history/operation.ts';
@@ -17,7 +17,7 @@ export function contextTitle(context: SentenceContext): string | null {
   const { seen, other } = witnesses;
   const written = other !== null && other.outcome === 'ok' && !isRead(other) ? other : null;
   if (written !== null && allKilledBetween(context, written, seen)) return 'after every node had been killed';
-  // Of two that both succeeded, one is meant.
+  // Both compare-and-sets succeeded; the phrase describes only one of them.
   const one = context.anomaly.shape === 'double-cas' ? 'one ' : '';
   if (written !== null && ledMinority(context, written)) return `${one}acknowledged by a leader without a majority`;
   if (seen.outcome !== 'ok') return null;
@@ -38,7 +38,7 @@ function allKilledBetween({ data }: SentenceContext, written: Operation, seen: O
   });
 }
 
-/** Whether its node led, from the call to the answer, cut off from every majority. */
+/** Whether the operation's node was a leader cut off from any majority, from the call to the answer. */
 function ledMinority({ data, spans }: SentenceContext, operation: Operation): boolean {
   const { node, invokedAt } = operation;
   const { call, end, pausedMeanwhile } = attendance(spans, operation);

@@ -1,4 +1,4 @@
-/** The page's own code (TypeScript under reports/browser) and styles, as runtime/bundle.mjs has compiled and minified them. */
+/** The page's script (from reports/browser) and styles, compiled and minified by runtime/bundle.mjs. */
 
 import { readFileSync } from 'node:fs';
 import { compiled } from '../runtime/compiled.ts';
@@ -7,33 +7,30 @@ const texts = new Map<string, string>();
 
 /** JavaScript of the page as one self-contained script. The same sources give the same bytes. */
 export function pageScript(): string {
-  // Inside a script element only these two sequences end or confuse it.
+  // Only these two sequences can end a script element or change how it is parsed.
   return text('report-page.js')
     .replace(/<\/script/gi, '<\\/script')
     .replace(/<!--/g, '<\\!--');
 }
 
-/** The style sheet of the page. */
 export function pageStyle(): string {
   return text('page.css');
 }
 
-/** The style of a picture that stands alone. */
+/** Styles for a standalone SVG. */
 export function pictureStyle(): string {
   return text('picture.css');
 }
 
-/** What the page of a night adds to the style of a page. */
+/** Used together with `pageStyle`, as are the two below. */
 export function nightStyle(): string {
   return text('night.css');
 }
 
-/** What the page of a comparison adds to the style of a page. */
 export function comparisonStyle(): string {
   return text('comparison.css');
 }
 
-/** What the page that compares isolation levels adds. */
 export function isolationStyle(): string {
   return text('isolation.css');
 }

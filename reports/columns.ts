@@ -1,13 +1,13 @@
 /**
- * Operations as columns of bytes: a list of records repeats every field's name and compresses badly; a column of like numbers
- * compresses well and is read without building strings. The same file writes (in Node) and reads (in the browser).
+ * Packs operations into columns of bytes. A list of records repeats every field name and compresses badly; a column of similar numbers
+ * compresses well and decodes without building strings. This file both encodes (in Node) and decodes (in the browser).
  */
 
 import type { Json, Operation, OperationOutcome } from '../history/operation.ts';
 
 const OUTCOMES: readonly OperationOutcome[] = ['ok', 'fail', 'info'];
 const COLUMNS = 12;
-/** Values last written to a key that an answer is looked for in. */
+/** How many recently written values per key are searched for an answer. */
 const RECENT_MAX = 12;
 
 /** Appends integers of up to 53 bits as LEB128: seven bits a byte, low ones first. */
@@ -72,7 +72,7 @@ class ByteReader {
   }
 }
 
-/** Numbers strings in order of first appearance. 0 is null. */
+/** Assigns ids to strings in order of first appearance. 0 is null. */
 class Dictionary {
   readonly strings: string[] = [];
   readonly #numbers = new Map<string, number>();
@@ -87,7 +87,7 @@ class Dictionary {
   }
 }
 
-/** Packs operations; `unpackOperations` gives back the same, field for field. */
+/** Lossless: `unpackOperations` restores every field. */
 export function packOperations(operations: readonly Operation[]): Uint8Array {
   const dictionary = new Dictionary();
   const columns = Array.from({ length: COLUMNS }, () => new ByteWriter());
@@ -140,14 +140,14 @@ function zigzag(value: number): number {
 }
 
 /**
- * What both sides remember while they walk through the operations, to write values as small numbers: an answer is mostly one of
- * the values last written to its key, and a client's arguments grow in small steps.
+ * State that encoder and decoder both keep, so that values encode as small numbers: an answer is usually one of the values last written
+ * to its key, and a client's arguments grow in small steps.
  */
 class Memory {
   readonly #recent = new Map<string | null, number[]>();
   readonly #lastArgument = new Map<number, number>();
 
-  /** Integers lately written to the key, the latest first. */
+  /** Integers recently written to the key, newest first. */
   recent(key: string | null): readonly number[] {
     return this.#recent.get(key) ?? [];
   }
@@ -202,7 +202,7 @@ function packJson(
   }
 }
 
-/** 0 null; 1 integer as a step from the client's last; 2 JSON text; 4 and more: [expected, new], 4 + the kind of expected. */
+/** 0 null; 1 integer, as a delta from the client's last argument; 2 JSON text; 4 + the kind of `expected` for [expected, new]. */
 function packArgument(
   operation: Operation,
   memory: Memory,

@@ -1,8 +1,8 @@
-/** Several leaders at once, as the nodes told it themselves. In Raft that alone is no error, but it is where to look. */
+/** Finds periods in which several nodes report being leader. Raft allows this, but it is a good place to look for bugs. */
 
 import type { NodeSpan } from './node-timeline.ts';
 
-/** A stretch of time with two or more nodes that each think to lead. */
+/** A period in which two or more nodes each consider themselves leader. */
 export interface LeadersAtOnce {
   readonly from: number;
   readonly to: number;
@@ -11,7 +11,7 @@ export interface LeadersAtOnce {
   readonly words: string;
 }
 
-/** Stretches in which several nodes are up, not paused, and think to lead, from what they reported. */
+/** Counts only leaders that are up and not paused. */
 export function concurrentLeaders(spans: ReadonlyMap<string, readonly NodeSpan[]>): LeadersAtOnce[] {
   const reigns = [...spans.values()]
     .flat()

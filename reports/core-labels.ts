@@ -1,4 +1,4 @@
-/** Where the labels of bars stand: beside no other label, on no arrow, inside of the plot; the nearest place wins. */
+/** Places each bar's label at the nearest position inside the plot that avoids other labels and arrows. */
 
 /** A bar in pixels. */
 export interface Bar {
@@ -36,16 +36,16 @@ export interface PlacedLabel {
 export const BAR_HEIGHT = 18;
 const LABEL_HEIGHT = 15;
 const LETTER_WIDTH = 17;
-/** Points looked at on each arrow. */
+/** Points sampled on each arrow to detect collisions. */
 const SAMPLES = 40;
-/** What a collision costs, against what being further away costs. */
+/** Placement costs, which weigh collisions against distance from the bar. */
 const OVER_LABEL = 60;
 const OVER_ARROW = 6;
 const FORM_COSTS: { readonly [form in LabelForm]: number } = { full: 0, short: 9, letter: 40 };
 const SHIFTED = 3;
 const BELOW = 1;
 const ON_BAR = 4;
-/** A label whose letter stands at another bar of its row reads as that one's. */
+/** A letter next to another bar in the same row would seem to label that bar. */
 const AT_ANOTHER = 20;
 
 /** From the end of one bar to the beginning of another, both at half height. */
@@ -62,9 +62,9 @@ export function curveBetween(a: Bar, b: Bar): Curve {
 }
 
 /**
- * Places labels, each above or below its bar, within left..right. The `first` label gets its words before all others;
- * each of these gets the place of its letter, so that no words take it, and then its words where they lie on nothing else. Where there is no
- * such place the letter stands alone, if need be on its bar.
+ * Places each label above or below its bar, within left..right. The `first` label is placed first, with its text. The others reserve
+ * room for their letters, so that no text covers one, and then add their text where it overlaps nothing. If the text fits nowhere, only
+ * the letter is drawn, on the bar itself if necessary.
  */
 export function placeLabels(
   labels: readonly LabelSize[],

@@ -1,17 +1,17 @@
 /**
- * Where the operations of a core stand: a mapping from time to x that is true to scale except where nothing begins or ends for
- * long; such a stretch is cut out and marked with its length. Order and overlap are never changed.
+ * Lays out a core by mapping time to x. The mapping is to scale, except that a long interval in which nothing begins or ends is cut and
+ * marked with its length. Order and overlap are always preserved.
  */
 
 import type { Operation } from '../history/operation.ts';
 
-/** A stretch between two neighbouring moments at which an operation of the core begins or ends. */
+/** The interval between two consecutive starts or ends of core operations. */
 export interface Stretch {
   readonly from: number;
   readonly to: number;
   readonly x: number;
   readonly width: number;
-  /** The stretch is shorter than its time: mark it as cut. */
+  /** Whether it is drawn shorter than to scale, and needs an axis break. */
   readonly cut: boolean;
 }
 
@@ -22,10 +22,10 @@ export interface TimeMapping {
 
 /** A stretch longer than this many times the median one is cut to that length. */
 const CUT_FACTOR = 4;
-/** Two moments are never closer than this on the picture, in pixels, so that an order stays visible. */
+/** Minimum distance between two times, in pixels, so that their order stays visible. */
 const STEP_MIN = 5;
 
-/** Maps the moments of the operations onto x = left..left+width. Unknown ends are not moments: they reach to the right edge. */
+/** Maps start and end times onto x = left..left+width. Unknown ends are ignored: those bars extend to the right edge. */
 export function timeMapping(operations: readonly Operation[], left: number, width: number): TimeMapping {
   const moments = [...new Set(operations.flatMap((operation) => [operation.invokedAt, ...knownEnd(operation)]))].sort(
     (a, b) => a - b,
@@ -73,7 +73,7 @@ function cutLimit(gaps: readonly number[]): number {
   return longest <= 2 * limit ? Number.POSITIVE_INFINITY : limit;
 }
 
-/** The end of an operation, when it is a moment the record knows: an unknown outcome has none. */
+/** The operation's end time; empty if its outcome is unknown. */
 function knownEnd(operation: Operation): readonly number[] {
   return operation.outcome === 'info' || operation.completedAt === null ? [] : [operation.completedAt];
 }
@@ -83,7 +83,7 @@ export function completedBefore(a: Operation, b: Operation): boolean {
   return a.outcome !== 'info' && a.completedAt !== null && a.completedAt < b.invokedAt;
 }
 
-/** Pairs of positions (earlier, later) that "completed before" needs: its transitive reduction, without pairs of one client. */
+/** The transitive reduction of "completed before", as (earlier, later) positions. Omits pairs from the same client. */
 export function orderArrows(operations: readonly Operation[]): readonly (readonly [number, number])[] {
   const arrows: [number, number][] = [];
   operations.forEach((a, i) => {

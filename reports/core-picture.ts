@@ -1,4 +1,4 @@
-/** The core of an anomaly as a picture: its operations as bars in true time, "completed before" as arrows, faults as bands. */
+/** Draws an anomaly's core: operations as bars on a time axis, "completed before" as arrows, faults as bands. */
 
 import type { Anomaly } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
@@ -30,7 +30,7 @@ const ROW = 56;
 const BAND = 22;
 const BANDS_MAX = 3;
 const AXIS = 34;
-/** Room above the axis, below the labels of the last row: for the lengths that were left out of it, and without them. */
+/** Space between the last row's labels and the axis, with and without labels for axis breaks. */
 const CUT_ROOM = 22;
 const AXIS_ROOM = 8;
 /** Average width of a character, in pixels: of a label, which is bold, and of the smaller text beside it. */
@@ -39,18 +39,18 @@ const SMALL_CHARACTER = 6.3;
 /** Where the plot ends: a little after the last moment. */
 const PLOT_LEFT = LEFT - 8;
 const PLOT_RIGHT = WIDTH - RIGHT + 20;
-/** More operations than this don't make a picture; those nearest to the one that gives it away are drawn. */
+/** More operations than this are unreadable; only those nearest to the anomaly are drawn. */
 const OPERATIONS_MAX = 36;
 /** More arrows than this hide the bars. */
 const ARROWS_MAX = 18;
 
-/** The operations of a core that its picture and its tables show, in order of invocation, and of how many. */
+/** The core operations shown in the picture and tables, in invocation order, and the size of the whole core. */
 export interface Core {
   readonly operations: readonly Operation[];
   readonly total: number;
 }
 
-/** Looks up a core. Over the limit of a picture it keeps the operations nearest in time to the anomaly. */
+/** Looks up a core's operations. If there are too many to draw, keeps those nearest in time to the anomaly. */
 export function coreOf(byIndex: ReadonlyMap<number, Operation>, anomaly: Anomaly): Core {
   const all = anomaly.core.map((index) => byIndex.get(index)).filter((operation) => operation !== undefined);
   const nearest = [...all].sort((a, b) => distance(a, anomaly) - distance(b, anomaly) || a.index - b.index);
@@ -68,8 +68,8 @@ function distance(operation: Operation, anomaly: Anomaly): number {
 }
 
 /**
- * An inline SVG element, classed for the page's style sheet; null when the anomaly has no operations to draw. On a page its
- * operations are links into the timeline.
+ * An inline SVG element that uses the page's style sheet; null if the anomaly has no operations to draw. With `linked`, each operation
+ * links to the timeline.
  */
 export function corePicture(
   data: TrialData,
@@ -113,7 +113,7 @@ ${labelled(operations, bars, anomaly, spans, mapping, arrows, bottom, scale, lin
 </svg>`;
 }
 
-/** Too many arrows hide what they connect: those of the answer that cannot be stay, then the closest calls. */
+/** Too many arrows hide the bars. Keeps those of the impossible answer first, then those that span the shortest gaps. */
 function arrowsShown(operations: readonly Operation[], anomaly: Anomaly): readonly (readonly [number, number])[] {
   const arrows = orderArrows(operations);
   if (arrows.length <= ARROWS_MAX) return arrows;
@@ -133,7 +133,7 @@ function fixed(pixels: number): string {
   return String(Math.round(pixels * 10) / 10);
 }
 
-/** A fault as a band behind a picture, with its words and its times above; an arrow where it goes beyond `from` to `to`. */
+/** Draws a fault as a background band, labelled with its name and times. An arrow shows that it extends beyond from..to. */
 export function faultBand(
   fault: FaultRecord,
   events: readonly NodeEvent[],
@@ -174,11 +174,11 @@ function faultTimes(fault: FaultRecord, events: readonly NodeEvent[], scale: Tim
 interface CutText extends Box {
   readonly middle: number;
   readonly length: string;
-  /** Empty where there is no room beside the text before. */
+  /** Empty if the previous label leaves no room. */
   readonly text: string;
 }
 
-/** What stands at each cut of the axis: how long it is, shorter or not at all where the next one is near. */
+/** Labels each axis break with its length. A label is shortened or omitted if another break is close. */
 function cutTexts({ stretches }: TimeMapping, bottom: number, scale: TimeScale): readonly CutText[] {
   const cuts = stretches.filter(({ cut }) => cut);
   let free = 0;
@@ -232,7 +232,7 @@ function arrowPath(curve: Curve): Markup {
   return html`<path class="arrow" d="M${start ?? ''} C${rest.join(' ')}" marker-end="url(#core-arrow)"/>`;
 }
 
-/** Bars with their labels; where the axis is cut, the bars that reach over the cut are broken too. */
+/** Draws the bars and their labels. A bar that crosses an axis break gets a break mark too. */
 function labelled(
   operations: readonly Operation[],
   bars: readonly Bar[],
@@ -271,7 +271,7 @@ function labelled(
   })}`;
 }
 
-/** The // of the axis, on a bar: time is left out here. */
+/** Draws the axis break mark (//) on a bar. */
 function broken(middle: number, y: number): Markup {
   const [top, foot] = [y - 3, y + BAR_HEIGHT + 3];
   const [a, b] = [
@@ -288,7 +288,7 @@ function timesOf(operation: Operation, scale: TimeScale): string {
   return stretch(operation.invokedAt, operation.completedAt, scale, '–');
 }
 
-/** "n2 leader t4"; "n2 leader t4→follower t5" where it changed between call and answer. */
+/** "n2 leader t4"; "n2 leader t4→follower t5" if the role or term changed between call and answer. */
 function nodeLabel(operation: Operation, spans: ReadonlyMap<string, readonly NodeSpan[]>): string {
   if (operation.node === null) return '';
   const { call, end } = attendance(spans, operation);

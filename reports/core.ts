@@ -1,4 +1,4 @@
-/** The core of the first anomaly by itself: as a picture for an issue tracker, or as text. */
+/** Renders only the first anomaly's core, as a picture for an issue tracker or as text. */
 
 import type { Anomaly } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
@@ -22,7 +22,7 @@ import { moment, type TimeScale } from './times.ts';
 import type { TrialData } from './trial-data.ts';
 import { asClients, client, keyWords, label, letter, plural } from './wording.ts';
 
-/** SVG that stands alone, or Markdown. Deterministic. A trial without an anomaly gives its sentence. */
+/** Returns standalone SVG or Markdown. Deterministic. Without an anomaly, it shows the verdict sentence. */
 export function renderCore(data: TrialData, format: 'svg' | 'md'): string {
   return format === 'svg' ? coreAsSvg(data) : coreAsMarkdown(data);
 }

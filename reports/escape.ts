@@ -1,12 +1,12 @@
 /**
- * The one place where text becomes markup. Everything a history, a node or a spec can hold is hostile here: `html` escapes
- * all it is given unless it is `Markup` already, and characters that hide or reorder text (controls, bidirectional marks,
- * lone surrogates) are written out as visible escapes before they reach a page, a picture or a terminal.
+ * The only place where text becomes markup. All text from a history, a node or a spec is untrusted: `html` escapes everything that is
+ * not already `Markup`. Characters that hide or reorder text (controls, bidirectional marks, lone surrogates) become visible escapes
+ * before they reach a page, a picture or a terminal.
  */
 
 import { visible } from '../runtime/visible.ts';
 
-/** Text that is markup already: only this file makes it, or `trusted` for what our own code wrote. */
+/** Text that needs no more escaping. Only this file creates it; use `trusted` for markup that our own code wrote. */
 export interface Markup {
   readonly markup: string;
 }
@@ -36,14 +36,14 @@ function render(content: Content): string {
   return (content as Markup).markup;
 }
 
-/** A template whose holes are escaped; `null` leaves a hole empty, a list is joined. */
+/** A template tag that escapes interpolated values. `null` renders as nothing, and a list is concatenated. */
 export function html(strings: TemplateStringsArray, ...holes: readonly Content[]): Markup {
   let out = strings[0] ?? '';
   for (let i = 0; i < holes.length; i++) out += render(holes[i] ?? null) + (strings[i + 1] ?? '');
   return { markup: out };
 }
 
-/** JSON that may stand inside a script element: no `<`, so neither `</script>` nor `<!--` can appear. */
+/** JSON that is safe inside a script element: it has no `<`, so neither `</script>` nor `<!--` can appear. */
 export function scriptJson(value: unknown): Markup {
   return {
     markup: JSON.stringify(value)
@@ -53,7 +53,7 @@ export function scriptJson(value: unknown): Markup {
   };
 }
 
-/** Text inside Markdown: nothing of it is read as emphasis, a link, a table cell or HTML. */
+/** Escapes text so that Markdown cannot parse it as emphasis, a link, a table cell or HTML. */
 export function escapeMarkdown(text: string): string {
   return visible(text)
     .replace(/\n/g, ' ')

@@ -1,4 +1,4 @@
-/** What a reader sees first, without JavaScript and in print: outcome, sentence, the proof, and how to repeat it. */
+/** The top of a report: outcome, sentence, proof and repeat commands. Works without JavaScript and in print. */
 
 import { levelWords } from '../checker/explain/isolation-words.ts';
 import { kindOf } from '../checker/explain/kinds.ts';
@@ -37,7 +37,7 @@ import {
   withoutMiddle,
 } from './wording.ts';
 
-/** What every part of the page needs beside the data, computed once. */
+/** The trial data and the indexes that all sections share, computed once. */
 export interface Context {
   readonly data: TrialData;
   readonly byIndex: ReadonlyMap<number, Operation>;
@@ -62,7 +62,7 @@ const WORDS: { readonly [outcome in TrialOutcome]: string } = {
   broken: 'Broken',
 };
 
-/** An outcome as icon and word; colour comes on top of both. */
+/** Shows an outcome as an icon and a word, so that it does not depend on colour. */
 export function outcomeBadge(outcome: TrialOutcome): Markup {
   return html`<span class="outcome ${outcome}"><svg viewBox="0 0 32 32" aria-hidden="true">${trusted(ICONS[outcome])}</svg>${WORDS[outcome]}</span>`;
 }
@@ -85,7 +85,7 @@ ${data.trial.outcome === 'violation' ? violation(context) : unproved(context)}
 ${repeat(data)}`;
 }
 
-/** Beside a sentence that rests on an answer of nothing: that the file may only not tell the answer. */
+/** If the anomaly depends on an empty answer, warns that the file may simply not record that answer. */
 function untold({ data, byIndex }: Context, anomaly: Anomaly): Markup | null {
   const note = data.notes?.find(isUntoldNote);
   if (note === undefined) return null;
@@ -103,7 +103,7 @@ function meaningOf(data: TrialData, anomaly: Anomaly): string {
   return stale === null ? kindOf(anomaly).meaning : staleAnswerMeaning(stale);
 }
 
-/** The sentence with what stands in parentheses in a lighter weight, so that who, when and what stand out; in full colour all the same. */
+/** Sets text in parentheses in a lighter weight (but the same colour), so that the main clause stands out. */
 function withAsides(sentence: string): Markup {
   const parts = sentence.split(/(\([^()]*\))/);
   return html`${parts.map((part, i) => (i % 2 === 1 ? html`<span class="aside">${part}</span>` : part))}`;
@@ -128,7 +128,7 @@ function plantedBugs(spec: Json): readonly string[] {
 const OUTCOME_LEGEND =
   'ok: it happened, and was answered; fail: it did not happen; info: no answer came, so it may or may not have happened';
 
-/** How to run the trial again, where somebody who needs it at once finds it; the others stand further down. */
+/** The repro command, shown at the top where it is easy to find. The other commands are further down. */
 function firstCommand({ repeat: commands, repeatIn, trial }: TrialData): Markup | null {
   const repro = commands.find((command) => command.name === 'repro');
   if (repro === undefined || trial.outcome !== 'violation') return null;
@@ -190,7 +190,7 @@ function coreCaption(data: TrialData, core: Core, anomaly: Anomaly): Markup {
   return html`${size}${confirmed}. A bar runs from the call to the answer, ${data.timeless === true ? 'by the positions of these events in the file, which has no times' : `in ${unitWords(scaleFor(data, anomaly))} since ${data.trial.world === null ? 'the start of the record' : 'the trial began'}`}${cuts}.${arrows}${cas}${nil} <span class="bar-keys">${keys.map((kind) => html`<span class="key ${kind}">${BAR_MEANINGS[kind]}</span> `)}${core.operations.some(({ index }) => index === anomaly.culprit) ? html`<span class="key culprit">the impossible answer</span>` : null}</span>`;
 }
 
-/** What the second method does, in plain words. */
+/** Plain descriptions of the methods that can confirm an anomaly. */
 const CONFIRMATIONS: { readonly [method: string]: string } = {
   enumeration: 'confirmed by trying every possible order',
   'textbook search': 'confirmed by a second, simpler search',
@@ -202,7 +202,7 @@ const BAR_MEANINGS = {
   info: 'info ?: may have happened',
 } as const;
 
-/** The numbered argument; each step ends with the letters of the operations it rests on. */
+/** The numbered proof. Each step ends with the letters of the operations it uses. */
 export function argument(anomaly: Anomaly, core: Core): Markup | null {
   if (anomaly.argument.length === 0) return null;
   const letters = new Map(core.operations.map((operation, i) => [operation.index, letter(i)]));
@@ -318,7 +318,7 @@ function repeat({ repeat: commands, repeatIn }: TrialData): Markup | null {
   )}</ul></section>`;
 }
 
-/** A command whose flags are not broken at their hyphens, as "--" and "model" in two lines would be. */
+/** Prevents line breaks inside a command's flags, such as between "--" and "model". */
 function unbroken(command: string): Markup {
   const parts = command.split(/((?<=\s)--?[\w-]+)/);
   return html`${parts.map((part, i) => (i % 2 === 1 ? html`<span class="flag">${part}</span>` : part))}`;

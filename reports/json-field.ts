@@ -1,4 +1,4 @@
-/** Evidence is plain JSON: what it holds under a name. */
+/** Reads a field of untyped JSON, such as a fault's evidence. */
 
 import type { Json } from '../history/operation.ts';
 

@@ -1,19 +1,19 @@
-/** When a kill killed: a fault may begin with disks that hang, and end its nodes a while later. */
+/** When a kill fault actually killed its nodes. It may hang their disks first and kill them a little later. */
 
 import type { Json } from '../history/operation.ts';
 import type { FaultRecord, NodeEvent } from '../history/trial-records.ts';
 import { field } from './json-field.ts';
 
 export interface KillTimes {
-  /** From when on the disks of its nodes hung; null if they did not. */
+  /** When the nodes' disks began to hang; null if they did not. */
   readonly hungAt: number | null;
-  /** No node was killed before. */
+  /** A lower bound: no node was killed before this time. */
   readonly killedAt: number;
-  /** When the last of its nodes was seen to have ended; null if the record does not tell. */
+  /** When the last target was seen to exit; null if no exit was recorded. */
   readonly deadBy: number | null;
 }
 
-/** By the exits that the record holds within the fault; without these a kill began with the fault. */
+/** Uses the exits recorded during the fault. Without any, assumes that the kill happened when the fault began. */
 export function killTimes(
   { targets, startedAt, endedAt, asked }: FaultRecord,
   events: readonly NodeEvent[],

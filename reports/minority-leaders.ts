@@ -1,4 +1,4 @@
-/** Leaders that were elected on a side of a partition that is no majority: the split brain itself, by the record alone. */
+/** Finds leaders elected on a side of a partition that has no majority: a split brain that the record alone proves. */
 
 import { type NodeSpan, nodeStateAt } from './node-timeline.ts';
 import { type Share, shareOf, sidesAt } from './partition-sides.ts';
@@ -6,22 +6,22 @@ import { duration, moment, type TimeScale } from './times.ts';
 import type { TrialData } from './trial-data.ts';
 import { isRead, plural, shortened } from './wording.ts';
 
-/** A node's word of a change is heard within this time. */
+/** A node's report of a role change is assumed to arrive within this time. */
 const WORD_TAKES_NS = 100e6;
 
 export interface MinorityLeader {
   readonly node: string;
   readonly term: number;
   readonly electedAt: number;
-  /** What could hear it at most. */
+  /** The largest part of the cluster that the leader could reach. */
   readonly share: Share;
-  /** Until when it led and the partition lasted. */
+  /** When its leadership or the partition ended, whichever came first. */
   readonly until: number;
-  /** Changes whose clients it answered ok in that time. */
+  /** Writes that it acknowledged in that time. */
   readonly changes: number;
 }
 
-/** Those among the nodes that lead at one of these moments, each term of a node once. */
+/** The minority leaders at any of these times, once per node and term. */
 export function minorityLeaders(
   data: TrialData,
   spans: ReadonlyMap<string, readonly NodeSpan[]>,
@@ -46,7 +46,7 @@ function minorityLeader(
   if (now === null || now.role !== 'leader' || now.paused || now.term === null) return null;
   const own = spans.get(node) ?? [];
   const first = own.findIndex((span) => span.role === 'leader' && span.term === now.term);
-  // What came before has to be known: else it may have been leader for long.
+  // The previous role must be known; otherwise the node may have been elected much earlier.
   if (first <= 0 || own[first - 1]?.role === null) return null;
   const { from: electedAt } = own[first] as NodeSpan;
   const split = sidesAt(data, electedAt);

@@ -1,4 +1,4 @@
-/** What the nodes themselves wrote while the anomaly came about: often the line that names the cause. */
+/** The nodes' log lines around an anomaly, which often name the cause. */
 
 import type { Anomaly } from '../checker/verdict.ts';
 import type { Json } from '../history/operation.ts';
@@ -11,12 +11,12 @@ import { moment } from './times.ts';
 import type { TrialData } from './trial-data.ts';
 import { listed, shortened } from './wording.ts';
 
-/** Lines further away than this have to do with something else. */
+/** Lines further from the anomaly than this are treated as unrelated. */
 const AROUND_NS = 1e9;
 const LINES_MAX = 12;
 const LINE_CHARS_MAX = 300;
 
-/** Lines of the nodes that the anomaly is about, around its operations; nothing where they wrote none. */
+/** The log lines of the nodes involved, near the anomaly's operations; null if there are none. */
 export function nodeOutput(data: TrialData, anomaly: Anomaly): Markup | null {
   const { nodes, lines } = linesAround(data, anomaly);
   if (lines.length === 0) return null;
@@ -45,7 +45,7 @@ export function linesAround(
   return { nodes, lines: lines.sort((a, b) => a.at - b.at) };
 }
 
-/** Names of nodes in the facts of what was seen of the system itself. */
+/** The node names in one fact of a system-level anomaly. */
 function nodesIn(fact: Json | undefined): readonly string[] {
   if (Array.isArray(fact)) return fact.filter((node) => typeof node === 'string');
   const { node } = (fact ?? {}) as { readonly node?: Json };

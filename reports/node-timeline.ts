@@ -5,27 +5,27 @@ import type { FaultRecord, NodeEvent } from '../history/trial-records.ts';
 import { duration } from './times.ts';
 import { capital, listed, shortened } from './wording.ts';
 
-/** A fault that healed at most this long before a moment is still worth naming there. */
+/** A fault that healed at most this long ago is still mentioned. */
 const RECENT_NS = 2e9;
 
-/** What a node last said of itself at some moment. */
+/** A node's last reported state at some time. */
 export interface NodeState {
   readonly up: boolean;
   readonly paused: boolean;
   readonly role: string | null;
   readonly term: number | null;
-  /** The node that a follower takes for its leader, where it said so. */
+  /** The leader that a follower reported, if any. */
   readonly leader: string | null;
 }
 
-/** A span in which a node's role, term and liveness did not change. `to` of the last one is the end of the record. */
+/** A period in which a node's role, term and liveness did not change. The last span runs to the end of the record. */
 export interface NodeSpan extends NodeState {
   readonly node: string;
   readonly from: number;
   readonly to: number;
 }
 
-/** What a node is that serves, and never says what else it is. */
+/** The role shown for a node that is serving but never reports a role. */
 const RUNNING = 'running';
 
 /** Splits the life of each node into spans, in order of time. Nodes without events have no spans. */
@@ -58,8 +58,8 @@ export function nodeSpans(events: readonly NodeEvent[], endNs: number): Readonly
 }
 
 /**
- * Only a status is a node's own word of its role and term. Other events carry what it said last, which a restart makes void: a
- * leader that was killed is none when it comes back.
+ * Only status events report a node's current role and term. Other events repeat the last status, which a restart invalidates: a killed
+ * leader is no longer leader when it comes back.
  */
 function after(state: NodeState | null, event: NodeEvent): NodeState {
   const before: NodeState = state ?? { up: true, paused: false, role: null, term: null, leader: null };
@@ -96,7 +96,7 @@ function same(a: NodeState, b: NodeState): boolean {
   return a.up === b.up && a.paused === b.paused && a.role === b.role && a.term === b.term && a.leader === b.leader;
 }
 
-/** State of a node at `at`, or null when the record does not tell. */
+/** A node's state at `at`, or null if none was recorded. */
 export function nodeStateAt(
   spans: ReadonlyMap<string, readonly NodeSpan[]>,
   node: string | null,
@@ -121,18 +121,18 @@ export function roleWords(state: NodeState | null): string {
   return `${state.paused ? 'paused ' : ''}${shortened(state.role, 20)}${of}${term}`;
 }
 
-/** What the node of an operation was when the client called, and when it answered (or the client gave up). */
+/** The state of an operation's node at the call, and at the answer (or when the client gave up). */
 export interface Attendance {
   readonly call: NodeState | null;
-  /** The same as at the call when nothing changed, or when the record ends before. */
+  /** Same as `call` if nothing changed or the operation never completed. */
   readonly end: NodeState | null;
-  /** It stood still for some time in between. */
+  /** Whether a pause of the node began between the two. */
   readonly pausedMeanwhile: boolean;
 }
 
 /**
- * A leader that is paused and deposed answers from its old state the moment it wakes, and says that it follows a moment later:
- * what it was when the call came is what counts, what it was at the answer is told if it differs.
+ * A leader that was deposed while paused answers from its old state as soon as it resumes, and reports being a follower just after. So
+ * the state at the call matters most; the state at the answer is shown only if it differs.
  */
 export function attendance(spans: ReadonlyMap<string, readonly NodeSpan[]>, operation: Operation): Attendance {
   const { node, invokedAt, completedAt } = operation;
@@ -147,9 +147,9 @@ export function attendance(spans: ReadonlyMap<string, readonly NodeSpan[]>, oper
 }
 
 /**
- * The node an operation talked to, with what it was: "n2, follower of n1, term 4". A node that became leader in the meantime
- * answered as that. In all other cases in which it changed, both are told: "n2, leader, term 4 at the call; follower, term 5 at
- * the answer". Empty if unknown.
+ * An operation's node and its role: "n2, follower of n1, term 4". A node that became leader before answering is shown as leader. After
+ * any other change, both states are shown: "n2, leader, term 4 at the call; follower, term 5 at the answer". Empty if the node is
+ * unknown.
  */
 export function whereWords(spans: ReadonlyMap<string, readonly NodeSpan[]>, operation: Operation): string {
   if (operation.node === null) return '';
@@ -163,7 +163,7 @@ export function whereWords(spans: ReadonlyMap<string, readonly NodeSpan[]>, oper
   return `${node}${one === '' ? '' : `, ${one}`}${pause}`;
 }
 
-/** A fault as a noun that "the" may stand before: "partition {n2} | {n1,n3}", "pause of n1", "clock fault (n1 +3 s)". */
+/** A fault as a noun phrase that can follow "the": "partition {n2} | {n1,n3}", "pause of n1", "clock fault (n1 +3 s)". */
 export function faultWords(fault: FaultRecord): string {
   const summary = summaryOf(fault.asked);
   const kind = shortened(fault.kind, 24);
@@ -176,7 +176,7 @@ export function faultWords(fault: FaultRecord): string {
   return targets === '' ? `${kind} fault` : `${kind} of ${targets}`;
 }
 
-/** The same in a sentence. The steps of attacks on the leader are in the table of faults; here they would only distract. */
+/** Like `faultWords`, but omits the steps of a chase. They would distract in a sentence, and the fault table lists them. */
 const faultInSentence = (fault: FaultRecord): string =>
   fault.kind === 'chase' ? 'series of attacks on the leader' : faultWords(fault);
 
@@ -185,7 +185,7 @@ export function inOrder(nodes: readonly string[]): readonly string[] {
   return [...nodes].sort(byName);
 }
 
-/** n2 before n10, on every machine the same. */
+/** Sorts n2 before n10, regardless of locale. */
 function byName(a: string, b: string): number {
   return a.length - b.length || (a < b ? -1 : a > b ? 1 : 0);
 }
@@ -196,20 +196,20 @@ function summaryOf(asked: Json): string | null {
   return typeof summary === 'string' && summary !== '' ? shortened(summary, 90) : null;
 }
 
-/** A fault that is over and whose evidence shows nothing. While one lasts, its evidence is still to come. */
+/** Whether a fault ended without evidence of any effect. An active fault has no final evidence yet. */
 export function showsNoEffect(fault: Pick<FaultRecord, 'bit' | 'endedAt'>): boolean {
   return !fault.bit && fault.endedAt !== null;
 }
 
-/** Faults active at any time within from..to that are shown to have done something come first. */
+/** Faults active at any time in from..to. Those that showed no effect come last. */
 export function faultsDuring(faults: readonly FaultRecord[], from: number, to: number): readonly FaultRecord[] {
   const active = faults.filter((fault) => fault.startedAt <= to && (fault.endedAt === null || fault.endedAt >= from));
   return [...active.filter((fault) => !showsNoEffect(fault)), ...active.filter(showsNoEffect)];
 }
 
 /**
- * Which faults were active at a moment, as the end of a sentence: ", during the partition …"; without one, the last that had just
- * ended; empty when there was none. It is a statement about time, never about a cause.
+ * A closing clause that names the faults active at `at`: ", during the partition …". If none was active, it names the last one that had
+ * just ended, or is empty. It states timing only, never a cause.
  */
 export function faultClause(faults: readonly FaultRecord[], at: number): string {
   const active = activeWords(faults, at, at);
@@ -219,8 +219,8 @@ export function faultClause(faults: readonly FaultRecord[], at: number): string 
 }
 
 /**
- * The same for a stretch of time, as a sentence of its own, for nobody knows which of two moments a clause belongs to: ". The read
- * ran during the partition …". `what` is what ran, `over` how its end is told: "was answered".
+ * Like `faultClause`, but for an interval. It is a separate sentence, because a clause could refer to either of two times: ". The read
+ * ran during the partition …". `what` names the operation, and `over` describes its end: "was answered".
  */
 export function faultSentence(
   faults: readonly FaultRecord[],
@@ -257,8 +257,8 @@ function lastEnded(faults: readonly FaultRecord[], at: number): FaultRecord | nu
 }
 
 /**
- * How far a node's clock was ahead of the trial's at an event, in nanoseconds, where its detail tells: measured (`aheadNs`, or
- * the `readsNs` of the clock at that moment) or set (`offsetNs`). Null where it does not.
+ * How far a node's clock was ahead of the trial's at an event, in nanoseconds. Uses the measured value (`aheadNs`, or the clock reading
+ * `readsNs`) or the configured one (`offsetNs`). Null if the event has neither.
  */
 export function offsetOf(event: Pick<NodeEvent, 'at' | 'detail'>): number | null {
   const { at, detail } = event;

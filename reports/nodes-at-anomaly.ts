@@ -1,4 +1,4 @@
-/** What the nodes were at the moment the first screen talks about, by side of a partition, and what the record proves of them. */
+/** The nodes' states at the time of the anomaly, grouped by partition side, and the facts that the record proves about them. */
 
 import type { Anomaly } from '../checker/verdict.ts';
 import { html, type Markup } from './escape.ts';
@@ -12,10 +12,10 @@ import { moment } from './times.ts';
 import type { TrialData } from './trial-data.ts';
 import { capital, inWords, listed, verb } from './wording.ts';
 
-/** More nodes than this are not told one by one. */
+/** At most this many nodes are listed. */
 const NODES_MAX = 16;
 
-/** One line of facts, and the nodes with role and term: each followed by what it did. Nothing where nothing is known. */
+/** One line of facts, then each node with its role, term and part in the anomaly. Null if nothing is known. */
 export function nodesThen(
   data: TrialData,
   anomaly: Anomaly,
@@ -30,7 +30,7 @@ export function nodesThen(
   const split = splitBrainOf(context);
   const culprit = anomaly.culprit === null ? null : (context.byIndex.get(anomaly.culprit) ?? null);
   const nodes = inOrder([...new Set([...data.trial.nodes, ...spans.keys()])]).slice(0, NODES_MAX);
-  // All of them down or starting at the call: then what they were at the answer tells more.
+  // If every node was down or starting at the call, their states at the answer are more useful.
   const silent = (at: number): boolean => nodes.every((node) => (nodeStateAt(spans, node, at)?.role ?? null) === null);
   const answeredAt = culprit?.completedAt ?? null;
   const late = culprit !== null && answeredAt !== null && silent(culprit.invokedAt) && !silent(answeredAt);
@@ -45,7 +45,7 @@ export function nodesThen(
   const chip = (node: string): Markup => {
     const state = nodeStateAt(spans, node, at);
     const deed = did(node);
-    // What the answering node was at the answer is what the facts above talk about.
+    // Also show the answering node's state at the answer, because the facts above refer to it.
     const after = node === culprit?.node && answeredAt !== null ? roleWords(nodeStateAt(spans, node, answeredAt)) : '';
     const became = after === '' || after === roleWords(state) ? '' : `; at the answer ${after}`;
     return html`<span class="node-then${deed === '' ? '' : ' concerned'}"><b>${node}</b> ${roleWords(state) || (state === null ? 'not known' : 'starting')}${became}${deed}</span> `;
@@ -69,7 +69,7 @@ export function nodesThen(
   return html`${grave.length === 0 ? null : html`<p class="situation"><strong class="grave">${grave.join(' ')}</strong></p>`}${line}<p class="nodes-then"><span class="then">The nodes ${what}:</span> ${groups}${rivals}</p>`;
 }
 
-/** Leaders without a majority at the moments that an anomaly is about. */
+/** Leaders without a majority at the times of the anomaly's operations. */
 export function splitBrainOf(context: SentenceContext): readonly MinorityLeader[] {
   const witnesses = witnessesOf(context);
   if (witnesses === null) return [];
@@ -78,7 +78,7 @@ export function splitBrainOf(context: SentenceContext): readonly MinorityLeader[
   return minorityLeaders(context.data, context.spans, moments);
 }
 
-/** Several that lead at once, by their own word: an error only within one term. Who stands still leads nobody. */
+/** Describes nodes that claim to be leader at the same time, which is a bug only within one term. Ignores paused nodes. */
 function leadersThen(
   nodes: readonly string[],
   spans: ReadonlyMap<string, readonly NodeSpan[]>,
@@ -96,7 +96,7 @@ function leadersThen(
   const many = inWords(leaders.length);
   const all = `${introduction === '' ? capital(many) : `${introduction}${many}`} leaders at once: ${listed(leaders.map(({ node, term }) => `${node} (term ${term ?? '?'})`))}.`;
   if (alike !== undefined) return html`<strong class="rivals">${all} There must never be two in one term.</strong>`;
-  // Of two that were both elected lawfully the older is deposed, and need not have heard of it.
+  // If both were validly elected, the older leader is deposed but may not know it yet.
   const lawful = leaders.every(({ node, term }) => !split.some((one) => one.node === node && one.term === term));
   const highest = Math.max(...terms.map((term) => term ?? 0));
   const deposed = listed(leaders.filter(({ term }) => term !== highest).map(({ node }) => node));

@@ -1,6 +1,6 @@
 /**
- * What the nodes were around a moment, as a picture that needs no JavaScript: for anomalies that have no operations to draw, such
- * as two leaders of one term.
+ * A static picture of the nodes' roles around a point in time. Used for anomalies that have no operations to draw, such as two leaders
+ * in one term.
  */
 
 import type { Anomaly } from '../checker/verdict.ts';
@@ -25,7 +25,7 @@ const AROUND_NS = 1e9;
 /** Average width of a character of the label font, in pixels. */
 const CHARACTER = 6.9;
 
-/** Roles and terms of the nodes a second before and after an anomaly, which is a line; null when nothing is known of them. */
+/** Draws roles and terms for a second before and after the anomaly, which a line marks. Null if no node state was recorded. */
 export function nodesPicture(
   data: TrialData,
   anomaly: Anomaly,
@@ -64,7 +64,7 @@ function bar(span: NodeSpan, x: number, end: number, y: number): Markup {
 }
 
 function tick(at: number, x: number, kind: string, bottom: number, here: number): Markup | null {
-  // The moment itself is told first; an end too close to it is not.
+  // The anomaly's time has priority: drop an end label that is too close to it.
   if (kind === '' && Math.abs(x - here) < 70) return null;
   const anchor = x < LEFT + 30 ? 'start' : x > WIDTH - RIGHT - 30 ? 'end' : 'middle';
   return html`<text class="tick-text ${kind}" x="${x.toFixed(1)}" y="${bottom + 21}" text-anchor="${anchor}">${moment(at)}</text>`;

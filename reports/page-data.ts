@@ -1,4 +1,4 @@
-/** What the page's own code is given: everything it draws and lets a reader download, packed into one deflated block. */
+/** The data embedded in the page, deflated, for its script to draw and offer for download. */
 
 import type { Json, Operation } from '../history/operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../history/trial-records.ts';
@@ -20,14 +20,14 @@ export interface PageRecord {
     readonly outcome: string;
     readonly nodes: readonly string[];
     readonly durationNs: number;
-    /** Whether positions of events stand for nanoseconds. */
+    /** Whether times are event positions instead of nanoseconds. */
     readonly timeless: boolean;
     readonly spec: Json;
   };
   readonly anomalies: readonly PageAnomaly[];
   /** Operations of the first anomaly that its proof calls A, B, …, in this order. */
   readonly letters: readonly number[];
-  /** How its times are written. */
+  /** The time format for the first anomaly. */
   readonly scale: TimeScale;
   /** Keys that failed or could not be decided. */
   readonly keys: readonly (string | null)[];
@@ -38,7 +38,7 @@ export interface PageRecord {
   readonly series: Series;
   /** Null for records so short that the page holds all of their operations. */
   readonly density: Density | null;
-  /** How many there are in the whole record, whatever the page holds of them. */
+  /** Counts for the whole record, even if the page holds only part of it. */
   readonly totals: {
     readonly operations: number;
     readonly messages: number;

@@ -6,13 +6,13 @@ import { field } from './json-field.ts';
 import { showsNoEffect } from './node-timeline.ts';
 import type { TrialData } from './trial-data.ts';
 
-/** A partition that splits all nodes into groups, none of which hears another. */
+/** A partition that splits all nodes into groups that cannot reach each other. */
 export interface Sides {
   readonly fault: FaultRecord;
   readonly sides: readonly (readonly string[])[];
 }
 
-/** Null where there was none, where two partitions overlap, or where links were cut in a way that leaves no clean sides. */
+/** Null if no partition was active, if two overlap, or if the cut links do not split the nodes cleanly. */
 export function sidesAt(data: TrialData, at: number): Sides | null {
   const active = data.faults.filter(
     (fault) => fault.kind === 'partition' && fault.startedAt <= at && (fault.endedAt === null || at <= fault.endedAt),
@@ -34,7 +34,7 @@ function hasLinks(effect: Json): boolean {
   return blockedLinks(effect) !== null;
 }
 
-/** The groups that the blocked links make; null unless every link between two groups is blocked, both ways, and none within. */
+/** Derives groups from the blocked links. Null unless all links between groups are blocked both ways, and none within a group. */
 function sidesOfLinks(effect: Json, nodes: readonly string[]): readonly (readonly string[])[] | null {
   const links = blockedLinks(effect);
   if (links === null) return null;
@@ -51,7 +51,7 @@ function sidesOfLinks(effect: Json, nodes: readonly string[]): readonly (readonl
   return clean && sides.length > 1 ? sides : null;
 }
 
-/** Where the evidence counts messages but names no links: the sides as asked for, if messages were dropped. */
+/** For evidence that counts messages but names no links: uses the requested sides, provided that messages were dropped. */
 function sidesAsked(fault: FaultRecord, nodes: readonly string[]): readonly (readonly string[])[] | null {
   const summary = field(fault.asked, 'summary');
   const counted = field(field(fault.effect, 'whileItLasted') ?? fault.effect, 'dropped');
@@ -63,7 +63,7 @@ function sidesAsked(fault: FaultRecord, nodes: readonly string[]): readonly (rea
   return named.join() === [...nodes].sort().join() ? sides : null;
 }
 
-/** "2 of 4 voters", as the node itself last told who votes; of nodes where it did not. */
+/** "2 of 4 voters", using the voters last reported by a node on that side. Counts all nodes if none reported voters. */
 export interface Share {
   readonly has: number;
   readonly of: number;
@@ -71,7 +71,7 @@ export interface Share {
   readonly majority: boolean;
 }
 
-/** How much of the cluster a side is. */
+/** A side's share of the cluster. */
 export function shareOf(data: TrialData, side: readonly string[], at: number): Share {
   let voters: readonly string[] | null = null;
   let told = Number.NEGATIVE_INFINITY;

@@ -13,7 +13,7 @@ export interface Phrases extends Told {
 
 export function phrasesOf(context: SentenceContext, scale: TimeScale, operation: Operation): Phrases {
   const where = whereWords(context.spans, operation);
-  // The key is told with the answer.
+  // The sentence already names the key with the impossible answer.
   const seen = witnessesOf(context)?.seen;
   const isToldAlready = seen !== undefined && operation.index !== seen.index && operation.key === seen.key;
   const call = `${client(operation)}'s ${asked(operation)} ${when(operation, scale)}${where === '' ? '' : ` (via ${where})`}`;
@@ -37,7 +37,7 @@ export function phrasesOf(context: SentenceContext, scale: TimeScale, operation:
   };
 }
 
-/** "returned 12", "found nothing", "read x = 1"; `aside` tells of a longer answer what is in it or not. */
+/** "returned 12", "found nothing", "read x = 1". For a longer answer, `aside` says what it contains or lacks. */
 function answerOf({ anomaly }: SentenceContext, operation: Operation, aside?: string): string {
   const { f, result, value: given } = operation;
   const { of, found, piece } = anomaly.facts;
@@ -46,7 +46,7 @@ function answerOf({ anomaly }: SentenceContext, operation: Operation, aside?: st
       ? `read ${of} = ${found}`
       : 'seen a newer value';
   if (f === 'cas') return 'succeeded';
-  // Some histories have the answer in the place of the argument.
+  // Some histories store the answer in the argument field.
   const answer = result ?? (isRead(operation) ? null : given);
   if (typeof answer === 'boolean') return answer ? 'found it' : 'did not find it';
   if (answer === null || (Array.isArray(answer) && answer.length === 0)) return 'found nothing';

@@ -1,4 +1,4 @@
-/** How exactly the times around an anomaly are written, so that a reader can compute again what the sentence says of them. */
+/** Chooses the precision of times around an anomaly, so that a reader can verify the sentence's arithmetic. */
 
 import type { Anomaly } from '../checker/verdict.ts';
 import { orderArrows } from './core-layout.ts';
@@ -6,14 +6,14 @@ import { coreOperations, ended, sentenceContext, witnessesOf } from './sentence-
 import { measuring, scaleOf, type TimeScale, tellingApart } from './times.ts';
 import type { TrialData } from './trial-data.ts';
 
-/** A fault that begins or ends this close to what it is compared with needs more digits to stand before or after it. */
+/** If a fault begins or ends this close to an operation's start or end, more digits are needed to show which came first. */
 const CLOSE_NS = 1e6;
-/** Larger cores are not drawn whole; their order is not told in numbers. */
+/** Larger cores are not drawn in full, so their times need not show every ordering. */
 const ORDERED_MAX = 36;
 
 /**
- * The unit of the record, with enough decimals for the time between the two operations that contradict each other to a hundredth of
- * it, and to tell apart both ends of each, what one client saw before another began, and a fault from what it nearly met.
+ * The record's unit, with enough decimals to show the gap between the two conflicting operations to within 1%. The decimals also
+ * distinguish each one's start from its end, both ends of every "completed before" arrow, and a fault from a nearby operation.
  */
 export function scaleFor(data: TrialData, anomaly: Anomaly): TimeScale {
   const context = sentenceContext(data, anomaly);
@@ -34,7 +34,7 @@ export function scaleFor(data: TrialData, anomaly: Anomaly): TimeScale {
       near(ended(operation));
     }
     if (other !== null) apart(ended(other), seen.invokedAt);
-    // Of two compare-and-sets the time in between is not told.
+    // The sentence for a double compare-and-set does not mention the gap.
     if (other !== null && anomaly.shape !== 'double-cas' && ended(other) < seen.invokedAt)
       scale = measuring(scale, ended(other), seen.invokedAt);
   }

@@ -1,4 +1,4 @@
-/** Which of several anomalies stands for the trial: the one that convinces a reader soonest. The checker knows them all alike. */
+/** Picks the anomaly that leads the report: the one that convinces a reader fastest. To the checker they are all equal. */
 
 import type { Anomaly } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
@@ -6,21 +6,21 @@ import { attendance, showsNoEffect } from './node-timeline.ts';
 import { ended, type SentenceContext, sentenceContext, witnessesOf } from './sentence-context.ts';
 import type { TrialData } from './trial-data.ts';
 
-/** Shapes that say one thing in two ways: an acknowledged write is missing. Only these are weighed against each other. */
+/** Both shapes mean that an acknowledged write is missing. Only these are ranked. */
 const MISSING_WRITE: ReadonlySet<Anomaly['shape']> = new Set(['stale-read', 'nil-after-write']);
-/** More operations than this are not taken in at a glance. */
+/** The most operations that a reader can take in at a glance. */
 const FEW = 4;
-/** A write acknowledged closer than this before a fault began invites doubt about their order. */
+/** If a write was acknowledged less than this long before a fault began, a reader may doubt their order. */
 const CLEAR_NS = 50e6;
-/** Anomalies beyond these are not weighed: one of many like them is as good. */
+/** Only this many anomalies are ranked; further ones are unlikely to be better. */
 const WEIGHED_MAX = 200;
 
 const orders = new WeakMap<TrialData, readonly Anomaly[]>();
 
 /**
- * All anomalies, the primary one first, the others in the checker's order. Of missing writes it is the one that a second method
- * confirmed, with few operations, whose write was acknowledged well before any fault began, whose nodes were at the answer what
- * they had been at the call, with the longest time between the two (by doublings), answered by a leader rather than a follower.
+ * All anomalies: the primary one first, the rest in the checker's order. Among missing writes it prefers, in this order: confirmation by
+ * a second method; few operations; a write acknowledged well before any fault began; nodes whose state did not change between call and
+ * answer; a longer gap between write and read (in powers of two); an answer from a leader.
  */
 export function anomaliesInOrder(data: TrialData): readonly Anomaly[] {
   const known = orders.get(data);
@@ -33,7 +33,7 @@ export function anomaliesInOrder(data: TrialData): readonly Anomaly[] {
       .slice(0, WEIGHED_MAX)
       .filter((anomaly) => MISSING_WRITE.has(anomaly.shape))
       .map((anomaly) => ({ anomaly, weight: weightOf(data, anomaly) }));
-    // A stable sort: equals stay as the checker ordered them.
+    // The sort is stable, so ties keep the checker's order.
     weighed.sort((a, b) => compared(b.weight, a.weight));
     const primary = weighed[0]?.anomaly ?? first;
     order = [primary, ...anomalies.filter((anomaly) => anomaly !== primary)];
@@ -42,7 +42,7 @@ export function anomaliesInOrder(data: TrialData): readonly Anomaly[] {
   return order;
 }
 
-/** The more, the better; what comes first counts first. */
+/** Scores that are compared lexicographically; higher is better. */
 function weightOf(data: TrialData, anomaly: Anomaly): readonly number[] {
   const context = sentenceContext(data, anomaly);
   const witnesses = witnessesOf(context);
@@ -71,7 +71,7 @@ function weightOf(data: TrialData, anomaly: Anomaly): readonly number[] {
 function changes({ spans }: SentenceContext, operation: Operation): number {
   const { call, end, pausedMeanwhile } = attendance(spans, operation);
   const stood = Number(pausedMeanwhile || call?.paused === true);
-  // One that was just starting had said nothing yet.
+  // A node that was still starting had not reported a role yet.
   if (call === null || call.role === null) return stood;
   return stood + Number(call.role !== end?.role) + Number(call.term !== end?.term);
 }

@@ -1,4 +1,4 @@
-/** The page of a trial: one HTML file that needs nothing else, and is the same bytes for the same trial. */
+/** A trial's report: one self-contained HTML file, byte for byte the same for the same trial. */
 
 import { createHash } from 'node:crypto';
 import { deflateRawSync } from 'node:zlib';
@@ -25,7 +25,7 @@ import { shortened } from './wording.ts';
 const ANOMALIES_MAX = 500;
 /** Shorter records fit into the page whole, whatever their values. */
 const DENSITY_FROM = 10_000;
-/** Script, style and what is drawn without them take less than the rest of two million bytes. */
+/** Leaves enough room for the script, styles and static HTML within a page of two million bytes. */
 const PACKED_CHARACTERS_MAX = 1_650_000;
 
 /** The whole page of a trial. Deterministic: no clock, no random number, no environment goes into it. */
@@ -71,7 +71,7 @@ function atAGlance(context: Context, series: Series): Markup | null {
   return html`<section id="at-a-glance" class="${context.data.trial.outcome === 'violation' ? 'static-only' : ''}"><h2>The ${context.data.trial.world === null ? 'history' : 'trial'} at a glance</h2>${picture}</section>`;
 }
 
-/** What every part of a report needs beside the data. */
+/** Builds the indexes that all sections share. */
 export function contextOf(data: TrialData): Context {
   return {
     data,
@@ -80,21 +80,21 @@ export function contextOf(data: TrialData): Context {
   };
 }
 
-/** Places that the page's own code fills; without JavaScript they are not shown. A record without times has no rates to chart. */
+/** Containers that the page's script fills; hidden without JavaScript. A record without times has no rates to chart. */
 function interactive({ trial }: TrialData, charted: boolean): Markup {
   return html`<section id="timeline" class="js-only" aria-labelledby="timeline-title"><h2 id="timeline-title">Timeline</h2><div id="timeline-root"></div></section>
 ${charted ? html`<section id="charts" class="js-only" aria-labelledby="charts-title"><h2 id="charts-title">The whole ${trial.world === null ? 'history' : 'trial'} in numbers</h2><div id="charts-root"></div></section>` : null}
 <section id="operations" class="js-only" aria-labelledby="operations-title"><h2 id="operations-title">Operations</h2><div id="operations-root"></div></section>`;
 }
 
-/** The SHA-256 of an inline script or style, as a Content-Security-Policy names it. */
+/** The SHA-256 of an inline script or style, in Content-Security-Policy syntax. */
 function hash(text: string): string {
   return `sha256-${createHash('sha256').update(text, 'utf8').digest('base64')}`;
 }
 
 /**
- * What the page's own code is given: the record and the operations, each deflated, in base64. Together they stay within their
- * share of the page: a record that is too large is thinned out, never cut off.
+ * Embeds the record and the operations for the page's script, each deflated and in base64. If they exceed their size budget, the
+ * operations are sampled, never truncated.
  */
 function packed(data: TrialData, series: Series): Markup {
   const record = deflated(new TextEncoder().encode(JSON.stringify(recordOf(data, series))));
@@ -133,7 +133,7 @@ function recordOf(data: TrialData, series: Series): PageRecord {
     anomalies: anomaliesInOrder(data)
       .slice(0, ANOMALIES_MAX)
       .map((anomaly) => {
-        // What was seen inside a node names no operation; a stale answer was some client's, all the same.
+        // An anomaly found inside a node has no core, but a stale answer still belongs to a client's operation.
         const stale = staleAnswerOf(data, anomaly);
         const concerned = [stale?.change?.operation?.index, stale?.read?.index].filter((index) => index !== undefined);
         return {

@@ -13,12 +13,12 @@ const WIDTH = 960;
 /** A shorter record has no rates. */
 const RATED_MIN_NS = 1e6;
 
-/** Rates and latencies over time mean nothing of positions, nor of a few ticks of a logical clock. */
+/** Rates and latencies are meaningless if times are event positions or a few ticks of a logical clock. */
 export function hasRates({ trial, timeless }: TrialData): boolean {
   return timeless !== true && trial.durationNs >= RATED_MIN_NS;
 }
 
-/** The whole trial as one picture: what became of the operations over time, and when which fault was active; none without times to speak of. */
+/** One picture of the whole trial: operation outcomes and active faults over time. Null if the record has no usable times. */
 export function glance({ data }: Context, series: Series): Markup | null {
   if (!hasRates(data)) return null;
   const { ok, fail, info, binNs } = series;
@@ -59,7 +59,7 @@ export function glance({ data }: Context, series: Series): Markup | null {
     )}<line class="axis" x1="0" x2="${WIDTH}" y1="${top + 56.5}" y2="${top + 56.5}"/>${ticks}</svg><figcaption>The whole ${data.trial.world === null ? 'history' : 'trial'}: operations over time (ok, then info and fail on top), faults above${data.verdict.anomalies.length > 0 ? ', anomalies as lines' : ''}.</figcaption></figure>`;
 }
 
-/** What the trial proves and what it does not: how much happened, which faults bit, how hard the checker worked. */
+/** Shows how much the trial tested: the amount of activity, the faults that took effect, and the checker's effort. */
 export function coverage({ data }: Context, series: Series): Markup {
   const { statistics } = data.verdict;
   const seconds = data.trial.durationNs / 1e9;
@@ -122,11 +122,11 @@ function faultTable(faults: Context['data']['faults'], series: Series): Markup |
     })}</tbody></table></div>${faults.length > FAULT_ROWS_MAX ? html`<p>showing ${FAULT_ROWS_MAX} of ${count(faults.length)} faults</p>` : null}<p class="note">“Longest silence”: the longest time without an ok answer during the fault. “Recovered after”: the time from the end of the fault until ok answers came at half the usual rate for half a second.</p>`;
 }
 
-/** Process numbers and readings of clocks identify and prove, but tell a reader nothing in a table; the raw record has them. */
+/** Process ids and clock readings are evidence, but only clutter a table. The raw record keeps them. */
 const UNTOLD = new Set(['pid', 'trialNs', 'nodeNs', 'readsNs', 'starts']);
 const FACTS_MAX = 6;
 
-/** Evidence in one line: each name once, with the different values that were seen under it. */
+/** Evidence in one line: each field name once, with its distinct values. */
 export function evidence(effect: Json): string {
   const facts = new Map<string, string[]>();
   const walk = (json: Json, name: string): void => {
@@ -151,7 +151,7 @@ export function evidence(effect: Json): string {
   return words.join('; ');
 }
 
-/** What the page is made from, to keep and to download. */
+/** The report's origin, with downloads of the history and the spec. */
 export function provenance({ data }: Context): Markup {
   const { trial } = data;
   const rows: (readonly [string, string])[] = [

@@ -1,4 +1,4 @@
-/** What of a long record goes into the page: never the first N, always what matters to its anomalies, and a density of the rest. */
+/** Selects the parts of a long record that go into the page, by relevance to its anomalies rather than taking the first N. */
 
 import type { Verdict } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
@@ -19,8 +19,8 @@ export interface Selected<T> {
 }
 
 /**
- * Over the limit: the operations of cores, of keys that failed or are undecided and around anomalies; then, as far as there is
- * room, every k-th of the rest. When even the first lot is too large, those nearest in time to an anomaly.
+ * Over the limit, keeps operations in cores, on failed or undecided keys, and near anomalies, then fills up with every k-th of the rest.
+ * If even the first group is too large, keeps those nearest in time to an anomaly.
  */
 export function selectOperations(data: TrialData, max: number = OPERATIONS_MAX): Selected<Operation> {
   const { operations } = data;
@@ -53,14 +53,14 @@ export function selectMessages(data: TrialData): Selected<MessageRecord> {
   };
 }
 
-/** Warnings and errors come before other lines; within these, what is nearest to an anomaly. */
+/** Prefers warnings and errors, then the lines nearest to an anomaly. */
 export function selectLogs(data: TrialData): Selected<LogLine> {
   const near = nearness(data);
   const grave = (line: LogLine): number => (line.level === 'error' || line.level === 'warn' ? 0 : 1e18);
   return { shown: nearest(data.logs, LOGS_MAX, (line) => grave(line) + near(line.at)), total: data.logs.length };
 }
 
-/** Events that change nothing a reader can see (a status like the one before) go first when there are too many. */
+/** If there are too many events, first drops those with no visible change, such as a repeated status. */
 export function selectNodeEvents(data: TrialData): Selected<NodeEvent> {
   const near = nearness(data);
   const last = new Map<string, string>();
@@ -76,7 +76,7 @@ export function selectNodeEvents(data: TrialData): Selected<NodeEvent> {
   };
 }
 
-/** What a page is about: its anomalies; without any, the faults' starts; without these, the middle of the trial. Nanoseconds. */
+/** The times of interest, in nanoseconds: the anomalies, or else the starts of faults, or else the middle of the trial. */
 export function momentsOf(verdict: Verdict, faults: readonly FaultRecord[], durationNs: number): readonly number[] {
   const moments = verdict.anomalies.slice(0, 200).map((anomaly) => anomaly.at);
   if (moments.length === 0) moments.push(...faults.slice(0, 200).map((fault) => fault.startedAt));
@@ -92,7 +92,7 @@ function nearness({ verdict, faults, trial }: TrialData): (at: number) => number
   };
 }
 
-/** The `max` items of lowest rank, in their own order. */
+/** The `max` items of lowest rank, in their original order. */
 export function nearest<T>(items: readonly T[], max: number, rank: (item: T) => number): T[] {
   if (items.length <= max) return [...items];
   const ranked = items.map((item, i) => ({ item, i, rank: rank(item) }));

@@ -1,4 +1,4 @@
-/** What a sentence about an anomaly needs: its operations, found by their roles, and what the nodes were when. */
+/** The inputs of an anomaly's sentence: its operations by role, and the nodes' states over time. */
 
 import { kindOf } from '../checker/explain/kinds.ts';
 import type { Anomaly } from '../checker/verdict.ts';
@@ -59,7 +59,7 @@ export function witnessesOf({ data, anomaly, byIndex }: SentenceContext): Witnes
   return { seen: first, other: others.find((one) => one !== undefined) ?? null };
 }
 
-/** Whether a write that a read missed was seen by nobody, though others looked: it looks lost, not merely late. */
+/** Whether a missed write looks lost rather than late: no operation saw it, and another read also missed it. */
 export function writeLooksLost(context: SentenceContext): boolean {
   const { anomaly, byKey } = context;
   const { seen, other } = witnessesOf(context) ?? {};
@@ -80,7 +80,7 @@ export function writeLooksLost(context: SentenceContext): boolean {
   );
 }
 
-/** Keys that transactions touch together, in words; null for the name of a single key, comma and all. */
+/** Describes a group of keys that transactions touch together. Null for a single key, even if its name contains a comma. */
 export function keysTogether(data: TrialData, key: string | null): string | null {
   return key === null || !key.includes(', ') || lookupOf(data).byKey.has(key) ? null : keyNames(key);
 }

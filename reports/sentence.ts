@@ -16,9 +16,7 @@ import { duration, moment, stretch, type TimeScale } from './times.ts';
 import type { TrialData } from './trial-data.ts';
 import { asClients, capital, count, keyName, keyWords, listed, plural, shortened, value } from './wording.ts';
 
-/**
- * What happened: for a violation the first anomaly with who, when, where and which fault was active (never that it was the cause).
- */
+/** For a violation, describes the first anomaly: client, time, node and active fault. Never claims that the fault was the cause. */
 export function verdictSentence(data: TrialData): string {
   const { verdict } = data;
   switch (data.trial.outcome) {
@@ -101,7 +99,7 @@ function told(context: SentenceContext, scale: TimeScale): string {
     const during: readonly [number, number] = [byIndex.get(anomaly.culprit ?? -1)?.invokedAt ?? anomaly.at, anomaly.at];
     return `${asClients(seen)}${faultSentence(data.faults, during, 'the transaction', 'was answered')}`;
   }
-  // What was seen of the system itself names no operations, but a moment.
+  // A system-level anomaly has a time but no operations.
   if (roles.length === 0 && anomaly.shape in SYSTEM_KINDS) {
     const { healedAt, waitedNs, withinNs, sinceNs } = anomaly.facts;
     const at = typeof sinceNs === 'number' ? sinceNs : anomaly.at;
@@ -121,7 +119,7 @@ function told(context: SentenceContext, scale: TimeScale): string {
   return isTold ? `${sentence(phrases, anomaly.facts)}${faultsAt(context)}` : noOrder(context, scale);
 }
 
-/** What transactions saw that their isolation level forbids, or null. */
+/** Describes a violation of an isolation level; null for other anomalies. */
 function ofTransactions({ anomaly, data, byIndex }: SentenceContext): string | null {
   const at = (index: number): Operation | undefined => byIndex.get(index);
   const example = data.verdict.isolation?.anomalies[Number(anomaly.facts.example ?? -1)];
@@ -129,7 +127,7 @@ function ofTransactions({ anomaly, data, byIndex }: SentenceContext): string | n
   return anomaly.facts.missing === undefined ? null : lostSentence(anomaly.facts, at, duration);
 }
 
-/** A read that the simulator saw a node answer from an old state. */
+/** Describes a read that a node answered from stale state, as observed by the simulator. */
 function staleAnswer(context: SentenceContext, stale: StaleAnswer, scale: TimeScale): string {
   const { read, node, key, answer, lacks, change } = stale;
   const phrases = read === null ? null : phrasesOf(context, scale, read);
@@ -146,7 +144,7 @@ function staleAnswer(context: SentenceContext, stale: StaleAnswer, scale: TimeSc
   return `${told}, although ${by} had been committed before ${node} was asked`;
 }
 
-/** The sentence for whatever has no other. */
+/** The fallback for anomalies without a sentence of their own. */
 function noOrder(context: SentenceContext, scale: TimeScale): string {
   const { anomaly, data } = context;
   const operations = coreOperations(context);
@@ -165,7 +163,7 @@ function noOrder(context: SentenceContext, scale: TimeScale): string {
   return `no order of ${what}${key}${then} explains what they returned${fault}`;
 }
 
-/** The sentence without its heading, with a capital letter: for a place where the heading stands apart. */
+/** The sentence without its heading, capitalised, for places that show the heading separately. */
 export function sentenceBody(sentence: string): string {
   const colon = sentence.indexOf(': ');
   return colon < 0 ? sentence : capital(sentence.slice(colon + 2));

@@ -1,4 +1,4 @@
-/** Numbers over time for the charts and the map: every operation of the record goes in, whatever the page shows of it later. */
+/** Time series for the charts and the map. They count every recorded operation, even those that the page leaves out. */
 
 import { isObservedMismatch } from '../checker/mismatch.ts';
 import type { Json, Operation } from '../history/operation.ts';
@@ -7,10 +7,10 @@ import { offsetOf } from './node-timeline.ts';
 
 const BINS = 240;
 const DENSITY_BINS = 4000;
-/** Bins of the scatter on the logarithmic axis of latency, per factor of ten. */
+/** Scatter plot cells per factor of ten on the logarithmic latency axis. */
 const CELLS_PER_DECADE = 8;
 const RECOVERY_BIN_NS = 1e8;
-/** Bins that are averaged to say that service is back: half a second. */
+/** Bins averaged to decide that service has recovered: half a second. */
 const RECOVERY_BINS = 5;
 
 /** A point in milliseconds: [time, value]. */
@@ -32,12 +32,12 @@ export interface Series {
   readonly info: readonly number[];
   /** ok, and compare-and-sets that failed because they saw another value: the system answered. */
   readonly answered: readonly number[];
-  /** Milliseconds of the ok answers that ended in the bin; null for none. */
+  /** Latency in milliseconds of the ok operations that ended in each bin; null if there were none. */
   readonly p50: readonly (number | null)[];
   readonly p95: readonly (number | null)[];
   readonly p99: readonly (number | null)[];
   readonly max: readonly (number | null)[];
-  /** Each occupied cell of time × log latency once. */
+  /** One point per occupied cell of the time × log latency grid. */
   readonly latency: { readonly ok: readonly Point[]; readonly fail: readonly Point[]; readonly info: readonly Point[] };
   /** Offset of each node's clock in milliseconds, where it is known. */
   readonly clocks: { readonly [node: string]: readonly Point[] };
@@ -113,7 +113,7 @@ export function seriesOf(
   };
 }
 
-/** How many operations ended in each of many short stretches, for the parts of a long record that a page leaves out. */
+/** Completed operations per short time bin. Represents the parts of a long record that the page leaves out. */
 export interface Density {
   readonly binNs: number;
   readonly ok: readonly number[];
@@ -150,7 +150,7 @@ function round(value: number, digits: number): number {
   return Math.round(value * factor) / factor;
 }
 
-/** Points that a line over time needs: only where the value changes, and the last one before it does. */
+/** Keeps only the points needed to draw the line: its ends, and those on either side of a change. */
 function thinned(points: readonly Point[]): readonly Point[] {
   return points.filter((point, i) => {
     const before = points[i - 1];
@@ -173,7 +173,7 @@ function nodeSeries(events: readonly NodeEvent[]): Pick<Series, 'clocks' | 'comm
     const offset = event.kind === 'clock' || event.kind === 'status' ? offsetOf(event) : null;
     if (offset !== null) {
       const before = running.get(event.node);
-      // A clock that runs fast or slow gets where it was just before it was set again.
+      // For a drifting clock, add the offset that it had reached just before this event.
       if (before !== undefined && before.ratePpm !== 0)
         add(clocks, event, round((before.offset + ((event.at - before.at) * before.ratePpm) / 1e6) / 1e6, 2));
       add(clocks, event, round(offset / 1e6, 2));
@@ -188,7 +188,7 @@ function nodeSeries(events: readonly NodeEvent[]): Pick<Series, 'clocks' | 'comm
   return { clocks: sorted(clocks), commitLag: sorted(lag) };
 }
 
-/** Parts per million by which a clock runs fast from an event on. */
+/** The clock's drift after an event, in parts per million; positive is fast. */
 function rateOf(detail: Json): number {
   if (detail === null || typeof detail !== 'object' || Array.isArray(detail)) return 0;
   const rate = (detail as { readonly [name: string]: Json }).ratePpm;
@@ -196,8 +196,8 @@ function rateOf(detail: Json): number {
 }
 
 /**
- * Time to recover: from the end of a fault to the first half second in which ok answers come at half the usual rate, the usual
- * being the median of the bins without a fault. A record without such bins, or without ok answers, tells no recoveries.
+ * Recovery time runs from the end of a fault to the first half second in which ok answers reach half the usual rate. The usual rate is
+ * the median of the fault-free bins. Empty if there are no such bins or that rate is zero.
  */
 function recoveriesOf(operations: readonly Operation[], faults: readonly FaultRecord[], endNs: number): Recovery[] {
   const bins = new Array<number>(Math.ceil((endNs + 1) / RECOVERY_BIN_NS)).fill(0);

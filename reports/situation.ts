@@ -1,6 +1,6 @@
 /**
- * Facts about the nodes and the faults around an anomaly, in sentences: on which side of a partition a node was, what a kill came
- * after. Each is proved by the record, by itself; none says that anything was the cause. What is not known is left out.
+ * Sentences about the nodes and faults around an anomaly, such as which side of a partition a node was on, or what preceded a kill. The
+ * record proves each one independently. None claims a cause, and unknown facts are left out.
  */
 
 import type { Operation } from '../history/operation.ts';
@@ -13,10 +13,10 @@ import { ended, type SentenceContext, type Witnesses, witnessesOf } from './sent
 import { moment, stretch, type TimeScale } from './times.ts';
 import { capital, count, inWords, isRead, listed, shortened, verb } from './wording.ts';
 
-/** More facts than this are a text, not a line. */
+/** More facts than this are too long to read at a glance. */
 const FACTS_MAX = 4;
 
-/** At most four sentences; `scale` as of all times around this anomaly. Empty where nothing is known. */
+/** At most four sentences; empty if nothing is known. `scale` is the time format used throughout this anomaly. */
 export function situationOf(context: SentenceContext, scale: TimeScale): readonly string[] {
   const witnesses = witnessesOf(context);
   if (witnesses === null) return [];
@@ -27,7 +27,7 @@ export function situationOf(context: SentenceContext, scale: TimeScale): readonl
   ].slice(0, FACTS_MAX);
 }
 
-/** "acknowledged the write", "answered client 3's read": what the node of an operation did, told apart from that of the other. */
+/** "acknowledged the write", "answered client 3's read". Names the client if both operations are of the same kind. */
 export function deedOf(operation: Operation, { seen, other }: Witnesses): string {
   const alike = other !== null && isRead(other) === isRead(seen) && (isRead(seen) || other.f === seen.f);
   const noun = verb(operation.f);
@@ -50,7 +50,7 @@ function sideFacts(context: SentenceContext, witnesses: Witnesses): string[] {
     const at = ended(operation);
     const split = sidesAt(data, at);
     const side = split?.sides.find((one) => one.includes(operation.node as string));
-    // It has to have held while a read was under way: else the answer may be from before.
+    // The partition must cover the whole read; otherwise the answer may predate it.
     if (split === null || side === undefined || (isRead(operation) && split.fault.startedAt > operation.invokedAt))
       continue;
     const who = named(operation, witnesses);
@@ -60,7 +60,7 @@ function sideFacts(context: SentenceContext, witnesses: Witnesses): string[] {
     }
     const { has, of, unit, majority } = shareOf(data, side, at);
     const { call, end } = attendance(context.spans, operation);
-    // One that had been something else when the call came is not excused by a majority on its side.
+    // If the node's role or term changed since the call, a majority on its side does not justify the answer.
     const changed = call !== null && end !== null && (call.role !== end.role || call.term !== end.term);
     const counted = majority ? (changed ? '' : ', a majority') : ', no majority';
     const share = `${count(has)} of ${count(of)} ${unit}${counted}`;
@@ -77,7 +77,7 @@ function sideFacts(context: SentenceContext, witnesses: Witnesses): string[] {
   return out;
 }
 
-/** Kills and partitions that came after what was acknowledged, and before the answer that cannot be. */
+/** Kills and partitions between the acknowledged write and the impossible answer. */
 function laterFaults({ data }: SentenceContext, { seen, other }: Witnesses, scale: TimeScale): string[] {
   if (other === null || other.outcome !== 'ok' || isRead(other)) return [];
   const acknowledged = ended(other);
@@ -110,7 +110,7 @@ function laterFaults({ data }: SentenceContext, { seen, other }: Witnesses, scal
   return out;
 }
 
-/** Whether the evidence says that every node of a kill answered again; `endedAt` is when the last of them did. */
+/** Whether the evidence shows that every killed node served again. If so, `endedAt` is when the last one did. */
 export function servedAgain(fault: FaultRecord): boolean {
   if (fault.kind !== 'kill' || fault.endedAt === null) return false;
   const restarted = field(field(fault.effect, 'whileItLasted'), 'restarted');

@@ -1,6 +1,6 @@
 /**
- * A read that a node answered from an old state, as the simulator sees it inside the node. The trial ends there, so no recorded
- * operation has the answer: it is put together from what the simulator says of it.
+ * A read that a node answered from stale state, which the simulator detects inside the node. The trial ends at that point, so the
+ * history lacks the answer. It is reconstructed from the facts that the simulator reports.
  */
 
 import { KINDS } from '../checker/explain/kinds.ts';
@@ -9,38 +9,38 @@ import type { Json, Operation } from '../history/operation.ts';
 import type { TrialData } from './trial-data.ts';
 
 export interface StaleAnswer {
-  /** The answering node, with what it was by its own word. */
+  /** The answering node, with the role and term that it reported. */
   readonly node: string;
   readonly role: string | null;
   readonly term: number | null;
   readonly key: string;
   readonly answer: Json;
-  /** What an up-to-date state would have answered; undefined where nobody could tell. */
+  /** The answer that an up-to-date node would have given; undefined if unknown. */
   readonly wouldBe: Json | undefined;
-  /** Entries of the log that were committed and that the answering state lacked. */
+  /** How many committed log entries the node had not applied. */
   readonly lacks: number;
-  /** The read as it would stand in the record, had the trial gone on until its client had the answer; null if nobody waited for it. */
+  /** The read as it would have been recorded once the client got the answer; null if no client was waiting for it. */
   readonly read: Operation | null;
-  /** The last change of the key that the answer lacks; null: none did change it. */
+  /** The last change to the key that the answer misses; null if no missing entry changed the key. */
   readonly change: MissingChange | null;
 }
 
 export interface MissingChange {
-  /** Its place in the log. */
+  /** Log index. */
   readonly index: number;
-  /** Who committed it first, in which term. */
+  /** The node that committed it first, and in which term. */
   readonly by: string | null;
   readonly term: number | null;
-  /** The operation that asked for it; null if the record has no such, or several. */
+  /** The operation that requested the change; null unless exactly one matches. */
   readonly operation: Operation | null;
-  /** "put", "cas", …: what the log holds. */
+  /** The command in the log: "put", "cas", … */
   readonly f: string;
   readonly value: Json;
 }
 
 const answers = new WeakMap<Anomaly, StaleAnswer | null>();
 
-/** Null for any other anomaly, and for records that do not tell enough of it. */
+/** Null for any other anomaly, or if too few facts were recorded. */
 export function staleAnswerOf(data: TrialData, anomaly: Anomaly): StaleAnswer | null {
   const known = answers.get(anomaly);
   if (known !== undefined) return known;
@@ -91,12 +91,12 @@ function changeOf(data: TrialData, facts: Anomaly['facts'], key: string): Missin
   };
 }
 
-/** Whether the client was told another value than an up-to-date node would have told. */
+/** Whether the answer differs from the one that an up-to-date node would have given. */
 export function isWrong({ answer, wouldBe, change }: StaleAnswer): boolean {
   return change !== null && wouldBe !== undefined && JSON.stringify(answer) !== JSON.stringify(wouldBe);
 }
 
-/** The operation whose change is missing, if it had been acknowledged before the read began: then clients can prove it. */
+/** The missing write, if it was acknowledged before the read began. In that case the clients alone can prove the anomaly. */
 export function acknowledgedBefore({ read, change }: StaleAnswer): Operation | null {
   const write = change?.operation ?? null;
   if (read === null || write?.outcome !== 'ok' || write.completedAt === null) return null;

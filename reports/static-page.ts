@@ -1,4 +1,4 @@
-/** The frame of a page that is one file: it runs no script, asks nobody for anything, and its style is the only one allowed. */
+/** The HTML shell of a single-file page. Its policy allows no scripts, no requests and no styles but its own. */
 
 import { createHash } from 'node:crypto';
 import { type Content, html, type Markup, trusted } from './escape.ts';

@@ -1,4 +1,4 @@
-/** The proof of what was seen of the system itself: an invariant, missing progress, a crash. It has no operations, but the nodes can be shown. */
+/** The proof of a system-level anomaly: a broken invariant, lack of progress or a crash. Shows nodes, as there are no operations. */
 
 import type { Anomaly } from '../checker/verdict.ts';
 import type { Json } from '../history/operation.ts';
@@ -21,7 +21,7 @@ import {
   withoutMiddle,
 } from './wording.ts';
 
-/** What was seen, step by step; whether clients noticed; the nodes around that moment; and what was recorded of it. */
+/** Renders the steps, whether clients noticed, the nodes' states around that time, and the recorded facts. */
 export function observed(data: TrialData, anomaly: Anomaly, spans: ReadonlyMap<string, readonly NodeSpan[]>): Markup {
   const steps = stepsOf(data, anomaly);
   const noticed = whetherNoticed(data, anomaly);
@@ -38,7 +38,7 @@ ${
 ${factList(anomaly)}`;
 }
 
-/** What the sentence does not tell already. */
+/** The proof steps that the verdict sentence does not already cover. */
 export function stepsOf(data: TrialData, anomaly: Anomaly): string[] {
   const { facts, argument } = anomaly;
   const stale = staleAnswerOf(data, anomaly);
@@ -60,7 +60,7 @@ export function stepsOf(data: TrialData, anomaly: Anomaly): string[] {
   return steps;
 }
 
-/** What is wrong inside the nodes need not have reached a client yet. Null where nobody can tell. */
+/** Says whether clients were affected, since an internal error may not have reached them yet. Null if unknown. */
 function whetherNoticed(data: TrialData, anomaly: Anomaly): string | null {
   const { verdict } = data;
   const { event } = anomaly.facts;
@@ -75,7 +75,7 @@ function whetherNoticed(data: TrialData, anomaly: Anomaly): string | null {
     : `${seen} No client had received a wrong answer yet.`;
 }
 
-/** Facts that the sentence and the line below it tell already. */
+/** Facts already shown in the sentence and the line below it. */
 const TOLD = new Set(['oracle', 'title', 'summary', 'meaning', 'nodes', 'reason']);
 
 /** The facts of an anomaly without operations, as they were recorded. */

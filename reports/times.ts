@@ -1,21 +1,21 @@
 /**
- * How the report writes times: all moments of one record in one unit, so that a reader can compare them at a glance, and a length
- * of time in the unit that fits it.
+ * Time formatting. All timestamps of a record share one unit, so that they are easy to compare. Each duration uses the unit that suits
+ * it.
  */
 
-/** How the moments of one record are written. */
+/** The format of one record's timestamps. */
 export interface TimeScale {
   readonly unit: keyof typeof UNITS;
   /** Digits after the point. */
   readonly decimals: number;
 }
 
-/** Nanoseconds of each unit, and the decimals that a moment has at least. The record has nothing finer than nanoseconds. */
+/** Each unit's size in nanoseconds, and its minimum and maximum decimals. Records have nanosecond resolution. */
 const UNITS = {
   s: { ns: 1e9, least: 3, most: 9, words: 'seconds' },
   µs: { ns: 1e3, least: 0, most: 3, words: 'microseconds' },
   ns: { ns: 1, least: 0, most: 0, words: 'nanoseconds' },
-  /** The record has no times, and the positions of its events, from 0, stand for them. */
+  /** For records without times, which use event positions (from 0) instead. */
   event: { ns: 1, least: 0, most: 0, words: 'events' },
 } as const;
 
@@ -23,21 +23,21 @@ const UNITS = {
 const NANO_MAX = 1e4;
 const MICRO_MAX = 1e6;
 
-/** Of anything that a trial of ours records. */
+/** The scale for trials that Ordeal ran itself. */
 export const SECONDS: TimeScale = { unit: 's', decimals: UNITS.s.least };
 
-/** The unit for a record of this length in nanoseconds, with as few decimals as it ever has: some records count ticks. */
+/** Picks the unit for a record of this duration, with its minimum decimals. Small units suit records that count ticks. */
 export function scaleOf(durationNs: number, timeless: boolean): TimeScale {
   const unit = timeless ? 'event' : durationNs <= NANO_MAX ? 'ns' : durationNs <= MICRO_MAX ? 'µs' : 's';
   return { unit, decimals: UNITS[unit].least };
 }
 
-/** "seconds": the unit in words, many of it. */
+/** The unit's name in the plural: "seconds". */
 export function unitWords({ unit }: TimeScale): string {
   return UNITS[unit].words;
 }
 
-/** The scale with at least so many decimals as are given, where its unit has them. */
+/** Raises the scale to at least `least` decimals, up to its unit's maximum. */
 export function withDecimals({ unit, decimals }: TimeScale, least: number): TimeScale {
   return { unit, decimals: Math.min(UNITS[unit].most, Math.max(decimals, least)) };
 }
@@ -48,13 +48,13 @@ export function tellingApart(scale: TimeScale, from: number, to: number): TimeSc
   return withDecimals(scale, Math.ceil(-Math.log10(Math.abs(to - from) / UNITS[scale.unit].ns)));
 }
 
-/** The scale for the marks of an axis that are `stepNs` apart: with as many decimals as these need, however few. */
+/** The scale for axis ticks `stepNs` apart, with only as many decimals as they need. */
 export function axisScale({ unit }: TimeScale, stepNs: number): TimeScale {
   const decimals = Math.ceil(-Math.log10(stepNs / UNITS[unit].ns) - 1e-9);
   return { unit, decimals: Math.max(0, Math.min(UNITS[unit].most, decimals)) };
 }
 
-/** The scale with enough decimals that the time between two moments, computed from what is shown, is off by at most a hundredth. */
+/** Adds decimals until the difference between the two displayed times is within 1% of the true one. */
 export function measuring(scale: TimeScale, from: number, to: number): TimeScale {
   let finer = scale;
   while (
@@ -83,7 +83,7 @@ function digits(ns: number, { unit, decimals }: TimeScale): string {
   return rest === undefined ? grouped : `${grouped}.${rest}`;
 }
 
-/** The time between two moments as a reader computes it from what `moment` shows of them. */
+/** The difference between two times after rounding them as `moment` does. */
 export function shownBetween(from: number, to: number, { unit, decimals }: TimeScale): number {
   const step = UNITS[unit].ns / 10 ** decimals;
   return (Math.round(to / step) - Math.round(from / step)) * step;

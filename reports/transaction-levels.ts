@@ -1,4 +1,4 @@
-/** What a page tells of transactions beside their contradiction: which levels hold, how often each anomaly occurred, and the smallest history. */
+/** Extra sections for transactions: which isolation levels hold, how often each anomaly occurred, and a minimal history. */
 
 import { levelsSentence } from '../checker/explain/isolation-words.ts';
 import { KIND_OF } from '../checker/explain/kind-of-isolation-anomaly.ts';
@@ -15,7 +15,7 @@ export function levels({ verdict: { isolation } }: TrialData): Markup | null {
   return isolation === undefined ? null : html`<p class="levels">${capital(levelsSentence(isolation))}.</p>`;
 }
 
-/** Each kind once, with the name that the literature has for it. */
+/** Counts each kind of anomaly, and gives its name in the literature. */
 export function occurrences({ verdict }: TrialData): Markup | null {
   const { isolation } = verdict;
   if (isolation === undefined || isolation.anomalies.length === 0) return null;
@@ -25,7 +25,7 @@ export function occurrences({ verdict }: TrialData): Markup | null {
   )}.${verdict.anomalies.length > 1 ? html` <a href="#others">An example of each</a>` : null}</p>`;
 }
 
-/** For an issue: a history of these transactions alone, which is judged the same. */
+/** A history of only these transactions that gets the same verdict, to paste into a bug report. */
 export function aloneAsHistory({ verdict, operations }: TrialData, anomaly: Anomaly): Markup | null {
   const example = verdict.isolation?.anomalies[Number(anomaly.facts.example ?? -1)];
   const small = example === undefined ? null : smallHistory(example, operations, verdict);

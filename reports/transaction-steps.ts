@@ -1,4 +1,4 @@
-/** Of transactions that contradict each other, only the steps that matter: a whole one may have dozens, each with a long list. */
+/** Trims conflicting transactions to the relevant steps. A whole transaction may have dozens, each with a long list. */
 
 import { stepsOf } from '../checker/explain/isolation-words.ts';
 import type { Anomaly } from '../checker/verdict.ts';
@@ -6,10 +6,10 @@ import { sameJson } from '../history/formats/same-json.ts';
 import type { Json, Operation } from '../history/operation.ts';
 import { LEFT_OUT } from './wording.ts';
 
-/** Elements of a list on each side of the one that matters. */
+/** How many list elements to keep on each side of the relevant one. */
 const NEIGHBOURS = 1;
 
-/** The operation itself if the anomaly does not say which steps matter. */
+/** Returns the operation unchanged if the anomaly does not name the relevant steps. */
 export function withStepsThatMatter(operation: Operation, { facts }: Anomaly): Operation {
   if (!Array.isArray(facts.steps)) return operation;
   const matter = new Map<number, Json>();
@@ -25,7 +25,7 @@ export function withStepsThatMatter(operation: Operation, { facts }: Anomaly): O
   return { ...operation, value: steps, result: operation.result === null ? null : steps };
 }
 
-/** A list around one of its elements; around its end where that is missing. */
+/** The part of a list around `value`, or the end of the list if `value` is missing. */
 function around(list: readonly Json[], value: Json): Json {
   const found = list.findIndex((element) => sameJson(element, value));
   const middle = found < 0 ? list.length - 1 : found;

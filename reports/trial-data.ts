@@ -1,7 +1,7 @@
 /**
- * What a report is drawn from: one plain record, whoever kept it. A trial of ours fills all of it; a history from elsewhere
- * (`ordeal check`) has operations and a verdict, and `trialOfHistory` leaves the rest empty. Times are integer nanoseconds
- * since the start of the trial.
+ * The input of a report: one plain record, whatever its source. An Ordeal trial fills in all of it. An imported history (`ordeal check`)
+ * has only operations and a verdict, and `trialOfHistory` leaves the rest empty. Times are integer nanoseconds since the start of the
+ * trial.
  */
 
 import type { Verdict } from '../checker/verdict.ts';
@@ -10,16 +10,16 @@ import type { Json, Operation } from '../history/operation.ts';
 import { exitCodeOf } from '../history/outcome.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent, TrialOutcome } from '../history/trial-records.ts';
 
-/** Who made the record, for the foot of the page. Names and values are shown as they are, in this order. */
+/** The record's origin, for the page footer. Names and values are shown unchanged, in this order. */
 export type Provenance = { readonly [name: string]: Json };
 
 export interface TrialSummary {
   /** Name of the trial, or of the file a history came from. */
   readonly id: string;
-  /** Everything that determines the trial; null for a history from elsewhere. */
+  /** Everything that determines the trial; null for an imported history. */
   readonly spec: Json;
   readonly seed: number | null;
-  /** "raft", …; null where nobody said. */
+  /** "raft", …; null if unknown. */
   readonly system: string | null;
   readonly world: string | null;
   readonly workload: string | null;
@@ -39,9 +39,9 @@ export interface TrialSummary {
 export interface RepeatCommand {
   readonly name: 'repro' | 'shrink' | 'check';
   readonly command: string;
-  /** What to expect of it, e.g. "exactly the same trial"; null where nothing is known. */
+  /** The expected result, e.g. "exactly the same trial"; null if unknown. */
   readonly expect: string | null;
-  /** How often the failure came back when this was done, where somebody has counted: "failed again in 3 of 20 runs, …". */
+  /** How often this command reproduced the failure, if measured: "failed again in 3 of 20 runs, …". */
   readonly rate?: string;
 }
 
@@ -53,26 +53,26 @@ export interface TrialData {
   readonly faults: readonly FaultRecord[];
   readonly nodeEvents: readonly NodeEvent[];
   readonly messages: readonly MessageRecord[];
-  /** How many there are in the record, where `messages` holds only those that a page shows. */
+  /** The number of recorded messages, if `messages` holds only those that the page shows. */
   readonly messageTotal?: number;
   readonly logs: readonly LogLine[];
   /** Interesting states and how often they were reached. */
   readonly marks: { readonly [name: string]: number };
   readonly repeat: readonly RepeatCommand[];
-  /** Where the commands have to be run, e.g. "the folder that holds the store ordeal-data"; absent where nobody knows. */
+  /** Describes the folder in which to run the commands; absent if unknown. */
   readonly repeatIn?: string;
-  /** How a file from elsewhere was read, where that is not obvious. */
+  /** Notes on how an imported file was interpreted, where that is not obvious. */
   readonly notes?: readonly string[];
-  /** Whether the file has no times: then what stands for nanoseconds are the positions of events. */
+  /** Whether the file has no times. If so, time fields hold event positions instead of nanoseconds. */
   readonly timeless?: boolean;
 }
 
-/** What the notes of a reader mean for a page. */
+/** Derives the page's fields from the history parser's notes. */
 export function asRead(notes: readonly string[]): Pick<TrialData, 'notes' | 'timeless'> {
   return { notes, timeless: notes.includes(TIMELESS_NOTE) };
 }
 
-/** The record of a history judged without a trial: `id` is its file's name, all that nobody recorded stays empty. */
+/** The record of a history checked without a trial. `id` is the file name; fields that were not recorded stay empty. */
 export function trialOfHistory(
   id: string,
   operations: readonly Operation[],

@@ -8,12 +8,12 @@ import { withoutZeros } from './times.ts';
 /** Longest rendering of a recorded value in running text, in characters. */
 const VALUE_CHARACTERS_MAX = 48;
 
-/** Longest list of keys, and of the steps of a transaction, before the rest is counted. */
+/** Character limits for lists of keys and of transaction steps. Items beyond the limit are only counted. */
 const KEYS_CHARACTERS_MAX = 40;
 const STEPS_CHARACTERS_MAX = 72;
 const BAR_CHARACTERS_MAX = 30;
 
-/** Longest step of an argument, in characters: one that lists dozens of operations is read by nobody. */
+/** Maximum characters in a proof step. Nobody reads a step that lists dozens of operations. */
 export const STEP_MAX = 480;
 
 const NUMBERS = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'];
@@ -33,7 +33,7 @@ export function plural(value: number, noun: string, many = `${noun}s`): string {
   return `${count(value)} ${value === 1 ? noun : many}`;
 }
 
-/** A share as "12%", "0.4%"; never "0%" for something and never "100%" for less than all. */
+/** "12%", "0.4%". Never rounds to "0%" or "100%". */
 export function percent(part: number, whole: number): string {
   if (whole === 0) return '–';
   if (part === 0) return '0%';
@@ -47,7 +47,7 @@ export function percent(part: number, whole: number): string {
 /** A recorded value in running text: JSON, shortened, with hidden characters written out. Null is "nothing". */
 export function value(recorded: Json): string {
   if (recorded === null) return 'nothing';
-  // A text of digits is no number: "10" comes before "9".
+  // Quote numeric strings, because they do not behave like numbers: "10" sorts before "9".
   const isPlain = typeof recorded === 'string' && /^[\w.:-]+$/.test(recorded) && !/^-?\d+(\.\d+)?$/.test(recorded);
   return shortened(isPlain ? recorded : JSON.stringify(recorded));
 }
@@ -57,7 +57,7 @@ export function shortened(text: string, max: number = VALUE_CHARACTERS_MAX): str
   return shown.length <= max ? shown : `${[...shown].slice(0, max - 1).join('')}…`;
 }
 
-/** A text whose beginning and end both matter, without its middle. */
+/** Shortens a text by cutting out its middle, for when both ends matter. */
 export function withoutMiddle(text: string, max: number): string {
   const shown = visible(text).replace(/\n/g, '\\n');
   if (shown.length <= max) return shown;
@@ -69,31 +69,31 @@ function pair(recorded: Json): readonly [Json, Json] | null {
   return Array.isArray(recorded) && recorded.length === 2 ? [recorded[0] ?? null, recorded[1] ?? null] : null;
 }
 
-/** The name of a key in running text; a history without keys is one whole. One of blanks alone is quoted, to be seen at all. */
+/** A key's name in running text; null means the whole history. A blank name is quoted to make it visible. */
 export function keyName(key: string | null): string {
   if (key === null) return 'the whole history';
   return key.trim() === '' ? shortened(`“${key}”`, 32) : shortened(key, 32);
 }
 
-/** A key beside values, in running text: a number is told to be a key. */
+/** Like `keyName`, but puts "key" before a numeric name so that it is not mistaken for a value. */
 export function keyWords(key: string | null): string {
   return key !== null && /^[-+]?\d[\d.]*$/.test(key) ? `key ${keyName(key)}` : keyName(key);
 }
 
-/** As many of them as fit into so many characters, but at least one; the last tells of the rest: "12 more". */
+/** The items that fit in `max` characters (at least one), followed by a count of the rest: "12 more". */
 function withMore(items: readonly string[], max: number): readonly string[] {
   let shown = items.length;
   while (shown > 1 && items.slice(0, shown).join(', ').length > max) shown--;
   return shown === items.length ? items : [...items.slice(0, shown), `${items.length - shown} more`];
 }
 
-/** "keys account-0, account-1 and 12 more": keys that transactions touch together, whose names the checker joins. */
+/** "keys account-0, account-1 and 12 more", from the checker's comma-joined name for keys that transactions touch together. */
 export function keyNames(joined: string): string {
   const names = joined.split(', ').map(keyName);
   return `keys ${listed(withMore(names, KEYS_CHARACTERS_MAX))}`;
 }
 
-/** One word for one thing, whatever a workload or a file calls it: a get is a read, a put is a write. */
+/** Uniform names across workloads and files: a get is a read, a put is a write. */
 const VERBS: { readonly [f: string]: string } = {
   get: 'read',
   put: 'write',
@@ -101,29 +101,29 @@ const VERBS: { readonly [f: string]: string } = {
   txn: 'transaction',
 };
 
-/** The steps of a transaction, [name, key, …arguments] each, and what they found: "w x 1", "get y → 2"; null for anything else. */
+/** Formats a transaction's [name, key, …arguments] steps and their results: "w x 1", "get y → 2". Null for other operations. */
 function stepsOf({ f, value: given, outcome, result }: Operation, answered: boolean): readonly string[] | null {
   if (f !== 'txn' || !Array.isArray(given) || given.length === 0) return null;
   const steps: string[] = [];
   for (const [i, step] of given.entries()) {
     if (!Array.isArray(step) || typeof step[0] !== 'string' || step.length < 2) return null;
     const [named, key = null, ...rest] = step;
-    // Keywords of EDN keep their colon when they are read.
+    // Parsed EDN keywords keep their colon.
     const name = named.replace(/^:/, '');
     const reads = name === 'r' || name === 'read' || name === 'get';
     const words = [name, shortValue(key), ...(reads ? [] : rest.map(shortValue))].join(' ');
     const answer = answered && outcome === 'ok' && Array.isArray(result) ? (result[i] ?? null) : undefined;
-    // Where a transaction answers with its own steps, what was found stands in the place of the argument.
+    // If the result echoes the steps, the value read is in the argument's position.
     const found = name !== 'get' && Array.isArray(answer) ? (answer[2] ?? null) : answer;
     steps.push(reads && found !== undefined ? `${words} → ${shortened(partOfList(found) ?? nilOr(found), 20)}` : words);
   }
   return steps;
 }
 
-/** Stands for elements of a list that are left out. */
+/** Placeholder for omitted list elements. */
 export const LEFT_OUT = '…';
 
-/** "[… 5, 6]"; null for what is no part of a list. */
+/** "[… 5, 6]"; null unless the value is a shortened list. */
 function partOfList(found: Json): string | null {
   if (!Array.isArray(found) || !found.includes(LEFT_OUT)) return null;
   const elements = found.map((element) => (element === LEFT_OUT ? LEFT_OUT : shortValue(element as Json)));
@@ -136,8 +136,8 @@ export function verb(f: string): string {
 }
 
 /**
- * "read of k7", "write of 15 to k7", "compare-and-set of k7 from 3 to 4", "enqueue of 5", "dequeue": what was asked, without who
- * and when. A history without keys acts on one thing, which needs no name.
+ * Describes a request without its client or time: "read of k7", "write of 15 to k7", "compare-and-set of k7 from 3 to 4", "enqueue of
+ * 5", "dequeue". A history without keys acts on a single object, which needs no name.
  */
 export function asked(operation: Operation): string {
   const { f, key, value: given } = operation;
@@ -158,12 +158,11 @@ export function asked(operation: Operation): string {
   }
   const steps = stepsOf(operation, false);
   if (steps !== null) return `${verb(f)} (${withMore(steps, STEPS_CHARACTERS_MAX).join('; ')})`;
-  // Of a lock, whom it is for: it is no part of what is locked.
+  // A lock operation's argument is the holder, not the thing locked.
   const argument = given === null ? '' : ` ${f === 'acquire' || f === 'release' ? 'for' : 'of'} ${value(given)}`;
   return `${verb(f)}${argument}${key === null ? '' : ` on ${keyWords(key)}`}`;
 }
 
-/** Whether an operation asks for a value rather than change one. */
 export function isRead(operation: Operation): boolean {
   return operation.f === 'read' || operation.f === 'get';
 }
@@ -171,7 +170,7 @@ export function isRead(operation: Operation): boolean {
 /** "read → 12", "write 15", "cas 3→4 ✗", "write 7 ?": a label for a bar. */
 export function label(operation: Operation): string {
   const cas = operation.f === 'cas' ? pair(operation.value) : null;
-  // A bar is short: what it calls cas is explained below it.
+  // Bars are short, so keep the abbreviation. The caption explains "cas".
   let text = operation.f === 'cas' || operation.f === 'txn' ? operation.f : shortened(verb(operation.f), 16);
   const steps = stepsOf(operation, true);
   if (cas !== null) text += ` ${shortened(nilOr(cas[0]), 20)}→${shortened(nilOr(cas[1]), 20)}`;
@@ -181,7 +180,7 @@ export function label(operation: Operation): string {
   if (operation.outcome === 'info') return `${text} ?`;
   if (
     isRead(operation) ||
-    // That nothing was found is an answer, too. Some histories have it as the argument.
+    // An empty result is an answer too. Some histories store the answer in the argument field.
     ((findsSomething(operation.f) || ['contains', 'add-and-get'].includes(operation.f)) &&
       (operation.result !== null || operation.value === null)) ||
     (operation.result !== null &&
@@ -194,7 +193,7 @@ export function label(operation: Operation): string {
   return text;
 }
 
-/** What a compare-and-set expects or leaves: "nil" stands where a value would. */
+/** Formats the expected or new value of a compare-and-set, with "nil" for null. */
 export function nilOr(recorded: Json): string {
   return recorded === null ? 'nil' : value(recorded);
 }
@@ -203,7 +202,7 @@ function shortValue(recorded: Json): string {
   return shortened(value(recorded), 20);
 }
 
-/** "client 3". Process numbers are what the record has; one is retired by each unknown outcome. */
+/** "client 3", from the recorded process number. Each unknown outcome retires a number. */
 export function client(operation: Operation): string {
   return `client ${operation.process}`;
 }
@@ -220,7 +219,7 @@ export function listed(items: readonly string[]): string {
   return `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
 }
 
-/** The first letter in upper case, but for a name such as n1, which is written as it is. */
+/** Capitalises the first letter, except in a name such as n1. */
 export function capital(text: string): string {
   if (/^[\w-]*\d/.test(text)) return text;
   return text.slice(0, 1).toUpperCase() + text.slice(1);

@@ -1,4 +1,4 @@
-/** The window of the timeline and its cursor over a chart, as elements: moving them draws no chart again. */
+/** Shows the timeline's window and cursor over a chart. They are DOM elements, so moving them does not redraw the chart. */
 
 import type { Chart } from 'chart.js';
 import { element } from './element.ts';
@@ -12,7 +12,7 @@ export class ChartOverlay {
     box.append(this.#frame, this.#cursor);
   }
 
-  /** Brings both to where they belong on a drawn chart. */
+  /** Positions both over a chart that is already drawn. */
   update({ chartArea, scales }: Pick<Chart, 'chartArea' | 'scales'>, { from, to, cursor }: ViewState): void {
     const { x } = scales;
     if (x === undefined) return;

@@ -1,4 +1,4 @@
-/** Charts of the whole trial. Bands of faults are drawn into each, the timeline's window and cursor lie over them. */
+/** Charts of the whole trial. Each shows faults as bands, with the timeline's window and cursor on top. */
 
 import {
   Chart,
@@ -38,7 +38,7 @@ Chart.register(
 
 interface Plot {
   readonly title: string;
-  /** What a screen reader is told of it. */
+  /** Description for screen readers. */
   readonly about: string;
   readonly unit: string;
   readonly logarithmic: boolean;
@@ -92,7 +92,7 @@ export function chartsOf(root: HTMLElement, model: Model, view: View): void {
     });
     place();
   };
-  // Drawn when a reader comes near, or when there is nothing else to do: the timeline is usable first.
+  // Draw when the charts are about to scroll into view or the browser is idle, so that the timeline is usable first.
   let near = false;
   const drawFirst = (): void => {
     if (charts.length > 0 || plots.length === 0) return;
@@ -121,7 +121,7 @@ export function chartsOf(root: HTMLElement, model: Model, view: View): void {
   });
 }
 
-/** Not every browser tells when it is idle. */
+/** Some browsers lack requestIdleCallback. */
 function whenIdle(run: () => void): void {
   if ('requestIdleCallback' in window) window.requestIdleCallback(run, { timeout: 3000 });
   else setTimeout(run, 1000);
@@ -143,7 +143,7 @@ function configuration(
     plugins: [bands],
     options: {
       animation: false,
-      // Chart.js tells of a new size before it has laid itself out for it.
+      // Chart.js calls onResize before it has updated its layout.
       onResize: () => void requestAnimationFrame(resized),
       maintainAspectRatio: false,
       events: [],
@@ -194,7 +194,7 @@ function configuration(
   };
 }
 
-/** Chart.js forgets a line's dashes in its legend; they are what tells the lines apart without colour. */
+/** The default Chart.js legend omits dash patterns, which distinguish the lines without colour. */
 function legendOf(datasets: readonly Dataset[], palette: Palette): LegendItem[] {
   return datasets.map((dataset, datasetIndex) => ({
     text: dataset.label ?? '',
@@ -214,13 +214,13 @@ function highest(datasets: readonly Dataset[]): number {
   return max;
 }
 
-/** Between neighbouring marks of an axis; all of it where there is but one. */
+/** The distance between adjacent axis ticks; with a single tick, its distance from zero. */
 function stepOf(marks: readonly { readonly value: number }[]): number {
   const [first, second] = marks;
   return Math.abs((second?.value ?? 0) - (first?.value ?? 0)) || first?.value || 1;
 }
 
-/** "1,500", "0.0005": a mark of an axis whose neighbours differ from it in the first digits. */
+/** "1,500", "0.0005". Four significant digits are enough to distinguish adjacent ticks. */
 function rounded(tick: number): string {
   return tick.toLocaleString('en', { maximumSignificantDigits: 4 });
 }

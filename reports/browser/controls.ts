@@ -1,4 +1,4 @@
-/** Controls above the timeline: the key in focus, search, filters of messages, and buttons for what keys do too. */
+/** Controls above the timeline: key selector, search, message filters, and buttons that mirror the keyboard shortcuts. */
 
 import { count, keyName } from '../wording.ts';
 import { element } from './element.ts';
@@ -7,7 +7,7 @@ import { nextAnomaly, stepOperation } from './navigation.ts';
 import { found } from './search.ts';
 import type { View } from './view.ts';
 
-/** More keys than this make a list that nobody scrolls; the field takes what is typed. */
+/** A longer list of keys is too long to scroll. Search still finds the others. */
 const KEYS_LISTED_MAX = 2000;
 
 export interface Controls {
@@ -89,7 +89,7 @@ function searchField(model: Model, view: View): { readonly field: HTMLElement; r
       view.set({ search: input.value });
     }, 120);
   });
-  // An address can bring a search, too.
+  // The URL can also set the search.
   view.listen(({ search, selected }, before) => {
     if (search === before.search && selected === before.selected) return;
     if (search !== before.search && input.value !== search) input.value = search;

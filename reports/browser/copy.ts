@@ -1,4 +1,4 @@
-/** Copy buttons, also where the clipboard is closed to a page from a file. */
+/** Copy buttons, with a fallback for file: pages that may not use the Clipboard API. */
 
 export function wireCopyButtons(): void {
   for (const button of document.querySelectorAll<HTMLButtonElement>('button[data-copy]'))

@@ -1,9 +1,9 @@
-/** Inflates the blocks of data that the page carries. */
+/** Inflates the data embedded in the page. */
 
 import { unpackOperations } from '../columns.ts';
 import type { PageData, PageRecord } from '../page-data.ts';
 
-/** Reads what the page carries. Throws when the page was cut off or altered. */
+/** Throws if the page was truncated or altered. */
 export async function decodePage(): Promise<PageData> {
   const [record, operations] = await Promise.all([inflated('page-record'), inflated('page-operations')]);
   return { ...(JSON.parse(new TextDecoder().decode(record)) as PageRecord), operations: unpackOperations(operations) };

@@ -1,4 +1,4 @@
-/** The pane beside the timeline: what is selected or under the pointer, its raw record, and its node's log around it. */
+/** The details pane: the selected or hovered item, its raw record, and its node's log around that time. */
 
 import type { LogLine, NodeEvent } from '../../history/trial-records.ts';
 import { killTimes } from '../kill-times.ts';
@@ -21,7 +21,7 @@ interface Described {
   readonly rows: Rows;
   readonly raw: unknown;
   readonly node: string | null;
-  /** Since when and until when it was: what its node logged is told as before or after the latter. */
+  /** The item's start and end. Log times are shown relative to `at`. */
   readonly since: number;
   readonly at: number;
   readonly key: string | null;
@@ -78,7 +78,7 @@ export class Details {
       button.addEventListener('click', () => this.#view.set({ key: wanted }));
       facts.append(button);
     }
-    // What a node said is the best evidence, the raw record what somebody asks for last.
+    // The node's log is the best evidence, so it comes before the raw record.
     const side = element('div', { class: 'details-side' });
     const log = described.node === null ? [] : this.#log(described.node, described.since, described.at);
     side.append(...log);
@@ -117,7 +117,7 @@ export class Details {
   }
 }
 
-/** What is known of a selection; null when the page does not hold it. */
+/** Null if the page does not contain the selected item. */
 export function describe(model: Model, selection: Selection): Described | null {
   switch (selection.kind) {
     case 'op':
@@ -227,7 +227,7 @@ function lastKnown(
   return null;
 }
 
-/** What became of a message that did not arrive, in the words of whoever carried it where those say more. */
+/** Describes a message that did not arrive: lost, unless the transport reported it as still in flight. */
 function fateOf(detail: unknown): string {
   const { loss } = (detail ?? {}) as { readonly loss?: unknown };
   return typeof loss === 'string' && loss.startsWith('under way') ? `– ${loss}` : '✗ lost';

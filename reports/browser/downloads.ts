@@ -1,4 +1,4 @@
-/** History and spec out of the page itself, as files: no server has to be asked. */
+/** Downloads the history and the spec from the page's embedded data, without a server. */
 
 import { count } from '../wording.ts';
 import { element, place } from './element.ts';

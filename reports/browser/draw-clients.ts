@@ -1,4 +1,4 @@
-/** Draws operations: ok solid, fail outlined, info hatched and fading to its end; what is not in focus is dimmed. */
+/** Draws operations: ok solid, fail outlined, info hatched and fading out. Operations out of focus are dimmed. */
 
 import type { Operation } from '../../history/operation.ts';
 import { label } from '../wording.ts';
@@ -13,7 +13,7 @@ const TICK_WIDTH = 2.5;
 const LABELLED_MAX = 400;
 /** Radius of the letter before a bar. */
 const BADGE = 7.5;
-/** What a proof rests on is named inside its bar from this width on, in pixels, if need be in part. */
+/** A core operation is labelled inside its bar if there are at least this many pixels, truncated if necessary. */
 const INSIDE_MIN = 60;
 
 export interface Emphasis {
@@ -21,15 +21,15 @@ export interface Emphasis {
   readonly culprits: ReadonlySet<number>;
   /** Operations that a search found; null without a search. */
   readonly found: ReadonlySet<number> | null;
-  /** For each lane what stands out of it, so that no frame has to ask. */
+  /** Emphasis bits for each lane's operations, precomputed to avoid lookups in every frame. */
   readonly lanes: readonly Uint8Array[];
 }
 
-/** Bits of `Emphasis.lanes`: part of a core or found, drawn as a bar however short; of the key in focus or found, not dimmed. */
+/** Bits of `Emphasis.lanes`. STANDS_OUT (core or search hit): always drawn as a bar. FOCUSED (focused key or search hit): not dimmed. */
 const STANDS_OUT = 1;
 const FOCUSED = 2;
 
-/** What stands out with a search and a key in focus. */
+/** Computes which operations to highlight for a search result and a focused key. */
 export function emphasisOf(model: Model, found: readonly Operation[] | null, key: string | null): Emphasis {
   const core = new Set<number>();
   const culprits = new Set<number>();
@@ -52,10 +52,7 @@ export function emphasisOf(model: Model, found: readonly Operation[] | null, key
 
 type LaneRow = Row & { readonly kind: 'lane' };
 
-/**
- * Puts the operations of a lane that are in view and too short for a bar into the raster, at the lane's height there, and
- * gives back the others.
- */
+/** Rasterises a lane's visible operations that are too short for a bar, and returns the other visible ones. */
 export function rasterLane(
   pen: Pen,
   row: LaneRow,
@@ -94,7 +91,7 @@ export function rasterLane(
 export function drawBars(pen: Pen, row: LaneRow, bars: readonly Operation[], emphasis: Emphasis): void {
   for (const operation of bars) drawBar(pen, row, operation, emphasis);
   if (row.height < 16) return;
-  // What gives the anomaly away is named first; a label never covers another.
+  // Label the impossible answer first. Labels never overlap.
   const taken: (readonly [number, number])[] = [];
   const rank = ({ index }: Operation): number =>
     (emphasis.culprits.has(index) ? 0 : emphasis.core.has(index) ? 2 : 4) - Number(pen.model.letters.has(index));
@@ -115,7 +112,7 @@ export function drawBars(pen: Pen, row: LaneRow, bars: readonly Operation[], emp
   }
 }
 
-/** The middle of the letter of an operation: before its bar, but within the plot. */
+/** The centre x of an operation's letter: left of its bar, but inside the plot. */
 function badgeAt(pen: Pen, invokedAt: number): number {
   return Math.max(pen.left + BADGE, pen.x(invokedAt) - BADGE - 1);
 }
@@ -190,11 +187,11 @@ function drawLabel(
   const baseline = row.y + row.height / 2 + 4;
   context.font = core ? FONT_BOLD : FONT;
   const whole = label(operation);
-  // At the left edge the letter of the operation stands on its bar, not before it.
+  // At the left edge, the letter is drawn on the bar instead of before it.
   const badged = model.letters.has(operation.index) && x - BADGE * 2 < pen.left;
   const room = end - x - 8 - (badged ? BADGE * 2 : 0);
   const inside = widthOf(context, whole) <= room || (core && room >= INSIDE_MIN);
-  // Beside the bar it may run over its neighbours: only what is in focus does.
+  // A label outside its bar may cover neighbouring bars, so only core and focused operations get one.
   if (!inside && !core && !(focused && pen.state.key !== null && end - x > 5)) return;
   const left = inside ? x + (badged ? BADGE * 2 + 3 : 5) : end + 6;
   const until = Math.min(pen.width, ...taken.flatMap(([from, to]) => (to > left ? [from - 2] : [])));
@@ -211,7 +208,7 @@ function drawLabel(
   context.globalAlpha = 1;
 }
 
-/** The letter of an operation, as the proof has it. */
+/** Draws the letter that the proof uses for an operation. */
 function drawBadge({ context }: Pen, name: string, x: number, y: number, culprit: boolean): void {
   context.beginPath();
   context.arc(x, y, BADGE, 0, 2 * Math.PI);

@@ -1,9 +1,9 @@
-/** How many operations there were, where the page does not hold all of them: counted over the whole record. */
+/** Draws operation counts for the whole record, for pages that hold only a sample. */
 
 import type { Row } from './layout.ts';
 import type { Pen } from './pen.ts';
 
-/** Stacked bars over time: ok, then info and fail on top, as on the map. Bins narrower than a pixel share one. */
+/** Stacked bars over time: ok, then info and fail on top, as on the map. Bins narrower than a pixel are merged. */
 export function drawDensity(pen: Pen, row: Row): void {
   const { context, model, state, palette } = pen;
   const { density } = model.page;

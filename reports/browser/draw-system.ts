@@ -6,9 +6,9 @@ import type { Layout, Row } from './layout.ts';
 import { firstAtLeast, type Model } from './model.ts';
 import { drawText, FONT, FONT_BOLD, fitted, outlineText, type Pen } from './pen.ts';
 
-/** More messages than this in a window are a grey wall; the page asks to zoom in instead. */
+/** More messages than this in a window are unreadable; the page asks the reader to zoom in instead. */
 export const MESSAGES_DRAWN_MAX = 1500;
-/** No message is under way longer than this when the picture looks for those that began before its window. */
+/** How far before the window to search for messages that are still in flight. */
 const UNDER_WAY_NS = 2e9;
 /** Height of a node's bar, in pixels. */
 const BAR = 16;
@@ -26,7 +26,7 @@ export function drawFaultShadows(pen: Pen, layout: Layout): void {
   context.globalAlpha = 1;
 }
 
-/** One lane a kind: the outline is what was asked, the filling what is shown to have taken effect. */
+/** One row per kind of fault. A fault that took effect is filled; one that showed no effect is hatched, with a dashed outline. */
 export function drawFaultRow(pen: Pen, row: Row & { readonly kind: 'faults' }): void {
   const { context, model, state, palette } = pen;
   for (const fault of model.page.faults) {
@@ -56,7 +56,7 @@ export function drawNodeRow(pen: Pen, row: Row & { readonly kind: 'node' }): voi
   const y = row.y + row.height / 2 - BAR / 2;
   const height = BAR;
   const spans = model.spans.get(row.node) ?? [];
-  // Of a system that tells roles, a node that has told none yet is starting.
+  // If the node reports roles at all, a span without one means that it is starting.
   const tells = spans.some(({ role }) => role !== null);
   for (let i = firstAtLeast(spans, state.from, (one) => one.to); i < spans.length; i++) {
     const span = spans[i];
@@ -125,7 +125,7 @@ function drawNodeMarks(pen: Pen, node: string, y: number): void {
   }
 }
 
-/** A line above the nodes wherever several of them think to lead at once, with their terms. */
+/** Draws a line above the nodes, with their terms, wherever several claim to be leader at once. */
 export function drawRivalries(pen: Pen, y: number): void {
   const { context, model, state, palette } = pen;
   for (const overlap of model.atOnce) {
@@ -179,19 +179,19 @@ export function messageLine(
   const edge = to > from ? BAR / 2 : -BAR / 2;
   const x1 = pen.x(message.sentAt);
   const lost = message.arrivedAt === null;
-  // A lost message gets half way, at the pace of a quick one.
+  // Draw a lost message half way, with the slope of a fast one.
   const x2 = lost ? x1 + 6 : pen.x(message.arrivedAt ?? message.sentAt);
   return [x1, from + edge, x2, lost ? (from + to) / 2 : to - edge];
 }
 
-/** Arrows from node to node: lost ones end in a cross, late ones slope by themselves, duplicates arrive twice. */
+/** Arrows from node to node. Lost messages end in a cross, delayed ones slant more, and duplicates arrive twice. */
 export function drawMessages(pen: Pen, rows: ReadonlyMap<string, number>, view: MessageView): void {
   const { context, model, state, palette } = pen;
   const selected = state.selected?.kind === 'message' ? state.selected.position : -1;
   const arrived = new Path2D();
   const lost = new Path2D();
   const crosses = new Path2D();
-  // One path for all of a kind: a stroke for each arrow is what a frame would spend its time on.
+  // Use one path per style: stroking each arrow separately would dominate the frame time.
   for (const position of view.positions) {
     const message = model.messages[position];
     const line = message === undefined ? null : messageLine(pen, message, rows);
@@ -248,7 +248,7 @@ function addCross(path: Path2D, [, , x2, y2]: Line): void {
   addLine(path, [x2 + 3.5, y2 - 3.5, x2 - 3.5, y2 + 3.5]);
 }
 
-/** What a node is at the cursor, for the gutter, which is too narrow to say whom it follows. */
+/** A node's role at the cursor. Omits a follower's leader, because the gutter is too narrow. */
 export function nodeGutter(model: Model, node: string, at: number): string {
   const state = nodeStateAt(model.spans, node, at);
   const words = roleWords(state === null ? null : { ...state, leader: null }).replace(', term ', ' t');

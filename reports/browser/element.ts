@@ -1,4 +1,4 @@
-/** Elements with text in them: recorded text reaches the page as text nodes and attributes only, never as markup. */
+/** Creates DOM elements. Recorded text reaches the page only as text nodes and attributes, never as markup. */
 
 import { visible } from '../../runtime/visible.ts';
 
@@ -13,7 +13,7 @@ export function element<K extends keyof HTMLElementTagNameMap>(
   return made;
 }
 
-/** The element that the page keeps for some part. */
+/** Returns the container with this id; throws if it is missing. */
 export function place(id: string): HTMLElement {
   const found = document.getElementById(id);
   if (found === null) throw new Error(`the page has no element ${id}`);

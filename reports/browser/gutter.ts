@@ -1,4 +1,4 @@
-/** The left edge of the timeline: what each row shows. */
+/** The row labels at the left edge of the timeline. */
 
 import type { Operation } from '../../history/operation.ts';
 import { moment } from '../times.ts';
@@ -17,13 +17,13 @@ export function drawGutter(pen: Pen, rows: readonly Row[], top: number, height: 
     if (row.kind === 'heading') {
       context.font = FONT_BOLD;
       context.fillStyle = palette.muted;
-      // What stands beside the nodes is what they are where the pointer is, and says so.
+      // Node labels show the state at the cursor, so the heading gives that time.
       const pointed = row.text.startsWith('nodes') && state.cursor !== null;
       const text = pointed
         ? `nodes at ${moment(state.cursor ?? 0, scaleWithin(pen.model, state, pen.width))}`
         : row.text;
       const shown = fitted(context, text, pointed ? GUTTER - 8 : pen.width);
-      // A heading may be longer than the gutter is wide: no line of the plot goes through it.
+      // A heading may extend past the gutter. Clear its background so that no plot line crosses it.
       context.fillStyle = palette.surface;
       context.fillRect(0, row.y + 1, widthOf(context, shown) + 8, row.height - 2);
       context.fillStyle = palette.muted;
@@ -58,8 +58,8 @@ function nameOf({ model, state }: Pen, row: Row): string {
 }
 
 /**
- * "client 3": whose operations a lane shows. A client has a new number after each unknown outcome: at the cursor it is that of the
- * nearest operation, without a cursor "client 3 → 19", from the first to the last one in the window.
+ * A lane's label: "client 3". A client gets a new number after each unknown outcome, so this uses the operation nearest to the cursor.
+ * Without a cursor, it shows the first and last numbers in the window: "client 3 → 19".
  */
 function clientAt(lane: Lane | undefined, { cursor, from, to }: ViewState): string {
   if (lane === undefined) return '';
@@ -82,7 +82,7 @@ function clientAt(lane: Lane | undefined, { cursor, from, to }: ViewState): stri
 }
 
 function nearest({ operations, starts, ends }: Lane, at: number): Operation | undefined {
-  // It is the last one called by then or the next one.
+  // The nearest operation is either the last one invoked before `at` or the next.
   const next = lowerBound(starts, at);
   const before = next - 1;
   const far = (i: number): number => Math.max(0, (starts[i] as number) - at, at - (ends[i] as number));

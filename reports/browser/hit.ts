@@ -1,4 +1,4 @@
-/** What is under the pointer: an operation, a fault, a node or a message. */
+/** Hit testing: finds the operation, fault, node or message under the pointer. */
 
 import type { Operation } from '../../history/operation.ts';
 import { type MessageView, messageLine } from './draw-system.ts';
@@ -7,7 +7,7 @@ import { type Lane, lowerBound, type Model } from './model.ts';
 import type { Pen } from './pen.ts';
 import type { Selection } from './view.ts';
 
-/** How far the pointer may be from what it points at, in pixels. */
+/** Hit tolerance, in pixels. */
 const REACH = 5;
 
 export function hitAt(

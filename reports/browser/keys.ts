@@ -1,4 +1,4 @@
-/** The keyboard: one list from which both the handling and the help are made. */
+/** Keyboard shortcuts. One list drives both the handler and the help dialog. */
 
 import { copyText } from './copy.ts';
 import { element, place } from './element.ts';
@@ -10,7 +10,7 @@ interface Command {
   readonly keys: readonly string[];
   readonly what: string;
   readonly run: () => void;
-  /** Its effect is to be seen in the timeline, wherever the reader is. */
+  /** Whether the command scrolls the timeline into view. */
   readonly shows?: true;
 }
 
@@ -18,7 +18,7 @@ export interface Keyboard {
   readonly openHelp: () => void;
 }
 
-/** Scrolls only where the timeline is not to be seen already. */
+/** Scrolls only if the timeline is not already visible. */
 function showTimeline(): void {
   const { top, bottom } = place('timeline-root').getBoundingClientRect();
   if (top > innerHeight / 2 || bottom < innerHeight / 3) place('timeline').scrollIntoView({ block: 'start' });

@@ -1,4 +1,4 @@
-/** Which row of the timeline is where: faults, nodes with the messages between them, clients. Heights in CSS pixels. */
+/** Positions the timeline's rows: faults, nodes with their messages, then clients. Heights are in CSS pixels. */
 
 import { keyName } from '../wording.ts';
 import type { Model } from './model.ts';
@@ -84,7 +84,6 @@ function orderedLanes(model: Model, key: string | null): { readonly first: numbe
   const first = all
     .filter((lane) => users.has(lane))
     .sort((a, b) => Number(core.has(b)) - Number(core.has(a)) || a - b);
-  // When nearly all clients used the key, two groups tell nothing.
   return { first, rest: all.filter((lane) => !users.has(lane)) };
 }
 

@@ -1,4 +1,4 @@
-/** The page's own code starts here: unpack, then fill the places the page keeps for it. The first screen works without. */
+/** Entry point of the page's script: unpacks the data and fills the page's containers. The first screen needs no script. */
 
 import { chartsOf } from './charts.ts';
 import { controlsOf } from './controls.ts';
@@ -44,7 +44,7 @@ async function start(): Promise<void> {
     if (view.readAddress(hash)) place('timeline').scrollIntoView({ block: 'start' });
   };
   addEventListener('hashchange', ({ newURL }) => {
-    // Not the address as it is now: the page may have written its own view over the new one in the meantime.
+    // Use the event's URL, because the page may have overwritten location.hash with its own view since.
     readAddress(new URL(newURL).hash);
     timeline.focus();
   });

@@ -1,4 +1,4 @@
-/** The map: the whole trial in a strip, counted over all operations, with the window of the timeline to drag about. */
+/** The minimap: a strip that counts all of the trial's operations, with a draggable frame for the timeline's window. */
 
 import { showsNoEffect } from '../node-timeline.ts';
 import { element } from './element.ts';
@@ -85,7 +85,7 @@ export class TrialMap {
     context.strokeRect(left, 0.75, Math.max(3, right - left), HEIGHT - 1.5);
   }
 
-  /** All but the frame, which is all that moves. */
+  /** Draws the static part: everything except the window's frame. */
   #drawBackdrop(context: CanvasRenderingContext2D, palette: Palette, width: number): void {
     context.fillStyle = palette.surface;
     context.fillRect(0, 0, width, HEIGHT);

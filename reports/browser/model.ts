@@ -1,4 +1,4 @@
-/** The record as the timeline needs it: clients in lanes, nodes in spans, everything found by binary search. */
+/** The record indexed for the timeline: clients in lanes and nodes in spans, sorted for binary search. */
 
 import type { Operation } from '../../history/operation.ts';
 import type { MessageRecord, NodeEvent } from '../../history/trial-records.ts';
@@ -8,25 +8,25 @@ import type { PageData } from '../page-data.ts';
 import { scaleOf, type TimeScale, tellingApart } from '../times.ts';
 import { letter } from '../wording.ts';
 
-/** More lanes than this are not drawn; what is beyond shares the last one. */
+/** Maximum number of lanes. Any further clients share the last one. */
 const LANES_MAX = 240;
-/** Beyond this, clients that follow each other without overlap share a lane, whether or not they are one. */
+/** Above this many lanes, even unrelated clients share a lane if they do not overlap. */
 const LANES_APART_MAX = 64;
 
 /**
- * Processes that follow each other without overlap, as one line of the picture: as a rule one client thread. Times and outcomes
- * stand beside the operations in typed arrays, for a frame walks over all that are in sight.
+ * One timeline row of consecutive, non-overlapping processes, usually one client thread. Times and outcomes are copied into typed
+ * arrays, because every frame iterates over all visible operations.
  */
 export interface Lane {
   /** In order of call. */
   readonly operations: readonly Operation[];
   readonly starts: Float64Array;
   readonly ends: Float64Array;
-  /** The latest end so far, which never falls: for a binary search. */
+  /** Running maximum of `ends`, for binary search. */
   readonly reached: Float64Array;
   /** Positions in OUTCOMES. */
   readonly outcomes: Uint8Array;
-  /** Whose operations they are, in turn: a client has a new number after each unknown outcome. */
+  /** The lane's processes in order. A client gets a new process number after each unknown outcome. */
   readonly tenures: readonly Tenure[];
 }
 
@@ -39,16 +39,16 @@ export const OUTCOMES = ['ok', 'fail', 'info'] as const;
 
 export interface Model {
   readonly page: PageData;
-  /** How the moments of what it recorded are written. */
+  /** The format of timestamps. */
   readonly scale: TimeScale;
-  /** Length of the whole trial, in nanoseconds; at least everything in the record. */
+  /** Length of the trial in nanoseconds, extended to cover every operation. */
   readonly end: number;
   readonly byIndex: ReadonlyMap<number, Operation>;
-  /** What the proof of the first anomaly calls its operations. */
+  /** The letters that the first anomaly's proof gives its operations. */
   readonly letters: ReadonlyMap<number, string>;
   readonly lanes: readonly Lane[];
   readonly laneOf: ReadonlyMap<number, number>;
-  /** Whether different clients follow each other in a lane; else each lane is one, with a new number after an unknown outcome. */
+  /** Whether different clients share a lane. Otherwise each lane is one client, renumbered after each unknown outcome. */
   readonly sharesLanes: boolean;
   readonly nodes: readonly string[];
   readonly spans: ReadonlyMap<string, readonly NodeSpan[]>;
@@ -104,10 +104,10 @@ export function modelOf(page: PageData): Model {
   };
 }
 
-/** Where a window begins and ends is told to a fiftieth of its length. */
+/** A window's start and end are shown to a precision of 1/50 of its length. */
 export const WINDOW_MOMENTS = 50;
 
-/** How moments within a window are written that tells apart so many of them: a pointer as many as it has pixels. */
+/** A time format precise enough to distinguish `moments` points in the window. The cursor needs one per pixel. */
 export function scaleWithin(
   { page }: Model,
   { from, to }: { readonly from: number; readonly to: number },
@@ -117,8 +117,8 @@ export function scaleWithin(
 }
 
 /**
- * Each process in a lane of its own, or in that of one which an unknown outcome has retired by then; where that makes too many, in
- * the first lane that is free from its first call to its last answer.
+ * Gives each process its own lane, or the lane of a process already retired by an unknown outcome. If that needs too many lanes, each
+ * process takes the first lane that is free from its first call to its last answer.
  */
 function lanesOf(operations: readonly Operation[], end: number): Pick<Model, 'lanes' | 'laneOf' | 'sharesLanes'> {
   const apart = packed(operations, end, false);
@@ -176,7 +176,7 @@ function laneFrom(operations: readonly Operation[], end: number): Lane {
   return { operations, starts, ends, reached, outcomes, tenures };
 }
 
-/** Position of the first item whose number is at least `at`; the list rises. */
+/** Position of the first item whose value is at least `at`. The list must be in ascending order. */
 export function firstAtLeast<T>(list: readonly T[], at: number, of: (item: T) => number): number {
   let low = 0;
   let high = list.length;
@@ -188,7 +188,7 @@ export function firstAtLeast<T>(list: readonly T[], at: number, of: (item: T) =>
   return low;
 }
 
-/** The same for a rising array of numbers. */
+/** Like `firstAtLeast`, for an ascending array of numbers. */
 export function lowerBound(rising: Float64Array, at: number): number {
   let low = 0;
   let high = rising.length;

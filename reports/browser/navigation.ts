@@ -6,7 +6,7 @@ import { openingOf } from './opening.ts';
 import { found } from './search.ts';
 import type { View } from './view.ts';
 
-/** The next anomaly after the one that is selected, in the order of the report; after the last the first again. */
+/** Selects the next anomaly in report order, wrapping around after the last. */
 export function nextAnomaly(model: Model, view: View): void {
   const { anomalies } = model.page;
   if (anomalies.length === 0) return;
@@ -24,7 +24,7 @@ export function nextAnomaly(model: Model, view: View): void {
   view.window(opening.from, opening.to);
 }
 
-/** The fault that begins after (1) or before (-1) the one selected, or the middle of the window. */
+/** Selects the next (1) or previous (-1) fault, starting from the selected fault or else the middle of the window. */
 export function stepFault(model: Model, view: View, direction: 1 | -1): void {
   const faults = [...model.page.faults].sort((a, b) => a.startedAt - b.startedAt);
   const { selected, from, to } = view.state;
@@ -41,7 +41,7 @@ export function stepFault(model: Model, view: View, direction: 1 | -1): void {
   view.reveal(next.startedAt, next.endedAt ?? model.end);
 }
 
-/** The operation before or after the selected one: among those found, else of the key in focus, else of all. */
+/** Selects the next or previous operation among the search results, or else on the focused key, or else among all. */
 export function stepOperation(model: Model, view: View, direction: 1 | -1): void {
   const { selected, key, search, from, to } = view.state;
   const list = found(model, search) ?? model.page.operations;

@@ -1,16 +1,16 @@
-/** Which stretch of time shows an anomaly: all that contradicts each other where that fits, else what is around the anomaly. */
+/** Chooses the time window for an anomaly: its whole core if that fits, otherwise the time around the anomaly. */
 
 import type { PageAnomaly } from '../page-data.ts';
 import type { Model } from './model.ts';
 
 /** Time on both sides of an anomaly. */
 const AROUND_NS = 2e9;
-/** A core that takes longer would be seen from too far away, unless its operations are as slow. */
+/** Showing a longer core would zoom out too far, unless its operations are similarly long. */
 const CORE_MAX_NS = 8e9;
 const CORE_MAX_OPERATIONS = 5;
-/** A core that is shorter than this share of the window would not be seen in it: some records count ticks. */
+/** A core shorter than this fraction of the window would be invisible, as happens in records that count ticks. */
 const CORE_SHARE_MIN = 1 / 1000;
-/** Room beside a core, at least. */
+/** Minimum margin on each side of a core. */
 const MARGIN_NS = 0.5e9;
 
 export function openingOf(model: Model, { at, core }: PageAnomaly): { readonly from: number; readonly to: number } {

@@ -35,7 +35,7 @@ export function onSchemeChange(changed: () => void): void {
   matchMedia('(prefers-color-scheme: dark)').addEventListener('change', changed);
 }
 
-/** A pattern of diagonal lines, for what is unknown or idle: told apart without colour. */
+/** Diagonal hatching, which marks unknown or idle items without relying on colour. */
 export function hatch(
   context: CanvasRenderingContext2D,
   line: string,

@@ -1,4 +1,4 @@
-/** What drawing needs everywhere: the canvas, the mapping from time to x, colours and patterns. */
+/** Shared drawing state: the canvas, the mapping from time to x, colours and patterns. */
 
 import { visible } from '../../runtime/visible.ts';
 import type { Model } from './model.ts';
@@ -13,7 +13,7 @@ export interface Pen {
   readonly model: Model;
   readonly state: ViewState;
   readonly palette: Palette;
-  /** Left edge of time and right edge of the canvas. */
+  /** Left and right edges of the plot area. */
   readonly left: number;
   readonly width: number;
   readonly x: (at: number) => number;
@@ -36,7 +36,7 @@ export function patternsOf(context: CanvasRenderingContext2D, palette: Palette):
   };
 }
 
-/** Widths of texts by font: measuring is the dearest part of drawing one, and frames repeat their texts. */
+/** Caches text widths by font. Measuring is the most expensive part of drawing text, and frames repeat the same strings. */
 const widths = new Map<string, number>();
 const WIDTHS_MAX = 4000;
 
@@ -52,19 +52,19 @@ export function widthOf(context: CanvasRenderingContext2D, text: string): number
 }
 
 /**
- * The one way by which text gets onto a canvas: recorded names and values are in it, and characters that hide or reorder
- * others are written out, as they are everywhere on the page.
+ * All canvas text must go through here. It includes recorded names and values, so characters that hide or reorder text are escaped, as
+ * they are everywhere on the page.
  */
 export function drawText(context: CanvasRenderingContext2D, text: string, x: number, y: number): void {
   context.fillText(visible(text), x, y);
 }
 
-/** The outline behind a text, in the context's stroke, under the same rule as `drawText`. */
+/** Strokes an outline behind a text, with the same escaping as `drawText`. */
 export function outlineText(context: CanvasRenderingContext2D, text: string, x: number, y: number): void {
   context.strokeText(visible(text), x, y);
 }
 
-/** A text that fits a width, or none: half a word says nothing. What is hidden in it is written out first, and then cut. */
+/** Escapes hidden characters, then truncates the text to fit `width`. Returns '' if too little would remain to be useful. */
 export function fitted(context: CanvasRenderingContext2D, recorded: string, width: number): string {
   if (width < 14) return '';
   const text = visible(recorded);

@@ -6,7 +6,7 @@ import type { Selection, View } from './view.ts';
 /** Pointer movement below this is a click, not a drag, in pixels. */
 const CLICK_PIXELS = 4;
 
-/** How the timeline lies under the pointer. */
+/** Maps pointer positions to the timeline. */
 interface Surface {
   /** How far its rows are scrolled. */
   readonly top: () => number;
@@ -49,7 +49,7 @@ export function listenToPointer(canvas: HTMLCanvasElement, view: View, surface: 
   });
   canvas.addEventListener('pointerleave', () => view.set({ cursor: null, hovered: null }));
   canvas.addEventListener('dblclick', (event) => view.zoom(0.4, timeAt(at(event)[0])));
-  // A plain wheel belongs to the page; with a modifier it zooms, sideways it pans.
+  // The wheel alone scrolls the page. With Ctrl, Meta or Alt it zooms; sideways or with Shift it pans.
   canvas.addEventListener(
     'wheel',
     (event) => {

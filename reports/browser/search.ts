@@ -4,7 +4,7 @@ import type { Operation } from '../../history/operation.ts';
 import { verb } from '../wording.ts';
 import type { Model } from './model.ts';
 
-/** The last search: timeline, table and steps all ask for the same. */
+/** Caches the last search, which the timeline, the table and navigation all request. */
 let last: { readonly model: Model; readonly search: string; readonly hits: readonly Operation[] | null } | null = null;
 
 /** Operations that contain every word of the search, in order of time; null for an empty search. */
@@ -36,7 +36,7 @@ function matches(operation: Operation, word: string): boolean {
   );
 }
 
-/** Numbers match whole, so that 12 doesn't find 3127; texts match in part. */
+/** Numbers must match exactly, so that 12 doesn't find 3127. Text matches by substring. */
 function valueMatches(json: string, word: string): boolean {
   if (!/^-?\d+$/.test(word)) return json.includes(word);
   return json.split(/[^\d-]+/).includes(word);

@@ -1,12 +1,12 @@
 /**
- * Operations too short for a bar of their own, as pixels. With a hundred thousand of them in view a rectangle each is tens of
- * thousands of drawing commands a frame; here each lane is three rows of pixels that are copied down its height, so that a
- * frame costs the same however many operations share a pixel.
+ * Draws operations that are too short for a bar directly as pixels. With 100,000 in view, one rectangle each would take tens of
+ * thousands of drawing commands per frame. Instead, each lane is three pixel rows copied down its height, so drawing costs the same
+ * however many operations share a pixel.
  */
 
 import type { Palette } from './palette.ts';
 
-/** One bit an outcome and emphasis; the position is that of the outcome in OUTCOMES, plus three for what is dimmed. */
+/** One bit per outcome and emphasis. Its position is the index in OUTCOMES, plus three if dimmed. */
 const DIMMED = 3;
 /** Width of a tick, in CSS pixels. */
 const TICK = 1.6;
@@ -23,7 +23,7 @@ export class TickRaster {
     new Uint32Array(1),
     new Uint32Array(1),
   ];
-  /** Pixels of each set of bits: at the edges of a lane, in its upper and in its lower half. */
+  /** Pixel colour for each bit set: one table each for a lane's edges, upper half and lower half. */
   #tables: readonly [Uint32Array, Uint32Array, Uint32Array] = [
     new Uint32Array(64),
     new Uint32Array(64),
@@ -45,7 +45,7 @@ export class TickRaster {
     this.#rows = [new Uint32Array(w), new Uint32Array(w), new Uint32Array(w)];
   }
 
-  /** Fail is a low tick, info a high one, ok in between: told apart without colour. */
+  /** Ticks are short for fail, tall for info and medium for ok, so that they differ without colour. */
   recolour(palette: Palette): void {
     const [ok, fail, info] = [palette.ok, palette.fail, palette.info].map((colour) => this.#pixelsOf(colour)) as [
       Shades,
@@ -93,7 +93,7 @@ export class TickRaster {
     for (let column = first; column < end; column++) this.#columns[column] = (this.#columns[column] as number) | bit;
   }
 
-  /** Fills the rows of a lane with the ticks marked since the last one; `y` and `height` in CSS pixels. */
+  /** Fills a lane's rows with the ticks marked since the previous lane; `y` and `height` are in CSS pixels. */
   lane(y: number, height: number): void {
     const columns = this.#columns;
     const width = columns.length;
@@ -118,7 +118,7 @@ export class TickRaster {
     copy(edge, y + height - 3, y + height - 1);
   }
 
-  /** Draws what was filled at a place of a canvas, pixel for pixel. */
+  /** Copies the raster onto a canvas at (left, top), pixel for pixel. */
   draw(context: CanvasRenderingContext2D, left: number, top: number): void {
     if (!this.#any) return;
     this.#context.putImageData(this.#image, 0, 0);
@@ -127,7 +127,7 @@ export class TickRaster {
     context.drawImage(this.#canvas, left, top, width / this.#ratio, height / this.#ratio);
   }
 
-  /** A colour of the style sheet as pixels, whatever notation it has there. */
+  /** Converts a CSS colour in any notation to pixel values. */
   #pixelsOf(colour: string): Shades {
     const dot = document.createElement('canvas');
     dot.width = 1;

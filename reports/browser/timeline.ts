@@ -35,7 +35,7 @@ export class Timeline {
   readonly #canvas: HTMLCanvasElement;
   readonly #context: CanvasRenderingContext2D;
   readonly #scroll: HTMLElement;
-  /** As high as all rows; the canvas is as high as what can be seen of it, and stays in place while it scrolls. */
+  /** As tall as all rows together. The canvas covers only the visible part, and stays fixed while this element scrolls. */
   readonly #sheet: HTMLElement;
   readonly #raster = new TickRaster();
   readonly #map: TrialMap;
@@ -268,7 +268,7 @@ export class Timeline {
     for (const tick of at) {
       const text = moment(tick, marked);
       const [left, width] = [pen.x(tick) + 3, widthOf(context, text)];
-      // Moments far from the beginning have more digits than there is room for between two marks.
+      // Large timestamps may be too wide to fit between two ticks.
       if (left < free || left + width > this.#width) continue;
       drawText(context, text, left, top + 14);
       free = left + width + 8;

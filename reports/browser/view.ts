@@ -1,4 +1,4 @@
-/** What a reader looks at: the window of time, what is selected, which key is in focus. The address of the page carries it. */
+/** The view state: time window, selection and focused key. It is stored in the URL fragment. */
 
 import type { Model } from './model.ts';
 import { openingOf } from './opening.ts';
@@ -28,9 +28,9 @@ export interface ViewState {
 /** Shortest window, in nanoseconds: some records count events instead of time. */
 const SPAN_MIN = 10;
 const ADDRESS_DELAY_MS = 200;
-/** What the address carries. */
+/** Changes to these fields update the URL. */
 const ADDRESSED: readonly (keyof ViewState)[] = ['from', 'selected', 'key', 'search', 'messageType', 'messageNode'];
-/** Characters of a search that an address can bring. */
+/** Maximum length of a search taken from the URL. */
 const SEARCH_MAX = 200;
 
 export class View {
@@ -87,14 +87,14 @@ export class View {
     this.window(pivot - (pivot - from) * factor, pivot + (to - pivot) * factor);
   }
 
-  /** Moves by a share of the window's length. */
+  /** Pans by a fraction of the window's length. */
   pan(share: number): void {
     const { from, to } = this.state;
     const by = (to - from) * share;
     this.window(from + by, to + by);
   }
 
-  /** Brings a moment into the window, in its middle if it was outside. */
+  /** Centres the window on from..to, unless that interval is already visible. */
   reveal(from: number, to: number = from): void {
     const state = this.state;
     if (from >= state.from && to <= state.to) return;
@@ -114,7 +114,7 @@ export class View {
     return { from: start, to: start + span };
   }
 
-  /** "#t=8.100000,8.600000&op=1734&key=k7&search=timeout&type=Heartbeat&with=n2"; what is absent is not chosen. */
+  /** "#t=8.100000,8.600000&op=1734&key=k7&search=timeout&type=Heartbeat&with=n2". Unset fields are omitted. */
   address(): string {
     const { from, to, selected, key, search, messageType, messageNode } = this.state;
     const decimals = to - from < 1e6 ? 9 : to - from < 1e9 ? 4 : 3;
@@ -132,8 +132,8 @@ export class View {
   }
 
   /**
-   * Takes over what an address says; anything in it that makes no sense is passed over. One with a window is a whole view: what
-   * it leaves out is not chosen. False if it says nothing.
+   * Applies a URL fragment, ignoring invalid fields. A fragment with a time window describes a complete view, so omitted fields are
+   * reset. Returns false if it has no fields.
    */
   readAddress(hash: string): boolean {
     if (!hash.includes('=')) return false;
@@ -160,7 +160,7 @@ export class View {
     if (nodes.includes(node)) change.messageNode = node;
     const { selected, at, until } = this.#selectionOf(fields);
     if (selected !== null) change.selected = selected;
-    // A link to an operation alone is one to its key, too: else it would stand among the dimmed.
+    // A link to just an operation also focuses its key; otherwise the operation could be among the dimmed ones.
     if (selected?.kind === 'op' && !timed && key === null)
       change.key = this.#model.byIndex.get(selected.index)?.key ?? null;
     this.set(change);
@@ -207,7 +207,7 @@ export class View {
   }
 }
 
-/** A whole number of an address, or NaN: an empty field is no zero. */
+/** Parses an integer field of the URL. An empty or invalid field is NaN, not zero. */
 function numberIn(fields: URLSearchParams, name: string): number {
   const text = fields.get(name) ?? '';
   return /^\d+$/.test(text) ? Number(text) : Number.NaN;

@@ -1,4 +1,4 @@
-/** What a trial says to somebody who compares systems: what was lost, how long nothing was served, how long answers took. */
+/** Summarises a trial for a comparison of systems: lost writes, longest outage and latency. */
 
 import type { Operation } from '../../history/operation.ts';
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
@@ -7,21 +7,21 @@ import { seriesOf } from '../series.ts';
 import type { TrialData } from '../trial-data.ts';
 import { confirmedWrites } from './lost-writes.ts';
 
-/** Bars of the picture over time. */
+/** Number of bars in the chart over time. */
 export const BINS = 120;
 
 export interface ComparedTrial {
-  /** As it was named: "redis:wait=1". */
+  /** As the user wrote it: "redis:wait=1". */
   readonly system: string;
-  /** What it is, in a line; '' where nobody says. */
+  /** A one-line description of the system; '' if it has none. */
   readonly summary: string;
   readonly trial: string;
   readonly outcome: TrialOutcome;
   readonly sentence: string;
-  /** Its own page, from where the comparison's lies; null if it could not be drawn. */
+  /** Path of the trial's report, relative to the comparison page; null if it could not be rendered. */
   readonly report: string | null;
   readonly confirmed: number;
-  /** Of those; null where the workload can't tell. */
+  /** How many confirmed writes were lost; null if the workload cannot show that. */
   readonly lost: number | null;
   readonly operations: number;
   /** Refused, or never answered. */
@@ -29,13 +29,13 @@ export interface ComparedTrial {
   /** Longest time without any answer to any client. */
   readonly silenceNs: number;
   readonly latency: { readonly p50: number; readonly p99: number } | null;
-  /** When clients began, and what is counted from there. */
+  /** When the clients started. `lengthNs` is measured from here. */
   readonly beganAt: number;
   readonly lengthNs: number;
-  /** Of the whole trial. */
+  /** Duration of the whole trial. */
   readonly durationNs: number;
   readonly faults: readonly FaultRecord[];
-  /** Operations that were answered in each stretch of time, and how many of them are writes that were lost. */
+  /** Answered operations per time bin, split into lost writes and the rest. */
   readonly bins: readonly { readonly kept: number; readonly lost: number }[];
 }
 

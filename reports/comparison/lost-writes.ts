@@ -1,11 +1,11 @@
-/** Which writes a system confirmed and did not keep: what was put in, and is not there when everything is healed. */
+/** Finds writes that a system acknowledged but that are missing after all faults have healed. */
 
 import type { Json, Operation } from '../../history/operation.ts';
 import { changesState } from '../../history/operation-names.ts';
 
 export interface ConfirmedWrites {
   readonly writes: readonly Operation[];
-  /** Indexes of those that are lost; null where the operations can't tell, as a register forgets by being written. */
+  /** Indexes of the lost writes; null if the history cannot show losses, e.g. for a register, whose writes overwrite each other. */
   readonly lost: ReadonlySet<number> | null;
 }
 
@@ -21,7 +21,7 @@ export function confirmedWrites(operations: readonly Operation[]): ConfirmedWrit
   return { writes, lost: new Set(lost.map(({ index }) => index)) };
 }
 
-/** Elements of a set that its last read does not have, although they were confirmed before it began. */
+/** Set elements missing from the last read, although they were acknowledged before that read began. */
 function notRead(operations: readonly Operation[]): Operation[] {
   const read = lastOk(operations, 'read');
   if (read === undefined) return [];
@@ -29,7 +29,7 @@ function notRead(operations: readonly Operation[]): Operation[] {
   return confirmedBefore(read, operations, 'add').filter(({ value }) => !found.has(text(value)));
 }
 
-/** Elements of an emptied queue that nobody took. A request to take one that was never answered may have taken any. */
+/** Elements that were never dequeued although the queue was drained. Each unanswered dequeue may have taken one of them. */
 function notTaken(operations: readonly Operation[]): Operation[] {
   const last = lastOk(operations, 'dequeue');
   if (last === undefined || last.result !== null) return [];

@@ -1,4 +1,4 @@
-/** The page of a comparison: what each system lost and how long it did not answer, side by side, in one file without scripts. */
+/** The comparison page: each system's lost writes and outages side by side, in one file without scripts. */
 
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { comparisonStyle, pageStyle } from '../browser-bundle.ts';
@@ -18,7 +18,7 @@ export interface Comparison {
   readonly timeMs: number;
   readonly workload: { readonly name: string; readonly summary: string };
   readonly seed: number;
-  /** Does the same again. */
+  /** The command that repeats the comparison. */
   readonly command: string;
 }
 
@@ -81,7 +81,7 @@ ${item('Refused, or no answer', percent(unanswered, operations))}
 </article>`;
 }
 
-/** The verdict for somebody who never saw one. */
+/** The verdict in words for a newcomer. */
 function meaningOf({ outcome, lost }: ComparedTrial): string {
   switch (outcome) {
     case 'pass':
@@ -95,7 +95,7 @@ function meaningOf({ outcome, lost }: ComparedTrial): string {
   }
 }
 
-/** One row of bars a system, all on the same scales of time and height. */
+/** One row of bars per system, all on the same axes. */
 function timelines({ trials, timeMs }: Comparison): Markup {
   const peak = Math.max(1, ...trials.flatMap(({ bins }) => bins.map(({ kept, lost }) => kept + lost)));
   const marks = [0, 1, 2, 3, 4].map((quarter) => `${withoutZeros(((timeMs / 4000) * quarter).toFixed(2))} s`);

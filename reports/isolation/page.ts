@@ -17,7 +17,7 @@ export interface IsolationPage {
   readonly systems: readonly SurveyedSystem[];
   /** ISO date. */
   readonly date: string;
-  /** What writes such a page anew. */
+  /** The command that regenerates the page. */
   readonly command: string;
 }
 

@@ -1,4 +1,4 @@
-/** What transactions showed of the isolation levels of some systems, as the terminal and the page tell it. */
+/** The results of testing some systems' isolation levels, shared by the terminal output and the page. */
 
 import type { KindName } from '../../checker/explain/kinds.ts';
 import type { LevelName } from '../../checker/isolation/src/index.ts';
@@ -7,21 +7,21 @@ import type { TrialOutcome } from '../../history/trial-records.ts';
 export interface SurveyedSystem {
   /** "postgres" */
   readonly name: string;
-  /** "PostgreSQL 15.18", if it told; else its name. */
+  /** "PostgreSQL 15.18" if the system reported a version; otherwise its name. */
   readonly title: string;
   /** Weakest first. */
   readonly levels: readonly SurveyedLevel[];
 }
 
 export interface SurveyedLevel {
-  /** As the system calls it; null if it has only one. */
+  /** The system's own name for the level; null if it has only one level. */
   readonly name: string | null;
-  /** What that name stands for. */
+  /** The guarantee that this name promises. */
   readonly promised: LevelName;
   /** The strongest level that held in every trial. */
   readonly held: LevelName | 'none';
   readonly outcome: TrialOutcome;
-  /** Why there is no judgement, or less than all. */
+  /** Why the verdict is missing or incomplete. */
   readonly reasons: readonly string[];
   readonly trials: readonly string[];
   readonly transactions: number;
@@ -34,7 +34,7 @@ export interface Finding {
   readonly forbidden: boolean;
   /** In all trials of the level. */
   readonly count: number;
-  /** One example in a sentence, and the page that explains it, from the folder of the survey. */
+  /** One example in a sentence, and the path of its report relative to the survey's folder. */
   readonly sentence: string;
   readonly report: string;
 }
@@ -45,7 +45,7 @@ export interface Phenomenon {
   readonly kinds: readonly KindName[];
 }
 
-/** What textbooks tell levels apart by, from what the weakest forbids to what only the strongest does. */
+/** The textbook phenomena that distinguish the levels, ordered by the weakest level that forbids each. */
 export const PHENOMENA: readonly Phenomenon[] = [
   {
     title: 'Dirty read',
@@ -97,7 +97,7 @@ export function countOf({ findings }: SurveyedLevel, { kinds }: Phenomenon): num
   return findings.filter(({ kind }) => kinds.includes(kind)).reduce((sum, { count }) => sum + count, 0);
 }
 
-/** "snapshot isolation"; what holds for one server in every form is not told with its form. */
+/** "snapshot isolation". Drops the "strong-" prefix (but not "strong-session"), which makes no difference on a single server. */
 export function levelWords(level: string): string {
   return level === 'none' ? 'no level' : level.replace(/^strong-(?!session)/, '').replaceAll('-', ' ');
 }

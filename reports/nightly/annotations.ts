@@ -1,4 +1,4 @@
-/** A night's failures as GitHub shows them beside a run: workflow commands, one line each. */
+/** A night's failures as GitHub annotations: one workflow command per line. */
 
 import type { NightPage } from './night-page.ts';
 import { outcomeOfItem, outcomeOfNight, sentenceOfNight } from './outcome.ts';
@@ -9,8 +9,8 @@ const SHOWN_MAX = 10;
 const MESSAGE_CHARS_MAX = 1500;
 
 /**
- * Lines to be printed. Each failure by its fingerprint, violations and what is broken as errors, the rest as warnings; where there
- * is no room for all, the last line of a kind says how many more there are.
+ * Returns the lines to print, one per fingerprint. Violations and broken items are errors; the rest are warnings. If there are too many
+ * of either, the last line says how many were left out.
  */
 export function annotationsOf(page: NightPage): string[] {
   const { night, failures } = page;
@@ -36,7 +36,7 @@ function limited(lines: readonly string[], level: 'error' | 'warning'): string[]
   return [...lines.slice(0, SHOWN_MAX - 1), command(level, 'Ordeal', `${rest} more failures: see the summary`)];
 }
 
-/** `::error title=…::…`, with everything escaped that would end a value or a command. */
+/** `::error title=…::…`, escaping every character that would end a value or a command. */
 function command(level: 'error' | 'warning', title: string, message: string): string {
   const data = (text: string): string => text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
   const property = data(title.slice(0, 200)).replaceAll(':', '%3A').replaceAll(',', '%2C');

@@ -1,4 +1,4 @@
-/** The page of a night: everything on it in one HTML file without scripts or requests, with links to the trials' own pages. */
+/** A night's index page: one HTML file without scripts or requests, with links to the trials' reports. */
 
 import type { Night, NightItem } from '../../history/night-records.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
@@ -13,9 +13,9 @@ import { exitCodeOfNight, outcomeOfItem, outcomeOfNight, repeatOfNight, sentence
 import { trendPicture } from './trend-picture.ts';
 import { describeMemory, failureTitle } from './trends.ts';
 
-/** Rows of one table; the failures among them come first. */
+/** Maximum rows per table. Failures come first. */
 const ROWS_MAX = 3000;
-/** Of many items with one fingerprint, so many are told at once, and so many at all. */
+/** Items listed per fingerprint: before the list is expanded, and in total. */
 const FIRST_ITEMS = 4;
 const ITEMS_MAX = 200;
 
@@ -74,7 +74,7 @@ function failedItem(item: NightItem): Markup {
   return html`<li><p>${link(item)}${shardOf(item)}: ${shortened(item.sentence, 700)}</p>${again}</li>`;
 }
 
-/** What was planned and not done, with the reason that each gave. */
+/** Planned items that did not run, each with its reason. */
 function notRun(night: Night): Markup | null {
   const all = night.items.filter(({ state }) => state === 'not-run');
   if (all.length === 0) return null;
@@ -145,7 +145,7 @@ const COLUMNS: readonly Column[] = [
   { name: 'took', of: ({ wallMs }) => some(wallMs, (ms) => duration(ms * 1e6)) },
 ];
 
-/** Its outcome as icon and word, in the colour of the outcome. */
+/** The item's outcome as a coloured icon and word. */
 function sign(item: NightItem): Markup {
   if (item.outcome === null)
     return html`<span class="waiting">${item.state === 'running' ? 'running' : 'not run'}</span>`;

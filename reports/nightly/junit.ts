@@ -1,7 +1,7 @@
 /**
- * A night as JUnit XML, as Jenkins, GitLab and others read it: one suite for each kind of item, one case for each item. A
- * violation is a failure, and so is a vacuous trial, as it should have tested something; broken and unknown are errors, and so
- * is what was not run: a night that was cut short must not look green.
+ * A night as JUnit XML for Jenkins, GitLab and others: one suite per kind of item, one case per item. Violations are failures, and so
+ * are vacuous trials, which should have tested something. Items that are broken, unknown or not run are errors: a night that was cut
+ * short must not look green.
  */
 
 import type { Night, NightItem, NightItemKind } from '../../history/night-records.ts';
@@ -96,7 +96,7 @@ function seconds(milliseconds: number): string {
 }
 
 function attributes(values: { readonly [name: string]: string }): string {
-  // A line feed in an attribute is read as a space: written as one.
+  // XML parsers read a line feed in an attribute as a space, so write a space.
   return Object.entries(values)
     .map(([name, value]) => ` ${name}="${escapeText(value.replace(/\s+/g, ' '))}"`)
     .join('');

@@ -1,4 +1,4 @@
-/** What a night's pages are drawn from: the night, and what the nights before it say. */
+/** The data behind a night's pages: the night itself, compared with earlier nights. */
 
 import type { Night } from '../../history/night-records.ts';
 import {
@@ -11,18 +11,18 @@ import {
   trendsOf,
 } from './trends.ts';
 
-/** Nights that the trends go back. */
+/** How many earlier nights the trends cover. */
 const TREND_NIGHTS = 60;
 
 export interface NightPage {
   readonly night: Night;
   readonly failures: readonly NightFailure[];
   readonly gone: readonly GoneFailure[];
-  /** This night last. */
+  /** Each trend ends with this night. */
   readonly trends: readonly Trend[];
 }
 
-/** `earlier`: oldest first, of which the last `nights` count for what is new. */
+/** `earlier` is oldest first. Only its last `nights` entries decide whether a failure is new. */
 export function nightPage(night: Night, earlier: readonly Night[], nights = MEMORY_NIGHTS): NightPage {
   const others = earlier.filter(({ id }) => id !== night.id).slice(-TREND_NIGHTS);
   return {

@@ -1,4 +1,4 @@
-/** What a night as a whole comes to. Fail closed: what was not run counts, and a missing canary more than anything else left out. */
+/** A night's overall outcome. Fails closed: items that did not run count against it, canaries most of all. */
 
 import type { Night, NightItem } from '../../history/night-records.ts';
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../../history/outcome.ts';
@@ -6,12 +6,12 @@ import type { TrialOutcome } from '../../history/trial-records.ts';
 import { ordealCommand } from '../../runtime/shell-word.ts';
 import { count, listed, plural, shortened } from '../wording.ts';
 
-/** As what an item counts: one that was not run is unknown, and a canary that was not run leaves the night unproved. */
+/** An item that did not run counts as unknown. A canary that did not run counts as broken, since the night then proves nothing. */
 export function outcomeOfItem({ outcome, kind }: NightItem): TrialOutcome {
   return outcome ?? (kind === 'canary' ? 'broken' : 'unknown');
 }
 
-/** The worst of its items; a night in which no trial was run and nothing was hunted is vacuous at best. */
+/** The worst outcome of any item. A night with neither trials nor a hunt is vacuous at best. */
 export function outcomeOfNight({ items }: Night): TrialOutcome {
   const outcomes = items.map(outcomeOfItem);
   if (!items.some(({ kind }) => kind === 'trial' || kind === 'hunt')) outcomes.push('vacuous');
@@ -30,10 +30,10 @@ export function tallyOf(items: readonly NightItem[]): Tally {
   return tally;
 }
 
-/** Items that were not run and are named in the sentence; more are only counted. */
+/** How many skipped items the sentence names; the rest are only counted. */
 const NAMED_MAX = 3;
 
-/** "Night of 2026-11-21: 2 violations. 17 of 18 checks ran; not run: trial/small/kv/partition." What needs attention comes first. */
+/** "Night of 2026-11-21: 2 violations. 17 of 18 checks ran; not run: trial/small/kv/partition." Problems come first. */
 export function sentenceOfNight(night: Night): string {
   const { items } = night;
   const tally = tallyOf(items);
@@ -59,11 +59,11 @@ export function sentenceOfNight(night: Night): string {
   return `${which}: ${result}.${state} ${ran}; not run: ${listed(names)}.`;
 }
 
-/** The command that plans the night again, with every flag that shapes a plan; what the configuration says has to be the same. */
+/** The command that repeats the night, with every flag that affects the plan. The configuration must be unchanged. */
 export function repeatOfNight({ date, shard, budgetMs, bugs, config, system, workload }: Night): string {
-  // A shard's part of the budget is rounded to milliseconds: the whole is told by the tenth of a second.
+  // A shard's budget was rounded to milliseconds, so round the total to a tenth of a second.
   const seconds = Math.round((budgetMs * (shard?.count ?? 1)) / 100) / 10;
-  // A night of which no shard arrived has no budget that anybody knows.
+  // If no shard's results arrived, the budget is unknown.
   const budget = seconds === 0 ? [] : ['--budget', seconds % 60 === 0 ? `${seconds / 60}m` : `${seconds}s`];
   const part = shard === null ? [] : ['--shard', `${shard.index}/${shard.count}`];
   const from = config === null ? [] : ['--config', config];

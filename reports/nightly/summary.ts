@@ -9,7 +9,7 @@ import type { NightPage } from './night-page.ts';
 import { exitCodeOfNight, outcomeOfItem, outcomeOfNight, repeatOfNight, sentenceOfNight, tallyOf } from './outcome.ts';
 import { describeMemory, type Trend } from './trends.ts';
 
-/** GitHub refuses a summary of more than 1 MiB; nobody reads even this. */
+/** GitHub rejects summaries over 1 MiB; even this much is more than anyone reads. */
 const SUMMARY_CHARS_MAX = 60_000;
 const FAILURES_MAX = 40;
 const ITEMS_OF_FAILURE_MAX = 5;

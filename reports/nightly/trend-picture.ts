@@ -1,4 +1,4 @@
-/** One trend as a small line without axes: its shape, its last value, its range. Gaps stay gaps. */
+/** Draws a trend as a sparkline, with its last value and its range. Missing values leave gaps. */
 
 import { html, type Markup } from '../escape.ts';
 import { trendValue } from './summary.ts';

@@ -1,11 +1,11 @@
-/** What the earlier nights say: is a failure new, what is gone, and how the numbers move. Pure functions over stored nights. */
+/** Compares a night with earlier ones: new failures, failures that stopped, and trends. Pure functions over stored nights. */
 
 import type { Fingerprint, Night, NightItem } from '../../history/night-records.ts';
 
-/** Nights that are looked back on, unless told otherwise. */
+/** Default number of earlier nights to compare with. */
 export const MEMORY_NIGHTS = 14;
 
-/** A failure of a night: everything with one fingerprint. */
+/** All of a night's items that failed with the same fingerprint. */
 export interface NightFailure {
   readonly fingerprint: Fingerprint;
   /** In the order of the plan. */
@@ -14,10 +14,10 @@ export interface NightFailure {
 }
 
 export interface Memory {
-  /** Earlier nights looked at, and those among them that had it. */
+  /** How many earlier nights were compared, and how many of them had this failure. */
   readonly nights: number;
   readonly seenOn: number;
-  /** Dates of the first and the last of these; null if it is new. */
+  /** The first and last dates on which the failure was seen; null if it is new. */
   readonly first: string | null;
   readonly last: string | null;
 }
@@ -29,7 +29,7 @@ export interface GoneFailure {
   readonly last: string;
 }
 
-/** The failures of a night by fingerprint, violations first, each with what the earlier nights (oldest first) know of it. */
+/** Groups a night's failures by fingerprint, violations first, each with its history in `earlier` (oldest first). */
 export function failuresOf(night: Night, earlier: readonly Night[], nights = MEMORY_NIGHTS): NightFailure[] {
   const remembered = before(night, earlier, nights);
   const groups = new Map<string, NightItem[]>();
@@ -54,8 +54,8 @@ export function failuresOf(night: Night, earlier: readonly Night[], nights = MEM
 }
 
 /**
- * What the earlier nights had and this one has not, last seen last. A night that did not get to its end can't say so of
- * anything: then there is nothing gone.
+ * Failures of earlier nights that this night did not have, most recently seen last. Empty for an incomplete night, which cannot show
+ * that a failure is gone.
  */
 export function goneSince(night: Night, earlier: readonly Night[], nights = MEMORY_NIGHTS): GoneFailure[] {
   if (!isComplete(night)) return [];
@@ -74,7 +74,7 @@ export function goneSince(night: Night, earlier: readonly Night[], nights = MEMO
   return [...gone.values()];
 }
 
-/** What a fingerprint is made of, without the outcome that stands beside it. */
+/** A fingerprint's title without the outcome, which is shown separately. */
 export function failureTitle({ title, outcome }: Fingerprint): string {
   const words = title.startsWith(`${outcome}: `) ? title.slice(outcome.length + 2) : title;
   // A fingerprint has # in place of each number.
@@ -100,18 +100,18 @@ function before(night: Night, earlier: readonly Night[], nights: number): readon
   return earlier.filter((other) => other.id !== night.id && other.startedAt <= night.startedAt).slice(-nights);
 }
 
-/** A night as one point of each trend. Null where it measured nothing of that. */
+/** A night's value for each trend; null if it was not measured. */
 export interface TrendPoint {
   readonly night: string;
   readonly date: string;
   readonly commit: string | null;
   readonly trials: number;
-  /** Operations that were judged, seeds of the simulator included. */
+  /** Operations checked, including those of simulated seeds. */
   readonly operations: number;
   readonly seeds: number;
   /** Share of the trials that passed, 0 to 1. */
   readonly passRate: number | null;
-  /** Medians over the night's trials on processes and in the simulator that ran for themselves (not hunted). */
+  /** Medians over the night's planned trials, real and simulated. Excludes the hunt. */
   readonly recoveryNs: number | null;
   readonly p99Ns: number | null;
   readonly checkMs: number | null;
@@ -143,21 +143,21 @@ export function trendPoint(night: Night): TrendPoint {
   };
 }
 
-/** Each shard has its canaries: the slowest counts, and one that was missed outweighs all. */
+/** Every shard runs its own canaries. Returns the slowest detection time, or null if any shard missed the canary. */
 function slowest(known: { readonly [name: string]: number | null }, { id, measures }: NightItem): number | null {
   const before = known[id];
   if (before === null || measures.detectedMs === null) return null;
   return Math.max(before ?? 0, measures.detectedMs);
 }
 
-/** One line of a trend: a name, how its numbers are written, and its points, oldest first. */
+/** A trend's name, unit and points, oldest first. */
 export interface Trend {
   readonly name: string;
   readonly unit: 'count' | 'share' | 'ns' | 'ms';
   readonly points: readonly { readonly night: string; readonly date: string; readonly value: number | null }[];
 }
 
-/** All trends of these nights (oldest first), each canary's time to detection among them. */
+/** All trends over these nights (oldest first), including each canary's time to detection. */
 export function trendsOf(nights: readonly Night[]): Trend[] {
   const points = nights.map(trendPoint);
   const trend = (name: string, unit: Trend['unit'], of: (point: TrendPoint) => number | null): Trend => ({
