@@ -95,7 +95,7 @@ function untold({ data, byIndex }: Context, anomaly: Anomaly): Markup | null {
       one !== undefined && findsSomething(one.f) && one.outcome === 'ok' && one.result === null && one.value === null
     );
   });
-  return foundNothing ? html`<p class="meaning">Of the file: ${shortened(note, 300)}.</p>` : null;
+  return foundNothing ? html`<p class="meaning">Note on the file: ${shortened(note, 300)}.</p>` : null;
 }
 
 function meaningOf(data: TrialData, anomaly: Anomaly): string {
@@ -117,7 +117,7 @@ function facts({ data }: Context): Markup {
   const item = (name: string, text: string): Markup => html`<div><dt>${name}</dt><dd>${text}</dd></div>`;
   const commit = trial.provenance.commit;
   const planted = plantedBugs(trial.spec);
-  return html`<dl class="facts">${item(trial.world === null ? 'File' : 'Trial', shortened(trial.id, 60))}${what === '' ? null : item('System', what)}${planted.length === 0 ? null : item(planted.length === 1 ? 'Planted bug' : 'Planted bugs', planted.join(', '))}${trial.seed === null ? null : item('Seed', String(trial.seed))}${typeof commit === 'string' ? item(trial.system === 'raft' ? 'Ordeal and its Raft' : 'Ordeal', `commit ${shortened(commit, 20)}`) : null}${data.timeless === true ? item('Times', 'none in the file: positions of events, from 0, stand for them') : item('Duration', duration(trial.durationNs))}<div><dt>Operations</dt><dd>${count(statistics.operations)}: ${count(statistics.ok)} ok, ${count(statistics.fail)} fail, ${count(statistics.info)} info</dd></div></dl><p class="outcome-legend">${OUTCOME_LEGEND}</p>`;
+  return html`<dl class="facts">${item(trial.world === null ? 'File' : 'Trial', shortened(trial.id, 60))}${what === '' ? null : item('System', what)}${planted.length === 0 ? null : item(planted.length === 1 ? 'Planted bug' : 'Planted bugs', planted.join(', '))}${trial.seed === null ? null : item('Seed', String(trial.seed))}${typeof commit === 'string' ? item(trial.system === 'raft' ? 'Ordeal and its Raft' : 'Ordeal', `commit ${shortened(commit, 20)}`) : null}${data.timeless === true ? item('Times', 'none in the file; event positions (from 0) are used instead') : item('Duration', duration(trial.durationNs))}<div><dt>Operations</dt><dd>${count(statistics.operations)}: ${count(statistics.ok)} ok, ${count(statistics.fail)} fail, ${count(statistics.info)} info</dd></div></dl><p class="outcome-legend">${OUTCOME_LEGEND}</p>`;
 }
 
 function plantedBugs(spec: Json): readonly string[] {
@@ -183,10 +183,10 @@ function coreCaption(data: TrialData, core: Core, anomaly: Anomaly): Markup {
       : ` (${CONFIRMATIONS[anomaly.confirmedBy] ?? `confirmed by ${shortened(anomaly.confirmedBy, 40)}`})`;
   const kinds = new Set(core.operations.map(({ completedAt, outcome }) => (completedAt === null ? 'info' : outcome)));
   const keys = (['ok', 'fail', 'info'] as const).filter((kind) => kinds.has(kind));
-  const cuts = isCut(core.operations) ? '; at // some time is left out' : '';
+  const cuts = isCut(core.operations) ? '; // marks a break in the time axis' : '';
   const arrows = orderArrows(core.operations).length > 0 ? ' An arrow means “ended before the other began”.' : '';
   const cas = core.operations.some(({ f }) => f === 'cas') ? ' “cas” is a compare-and-set.' : '';
-  const nil = core.operations.some((one) => /\bnil\b/.test(label(one))) ? ' “nil” is no value.' : '';
+  const nil = core.operations.some((one) => /\bnil\b/.test(label(one))) ? ' “nil” means no value.' : '';
   return html`${size}${confirmed}. A bar runs from the call to the answer, ${data.timeless === true ? 'by the positions of these events in the file, which has no times' : `in ${unitWords(scaleFor(data, anomaly))} since ${data.trial.world === null ? 'the start of the record' : 'the trial began'}`}${cuts}.${arrows}${cas}${nil} <span class="bar-keys">${keys.map((kind) => html`<span class="key ${kind}">${BAR_MEANINGS[kind]}</span> `)}${core.operations.some(({ index }) => index === anomaly.culprit) ? html`<span class="key culprit">the impossible answer</span>` : null}</span>`;
 }
 
@@ -267,7 +267,7 @@ ${data.faults.length === 0 ? null : html`<li>${plural(bit.length, 'fault')} took
 </ul></section><section><h2>What was not tested</h2><ul>
 <li>Other timings: each trial takes one path of many.</li>
 ${statistics.overlappingPairs > 0 ? null : html`<li>Concurrency: no two operations on one key overlapped.</li>`}
-${statistics.info === 0 ? null : html`<li>${plural(statistics.info, 'operation')} (${percent(statistics.info, statistics.operations)}) got no answer; the checker allows that ${statistics.info === 1 ? 'it' : 'they'} happened, or not.</li>`}
+${statistics.info === 0 ? null : html`<li>${plural(statistics.info, 'operation')} (${percent(statistics.info, statistics.operations)}) got no answer; ${statistics.info === 1 ? 'it' : 'they'} may or may not have happened.</li>`}
 ${data.faults.length === 0 ? html`<li>Behaviour under faults: there were none.</li>` : idle === 0 ? null : html`<li>${plural(idle, 'fault')} showed no effect.</li>`}
 </ul></section></div>`;
 }
@@ -287,16 +287,16 @@ function unknown({ data }: Context): Markup {
   }</section><section><h2>What is known</h2><ul>
 <li>No violation was found, but the checker did not finish.</li>
 ${statistics.keys <= 1 ? null : html`<li>${count(Math.max(0, statistics.keys - open.length))} of ${plural(statistics.keys, 'key')} ${statistics.keys - open.length === 1 ? 'was' : 'were'} checked completely, without a violation.</li>`}
-<li>Judge it again with more time or memory, or run it with fewer clients on each key. Operations without an answer make checking harder (now ${percent(statistics.info, statistics.operations)}).</li></ul></section></div>`;
+<li>Check it again with more time or memory, or run it with fewer clients on each key. Operations without an answer make checking harder (now ${percent(statistics.info, statistics.operations)}).</li></ul></section></div>`;
 }
 
 function broken({ data }: Context): Markup {
   const exits = data.nodeEvents.filter((event) => event.kind === 'exited' && !wasAsked(event.detail)).slice(-3);
   const lines = data.logs.filter((line) => line.level === 'error' || line.level === 'warn').slice(-8);
   return html`${reasonList('What failed', data.verdict.reasons)}
-${exits.length === 0 ? null : html`<section><h2>Nodes that ended last</h2><ul>${exits.map((event) => html`<li>${event.node} at ${moment(event.at)}: <code>${shortened(JSON.stringify(event.detail), 400)}</code></li>`)}</ul></section>`}
-${lines.length === 0 ? null : html`<section><h2>Last warnings of the nodes</h2><pre class="log">${lines.map((line) => `${moment(line.at)}  ${line.node}  ${line.level}  ${shortened(line.text, 300)}\n`)}</pre></section>`}
-<section><h2>What this means</h2><p>The test itself failed, not the system. ${count(data.verdict.statistics.operations)} operations were recorded until then${data.verdict.valid === true ? ', without a violation' : ''}. Fix the cause and run it again.</p></section>`;
+${exits.length === 0 ? null : html`<section><h2>Latest unexpected node exits</h2><ul>${exits.map((event) => html`<li>${event.node} at ${moment(event.at)}: <code>${shortened(JSON.stringify(event.detail), 400)}</code></li>`)}</ul></section>`}
+${lines.length === 0 ? null : html`<section><h2>Latest warnings from the nodes</h2><pre class="log">${lines.map((line) => `${moment(line.at)}  ${line.node}  ${line.level}  ${shortened(line.text, 300)}\n`)}</pre></section>`}
+<section><h2>What this means</h2><p>The test itself failed, not the system. ${count(data.verdict.statistics.operations)} operations were recorded up to that point${data.verdict.valid === true ? ', without a violation' : ''}. Fix the cause and run it again.</p></section>`;
 }
 
 /** Whether a node ended because a fault killed it. */
@@ -307,7 +307,7 @@ function wasAsked(detail: Json): boolean {
 const REPEAT_TITLES: { readonly [name in RepeatCommand['name']]: string } = {
   repro: 'Run it again',
   shrink: 'Make it smaller',
-  check: 'Judge the record again',
+  check: 'Check the history again',
 };
 
 function repeat({ repeat: commands, repeatIn }: TrialData): Markup | null {

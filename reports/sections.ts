@@ -81,7 +81,7 @@ export function coverage({ data }: Context, series: Series): Markup {
   if (series.overall !== null && data.timeless !== true) {
     const { p50, p95, p99, max } = series.overall;
     rows.push([
-      'Latency of ok',
+      'Latency of ok answers',
       `p50 ${duration(p50)}, p95 ${duration(p95)}, p99 ${duration(p99)}, max ${duration(max)}`,
     ]);
   }
@@ -118,7 +118,7 @@ function faultTable(faults: Context['data']['faults'], series: Series): Markup |
     .slice(0, FAULT_ROWS_MAX)
     .map((fault) => {
       const recovery = recoveries.get(fault.index);
-      return html`<tr><th scope="row"><a href="#fault=${fault.index}">${faultWords(fault)}</a></th><td class="n">${moment(fault.startedAt)}</td><td class="n">${fault.endedAt === null ? 'to the end' : duration(fault.endedAt - fault.startedAt)}</td><td>${fault.bit ? '✓ yes' : showsNoEffect(fault) ? '✗ no effect seen' : '– still lasting'}</td><td class="evidence">${evidence(fault.effect)}</td><td class="n">${recovery === undefined ? '–' : duration(recovery.silenceNs)}</td><td class="n">${recovery === undefined ? '–' : recovery.recoveredAfterNs === null ? 'not in this record' : recovery.recoveredAfterNs === 0 ? 'at once' : duration(recovery.recoveredAfterNs)}</td></tr>`;
+      return html`<tr><th scope="row"><a href="#fault=${fault.index}">${faultWords(fault)}</a></th><td class="n">${moment(fault.startedAt)}</td><td class="n">${fault.endedAt === null ? 'to the end' : duration(fault.endedAt - fault.startedAt)}</td><td>${fault.bit ? '✓ yes' : showsNoEffect(fault) ? '✗ no effect seen' : '– still active'}</td><td class="evidence">${evidence(fault.effect)}</td><td class="n">${recovery === undefined ? '–' : duration(recovery.silenceNs)}</td><td class="n">${recovery === undefined ? '–' : recovery.recoveredAfterNs === null ? 'not in this record' : recovery.recoveredAfterNs === 0 ? 'at once' : duration(recovery.recoveredAfterNs)}</td></tr>`;
     })}</tbody></table></div>${faults.length > FAULT_ROWS_MAX ? html`<p>showing ${FAULT_ROWS_MAX} of ${count(faults.length)} faults</p>` : null}<p class="note">“Longest silence”: the longest time without an ok answer during the fault. “Recovered after”: the time from the end of the fault until ok answers came at half the usual rate for half a second.</p>`;
 }
 

@@ -51,7 +51,7 @@ function passSentence({ verdict, faults }: TrialData): string {
   const active =
     faults.length === 0 ? '' : `, with ${plural(faults.filter(({ bit }) => bit).length, 'fault')} that took effect`;
   if (verdict.isolation !== undefined)
-    return `Pass: none of ${plural(operations, 'transaction')} saw what ${verdict.isolation.expected.map(levelWords).join(' or ')} forbids${active}.`;
+    return `Pass: none of ${plural(operations, 'transaction')} saw anything that ${verdict.isolation.expected.map(levelWords).join(' or ')} forbids${active}.`;
   return `Pass: no inconsistency found in ${plural(operations, 'operation')}${on}${active}.`;
 }
 
@@ -153,7 +153,7 @@ function noOrder(context: SentenceContext, scale: TimeScale): string {
       ? ''
       : ` on ${keysTogether(data, anomaly.key) ?? (data.verdict.model === 'set' ? `element ${keyName(anomaly.key)}` : keyWords(anomaly.key))}`;
   const during = faultClause(data.faults, anomaly.at);
-  const fault = during === '' ? '' : `. It shows at ${moment(anomaly.at, scale)}${during}`;
+  const fault = during === '' ? '' : `. The anomaly appears at ${moment(anomaly.at, scale)}${during}`;
   const what = operations.length === 0 ? 'the operations' : `these ${plural(operations.length, 'operation')}`;
   const [only, second] = operations;
   if (only !== undefined && second === undefined)

@@ -62,7 +62,7 @@ function sideFacts(context: SentenceContext, witnesses: Witnesses): string[] {
     const { call, end } = attendance(context.spans, operation);
     // If the node's role or term changed since the call, a majority on its side does not justify the answer.
     const changed = call !== null && end !== null && (call.role !== end.role || call.term !== end.term);
-    const counted = majority ? (changed ? '' : ', a majority') : ', no majority';
+    const counted = majority ? (changed ? '' : ', a majority') : ', not a majority';
     const share = `${count(has)} of ${count(of)} ${unit}${counted}`;
     const term = end?.term ?? null;
     const then = changed ? ` when it ${isRead(operation) ? 'answered' : 'acknowledged'}` : '';
@@ -103,7 +103,9 @@ function laterFaults({ data }: SentenceContext, { seen, other }: Witnesses, scal
         hungAt === null || deadBy === null
           ? `(${ack}, kill at ${moment(killedAt, scale)})`
           : `(${ack}; disks hung from ${moment(hungAt, scale)}, dead by ${moment(deadBy, scale)})`;
-      const again = servedAgain(fault) ? `, and served again by ${moment(fault.endedAt as number, scale)}` : '';
+      const again = servedAgain(fault)
+        ? `, and ${were} serving again by ${moment(fault.endedAt as number, scale)}`
+        : '';
       out.push(`${capital(shortened(who, 80))} ${were} killed after ${noun} was acknowledged ${order}${again}.`);
     }
   }

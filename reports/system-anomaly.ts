@@ -33,7 +33,7 @@ ${
   picture === null
     ? null
     : html`<figure>${scrolling('Picture of the nodes', picture)}
-<figcaption>What the nodes said of themselves around ${moment(anomaly.at)}, in seconds since the trial began; the line is the moment of the anomaly.</figcaption></figure>`
+<figcaption>The roles that the nodes reported around ${moment(anomaly.at)}, in seconds since the trial began; the line marks the anomaly.</figcaption></figure>`
 }
 ${factList(anomaly)}`;
 }
@@ -56,7 +56,7 @@ export function stepsOf(data: TrialData, anomaly: Anomaly): string[] {
     steps.push(`Entry ${index} of the log is ${what}${committed}.`);
   }
   if (isWrong(stale) && wouldBe !== undefined)
-    steps.push(`From a state with it, ${node} would have answered ${value(wouldBe)}.`);
+    steps.push(`With that entry applied, ${node} would have answered ${value(wouldBe)}.`);
   return steps;
 }
 
@@ -82,7 +82,7 @@ const TOLD = new Set(['oracle', 'title', 'summary', 'meaning', 'nodes', 'reason'
 function factList(anomaly: Anomaly): Markup | null {
   const shown = Object.entries(anomaly.facts).filter(([name, fact]) => fact !== null && fact !== '' && !TOLD.has(name));
   if (shown.length === 0) return null;
-  return html`<details class="facts-recorded"><summary>What was recorded of it</summary><dl class="fact-list">${shown.map(
+  return html`<details class="facts-recorded"><summary>Recorded details</summary><dl class="fact-list">${shown.map(
     ([name, fact]) => html`<div><dt>${factName(name)}</dt><dd>${factValue(name, fact)}</dd></div>`,
   )}</dl></details>`;
 }

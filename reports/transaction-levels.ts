@@ -31,5 +31,5 @@ export function aloneAsHistory({ verdict, operations }: TrialData, anomaly: Anom
   const small = example === undefined ? null : smallHistory(example, operations, verdict);
   if (small === null) return null;
   const text = [...writeNdjson(small)].join('');
-  return html`<details class="core-table"><summary>${plural(small.length, 'transaction')} as a history that is judged the same</summary><pre tabindex="0">${text}</pre><button type="button" class="copy" data-copy="${text}" aria-label="Copy the history">Copy</button></details>`;
+  return html`<details class="core-table"><summary>${plural(small.length, 'transaction')} as a standalone history with the same verdict</summary><pre tabindex="0">${text}</pre><button type="button" class="copy" data-copy="${text}" aria-label="Copy the history">Copy</button></details>`;
 }

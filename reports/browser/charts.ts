@@ -311,8 +311,8 @@ function plotsOf(series: Series): Plot[] {
     },
     {
       title: 'Rate',
-      about: 'operations that ended, a second',
-      unit: 'a second',
+      about: 'operations completed per second',
+      unit: 'per second',
       logarithmic: false,
       stacked: false,
       datasets: (palette) => [

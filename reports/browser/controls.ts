@@ -37,7 +37,7 @@ export function controlsOf(model: Model, view: View): Controls {
   );
   if (model.page.anomalies.length > 0)
     group.append(button('Next anomaly', 'next anomaly (e)', () => nextAnomaly(model, view)));
-  const help = button('?', 'keys (?)', () => {});
+  const help = button('?', 'keyboard shortcuts (?)', () => {});
   help.setAttribute('aria-label', 'Help: keys');
   group.append(help);
   bar.append(group, said);

@@ -61,7 +61,11 @@ export class Details {
     const described = subject === null ? null : describe(this.#model, subject);
     if (described === null) {
       this.#body.replaceChildren(
-        element('p', { class: 'hint' }, 'Point at anything to see it here; click to keep it. Press ? for the keys.'),
+        element(
+          'p',
+          { class: 'hint' },
+          'Point at anything to see it here; click to select it. Press ? for keyboard shortcuts.',
+        ),
       );
       return;
     }
@@ -96,9 +100,9 @@ export class Details {
     const lines = logs.filter(
       (line) => line.node === node && line.at >= since - LOG_AROUND_NS && line.at <= at + LOG_AROUND_NS,
     );
-    const title = element('h3', {}, `Log of ${node} around it`);
+    const title = element('h3', {}, `Log of ${node} around that time`);
     if (lines.length === 0)
-      return [title, element('p', { class: 'hint' }, `No lines of ${node} within a second of it.`)];
+      return [title, element('p', { class: 'hint' }, `No log lines from ${node} within a second of that time.`)];
     const middle = firstAtLeast(lines, at, (line) => line.at);
     const first = Math.max(0, middle - LOG_LINES_MAX / 2);
     const write = (line: LogLine): string =>
@@ -173,7 +177,7 @@ function describeFault(model: Model, index: number): Described | null {
   return {
     title: words,
     rows: [
-      ['asked of', fault.targets.join(', ') || '–'],
+      ['targets', fault.targets.join(', ') || '–'],
       ['from', moment(fault.startedAt, model.scale)],
       ...(hungAt === null || deadBy === null
         ? []
@@ -185,7 +189,7 @@ function describeFault(model: Model, index: number): Described | null {
           ? '✓ yes, see its evidence'
           : showsNoEffect(fault)
             ? '✗ the evidence shows nothing'
-            : 'it still lasted when the record ended',
+            : 'still active when the record ended',
       ],
     ],
     raw,
@@ -205,7 +209,7 @@ function describeNode(model: Model, node: string, at: number): Described | null 
   rows.push(['state', roleWords(state) || (state === null ? 'not known' : 'starting')]);
   const known = lastKnown(events, position, (event) => event.kind === 'status' && event.commitIndex !== null);
   if (known !== null) {
-    rows.push(['commit index', `${known.commitIndex} (told ${duration(Math.max(0, at - known.at))} before)`]);
+    rows.push(['commit index', `${known.commitIndex} (reported ${duration(Math.max(0, at - known.at))} earlier)`]);
     if (known.appliedIndex !== null) rows.push(['applied index', String(known.appliedIndex)]);
   }
   const clock = lastKnown(events, position, (event) => offsetOf(event) !== null);

@@ -47,7 +47,7 @@ function nameOf({ model, state }: Pen, row: Row): string {
     case 'faults':
       return row.fault;
     case 'density':
-      return 'all of them';
+      return 'all operations';
     case 'node':
       return state.cursor === null ? row.node : nodeGutter(model, row.node, state.cursor);
     case 'lane':

@@ -41,27 +41,27 @@ export function listenToKeys(
   const commands: readonly Command[] = [
     { keys: ['w'], what: 'zoom in', run: () => view.zoom(0.6) },
     { keys: ['s'], what: 'zoom out', run: () => view.zoom(1 / 0.6) },
-    { keys: ['a'], what: 'move to earlier', run: () => view.pan(-0.2) },
-    { keys: ['d'], what: 'move to later', run: () => view.pan(0.2) },
+    { keys: ['a'], what: 'pan left', run: () => view.pan(-0.2) },
+    { keys: ['d'], what: 'pan right', run: () => view.pan(0.2) },
     { keys: ['0'], what: 'the whole trial', run: () => view.window(0, model.end) },
     { keys: ['e'], what: 'next anomaly', run: () => nextAnomaly(model, view), shows: true },
-    { keys: ['['], what: 'fault before', run: () => stepFault(model, view, -1), shows: true },
+    { keys: ['['], what: 'previous fault', run: () => stepFault(model, view, -1), shows: true },
     { keys: [']'], what: 'next fault', run: () => stepFault(model, view, 1), shows: true },
     {
       keys: [','],
-      what: 'operation before (of the key in focus)',
+      what: 'previous operation (on the selected key)',
       run: () => stepOperation(model, view, -1),
       shows: true,
     },
     {
       keys: ['.'],
-      what: 'next operation (of the key in focus)',
+      what: 'next operation (on the selected key)',
       run: () => stepOperation(model, view, 1),
       shows: true,
     },
     { keys: ['/'], what: 'search operations', run: () => search.focus() },
     { keys: ['y'], what: 'copy a link to this view', run: copyLink },
-    { keys: ['Escape'], what: 'let go of what is selected', run: () => view.select(null) },
+    { keys: ['Escape'], what: 'clear the selection', run: () => view.select(null) },
     { keys: ['?'], what: 'this help', run: openHelp },
   ];
   const enabled = element('input', { type: 'checkbox', id: 'keys-on' });
@@ -81,7 +81,7 @@ export function listenToKeys(
       {},
       'With the pointer: drag to move, Ctrl and wheel to zoom, Shift and wheel to move, double click to zoom in, click to select.',
     ),
-    element('p', {}, enabled, element('label', { for: 'keys-on' }, ' single keys work anywhere on the page')),
+    element('p', {}, enabled, element('label', { for: 'keys-on' }, ' shortcuts work anywhere on the page')),
     close,
   );
   document.body.append(help);

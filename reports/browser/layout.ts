@@ -46,7 +46,7 @@ export function layoutOf(model: Model, key: string | null): Layout {
   if (density !== null && operations.length < totals.operations) {
     add(HEADING, {
       kind: 'heading',
-      text: `how many of all ${totals.operations.toLocaleString('en')} operations ended when`,
+      text: `all ${totals.operations.toLocaleString('en')} operations, by end time`,
     });
     add(DENSITY, { kind: 'density' });
   }

@@ -21,7 +21,7 @@ start().catch((error: unknown) => {
     element(
       'p',
       { role: 'alert' },
-      `The timeline could not be drawn: ${why}. What stands above and below needs none of it.`,
+      `The timeline could not be drawn: ${why}. The verdict and its proof are not affected.`,
     ),
   );
 });
@@ -74,7 +74,7 @@ function legend({ spans, messages, lanes, sharesLanes }: Model): HTMLElement {
       element(
         'span',
         { class: 'key-note' },
-        `client 3 → 19: ${sharesLanes ? 'clients one after the other, in one row' : 'one client, with a new number after an unknown outcome'}`,
+        `client 3 → 19: ${sharesLanes ? 'successive clients that share a row' : 'one client, with a new number after an unknown outcome'}`,
       ),
     );
   return made;

@@ -58,7 +58,7 @@ export class Timeline {
       role: 'application',
       'aria-roledescription': 'timeline',
       'aria-label':
-        'Timeline of the trial. Keys: a and d move, w and s zoom, comma and full stop step through operations, e goes to the next anomaly, question mark lists all keys. The table of operations below holds the same.',
+        'Timeline of the trial. Keys: a and d move, w and s zoom, comma and full stop step through operations, e goes to the next anomaly, question mark lists all keys. The table of operations below shows the same data.',
     });
     this.#context = this.#canvas.getContext('2d') as CanvasRenderingContext2D;
     this.#sheet = element('div', { class: 'timeline-sheet' }, this.#canvas);
@@ -303,7 +303,7 @@ export class Timeline {
     const { totals } = page;
     if (page.operations.length < totals.operations)
       notes.push(
-        `Showing ${plural(page.operations.length, 'operation')} of ${totals.operations.toLocaleString('en')}: those of failing keys and near anomalies, and a sample of the rest; the map and the row “all of them” count every one`,
+        `Showing ${plural(page.operations.length, 'operation')} of ${totals.operations.toLocaleString('en')}: those of failing keys and near anomalies, and a sample of the rest; the map and the row “all operations” count every one`,
       );
     if (page.messages.length < totals.messages)
       notes.push(

@@ -34,14 +34,14 @@ export function renderComparison(comparison: Comparison): string {
 <div class="systems">${trials.map(card)}</div>
 ${timelines(comparison)}
 ${faultTable(trials)}
-<section><h2>Run it yourself</h2><p><code>${command}</code></p><p class="note">The same seed (${seed}) gives the same faults at the same times. What a system does in between differs a little each time.</p></section>
+<section><h2>Run it yourself</h2><p><code>${command}</code></p><p class="note">The same seed (${seed}) gives the same faults at the same times. Each system’s behaviour still varies a little between runs.</p></section>
 </main>`;
   return staticPage(html`${shortened(sentence, 90)} · Ordeal`, pageStyle() + comparisonStyle(), body);
 }
 
 function story({ trials, nodes, clients, timeMs, workload }: Comparison): Markup {
   return html`<p>Each system ran as ${plural(nodes, 'node')} on one machine, while ${plural(clients, 'client')} used it for ${timeMs / 1000} s${workload.summary === '' ? null : ` (${workload.summary})`}. ${troubles(trials)}</p>
-<p>A write is <em>confirmed</em> when the system has told the client that it is done. From then on it has to be there, whatever fails.</p>`;
+<p>A write is <em>confirmed</em> when the system has told the client that it is done. From then on the write must survive any fault.</p>`;
 }
 
 function troubles([first]: readonly ComparedTrial[]): string {
@@ -49,9 +49,9 @@ function troubles([first]: readonly ComparedTrial[]): string {
   if (first === undefined || fault === undefined) return 'There were no faults.';
   const [from, to] = [fault.startedAt - first.beganAt, (fault.endedAt ?? first.durationNs) - first.beganAt];
   const done = isLeaderCutOff(fault)
-    ? `After ${seconds(from)} s the leader of each, which takes the writes, was cut off from the other nodes for about ${seconds(to - from)} s.`
+    ? `After ${seconds(from)} s each system’s leader (the node that accepts writes) was cut off from the other nodes for about ${seconds(to - from)} s.`
     : 'There was one fault, the same for all.';
-  return `${another === undefined ? done : 'All had the same faults at the same times.'} Then everything was repaired, and the clients looked at what was left.`;
+  return `${another === undefined ? done : 'All had the same faults at the same times.'} Then everything was repaired, and the clients read the data back.`;
 }
 
 function isLeaderCutOff({ kind, asked }: FaultRecord): boolean {
@@ -99,11 +99,11 @@ function meaningOf({ outcome, lost }: ComparedTrial): string {
 function timelines({ trials, timeMs }: Comparison): Markup {
   const peak = Math.max(1, ...trials.flatMap(({ bins }) => bins.map(({ kept, lost }) => kept + lost)));
   const marks = [0, 1, 2, 3, 4].map((quarter) => `${withoutZeros(((timeMs / 4000) * quarter).toFixed(2))} s`);
-  return html`<section><h2>What was answered, and when</h2>
+  return html`<section><h2>Answers over time</h2>
 <p class="keys"><span class="swatch kept"></span>answered ${trials.every(({ lost }) => lost === null) ? null : html`<span class="swatch lost"></span>confirmed, and lost later `}<span class="swatch fault"></span>a fault</p>
 <div class="timelines">${trials.map((trial) => html`<h3>${systemWords(trial.system)}</h3>${bars(trial, peak)}`)}
 <p class="axis">${marks.map((mark) => html`<span>${mark}</span>`)}</p></div>
-<p class="note">All nodes shared one machine and its disk: what was lost says more than how fast it went.</p></section>`;
+<p class="note">All nodes shared one machine and one disk, so compare the lost writes rather than the speed.</p></section>`;
 }
 
 function bars({ system, bins, faults, beganAt, lengthNs }: ComparedTrial, peak: number): Markup {
@@ -137,7 +137,7 @@ function faultTable(trials: readonly ComparedTrial[]): Markup | null {
     return html`<tr>${cells}</tr>`;
   });
   const head = trials.map(({ system }) => html`<th scope="col">${systemWords(system)}</th>`);
-  return html`<section><h2>What was done to them</h2>${scrolling('Faults', html`<table><thead><tr>${head}</tr></thead><tbody>${rows}</tbody></table>`)}
+  return html`<section><h2>Injected faults</h2>${scrolling('Faults', html`<table><thead><tr>${head}</tr></thead><tbody>${rows}</tbody></table>`)}
 <p class="note">{n1} | {n2,n3} means that n1 and the other two could not reach each other. Which node is the leader differs from system to system.</p></section>`;
 }
 

@@ -27,7 +27,7 @@ export function comparisonSentence(trials: readonly ComparedTrial[]): string {
     ...(right.length === 0
       ? []
       : [
-          `${names(right)} ${right.every(({ lost }) => lost === 0) ? 'kept everything, and every answer was right' : 'answered everything right'}`,
+          `${names(right)} ${right.every(({ lost }) => lost === 0) ? 'kept everything, and every answer was right' : 'gave only correct answers'}`,
         ]),
     ...(unproved.length === 0 ? [] : [`nothing was proved about ${names(unproved)}`]),
   ];

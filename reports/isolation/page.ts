@@ -27,13 +27,13 @@ export function renderIsolationPage({ systems, date, command }: IsolationPage): 
   const transactions = systems.flatMap(({ levels }) => levels).reduce((sum, level) => sum + level.transactions, 0);
   const body = html`<main class="isolation">
 <header><h1>${title}</h1>
-<p>${count(transactions)} transactions ran side by side at the levels that each database offers. A number says how often one of them saw what no order of all transactions explains, and leads to an example: <span class="allowed">allowed</span> by the level, or <span class="forbidden">forbidden</span> by what its name stands for.</p></header>
+<p>${count(transactions)} transactions ran concurrently at the levels that each database offers. Each number counts anomalies (results that no serial order explains) and links to an example. An anomaly is either <span class="allowed">allowed</span> by the level, or <span class="forbidden">forbidden</span> by the level’s definition.</p></header>
 ${systems.map((system) => table(system, phenomena))}
 <section aria-labelledby="meanings"><h2 id="meanings">What the columns mean</h2><dl class="meanings">${phenomena.map(
     (phenomenon) => html`<div><dt>${phenomenon.title}</dt><dd>${phenomenon.meaning}</dd></div>`,
   )}</dl></section>
 <section aria-labelledby="examples"><h2 id="examples">Examples</h2>${systems.map(examples)}</section>
-<footer class="note"><p>${date}. What was not seen may still happen: a test shows what a database allows, not all that it forbids.</p><p>Run it yourself: <code>${command}</code></p></footer>
+<footer class="note"><p>${date}. A zero is not a guarantee: a test can show that an anomaly happens, but not that it never does.</p><p>Run it yourself: <code>${command}</code></p></footer>
 </main>`;
   return staticPage(title, pageStyle() + isolationStyle(), body);
 }
@@ -52,7 +52,7 @@ function table(system: SurveyedSystem, phenomena: readonly Phenomenon[]): Markup
 function held(level: SurveyedLevel): Markup {
   if (level.transactions === 0) return html`<td class="held">${level.reasons[0] ?? 'not tested'}</td>`;
   const less =
-    level.outcome === 'violation' ? html`<span class="less">less than ${levelWords(level.promised)}</span>` : null;
+    level.outcome === 'violation' ? html`<span class="less">weaker than ${levelWords(level.promised)}</span>` : null;
   return html`<td class="held">${capital(levelWords(level.held))}${less}</td>`;
 }
 

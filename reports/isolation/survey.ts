@@ -49,12 +49,12 @@ export interface Phenomenon {
 export const PHENOMENA: readonly Phenomenon[] = [
   {
     title: 'Dirty read',
-    meaning: 'A transaction sees what another has not committed yet, or never will.',
+    meaning: 'A transaction reads data that another has not committed yet, or never commits.',
     kinds: ['aborted-read', 'intermediate-read', 'circular-reads', 'dirty-update', 'dirty-write'],
   },
   {
     title: 'Non-repeatable read',
-    meaning: 'A transaction reads something twice and finds two different things.',
+    meaning: 'A transaction reads the same key twice and gets different values.',
     kinds: ['internal-inconsistency'],
   },
   {
@@ -69,12 +69,12 @@ export const PHENOMENA: readonly Phenomenon[] = [
   },
   {
     title: 'Long fork',
-    meaning: 'Two transactions see the writes of two others in contrary order.',
+    meaning: 'Two transactions see the writes of two others in opposite orders.',
     kinds: ['long-fork'],
   },
   {
     title: 'Write skew',
-    meaning: 'Two transactions each decide by what the other is about to change.',
+    meaning: 'Two transactions each act on a value that the other is about to change.',
     kinds: ['write-skew'],
   },
 ];

@@ -30,7 +30,7 @@ ${notRun(night)}
 ${gone(page)}
 ${items(night, 'canary', 'Checks that must fail (canaries)', 'Planted bugs, and systems that must fail: they test the checker. If one is missed, don’t trust a green night.')}
 ${items(night, 'trial', 'Trials', 'Each links to its report.')}
-${items(night, 'hunt', 'Hunt', 'Random simulated trials, for as long as time was left.')}
+${items(night, 'hunt', 'Hunt', 'Random simulated trials, run in the remaining time.')}
 ${items(night, 'corpus', 'Regressions', 'Failures found earlier. Fixed bugs must stay fixed, and planted bugs must still be caught.')}
 ${trends(page)}
 ${again(night)}

@@ -146,6 +146,6 @@ function foot({ night }: NightPage): string {
   const bugs = night.bugs.length === 0 ? '' : `, with the bug ${night.bugs.join(' and ')} planted everywhere`;
   const text =
     `Plan ${night.plan} of ${night.date}${bugs}; commit ${night.commit ?? 'unknown'}; took ${took} of ` +
-    `${duration(night.budgetMs * 1e6)}; exit code ${exitCodeOfNight(night)}. The same plan again, in the project in which it ran:`;
+    `${duration(night.budgetMs * 1e6)}; exit code ${exitCodeOfNight(night)}. To repeat this plan, run this in the same project:`;
   return `${escapeMarkdown(text)} \`${repeatOfNight(night)}\``;
 }

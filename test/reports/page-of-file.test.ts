@@ -21,15 +21,15 @@ const visible = (page: string): string => page.slice(0, page.indexOf('id="page-r
 const PUT = line(0, 'enqueue', 0, 10, ',"value":"a"');
 
 test('says beside an empty answer that the file may only not tell it, and nowhere else', async () => {
-  const UNTOLD = 'Of the file: 1 operation has no &quot;result&quot; that says what was found, taken as null';
+  const UNTOLD = 'Note on the file: 1 operation has no &quot;result&quot; that says what was found, taken as null';
   const untold = await pageOf([PUT, line(1, 'dequeue', 20, 30, '')]);
   expect(untold.indexOf(UNTOLD)).toBeGreaterThan(untold.indexOf('<h1>'));
   expect(untold.indexOf(UNTOLD)).toBeLessThan(untold.indexOf('</header>'));
-  expect(await pageOf([PUT, line(1, 'dequeue', 20, 30, ',"result":null')])).not.toContain('Of the file:');
+  expect(await pageOf([PUT, line(1, 'dequeue', 20, 30, ',"result":null')])).not.toContain('Note on the file:');
   // The answer that contradicts is another one.
   const other = await pageOf([line(2, 'dequeue', -20, -10, ''), PUT, line(1, 'dequeue', 20, 30, ',"result":"b"')]);
   expect(other).toContain('nobody ever');
-  expect(other).not.toContain('Of the file:');
+  expect(other).not.toContain('Note on the file:');
 });
 
 test('speaks of no trial', async () => {

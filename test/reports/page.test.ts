@@ -274,12 +274,14 @@ describe('the page in a browser', () => {
     const side = async (): Promise<string> => (await page.locator('.details-side').textContent()) ?? '';
     expect(await detailsTitle(page)).toBe('partition {n2} | {n1,n3,n4,n5}');
     expect(await side()).toContain('"dropped": 412');
-    expect(await side()).toMatch(/^Log of n2 around it.*no heartbeat from a majority for 180 ms.*Record/s);
+    expect(await side()).toMatch(/^Log of n2 around that time.*no heartbeat from a majority for 180 ms.*Record/s);
     await page.evaluate("location.hash = '#t=8.05,8.45&node=n1@8.3'");
     await until(page, "document.querySelector('.details h3')?.textContent === 'node n1'");
     expect(await page.locator('.details-facts').textContent()).toContain('two leadersn1 t5, n2 t4');
     await goTo(page, '#t=1,3&node=n1@1.5');
-    expect(await side()).toMatch(/^Log of n1 around itNo lines of n1 within a second of it\.Record/);
+    expect(await side()).toMatch(
+      /^Log of n1 around that timeNo log lines from n1 within a second of that time\.Record/,
+    );
     await page.context().close();
   });
 

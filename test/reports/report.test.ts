@@ -85,7 +85,7 @@ describe('a report', () => {
       'Stale read<span class="circumstance">, answered by a leader without a majority</span>',
       'The nodes when that read began (8.409 s):',
       'Two leaders at once: n1 (term 5) and n2 (term 4). That can happen for a moment, until n2 learns of the higher term.',
-      'n2, which answered the read, was cut off from the other four: its side was 1 of 5 nodes, no majority.',
+      'n2, which answered the read, was cut off from the other four: its side was 1 of 5 nodes, not a majority.',
       '<b>n1</b> leader, term 5: acknowledged the write',
       'Why this is impossible',
       '<svg class="core"',
@@ -102,7 +102,7 @@ describe('a report', () => {
       [passing, ['What was tested', 'What was not tested', '1 fault showed no effect']],
       [unknown, ['What could not be decided', 'k3', 'out of memory', '10 of 12 keys were checked completely']],
       [vacuous, ['Why this is inconclusive', 'no two operations on one key overlapped', 'What to do']],
-      [broken, ['What failed', 'EMFILE', 'Last warnings', 'without a violation']],
+      [broken, ['What failed', 'EMFILE', 'Latest warnings', 'without a violation']],
       [lostWrite, ['Stale read', 'the write looks lost', 'it looks lost, not merely late']],
       [splitBrain, ['Two compare-and-sets', 'n3, leader, term 8', ', one acknowledged by a leader without a majority']],
       [

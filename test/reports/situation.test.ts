@@ -112,8 +112,8 @@ describe('the line of facts', () => {
   test('tells on which side of a partition each node was, and whether that side is a majority of who votes', async () => {
     const plain = await trial(ofKey('k', MISSED), [partition(0.5e9, 2e9, HALVES)]);
     expect(facts(plain)).toEqual([
-      'n3, which acknowledged the write, was on the side {n2,n3}: 2 of 4 nodes, no majority.',
-      'n4, which answered the read, was on the side {n1,n4}: 2 of 4 nodes, no majority.',
+      'n3, which acknowledged the write, was on the side {n2,n3}: 2 of 4 nodes, not a majority.',
+      'n4, which answered the read, was on the side {n1,n4}: 2 of 4 nodes, not a majority.',
     ]);
     const told = await trial(
       ofKey('k', MISSED),
@@ -121,7 +121,7 @@ describe('the line of facts', () => {
       [status('n3', 0.9e9, 'leader', 2), status('n4', 0.9e9, 'follower', 3)],
     );
     expect(facts(told)).toEqual([
-      'n3, which acknowledged the write, was in term 2, on the side {n2,n3}: 1 of 3 voters, no majority.',
+      'n3, which acknowledged the write, was in term 2, on the side {n2,n3}: 1 of 3 voters, not a majority.',
       'n4, which answered the read, was in term 3, on the side {n1,n4}: 2 of 3 voters, a majority.',
     ]);
   });
@@ -192,20 +192,20 @@ describe('the line of facts', () => {
       [2, 'read', null, null, 'n4', 8_860_099_951, 9_640_337_187],
     ];
     expect(facts(await trial(ofKey('k', rows), [kill(5_747_357_220, 9_562_721_173, true)]))).toEqual([
-      'All four nodes were killed after the write was acknowledged (acknowledged at 5.7471 s, kill at 5.7474 s), and served again by 9.5627 s.',
+      'All four nodes were killed after the write was acknowledged (acknowledged at 5.7471 s, kill at 5.7474 s), and were serving again by 9.5627 s.',
     ]);
     expect(titled(await trial(ofKey('k', rows), [kill(5_747_357_220, 9_562_721_173, true)]))).toBe(
       'after every node had been killed',
     );
     const unserved = await trial(ofKey('k', rows), [kill(5_747_357_220, 9_562_721_173, false)]);
-    expect(facts(unserved).join()).not.toContain('served again');
+    expect(facts(unserved).join()).not.toContain('serving again');
     // Disks that hang first kill nobody yet: what was acknowledged in between came before the kill, too.
     const hung = kill(5.7e9, 9_562_721_173, true);
     const held = { ...hung, asked: { summary: 'all', drawn: { holdNs: 100e6 } } };
     const exits = NODES.map((node, i) => ({ ...status(node, 5.81e9 + i, 'follower', 1), kind: 'exited' as const }));
     const told = facts(await trial(ofKey('k', rows), [held], exits));
     expect(told[0]).toContain(
-      '(acknowledged at 5.747 s; disks hung from 5.700 s, dead by 5.810 s), and served again by',
+      '(acknowledged at 5.747 s; disks hung from 5.700 s, dead by 5.810 s), and were serving again by',
     );
     // Killed before the acknowledgement: there is nothing of that kind to say.
     expect(facts(await trial(ofKey('k', rows), [kill(5.7e9, 9e9, true)]))).toEqual([]);

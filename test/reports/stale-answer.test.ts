@@ -81,7 +81,7 @@ describe('an answer from an old state, seen inside a node', () => {
     const page = renderReport(withVerdict(data, { ...data.verdict, anomalies: [anomaly] }));
     for (const part of [
       'Entry 42 of the log is client 1&#39;s write of 15 to k77; n1 committed it first, in term 5.',
-      'From a state with it, n2 would have answered 15.',
+      'With that entry applied, n2 would have answered 15.',
       'before client 3 received the answer',
       'which answered the read, was cut off from the other four',
       'after event 9,000',
@@ -95,7 +95,7 @@ describe('an answer from an old state, seen inside a node', () => {
     expect(recordIn(renderReport(judged)).anomalies).toMatchObject([
       { key: 'k77', culprit: read.index, core: [write.index, read.index] },
     ]);
-    expect(renderCore(judged, 'md')).toContain('3. From a state with it, n2 would have answered 15.');
+    expect(renderCore(judged, 'md')).toContain('3. With that entry applied, n2 would have answered 15.');
     expect(renderCore(judged, 'svg')).toContain('class="core nodes"');
   });
 

@@ -40,7 +40,7 @@ describe('a history without times', () => {
 
   test('has a page that says so on its first screen, and that tells no latency, duration or rate', () => {
     const first = page.slice(page.indexOf('<header'), page.indexOf('</header>'));
-    expect(first).toContain('none in the file: positions of events, from 0, stand for them');
+    expect(first).toContain('none in the file; event positions (from 0) are used instead');
     expect(first).not.toContain('Duration');
     const below = page.slice(page.indexOf('</header>'), page.indexOf('id="page-record"'));
     for (const absent of ['Latency', ' a second<', 'charts-root', 'at-a-glance', 'seconds since', ' ns<'])
