@@ -1,4 +1,4 @@
-/** The circles that break levels, from the mildest on, each with its shortest example. */
+/** The dependency cycles that break isolation levels, weakest level first, each with its shortest example. */
 
 import { type Circle, shortestCircle } from './circles.ts';
 import type { Core } from './core.ts';
@@ -16,21 +16,21 @@ type CircleKind = 'G0' | 'G1c' | 'G-single' | 'G-nonadjacent' | 'G2-item';
 export type AnomalyName = 'no-order' | FaultName | CircleKind | `${CircleKind}-process` | `${CircleKind}-realtime`;
 
 export interface Anomaly {
-  /** As Elle has it, but for disordered-appends and garbage-read. */
+  /** Elle's name, except for disordered-appends, garbage-read and no-order. */
   readonly name: AnomalyName;
   /** The weakest level that it breaks. */
   readonly breaks: LevelName;
-  /** How often it occurred: of circles, those as short as this one, as far as was looked. */
+  /** Number of occurrences. For a cycle, the number of equally short ones found within the search budget. */
   readonly count: number;
-  /** Of a fault that a few steps show: these, the one to blame first. */
+  /** For a fault: the steps that prove it, the offending step first. */
   readonly steps: readonly StepReference[];
-  /** Of a fault: whose versions show it. */
+  /** For a fault: the affected key. */
   readonly key?: Value;
-  /** What was read, but never written. */
+  /** The value that was read but never written. */
   readonly value?: Value;
-  /** Of a circle: each edge says that a transaction comes before the next one, and the last leads back to the first. */
+  /** For a cycle: each edge orders a transaction before the next one, and the last edge leads back to the first. */
   readonly circle: readonly ProvenEdge[];
-  /** Whether no shorter circle of the kind exists, as far as was looked. */
+  /** Whether the search ruled out shorter cycles of this kind in the graph it examined. */
   readonly isShortest: boolean;
 }
 
@@ -38,16 +38,16 @@ const SUFFIXES = ['', '-process', '-realtime'] as const;
 
 interface Kind {
   readonly name: CircleKind;
-  /** Whose circles it is. */
+  /** The level that this kind of cycle breaks. */
   readonly level: keyof BrokenFrom;
-  /** The edges that lead back, as this level has them. */
+  /** The level whose graph is searched for the path that completes the cycle. */
   readonly walks: CircleLevel;
   readonly closing: number;
 }
 
 type Wanted = Pick<Kind, 'name' | 'walks' | 'closing'>;
 
-/** Each implies those after it. */
+/** Within a group, each kind implies the later ones. */
 const KINDS: readonly (readonly Kind[])[] = [
   [
     { name: 'G0', level: 'read-uncommitted', walks: 'read-uncommitted', closing: WW },
@@ -60,12 +60,12 @@ const KINDS: readonly (readonly Kind[])[] = [
   ],
 ];
 
-/** Where circles of a level are. */
+/** A graph in which to search for a level's cycles. */
 export type CircleGraph = Pick<Core, 'edges' | 'original'>;
 
 /**
- * @param shownBy where the circle of a level may be, the best place first
- * @param from by level: at which strength circles break it
+ * @param shownBy the graphs that may contain a level's cycle, best first
+ * @param from by level: the lowest strength at which cycles break it
  */
 export const circleAnomalies = (
   shownBy: (level: keyof BrokenFrom) => readonly CircleGraph[],
@@ -101,9 +101,9 @@ const exampleOf = (
 ): (Pick<Circle, 'count' | 'isShortest'> & { readonly edges: readonly ProvenEdge[] }) | null => {
   const attempts: readonly Wanted[] = [
     kind,
-    // Of writes in an unknown order: whichever came first, the other missed it.
+    // Two writes in unknown order: whichever came first, the other transaction missed it.
     { ...kind, name: 'G2-item', walks: 'serializable' },
-    // Or each write would have to come before the other, by what was read.
+    // Or the reads require each write to precede the other.
     { name: 'G0', walks: 'serializable', closing: WW },
   ];
   for (const attempt of attempts)
@@ -116,7 +116,7 @@ const exampleOf = (
 
 const circleOf = (edges: Edges, { name, walks, closing }: Wanted, strength: Strength): Circle | null => {
   const graph = levelGraph(edges, walks, strength);
-  // With a single overwritten read the way back has none, so only the whole is circular.
+  // In G-single the return path has no rw edge, so the cycle appears only in the full graph.
   const whole = name === 'G-single' ? levelGraph(edges, 'serializable', strength) : graph;
   const { of } = componentsOf(whole);
   const begin = whole.leavesSnapshot[closing] === 1 ? whole.snapshot : whole.commit;

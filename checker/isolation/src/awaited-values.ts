@@ -1,10 +1,10 @@
-/** Looks ahead in the search for an order of transactions: a value that somebody must still read may not be replaced for good. */
+/** Lookahead for the order search: a value that a transaction has yet to read must not be overwritten permanently. */
 
 import { type Effect, NEVER_ENDED } from './effects.ts';
 
-/** Who has still to read a value, and who could write it again in time: a value that is awaited must not be replaced for good. */
+/** Tracks the remaining readers of each value, and the writers that could restore it in time. */
 export class Awaited {
-  /** Of each value of a register: its readers by their ends, its writers by their beginnings. */
+  /** By register and value: readers sorted by end time, writers by start time. */
   private readonly readers: WaitingByValue = new Map();
   private readonly writers: WaitingByValue = new Map();
   private readonly isPlaced: Uint8Array;
@@ -31,7 +31,7 @@ export class Awaited {
     this.awaitAgain(this.writers, left, at, 'begin');
   }
 
-  /** Whether somebody must still read the value that this transaction would replace, and nobody can write it again in time. */
+  /** Whether transaction `by` would overwrite a value that another has yet to read and that no writer can restore in time. */
   isLost(key: number, value: number, by: number, written: number, others: Others, after: number): boolean {
     if (value === written) return false;
     const reader = this.firstOf(this.readers.get(key)?.get(value), by);
@@ -64,7 +64,7 @@ type WaitingByValue = Map<number, Map<number, Waiting>>;
 
 interface Waiting {
   readonly all: number[];
-  /** All before this place have been placed. */
+  /** All entries before this index have been placed. */
   first: number;
 }
 
@@ -82,7 +82,7 @@ const addTo = (waiting: WaitingByValue, pairs: readonly number[], at: number): v
   }
 };
 
-/** Transactions of which only that is known which values they may have written, and when. */
+/** Transactions reduced to the values they may have written, and when. */
 export class Others {
   private readonly writers = new Map<number, Map<number, Effect[]>>();
 

@@ -5,26 +5,26 @@ import { componentsOf } from './graph.ts';
 import type { Strength } from './levels.ts';
 import { levelGraph } from './rules.ts';
 
-/** Of weaker levels there is no single order that everybody saw. */
+/** Weaker levels have no single order that all transactions observe. */
 export const ORDERED_LEVELS = ['serializable', 'snapshot-isolation', 'prefix'] as const;
 
 export type OrderedLevel = (typeof ORDERED_LEVELS)[number];
 
 export interface Certificate {
-  /** What it proves. */
+  /** The level it proves. */
   readonly level: OrderedLevel;
   readonly strength: Strength;
   /** A transaction's number for its snapshot, ~number for its commit. */
   readonly events: Int32Array;
 }
 
-/** Null if no order was found: then the level may hold all the same. */
+/** Null if no order was found; the level may still hold. */
 export type Certify = (level: OrderedLevel, strength: Strength) => Certificate | null;
 
 /**
- * An order that goes against no edge of the level; null if none was found.
- * @param isCommitted by transaction; the others have no place in it
- * @param unordered writers of the same key, of which nothing tells the order
+ * An order that respects every edge of the level; null if none was found.
+ * @param isCommitted by transaction; uncommitted ones are left out of the order
+ * @param unordered groups of transactions that wrote the same key in unknown order
  */
 export const orderOf = (
   edges: Edges,
@@ -35,7 +35,7 @@ export const orderOf = (
 ): Certificate | null => {
   const events = sorted(edges, isCommitted, level, strength);
   if (level !== 'snapshot-isolation' || events === null) return events && { level, strength, events };
-  // Their commits may not overlap: whoever came first is before the snapshot of the next one.
+  // Writers of one key must not overlap: each commits before the next takes its snapshot.
   const place = new Int32Array(edges.transactions);
   for (const [at, event] of events.entries()) if (event < 0) place[~event] = at;
   const length = edges.length;

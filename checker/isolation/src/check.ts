@@ -1,4 +1,4 @@
-/** Which isolation levels a history of transactions keeps. */
+/** Determines which isolation levels a transaction history satisfies. */
 
 import { type Anomaly, faultAnomalies } from './anomalies.ts';
 import { type Certificate, ORDERED_LEVELS } from './certificate.ts';
@@ -31,10 +31,10 @@ export interface CheckOptions {
 }
 
 export interface IsolationResult extends LevelSummary {
-  /** Whether the history keeps all levels that were expected: by default strict serializability. */
+  /** Whether the history satisfies all expected levels (default: strict serializability). */
   readonly valid: boolean | 'unknown';
   readonly anomalies: readonly Anomaly[];
-  /** An order that proves the strongest of the levels that have one; null if none was found. */
+  /** An order that proves the strongest certifiable level; null if none was found. */
   readonly certificate: Certificate | null;
 }
 
@@ -50,7 +50,7 @@ export const checkIsolation = (history: TransactionHistory, options: CheckOption
     const strength = heldBelow[level] - 1;
     return strength < PLAIN ? [] : [{ level, strength: strength as Strength }];
   });
-  // Best one that proves what was promised.
+  // Pick the strongest provable level that implies all expected levels.
   const proved = provable.find(({ level, strength }) =>
     expect.every((promised) => isAtLeast(levelName(level, strength), promised)),
   );
@@ -63,7 +63,7 @@ export const checkIsolation = (history: TransactionHistory, options: CheckOption
   };
 };
 
-/** Only one order of all transactions tells anything. */
+/** With repeated values, the only available test is to search for a total order of the transactions. */
 const checkRepeated = (
   history: TransactionHistory,
   { expect = ['strict-serializable'] }: CheckOptions,

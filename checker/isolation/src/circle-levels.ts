@@ -1,4 +1,4 @@
-/** The levels that are broken by circles alone, and from which strength on. */
+/** The levels that cycles alone decide, and the lowest strength at which each is broken. */
 
 import { type Edges, KINDS_END, LINK, RW, WR, WW } from './edges.ts';
 import { componentsOf } from './graph.ts';
@@ -7,7 +7,7 @@ import { timeKinds } from './oracle.ts';
 import { findReached, type Overwritten } from './reach.ts';
 import { type CircleLevel, closesCircle, levelGraph } from './rules.ts';
 
-/** Those from snapshot isolation up only by circles with an overwritten read: others break read committed. */
+/** From snapshot isolation up, only cycles with an rw edge count: the others already break read committed. */
 export const circlesIn = (edges: Edges): Record<Exclude<Level, 'causal' | 'read-atomic'>, From> => {
   const circleFrom = (level: CircleLevel, kinds: number): From =>
     firstOf((strength) => {
@@ -31,7 +31,7 @@ export const circlesIn = (edges: Edges): Record<Exclude<Level, 'causal' | 'read-
   };
 };
 
-/** The least strength at which a level is broken. @param held it surely holds below this one */
+/** The lowest strength at which a level is broken. @param held the level is known to hold below this strength */
 export const firstOf = (isBroken: (strength: Strength) => boolean, held: From = PLAIN): From => {
   if (held === NEVER || !isBroken(STRONG)) return NEVER;
   for (const strength of [PLAIN, SESSION] as const) if (strength >= held && isBroken(strength)) return strength;

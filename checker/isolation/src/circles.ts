@@ -1,12 +1,12 @@
 /**
- * The circle to show: the shortest one. Circles of two transactions are looked for first, everywhere, then those of three, and so on. That may take
- * long where none is short, so it has a budget, counted in edges; when it is spent the first circle at hand is shown.
+ * Finds the shortest cycle ("circle" in identifiers) by iterative deepening: two transactions, then three, and so on. This is slow if no
+ * cycle is short, so the search has a budget of edge visits. Once that is spent, it returns the first cycle it finds.
  */
 
 import { type Edges, LINK } from './edges.ts';
 import type { LevelGraph } from './rules.ts';
 
-/** From a transaction to the next one; the last leads back to the first. */
+/** An edge from one transaction of a cycle to the next; the last leads back to the first. */
 export interface Hop {
   readonly from: number;
   readonly to: number;
@@ -17,18 +17,18 @@ export interface Circle {
   readonly hops: readonly Hop[];
   /** False if the budget was spent before all shorter ones were ruled out. */
   readonly isShortest: boolean;
-  /** Sets of transactions with such a circle of this length; there may be more if the budget was spent. */
+  /** Number of transaction sets that form a cycle of this kind and length; a lower bound if the budget ran out. */
   readonly count: number;
 }
 
 const EDGES_MAX = 30_000_000;
-/** To count circles like the shortest one. */
+/** Budget for counting the cycles of the shortest length. */
 const COUNTING_EDGES_MAX = 5_000_000;
 
 /**
- * @param graph the edges that may lead back
- * @param closing kinds of which one must be on the circle; these edges need not be in the graph
- * @param isPossible whether such an edge can be on a circle, as far as is known
+ * @param graph the edges that the return path may use
+ * @param closing edge kinds, one of which must occur in the cycle; these edges need not be in the graph
+ * @param isPossible false if a closing edge is known to lie on no cycle
  */
 export const shortestCircle = (
   edges: Edges,
@@ -78,11 +78,11 @@ const countLike = (search: Search, candidates: readonly number[], length: number
 
 class Search {
   edgesLeft = EDGES_MAX;
-  /** Whether there was more to see beyond the length that was allowed. */
+  /** Whether the length limit cut the search short. */
   wasCut = false;
   private readonly edges: Edges;
   private readonly graph: LevelGraph;
-  /** By node: how it was reached; -1 is not yet. */
+  /** By node: its predecessor in the search; -1 if not yet reached. */
   private readonly cameFrom: Int32Array;
   private readonly cameBy: Int32Array;
   private readonly links = new Map<number, number[]>();
@@ -100,7 +100,7 @@ class Search {
       }
   }
 
-  /** From the end of the edge back to its beginning, over at most so many transactions. */
+  /** Completes a cycle with a path of at most `lengthMax` hops from the edge's target back to its source. */
   wayBack(edge: number, lengthMax: number): readonly Hop[] | null {
     const { graph, cameFrom, cameBy } = this;
     for (const node of this.seen) cameFrom[node] = -1;
@@ -130,7 +130,7 @@ class Search {
           this.edgesLeft--;
           const target = graph.targets[at]!;
           const by = graph.edges[at]!;
-          // What leaves a transaction counts; from its snapshot to its commit, and through helpers, it is free.
+          // Only edges that leave a transaction add to the length. Snapshot-to-commit edges and edges out of helpers are free.
           const isFree = by >= this.edges.length || this.edges.sources.values[by]! >= this.edges.transactions;
           if (cameFrom[target] !== -1) continue;
           if (isFree) reach(target, node, by);

@@ -1,4 +1,4 @@
-/** Which node of a graph reaches which: one bit a pair, so for small graphs only. */
+/** Transitive closure of a graph. Uses one bit per pair of nodes, so it suits only small graphs. */
 
 import { componentsOf, type Graph } from './graph.ts';
 
@@ -16,9 +16,9 @@ export class Closure {
     this.words = Math.ceil(nodes / 32);
     this.rows = new Int32Array(nodes * this.words);
     const lastFirst = Int32Array.from(of.keys()).sort((a, b) => of[a]! - of[b]!);
-    // Later nodes are complete before earlier ones. On circles more is reached than is kept here; nobody asks then.
+    // Reverse topological order. The closure of a cyclic graph comes out incomplete, but is never needed.
     for (const node of lastFirst) {
-      // The nearest come first: what they reach need not be joined again.
+      // Nearest successors first, so that the nodes they reach need not be merged again.
       const next = targets.slice(offsets[node]!, offsets[node + 1]!).sort((a, b) => of[b]! - of[a]!);
       for (const target of next) if (!this.reaches(node, target)) this.join(node, target);
     }

@@ -1,4 +1,4 @@
-/** The part of a graph that lies on circles: all that is wrong is there, and it is usually small. */
+/** The part of a graph that lies on cycles. It contains every cyclic anomaly and is usually small. */
 
 import { Edges } from './edges.ts';
 import type { Components } from './graph.ts';
@@ -20,7 +20,7 @@ export const coreOf = (edges: Edges, { of, isCircular }: Components): Core =>
   );
 
 /**
- * Some nodes, numbered anew, and of the edges between them those that `joins` allows.
+ * A renumbered subgraph: the nodes that `isIn` accepts, and the edges between them that `joins` allows.
  * @param numbering all transactions, in the order of their new numbers
  */
 export const partOf = (
@@ -47,7 +47,7 @@ export const partOf = (
   return { edges: core, original, inCore };
 };
 
-/** Edges of a part, with the numbers that its nodes have in the whole graph of so many transactions. */
+/** Maps the edges of a subgraph back to the node numbers of the whole graph. */
 export const inWhole = (part: Edges, { original, inCore }: Core, transactions: number): Edges => {
   const edges = new Edges(transactions);
   edges.nodes = inCore.length;

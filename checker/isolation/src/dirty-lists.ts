@@ -1,13 +1,13 @@
 /**
- * Lists that hold elements of failed transactions. Such an element may come and go, so other reads need not agree with it: it is noted,
- * and taken out before lists are compared.
+ * Lists that contain elements of failed transactions. These elements can appear and disappear between reads, so they are recorded as faults
+ * and removed before lists are compared.
  */
 
 import type { Faults } from './faults.ts';
 import { CONTRARY_READ, FAIL, READ, type TransactionHistory, type Value } from './history.ts';
 import type { Writes } from './writes.ts';
 
-/** The same history without these elements; itself if there are none. */
+/** The history without these elements; the same object if there are none. */
 export const withoutFailedElements = (
   history: TransactionHistory,
   writes: Writes,

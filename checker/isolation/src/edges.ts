@@ -1,11 +1,11 @@
 /**
- * What is known about the order of transactions: edges that say "this one comes first". Nodes are the transactions, numbered as in the
- * history, and after them helpers, through which many edges run as few: a moment in time, or a set of transactions.
+ * The dependency graph: an edge means that its source precedes its target. Nodes are the transactions, numbered as in the history, followed
+ * by helper nodes. A helper represents a moment in time or a set of transactions, which reduces the number of edges.
  */
 
 import { bytes, integers } from './growing-array.ts';
 
-/** The second wrote the version after that of the first. */
+/** The second transaction overwrote the first one's version. */
 export const WW = 1;
 /** The second read what the first wrote. */
 export const WR = 2;
@@ -15,9 +15,9 @@ export const RW = 4;
 export const PROCESS = 8;
 /** The first was acknowledged before the second began. */
 export const REALTIME = 16;
-/** From a helper to those that it stands for, as targets of RW. */
+/** From a helper to the RW targets that it represents. */
 export const LINK = 32;
-/** All kinds are less. */
+/** Exclusive upper bound of the edge kinds. */
 export const KINDS_END = 64;
 
 export class Edges {

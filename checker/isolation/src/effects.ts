@@ -1,18 +1,18 @@
-/** What each transaction did to registers as a whole: what it found before it wrote, and what it left. */
+/** The net effect of each transaction on the registers: its external reads and its final writes. */
 
 import { FAIL, INFO, OK, READ, type TransactionHistory, WRITE } from './history.ts';
 
-/** In place of a place in the record. */
+/** The `end` of a transaction with an unknown outcome. */
 export const NEVER_ENDED = Number.MAX_SAFE_INTEGER;
 
-/** What a transaction found before it wrote, and what it leaves: keys and values in turn. */
+/** A transaction's external reads (`found`) and final writes (`left`), as alternating keys and values. */
 export interface Effect {
   readonly transaction: number;
   readonly found: readonly number[];
   readonly left: readonly number[];
-  /** Found something else than it had written or found before. */
+  /** A read disagrees with an earlier read or write of the same transaction. */
   readonly contradictsItself: boolean;
-  /** Places in the record. */
+  /** Indices into the history's events. */
   readonly begin: number;
   readonly end: number;
 }
@@ -53,7 +53,7 @@ export const effectsOf = (history: TransactionHistory): readonly Effect[] => {
   return effects;
 };
 
-/** Transactions that share no register, not even through others, can be ordered apart. */
+/** Groups transactions that share registers, directly or transitively. Each group can be ordered independently. */
 export const connected = (effects: readonly Effect[], keys: number): readonly (readonly Effect[])[] => {
   const parent = Int32Array.from({ length: keys }, (_, key) => key);
   const rootOf = (key: number): number => {
@@ -73,7 +73,7 @@ export const connected = (effects: readonly Effect[], keys: number): readonly (r
   return [...parts.values()];
 };
 
-/** The registers that it found or left something in, each once. */
+/** The distinct registers that the transaction read or wrote. */
 export const keysOf = ({ found, left }: Effect): readonly number[] => [
   ...new Set([...found, ...left].filter((_, at) => at % 2 === 0)),
 ];

@@ -17,13 +17,13 @@ export type EdgeKind = 'ww' | 'wr' | 'rw' | 'process' | 'realtime';
 /** Why one transaction comes before another. */
 export interface ProvenEdge {
   /**
-   * ww: wrote the version before the other's. wr: wrote what the other read. rw: read a version that the other overwrote. process:
-   * did it before, as the same client. realtime: was acknowledged before the other began.
+   * How `from` relates to `to`. ww: wrote the preceding version. wr: wrote a value that `to` read. rw: read a version that `to` overwrote.
+   * process: ran earlier on the same client. realtime: was acknowledged before `to` began.
    */
   readonly kind: EdgeKind;
   readonly from: number;
   readonly to: number;
-  /** Not of process and realtime. */
+  /** Absent for process and realtime edges. */
   readonly key?: Value;
   readonly fromStep?: number;
   readonly toStep?: number;
@@ -45,13 +45,13 @@ export const listEvidence = (history: TransactionHistory, writes: Writes, versio
     return steps;
   };
   const refer = (step: number): StepReference => ({ transaction: owner[step]!, step: step - stepsFrom[owner[step]!]! });
-  /** The first read that found at least so many elements. */
+  /** The first read that returned at least `length` elements. */
   const readOf = (key: number, length: number): StepReference | undefined => {
     for (let step = 0; step < stepKind.length; step++)
       if (stepKey[step] === key && stepKind[step] === READ && stepValue[step]! >= length) return refer(step);
     return undefined;
   };
-  /** Whether the append is the next one after the first so many elements, and how many elements show that. */
+  /** If the append comes next after the first `length` elements, the list length that proves it; otherwise null. */
   const shownBy = (append: number, length: number): number | null => {
     const key = stepKey[append]!;
     const next = start[key]! + length === start[key + 1] ? -1 : committedFrom[start[key]! + length]!;

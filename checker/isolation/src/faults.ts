@@ -1,4 +1,4 @@
-/** Faults that show without a graph: how often each occurred, and its first example. */
+/** Anomalies that can be detected without a graph ("faults"), each with a count and its first example. */
 
 import type { Value } from './history.ts';
 import type { Level } from './levels.ts';
@@ -31,30 +31,30 @@ export const BROKEN_BY_FAULTS: { readonly [name in FaultName]: Level } = {
 
 export interface Fault {
   count: number;
-  /** The steps that show it, the one to blame first. */
+  /** The steps that prove it, the offending step first. */
   readonly steps: readonly number[];
-  /** What nobody wrote. */
+  /** The value that was read but never written. */
   readonly value?: Value;
 }
 
 export class Faults {
   readonly byName = new Map<FaultName, Fault>();
 
-  /** Somebody found what nobody wrote. */
+  /** Records a read of a value that was never written. */
   noteGarbage(value: Value, findStep: () => number): void {
     const fault = this.byName.get('garbage-read');
     if (fault === undefined) this.byName.set('garbage-read', { count: 1, steps: [findStep()], value });
     else fault.count++;
   }
 
-  /** Steps of -1 are left out: nothing is known of them. */
+  /** A step of -1 means unknown and is omitted. */
   note(name: FaultName, ...steps: number[]): void {
     const fault = this.byName.get(name);
     if (fault === undefined) this.byName.set(name, { count: 1, steps: steps.filter((step) => step >= 0) });
     else fault.count++;
   }
 
-  /** Whether the versions of a key contradict each other. Then no level holds, and circles would be arbitrary. */
+  /** Whether the versions of a key contradict each other. If so, no level holds and any cycles would be arbitrary. */
   get breakEverything(): boolean {
     return [...this.byName.keys()].some((name) => BROKEN_BY_FAULTS[name] === 'read-uncommitted');
   }

@@ -5,13 +5,13 @@ export interface Graph {
   /** Node v has the targets from offsets[v] up to, not including, offsets[v + 1]. */
   readonly offsets: Int32Array;
   readonly targets: Int32Array;
-  /** By place in `targets`: which edge of the list it was. */
+  /** By index in `targets`: the edge's index in the original list. */
   readonly edges: Int32Array;
 }
 
 /**
- * @param count of edges
- * @param source of an edge, or -1 to leave it out
+ * @param count the number of edges
+ * @param source returns an edge's source, or -1 to omit the edge
  */
 export const graphOf = (
   nodes: number,
@@ -47,23 +47,23 @@ export interface Components {
   readonly anyCircular: boolean;
 }
 
-/** Tarjan's algorithm with a stack of its own: recursion would overflow. A node with an edge to itself is no circle. */
+/** Tarjan's algorithm with an explicit stack, since recursion would overflow. A self-loop does not count as a cycle. */
 export const componentsOf = ({ nodes, offsets, targets }: Graph): Components => {
   const of = new Int32Array(nodes).fill(-1);
   const isCircular = new Uint8Array(nodes);
-  /** When it was found, from 1; 0 is not yet. Then the earliest that it reaches. */
+  /** By node: the lowest discovery index it reaches (lowlink). Indices start at 1; 0 means unvisited. */
   const low = new Int32Array(nodes);
   const next = offsets.slice(0, nodes);
-  /** From the root of the search to where it is. */
+  /** The path from the search root to the current node. */
   const path = new Int32Array(nodes);
-  /** Found, and of no component yet. */
+  /** Visited nodes not yet assigned to a component. */
   const open = new Int32Array(nodes);
   const foundAt = new Int32Array(nodes);
   let found = 0;
   let openCount = 0;
   let count = 0;
   let anyCircular = false;
-  // From the last one on, so that what no edge orders stays as it was numbered.
+  // Start from the last node, so that nodes not ordered by any edge keep their numeric order.
   for (let root = nodes - 1; root >= 0; root--) {
     if (foundAt[root] !== 0) continue;
     let depth = 0;

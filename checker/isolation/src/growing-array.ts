@@ -18,7 +18,7 @@ export class GrowingArray<T extends Int32Array | Uint8Array> {
     this.values[this.length++] = value;
   }
 
-  /** Those that were pushed, as they lie: no copy. */
+  /** A view of the pushed values, not a copy. */
   get used(): T {
     return this.values.subarray(0, this.length) as T;
   }

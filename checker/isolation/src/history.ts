@@ -1,18 +1,18 @@
 /**
- * A history of transactions, and how it is built. Readers hand it over event by event and step by step; it is kept in typed
- * arrays, so that a file of a million transactions never becomes a million objects.
+ * A transaction history and its builder. Parsers supply one event or step at a time. The data is stored in typed arrays, so that a file of
+ * a million transactions never becomes a million objects.
  *
- * Of a list that was read only the length is kept, as long as it agrees with the longest list read of its key so far.
+ * A list read is stored as just its length, provided it agrees with the longest list read from that key so far.
  */
 
 import { bytes, integers } from './growing-array.ts';
 
-/** Keys, clients, list elements and register values. Other data is handed over as text. */
+/** Keys, clients, list elements and register values. Pass other data as strings. */
 export type Value = string | number | boolean | null;
 
 export type HistoryKind = 'list-append' | 'rw-register';
 
-/** ok: committed. fail: surely never committed. info: nobody knows. */
+/** ok: committed. fail: definitely not committed. info: outcome unknown. */
 export type Outcome = 'ok' | 'fail' | 'info';
 
 /** Kinds of steps. */
@@ -20,7 +20,7 @@ export const READ = 0;
 export const WRITE = 1;
 /** A list that contradicts the longest one of its key. */
 export const CONTRARY_READ = 2;
-/** A read of a transaction that did not commit, or of which nobody knows whether it did. */
+/** A read in a transaction that failed or whose outcome is unknown. */
 export const UNKNOWN_READ = 3;
 
 export const OUTCOMES: readonly Outcome[] = ['ok', 'fail', 'info'];
@@ -28,7 +28,7 @@ export const OK = 0;
 export const FAIL = 1;
 export const INFO = 2;
 
-/** Of lists that contradict others no more are kept: there is enough to tell. */
+/** Cap on the stored elements of contradictory lists; more are not needed to report the anomaly. */
 const CONTRARY_ELEMENTS_MAX = 10_000_000;
 
 export interface TransactionHistory {
@@ -38,14 +38,14 @@ export interface TransactionHistory {
   readonly client: Int32Array;
   /** OK, FAIL or INFO. */
   readonly outcome: Uint8Array;
-  /** In the order of the record: a transaction's number for its invocation, ~number for its completion. */
+  /** In recorded order: a transaction's number for its invocation, ~number for its completion. */
   readonly events: Int32Array;
   /** Transaction t has the steps from stepsFrom[t] up to, not including, stepsTo[t]. */
   readonly stepsFrom: Int32Array;
   readonly stepsTo: Int32Array;
   readonly stepKind: Uint8Array;
   readonly stepKey: Int32Array;
-  /** Of a write and a register's read: the number of the value. Of a list that was read: its length. */
+  /** For a write or a register read: the index into `values`. For a list read: the list's length. */
   readonly stepValue: Int32Array;
   readonly keys: readonly Value[];
   readonly values: readonly Value[];
@@ -84,9 +84,9 @@ export class HistoryBuilder {
   private readonly lists: Value[][] = [];
   private readonly contrary = new Map<number, readonly Value[]>();
   private contraryElements = 0;
-  /** Whose steps come next. */
+  /** The transaction that receives the next steps. */
   private current = -1;
-  /** Of the list that is being read. */
+  /** State of the list read in progress. */
   private listKey = -1;
   private list: Value[] = [];
   private matched = 0;
@@ -108,8 +108,8 @@ export class HistoryBuilder {
   }
 
   /**
-   * A transaction ends. Its steps are handed over next, in their order: those of its answer if it committed, else those that it was
-   * asked for. Whatever never ended is completed last, with "info".
+   * Ends a transaction. Supply its steps next, in order: from the response if it committed, otherwise from the request. Complete unfinished
+   * transactions last, with "info".
    */
   complete(transaction: number, outcome: Outcome): void {
     this.current = transaction;
@@ -124,7 +124,6 @@ export class HistoryBuilder {
     this.step(WRITE, numberOf(this.keyNumbers, key), numberOf(this.valueNumbers, value));
   }
 
-  /** What a register held. */
   readRegister(key: Value, value: Value): void {
     this.step(READ, numberOf(this.keyNumbers, key), numberOf(this.valueNumbers, value));
   }
@@ -135,7 +134,7 @@ export class HistoryBuilder {
     this.endList();
   }
 
-  /** For readers that don't build lists: begin, each element, end. */
+  /** Streaming form of `readList`: call `beginList`, then `element` for each value, then `endList`. */
   beginList(key: Value): void {
     this.listKey = numberOf(this.keyNumbers, key);
     this.list = this.outcome.values[this.current] === OK ? this.listOf(this.listKey) : [];

@@ -1,4 +1,4 @@
-/** Which levels lists keep: everything is known about their order but that of appends that nobody read. */
+/** Decides the levels of a list-append history. Reads reveal the whole version order, except among unread appends. */
 
 import { circleAnomalies } from './anomalies.ts';
 import { circlesIn, firstOf } from './circle-levels.ts';
@@ -29,7 +29,7 @@ export const judgeLists = (history: TransactionHistory): Judgement => {
 
 const brokenByCircles = (core: Core, dependencies: ListDependencies): Record<Level, From> => {
   const circles = circlesIn(core.edges);
-  // What prefix or parallel snapshot isolation implies need not be looked at: it takes longest.
+  // These checks are the slowest, so skip them where prefix or parallel snapshot isolation already implies the level.
   const held = Math.max(circles.prefix, circles['parallel-snapshot-isolation']) as From;
   const sight = held === NEVER ? null : dependencies.sight(core);
   const seen = (isTransitive: boolean): From =>
@@ -42,7 +42,7 @@ const brokenByCircles = (core: Core, dependencies: ListDependencies): Record<Lev
   return { ...circles, 'read-atomic': seen(false), causal: seen(true) };
 };
 
-/** Finds an order for what is open, level by level. Changes what is broken, and returns what surely holds. */
+/** Searches for an order of the unread appends, level by level. Updates `brokenFrom` and returns the levels proven to hold. */
 const settleOpen = (core: Core, dependencies: ListDependencies, brokenFrom: Record<Level, From>): BrokenFrom => {
   const pieces = piecesOf(core.edges, dependencies.openPairs(core));
   const heldBelow = { ...brokenFrom };

@@ -1,6 +1,7 @@
 /**
- * Which levels registers keep. An order of versions is guessed from the times; what it explains holds. If it leads in circles, an order of all
- * transactions is searched for, and the guess is mended where the circles are. What is still not explained is looked at level by level: all transactions, or if they are too many those on each circle of that order.
+ * Decides the levels of a register history. Guesses a version order from the timing; any level that this order satisfies holds. If the
+ * guess has cycles, searches for a total order of the transactions, then tries to repair the guess. The remaining levels are decided one by
+ * one, on all transactions or, if there are too many, on each cyclic component of the guess.
  */
 
 import { type Anomaly, type CircleGraph, circleAnomalies } from './anomalies.ts';
@@ -23,10 +24,10 @@ import { findOrder, hasClientAtOnce } from './repeated-values.ts';
 import { decideLevel } from './version-search.ts';
 import { Writes } from './writes.ts';
 
-/** To place a transaction takes some 100 tries where many run at once. */
+/** Placing a transaction takes about 100 tries under high concurrency. */
 const TRIES_PER_TRANSACTION = 300;
 const TRIES_MIN = 100_000;
-/** So many circular parts are looked at, the smallest first. */
+/** Maximum number of cyclic components to examine, smallest first. */
 const PARTS_MAX = 100;
 
 /** The edges that break a level, and the problem that they belong to. */
@@ -40,7 +41,7 @@ export const judgeRegisters = (history: TransactionHistory): Judgement => {
   const writes = new Writes(history);
   const versions = registerVersions(history, writes, faults);
   if (faults.breakEverything) return withoutCircles(faults, () => null);
-  /** Edges of orders of versions: each explains some levels. */
+  /** The edges of each candidate version order; each order satisfies some levels. */
   const orders: Edges[] = [];
   const certify: Certify = (level, strength) => {
     for (const edges of orders) {
@@ -60,7 +61,7 @@ export const judgeRegisters = (history: TransactionHistory): Judgement => {
 
   const problems = problemsOf(history, writes, versions, components);
   const heldBelow: Record<Level, From> = { ...brokenInOrder(likely, writes, versions, order) };
-  // Where updates get lost, the order of completion may explain more.
+  // With lost updates, completion order may satisfy more levels.
   const completed = orderOfCompletion(history, writes, versions);
   const inCompletion = orderedEdges(history, writes, versions, completed);
   orders.push(inCompletion);
@@ -88,7 +89,7 @@ export const judgeRegisters = (history: TransactionHistory): Judgement => {
 };
 
 interface Problems {
-  /** One of them may show that a level is broken, but not that it holds. */
+  /** A part can prove that a level is broken, but not that it holds. */
   readonly parts: readonly RegisterProblem[];
   /** Null if it is too large. */
   readonly whole: RegisterProblem | null;
@@ -115,7 +116,7 @@ const problemsOf = (
   for (const transaction of committed) members[of[transaction]!]!.push(transaction);
   const circular = members.filter((_, component) => isCircular[component] === 1);
   circular.sort((a, b) => a.length - b.length);
-  // What they read tells where they stand, so its writers belong to them.
+  // A transaction's reads constrain its position, so each part also includes the writers it read from.
   const writersOf = new Map<number, number[]>();
   for (const { transaction, version } of versions.reads)
     if (version !== INITIAL)
@@ -127,7 +128,7 @@ const problemsOf = (
   return { parts: parts.filter((problem) => problem !== null), whole };
 };
 
-/** Of a level that holds: the edges of an order that explains it. */
+/** If the level holds, returns the edges of an order that satisfies it. */
 const decide = (
   { parts, whole }: Problems,
   level: Level,
@@ -142,19 +143,19 @@ const decide = (
   return 'unknown';
 };
 
-/** A level is not looked at where a weaker one is broken: what breaks that one breaks it, too. */
+/** A level is skipped if a weaker one is broken, since the same anomaly breaks both. */
 const anomaliesOf = (
   history: TransactionHistory,
   writes: Writes,
   versions: RegisterVersions,
   brokenFrom: BrokenFrom,
   proofs: ReadonlyMap<Level, Proof>,
-  /** Circles in the likely order of versions: easier to follow than one that leaves the order open. */
+  /** Cycles in the likely version order, which are easier to follow than cycles that leave the order open. */
   likely: CircleGraph,
 ): readonly Anomaly[] => {
   if (proofs.size === 0) return [];
   const least = (...strengths: From[]): From => Math.min(...strengths) as From;
-  // Circles of what is sure are there, whatever else is broken.
+  // Cycles among the known edges exist regardless of what else is broken.
   const problem = [...proofs.values()][0]!.problem;
   const sure = circlesIn(problem.edges);
   const single = least(

@@ -1,4 +1,4 @@
-/** What was found out about a history, of lists or of registers. */
+/** The findings for a list or register history. */
 
 import type { Anomaly } from './anomalies.ts';
 import type { Certify } from './certificate.ts';
@@ -7,10 +7,10 @@ import { type BrokenFrom, UNBROKEN } from './levels.ts';
 
 export interface Judgement {
   readonly faults: Faults;
-  /** By circles alone: what is surely broken, and what surely holds. */
+  /** The levels proven broken and proven to hold, considering only cycles. */
   readonly brokenFrom: BrokenFrom;
   readonly heldBelow: BrokenFrom;
-  /** The circles. */
+  /** Cyclic anomalies only. */
   readonly anomalies: readonly Anomaly[];
   /** Finds an order for a level that holds. */
   readonly certify: Certify;

@@ -14,8 +14,8 @@ export const LEVELS = [
 export type Level = (typeof LEVELS)[number];
 
 /**
- * What else an order must respect: nothing; that a client sees what it did before (strong session); that everybody sees what was acknowledged
- * before they began (strong).
+ * Extra ordering constraints. PLAIN: none. SESSION: a client sees its own earlier transactions. STRONG: a transaction sees all transactions
+ * acknowledged before it began.
  */
 export const PLAIN = 0;
 export const SESSION = 1;
@@ -66,7 +66,7 @@ export const LEVEL_NAMES: readonly LevelName[] = MODELS.map(({ level, strength }
 
 export const modelOf = (name: LevelName): Model => MODELS[LEVEL_NAMES.indexOf(name)]!;
 
-/** Whether whatever keeps the one level also keeps the other. */
+/** Whether level `name` implies level `other`. */
 export const isAtLeast = (name: LevelName, other: LevelName): boolean => {
   const [one, weaker] = [modelOf(name), modelOf(other)];
   return one.strength >= weaker.strength && implies(one.level, weaker.level);
@@ -82,7 +82,7 @@ export type BrokenFrom = { readonly [level in Level]: From };
 
 export const UNBROKEN = Object.fromEntries(LEVELS.map((level) => [level, NEVER])) as BrokenFrom;
 
-/** Where a level is broken all stronger ones are, too. */
+/** Propagates each broken level to all stronger levels. */
 export const closed = (brokenFrom: BrokenFrom): BrokenFrom =>
   Object.fromEntries(
     LEVELS.map((level) => [level, Math.min(...impliedBy(level).map((weaker) => brokenFrom[weaker]))]),
@@ -90,11 +90,11 @@ export const closed = (brokenFrom: BrokenFrom): BrokenFrom =>
 
 export interface LevelSummary {
   readonly strongest: LevelName | 'none';
-  /** All strongest that hold: what they imply is left out. */
+  /** The strongest levels that hold, without the levels they imply. */
   readonly holds: readonly LevelName[];
-  /** All weakest that are broken. */
+  /** The weakest levels that are broken. */
   readonly broken: readonly LevelName[];
-  /** All of which it is not known: there was too much to look at. */
+  /** The levels that the checker could not decide within its limits. */
   readonly undecided: readonly LevelName[];
 }
 
@@ -106,8 +106,8 @@ export const isHeld = (name: LevelName, brokenFrom: BrokenFrom, heldBelow: Broke
 };
 
 /**
- * @param brokenFrom what is surely broken
- * @param heldBelow what surely holds: each level in forms of less than this strength. It differs where something is undecided.
+ * @param brokenFrom each level is proven broken at this strength and above
+ * @param heldBelow each level is proven to hold below this strength; differs from `brokenFrom` where a level is undecided
  */
 export const summarise = (brokenFrom: BrokenFrom, heldBelow: BrokenFrom = brokenFrom): LevelSummary => {
   const holds = ({ level, strength }: Model): boolean => strength < heldBelow[level];

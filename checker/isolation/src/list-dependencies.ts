@@ -1,4 +1,4 @@
-/** Everything that list-append transactions say about their order. */
+/** All ordering constraints that can be inferred from a list-append history. */
 
 import { type Certify, orderOf } from './certificate.ts';
 import type { Core } from './core.ts';
@@ -44,7 +44,7 @@ export const listDependencies = (recorded: TransactionHistory): ListDependencies
   };
 };
 
-/** Appends that nobody read, of which nothing tells the order. */
+/** Pairs of unread appends, whose order is unknown. */
 const openPairs = ({ inCore }: Core, { writers }: UnreadAppends): readonly OpenPair[] => {
   const pairs: OpenPair[] = [];
   for (const all of writers.values()) {

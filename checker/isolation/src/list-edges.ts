@@ -1,4 +1,4 @@
-/** What list-append transactions show: faults within and between transactions, and the edges of the graph. */
+/** Derives graph edges, and faults within and between transactions, from a list-append history. */
 
 import { type Edges, RW, WR, WW } from './edges.ts';
 import type { Faults } from './faults.ts';
@@ -53,9 +53,9 @@ export const addListEdges = (
 };
 
 /**
- * Looks at each transaction by itself.
- * @param onRead told how long a list was when a transaction found it, its own appends left out; and whether that
- * was all there was: a transaction that does not find its own append saw what it found, but nothing says what it missed
+ * Checks each transaction in isolation.
+ * @param onRead receives the list length that a transaction read, excluding its own appends, and whether the read was a full snapshot. A
+ *   read that misses the transaction's own append is not: it proves which appends were visible, but not which were invisible.
  */
 export const scanTransactions = (
   history: TransactionHistory,
@@ -68,15 +68,15 @@ export const scanTransactions = (
   const { isCommitted, place, from, appends } = versions;
   const { owner } = writes;
   const isOverwritten = overwrittenAppends(history);
-  // Of the transaction at hand, by key. A key is untouched if the entry in `touchedBy` is another transaction's.
+  // Per-key state of the current transaction. A key is untouched if `touchedBy` holds another transaction.
   const touchedBy = new Int32Array(lists.length).fill(-1);
-  /** How long the list was when the transaction found it; -1 if it did not read it before it appended. */
+  /** The list length that the transaction read, excluding its own appends; -1 until it reads the list. */
   const external = new Int32Array(lists.length);
   const firstRead = new Int32Array(lists.length);
   const longestSeen = new Int32Array(lists.length);
   const ownCount = new Int32Array(lists.length);
   const lastOwn = new Int32Array(lists.length);
-  /** Whether its own appends stand side by side. */
+  /** Whether the transaction's own appends are adjacent in the list. */
   const isTogether = new Uint8Array(lists.length);
   /** By version, the append of the first transaction that read it and appended to it. */
   const updatedBy = new Int32Array(appends.length + lists.length).fill(-1);
@@ -137,7 +137,7 @@ export const scanTransactions = (
   }
 };
 
-/** Whether the element stands in the list before. */
+/** Whether the element also occurs earlier in the list. */
 const isRepeat = ({ valueNumbers, lists }: TransactionHistory, writes: Writes, key: number, at: number): boolean => {
   const value = valueNumbers.get(lists[key]![at]!);
   return value !== undefined && writes.find(key, value) >= 0;

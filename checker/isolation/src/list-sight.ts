@@ -1,6 +1,6 @@
 /**
- * What transactions see of lists: whoever read a list saw all who appended to what was read, not only the last of them. For read
- * atomic and causal, where to have written later does not mean to have seen.
+ * Visibility for lists: a reader sees the writer of every element it read, not just the last one. Used for read atomic and causal, where
+ * writing after a transaction does not imply having seen it.
  */
 
 import type { Core } from './core.ts';
@@ -13,9 +13,9 @@ import type { Overwritten } from './reach.ts';
 import { withSessions } from './sessions.ts';
 import type { Writes } from './writes.ts';
 
-/** What transactions see of each other, for the levels at which a transaction may overwrite what it has not seen. */
+/** Visibility between transactions, for the levels that let a transaction overwrite a version it has not seen. */
 export interface Sight {
-  /** WR: saw. WW: only wrote later. PROCESS and REALTIME reach all that came before. */
+  /** WR implies visibility; WW only orders writes. PROCESS and REALTIME link a transaction to all its predecessors. */
   readonly edges: Edges;
   readonly overwritten: Overwritten;
 }
@@ -35,7 +35,7 @@ export const listSight = (
       time.add(core.sources.values[edge]!, core.targets.values[edge]!, core.kinds.values[edge]!);
   const edges = withSessions(time);
 
-  /** By key: its elements of the core; and for each a helper that has seen all up to it. */
+  /** By key: the elements appended by core transactions, each with a helper node that sees the list up to that element. */
   const writersOf = new Map<number, { readonly at: number; readonly writer: number; readonly seen: number }[]>();
   const unreadOf = new Map<number, number[]>();
   for (let key = 0; key < history.lists.length; key++)
@@ -64,7 +64,7 @@ export const listSight = (
           else unread.push(inCore[transaction]!);
         }
 
-  /** By key and length: who read it so. */
+  /** By key and length: the transactions that read that prefix. */
   const reads = new Map<number, { readonly key: number; readonly next: number; readonly readers: number[] }>();
   scanTransactions(history, writes, versions, new Faults(), (transaction, key, length) => {
     const reader = inCore[transaction]!;

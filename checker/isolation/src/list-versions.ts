@@ -8,17 +8,17 @@ import { CONTRARY_READ, INFO, OK, READ, type TransactionHistory, WRITE } from '.
 import type { Writes } from './writes.ts';
 
 export interface ListVersions {
-  /** By transaction: whether it took effect. Of an unknown one that is so if an element of it was read. */
+  /** By transaction: whether it took effect. An unknown outcome counts as committed if one of its elements was read. */
   readonly isCommitted: Uint8Array;
   /** By append: its place in the list, from 0; -1 if nobody read it. */
   readonly place: Int32Array;
   /** By key: where its elements begin in `appends`; one entry more at the end. */
   readonly from: Int32Array;
-  /** By element: the step that appended it; -1 if nobody did, and where it appears again. */
+  /** By element: the step that appended it; -1 if no step did or the element is a duplicate. */
   readonly appends: Int32Array;
-  /** By element: the last one up to it that was appended by a committed transaction; -1 if there is none. */
+  /** By element: the nearest committed element at or before it; -1 if there is none. */
   readonly committedUpTo: Int32Array;
-  /** By element: the first one from it on that was appended by a committed transaction; -1 if there is none. */
+  /** By element: the nearest committed element at or after it; -1 if there is none. */
   readonly committedFrom: Int32Array;
 }
 

@@ -1,6 +1,6 @@
 /**
- * A guessed order of versions, mended where it leads in circles: the transactions of the circles, and those whose writes they read, are
- * looked at by themselves, and their versions take an order that explains them.
+ * Repairs a guessed version order that has cycles. The transactions on the cycles and the writers they read from are solved as a separate
+ * problem, and their versions are reordered to match the solution.
  */
 
 import type { Edges } from './edges.ts';
@@ -14,9 +14,9 @@ import { smoothOrder } from './smooth-order.ts';
 import { decideLevel, NODES_MAX } from './version-search.ts';
 import type { Writes } from './writes.ts';
 
-/** An order that is mended in one place may lead in a circle elsewhere. */
+/** A repair in one place may create a cycle elsewhere. */
 const ROUNDS_MAX = 20;
-/** Transactions that are looked at together: half of what the search can take, for their writers are added. */
+/** Maximum transactions per group. Well below the search's capacity, because the writers they read from are added. */
 const MEMBERS_MAX = NODES_MAX / 24;
 
 export interface OrderedVersions {
@@ -25,7 +25,7 @@ export interface OrderedVersions {
   readonly components: Components;
 }
 
-/** An order of versions with its edges, and their circles under strict serializability. */
+/** A version order with its edges and their cycles under strict serializability. */
 export const orderedVersions = (
   history: TransactionHistory,
   writes: Writes,
@@ -36,7 +36,7 @@ export const orderedVersions = (
   return { order, edges, components: componentsOf(levelGraph(edges, 'serializable', STRONG)) };
 };
 
-/** The guess, mended if that leaves no circle; else as it was. */
+/** The repaired order if all cycles could be removed; otherwise the original guess. */
 export const mendedOrder = (
   history: TransactionHistory,
   writes: Writes,
@@ -44,7 +44,7 @@ export const mendedOrder = (
   guess: OrderedVersions,
 ): OrderedVersions => {
   let current = guess;
-  /** Few that were mended before: looked at together with the next ones, so that the same two places do not undo each other. */
+  /** Recently repaired transactions. They are solved together with the next group, so that two repairs do not keep undoing each other. */
   let before: readonly number[] = [];
   for (let round = 0; current.components.anyCircular; round++) {
     const groups = groupsOf(history, versions, current.components);
@@ -59,7 +59,7 @@ export const mendedOrder = (
   return current;
 };
 
-/** The order in which each group is explained; null where no order does, or a group is too large. */
+/** An order that explains every group; null if none was found or a group is too large. */
 const explained = (
   history: TransactionHistory,
   writes: Writes,
@@ -99,7 +99,7 @@ const explained = (
   return mended;
 };
 
-/** The committed transactions on circles; those of one circle stay together. */
+/** Groups the committed transactions that lie on cycles, keeping each component together. */
 const groupsOf = (
   { size }: TransactionHistory,
   { isCommitted }: RegisterVersions,

@@ -1,4 +1,4 @@
-/** What a level forbids, given the edges that are known: for graphs so small that it is kept who reaches whom. */
+/** Determines which edges a level forbids, given the known edges. Only for graphs small enough to store the transitive closure. */
 
 import { Closure } from './closure.ts';
 import { type Edges, PROCESS, REALTIME, RW, WR, WW } from './edges.ts';
@@ -9,9 +9,9 @@ import { smoothOrder } from './smooth-order.ts';
 
 export interface Oracle {
   readonly isBroken: boolean;
-  /** Whether the level would be broken if this edge were added. False may also mean that it can't be told. */
+  /** Whether adding this edge would break the level. False may also mean unknown. */
   readonly forbids: (source: number, target: number, kind: typeof WW | typeof RW) => boolean;
-  /** An order that goes against no edge of the level, as near as can be to that of the numbers: by transaction, its place. */
+  /** Each transaction's position in an order that respects the level's edges and stays as close as possible to numeric order. */
   readonly order: () => (transaction: number) => number;
 }
 
@@ -36,7 +36,7 @@ const circleOracle = (edges: Edges, level: CircleLevel, strength: Strength): Ora
       return closure.reaches(to, from);
     },
     order() {
-      // Snapshots and moments in time as early as can be, commits as they are numbered.
+      // Place snapshots and time nodes as early as possible, and commits in numeric order.
       const places = smoothOrder(graph, (node) => {
         const transaction = graph.transactionOf(node);
         return transaction < edges.transactions && graph.commit(transaction) === node ? transaction : -1;
@@ -46,7 +46,7 @@ const circleOracle = (edges: Edges, level: CircleLevel, strength: Strength): Ora
   };
 };
 
-/** Levels at which nobody may miss what is before it: by one edge, by a path of what was seen, or by any path. */
+/** For levels where a transaction must see its predecessors: direct (read atomic), via visibility (causal), or via any path (PSI). */
 const sightOracle = (edges: Edges, level: Level, strength: Strength): Oracle => {
   const time = timeKinds(strength);
   const sources = edges.sources.used;
@@ -73,7 +73,7 @@ const sightOracle = (edges: Edges, level: Level, strength: Strength): Oracle => 
   const overwritten: (readonly [reader: number, writer: number])[] = [];
   for (let edge = 0; edge < edges.length; edge++)
     if (kinds[edge] === RW) overwritten.push([sources[edge]!, targets[edge]!]);
-  /** Paths with one overwritten read on them: to the second copy of each node. */
+  /** Paths with exactly one rw edge; they end in the second copy of a node. */
   const once = isParallel ? onceOverwritten(edges, WW | WR | time) : null;
   return {
     isBroken: order.isCircular || overwritten.some(([reader, writer]) => sees(writer, reader)),

@@ -1,4 +1,4 @@
-/** The circular parts of a graph one by one, each with its open questions: they can be answered apart. */
+/** Splits a graph into its cyclic components, each with its unordered write pairs, so that they can be solved independently. */
 
 import { Edges, LINK, RW } from './edges.ts';
 import { componentsOf } from './graph.ts';

@@ -1,7 +1,7 @@
 /**
- * Circles with a single overwritten read: somebody read a version, and whoever wrote a later one comes before the reader by other
- * edges. Which transactions reach which is too much to keep; so 32 versions at a time are followed through the order of all
- * transactions, and only through the part of it between who wrote and who read.
+ * Finds cycles with a single rw edge: a transaction read a version, yet the writer of a later version precedes it via other edges. The
+ * transitive closure is too large to store, so 32 versions at a time are propagated as a bit mask in topological order, and only over the
+ * range between their writers and readers.
  */
 
 import type { Edges } from './edges.ts';
@@ -10,7 +10,7 @@ import { componentsOf, graphOf } from './graph.ts';
 /** Versions that were read and overwritten. */
 export interface Overwritten {
   readonly count: number;
-  /** Calls with all who wrote a later version, in the order of versions; until it answers false. */
+  /** Calls `each` for every writer of a later version, in version order, until it returns false. */
   readonly writers: (version: number, each: (node: number) => boolean) => void;
   readonly readers: (version: number) => Iterable<number>;
 }
@@ -18,9 +18,9 @@ export interface Overwritten {
 export interface ReachOptions {
   /** Kinds of edges that count. */
   readonly kinds: number;
-  /** Kinds that only tell the order in which to look, to look at less. */
+  /** Edge kinds that only affect the traversal order, to narrow the range that is scanned. */
   readonly orderedBy?: number;
-  /** Whether a transaction passes on what it saw; helpers always do. */
+  /** Whether visibility is transitive through transactions. It always is through helpers. */
   readonly isTransitive: boolean;
 }
 
@@ -29,7 +29,7 @@ export interface Reached {
   readonly reader: number;
 }
 
-/** The first reader found that a later writer comes before; null if there is none. */
+/** The first reader found to follow the writer of a later version; null if there is none. */
 export const findReached = (edges: Edges, overwritten: Overwritten, options: ReachOptions): Reached | null => {
   const { transactions, nodes } = edges;
   const sources = edges.sources.used;
@@ -43,7 +43,7 @@ export const findReached = (edges: Edges, overwritten: Overwritten, options: Rea
     (edge) => targets[edge]!,
   );
   const { of, count, isCircular } = componentsOf(graph);
-  /** Components are numbered from the last to the first. */
+  /** Components are numbered in reverse topological order. */
   const positionOf = (node: number): number => count - 1 - of[node]!;
   const byPosition = graphOf(count, nodes, positionOf, (node) => node);
 

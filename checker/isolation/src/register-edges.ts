@@ -40,7 +40,7 @@ export interface RegisterProblem extends Core {
 /** More would take too long. */
 const PAIRS_MAX = 300_000;
 
-/** Whether there is not too much to look at. */
+/** Whether the problem is small enough to search. */
 export const isSmall = (
   { owner }: Writes,
   { versions }: RegisterVersions,
@@ -53,11 +53,11 @@ export const isSmall = (
     for (const version of all) inside += isMember[owner[version]!]!;
     pairs += (inside * (inside - 1)) / 2;
   }
-  // A transaction has two moments, and there may be as many moments in time.
+  // Each transaction needs two nodes (snapshot and commit) and at most one time node.
   return pairs <= PAIRS_MAX && 3 * transactions <= NODES_MAX;
 };
 
-/** What is sure about some of the transactions, and the pairs of writes among them of which nobody knows the order. */
+/** The known edges within a subset of the transactions, and its pairs of writes whose order is unknown. */
 export const registerProblem = (
   history: TransactionHistory,
   { owner }: Writes,
@@ -104,7 +104,7 @@ export const registerProblem = (
   return { ...core, pairs };
 };
 
-/** Most likely they took effect in this order. */
+/** Completion order, the most likely order in which the transactions took effect. */
 const byCompletion = ({ events, size }: TransactionHistory): Iterable<number> => {
   const completed = new Set<number>();
   for (const event of events) if (event < 0) completed.add(~event);

@@ -33,7 +33,7 @@ export const registerEvidence = (
     for (const version of written) {
       const before = versions[history.stepKey[version]!]!.find((other) => owner[other] === from);
       if (before === undefined) continue;
-      // Who read the later version shows that the other one had been overwritten.
+      // A read of the later version shows that the earlier one had been overwritten.
       const reader = reads.find((read) => read.version === version);
       return {
         kind: 'ww',

@@ -1,4 +1,4 @@
-/** What holds if the versions of each register have a certain order: then as much is known as of lists. */
+/** Decides the levels under a given version order, which provides as much information as a list history does. */
 
 import { circlesIn, firstOf } from './circle-levels.ts';
 import { type Edges, WR, WW } from './edges.ts';
@@ -9,7 +9,7 @@ import { INITIAL, type RegisterVersions } from './register-versions.ts';
 import { withSessions } from './sessions.ts';
 import type { Writes } from './writes.ts';
 
-/** @param edges those that follow from the order */
+/** @param edges the edges implied by `order` */
 export const brokenInOrder = (
   edges: Edges,
   writes: Writes,

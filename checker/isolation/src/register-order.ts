@@ -1,7 +1,7 @@
 /**
- * A first guess at the order of a register's versions, from the times of all who wrote or read them. A transaction that reads a version and
- * writes the register writes the next one: such chains stay together. A chain that was seen for some time keeps that time for itself; of others it is
- * only known between when they took effect (after Gibbons and Korach, 1997).
+ * Guesses a register's version order from the timing of its readers and writers. A transaction that reads a version and then writes the
+ * register is assumed to write the next version; these chains stay together. A chain observed over an interval occupies that interval
+ * exclusively. Any other chain is only known to take effect somewhere within an interval (after Gibbons and Korach, 1997).
  */
 
 import type { TransactionHistory } from './history.ts';
@@ -10,9 +10,9 @@ import type { Writes } from './writes.ts';
 
 interface Chain {
   readonly versions: number[];
-  /** When the first of all who wrote or read it ended. */
+  /** The earliest end among the chain's readers and writers. */
   firstEnd: number;
-  /** When the last of them began. */
+  /** The latest start among them. */
   lastBegin: number;
   isInitial: boolean;
 }
@@ -68,7 +68,7 @@ export const likelyOrder = (
       }
       found.push(chain);
     }
-    // Versions that follow each other in a circle have no head.
+    // Versions that form a cycle have no head.
     for (const version of all)
       if (!chainOf.has(version)) {
         const chain = {
@@ -104,7 +104,7 @@ const inOrder = (chains: readonly Chain[]): readonly Chain[] => {
       if (lasting[middle]!.firstEnd < chain.firstEnd) low = middle + 1;
       else high = middle;
     }
-    // Within the time of another chain it comes before it: it may have taken effect earlier, but not later.
+    // A chain that ends inside another chain's interval goes first: it may have taken effect earlier, but not later.
     const around = lasting[low - 1];
     return around !== undefined && around.lastBegin > chain.firstEnd ? around.firstEnd - 0.5 : chain.firstEnd;
   };
@@ -114,7 +114,7 @@ const inOrder = (chains: readonly Chain[]): readonly Chain[] => {
     .map(({ chain }) => chain);
 };
 
-/** By key: its versions as their transactions completed. */
+/** By key: its versions, in the completion order of their transactions. */
 export const orderOfCompletion = (
   { events, size }: TransactionHistory,
   { owner }: Writes,

@@ -1,6 +1,6 @@
 /**
- * The versions of each register: who wrote them and who read them. A transaction leaves one version of each register it wrote, its last.
- * The order of versions is not known.
+ * The versions of each register, with their writers and readers. Only a transaction's last write to a register creates a version. The
+ * version order is unknown.
  */
 
 import type { Faults } from './faults.ts';
@@ -8,7 +8,7 @@ import { integers } from './growing-array.ts';
 import { FAIL, INFO, OK, READ, type TransactionHistory, WRITE } from './history.ts';
 import type { Writes } from './writes.ts';
 
-/** In place of a version: what the register held at first. */
+/** Pseudo-version for the register's initial value. */
 export const INITIAL = -1;
 
 export interface RegisterRead {
@@ -22,13 +22,13 @@ export interface RegisterRead {
 
 export interface RegisterVersions {
   readonly isCommitted: Uint8Array;
-  /** By write: the last write of its transaction to that register, which stands for the version. */
+  /** By write: its transaction's last write to that register, which identifies the version. */
   readonly versionOf: Int32Array;
   /** By key: the versions of committed transactions, as they were recorded. */
   readonly versions: readonly Int32Array[];
-  /** What transactions found before they wrote it themselves, each version once. */
+  /** External reads: those made before the transaction's own write to the key, once per version. */
   readonly reads: readonly RegisterRead[];
-  /** What they found in place of their own writes: it was there, but nothing says what was not. */
+  /** Reads that missed the transaction's own write. They prove that a version was visible, but not that later ones were invisible. */
   readonly strayReads: readonly RegisterRead[];
 }
 
@@ -55,10 +55,10 @@ export const registerVersions = (
   const reads: RegisterRead[] = [];
   const strayReads: RegisterRead[] = [];
   const touchedBy = new Int32Array(keys.length).fill(-1);
-  /** The value that the transaction should find: its own, or what it found before; -1 if it has not looked. */
+  /** The value that the transaction should read, given its own earlier write or read; -1 if it has not accessed the key. */
   const expected = new Int32Array(keys.length);
   const found = new Int32Array(keys.length);
-  /** The step that tells what it should find. */
+  /** The step that set `expected`. */
   const toldBy = new Int32Array(keys.length);
   const hasWritten = new Uint8Array(keys.length);
   /** By version: the first transaction that read it and wrote the register. Initial versions come last, by key. */

@@ -1,7 +1,7 @@
 /**
- * Registers to which a value was written more than once: nobody can tell whose write was read, so there are no edges to follow. One order
- * of all transactions that explains every read, and goes against no time, is searched for (Wing and Gong, 1993; Lowe, 2017). If there is
- * one, all levels hold; if there is none, strict serializability is broken, and nothing is known of the others.
+ * When a value is written to a register more than once, a read does not identify its write, so there are no edges to follow. Instead,
+ * search for a total order that explains every read and respects real time (Wing and Gong, 1993; Lowe, 2017). If one exists, all levels
+ * hold. If not, strict serializability is broken and the other levels are undecided.
  */
 
 import { Awaited, Others } from './awaited-values.ts';
@@ -10,7 +10,7 @@ import { connected, type Effect, effectsOf, keysOf, NEVER_ENDED } from './effect
 import { FAIL, OK, type TransactionHistory, WRITE } from './history.ts';
 import { STRONG } from './levels.ts';
 
-/** Whether a value, or what registers hold at first, was written more than once to a register. */
+/** Whether any register received the same value twice. The initial value counts as already written. */
 export const hasRepeatedValues = ({
   outcome,
   stepsFrom,
@@ -34,16 +34,16 @@ export const hasRepeatedValues = ({
 
 export type Search =
   | { readonly outcome: 'holds'; readonly certificate: Certificate }
-  /** The transactions that no order explains, whatever others did, and the registers that show it; null: all. */
+  /** The transactions that no order explains, whatever the others did, and the registers involved (null means all). */
   | { readonly outcome: 'broken'; readonly core: readonly number[]; readonly keys: readonly number[] | null }
   | { readonly outcome: 'unknown' };
 
 const TRIES_MAX = 5_000_000;
 /** Enough for most histories that have an order. */
 const QUICK_TRIES_PER_TRANSACTION = 300;
-/** Pairs of registers that are looked at by themselves. */
+/** Maximum number of register pairs to check in isolation. */
 const PAIRS_MAX = 200;
-/** To find a small core. */
+/** Budget for shrinking the core. */
 const CORE_TRIES_MAX = 2_000_000;
 
 export const searchOrder = (history: TransactionHistory): Search => {
@@ -64,7 +64,7 @@ export const searchOrder = (history: TransactionHistory): Search => {
 
 /**
  * An order of all transactions that explains every read; null if none was found.
- * @param triesMax transactions of each part that are placed, or tried, before the search gives up
+ * @param triesMax placement attempts per independent part before the search gives up
  */
 export const findOrder = (history: TransactionHistory, triesMax: number): Certificate | null =>
   certificateOf(
@@ -77,7 +77,7 @@ const certificateOf = (orders: readonly ReturnType<typeof orderOf>[]): Certifica
   const moments: { readonly transaction: number; readonly at: number }[] = [];
   for (const order of orders) {
     if (order === null || order === 'unknown') return null;
-    // Each as early as it can be: so the orders of all parts fit into one.
+    // Give each transaction its earliest possible time, so that the orders of all parts can be merged.
     let at = -1;
     for (const { transaction, begin } of order) {
       at = Math.max(at, begin);
@@ -91,7 +91,7 @@ const certificateOf = (orders: readonly ReturnType<typeof orderOf>[]): Certifica
 
 const initialOf = ({ valueNumbers }: TransactionHistory): number => valueNumbers.get(null) ?? -1;
 
-/** Whether transactions of one client ran at once: their order is not in their times, and the search knows no other. */
+/** Whether one client's transactions overlap. Real time then does not imply session order, and the search respects only real time. */
 export const hasClientAtOnce = ({ events, client, outcome }: TransactionHistory): boolean => {
   const running = new Set<number>();
   for (const event of events)
@@ -107,8 +107,8 @@ interface CoreInRegisters {
 }
 
 /**
- * An order that explains all explains what the transactions say of one register, or of two. Most violations show there, and far fewer
- * transactions have to be ordered.
+ * A valid order stays valid when the history is projected onto one or two registers. Most violations appear in such a projection, which has
+ * far fewer transactions to order.
  */
 const coreInFewRegisters = (part: readonly Effect[], initial: number): CoreInRegisters | null => {
   const byKey = new Map<number, Effect[]>();
@@ -146,7 +146,7 @@ const coreInFewRegisters = (part: readonly Effect[], initial: number): CoreInReg
 const only = (keys: readonly number[], pairs: readonly number[]): readonly number[] =>
   pairs.filter((_, at) => keys.includes(pairs[at - (at % 2)]!));
 
-/** As few of them as have no order, whatever the others did, and whose writes they may have read. */
+/** A small set of transactions that has no valid order whatever the others did, plus the writers they may have read from. */
 const coreOf = (all: readonly Effect[], initial: number): readonly number[] => {
   const tries = { left: CORE_TRIES_MAX };
   const isBroken = (core: readonly Effect[]): boolean => {
@@ -154,7 +154,7 @@ const coreOf = (all: readonly Effect[], initial: number): readonly number[] => {
     return orderOf(core, initial, tries, new Others(all.filter((effect) => !inCore.has(effect)))) === null;
   };
   let core = [...all].sort((a, b) => a.end - b.end);
-  // The first so many that ended are enough.
+  // Binary search for the shortest prefix, by end time, that is still a violation.
   let [low, high] = [1, core.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
@@ -172,7 +172,7 @@ const coreOf = (all: readonly Effect[], initial: number): readonly number[] => {
   return [...withWriters].map(({ transaction }) => transaction).sort((a, b) => a - b);
 };
 
-/** The last that may have written what a transaction of the core found, where nobody in the core did. */
+/** For each value read that no core transaction could have written: its latest possible writer. */
 const possibleWriters = (reader: Effect, core: readonly Effect[], all: readonly Effect[]): readonly Effect[] =>
   reader.found.flatMap((key, at) => {
     if (at % 2 === 1) return [];
@@ -190,8 +190,8 @@ const possibleWriters = (reader: Effect, core: readonly Effect[], all: readonly 
 const NOBODY = new Others([]);
 
 /**
- * An order of the transactions, in which those that nobody knows of may be missing; null if there is none.
- * @param others may have written at any time while they ran, whatever else they did
+ * An order of the transactions, which may omit those with unknown outcomes; null if there is none.
+ * @param others transactions whose writes may take effect at any time while they ran, regardless of their other steps
  */
 const orderOf = (
   effects: readonly Effect[],
@@ -201,7 +201,7 @@ const orderOf = (
 ): readonly Effect[] | null | 'unknown' => {
   if (effects.some(({ contradictsItself }) => contradictsItself)) return null;
   const count = effects.length;
-  /** The nodes of a list in order of time: 1 to count are the beginnings, after them the ends; 0 is its head. */
+  /** Nodes of a time-ordered linked list: 0 is the head, 1 to `count` are the starts, and the rest are the ends. */
   const nodes = [...effects.keys()].flatMap((at) => [at + 1, at + 1 + count]);
   const timeOf = (node: number): number => (node <= count ? effects[node - 1]!.begin : effects[node - 1 - count]!.end);
   nodes.sort((a, b) => timeOf(a) - timeOf(b) || a - b);
@@ -231,7 +231,7 @@ const orderOf = (
     readonly isForced: boolean;
     readonly before: number;
   }[] = [];
-  /** When the last one began of those that have a place: what comes now came after that. */
+  /** The latest start among the placed transactions; the next one takes effect after this time. */
   let latest = -1;
   const holds = (key: number): number => state.get(key) ?? initial;
   const awaited = new Awaited(effects);
@@ -252,7 +252,7 @@ const orderOf = (
     const { found, left, begin, end } = effects[node - 1]!;
     const replaced: number[] = [];
     placed.turn(-1, node);
-    // What it found may have been written by others just before.
+    // Apply the reads too: one of `others` may have just written those values.
     for (const pairs of [found, left])
       for (let at = 0; at < pairs.length; at += 2) {
         const [key, value] = [pairs[at]!, pairs[at + 1]!];
@@ -295,7 +295,7 @@ const orderOf = (
     left.length === 0 &&
     (others === NOBODY || begin <= latest) &&
     found.every((value, at) => at % 2 === 0 || holds(found[at - 1]!) === value);
-  /** Who only reads, and finds what is there, may as well come at once. */
+  /** A read-only transaction that matches the current state can safely be placed at once. */
   const placeReaders = (): void => {
     for (let node = next[0]!; node > 0 && node <= count; ) {
       const following = next[node]!;
@@ -316,7 +316,7 @@ const orderOf = (
       } else node = next[node]!;
       continue;
     }
-    // Somebody ended who has no place yet: another one must have come first.
+    // Reached the end of an unplaced transaction: backtrack.
     let back = path.length === 0 ? null : takeBack();
     while (back?.isForced) back = path.length === 0 ? null : takeBack();
     if (back === null) return null;
@@ -325,7 +325,7 @@ const orderOf = (
   return path.map(({ node }) => effects[node - 1]!);
 };
 
-/** Of a set of pairs, each turned in or out: two numbers, as one alone may be that of another set. */
+/** Incremental hash of a set of pairs; `turn` toggles a pair. Uses two words because one alone could collide. */
 class Hash {
   one = 0;
   other = 0;

@@ -1,7 +1,7 @@
 /**
- * The levels that are broken by a circle of edges. A transaction has two moments, its snapshot and its commit, and a level says which of
- * them an edge joins; it holds if no circle is left. So snapshot isolation takes linear time: what a transaction overwrote a read of
- * comes after the snapshot of its reader, not after its commit, and circles with two such edges side by side do not close.
+ * The levels defined by forbidden cycles. A transaction has two nodes, snapshot and commit. Each level specifies which of them an edge
+ * connects, and holds if the result is acyclic. This checks snapshot isolation in linear time: an rw edge starts at the reader's snapshot
+ * rather than its commit, so cycles with two adjacent rw edges do not close.
  */
 
 import { type Edges, KINDS_END, LINK, PROCESS, REALTIME, RW, WR, WW } from './edges.ts';
@@ -12,7 +12,7 @@ export type Ends = 'commit-commit' | 'commit-snapshot' | 'snapshot-commit';
 
 export type CircleLevel = Exclude<Level, 'parallel-snapshot-isolation' | 'causal' | 'read-atomic'>;
 
-/** By kind of edge; PROCESS stands for all of time. Kinds that are not there do not count. */
+/** By edge kind; the PROCESS entry also covers REALTIME. Unlisted kinds are ignored. */
 const ENDS: { readonly [level in CircleLevel]: Readonly<Record<number, Ends>> } = {
   'read-uncommitted': { [WW]: 'commit-commit', [PROCESS]: 'commit-commit' },
   'read-committed': { [WW]: 'commit-commit', [WR]: 'commit-commit', [PROCESS]: 'commit-commit' },
@@ -45,9 +45,9 @@ export const endsOf = (level: CircleLevel, kind: number, strength: Strength): En
   return ENDS[level][kind];
 };
 
-/** The edges as a level sees them. */
+/** The dependency graph under the rules of one level. */
 export interface LevelGraph extends Graph {
-  /** By transaction: its snapshot is node 2t and its commit 2t + 1. Where the level knows no snapshots, both are node t. */
+  /** Transaction t has snapshot node 2t and commit node 2t + 1. For levels without snapshots, both are node t. */
   readonly snapshot: (node: number) => number;
   readonly commit: (node: number) => number;
   readonly transactionOf: (node: number) => number;
@@ -98,7 +98,7 @@ export const levelGraph = (edges: Edges, level: CircleLevel, strength: Strength)
   return { ...graph, snapshot, commit, transactionOf, leavesSnapshot, entersSnapshot };
 };
 
-/** Whether one of the edges lies on a circle of the level. */
+/** Whether an edge of a kind in `kindMask` lies on a cycle of the level's graph. */
 export const closesCircle = (
   edges: Edges,
   graph: LevelGraph,

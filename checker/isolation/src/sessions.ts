@@ -1,11 +1,11 @@
-/** Edges in which a transaction sees all that its client did before, not only the last of it, even where sight is not passed on. */
+/** Rewrites session edges so that a transaction sees all earlier ones of its client, even where visibility is not transitive. */
 
 import { Edges, PROCESS } from './edges.ts';
 
 export const withSessions = (edges: Edges): Edges => {
   const sessions = new Edges(edges.transactions);
   while (sessions.nodes < edges.nodes) sessions.helper();
-  /** By transaction: a helper that has seen it and all before it. */
+  /** By transaction: a helper node that sees it and all earlier transactions of its session. */
   const after = new Int32Array(edges.transactions).fill(-1);
   const afterOf = (transaction: number): number => {
     if (after[transaction] === -1) {

@@ -1,8 +1,8 @@
-/** An order of a graph's nodes that goes against no edge, and otherwise keeps to a given rank: of those that may come next, the lowest does. */
+/** Topological sort that always picks the ready node with the lowest rank. */
 
 import type { Graph } from './graph.ts';
 
-/** By node: its place. Nodes on circles, and those after them, have none: -1. */
+/** By node: its position, or -1 if it is on a cycle or reachable from one. */
 export const smoothOrder = ({ nodes, offsets, targets }: Graph, rank: (node: number) => number): Int32Array => {
   const waiting = new Int32Array(nodes);
   for (const target of targets) waiting[target]!++;

@@ -1,18 +1,18 @@
 /**
- * The order of time, and that of each client. Real time has an edge for each pair of which one ended before the other began; here
- * it takes at most three a transaction. Moments form a chain: each stands where an invocation follows completions. Who completed comes
- * before its moment, and a moment before the next one and before the invocations that follow.
+ * Real-time and session edges. Naively, real time needs an edge for every non-overlapping pair; this uses at most three per transaction.
+ * Helper nodes ("moments") form a chain, with one wherever an invocation follows completions. Each completed transaction points to the next
+ * moment, and each moment points to its successor and to the invocations in between.
  */
 
 import { type Edges, PROCESS, REALTIME } from './edges.ts';
 import { OK, type TransactionHistory } from './history.ts';
 
-/** @param isCommitted by transaction; one without an acknowledgement has nothing after it */
+/** @param isCommitted by transaction; an unacknowledged transaction gets no outgoing edges */
 export const addTimeEdges = (edges: Edges, history: TransactionHistory, isCommitted: Uint8Array): void => {
   const { events, client, outcome } = history;
   const lastOfClient = new Int32Array(client.length + 1).fill(-1);
   let moment = -1;
-  /** Completed since the last moment: events from here on. */
+  /** Index of the first event since the last moment. */
   let since = 0;
   let anyCompleted = false;
   for (let at = 0; at < events.length; at++) {

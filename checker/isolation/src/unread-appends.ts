@@ -3,15 +3,15 @@ import { type TransactionHistory, WRITE } from './history.ts';
 import type { ListVersions } from './list-versions.ts';
 
 /**
- * Appends that nobody read. They come after whoever appended last what was read, and after all who read everything. These may be
- * many on both sides, so sets of appends stand between them: the first ones of a key, and the last ones, so that who both read
- * and appended comes before all the others, not before itself.
+ * Appends that nobody read. They follow the writer of the last element read, and every reader of the full list. Both sides can be large, so
+ * the edges pass through helper nodes for the prefixes and suffixes of a key's writers. That way a transaction that both read and appended
+ * precedes all other writers, but not itself.
  */
 export class UnreadAppends {
   private readonly edges: Edges;
-  /** By key: who appended, once each. */
+  /** By key: the distinct transactions with unread appends. */
   readonly writers = new Map<number, number[]>();
-  /** By key: who read everything. */
+  /** By key: the transactions that read the full list. */
   private readonly readers = new Map<number, number[]>();
 
   constructor(edges: Edges, history: TransactionHistory, { isCommitted, place }: ListVersions) {
@@ -28,7 +28,7 @@ export class UnreadAppends {
     }
   }
 
-  /** @param last who appended the last element that was read; -1 if none was */
+  /** @param last the writer of the last element that was read; -1 if no element was read */
   follow(key: number, last: number): void {
     if (last < 0) return;
     for (const writer of this.writers.get(key) ?? []) if (writer !== last) this.edges.add(last, writer, WW);
@@ -49,7 +49,7 @@ export class UnreadAppends {
     const { edges } = this;
     const atOf = new Map(writers.map((writer, at) => [writer, at]));
     const last = writers.length - 1;
-    /** From the writer at a place on to the last one, or back to the first. */
+    /** By index: a node for the writers from that index to the last (`onwards`) or back to the first (`backwards`). */
     const onwards: number[] = [];
     const backwards: number[] = [];
     const join = (sets: number[], at: number, next: number): void => {

@@ -1,4 +1,4 @@
-/** Replays the order that a certificate claims. It shares nothing with the search that found it but the history and the names. */
+/** Replays a certificate's order. Shares only the history and the constants with the search that produced it. */
 
 import type { Certificate } from './certificate.ts';
 import { FAIL, OK, READ, type TransactionHistory, UNKNOWN_READ, type Value, WRITE } from './history.ts';

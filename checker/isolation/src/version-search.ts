@@ -1,31 +1,31 @@
 /**
- * Where the order of versions is not known, a level holds if some order of them breaks none of its rules. First what follows is found out:
- * if one of two writes can't be first, the other is. Then the order in which the level allows the transactions is tried, and
- * only then one choice after the other.
+ * When the version order is unknown, a level holds if some version order satisfies it. The search first propagates constraints: if one of
+ * two writes cannot come first, the other does. Next it tries a topological order of the level's graph. Only then does it branch on
+ * individual pairs.
  */
 
 import { Edges, RW, WW } from './edges.ts';
 import type { Level, Strength } from './levels.ts';
 import { oracleOf } from './oracle.ts';
 
-/** Two transactions that wrote a key, nobody knows in which order. */
+/** Two transactions that wrote the same key in unknown order. */
 export interface OpenPair {
   readonly first: number;
   readonly second: number;
-  /** Who read what the one wrote: they come before the other, if the one does. */
+  /** Readers of `first`'s write. If `first` precedes `second`, so do they. */
   readonly readersOfFirst: readonly number[];
   readonly readersOfSecond: readonly number[];
 }
 
 export interface Decision {
   readonly outcome: 'holds' | 'broken' | 'unknown';
-  /** Of a broken level: what is known, and the order of writes that follows. Of one that holds: an order that breaks nothing. */
+  /** If the level is broken: the known edges and the write order they imply. If it holds: an order that satisfies it. */
   readonly edges: Edges;
 }
 
-/** Larger graphs would take too much memory: a bit for each two nodes. */
+/** Larger graphs would take too much memory, at one bit per pair of nodes. */
 export const NODES_MAX = 8192;
-/** Times that the graph is looked at as a whole. */
+/** Maximum number of passes over the whole graph. */
 const LOOKS_MAX = 200;
 
 export const decideLevel = (
@@ -49,7 +49,7 @@ export const decideLevel = (
       const firstCan = canPrecede(pair.first, pair.second, pair.readersOfFirst);
       const secondCan = canPrecede(pair.second, pair.first, pair.readersOfSecond);
       if (firstCan && secondCan) left.push(pair);
-      // Where neither can be first, the one that most likely was makes the contradiction easy to follow.
+      // If neither can be first, pick the likelier order, which makes the contradiction easier to follow.
       else settle(known, pair, firstCan || !secondCan);
       if (!firstCan && !secondCan) return { outcome: 'broken', edges: known };
     }

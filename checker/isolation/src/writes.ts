@@ -1,4 +1,4 @@
-/** Who wrote a value to a key: a hash table in typed arrays, since there may be millions of writes. */
+/** Maps a key and value to the step that wrote it. A hash table in typed arrays, since there may be millions of writes. */
 
 import { FAIL, HistoryRefused, type TransactionHistory, WRITE } from './history.ts';
 
@@ -10,7 +10,7 @@ export class Writes {
   private readonly mask: number;
   private readonly history: TransactionHistory;
 
-  /** Throws HistoryRefused if a value was written twice to a key: nobody could tell whose write was read. */
+  /** Throws HistoryRefused if a value was written twice to a key, because reads of it would be ambiguous. */
   constructor(history: TransactionHistory) {
     const { size, stepsFrom, stepsTo, stepKind } = history;
     this.history = history;

@@ -1,6 +1,6 @@
 /**
- * The check, spread over worker threads, a key at a time. Limits hold in the middle of a step of the model, too: a worker that has
- * overrun its time is stopped.
+ * Runs the check on worker threads, one key per task. Limits apply even in the middle of a model step: a worker that exceeds its time is
+ * terminated.
  */
 
 import { existsSync } from 'node:fs';
@@ -24,23 +24,23 @@ import { type ModelReference, modelAt, type WorkerTask } from './worker.ts';
 export type { ModelReference } from './worker.ts';
 
 export interface WorkerOptions extends CheckOptions {
-  /** Threads, at least one; as many as there are processors by default. */
+  /** Number of threads, at least one. Defaults to the number of processors. */
   readonly workers?: number;
 }
 
-/** Each key has its turn within this part of the time and the steps; those left undecided share the rest. */
+/** Fraction of the time and step budgets for the first round over all keys. Keys left undecided share the rest. */
 const FIRST_SHARE = 0.5;
 /** How long past the limit a worker may take to notice that time is up. */
 const GRACE_MS = 250;
-/** How long past its turn: it may have to load the program first. */
+/** How long a worker may overrun its turn, since it may have to load the program first. */
 const TURN_GRACE_MS = 3000;
-/** Heap of a worker beside the tables of its searches: the program, and its part of the history. */
+/** Worker heap on top of the search tables, for the program and its part of the history. */
 const HEAP_MB = 256;
 
 /**
- * As `check`, for a model that a worker can import. Where the worker's file is not beside this one (in a bundle), the check
- * runs in this thread instead, and its limits hold between steps only.
- * @throws HistoryError if the history makes no sense; RangeError if a limit makes none; TypeError if there is no model at the reference
+ * Like `check`, for a model that a worker can import. If the worker's file is not next to this one (as in a bundle), the check runs in this
+ * thread instead, and limits apply only between steps.
+ * @throws HistoryError for an invalid history; RangeError for an invalid limit; TypeError if the reference does not name a model
  */
 export const checkInWorkers = async (
   reference: ModelReference,
@@ -80,11 +80,11 @@ export const checkInWorkers = async (
     maxThreads: workers,
     minThreads: 1,
     execArgv: [],
-    // A step of the model that takes memory without end is stopped by the engine.
+    // Lets V8 stop a model step that allocates without bound.
     resourceLimits: { maxOldGenerationSizeMb: HEAP_MB + Math.ceil(memoryBytes / workers / 2 ** 20) },
   });
 
-  /** @param share of the time and the steps that are left */
+  /** @param share fraction of the remaining time and steps */
   const judge = async (part: Partition<unknown, unknown>, share: number): Promise<void> => {
     const timeMs = Math.max(1, (deadline - performance.now()) * share);
     const stepsMax = Math.ceil(stepsLeft * share);
@@ -97,7 +97,7 @@ export const checkInWorkers = async (
     const turnTimer = Number.isFinite(timeMs) ? setTimeout(stopTurn, timeMs + TURN_GRACE_MS) : undefined;
     try {
       let result: PartitionResult = await pool.run(task, { signal: turn.signal });
-      // Several workers may have found one at the same time.
+      // Several workers may have explained a violation at the same time.
       if (result.outcome === 'violation' && toExplain-- <= 0) result = { ...result, violation: null };
       stepsLeft += stepsMax - result.steps;
       results.set(part, result);
@@ -118,7 +118,7 @@ export const checkInWorkers = async (
     }
   };
 
-  /** Each worker takes one undecided key after another, short ones first: they do not wait for the others. */
+  /** Workers take undecided keys one by one, shortest first, so that short histories do not wait for long ones. */
   const runRound = async (share: number): Promise<void> => {
     const isOpen = (part: Partition<unknown, unknown>): boolean => {
       const { outcome, unknown } = results.get(part) ?? { outcome: 'unknown', unknown: null };

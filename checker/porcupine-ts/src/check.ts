@@ -1,4 +1,4 @@
-/** Judges a history: splits it by key, and searches the keys in turns for an order. */
+/** Checks a history: partitions it by key and searches the keys round-robin for a linearization. */
 
 import { explainViolation, type Found } from './explain/violation.ts';
 import { EXPLAIN_MAX, Limits } from './limits.ts';
@@ -23,19 +23,18 @@ import { refuseMisfits } from './validate-operation.ts';
 /** Steps of a key's first turn. Turns grow, so that easy keys do not wait for hard ones. */
 const FIRST_TURN_STEPS = 20_000;
 const TURN_GROWTH = 8;
-/** About what a timeline and the first tables of a search take. */
+/** Approximate memory for a timeline and the initial search tables. */
 const BYTES_PER_OPERATION = 64;
-/** Memory is looked at after so many steps, so that a table can't outgrow the limit unnoticed. */
+/** Steps between memory checks, so that a table can't outgrow the limit unnoticed. */
 const SLICE_STEPS = 10_000;
-/** The first turns of all keys together take this part of the time at most. */
+/** Maximum fraction of the time limit for the first round over all keys. */
 const FIRST_TURNS_SHARE = 0.5;
 const PROGRESS_EVERY_MS = 100;
 
 /**
- * Whether the operations are linearizable under the model. Synchronous: a step of the model that never ends is not
- * interrupted (`checkInWorkers` does that); limits hold between steps.
- * @throws HistoryError if the history makes no sense; RangeError if a limit makes none; TypeError if the model does not do what
- *   it must
+ * Whether the operations are linearizable under the model. Synchronous: limits apply between steps, so a model step that never returns is
+ * not interrupted (use `checkInWorkers` for that).
+ * @throws HistoryError for an invalid history; RangeError for an invalid limit; TypeError if the model breaks its contract
  */
 export const check = <S, I, O>(
   given: GivenModel<S, I, O>,
@@ -46,7 +45,7 @@ export const check = <S, I, O>(
   try {
     return checkUsable(model, operations, options);
   } catch (error) {
-    // An operation that makes no sense to the model explains the error better.
+    // If an operation is invalid for the model, report that instead: it is the more useful error.
     refuseOddOnes(operations);
     refuseMisfits(model, operations);
     throw error;
@@ -81,9 +80,9 @@ const checkUsable = <S, I, O>(
 interface Part<I, O> extends Partition<I, O> {
   result: PartitionResult | null;
   timeline: Timeline<I, O> | null;
-  /** Of a violation. */
+  /** Set only for a violation. */
   found: Found | null;
-  /** Why it can't be decided; null as long as that is open, or the same for all keys. */
+  /** Why this key can't be decided; null if it still might be, or if the cause applies to all keys. */
   cause: UnknownReason['cause'] | null;
   method: string;
   steps: number;
@@ -103,8 +102,8 @@ const partOf = <I, O>({ key, operations }: Partition<I, O>): Part<I, O> => ({
 });
 
 /**
- * Gives the keys their turns until all are decided or a limit is reached. A key that needs more steps than a turn has starts over in the
- * next one: so one search at a time holds its tables.
+ * Searches the keys round-robin until all are decided or a limit is reached. A key that exhausts its turn starts over in the next round, so
+ * only one search holds tables in memory at a time.
  */
 const searchAll = <S, I, O>(
   model: Model<S, I, O>,
@@ -112,7 +111,7 @@ const searchAll = <S, I, O>(
   limits: Limits,
   options: CheckOptions,
 ): void => {
-  // Short keys first: they do not wait for the others.
+  // Shortest histories first, so that they do not wait for long ones.
   let undecided = [...parts].sort((a, b) => a.operations.length - b.operations.length);
   for (let steps = FIRST_TURN_STEPS; undecided.length > 0; steps *= TURN_GROWTH) {
     const isAlone = undecided.length === 1;
@@ -125,7 +124,7 @@ const searchAll = <S, I, O>(
       if (limits.interrupted()) return;
       search(model, part, isAlone ? Number.POSITIVE_INFINITY : steps, limits);
       part.ms += performance.now() - now;
-      // It would have no more time in another turn.
+      // Another turn would not give this key any more time.
       if (part.result === null && limits.isTurnOver && !isFirst) part.cause ??= 'time';
       if (part.result !== null) {
         part.result = { ...part.result, ms: part.ms };
@@ -159,7 +158,7 @@ const search = <S, I, O>(model: Model<S, I, O>, part: Part<I, O>, turnSteps: num
     part.steps = before + search.steps;
     part.method = search.method;
     if (tables + search.memoryBytes > limits.memoryMax) part.cause = 'memory';
-    // What is found beyond the limits does not count.
+    // Discard a result found after a limit was exceeded.
     if (!isAllowed || part.cause !== null) return;
   }
   if (status === 'more') return;
@@ -181,7 +180,7 @@ const search = <S, I, O>(model: Model<S, I, O>, part: Part<I, O>, turnSteps: num
   part.found = { furthestEvent: search.furthestEvent, witness: search.witness?.() ?? null };
 };
 
-/** A loop, as `Array.from` takes ten times as long for a million. */
+/** Uses a loop because `Array.from` is ten times slower on a million elements. */
 const idsOf = (
   order: ArrayLike<number>,
   operations: readonly CheckOperation<unknown, unknown>[],
@@ -229,7 +228,7 @@ export const summary = (
   return { outcome, model, partitions, statistics };
 };
 
-/** @param results of the keys, so far as they are known */
+/** @param results returns the per-key results so far */
 export const progressReporter = (
   partitions: number,
   results: () => readonly Pick<PartitionResult, 'outcome' | 'steps'>[],

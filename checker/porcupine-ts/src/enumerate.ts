@@ -1,4 +1,4 @@
-/** Plain enumeration of all orders: no memory, no cleverness; the judge of small histories and of cores. */
+/** Brute-force enumeration of all orders, without memoization. The reference checker for small histories and cores. */
 
 import type { GivenModel } from './model.ts';
 import type { CheckOperation } from './operation.ts';
@@ -10,14 +10,14 @@ export const ENUMERATION_MAX = 8;
 export interface Enumeration<S> {
   /** Unknown if it was interrupted before it had found an order. */
   readonly outcome: Outcome;
-  /** The longest legal beginnings of an order, as ids, each with the state it leads to. At most 64 of them. */
+  /** The longest legal prefixes (at most 64), as ids, each with its resulting state. */
   readonly longest: readonly { readonly ids: readonly number[]; readonly state: S }[];
 }
 
 const LONGEST_MAX = 64;
 
 /**
- * @param interrupted asked before each step; true: stop
+ * @param interrupted called before each step; return true to stop
  * @throws RangeError for more than `ENUMERATION_MAX` operations
  */
 export const enumerate = <S, I, O>(

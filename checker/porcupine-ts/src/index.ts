@@ -1,4 +1,4 @@
-/** All that a program needs to judge its own histories: check, verify, the built-in models, and the types of a model. */
+/** The public API: check, verify, the built-in models, and the types for writing a model. */
 
 export { check } from './check.ts';
 export { checkInWorkers, type ModelReference, type WorkerOptions } from './check-in-workers.ts';

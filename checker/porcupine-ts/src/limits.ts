@@ -1,29 +1,29 @@
-/** Watches the limits of a check, and how long a turn of one key may last. */
+/** Enforces the limits of a check and the length of each key's turn. */
 
 import type { CheckOptions, UnknownReason } from './outcome.ts';
 
 export const DEFAULT_MEMORY_BYTES = 2 ** 30;
-/** Violations that are explained by default. */
+/** Default number of violations to explain. */
 export const EXPLAIN_MAX = 10;
 const EXPLAIN_SHARE = 1 / 5;
-/** The clock is looked at so seldom at most, and more often where the time between two looks is longer than that. */
+/** Maximum polls between clock reads. The clock is read on every poll if reads are more than CLOCK_EVERY_MS apart. */
 const CLOCK_EVERY_POLLS = 64;
 const CLOCK_EVERY_MS = 2;
 
 export class Limits {
   exceeded: UnknownReason['cause'] | null = null;
-  /** The turn of one key is over. */
+  /** Whether the current key's turn has ended. */
   isTurnOver = false;
-  /** Called whenever the clock is looked at: in the middle of a search, too. */
+  /** Called on every clock read, including during a search. */
   onLook: (() => void) | null = null;
   readonly memoryMax: number;
   /** When time is up: infinite if there is no limit. */
   deadline: number;
-  /** Once a violation has been found. */
+  /** The earlier deadline that applies once a violation has been found. */
   private readonly deadlineToExplain: number;
   private readonly signal: AbortSignal | null;
   private turnEnds = Number.POSITIVE_INFINITY;
-  /** Polls until the clock is looked at, and how many they were last time. */
+  /** Polls left until the next clock read, and the current interval between reads. */
   private untilClock = 1;
   private pollsPerLook = 1;
   private lastLook: number;
@@ -40,14 +40,14 @@ export class Limits {
     this.lastLook = started;
   }
 
-  /** Counts steps. False if there were more than are allowed: then what they led to does not count. */
+  /** Counts steps. Returns false if they exceeded the budget; the caller must then discard their result. */
   spend(steps: number): boolean {
     this.stepsLeft -= steps;
     if (this.stepsLeft <= 0) this.exceeded ??= 'steps';
     return this.stepsLeft >= 0;
   }
 
-  /** From now on the searches leave some of the time for that. */
+  /** Moves the search deadline earlier to reserve time for explanations. */
   keepTimeToExplain(): void {
     this.deadline = this.deadlineToExplain;
   }
@@ -58,12 +58,12 @@ export class Limits {
     this.untilClock = 1;
   }
 
-  /** As they were when last looked at. */
+  /** As of the last poll; does not read the clock. */
   get isOver(): boolean {
     return this.exceeded !== null || this.isTurnOver;
   }
 
-  /** Whether to stop, for searches that ask all the time: the clock is looked at now and then. */
+  /** Whether to stop. Cheap enough for hot loops, because it reads the clock only occasionally. */
   readonly interrupted = (): boolean => {
     if (this.signal?.aborted) this.exceeded ??= 'aborted';
     else if (--this.untilClock === 0) this.look();

@@ -1,4 +1,4 @@
-/** Twice as long, with the same beginning. */
+/** A copy with twice the length. */
 export const grown = (words: Int32Array): Int32Array => {
   const larger = new Int32Array(words.length * 2);
   larger.set(words);

@@ -11,14 +11,14 @@ import type { Timeline } from './timeline.ts';
 /** Data as JSON has it: what inputs, outputs and values of the built-in models are made of. */
 export type Value = null | boolean | number | string | readonly Value[] | { readonly [name: string]: Value };
 
-/** On a model whose functions are known to be sound, or are watched (`usable-model.ts`). */
+/** Marks a model whose functions are trusted or already wrapped in runtime checks (`usable-model.ts`). */
 export const VETTED: unique symbol = Symbol('vetted');
 
 export interface Model<State, Input, Output> {
   readonly name: string;
   readonly [VETTED]?: true;
 
-  /** The state before any operation. Never undefined. If it is null or a boolean, so may other states be. */
+  /** The initial state, never undefined. Later states may be null only if this is null, and false only if this is a boolean. */
   init(): State;
 
   /**
@@ -31,45 +31,44 @@ export interface Model<State, Input, Output> {
   key(state: State): string | number;
 
   /**
-   * For the verifier, where states are large and `step` would copy them: starts from a new state, which the returned
-   * function changes in place. It says of one operation after another whether it is allowed, and is not called again
-   * once one is not.
+   * Speeds up the verifier when states are large and `step` would copy them. Returns a function that applies operations in place to a fresh
+   * state and reports whether each is allowed. It is not called again after it returns false.
    */
   replay?(): (input: Input, output: Output | undefined) => boolean;
 
   /**
-   * Why an operation makes no sense to the model, and what was expected, in words; undefined if it does. A check
-   * refuses a history with such an operation, for its verdict would mean nothing.
+   * A message saying why an operation is invalid for the model and what was expected; undefined if it is valid. A check rejects a history
+   * with an invalid operation, because its verdict would be meaningless.
    */
   misfit?(input: unknown, output: unknown): string | undefined;
 
-  /** Splits a history into parts that are linearizable or not independently of each other (Herlihy and Wing, locality). */
+  /** Splits a history into parts that can be checked independently (Herlihy and Wing's locality). */
   partition?(operations: readonly CheckOperation<Input, Output>[]): readonly Partition<Input, Output>[];
 
   /**
-   * True if an operation with this output changes no state in which it is allowed: a read, a compare-and-set that did
-   * not match. The checker then needs to try it at one place only. When in doubt, false.
+   * True if an operation with this output never changes the state, such as a read or a failed compare-and-set. The checker then needs to
+   * try it at only one position. When in doubt, return false.
    */
   observes?(input: Input, output: Output | undefined): boolean;
 
   /**
-   * Operations with the same effect are interchangeable in every state: two writes of 5. Undefined: like no other. Only
-   * the one that returns first is tried.
+   * Names an operation's effect. Operations with the same effect, such as two writes of 5, are interchangeable in every state, so only the
+   * one that returns first is tried. Return undefined if the operation is not interchangeable with any other.
    */
   effect?(input: Input, output: Output | undefined): string | undefined;
 
   /**
-   * For explanations: what the writer may have given the reader (a value, as text), or undefined if nothing. A core that
-   * shows a read shows one writer of each thing it was given, too, if the history has one.
+   * For explanations: the value, as text, that the reader may have got from the writer; undefined if there is none. A core that shows a
+   * read also shows one writer for each value read, if the history has one.
    */
   provides?(writer: Operand<Input, Output>, reader: Operand<Input, Output>): string | undefined;
 
   /**
-   * For explanations: a part of the history that no order explains either, and that fewer operations show: those on
-   * some elements, keys or values. Null if none is found.
-   * @param operations in order of call
-   * @param stuck position of one that no order gets past
-   * @param blamed some that have no order, whatever the others did; null if none are known
+   * For explanations: a smaller projection of the history, onto some elements, keys or values, that is still not linearizable. Null if none
+   * is found.
+   * @param operations in call order
+   * @param stuck index of an operation that no order gets past
+   * @param blamed operations that no order explains, whatever the others did; null if unknown
    */
   focus?(
     operations: readonly CheckOperation<Input, Output>[],
@@ -79,51 +78,45 @@ export interface Model<State, Input, Output> {
   ): Focus<Input, Output> | null;
 
   /**
-   * For explanations of long histories: states, the initial one among them, such that whatever the state is before these
-   * operations, one of these allows all that it allows. Undefined where that can't be told.
+   * For explanations of long histories: representative start states for these operations, including the initial state. For any actual start
+   * state, one of them must allow everything that state allows. Undefined if no such list is known.
    */
   cutStates?(operations: readonly CheckOperation<Input, Output>[]): readonly State[] | undefined;
 
-  /**
-   * For explanations, too: the state after an operation with this answer, where it is the same whatever it was before. Undefined
-   * where it is not.
-   */
+  /** For explanations: the state after an operation with this output, if it is independent of the previous state; otherwise undefined. */
   stateAfter?(input: Input, output: Output | undefined): State | undefined;
 
-  /** A specialised search for histories of some shape, or null where the general one has to do. */
+  /** A specialised search for histories of a particular shape, or null to use the general search. */
   specialised?(timeline: Timeline<Input, Output>, relaxation?: Relaxation<State>): Search | null;
 
-  /**
-   * The specialised search refuses operations that make no sense by itself, so that a check need not look at each
-   * before.
-   */
+  /** Set if the specialised search rejects invalid operations itself, so that the check can skip validating them first. */
   readonly searchRefusesMisfits?: true;
 
-  /** For people: `read → 3`. */
+  /** Formats an operation for display: `read → 3`. */
   describe?(input: Input, output: Output | undefined): string;
 
-  /** For people: `5`. */
+  /** Formats a state for display: `5`. */
   describeState?(state: State): string;
 }
 
-/** A model that compares states in place of naming each by a key. */
+/** A model that compares states with `equal` instead of `key`. */
 export interface ModelByEquality<State, Input, Output> extends Omit<Model<State, Input, Output>, 'key'> {
   readonly key?: undefined;
 
   /** Whether two states are the same: whether they allow the same futures. */
   equal(a: State, b: State): boolean;
 
-  /** The same for equal states; without it each state is compared with all that there were. */
+  /** Must be the same for equal states. Without it, each state is compared with every state seen so far. */
   hash?(state: State): string | number;
 }
 
-/** As it may be given to a check. */
+/** Either form of model that a check accepts. */
 export type GivenModel<State, Input, Output> = Model<State, Input, Output> | ModelByEquality<State, Input, Output>;
 
 export interface Focus<Input, Output> {
-  /** Some of the operations, with answers that say less: an order that explains the given ones explains these. */
+  /** A subset of the operations, with weakened outputs. Any order that explains the originals also explains these. */
   readonly operations: readonly CheckOperation<Input, Output>[];
-  /** What their answers are about: `whether it has 3`. Null if they say as much as before. */
+  /** The part of the outputs that was kept, such as `whether it has 3`. Null if the outputs were not weakened. */
   readonly about: string | null;
 }
 
@@ -156,8 +149,8 @@ export const partitionBy =
   };
 
 /**
- * Partitions by keys of which an input may have several: those that occur in one input belong together, and so on
- * transitively. An input without keys says nothing and goes with the empty key.
+ * Partitions inputs that may have several keys. Keys that occur in the same input share a partition, transitively. An input without keys
+ * constrains nothing and is assigned to the empty key.
  */
 export const partitionByConnected =
   <Input, Output>(keysOf: (input: Input) => readonly string[]) =>

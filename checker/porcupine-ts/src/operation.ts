@@ -1,4 +1,4 @@
-/** What is checked: operations with a call and a return on one clock, or the events they are made of. */
+/** The checker's input: operations with call and return times from one clock, or the equivalent events. */
 
 export interface CheckOperation<Input, Output> {
   /** Names the operation in results; unique within a history. */
@@ -6,7 +6,7 @@ export interface CheckOperation<Input, Output> {
   /** The client. Searches do not use it; explanations do. */
   readonly process: number;
   readonly input: Input;
-  /** What was answered; undefined if unknown. */
+  /** Undefined if unknown. */
   readonly output: Output | undefined;
   /** Any unit, one clock. A call at the same instant as a return comes before it: operations that touch are concurrent. */
   readonly call: number;
@@ -19,10 +19,10 @@ export type CheckEvent<Input, Output> =
   | { readonly type: 'call'; readonly id: number; readonly process: number; readonly input: Input }
   | { readonly type: 'return'; readonly id: number; readonly output: Output | undefined };
 
-/** A history that makes no sense; the message says which operation and why. */
+/** An invalid history; the message names the operation and the reason. */
 export class HistoryError extends Error {
   override readonly name = 'HistoryError';
-  /** The id of the operation that is to blame; null where it is no single one, or not known. */
+  /** The id of the offending operation; null if it is unknown or no single operation is at fault. */
   readonly operation: number | null;
 
   constructor(message: string, operation: number | null = null) {
@@ -82,7 +82,7 @@ const wrongTime = ({ id, call, return: end }: CheckOperation<unknown, unknown>):
     : `operation ${id}: its return time is ${end}; write null for an operation that never returned`;
 };
 
-/** @throws HistoryError unless it is a list of operations */
+/** @throws HistoryError unless `operations` is an array of objects */
 export const refuseOddOnes = (operations: readonly unknown[]): void => {
   if (!Array.isArray(operations)) throw new HistoryError(`the operations are ${operations}; expected a list`);
   for (let at = 0; at < operations.length; at++)

@@ -1,9 +1,9 @@
-/** What a check gives back. */
+/** The results and options of a check. */
 
 export type Outcome = 'pass' | 'violation' | 'unknown';
 
 export interface CheckResult {
-  /** violation if any part is one; else unknown if any part is undecided. */
+  /** 'violation' if any partition has a violation; otherwise 'unknown' if any is undecided. */
   readonly outcome: Outcome;
   readonly model: string;
   readonly partitions: readonly PartitionResult[];
@@ -14,14 +14,14 @@ export interface PartitionResult {
   /** The key its operations share; empty where the model does not partition. */
   readonly key: string;
   readonly outcome: Outcome;
-  /** Which search decided, or was at work when it was stopped. */
+  /** The search that decided the partition, or was running when the check stopped. */
   readonly method: string;
   readonly operations: number;
-  /** Of a pass: ids in an order that explains the history, open operations that took effect included. */
+  /** For a pass: ids in an order that explains the history, including open operations that took effect. */
   readonly linearization: readonly number[] | null;
-  /** Of a violation; null in a partition that was not explained (see `explainMax`). */
+  /** Set for a violation, unless the partition was not explained (see `explainMax`). */
   readonly violation: Violation | null;
-  /** Of an unknown. */
+  /** Set if the outcome is 'unknown'. */
   readonly unknown: UnknownReason | null;
   /** Largest number of operations open at once. */
   readonly concurrencyMax: number;
@@ -32,47 +32,47 @@ export interface PartitionResult {
 
 export interface Violation {
   /**
-   * Ids, in order of call: a few operations that no order explains, whatever the others did. Each value that they found
-   * is shown with an operation that may have written it.
+   * Ids, in call order, of a few operations that no order explains, whatever the others did. Also includes a possible writer for each value
+   * they read.
    */
   readonly core: readonly number[];
   /** The independent method that also rejects the core; null if it ran out of time. */
   readonly confirmedBy: 'enumeration' | 'textbook search' | null;
   /**
-   * The part of the answers that the core rests on, where that is enough: `whether it has 3`. The rest of the answers
-   * is ignored, in `longest`, too.
+   * Set if the core depends on only part of the outputs, such as `whether it has 3`. The rest of each output is ignored, including in
+   * `longest`.
    */
   readonly about: string | null;
   /**
-   * Where the core begins with an operation whose answer tells the state: that operation, and the state after it. From
-   * there the others have no order, and `longest` are orders of these others.
+   * Set if the core begins with an operation whose output determines the state: that operation and the state after it. The remaining
+   * operations have no valid order from that state, and `longest` covers only them.
    */
   readonly startsFrom: { readonly operation: number; readonly state: string } | null;
-  /** True if none of its operations can be left out, but for writers that are only shown with it. */
+  /** True if no operation can be dropped from the core, apart from writers added for context. */
   readonly minimal: boolean;
   /** The operation whose return no order of the whole partition gets past. */
   readonly stuckAt: number;
-  /** The longest legal beginnings of an order of the core. */
+  /** The longest legal prefixes of an order of the core. */
   readonly longest: readonly LegalPrefix[];
 }
 
 export interface LegalPrefix {
   readonly ids: readonly number[];
-  /** The state it leads to, described. */
+  /** A description of the resulting state. */
   readonly state: string;
-  /** Each operation of the core that could come next by time, and why it can't. */
+  /** Each core operation that real time allows next, and why the model rejects it. */
   readonly blocked: readonly { readonly id: number; readonly why: string }[];
 }
 
 export interface UnknownReason {
   readonly cause: 'time' | 'memory' | 'steps' | 'aborted' | 'not reached';
-  /** One sentence: which limit was reached, and what made it hard. */
+  /** One sentence: which limit was reached, and why the partition was hard. */
   readonly text: string;
-  /** The second half of it. */
+  /** The second half of `text`. */
   readonly hardship: string;
-  /** Ids of the operations open at the widest moment. */
+  /** Ids of the operations open at peak concurrency. */
   readonly widest: readonly number[];
-  /** Ids of operations that never returned, or whose output is unknown: mostly these make it hard. At most 100. */
+  /** Ids of up to 100 operations that never returned or have an unknown output, the usual cause of a hard search. */
   readonly open: readonly number[];
 }
 
@@ -88,13 +88,13 @@ export interface CheckStatistics {
 export interface CheckLimits {
   /** Wall time for the whole check, explanations included; milliseconds. */
   readonly timeMs?: number;
-  /** For the tables of the searches together. */
+  /** Total memory for all search tables. */
   readonly memoryBytes?: number;
   /** Configurations visited, over all partitions. */
   readonly stepsMax?: number;
 }
 
-/** @throws RangeError for a limit that would limit nothing: NaN, or less than zero */
+/** @throws RangeError if a limit is negative or not a number */
 export const validateLimits = (options: CheckOptions): void => {
   const { timeMs, memoryBytes, stepsMax, explainMax, explainMs } = options;
   validateLimit('timeMs', timeMs);
@@ -120,10 +120,7 @@ export interface CheckOptions extends CheckLimits {
   readonly stopAtViolation?: boolean;
   /** How many violations are given a core; 10 by default. */
   readonly explainMax?: number;
-  /**
-   * Time reserved for explanations once a violation has been found, out of `timeMs`. A fifth by default, if any is
-   * explained.
-   */
+  /** The part of `timeMs` reserved for explanations once a violation has been found. Defaults to a fifth, unless `explainMax` is 0. */
   readonly explainMs?: number;
 }
 

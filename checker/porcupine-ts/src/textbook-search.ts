@@ -1,8 +1,8 @@
 /**
- * The textbook search, kept faithful: Wing and Gong's algorithm with Lowe's memoization, as Porcupine has it. A doubly
- * linked list of calls and returns, from which an operation is lifted when it is linearized and put back on backtracking;
- * a bit set over the whole history; a cache of (bit set, state). It is the twin that the fast searches are compared
- * with, the second opinion on violations, and the peer in the benchmark. It deliberately shares no code with them.
+ * The unmodified textbook search: Wing and Gong's algorithm with Lowe's memoization, as in Porcupine. It uses a doubly linked list of calls
+ * and returns (an operation is lifted out when linearized and put back on backtracking), a bit set over the whole history, and a cache of
+ * (bit set, state). It serves as the reference for testing the fast searches, as a second opinion on violations, and as the benchmark
+ * baseline. It deliberately shares no code with the fast searches.
  */
 
 import type { GivenModel } from './model.ts';
@@ -13,7 +13,7 @@ type Cache = Map<number, { readonly linearized: Int32Array; readonly key: string
 
 interface Entry {
   readonly index: number;
-  /** Where it stands in time, among all calls and returns. */
+  /** Index among all calls and returns, in time order. */
   readonly position: number;
   /** The entry of the operation's return; null in the return itself. */
   match: Entry | null;
@@ -23,11 +23,11 @@ interface Entry {
 
 export interface TextbookResult {
   readonly outcome: 'pass' | 'violation' | 'unknown';
-  /** Ids in order, of a pass. */
+  /** For a pass: the ids in order. */
   readonly linearization: readonly number[] | null;
   /** Ids of the longest order that was tried. */
   readonly longest: readonly number[];
-  /** Of a violation: the id of the operation whose return no order gets past. */
+  /** For a violation: the id of the operation whose return no order gets past. */
   readonly stuckAt: number | null;
   readonly steps: number;
 }
@@ -35,13 +35,13 @@ export interface TextbookResult {
 export interface TextbookLimits {
   readonly timeMs?: number;
   readonly stepsMax?: number;
-  /** For the cache: each step remembers a bit of each operation. */
+  /** Limits the cache, which stores one bit per operation per step. */
   readonly memoryBytes?: number;
 }
 
 const BYTES_PER_STEP = 150;
 
-/** The clock is looked at after so many steps, or after each where they take longer than this. */
+/** Maximum steps between clock reads. The clock is read on every step if reads are more than LOOK_MS apart. */
 const STEPS_PER_LOOK = 256;
 const LOOK_MS = 2;
 
@@ -108,7 +108,7 @@ export const textbookSearch = <S, I, O>(
   return { outcome: 'pass', linearization: ids, longest: ids, stuckAt: null, steps };
 };
 
-/** @returns whether the time is up, asked before each step */
+/** @returns a function, called before each step, that reports whether time is up */
 const clock = (timeMs: number | undefined): (() => boolean) => {
   if (timeMs === undefined) return () => false;
   let last = performance.now();

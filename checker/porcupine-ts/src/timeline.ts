@@ -3,14 +3,14 @@
 import type { CheckOperation } from './operation.ts';
 
 export interface Timeline<Input, Output> {
-  /** In order of call; searches speak of operations by their position here. */
+  /** In call order; searches identify operations by their index here. */
   readonly operations: readonly CheckOperation<Input, Output>[];
   /** The events in order: i is the call of operation i, ~i its return. Open operations have a call only. */
   readonly events: Int32Array;
   /** The slot of each operation: no two operations that are open at once share one. */
   readonly slots: Int32Array;
   readonly slotCount: number;
-  /** Slots of operations that return lie below this, those of operations that never return above. */
+  /** Operations that return use the slots below this; operations that never return use the rest. */
   readonly returningSlots: number;
   /** Position in `events` of each operation's return; `events.length` for those that never returned. */
   readonly returns: Int32Array;
@@ -78,7 +78,7 @@ export const layOut = <Input, Output>(given: readonly CheckOperation<Input, Outp
   };
 };
 
-/** A binary heap of operations that were called and will return: first the one that returns first, of equal ones the one called first. */
+/** A binary heap of open operations that will return, ordered by return time and then by call order. */
 class OpenReturns {
   /** When the first of them returns. */
   due = Number.POSITIVE_INFINITY;
@@ -104,7 +104,7 @@ class OpenReturns {
     this.due = this.operations[heap[0]!]!.return!;
   }
 
-  /** There must be one. */
+  /** The heap must not be empty. */
   takeFirst(): number {
     const { heap } = this;
     const first = heap[0]!;

@@ -27,7 +27,6 @@ const memorySize = (bytes: number): string => {
 
 const OPEN_SHOWN_MAX = 100;
 
-/** The result of a partition that no search came to decide. */
 export const undecidedPart = <I, O>(
   { key, operations }: Partition<I, O>,
   cause: UnknownReason['cause'],

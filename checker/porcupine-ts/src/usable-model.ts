@@ -1,14 +1,14 @@
 /**
- * Guards against mistakes in a user's model. Not everybody checks types, and some mistakes would make every history
- * pass: a step that answers null, false or [false, state] where it should answer undefined, or a promise. So the
- * functions of such a model are wrapped, and wrong answers throw.
+ * Guards against mistakes in a user's model. Not everyone checks types, and some mistakes would make every history pass: a step that
+ * returns a promise, or returns null, false or [false, state] instead of undefined. The model's functions are therefore wrapped to throw on
+ * invalid return values.
  */
 
 import { type GivenModel, type Model, type ModelByEquality, type Partition, VETTED } from './model.ts';
 
 /**
- * @returns the model with a key if it has none, and with functions that throw on wrong answers
- * @throws TypeError if a function is missing, or `init` answers no state
+ * @returns the model, with `key` added if missing and with functions that throw on invalid return values
+ * @throws TypeError if a function is missing, or `init` does not return a state
  */
 export const usableModel = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O> => {
   if (typeof model !== 'object' || model === null)
@@ -42,8 +42,8 @@ const initialOf = <S, I, O>(model: GivenModel<S, I, O>): S => {
 };
 
 /**
- * Each answer is compared with null and false. Promises and pairs are looked for in the first answer only: a step
- * answers them always or never.
+ * Checks every result for null and false. Checks only the first result for promises and pairs, since a step returns those either always or
+ * never.
  */
 const watchedStep = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O>['step'] => {
   let isFirst = true;
@@ -97,7 +97,7 @@ const keyByEquality = <S, I, O>(model: ModelByEquality<S, I, O>): Model<S, I, O>
   };
 };
 
-/** Each operation must be in one part, once. They are compared by id, for a partition may simplify operations. */
+/** Each operation must appear exactly once across the parts. Compares ids, because `partition` may simplify operations. */
 const watchedPartition =
   <S, I, O>(model: GivenModel<S, I, O>, split: NonNullable<Model<S, I, O>['partition']>): typeof split =>
   (operations) => {

@@ -7,7 +7,7 @@ import type { Model } from './model.ts';
 import { type CheckOperation, HistoryError } from './operation.ts';
 import { isPlain, JSON_VALUES, oddityOf } from './value.ts';
 
-/** What a field of an input, or an output, may be. */
+/** The allowed type of an input field or an output. */
 export interface Kind {
   accepts(value: unknown): boolean;
   readonly expected: string;
@@ -31,13 +31,13 @@ export const orNull = ({ accepts, expected }: Kind): Kind => ({
   expected: `${expected}, or null`,
 });
 
-/** The fields of an input, and the output; one that is not named may be anything. */
+/** The types of an operation's input fields and output. Anything unlisted is unchecked. */
 export interface Fields {
   readonly input?: { readonly [name: string]: Kind };
   readonly output?: Kind;
 }
 
-/** The `misfit` of a model, from the operations it knows, by their `f`. */
+/** Builds a model's `misfit` from a table of its operations, keyed by `f`. */
 export const misfitOf = (
   known: Readonly<Record<string, Fields>>,
 ): ((input: unknown, output: unknown) => string | undefined) => {
@@ -58,7 +58,7 @@ export const misfitOf = (
   };
 };
 
-/** @param output an unknown one, undefined, always fits */
+/** @param output undefined (unknown) is always accepted */
 export const misfitOutput = (kind: Kind, output: unknown): string | undefined =>
   output === undefined || kind.accepts(output)
     ? undefined
@@ -80,7 +80,7 @@ export const told = (value: unknown): string => {
   return text.length > TOLD_MAX ? `${text.slice(0, TOLD_MAX)}…` : text;
 };
 
-/** @throws HistoryError for the first operation that makes no sense to the model */
+/** @throws HistoryError for the first operation that is invalid for the model */
 export const refuseMisfits = <S, I, O>(model: Model<S, I, O>, operations: readonly CheckOperation<I, O>[]): void => {
   if (model.misfit === undefined) return;
   for (let at = 0; at < operations.length; at++) {
@@ -91,7 +91,7 @@ export const refuseMisfits = <S, I, O>(model: Model<S, I, O>, operations: readon
   }
 };
 
-/** For a step that gets an operation it does not know. `check` then finds out which one it is. */
+/** Called by a step that receives an unknown operation. `check` catches the error and identifies the operation. */
 export const refuseInput = (input: { readonly f: unknown } | undefined): never => {
   throw new HistoryError(`no operation of the model is called ${told(input?.f)}`);
 };

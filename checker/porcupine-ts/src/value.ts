@@ -1,21 +1,18 @@
-/** Values of the built-in models, as identities and as text. */
+/** Equality, interning and formatting for the values of the built-in models. */
 
 import type { Value } from './model.ts';
 import { HistoryError } from './operation.ts';
 
-/** Deeper than this, values are refused: it may be that they have no end. */
+/** Values nested deeper than this are rejected, since they may be cyclic. */
 const DEPTH_MAX = 1000;
 
-/** An object that has nothing but its own properties; of whatever realm. */
+/** Whether this is a plain object, from any realm. */
 export const isPlain = (value: object): boolean => {
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 };
 
-/**
- * Why something is not JSON data, in words; null if it is. Other values have no JSON text, or share one, so they could
- * not be told apart.
- */
+/** Describes why a value is not JSON data; null if it is. Non-JSON values have no unique JSON text, so they could not be compared. */
 export const oddityOf = (value: unknown, depth = 0): string | null => {
   switch (typeof value) {
     case 'string':
@@ -50,8 +47,8 @@ const oddityIn = (values: readonly unknown[], depth: number): string | null => {
 export const isValue = (value: unknown): value is Value => oddityOf(value) === null;
 
 /**
- * Text that is equal for equal values, and for no others; the order of an object's names does not matter.
- * @throws HistoryError if it is not JSON data
+ * A string that is the same for two values exactly when they are equal, ignoring the order of object keys.
+ * @throws HistoryError if the value is not JSON data
  */
 export const canonical = (value: Value): string => textOf(value, 0);
 
@@ -81,13 +78,13 @@ export const sameValue = (a: Value, b: Value): boolean =>
   a === b ||
   (typeof a === 'object' && typeof b === 'object' && a !== null && b !== null && canonical(a) === canonical(b));
 
-/** Whether the text has this piece at that place: as startsWith, which the engine does letter by letter, twenty times slower. */
+/** Equivalent to `text.startsWith(piece, place)`, which compares character by character and is twenty times slower. */
 export const isAt = (text: string, piece: string, place: number): boolean =>
   text.slice(place, place + piece.length) === piece;
 
 const SHOWN_MAX = 120;
 
-/** For people: `nil` for null, and no more of a long value than its beginning. */
+/** Formats a value for display: null becomes `nil`, and long values are truncated. */
 export const show = (value: Value | undefined): string => {
   if (value === undefined) return '?';
   if (value === null) return 'nil';

@@ -11,7 +11,7 @@ export interface ModelReference {
   readonly module: string;
   /** Name of an export: the model, or a function that makes it. */
   readonly export: string;
-  /** For a function that makes it. */
+  /** Arguments for the export, if it is a function. */
   readonly arguments?: readonly unknown[];
 }
 

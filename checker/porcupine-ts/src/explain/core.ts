@@ -1,11 +1,11 @@
 /**
- * From a history that no order explains to a core: a few operations that no order explains, whatever the others did.
+ * Shrinks a non-linearizable history to a core: a few operations that no order explains, whatever the others did.
  *
- * To leave an operation out is to make it optional: it may take effect in its time, with the answer that it gave, or not at all.
- * So leaving out only ever allows more, a missing write can't make up a violation, and what remains proves that the whole is one.
+ * Dropping an operation makes it optional: it may take effect within its interval, with its recorded output, or not at all. Dropping
+ * therefore only allows more orders. A dropped write cannot create a false violation, and the core proves the whole history invalid.
  *
- * The proof needs no writers of what its reads found, for the writers may take effect in their time. A reader of it does: so each
- * value that an operation of the core found is shown with one operation that may have written it.
+ * The proof does not need the writers of the values that the core reads, since optional writes can still take effect. A person reading it
+ * does need them, so each value read in the core is shown with one operation that may have written it.
  */
 
 import type { Model } from '../model.ts';
@@ -13,38 +13,38 @@ import type { CheckOperation } from '../operation.ts';
 import { minimalWitness } from '../search/quick-xplain.ts';
 import { lastOperations, type Operations, type Scope, searchScope } from '../search/relaxed.ts';
 
-/** Where a core begins that needs nothing from before: with an operation whose answer tells the state. */
+/** The start of a core that is independent of earlier history: an operation whose output determines the state. */
 export interface KnownStart<S, I, O> {
   readonly operation: CheckOperation<I, O>;
   readonly state: S;
 }
 
 export interface Core<S, I, O> {
-  /** In order of call, without the operation that it starts from. */
+  /** In call order, excluding the `start` operation. */
   readonly operations: Operations<I, O>;
   readonly start: KnownStart<S, I, O> | null;
-  /** False if time or memory ran out before it was certain that none can be left out, writers aside. */
+  /** False if time or memory ran out before the core was proven minimal (not counting the added writers). */
   readonly minimal: boolean;
 }
 
-/** The core is looked for among the last operations: ever more of them, up to all. */
+/** The core is sought in a window of the last operations, which grows until it covers the whole history. */
 const FIRST_WINDOW = 24;
 const WINDOW_GROWTH = 4;
 const KNOWN_STATE_GROWTH = 1.2;
-/** To find out whether these alone are a violation. */
+/** Step budget for deciding whether a window alone is a violation. */
 const WINDOW_STEPS = 10_000;
-/** In longer histories those who are known to be to blame are taken as they are: each question about them would take too long. */
+/** In longer histories, known suspects are not minimized, because each test would take too long. */
 const LONG = 2000;
-/** A larger core is looked for again, from the other end. */
+/** If the core is larger than this, minimization is retried from the other end. */
 const SMALL = 6;
-/** So many times it is made small again beside the writers that are shown with it. */
+/** Maximum number of times the core is minimized again after its writers are added. */
 const ROUNDS_MAX = 3;
-/** So many writers are shown at most. */
+/** Maximum number of writers shown. */
 const WRITERS_MAX = 24;
 
 /**
- * @param operations a history, or its beginning, that is known to be a violation, in order of call
- * @param suspects some of them that are a violation whatever the others did; null if none are known
+ * @param operations a history or prefix that is known to be a violation, in call order
+ * @param suspects a subset that is a violation whatever the others did; null if unknown
  * @param isOver whether time has run out
  */
 export const findCore = <S, I, O>(
@@ -64,13 +64,13 @@ export const findCore = <S, I, O>(
     const bound = scope.bound.filter((one) => members.has(one));
     const optional = [...scope.optional, ...scope.bound.filter((one) => !members.has(one))];
     const status = searchScope(model, { ...scope, bound, optional }, isOver);
-    // Out of time counts as legal: nothing more is left out.
+    // Treat a timeout as linearizable, so that nothing more is dropped.
     hasGivenUp = status === 'more';
     return status === 'violation';
   };
   const smallest = (list: Operations<I, O>): Operations<I, O> =>
     minimalWitness(list, isViolation, () => hasGivenUp || isOver());
-  // What comes late in the list is dropped first.
+  // Operations late in the list are dropped first.
   let core = smallest([...scope.bound].reverse());
   if (core.length > SMALL) {
     const other = smallest(scope.bound);
@@ -89,13 +89,13 @@ export const findCore = <S, I, O>(
   const minimal = !hasGivenUp && !isOver();
   if (start === null || model.key(start.state) !== model.key(model.init()))
     return { operations: shown, start, minimal };
-  // That the state was the initial one again belongs to the core, unless the rest of it is a violation even so.
+  // Include the operation that observed the initial state, unless the core is a violation without it.
   const isNeeded = searchScope(model, within(model, operations, shown).scope, isOver, WINDOW_STEPS) !== 'violation';
   return { operations: isNeeded ? [start.operation, ...shown] : shown, start: null, minimal };
 };
 
 interface Choice<S, I, O> {
-  /** The core is chosen from those that are bound. */
+  /** The core is a subset of `scope.bound`. */
   readonly scope: Scope<S, I, O>;
   readonly start: KnownStart<S, I, O> | null;
 }
@@ -110,7 +110,7 @@ const within = <S, I, O>(
   return { scope: { bound, optional, states: [model.init()], unlimited: false }, start: null };
 };
 
-/** The fewest of the last operations that are a violation whatever went before; all if there are none. */
+/** The shortest suffix found to be a violation whatever came before it; otherwise the whole history. */
 const narrowest = <S, I, O>(
   model: Model<S, I, O>,
   operations: Operations<I, O>,
@@ -131,8 +131,8 @@ const narrowest = <S, I, O>(
 };
 
 /**
- * What was called after an operation whose answer tells the state. In an order of the whole, all of it comes after that operation;
- * what was open with it may come after it, or may have come before.
+ * The operations called after the return of an operation whose output determines the state. They follow that operation in every
+ * linearization. Operations concurrent with it may fall on either side, so they are optional.
  */
 const afterKnownState = <S, I, O>(
   model: Model<S, I, O>,
@@ -154,7 +154,7 @@ const afterKnownState = <S, I, O>(
   return null;
 };
 
-/** The core, and for each value that one of its operations found, an operation that may have written it, if it has none. */
+/** Adds to a core one possible writer for each value it reads, unless the core already contains one. */
 const withWriters = <S, I, O>(
   model: Model<S, I, O>,
   core: Operations<I, O>,

@@ -1,4 +1,4 @@
-/** What a reader needs to believe a core: another method that rejects it, too, and where each order of it gets stuck. */
+/** Evidence for a core: an independent method that also rejects it, and the point where each order gets stuck. */
 
 import { ENUMERATION_MAX, enumerate } from '../enumerate.ts';
 import { describeOperation, describeState, type Model } from '../model.ts';
@@ -6,7 +6,7 @@ import type { LegalPrefix, Violation } from '../outcome.ts';
 import type { Operations } from '../search/relaxed.ts';
 import { textbookSearch } from '../textbook-search.ts';
 
-/** A core that could not be made small may have 100,000 operations, of which the textbook search remembers a bit each per step. */
+/** A core that could not be shrunk may have 100,000 operations, and the textbook search stores one bit per operation per step. */
 const MEMORY_MAX = 2 ** 28;
 
 /** @param timeLeft milliseconds */

@@ -1,4 +1,4 @@
-/** Explains a violation: a small core, a second opinion on it, and the longest orders that are possible. */
+/** Explains a violation with a small core, an independent confirmation, and the longest legal prefixes. */
 
 import { describeState, type Focus, type Model } from '../model.ts';
 import type { Violation } from '../outcome.ts';
@@ -7,18 +7,18 @@ import { layOut, type Timeline } from '../timeline.ts';
 import { findCore } from './core.ts';
 import { confirm } from './proof.ts';
 
-/** If no limit is given. */
+/** Default time limit. */
 const EXPLAIN_MS = 15_000;
-/** Parts of the time by whose end the core is found; what is left is for the second opinion. */
+/** Fraction of the time for finding the core; the rest is for confirming it. */
 const CORE_BY = 0.8;
-/** Steps of the search that is asked which operations of a part are to blame. */
+/** Step budget for finding a witness in a projected history. */
 const WITNESS_STEPS = 20_000;
 
-/** What a search knows of a violation. */
+/** A search's findings about a violation. */
 export interface Found {
   /** The return that no order gets past. */
   readonly furthestEvent: number;
-  /** A few operations that have no order, whatever the others did; null if it knows none. */
+  /** A few operations that no order explains, whatever the others did; null if unknown. */
   readonly witness: readonly number[] | null;
 }
 
@@ -58,7 +58,7 @@ export const explainViolation = <S, I, O>(
   };
 };
 
-/** A part of what the history says, and what a search finds in it. */
+/** Lays out a projected history and runs the model's specialised search on it. */
 const searched = <S, I, O>(
   model: Model<S, I, O>,
   focus: Focus<I, O>,
@@ -70,7 +70,7 @@ const searched = <S, I, O>(
   return [timeline, { furthestEvent: search.furthestEvent, witness: search.witness?.() ?? null }];
 };
 
-/** What was called before the event that no order gets past, and those of it that are known to be to blame. */
+/** The operations called before the event that no order gets past, and the witness operations among them. */
 const narrowed = <I, O>(
   timeline: Timeline<I, O>,
   found: Found | null,

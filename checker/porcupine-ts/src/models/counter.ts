@@ -11,7 +11,7 @@ export type CounterInput =
   | { readonly f: 'read' }
   | { readonly f: 'add-and-get'; readonly amount: number };
 
-/** Of read: the count. Of add-and-get: the count after. Of add: anything. */
+/** read: the count. add-and-get: the new count. add: ignored. */
 export type CounterOutput = number | null;
 
 export interface CounterOptions {
@@ -55,8 +55,8 @@ export const counter = (options: CounterOptions = {}): Model<number, CounterInpu
 });
 
 /**
- * The first operation to return with a count that is beyond all that may have been added or taken away until then, whatever became of
- * each addition; -1 if there is none. No search could tell where many never returned.
+ * The first operation to return a count outside the range that the additions called so far could produce; -1 if there is none. A search
+ * could not prove this in time when many additions never returned.
  */
 export const impossibleCount = ({ operations, events }: Timeline<CounterInput, CounterOutput>, initial = 0): number => {
   let [least, most] = [initial, initial];
@@ -65,7 +65,7 @@ export const impossibleCount = ({ operations, events }: Timeline<CounterInput, C
     if (event >= 0 && input.f !== 'read') {
       least += Math.min(0, input.amount);
       most += Math.max(0, input.amount);
-      // Sums are no longer exact: they depend on the order.
+      // Outside the safe integers, sums are inexact and depend on the order of addition.
       if (![input.amount, least, most].every(Number.isSafeInteger)) return -1;
     }
     if (event < 0 && input.f !== 'add' && typeof output === 'number' && (output < least || output > most))

@@ -19,9 +19,8 @@ export type KvStep =
 export type KvInput = KvStep | { readonly f: 'txn'; readonly steps: readonly KvStep[] };
 
 /**
- * get: the value. cas: true, or false if it is known not to have matched. append: the new value, or null where the system
- * does not say. put, delete: anything. txn: the list of its steps' outputs, or "aborted" if a cas in it did not match, and
- * then none of it was done.
+ * get: the value. cas: true, or false if it is known not to have matched. append: the new value, or null if the system does not return it.
+ * put, delete: ignored. txn: the list of its steps' outputs, or "aborted" if a cas in it did not match, in which case no step took effect.
  */
 export type KvOutput = Value;
 
@@ -29,11 +28,11 @@ export const ABORTED = 'aborted';
 
 const NOTHING: KvState = new Map();
 
-/** Keys with their values; a key whose value is `initial` is not there. */
+/** Keys with their values; keys whose value is `initial` are omitted. */
 export type KvState = ReadonlyMap<string, Value>;
 
 export interface KvOptions {
-  /** What a key that was never written reads as: null by default, "" in MIT's labs. */
+  /** The value of a key that was never written: null by default, "" in MIT's labs. */
   readonly initial?: Value;
 }
 
@@ -89,7 +88,7 @@ export const kv = (options: KvOptions = {}): KvModel => {
     return value === undefined ? undefined : change(state, step.key, before, value);
   };
 
-  /** What a transaction writes: all of it or, if a cas does not match, nothing. Undefined if it can't have given this output. */
+  /** A transaction's writes; empty if a cas does not match. Undefined if the transaction can't have given this output. */
   const writtenBy = (state: KvState, steps: readonly KvStep[], output: Value | undefined): KvState | undefined => {
     const outputs = Array.isArray(output) ? (output as readonly Value[]) : null;
     if (outputs !== null && outputs.length !== steps.length) return undefined;
@@ -240,19 +239,16 @@ const effect = (input: KvInput, output: Value | undefined): string | undefined =
   }
 };
 
-/** In place of an unknown answer: no value has this text. */
+/** Placeholder for an unknown output; no value encodes to this text. */
 const UNKNOWN = '\0?';
 
-/**
- * Strings, the commonest values, are their own keys; those of other values begin with a character that no such string
- * begins with.
- */
+/** Strings, the most common values, are their own keys. Other values get a NUL prefix; strings that start with NUL are escaped. */
 const keyOfText = (value: Value): string => {
   if (typeof value !== 'string') return `\0j${canonical(value)}`;
   return value.charCodeAt(0) === 0 ? `\0${value}` : value;
 };
 
-/** What each operation is to a string that grows. */
+/** Classifies each operation for the append-only string search. */
 export const growth: GrowthOf<KvStep, KvOutput> = {
   target(input, output) {
     if (input.f === 'get') return output === null ? '' : typeof output === 'string' ? output : undefined;
@@ -262,14 +258,14 @@ export const growth: GrowthOf<KvStep, KvOutput> = {
   isBlind: ({ f }, output) => f !== 'cas' && (f !== 'append' || typeof output !== 'string'),
 };
 
-/** Where there are no transactions. */
+/** For histories without transactions. */
 const byKey = partitionBy<KvInput, KvOutput>((input) => (input as KvStep).key);
 
 const byConnectedKeys = partitionByConnected<KvInput, KvOutput>((input) =>
   input.f === 'txn' ? input.steps.map(({ key }) => key) : [input.key],
 );
 
-/** A whole value from a put or cas; a piece of text from an append. */
+/** A put or cas provides a whole value; an append provides a substring. */
 const provides: NonNullable<KvModel['provides']> = (writer, reader) => {
   const written = stepsOf(writer.input, writer.output);
   for (const { step, output } of stepsOf(reader.input, reader.output)) {

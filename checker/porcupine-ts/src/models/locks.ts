@@ -6,11 +6,10 @@ import { FLAG, flagOf, type Kind, misfitOf, refuseInput } from '../validate-oper
 
 export interface LockInput {
   readonly f: 'acquire' | 'release';
-  /** Who acquires or releases. */
   readonly owner: string | number;
 }
 
-/** True: done. False: refused, because it was held (by someone else) or, of a release, not held by this owner. */
+/** True on success. False for an acquire of a lock that is held, or a release by a non-owner. */
 export type LockOutput = boolean;
 
 const lockText = ({ f, owner }: LockInput, output: LockOutput | undefined): string =>
@@ -22,8 +21,8 @@ const OWNER: Kind = {
 };
 
 /**
- * A mutex is a register that holds its owner: acquire is a compare-and-set from null to the owner, release the reverse,
- * and a refusal is a mismatch. So it has the register's search.
+ * A mutex is a register that holds its owner: acquire is a compare-and-set from null to the owner, release is the reverse, and a refusal is
+ * a mismatch. It can therefore use the register search.
  */
 const ownerRegister = registerPath<LockInput, LockOutput>(null, ({ input, output }, encoder) => {
   const { f, owner } = input;
@@ -33,7 +32,7 @@ const ownerRegister = registerPath<LockInput, LockOutput>(null, ({ input, output
   else refuseInput(input);
 });
 
-/** Null when free. Not reentrant: its owner is refused, too. An acquire without an answer waits until it is free. */
+/** The state is the owner, or null when free. Not reentrant. An acquire with an unknown output succeeds only if the mutex is free. */
 export const mutex = (): Model<string | number | null, LockInput, LockOutput> => ({
   name: 'mutex',
   [VETTED]: true,
@@ -54,7 +53,7 @@ export const mutex = (): Model<string | number | null, LockInput, LockOutput> =>
   }),
   observes: (_, output) => output === false,
   effect: ({ f, owner }, output) => `${f} ${typeof owner} ${owner} ${output ?? '?'}`,
-  // The one that stands for all others is no owner, and is never shown.
+  // The placeholder for all other values is not a real owner, but it is never displayed.
   cutStates: (operations) => ownerRegister.cutStates(operations) as readonly (string | number | null)[],
   provides: (writer, reader) =>
     writer.output !== false &&
@@ -78,8 +77,8 @@ export interface SemaphoreOptions {
 }
 
 /**
- * The state is how many permits are left; a release of one that is not held is refused.
- * @throws RangeError unless the permits are a whole number from 1 on
+ * The state is the number of permits left. A release is refused when no permit is held.
+ * @throws RangeError unless `permits` is a positive integer
  */
 export const semaphore = ({ permits }: SemaphoreOptions): Model<number, SemaphoreInput, LockOutput> => {
   if (!Number.isSafeInteger(permits) || permits < 1)
@@ -104,7 +103,7 @@ const permitsModel = (permits: number): Model<number, SemaphoreInput, LockOutput
   observes: (_, output) => output === false,
   effect: ({ f }, output) => `${f} ${output ?? '?'}`,
   cutStates: () => Array.from({ length: permits + 1 }, (_, left) => permits - left),
-  // A refused acquire found no permits left, a refused release all of them.
+  // A refused acquire means that no permits were left; a refused release means that all were.
   stateAfter: ({ f }, output) => (output === false ? (f === 'acquire' ? 0 : permits) : undefined),
   describe: ({ f }, output) => `${f}${output === true ? '' : ` → ${output === undefined ? '?' : 'refused'}`}`,
   describeState: (state) => `${state} of ${permits} left`,

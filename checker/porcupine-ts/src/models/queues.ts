@@ -15,19 +15,18 @@ import { ELEMENT, misfitOf, refuseInput, VALUE } from '../validate-operation.ts'
 import { canonical, sameValue, show } from '../value.ts';
 
 /**
- * put adds (anything but null); take removes and answers the next element, or null if there is none; peek answers it, and leaves
- * it.
+ * put adds any value except null. take removes and returns the next element, or null if there is none. peek returns it without removing it.
  */
 export type QueueInput = { readonly f: 'put'; readonly value: Value } | { readonly f: 'take' } | { readonly f: 'peek' };
 export type QueueOutput = Value;
 export type QueueModel = Model<readonly Value[], QueueInput, QueueOutput>;
 
 interface Hiding {
-  /** Whether a value that was there before may still be taken first; null if none may. */
+  /** Whether an older value is taken before a newer one; null if that never happens. */
   readonly precedes: ((a: Value, b: Value) => boolean) | null;
 }
 
-/** Elements, held in place. */
+/** A mutable container, used by `replay`. */
 interface Held {
   put(value: Value): void;
   /** The next to be taken; undefined if there is none. */
@@ -36,11 +35,11 @@ interface Held {
 }
 
 /**
- * @param insert where a value goes; the first element is the next to be taken
- * @param hold the same in place
- * @param orderOf for histories in which every value is put once
- * @param hides null unless what is put hides what was there
- * @param searchRepeated for others, if there is anything better than the general search
+ * @param insert returns the state with a value added; the first element is the next to be taken
+ * @param hold creates the equivalent mutable container
+ * @param orderOf decides histories in which every value is put once
+ * @param hides null unless new values can hide older ones
+ * @param searchRepeated searches histories with repeated values, if there is a better method than the general search
  */
 const ordered = (
   name: string,
@@ -131,7 +130,7 @@ const holdStack = (): Held => {
   return { put: (value) => void values.push(value), first: () => values.at(-1), take: () => void values.pop() };
 };
 
-/** Smallest first: numbers by size, texts by their code units, other values by their JSON text; texts before numbers. */
+/** Smallest first: numbers by value, strings by code unit, other values by their JSON text; strings before numbers. */
 export const priorityQueue = (): QueueModel =>
   ordered(
     'priority-queue',
@@ -145,15 +144,15 @@ export const priorityQueue = (): QueueModel =>
     { precedes },
   );
 
-/** Total on values: equal only for the same ones, so that a queue's state is one list. */
+/** A total order in which only equal values tie, so each queue state has exactly one representation. */
 export const precedes = (a: Value, b: Value): boolean => {
   if (typeof a === 'number' && typeof b === 'number') return a < b;
-  // Not by JSON text: the quote at its end comes after a space.
+  // Comparing JSON text would be wrong here: the closing quote sorts after a space.
   if (typeof a === 'string' && typeof b === 'string') return a < b;
   return canonical(a) < canonical(b);
 };
 
-/** A binary heap: no value precedes the one at half its place. */
+/** A binary heap: no value precedes its parent. */
 const holdHeap = (): Held => {
   const values: Value[] = [];
   const swap = (a: number, b: number): void => {

@@ -11,8 +11,8 @@ export type RegisterInput =
   | { readonly f: 'cas'; readonly expected: Value; readonly value: Value };
 
 /**
- * Of a read: the value. Of a cas: true if it matched, false if it is known that it did not; one that may have failed for
- * another reason had no effect, and should not be given at all. Of a write: anything.
+ * read: the value. write: ignored. cas: true if it matched, false if it is known not to have matched. A cas that may have failed for
+ * another reason had no effect and should be left out of the history.
  */
 export type RegisterOutput = Value;
 
@@ -88,10 +88,10 @@ const misfit = misfitOf({
   cas: { input: { expected: VALUE, value: VALUE }, output: FLAG },
 });
 
-/** Primitives stand for themselves, but a text must not collide with that of a structure. */
+/** Numbers are their own keys. Other values use canonical JSON, so a string can't collide with an array or object. */
 export const keyOfValue = (state: Value): string | number => (typeof state === 'number' ? state : canonical(state));
 
 export const register = (options: RegisterOptions = {}): RegisterModel => named('register', options);
 
-/** The same as `register`, under the name that Jepsen has for it. */
+/** The same as `register`, under Jepsen's name. */
 export const casRegister = (options: RegisterOptions = {}): RegisterModel => named('cas-register', options);

@@ -1,4 +1,4 @@
-/** A set. */
+/** The set model: add, remove, contains, and reads of the whole set. */
 
 import { type Focus, type Model, partitionBy, type Value, VETTED } from '../model.ts';
 import type { CheckOperation } from '../operation.ts';
@@ -19,15 +19,15 @@ export type SetInput =
   | { readonly f: 'read' };
 
 /**
- * Of contains: whether it is there. Of add and remove: whether it changed anything, or null where the system does not say. Of
- * read: all elements, in any order.
+ * contains: whether the element is present. add, remove: whether the set changed, or null if the system does not report that. read: all
+ * elements, in any order.
  */
 export type SetOutput = boolean | null | readonly Value[];
 export type SetModel = Model<ReadonlySet<string>, SetInput, SetOutput>;
 
 /**
- * A set. Each element is a partition (locality, and Horn and Kroening's P-compositionality, FORTE 2015): operations on
- * unlike elements never affect each other. Not so where the set is read as a whole.
+ * Each element is a partition, because operations on different elements never affect each other (locality; Horn and Kroening's
+ * P-compositionality, FORTE 2015). A history that reads the whole set is not partitioned.
  */
 export const set = (): SetModel => ({
   name: 'set',
@@ -65,7 +65,7 @@ export const set = (): SetModel => ({
       const decide = (isOver: () => boolean): Decision | null => {
         const decision = decideGrowingSet(timeline as Timeline<SetInput, Value>);
         if (decision !== null) return decision;
-        // The states of a large set are slow to copy, and most violations are of one element.
+        // The states of a large set are slow to copy, and most violations involve a single element.
         return elementOnly(operations, isOver) === null ? null : { outcome: 'violation', witness: null };
       };
       return decideFirst('reads in order of size', timeline, decide, () => generalSearch(set(), timeline));
@@ -146,7 +146,7 @@ const holdsExactly = (state: ReadonlySet<string>, answer: SetOutput): boolean =>
   return elements.size === state.size && [...elements].every((element) => state.has(element));
 };
 
-/** One element as a register that is true while it is there. */
+/** Encodes one element as a register that is true while the element is present. */
 export const encodeElement = (
   { input, output }: CheckOperation<SetInput, SetOutput>,
   encoder: RegisterEncoder,
@@ -163,7 +163,7 @@ export const encodeElement = (
 
 const asRegister = registerPath<SetInput, SetOutput>(false, encodeElement);
 
-/** Operations on one or two elements that no order explains, if there are such. */
+/** A non-linearizable projection onto one or two elements, or null if none is found. */
 const elementOnly = (
   operations: readonly CheckOperation<SetInput, SetOutput>[],
   isOver: () => boolean,
@@ -173,7 +173,7 @@ const elementOnly = (
   return projectElements(steps, (part) => isViolation(part, isOver), isOver) as Focus<SetInput, SetOutput> | null;
 };
 
-/** Of operations on one element. */
+/** The operations must all be on the same element. */
 const isViolation = (operations: readonly CheckOperation<SetStep, Value>[], isOver: () => boolean): boolean =>
   asRegister
     .search(layOut(operations as readonly CheckOperation<SetInput, SetOutput>[]))

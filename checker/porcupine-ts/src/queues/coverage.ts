@@ -1,18 +1,18 @@
-/** How many intervals cover each of a row of places, as intervals come and go: a segment tree. */
+/** A segment tree that counts the intervals covering each position, as intervals are added and removed. */
 
 export interface Coverage {
-  /** One interval more (or, with -1, one less) over the places from first to last; none if last lies before first. O(log n). */
+  /** Adds (1) or removes (-1) the inclusive interval first … last; does nothing if last < first. O(log n). */
   add(first: number, last: number, amount: 1 | -1): void;
-  /** The first place from `start` on that nothing covers; the number of places if there is none. O(log n). */
+  /** The first uncovered position at or after `start`; the number of positions if there is none. O(log n). */
   nextFree(start: number): number;
 }
 
 export const createCoverage = (places: number): Coverage => {
   let leaves = 1;
   while (leaves < places) leaves *= 2;
-  /** Of each node: what covers all of it, not counting what covers its parents. */
+  /** By node: the number of intervals that cover its whole range, excluding those counted at its ancestors. */
   const whole = new Int32Array(2 * leaves);
-  /** Of each node: the least cover of a place in it, likewise. */
+  /** By node: the minimum coverage in its range, also excluding its ancestors. */
   const least = new Int32Array(2 * leaves);
 
   const addTo = (node: number, amount: number): void => {

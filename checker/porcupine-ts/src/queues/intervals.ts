@@ -1,12 +1,12 @@
 /**
- * Decides an unambiguous history of a queue, stack or priority queue (see spans.ts), given a method for those in which the
- * answer of each take is known; and handles takes whose answer is not.
+ * Decides an unambiguous history of a queue, stack or priority queue (see spans.ts). Extends a method that needs the output of every take
+ * to histories in which some of these outputs are unknown.
  *
- * A take of unknown answer took a value that no other take took, or nothing, or did not happen. Leave out these takes, and all
- * values that are not taken: what remains is legal if the whole is, so if the method rejects it, the whole is a violation.
- * If not, guess: that takes without a return did not happen, and others found nothing. As long as a witness
- * against the guess has a value in it that is not taken, let a take of unknown answer have taken it; if that leads nowhere,
- * another one. If a guess has an order, the history has one; after some guesses in vain this method can't tell.
+ * An unknown take removed a value that no other take returned, found nothing, or did not happen. First drop these takes and all untaken
+ * values. The rest is legal if the whole history is, so if the method rejects the rest, the history is a violation. Otherwise, guess that
+ * unreturned takes did not happen and the other unknown takes found nothing. While the witness against a guess contains an untaken value,
+ * assign that value to an unknown take, backtracking to another take on failure. If any guess has an order, so does the history. After too
+ * many failed guesses, the method gives up.
  */
 
 import type { Value } from '../model.ts';
@@ -24,18 +24,18 @@ import {
   withZones,
 } from './spans.ts';
 
-/** An order of all operations of the values and of those that found nothing, or operations that have none. */
+/** Orders all operations on the values `ids`, plus those that found nothing; or returns a witness that no order exists. */
 export type OrderOf = (
   spans: Spans,
   ids: readonly number[],
   empties: readonly number[],
 ) => { readonly order: readonly number[] } | Contradiction;
 
-/** So many guesses are made, and in short histories more: until they have had so many operations together. */
+/** The guess limit is at least GUESSES_MIN. Short histories get more, up to GUESSED_OPERATIONS operations over all guesses. */
 const GUESSES_MIN = 40;
 const GUESSED_OPERATIONS = 400_000;
 
-/** Null if the history is not unambiguous. */
+/** Null if the history is ambiguous. */
 export const unambiguousSearch = (
   method: string,
   timeline: Timeline<Step, Value>,
@@ -52,7 +52,7 @@ export const unambiguousSearch = (
   return decideFirst(method, timeline, goOn, otherwise);
 };
 
-/** The decision alone: null if the history is not unambiguous, or the method can't tell. */
+/** Decides without a fallback search: null if the history is ambiguous or the method gives up. */
 export const decideUnambiguous = (timeline: Timeline<Step, Value>, orderOf: OrderOf): Decision | null => {
   const read = readSpans(timeline);
   if (read === null) return null;

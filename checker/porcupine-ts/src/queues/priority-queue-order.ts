@@ -1,17 +1,16 @@
 /**
- * Priority queues in which every value is put once: sound and complete, in O(n log n), with an order on a pass. That values can
- * be taken away from one end of their order is Lee and Mathur's idea (OOPSLA 2025); the construction is argued here.
+ * Priority queues in which every value is put once. Sound and complete, O(n log n), and returns an order on a pass. The idea of removing
+ * values from one end of the priority order is Lee and Mathur's (OOPSLA 2025); the construction is justified here.
  *
- * An operation that sees value v (its take, or a peek) needs a gap of its time in which no smaller value (one that
- * precedes v) is surely there; one that found nothing needs a gap in which no value at all is. That is necessary. It is sufficient:
+ * An operation that sees value v (its take or a peek) needs a gap in its interval where no smaller value (one that precedes v) is
+ * definitely present. One that found nothing needs a gap where no value is. This condition is necessary, and also sufficient:
  *
- * Choose such a gap for each of these operations. They ask that all smaller values be absent there. Settle the values
- * from the last to the first, keeping the gaps in which larger ones were seen (the points). No point lies where v is
- * surely there. If all of v's operations can take effect in a point, put, see and take it there at once: smaller
- * values are absent in that point anyway. Else v lies between two points for sure: let its put be called, and its
- * operations return, within them. A gap that was chosen for one of its operations and lies outside moves to the nearer of the
- * two points, where smaller values are absent, too. Its gaps become points for the smaller values. Its put comes as early as it
- * can; larger values do not mind.
+ * Choose such a gap for each of these operations; all smaller values must be absent there. Process the values from largest to smallest,
+ * recording the gaps in which larger values were seen (the "points"). No point lies where v is definitely present. If all of v's operations
+ * can take effect at one point, put, see and take v there at once: smaller values are already absent at that point. Otherwise v must lie
+ * between two adjacent points, so confine its operations to that range. If the gap chosen for one of them lies outside the range, move it
+ * to the nearer point, where smaller values are also absent. The gaps of v become points for the smaller values. Its put takes effect as
+ * early as possible, which does not affect larger values.
  */
 
 import type { Value } from '../model.ts';
@@ -54,7 +53,7 @@ const chooseGaps = (
   };
   for (const [rank, id] of smallestFirst.entries()) {
     const taken = take[id] === NONE ? events.length : returns[take[id]!]!;
-    // The put comes before whatever sees the value, the take after all of that.
+    // The put precedes every operation that sees the value, and the take follows all peeks.
     const putGap = calls[put[id]!]! + 1;
     let latest = 0;
     for (const index of seersOf(spans, id)) {
@@ -74,7 +73,7 @@ const chooseGaps = (
   return { gaps };
 };
 
-/** One order from the gaps. */
+/** Builds a linearization from the chosen gaps. */
 const arrange = (
   spans: Spans,
   smallestFirst: readonly number[],
@@ -83,19 +82,19 @@ const arrange = (
 ): readonly number[] => {
   const { calls, put, first, last, timeline } = spans;
   const points = createPoints(timeline.events.length + 1);
-  /** In one gap, what has a lower rank comes first. */
+  /** Within a gap, lower ranks come first. */
   const placed: (Placed & { readonly rank: number })[] = [];
   for (const index of empties) {
     placed.push({ index, gap: gaps[index]!, rank: 0 });
     points.add(gaps[index]!);
   }
-  /** Puts that come before whatever takes effect in their gap or later. */
+  /** Puts that precede every operation placed in the same gap or later. */
   const puts: Placed[] = [];
   for (let rank = 1; rank <= smallestFirst.length; rank++) {
     const id = smallestFirst[smallestFirst.length - rank]!;
     const above = points.after(Math.min(first[id]!, last[id]!));
     if (above <= Math.max(first[id]!, last[id]!)) {
-      // A backward value, all of which can take effect there.
+      // A backward value whose operations can all take effect at this point.
       for (const index of operationsOf(spans, id)) placed.push({ index, gap: above, rank: -rank });
       continue;
     }
@@ -115,7 +114,7 @@ const arrange = (
   );
 };
 
-/** A growing set of gaps, each below `end`. `end` stands for the one after the last. */
+/** A growing set of gaps, each below `end`. `end` is a sentinel after the last point. */
 const createPoints = (end: number) => {
   const others = createCoverage(end + 1);
   others.add(0, end - 1, 1);

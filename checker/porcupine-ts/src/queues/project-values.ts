@@ -1,10 +1,10 @@
 /**
- * Of a queue, stack or priority queue: a few values whose operations no order explains.
+ * Finds a few values of a queue, stack or priority queue whose operations alone are not linearizable.
  *
- * Take an order that explains the history, and of it what put, took or saw these values alone, and what found nothing. That is an order of
- * a smaller queue, stack or priority queue: the other values lay between, and made no difference to which of these came first; and where
- * there was nothing at all, there was none of these. A take of unknown answer took one of these, or another or none: it is as if it
- * never returned. So if no order explains these operations, nothing explains the whole.
+ * Take any linearization and keep only the operations that put, took or saw these values, or found nothing. The result is still legal: the
+ * other values do not affect which of these comes out first, and an empty container holds none of these. A take with an unknown output may
+ * have removed one of these values, another value or nothing, so it is treated as never returning. Hence if the projection is not
+ * linearizable, neither is the whole history.
  */
 
 import type { Focus, Value } from '../model.ts';
@@ -16,18 +16,18 @@ import { NOTHING, numberValues, type Step, UNKNOWN } from './spans.ts';
 
 type Operations<I extends Step> = readonly CheckOperation<I, Value>[];
 
-/** So many values at once are looked at, and so many pairs, or triples, of those near the point of failure. */
+/** Project onto at most VALUES_MAX values. Try at most TRIES_MAX pairs, and as many triples, near the point of failure. */
 const VALUES_MAX = 3;
 const TRIES_MAX = 60;
-/** Steps of a search for an order of one part. */
+/** Step budget for searching one projection. */
 const STEPS_MIN = 2000;
 const STEPS_PER_OPERATION = 10;
 
 /**
- * @param operations in order of call
- * @param stuck position of an operation that has no place: values near it are looked at first
- * @param blamed some that have no order, whatever the others did: then it is their values; null if none are known
- * @returns null if there are no such values, or time has run out. If no value is put twice, it looks only for one found before its put.
+ * @param operations in call order
+ * @param stuck index of an operation that could not be placed; values near it are tried first
+ * @param blamed operations that no order explains, whatever the others did; their values are used directly. Null if unknown.
+ * @returns null if no such values are found in time. If no value is put twice, only a value seen before its put is detected.
  */
 export const projectValues = <I extends Step>(
   operations: Operations<I>,
@@ -77,7 +77,7 @@ const nearest = (values: Int32Array, stuck: number): number[] => {
   return [...near];
 };
 
-/** Each alone, then so many pairs, and so many triples, of those that come first. */
+/** Each value alone, then up to TRIES_MAX pairs and TRIES_MAX triples, preferring values early in the list. */
 function* combinations(values: readonly number[]): Generator<readonly number[], void, void> {
   for (const value of values) yield [value];
   for (let size = 2; size <= Math.min(VALUES_MAX, values.length); size++) {
@@ -89,7 +89,7 @@ function* combinations(values: readonly number[]): Generator<readonly number[], 
   }
 }
 
-/** So many ascending positions, in order of the last of them: those among the first few come first. */
+/** All ascending tuples of `size` indices, ordered by their last index, so that tuples of low indices come first. */
 function* positions(count: number, size: number): Generator<readonly number[], void, void> {
   if (size === 0) yield [];
   else

@@ -1,24 +1,23 @@
 /**
- * FIFO queues in which every value is put once, in O(n log n). Sound and complete, with an order on a pass; the argument follows
- * the ideas of Lee and Mathur (OOPSLA 2025), who take away one value after another, and of Abdulla et al. (PLDI 2025).
+ * FIFO queues in which every value is put once. Sound and complete, O(n log n), and returns an order on a pass. The argument follows Lee
+ * and Mathur (OOPSLA 2025), who remove one value at a time, and Abdulla et al. (PLDI 2025).
  *
- * Puts and what sees values must come in the same order of values. Value a must come before b if a's put must have taken
- * effect before b's (first return f(a) < call of b's put), or if an operation that saw a returned before the last call of
- * those that saw b. A value that nobody took is seen last. To find an order, take away a value that none of the
- * remaining ones must precede, and so on. For "none" it suffices to look at the least f, and the least return of an operation that
- * saw another value: both only grow, so each value becomes eligible once. If no value is eligible, then from each one the
- * holder of the least return that blocks it must come before it; following these leads into a cycle of at most three
- * values: a violation by itself.
+ * Values must be seen in the order in which they were put. Value a must precede b if a's put must have taken effect before b's (first
+ * return f(a) < call of b's put), or if an operation that saw a returned before the last call of those that saw b. A value that is never
+ * taken counts as seen last. To find an order, repeatedly remove a value that no remaining value must precede. This test needs only the
+ * minimum f and the earliest return of an operation that saw another value. Both only increase, so each value becomes eligible once. If no
+ * value is eligible, each is blocked by the holder of one of these minima, which must precede it. Following the blockers leads to a cycle
+ * of at most three values, which is a violation on its own.
  *
- * Given an order of values without such contradictions, let each put take effect as early as it can: at the latest call of a put
- * up to its own; and each operation that sees a value at the latest of the calls of those up to it and of the puts up to
- * its value's. That is in time: a put's call later than the return of an operation that saw this or an earlier value would
- * be later than that value's f, too.
+ * Given a value order without such contradictions, let each put take effect as early as possible: at the latest call among it and the
+ * earlier puts. Let each operation that sees a value v take effect at the latest call among it, the earlier such operations, and the puts
+ * up to v's. This is never after its return: if one of those puts were called after an operation that saw v returned, that call would also
+ * be later than f(v).
  *
- * Takes and peeks that found nothing need a gap in which no value is surely there (values that overlap keep the queue
- * filled). In such a gap x, chosen for each, cut the history. A value whose operations can all take effect in
- * x, do so. Each other value lies on one side for sure, and nothing on a later side must precede anything on an earlier one. So
- * each side has an order if the whole without the empty answers has one, and the queue is empty between.
+ * A take or peek that found nothing needs a gap in which no value is definitely present (overlapping values keep the queue non-empty).
+ * Choose such a gap x for each, and cut the history there. If all of a value's operations can take effect in x, place them there. Every
+ * other value lies on one side, and no value on a later side has to precede one on an earlier side. So if the history without the empty
+ * results has an order, each side has one, and the queue is empty between the sides.
  */
 
 import type { OrderOf } from './intervals.ts';
@@ -72,10 +71,10 @@ type ValueOrder = { readonly order: readonly number[] } | { readonly cycle: read
 const orderOfValues = (spans: Spans, ids: readonly number[]): ValueOrder => {
   const { calls, put, first, last, timeline } = spans;
   const end = timeline.events.length;
-  // In positions within `ids` from here on.
+  // From here on, values are identified by their index in `ids`.
   const putCall = ids.map((id) => calls[put[id]!]!);
   const firstReturn = ids.map((id) => first[id]!);
-  /** Of what saw the value: first return and last call. */
+  /** The first return and last call of the operations that saw the value. */
   const seenReturn = ids.map((id) => seersOf(spans, id).reduce((min, at) => Math.min(min, timeline.returns[at]!), end));
   const seenCall = ids.map((id) => last[id]!);
 
@@ -89,7 +88,7 @@ const orderOfValues = (spans: Spans, ids: readonly number[]): ValueOrder => {
   let nextPut = 0;
   let nextSeen = 0;
   const order: number[] = [];
-  /** When none is eligible: from each value to one that must come before it, until one comes up again. */
+  /** Used when no value is eligible: steps from each value to one that must precede it, until a value repeats. */
   const cycleFrom = (start: number): number[] => {
     const path: number[] = [];
     let at = start;
@@ -114,7 +113,7 @@ const orderOfValues = (spans: Spans, ids: readonly number[]): ValueOrder => {
       seenEligible[at] = 1;
       if (putEligible[at] === 1) ready.push(at);
     }
-    // The holder of the least return is not blocked by that: what counts is the least of the others.
+    // The value with the earliest return does not block itself, so compare it with the second earliest.
     if (seenEligible[holder] === 0 && seenCall[holder]! <= (seenReturn[leastSeen.other()] ?? end)) {
       seenEligible[holder] = 1;
       if (putEligible[holder] === 1) ready.push(holder);
@@ -130,7 +129,7 @@ const orderOfValues = (spans: Spans, ids: readonly number[]): ValueOrder => {
 
 const ascending = (keys: readonly number[]): number[] => keys.map((_, at) => at).sort((a, b) => keys[a]! - keys[b]!);
 
-/** The least and the second least of some numbers, as they are taken away. */
+/** Tracks the smallest and second smallest key as keys are removed. */
 const createMinimum = (keys: readonly number[]) => {
   const sorted = ascending(keys);
   const rank = new Int32Array(keys.length);
@@ -141,9 +140,9 @@ const createMinimum = (keys: readonly number[]) => {
   const previous = Int32Array.from(keys, (_, at) => (at === 0 ? head : at - 1));
   let least = 0;
   return {
-    /** Position of the least that remains. */
+    /** Index of the smallest remaining key. */
     holder: (): number => sorted[least] ?? NONE,
-    /** Position of the second least; NONE if there is but one. */
+    /** Index of the second smallest; NONE if only one remains. */
     other: (): number => sorted[next[least]!] ?? NONE,
     remove(at: number): void {
       const place = rank[at]!;
@@ -154,7 +153,7 @@ const createMinimum = (keys: readonly number[]) => {
   };
 };
 
-/** Puts, and what sees values, each as early as it can; a put comes before what sees a value in the same gap. */
+/** Places each operation as early as possible. Within a gap, puts precede takes and peeks. */
 const orderOfSide = (spans: Spans, values: readonly number[], start: number): readonly number[] => {
   const { calls, put } = spans;
   const puts: Placed[] = [];

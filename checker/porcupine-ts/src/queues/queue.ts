@@ -1,23 +1,23 @@
 /**
- * FIFO queues in which values repeat: a search in the order of the queue, not in the order of time. In time, a wrong order of two puts
- * shows only when their values come out, after everything in between has been tried in vain. So here an order is built value by
- * value: which put is the i-th, and at once which operations see its value. Sound and complete, for unknown answers, too.
+ * FIFO queues with repeated values, searched in queue order instead of time order. In time order, two misordered puts are detected only
+ * when their values come out, after everything in between has been tried. This search builds an order value by value, choosing the i-th put
+ * together with the takes and peeks ("seers") that see its value. Sound and complete, even with unknown outputs.
  *
  * Time is counted in gaps, as in spans.ts: an operation called at event c that returns at event r takes effect in one of the gaps
- * c + 1 … r. Let each take effect as early as it can. Then the i-th put takes effect at P, the latest of c + 1 of the puts up to it, and
- * what sees its value at S, the latest of P and of c + 1 of what saw this or an earlier value. What found nothing takes effect between
- * two values, at S, and the next put no earlier. That is an order if no operation that must take effect is left behind: P is no later
- * than the first return of a put that is still to come, S no later than that of an operation that is still to see something. So a put is
- * a candidate only if it was called before the one return, and a take or peek only if it was called before the other.
+ * c + 1 … r. Let each take effect as early as possible. The i-th put then takes effect at P, the maximum c + 1 of the puts so far. A seer
+ * of its value takes effect at S, the maximum of P and the c + 1 of the seers so far. A seer that found nothing takes effect between two
+ * values, at S, and the next put no earlier. The order is valid if no required operation misses its return: P must not pass the first
+ * return of a remaining put, and S must not pass the first return of a remaining seer. So a put is a candidate only if it was called before
+ * the former return, and a seer only if it was called before the latter.
  *
- * Of two candidates that do the same, one is enough: the one that returns first, unless it is called later and so makes
- * something later. Swap the two in an order that has the other first: nothing in it takes effect later than before.
+ * Of two equivalent candidates, only the one that returns first is tried, unless its later call would delay something. Proof: swap the two
+ * in an order that has the other first; nothing then takes effect later than before.
  *
- * What failed is remembered by those two returns, P, S, the value in front, and a bit for each operation that took effect and is open at
- * P (puts) or at S (takes and peeks). That tells the rest: what was called later has not taken effect, for P and S are no earlier
- * than what did; what returned earlier has, or may no longer.
+ * A failed configuration is memoized as those two returns, P, S, the front value, and one bit per operation that took effect and is still
+ * open at P (puts) or S (seers). This determines the rest. Operations called later have not taken effect, because P and S are no earlier
+ * than any that has. Operations that returned earlier either have taken effect or no longer can.
  *
- * Operations that may be left out (`optional`) may take effect until P or S has passed their return. They can't replace one that must.
+ * An `optional` operation may take effect until P or S passes its return. It cannot replace a required one.
  */
 
 import type { Value } from '../model.ts';
@@ -28,13 +28,13 @@ import { ConfigurationSet } from '../search/seen.ts';
 import type { Timeline } from '../timeline.ts';
 import { merged, NONE, NOTHING, numberValues, type Placed, type Step, UNKNOWN, withFurther } from './spans.ts';
 
-/** A put, or NONE; and what sees its value, or found nothing. */
+/** A put (or NONE), and the take or peek that sees the front value or finds nothing. */
 interface Move {
   readonly put: number;
   readonly seer: number;
 }
 
-/** What a move found and changed. */
+/** A choice point: its candidate moves, and the state to restore when a move is undone. */
 interface Frame {
   readonly moves: readonly Move[];
   next: number;
@@ -45,7 +45,7 @@ interface Frame {
 
 const FRAME_BYTES = 200;
 
-/** @param optional operations, by position, that may take effect in their time, with the answer that they gave, or not at all */
+/** @param optional flags the operations that may take effect within their interval, with their recorded output, or not at all */
 export const repeatedQueueSearch = (
   timeline: Timeline<Step, Value>,
   optional: Uint8Array | null = null,
@@ -62,20 +62,20 @@ class RepeatedQueue implements Search {
   /** Flags of operations that may be left out; null if there are none. */
   private readonly optional: Uint8Array | null;
   private readonly end: number;
-  /** Calls of what has not taken effect, and returns of what has not and must. */
+  /** The calls of operations that have not taken effect, and the returns of the required ones among them. */
   private readonly putCalls: EventList;
   private readonly putReturns: EventList;
   private readonly seerCalls: EventList;
   private readonly seerReturns: EventList;
   private putMoment = 0;
   private seenMoment = 0;
-  /** The value that was put, and not taken; NONE if there is none. */
+  /** The value at the front, put but not yet taken; NONE if there is none. */
   private front = NONE;
   private readonly frames: Frame[] = [];
   private readonly failed: ConfigurationSet;
   private readonly record: Int32Array;
   private readonly words: number;
-  /** Of each slot, the latest put, and the latest take or peek, that took effect; and which was the latest before each operation. */
+  /** By slot: the latest put and the latest seer that took effect. `latestBefore` keeps the entry that each operation replaced. */
   private readonly putsLatest: Int32Array;
   private readonly seersLatest: Int32Array;
   private readonly latestBefore: Int32Array;
@@ -96,7 +96,7 @@ class RepeatedQueue implements Search {
     for (let at = 0; at < end; at++) {
       const index = events[at]! < 0 ? ~events[at]! : events[at]!;
       const { f } = operations[index]!.input;
-      // A peek of unknown answer fits anywhere.
+      // A peek with an unknown output fits anywhere.
       if (f === 'peek' && this.values[index] === UNKNOWN) continue;
       const [calls, returns] = f === 'put' ? [this.putCalls, this.putReturns] : [this.seerCalls, this.seerReturns];
       if (events[at]! >= 0) calls.append(at);
@@ -149,7 +149,7 @@ class RepeatedQueue implements Search {
     return returns.first() === this.end ? 0 : returns.first();
   }
 
-  /** Something is left behind, or it failed before. */
+  /** Whether the move made an operation miss its return, or reached a configuration that has already failed. */
   private isHopeless({ put, seer }: Move): boolean {
     const { putMoment, seenMoment } = this;
     const { returns } = this.timeline;
@@ -199,7 +199,7 @@ class RepeatedQueue implements Search {
     return this.optional !== null && this.optional[index] === 1;
   }
 
-  /** Bits of what took effect and is open at the moment. */
+  /** Sets a bit for each operation that has taken effect and is still open at `moment`. */
   private fillOpen(latest: Int32Array, moment: number, word: number): void {
     const { record, words } = this;
     const { returns } = this.timeline;
@@ -220,7 +220,7 @@ class RepeatedQueue implements Search {
     record[4] = this.front;
   }
 
-  /** What may come next: what sees the value in front, or found nothing, or another value with what sees it. */
+  /** The possible next moves: a seer of the front value, a seer that found nothing, or a new put with a seer of its value. */
   private candidates(): readonly Move[] {
     const { values, front, calls } = this;
     const { returns } = this.timeline;
@@ -230,14 +230,14 @@ class RepeatedQueue implements Search {
     if (front !== NONE) {
       for (const seer of seers) if (values[seer] === front || values[seer] === UNKNOWN) moves.push({ put: NONE, seer });
     } else {
-      // A take that never returned need not have found nothing.
+      // An unreturned take is never tried on an empty queue, since it can simply be left out.
       for (const seer of seers)
         if (values[seer] === NOTHING || (values[seer] === UNKNOWN && returns[seer]! < this.end))
           moves.push({ put: NONE, seer });
-      // One that was called after a return of what must see first would be seen too late.
+      // Skip puts called after the first return of a remaining seer: their values would be seen too late.
       for (const put of this.worthTrying(this.putCalls, Math.min(this.putReturns.first(), before), this.putMoment)) {
         const seen = Math.max(this.seenMoment, this.putMoment, calls[put]! + 1);
-        // What may be left out may be too late for this value, and makes then nothing pointless.
+        // An optional seer may return too early to see this value, and must not then prune the other seers.
         const inTime = this.optional === null ? seers : this.worthTrying(this.seerCalls, before, seen);
         for (const seer of inTime)
           if (values[seer] === values[put] || values[seer] === UNKNOWN) moves.push({ put, seer });
@@ -246,7 +246,7 @@ class RepeatedQueue implements Search {
     return moves.length < 2 ? moves : moves.sort((a, b) => this.urgency(a) - this.urgency(b));
   }
 
-  /** What returns first goes first; but what is known to be seen before what may be, and that before what need not happen. */
+  /** Sort key: known outputs, then unknown outputs, then unreturned seers; within each group, earliest return first. */
   private urgency({ put, seer }: Move): number {
     const { returns } = this.timeline;
     const first = Math.min(returns[seer]!, put === NONE ? this.end : returns[put]!);
@@ -254,14 +254,14 @@ class RepeatedQueue implements Search {
     return first + (returns[seer]! < this.end ? 1 : 2) * (this.end + 1);
   }
 
-  /** The operations called before the event, in order of call, without those that another one can stand in for. */
+  /** The operations called before event `before`, in call order, except those that another operation can replace. */
   private worthTrying(calls: EventList, before: number, moment: number): readonly number[] {
     const { events, returns } = this.timeline;
     const found: number[] = [];
     for (let at = calls.first(); at < before; at = calls.next[at]!) {
       const index = events[at]!;
       if (returns[index]! < moment || found.some((other) => this.canReplace(other, index))) continue;
-      // This one is called later, which makes no difference if that was long ago.
+      // This operation was called later, which does not matter if the call precedes `moment`.
       const other = found.findIndex((one) => this.canReplace(index, one));
       if (other >= 0 && at < moment) found[other] = index;
       else found.push(index);
@@ -269,7 +269,7 @@ class RepeatedQueue implements Search {
     return found;
   }
 
-  /** Whether it does the same, returns no later, and is owed if the other is. */
+  /** Whether `one` has the same effect as `other`, returns no later, and is required if `other` is. */
   private canReplace(one: number, other: number): boolean {
     const { operations, returns } = this.timeline;
     if (this.values[one] !== this.values[other] || operations[one]!.input.f !== operations[other]!.input.f)
@@ -281,7 +281,7 @@ class RepeatedQueue implements Search {
     const { calls, timeline } = this;
     const puts: Placed[] = [];
     const seers: Placed[] = [];
-    /** Grows with each answer "nothing": in the same gap, no later put may come before it. */
+    /** Increases after each empty result, so that a later put in the same gap cannot be ordered before it. */
     let base = 0;
     for (let at = 0; at + 1 < this.frames.length; at++) {
       const { moves, next, front } = this.frames[at]!;
@@ -310,5 +310,5 @@ class RepeatedQueue implements Search {
   }
 }
 
-/** Words of a record before those of the slots. */
+/** Number of words in a record before the slot bits. */
 const HEADER = 5;

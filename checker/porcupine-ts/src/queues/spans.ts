@@ -1,19 +1,17 @@
 /**
- * Unambiguous histories of queues, stacks and priority queues: those in which every value is put once. What must be known of
- * each value to decide them (Lee and Mathur, "Efficient Decrease-and-Conquer Linearizability Monitoring", OOPSLA 2025;
- * Abdulla et al., "Efficient Linearizability Monitoring", PLDI 2025); queue, stack and priority queue each have their own
- * file.
+ * A history of a queue, stack or priority queue is unambiguous if every value is put once. This file computes the per-value data needed to
+ * decide such histories (Lee and Mathur, "Efficient Decrease-and-Conquer Linearizability Monitoring", OOPSLA 2025; Abdulla et al.,
+ * "Efficient Linearizability Monitoring", PLDI 2025). Each data type's algorithm has its own file.
  *
- * Time is counted in gaps: gap j lies immediately before event j of the timeline. An operation with its call at event c and
- * its return at event r takes effect in one of the gaps c + 1 … r.
+ * Time is counted in gaps: gap j lies immediately before event j of the timeline. An operation with its call at event c and its return at
+ * event r takes effect in one of the gaps c + 1 … r.
  *
- * A value's operations are its put, its looks (peeks that saw it) and maybe its take, in this order. So its put takes effect
- * before the first return f of any of them, and the value is there until the last call s: it is surely there in the gaps
- * f + 1 … s (forward), if there are such; else all its operations can take effect at once, in any of the gaps s + 1 … f
- * (backward). A value that is not taken is there to the end.
+ * A value's operations are its put, its looks (peeks that saw it) and possibly its take, in that order. The put takes effect before their
+ * first return f, and the value stays until their last call s. If f < s, the value is "forward": it is definitely present in the gaps
+ * f + 1 … s. Otherwise it is "backward": all its operations can take effect at once, in any of the gaps s + 1 … f. A value that is never
+ * taken stays until the end.
  *
- * All of the operations of a value together can be left out: what remains is legal if the whole is. And so can a take or peek
- * that found nothing.
+ * A legal history stays legal when all operations of one value are removed, or when a take or peek that found nothing is removed.
  */
 
 import type { Value } from '../model.ts';
@@ -29,7 +27,7 @@ export interface Step {
 
 export const NONE = -1;
 
-/** In place of a value's number: the operation found nothing, or its answer is unknown. */
+/** Special value numbers: the operation found nothing, or its output is unknown. */
 export const NOTHING = -1;
 export const UNKNOWN = -2;
 
@@ -70,7 +68,7 @@ export interface Contradiction {
   readonly witness: readonly number[];
 }
 
-/** Null if the history is not unambiguous: a value is put twice, or an operation that never returned has an answer. */
+/** Null if the history is ambiguous: a value is put twice, or an operation that never returned has an output. */
 export const readSpans = (timeline: Timeline<Step, Value>): Spans | Contradiction | null => {
   const { operations, returns, events } = timeline;
   const numbers = numberValues(operations);
@@ -156,11 +154,11 @@ export const valuesThatMatter = (spans: Spans): number[] => {
 /** All operations of a value: put, looks, take. */
 export const operationsOf = (spans: Spans, id: number): number[] => [spans.put[id]!, ...seersOf(spans, id)];
 
-/** Looks and take of a value, in this order: what takes effect while it is next. */
+/** A value's peeks, then its take: the operations that take effect while it is next to be taken. */
 export const seersOf = ({ take, looks }: Pick<Spans, 'take' | 'looks'>, id: number): readonly number[] =>
   take[id] === NONE ? looks[id]! : [...looks[id]!, take[id]!];
 
-/** The next gap, from each on, in which none of the values is surely there; the number of gaps if there is none. */
+/** By gap: the first gap at or after it in which none of the values is definitely present; the number of gaps if there is none. */
 export const freeGaps = (spans: Spans, ids: readonly number[]): Int32Array => {
   const { first, last, timeline } = spans;
   const gaps = timeline.events.length + 1;
@@ -177,7 +175,7 @@ export const freeGaps = (spans: Spans, ids: readonly number[]): Int32Array => {
   return next;
 };
 
-/** Few values of those given such that in each gap of the range one of them is surely there. There must be such. */
+/** A small subset of `ids` such that one of its values is definitely present in every gap of the range. Such a cover must exist. */
 export const coveringValues = (spans: Spans, ids: readonly number[], from: number, to: number): number[] => {
   const { first, last } = spans;
   const ascending = ids.filter((id) => first[id]! < last[id]! && first[id]! < to && last[id]! >= from);
@@ -200,8 +198,8 @@ export interface Placed {
 }
 
 /**
- * The order with further operations.
- * @param order in which each operation can take effect at the latest call up to it
+ * Inserts the `further` operations into an order.
+ * @param order each operation must be able to take effect at the latest call among it and its predecessors
  */
 export const withFurther = (calls: Int32Array, order: readonly number[], further: Placed[]): readonly number[] => {
   if (further.length === 0) return order;
@@ -216,7 +214,7 @@ export const withFurther = (calls: Int32Array, order: readonly number[], further
   );
 };
 
-/** One order of two, both in order of gap. In the same gap, the first ones come first. */
+/** Merges two lists sorted by gap. On a tie, `first` goes first. */
 export const merged = (first: readonly Placed[], second: readonly Placed[]): number[] => {
   const order: number[] = [];
   let next = 0;

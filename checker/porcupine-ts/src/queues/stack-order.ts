@@ -1,24 +1,23 @@
 /**
- * Stacks in which every value is put (pushed) once: sound and complete, with an order on a pass. The idea of taking away values
- * that can't matter is that of Lee and Mathur (OOPSLA 2025); which those are, and why, is argued here.
+ * Stacks in which every value is put (pushed) once. Sound and complete, and returns an order on a pass. The idea of removing values that
+ * can't matter is Lee and Mathur's (OOPSLA 2025); the choice of values is justified here.
  *
- * A backward value (see spans.ts) can be put, seen and taken all in one gap, where it disturbs nothing: leave it out, and
- * insert it at the end. The others are surely there in the gaps f + 1 … s. Where these overlap they make a component.
+ * A backward value (see spans.ts) can be put, seen and taken within one gap without affecting any other, so it is set aside and inserted
+ * last. Every other value is definitely present in the gaps f + 1 … s. Overlapping ranges form a component.
  *
- * 1. Components are independent. Between two of them there is a gap in which no value is surely there. Take an order of the
- *    whole, and of it the values before the gap alone, each operation no later than the gap; then those after it alone, no
- *    earlier. That is an order, too: a value on one side has all calls before the gap or all returns after it.
- * 2. In a component, from its first gap to its last, there always is a value. So one lies at the bottom all that time; every other
- *    is put after it and taken before. It can be b only if the call of b's put comes before the first return of all others, and
- *    the return of its take (if it is taken) after the last call of all others; and if whoever saw b in place (a peek) did so in
- *    a gap in which no other value is surely there.
- * 3. Any such b will do. Without b, the component has an order if it has one with it; by 1 the parts between the gaps in
- *    which b was seen are independent, and nothing keeps b from being put before all and taken after all. So take b away, and
- *    go on with the components of what remains.
- * 4. Takes and peeks that found nothing are like peeks at a bottom below all values.
+ * 1. Components are independent. Between two of them is a gap in which no value is definitely present. From any linearization, take first
+ *    the values before the gap, with each operation no later than the gap, then the values after it, with each no earlier. This is also a
+ *    linearization, because each value has either all its calls before the gap or all its returns after it.
+ * 2. The stack is never empty during a component. So one value b stays at the bottom throughout, and all others are put after it and taken
+ *    before it. This requires that b's put is called before the first return of all others, that b's take (if any) returns after the last
+ *    call of all others, and that each peek of b has a gap in which no other value is definitely present.
+ * 3. Any such b will do. If the component has an order with b, it has one without b. By 1, the parts between the gaps in which b was seen
+ *    are independent, and b can be put before all of them and taken after all of them. So remove b and recurse on the components of the
+ *    remaining values.
+ * 4. Takes and peeks that found nothing act like peeks at an imaginary bottom below all values.
  *
- * Components come from a segment tree over gaps, candidates for b from one over values. Each value is taken away once:
- * O(n log n) if the candidates that fit by time are few or were not seen in place by a peek; the tree may have to look at more of them.
+ * One segment tree over gaps finds the components, and another over values finds the candidates for b. Each value is removed once. This
+ * takes O(n log n) if the candidates whose times fit are few or have no peeks; otherwise more candidates may have to be tested.
  */
 
 import { minimalWitness } from '../search/quick-xplain.ts';
@@ -40,7 +39,7 @@ export const stackOrder: OrderOf = (spans, ids, empties) => {
 
 type Decomposition =
   | { readonly order: readonly number[] }
-  /** An answer "nothing" for which there is no gap. */
+  /** An operation that found nothing, although the stack cannot have been empty. */
   | { readonly empty: number }
   /** Values that have no order. */
   | { readonly stuck: readonly number[] };
@@ -51,13 +50,13 @@ interface Look {
   readonly gap: number;
 }
 
-/** A bottom that has been put, and what is still to come above it. */
+/** A bottom value that has been put, and the values still to be placed above it. */
 interface Level {
   readonly bottom: number;
   /** In order of gap. */
   readonly looks: readonly Look[];
   nextLook: number;
-  /** Values of the level that come from here on, in order of first return, up to before `end`. */
+  /** The level's remaining values are `forward[next]` up to, not including, `forward[end]`. */
   next: number;
   readonly end: number;
 }
@@ -84,7 +83,7 @@ const decompose = (spans: Spans, ids: readonly number[], empties: readonly numbe
     return looks.sort((a, b) => a.gap - b.gap);
   };
 
-  /** Takes away the bottom of the component that covers the gaps from + 1 … to, and gives its level; null if there is none. */
+  /** Removes the bottom value of the component that covers the gaps from + 1 … to and returns its level; null if no value qualifies. */
   const takeBottom = (from: number, to: number, start: number, end: number): Level | null => {
     for (let at = candidates.find(start, end, from, to); at !== NONE; at = candidates.find(at + 1, end, from, to)) {
       const bottom = forward[at]!;
@@ -132,7 +131,7 @@ const decompose = (spans: Spans, ids: readonly number[], empties: readonly numbe
   return { order: withFurther(calls, order, further) };
 };
 
-/** Values that may be a bottom: a segment tree with the earliest put's call and the latest take's return in each node. */
+/** Candidates for the bottom value: a segment tree whose nodes hold the earliest put call and the latest take return. */
 const createCandidates = (putCalls: readonly number[], takeReturns: readonly number[]) => {
   const n = putCalls.length;
   let leaves = 1;
@@ -150,7 +149,7 @@ const createCandidates = (putCalls: readonly number[], takeReturns: readonly num
   for (let node = leaves - 1; node >= 1; node--) update(node);
 
   const isThere = (at: number): boolean => latest[leaves + at]! >= 0;
-  /** The first in the node, which begins at `begin`, that lies in the range and fits; NONE if there is none. */
+  /** The first matching index in [start, end) under this node, whose range starts at `begin`; NONE if there is none. */
   const descend = (
     node: number,
     begin: number,
@@ -169,10 +168,10 @@ const createCandidates = (putCalls: readonly number[], takeReturns: readonly num
   };
   return {
     isThere,
-    /** The first from `start` to before `end` whose put is called before an event, and whose take returns after one. */
+    /** The first value in [start, end) whose put is called before `putBefore` and whose take returns after `takeAfter`. */
     find: (start: number, end: number, putBefore: number, takeAfter: number): number =>
       descend(1, 0, leaves, start, end, putBefore, takeAfter),
-    /** The first from `start` on that has not been taken away; `n` or more if there is none. */
+    /** The first remaining value at or after `start`; `n` if there is none. */
     nextFrom(start: number): number {
       const found = descend(1, 0, leaves, start, n, 2 ** 31 - 1, -1);
       return found === NONE ? n : found;

@@ -1,26 +1,23 @@
 /**
- * Stacks and priority queues with unknown contents, so that a few operations in the middle of a history can be judged,
- * whatever went before. What is put goes on top, or in front of what is larger, and hides what was there: most
- * contradictions are of what was put a short time ago.
+ * Stacks and priority queues with unknown contents, so that a window in the middle of a history can be checked regardless of what came
+ * before. A new value goes on top, or in front of larger values, and hides the old contents, so most contradictions involve recently put
+ * values.
  *
- * The state is what has been put since, and a mark at its end: there may be anything else. Let a true state stand
- * beside it: of a stack, the same values above others; of a priority queue, the same values and others.
- * - put: both get the value, of a stack on top.
- * - a stack, take: where values were put since, the first of them is on top in both, and goes. Else what is taken is
- *   one of the others, or nothing, and whatever is answered, it is still true that nothing was put since.
- * - a priority queue, take: the smallest goes. If it is the first of those put since, from both. If it is another, it
- *   comes before that one, and the state stays as it is. If its value is unknown, the first of those put since goes,
- *   for a value that is missing forbids less.
- * - peek: likewise, and nothing goes. So the state allows each operation that a true state allows, and what it leads to
- *   stands beside what that leads to: it allows whatever any state does.
+ * The abstract state lists the known values (those put within the window), followed by a marker for any other contents. It represents every
+ * real stack that has these values on top, and every real priority queue that contains them.
+ * - put: both states gain the value, on top for a stack.
+ * - take, stack: if there are known values, the first is on top in both states and is removed. Otherwise the take returns an old value or
+ *   nothing, and either way there are still no known values.
+ * - take, priority queue: removes the smallest value. If that is the first known value, both states lose it. Any other value must precede
+ *   the first known one, and the abstract state is unchanged. If the output is unknown, the first known value is removed, because fewer
+ *   known values impose fewer constraints.
+ * - peek: the same, but nothing is removed.
+ * So the abstract state allows every operation that a real state allows, and afterwards still represents that state's successor.
  */
 
 import type { Value } from '../model.ts';
 
-/**
- * At the end of a state: there may be any other values. Compared by identity, so that no value of a history is the
- * same.
- */
+/** Marker at the end of a state: any other values may be present. Compared by identity, so it never matches a value in a history. */
 const ANYTHING: Value = Object.freeze({ anything: 'that was there before' });
 
 export const UNKNOWN_CONTENTS: readonly Value[] = Object.freeze([ANYTHING]);
@@ -30,8 +27,8 @@ export const countKnown = (state: readonly Value[]): number =>
   state.length > 0 && state[state.length - 1] === ANYTHING ? state.length - 1 : state.length;
 
 /**
- * Whether a take or a peek saw one of the unknown values, or may have.
- * @param precedes whether one may come before what was put since; not so in a stack
+ * Whether a take or peek may have seen one of the unknown values.
+ * @param precedes whether an unknown value may come out before a known one; null for a stack
  */
 export const sawUnknown = (
   state: readonly Value[],

@@ -1,23 +1,23 @@
 /**
- * What could take effect at the return of an operation that has not: the rules 3 and 4 of search.ts, and the
- * order in which candidates are tried, a heuristic that saves most of the backtracking.
+ * The operations that could take effect when an operation returns before it is done (rules 3 and 4 of search.ts), and the heuristic order
+ * in which to try them, which avoids most backtracking.
  */
 
 import { CAS, CAS_UNKNOWN, MISMATCH, READ, WRITE } from './history.ts';
 import { RegisterReach } from './reach.ts';
 import type { RegisterConfiguration } from './state.ts';
 
-/** In place of an operation: the returning one is left out. */
+/** Pseudo-candidate: leave out the returning operation. */
 export const SKIP = -1;
-/** In place of a candidate: all of them must be looked at. */
+/** No obvious best candidate: all must be generated. */
 export const NONE = -2;
 
 /** A stack of candidates: those of the latest choice point are on top, the best one topmost. */
 export class RegisterCandidates {
   count = 0;
-  /** How many operations that never return may take effect at one return without leading straight to what is needed. */
+  /** Limit on the unreturned operations that may take effect at one return without leading directly to the needed value. */
   spendingMax = Number.POSITIVE_INFINITY;
-  /** Some were left untried for that. */
+  /** Whether `spendingMax` caused candidates to be skipped. */
   hasSpared = false;
   private readonly stack: number[] = [];
   private readonly at: RegisterConfiguration;
@@ -26,7 +26,7 @@ export class RegisterCandidates {
   private readonly to: Int32Array;
   private readonly returns: Int32Array;
   private readonly reach: RegisterReach;
-  /** Marks of the walk through open cas, per value. */
+  /** By value: visit marks for the traversal of open cas operations. */
   private readonly visited: Int32Array;
   private visit = 0;
 
@@ -45,7 +45,7 @@ export class RegisterCandidates {
     return this.stack[--this.count]!;
   }
 
-  /** The candidate has been tried: of those above `below` it goes, if it is there. */
+  /** Removes a candidate that has been tried, if it is on the stack at index `below` or higher. */
   remove(candidate: number, below: number): void {
     const { stack } = this;
     for (let at = this.count - 1; at >= below; at--) {
@@ -62,8 +62,8 @@ export class RegisterCandidates {
   }
 
   /**
-   * The candidate to try first, if it is quickly found; else NONE, or OUT_OF_REACH if none can help. Most choices are
-   * never revised, so the other candidates are not looked for yet.
+   * The candidate to try first, if it is cheap to find; otherwise NONE, or OUT_OF_REACH if no candidate can help. Most choices are never
+   * revisited, so the other candidates are generated lazily.
    */
   best(returning: number): number {
     const { at } = this;
@@ -167,7 +167,7 @@ export class RegisterCandidates {
     return spent;
   }
 
-  /** The next operation of a class, if there is one that can take effect now and is of use. */
+  /** Pushes the next operation of a class, if it can take effect now and is useful. */
   private pushOpen(id: number): void {
     const { used, called, classes } = this.at;
     if (used[id]! >= called[id]!) return;
@@ -178,8 +178,8 @@ export class RegisterCandidates {
   }
 
   /**
-   * Whether an open operation that is not done finds the value, or is owed and needs any other than it names. A cas that
-   * never returned counts only if the value that it leaves is wanted in turn: otherwise it need not have happened.
+   * Whether an open operation that is not done needs this value, or an owed one needs any value but the current one. An unreturned cas
+   * counts only if the value it writes is also wanted; otherwise it need not have happened.
    */
   private isWanted(value: number): boolean {
     if (this.isWantedByOwed(value)) return true;
@@ -193,7 +193,7 @@ export class RegisterCandidates {
     const base = value * words;
     for (let word = 0; word < words; word++) {
       if ((finders[base + word]! & ~done[word]!) !== 0) return true;
-      // Owed avoiders name the present state.
+      // An owed avoider compares against the current state, so any other value satisfies it.
       if (value !== state && (avoiders[word]! & ~done[word]! & ~free[word]!) !== 0) return true;
     }
     return false;
@@ -212,7 +212,7 @@ export class RegisterCandidates {
     return false;
   }
 
-  /** Writing the value that the register has already is of use only where it frees an owed write. */
+  /** Rewriting the current value is useful only if it frees an owed write. */
   private isWorthWriting(value: number): boolean {
     return (value !== this.at.state || this.hasOwedWrite()) && this.isWanted(value);
   }
@@ -246,7 +246,7 @@ export class RegisterCandidates {
     return first < 0 || first === index;
   }
 
-  /** Whether another open cas of the same pair, equally owed, returns earlier. */
+  /** Whether another open cas with the same values and the same owed/free status returns earlier. */
   private hasBetterTwin(index: number): boolean {
     const { at, kinds, from, to, returns } = this;
     const base = from[index]! * at.words;
@@ -257,14 +257,14 @@ export class RegisterCandidates {
         rest ^= bit;
         const other = at.occupants[(word << 5) | (31 - Math.clz32(bit))]!;
         if (to[other] !== to[index] || kinds[other] !== kinds[index] || returns[other]! >= returns[index]!) continue;
-        // A cas of unknown outcome that is still owed is no twin of one that is free.
+        // For cas operations with unknown outcomes, an owed one and a free one are not interchangeable.
         if (kinds[index] === CAS || at.isFree(other) === at.isFree(index)) return true;
       }
     }
     return false;
   }
 
-  /** Of the open cas that would match now and return, the one that returns first, or -1. */
+  /** The earliest-returning open cas that would match now, or -1. Ignores those that never return. */
   private firstMatchingCas(): number {
     const { words, state, finders, observers, done, occupants } = this.at;
     const { returns } = this;
@@ -281,10 +281,7 @@ export class RegisterCandidates {
     return first;
   }
 
-  /**
-   * The state is about to be overwritten, and a cas that needs it may not find it again: what matches now goes first, the
-   * one that returns first before all.
-   */
+  /** The state is about to be overwritten and may never recur, so first try the cas operations that match it, earliest return first. */
   private preferCas(start: number): void {
     const { stack, kinds, returns, at } = this;
     for (let i = start, end = this.count; i < end; ) {

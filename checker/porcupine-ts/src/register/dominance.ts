@@ -1,23 +1,22 @@
 /**
- * Configurations that failed, kept so that no worse one is tried. A configuration is (event, state) and a record of words:
- * `done` and `free` bits per slot, then a count per class of operations that never return.
+ * Stores failed configurations so that no worse one is tried. A configuration is (event, state) and a record of words: `done` and `free`
+ * bits per slot, then a count per class of operations that never return.
  *
- * Dominance. Of two configurations at one event and state, E is at least as good as C if it has linearized every observer
- * that C has; if each open write or compare-and-set is in the same status in both, or free in E (usable but not owed,
- * which is better than both used up and still owed); and if it has spent no more operations of each class. Every way on
- * from C is then a way on from E, so if E failed, C fails.
+ * Dominance. Given the same event and state, E is at least as good as C if three conditions hold. E has linearized every observer that C
+ * has. Each open write or compare-and-set has the same status in both, or is free in E (usable but not owed, which beats both done and
+ * owed). E has used no more operations of any class. Every continuation of C is then a continuation of E, so if E failed, C fails.
  *
- * Equal records are found by hashing; worse ones by looking through the latest records at the same event and state,
- * a bounded number of them, so that long lists cost no more than they save.
+ * Equal records are found by hashing. Dominating ones are found by scanning the latest records for the same event and state. The scan is
+ * bounded, so that long lists cost no more than they save.
  */
 
 import { ConfigurationSet } from '../search/seen.ts';
 
 const SCAN_MAX = 48;
-/** Words of a record before those of `done`. */
+/** Number of words in a record before `done`. */
 const HEADER = 2;
 
-/** What a configuration is, as far as failing goes. */
+/** The parts of a configuration that determine whether it fails. */
 export interface Configuration {
   readonly position: number;
   readonly state: number;
@@ -33,7 +32,7 @@ export class DominanceStore {
   private readonly failed: ConfigurationSet;
   private readonly record: Int32Array;
   private readonly valueCount: number;
-  /** The latest record with each event and state, and before each record the one before it. */
+  /** Linked lists of records: the latest for each (event, state), and each record's predecessor. */
   private readonly latest = new Map<number, number>();
   private readonly previous: number[] = [];
 
@@ -61,7 +60,7 @@ export class DominanceStore {
     const words = done.length;
     let entry = this.latest.get(this.chainOf(configuration)) ?? -1;
     for (let scanned = 0; entry >= 0; scanned++, entry = this.previous[entry]!) {
-      // The chain is long: at least an equal record is found.
+      // The chain is too long to scan, so fall back to an exact match.
       if (scanned === SCAN_MAX) return this.failed.has(this.recordOf(configuration));
       const offset = entry * this.record.length + HEADER;
       let isWorse = false;

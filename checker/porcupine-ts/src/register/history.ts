@@ -1,6 +1,6 @@
 /**
- * A history of a register in numbers, for the searches that know registers: each operation becomes a kind and two value
- * ids. Operations that say nothing (a read of unknown outcome) are left out.
+ * A register history encoded as integers for the register search: each operation becomes a kind and two value ids. Operations that
+ * constrain nothing, such as a read with an unknown outcome, are ignored.
  */
 
 import type { Value } from '../model.ts';
@@ -9,13 +9,13 @@ import type { Relaxation } from '../search/search.ts';
 import type { Timeline } from '../timeline.ts';
 import { Interner } from '../value.ts';
 
-/** Says nothing: may take effect anywhere. */
+/** Constrains nothing and may take effect anywhere. */
 export const SILENT = 0;
 /** Observes the value `from`. */
 export const READ = 1;
-/** Makes it `to`, whatever it was. */
+/** Sets the register to `to` unconditionally. */
 export const WRITE = 2;
-/** Found `from`, made it `to`. */
+/** Found `from` and wrote `to`. */
 export const CAS = 3;
 /** Found something other than `from`. */
 export const MISMATCH = 4;
@@ -25,9 +25,9 @@ export const CAS_UNKNOWN = 5;
 export interface RegisterHistory {
   readonly timeline: Timeline<unknown, unknown>;
   readonly kinds: Int32Array;
-  /** What the operation finds; below 0 for nothing, and then it is ~ the event of its call. */
+  /** The value that the operation reads or compares against. If there is none, ~ the index of its call event (negative). */
   readonly from: Int32Array;
-  /** What it leaves behind; -1 for none. */
+  /** The value it writes; -1 for none. */
   readonly to: Int32Array;
   readonly initial: number;
   /** 1 for operations that may be left out though they returned. */
@@ -38,7 +38,7 @@ export interface RegisterHistory {
   readonly valueCount: number;
 }
 
-/** Writes an operation down: its kind, what it finds and what it leaves, by value. */
+/** Records an operation's kind and the values it reads and writes. */
 export interface RegisterEncoder {
   read(value: Value): void;
   write(value: Value): void;
@@ -46,7 +46,7 @@ export interface RegisterEncoder {
   cas(expected: Value, value: Value, output: unknown): void;
 }
 
-/** @param encode tells the encoder what operation `index` does; called once for each, in order of call */
+/** @param encode describes an operation to the encoder; called once per operation, in call order */
 export const encodeRegister = <I, O>(
   timeline: Timeline<I, O>,
   initial: Value,
@@ -72,10 +72,10 @@ export const encodeRegister = <I, O>(
   return history;
 };
 
-/** By kind: what an operation that may be left out is taken for. That allows more than its answer does. */
+/** By kind: the kind to use for an optional operation. It allows more than the recorded output does. */
 const WITHOUT_ANSWER = [SILENT, SILENT, WRITE, CAS_UNKNOWN, SILENT, CAS_UNKNOWN];
 
-/** The numbers of a history as they are written down, one operation after the other. */
+/** Builds the encoded arrays, one operation at a time. */
 class Encoding implements RegisterEncoder {
   readonly kinds: Int32Array;
   readonly from: Int32Array;
@@ -130,8 +130,8 @@ class Encoding implements RegisterEncoder {
 }
 
 /**
- * An operation that never returned, and leaves a value that nothing finds, need not have happened. Not so where a cas did
- * not match: that finds the difference.
+ * An unreturned operation whose value is never read need not have happened. This does not apply if any cas may have failed to match,
+ * because a mismatch can observe any change of value.
  */
 const silenceUnobserved = ({ kinds, from, to, timeline, valueCount }: RegisterHistory): void => {
   const found = new Uint8Array(valueCount);

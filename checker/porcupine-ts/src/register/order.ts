@@ -1,17 +1,17 @@
 /**
- * Completes the order that a register search found: operations that it left out, because they need not be observed, are put
- * where they do no harm. That is immediately before a write that takes effect while they are open, or where they change
- * nothing: a write where the register has its value anyway, a cas of unknown outcome where it does not match.
+ * Completes the order found by a register search. Operations that the search left out, because nothing had to observe them, are inserted
+ * where they are harmless: just before a write that takes effect while they are open, or where they change nothing (a write when the
+ * register already has its value, a cas with an unknown outcome when it would not match).
  *
- * From the end to the beginning: of such places, the last before its return is taken. If there is none since its call, its
- * call is one: it may be left out because the register had the right value then, and nothing has changed that.
+ * The trail is scanned backwards, and each operation gets the last such position before its return. If there is none since its call, it
+ * goes at its call: it could be left out because the register had a suitable value then, and nothing has changed that.
  */
 
 import { type RegisterHistory, WRITE } from './history.ts';
 
 /**
- * @param trail what took effect, i, or was left out at its return, ~i, in order
- * @param moments the event of each
+ * @param trail in order: i if operation i took effect, ~i if it was left out at its return
+ * @param moments the event of each trail entry
  * @returns positions of operations, in order
  */
 export const certificate = (
@@ -22,7 +22,7 @@ export const certificate = (
 ): number[] => {
   const { kinds, to } = history;
   const order = new Array<number>(length);
-  /** What was left out, and has not found its place; and the latest of their calls. */
+  /** Left-out operations that are not placed yet; `lastCall` is the latest of their calls. */
   const waiting: number[] = [];
   let waitingCount = 0;
   let lastCall = -1;

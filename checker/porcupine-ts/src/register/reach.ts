@@ -1,24 +1,22 @@
 /**
- * Whether the value that a returning operation must find can still come about, and which operation begins a shortest
- * way there.
+ * Decides whether the value that a returning operation needs is still reachable, and which operation starts a shortest path to it.
  *
- * Only operations that are open and not done can take effect before the return. A value can come about only if a chain
- * of open cas leads to it from the value that is there, or from one that an open write leaves. (Each as often as one
- * likes: that is more than is allowed, so a value that is out of reach here is out of reach.) Where a hundred
- * operations never returned, their sequences are without number, and this is quicker than to try them all in vain.
- * Taking the shortest way is a heuristic: it uses up few of them.
+ * Only operations that are open and not done can take effect before the return. A value is reachable only if a chain of open cas operations
+ * leads to it from the current value or from the value of an open write. (The chain may reuse operations. That allows more than the history
+ * does, so a value unreachable here really is unreachable.) A hundred unreturned operations have far too many sequences to try, so this
+ * test is much faster. Taking the shortest path is a heuristic that uses up few of them.
  */
 
 import { WRITE } from './history.ts';
 import type { RegisterConfiguration } from './state.ts';
 
-/** Instead of an operation: nothing leads to the value. */
+/** Returned instead of an operation when the value is unreachable. */
 export const OUT_OF_REACH = -3;
 
 export class RegisterReach {
   private readonly at: RegisterConfiguration;
   private readonly to: Int32Array;
-  /** Per value: the last walk that reached it, and the operation that begins the way there. */
+  /** By value: the last walk that reached it, and the first operation on the path to it. */
   private readonly reached: Int32Array;
   private readonly beginnings: Int32Array;
   /** Values in the order in which they are reached. */
@@ -38,7 +36,7 @@ export class RegisterReach {
     this.leading = new Int32Array(valueCount);
   }
 
-  /** The operation that begins a shortest way from the present value to another, or OUT_OF_REACH. */
+  /** The first operation on a shortest path from the current value to `goal`, or OUT_OF_REACH. */
   beginning(goal: number): number {
     const { at, queue, reached, beginnings } = this;
     const { words, state, writes, classes } = at;
@@ -58,21 +56,20 @@ export class RegisterReach {
   }
 
   /**
-   * How far to go back where a value is out of reach: nothing that was chosen later could have brought it about.
+   * How far to backjump when a value is unreachable: no later choice could have produced it.
    *
-   * Call a value leading if a chain of cas that are open now and not done makes the goal of it; the goal itself is. Let u be
-   * the latest operation that took effect while the value was a leading one, so that it is none since. Whatever else had
-   * been chosen after u: for the goal to come about, some operation that leaves a leading value must take effect after u. It
-   * was not done at u, has not taken effect since (the value would have been a leading one), and if it was not left out
-   * since, it is open now; then, if it is a cas, what it finds is leading in turn, and so on back to a write: with that, the
-   * goal would be within reach.
+   * Call a value "leading" if it is the goal, or if a chain of cas operations that are now open and not done turns it into the goal. Let u
+   * be the last operation that took effect on a leading value; the register has held no leading value since. Whatever is chosen after u,
+   * reaching the goal requires an operation that writes a leading value after u. That operation was not done at u and has not taken effect
+   * since (or the value would have been leading). Unless it has been left out since, it is open now. If it is a cas, its expected value is
+   * also leading, and so on back to a write. But that write would make the goal reachable.
    */
   lastChance(goal: number): { readonly trail: number; readonly event: number } {
     const { to, leading, walk } = this;
     const { trail, history } = this.at;
     this.markLeading(goal);
     let last = -1;
-    /** Of a leading value, left out while the present one was what is before it in the trail. */
+    /** Trail index of the latest left-out operation that would have written a leading value; -1 if there is none. */
     let leftOut = -1;
     for (let at = trail.length - 1; at >= -1; at--) {
       const index = at < 0 ? 0 : trail.indexes[at]!;
@@ -89,7 +86,7 @@ export class RegisterReach {
     return { trail: last, event: last < 0 ? -1 : trail.positions[last]! };
   }
 
-  /** Marks the values of which open cas can make the goal. */
+  /** Marks the values that open cas operations can turn into the goal. */
   private markLeading(goal: number): void {
     const { leading, walk, at, to } = this;
     const { words, cas, done, occupants, classes, used, called } = at;
@@ -119,7 +116,7 @@ export class RegisterReach {
     this.queue[this.length++] = value;
   }
 
-  /** @param beginning of the way to the value; -1 if it is there */
+  /** @param beginning the first operation on the path to `value`; -1 if it is the current value */
   private followReturning(value: number, beginning: number): void {
     const { words, finders, observers } = this.at;
     for (let word = 0; word < words; word++)

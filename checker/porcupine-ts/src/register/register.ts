@@ -1,4 +1,4 @@
-/** Everything that is known about registers, for a model that is one (or whose partition is): search, refuter, cut states. */
+/** The register search and cut states, for any model or partition that behaves like a register. */
 
 import type { Value } from '../model.ts';
 import type { CheckOperation } from '../operation.ts';
@@ -10,14 +10,14 @@ import { registerSearch } from './search.ts';
 
 export interface RegisterPath<I, O> {
   search(timeline: Timeline<I, O>, relaxation?: Relaxation<Value>): Search;
-  /** As in Model: the values that the operations find, the initial one, and one that stands for all others. */
+  /** As in Model: the values that the operations read, the initial value, and a placeholder for all others. */
   cutStates(operations: readonly CheckOperation<I, O>[]): readonly Value[];
 }
 
-/** Stands for any value that no operation finds. */
+/** Placeholder for any value that no operation reads. */
 const OTHER: Value = { 'a value that nothing finds': true };
 
-/** @param encode tells the encoder what an operation does to the register */
+/** @param encode describes an operation's effect on the register to the encoder */
 export const registerPath = <I, O>(
   initial: Value,
   encode: (operation: CheckOperation<I, O>, encoder: RegisterEncoder) => void,

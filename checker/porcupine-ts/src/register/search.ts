@@ -1,32 +1,30 @@
 /**
- * The search for histories of one register: reads, blind writes, compare-and-set, over few or many values.
+ * The search for histories of one register: reads, blind writes and compare-and-set, over few or many values.
  *
- * It is the just-in-time search of search/general.ts with what is known about registers. Notation: an open operation is
- * owed (must still take effect before it returns), done (has), or free (need not, but still can).
+ * It is the just-in-time search of search/general.ts with register-specific pruning. An open operation is "owed" (it must still take effect
+ * before it returns), "done" (it has taken effect), or "free" (it need not take effect, but still can).
  *
- * 1. Observers (a read, a cas that did not match) are done as soon as the state agrees: they can be moved to any place
- *    that agrees, for they change nothing.
- * 2. Overwritten writes. When a blind write takes effect, every other open blind write may be thought of as having
- *    happened immediately before, unseen; likewise when the value is the one that it writes. Instead of branching,
- *    these become free. So does a returned cas of unknown outcome when the state would not have matched. A free write
- *    that is used after all is done, no longer free. Only total operations can be free, never a cas.
- * 3. Useless writes. A write that is not at its return is tried only if an open, owed operation finds its value: in the
- *    run of operations that ends with the returning one, another write follows otherwise, and by 2 this one is not
- *    needed. (Even a write of the value that is there already may be needed: it frees the others.) A free write at its
- *    return is left out first, unless an open operation may find its value.
- * 4. Same effect, earliest deadline. Of open writes of one value (cas of one pair), only the one that returns first is
- *    tried. Using it frees the other (2), which has the later deadline: better in every respect. Operations that never
- *    return come last and, among themselves, in order of call, so a count per effect describes them.
- * 5. Dominance (dominance.ts): nothing is tried that is no better than what failed.
- * 6. Out of reach (reach.ts). What must find a value that no chain of open operations can bring about has
- *    failed, and with it all that was chosen since the last moment at which that value could still have been kept in
- *    reach.
- * 7. Sparing. Where many operations never returned, they are first spent sparingly: see below.
+ * 1. Observers (a read, a cas that did not match) are done as soon as the state agrees with them. They change nothing, so they can be moved
+ *    to any position where it agrees.
+ * 2. Overwritten writes. When a blind write takes effect, every other open blind write could have happened just before it, unseen. A write
+ *    could also happen unseen while the register holds its value. Instead of branching, the search marks these writes free. A returned cas
+ *    with an unknown outcome also becomes free when the state would not have matched. A free write that is used later becomes done. Only
+ *    total operations (legal in every state) can be free, never a successful cas.
+ * 3. Useless writes. Before its return, a write is tried only if an open, owed operation needs its value. Otherwise another write would
+ *    follow it in the sequence that ends with the returning operation, and by 2 it is not needed. (Even a write of the current value may be
+ *    needed, because it frees the others.) When a free write returns, the search first tries leaving it out, unless an open operation may
+ *    need its value.
+ * 4. Same effect, earliest deadline. Among open writes of one value (or cas operations with the same values), only the one that returns
+ *    first is tried. Using it frees the others (2), whose deadlines are later, so it is better in every respect. Operations that never
+ *    return come last, in call order, so a count per effect describes them.
+ * 5. Dominance (dominance.ts). A configuration is skipped if it is no better than one that failed.
+ * 6. Reachability (reach.ts). If an operation needs a value that no chain of open operations can produce, the configuration fails. So does
+ *    every choice made since the last moment at which that value could have been kept reachable.
+ * 7. Sparing. If many operations never returned, the search at first limits how many of them it uses: see below.
  *
- * Ideas: Lowe, "Testing for linearizability" (2017), for 1; Horn and Kroening (FORTE 2015) for dominance of
- * P-partitions in spirit; the rest is argued here. What is open and what became of it is in state.ts
- * (1, 2), what is tried in candidates.ts (3, 4, 6); here, choice points are kept and gone back to. The order
- * found is completed in order.ts.
+ * Rule 1 is from Lowe, "Testing for linearizability" (2017). Dominance is in the spirit of Horn and Kroening's P-partitions (FORTE 2015).
+ * The rest is justified here. state.ts tracks the open operations (1, 2), candidates.ts chooses which to try (3, 4, 6), this file handles
+ * choice points and backtracking, and order.ts completes the resulting order.
  */
 
 import { grown } from '../memory.ts';
@@ -44,20 +42,20 @@ const INITIAL_FRAMES = 128;
 
 export const registerSearch = (history: RegisterHistory): Search => new RegisterSearch(history);
 
-/** Of a choice point, in `frames`: these words, then `done` and `free` as they were. */
+/** Layout of a choice point in `frames`: these words, then the saved `done` and `free`. */
 const POSITION = 0;
 const STATE = 1;
 const TRAIL = 2;
-/** How many candidates there are below its own. */
+/** Height of the candidate stack below this choice point's candidates. */
 const CANDIDATES = 3;
-/** The candidate that was tried first, before the others were looked for. NONE once all have been found. */
+/** The candidate that was tried before the others were generated; NONE once all have been generated. */
 const TOLD = 4;
 const HEADER = 5;
 
 /**
- * Where many operations never returned, there are ever so many ways to spend them at each return, and hardly any is needed. So
- * the search first spends them sparingly (what begins a shortest way to a value that is needed may always take effect). If it
- * finds no order, or gets no further, it starts over with more; only what it finds without sparing any is a violation.
+ * Many unreturned operations can be combined in a huge number of ways at each return, though few are ever needed. So the search first
+ * limits how many it uses (the first operation on a shortest path to a needed value is always allowed). If it fails or stalls, it restarts
+ * with a higher limit. It reports a violation only if the limit skipped no candidate.
  */
 const MANY_OPEN = 16;
 const SPENDING = [1, 4];
@@ -76,7 +74,7 @@ class RegisterSearch implements Search {
   private framesEnd = 0;
   /** The latest event at which a configuration failed. */
   private failedUpTo = -1;
-  /** Of SPENDING; beyond it, nothing is spared. */
+  /** Index into SPENDING; past the end there is no limit. */
   private stage: number;
   private furthestOfStage = 0;
   private stuckAfter = Number.POSITIVE_INFINITY;
@@ -116,7 +114,7 @@ class RegisterSearch implements Search {
     return this.failed.memoryBytes + 4 * (this.frames.length + 2 * this.at.trail.length);
   }
 
-  /** At a return that needs a decision: tries the best candidate. False if there is none, or no use in any. */
+  /** At a return that needs a decision, tries the best candidate. False if there is none or none can succeed. */
   private decide(): boolean {
     const { at, candidates } = this;
     if (at.position > this.furthestOfStage) this.getFurther();
@@ -151,7 +149,7 @@ class RegisterSearch implements Search {
     if (this.stage < SPENDING.length) this.stuckAfter = this.steps + STUCK_STEPS;
   }
 
-  /** There is no order, as far as was tried. */
+  /** Called when this stage has run out of candidates without finding an order. */
   private endStage(): void {
     if (this.candidates.hasSpared) this.nextStage();
     else this.status = 'violation';
@@ -164,7 +162,7 @@ class RegisterSearch implements Search {
     this.stuckAfter = this.stage < SPENDING.length ? this.steps + STUCK_STEPS : Number.POSITIVE_INFINITY;
   }
 
-  /** Starts over: what failed for want of what was spared may not fail now. */
+  /** Restarts from scratch, since configurations that failed under the lower limit may now succeed. */
   private nextStage(): void {
     const { at } = this;
     this.stage++;
@@ -196,7 +194,7 @@ class RegisterSearch implements Search {
 
   private pushFrame(below: number, told: number): void {
     const { at, frameWords } = this;
-    // Where operations can be repeated, one may come back to a configuration while it is being tried.
+    // With repeatable operations, the search can loop back to a configuration that it is still exploring.
     if (this.history.unlimited) this.remember();
     let end = this.framesEnd;
     while (end + frameWords > this.frames.length) this.frames = grown(this.frames);
@@ -213,7 +211,7 @@ class RegisterSearch implements Search {
     this.framesEnd = end;
   }
 
-  /** The configuration is again what it was at the latest choice point. */
+  /** Restores the configuration saved at the latest choice point. */
   private restoreTopFrame(): void {
     const { at, frames } = this;
     let offset = this.framesEnd - this.frameWords;
@@ -227,7 +225,7 @@ class RegisterSearch implements Search {
     }
   }
 
-  /** Drops the choice points since then: no choice there would make a difference. */
+  /** Drops the choice points after the given position, since none of their alternatives could help. */
   private jumpBack({ trail, event }: { readonly trail: number; readonly event: number }): void {
     while (this.framesEnd > 0) {
       const offset = this.framesEnd - this.frameWords;

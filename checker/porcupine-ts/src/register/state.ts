@@ -1,20 +1,20 @@
 /**
- * Where the register search stands: an event, a value, and what became of each open operation. An open operation is owed
- * (must still take effect before it returns), done (has), or free (need not, but still can). What follows by the rules 1 and
- * 2 of search.ts, without any choice, happens here.
+ * A configuration of the register search: an event, a value, and the status of each open operation. An open operation is "owed" (it must
+ * still take effect before it returns), "done" (it has taken effect), or "free" (it need not, but still can). This file applies rules 1 and
+ * 2 of search.ts, which involve no choice.
  */
 
 import { grown } from '../memory.ts';
 import { CAS, CAS_UNKNOWN, MISMATCH, READ, type RegisterHistory, SILENT, WRITE } from './history.ts';
 import type { OpenClasses } from './unreturned.ts';
 
-/** What took effect so far, i, or was left out at its return, ~i, in order, and at which event. */
+/** The order so far, with each entry's event: i if operation i took effect, ~i if it was left out at its return. */
 class Trail {
   indexes: Int32Array;
   positions: Int32Array;
   length = 0;
 
-  /** @param expected about how many there will be */
+  /** @param expected initial capacity */
   constructor(expected: number) {
     this.indexes = new Int32Array(expected);
     this.positions = new Int32Array(expected);
@@ -42,17 +42,17 @@ export class RegisterConfiguration {
   readonly used: Int32Array;
   readonly trail: Trail;
 
-  // What is open at `position`: it follows from it.
+  // The operations open at `position`; these fields depend only on `position`.
   readonly words: number;
   /** The operation in each slot. */
   readonly occupants: Int32Array;
   readonly writes: Int32Array;
   readonly observers: Int32Array;
-  /** Cas that return. */
+  /** Cas operations that have a return. */
   readonly cas: Int32Array;
-  /** Mismatches, and cas of unknown outcome: what is satisfied by a value other than the one it names. */
+  /** Mismatches and cas operations with unknown outcomes: any value other than the expected one satisfies them. */
   readonly avoiders: Int32Array;
-  /** Per value, `words` each: reads and cas that find it; writes that leave it. */
+  /** Per value, `words` words each: the reads and cas operations that need it, and the writes that produce it. */
   readonly finders: Int32Array;
   readonly writers: Int32Array;
   /** How many of each class were called. */
@@ -121,7 +121,7 @@ export class RegisterConfiguration {
     return false;
   }
 
-  /** What is open is as it was then; `done`, `free` and the state are the caller's to restore. */
+  /** Rewinds the open operations to event `target`. The caller must restore `done`, `free` and `state`. */
   moveBackTo(target: number): void {
     const { events } = this;
     while (this.position > target) {
@@ -132,7 +132,7 @@ export class RegisterConfiguration {
     }
   }
 
-  /** What took effect since then has not: of operations that never return, as many are left as then. */
+  /** Truncates the trail to `length` and makes the unreturned operations used since then available again. */
   undoTrail(length: number): void {
     const { trail, classes, used } = this;
     if (classes.count > 0 && !this.history.unlimited)
@@ -143,7 +143,7 @@ export class RegisterConfiguration {
     trail.length = length;
   }
 
-  /** The operation takes effect now, and all that follows from it. */
+  /** Linearizes the operation now and propagates the consequences. */
   takeEffect(index: number): void {
     const { done, free, writes, words, to } = this;
     this.trail.push(index, this.position);
@@ -174,7 +174,7 @@ export class RegisterConfiguration {
     return this.classes.count > 0 && this.classes.classOf[index]! >= 0;
   }
 
-  /** A call: what can be settled at once is. */
+  /** Handles a call, marking the operation done or free at once if possible. */
   private open(index: number): void {
     const { done, free, from, state } = this;
     const { timeline, optional } = this.history;
@@ -215,7 +215,7 @@ export class RegisterConfiguration {
     }
   }
 
-  /** Enters the operation in, or removes it from, the sets of what is open. */
+  /** Adds the operation to the open sets, or removes it from them. */
   private toggleOpen(index: number): void {
     const { words } = this;
     const slot = this.slots[index]!;
@@ -247,8 +247,8 @@ export class RegisterConfiguration {
   }
 
   /**
-   * After the state has changed: observers that agree are done, writes of this value are free. What is satisfied by any
-   * value but one, and still owed, named the previous state: now it is settled.
+   * After a state change, marks matching observers done and writes of the new value free. Any avoider that is still owed compared against
+   * the previous state, so it is now satisfied.
    */
   private settleOpen(): void {
     const { words, done, free, occupants } = this;

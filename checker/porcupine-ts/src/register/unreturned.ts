@@ -1,4 +1,4 @@
-/** Operations on a register that never return, by effect: among those of one effect only their number counts. */
+/** Groups unreturned register operations into classes by effect. Within a class, only their number matters. */
 
 import { type RegisterHistory, SILENT, WRITE } from './history.ts';
 
@@ -10,7 +10,7 @@ export interface OpenClasses {
   readonly members: readonly (readonly number[])[];
   /** Classes of writes. */
   readonly writes: readonly number[];
-  /** Classes of cas, as a list for each value that they find: the first of it + 1, and the next after each + 1; 0 ends it. */
+  /** Linked lists of cas classes, one per expected value. Entries are class ids + 1; 0 ends a list. */
   readonly firstCas: Int32Array;
   readonly nextCas: Int32Array;
 }
@@ -35,7 +35,7 @@ export const openClasses = ({ timeline, kinds, from, to, valueCount }: RegisterH
   const members: number[][] = [];
   const writes: number[] = [];
   const writeOf = new Map<number, number>();
-  /** By what it finds and what it leaves. */
+  /** Keyed by expected value and new value. */
   const casOf = new Map<number, number>();
   for (let index = 0; index < kinds.length; index++) {
     if (kinds[index] === SILENT || returns[index]! < events.length) continue;

@@ -1,6 +1,6 @@
 /**
- * Methods that decide histories of a special kind directly, without trying orders. They give an order or a small
- * witness, or null if they can't tell.
+ * Methods that decide special kinds of history directly, without trying orders. They return an order, a small witness, or null if they
+ * can't decide.
  */
 
 import type { Value } from '../model.ts';
@@ -12,16 +12,16 @@ export type Decision =
   | { readonly outcome: 'pass'; readonly order: Int32Array | readonly number[] }
   | {
       readonly outcome: 'violation';
-      /** Operations that have no order, whatever the others did; with each, the writer of what it found. Null if none are known. */
+      /** Operations that no order explains, whatever the others did, plus the writers of the values they read. Null if unknown. */
       readonly witness: readonly number[] | null;
-      /** Of what these found, that which is enough. */
+      /** The values read by the witness that suffice to prove the violation. */
       readonly about?: readonly Value[];
     };
 
 /**
- * A search that asks the method first, and goes on as another search if it can't tell.
- * @param decide null if it can't tell, `more` to be asked again
- * @param stepsPerAsk what each time counts for: a step for each operation, if nothing is said
+ * A search that tries a direct method first and falls back to `otherwise` if the method can't decide.
+ * @param decide returns null if it can't decide, or `more` to be called again
+ * @param stepsPerAsk steps charged per call of `decide`; one per operation by default
  */
 export const decideFirst = (
   method: string,

@@ -1,6 +1,6 @@
-/** Events that are still to come, in a list from which a search takes them, and puts them back when it goes back. */
+/** A linked list of pending events. A search removes events as it advances and restores them when it backtracks. */
 
-/** Some of the events from 0 to before `end`, in order. What leaves comes back in the reverse order. `end` itself never does. */
+/** An ordered subset of the events in [0, end). Restore events in reverse order of removal. The sentinel `end` is never removed. */
 export class EventList {
   /** The event after each; `end` comes after the last and before the first. */
   readonly next: Int32Array;

@@ -1,19 +1,17 @@
 /**
- * The search for any model: just-in-time linearization (Wing and Gong 1993; Lowe, "Testing for linearizability", 2017)
- * with memoization.
+ * The search for any model: just-in-time linearization (Wing and Gong 1993; Lowe, "Testing for linearizability", 2017) with memoization.
  *
- * Walk the events in order. A call opens an operation; nothing needs to be decided until the return of an operation
- * that has not been linearized is reached. Then some sequence of open operations, ending with that one, takes effect.
- * Sound: in any linearization each operation can be thought of as taking effect immediately before the first return,
- * its own or that of a later operation in the order, that forces it. A configuration is therefore (event, state, which
- * open operations are linearized), a bit per slot, and configurations known to fail are never tried twice.
+ * Walk the events in order. A call opens an operation. No decision is needed until an operation returns that has not been linearized. Then
+ * some sequence of open operations, ending with that one, takes effect. This loses no linearization: each operation can be delayed until
+ * just before the first return that forces it, either its own or that of a later operation in the order. A configuration is therefore an
+ * event, a state, and one bit per slot for whether its open operation is linearized. Failed configurations are never retried.
  *
- * Greedy observers: an open operation that changes nothing in any state and is allowed in this one is linearized at
- * once. In a linearization that has it later, it can be moved here without any effect on others.
+ * Greedy observers: an open operation that never changes the state is linearized as soon as the state allows it. In any linearization that
+ * has it later, it can be moved here without affecting the others.
  *
- * Same effect, earliest deadline: of open operations that are interchangeable in every state only the one that returns
- * first is tried: swap the two in a linearization that has the other first. Those that never return come last, so that
- * they are spent only when needed, in order of call.
+ * Same effect, earliest deadline: among open operations that are interchangeable in every state, only the one that returns first is tried.
+ * If a linearization has another one first, the two can be swapped. Operations that never return come last, in call order, so that they are
+ * used only when needed.
  */
 
 import type { Model } from '../model.ts';
@@ -32,11 +30,11 @@ import { StepTable } from './steps.ts';
 
 const ILLEGAL = -1;
 
-/** Of a choice point, in `frames`: these words, then `done` as it was. */
+/** Layout of a choice point in `frames`: these words, then the saved `done`. */
 const POSITION = 0;
 const STATE = 1;
 const TRAIL = 2;
-/** The candidate to try next: SKIP, the returning operation, then a slot + 1, once more for those that lose the state. */
+/** The next candidate: SKIP, 0 for the returning operation, then slot + 1. A second round covers those that lead to the lost state. */
 const CURSOR = 3;
 const HEADER = 4;
 /** Cursor of a choice point at which the returning operation may be left out. */
@@ -67,11 +65,11 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
   private readonly optional: Uint8Array | null;
   private readonly table: StepTable<S, I, O>;
   private readonly observer: Int32Array;
-  /** Number of each operation's effect; UNKNOWN until it is asked for. */
+  /** Each operation's effect id; UNKNOWN until first needed. */
   private readonly effects: Int32Array;
   private readonly effectIds = new Map<string, number>();
 
-  // The current configuration, and what was linearized to come there.
+  // The current configuration, and the operations linearized to reach it.
   private position = 0;
   private state: number;
   private readonly done: Int32Array;
@@ -87,7 +85,7 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
   private failed: ConfigurationSet | null = null;
   private readonly record: Int32Array;
   private status: SearchStatus = 'more';
-  /** It stopped in the middle of the latest choice. */
+  /** Whether the search was interrupted partway through the latest choice point. */
   private isPaused = false;
   private untilPoll = POLL_EVERY_COMPARISONS;
 
@@ -196,7 +194,7 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
     for (let word = 0; word < words; word++) frames[offset++] = done[word]!;
   }
 
-  /** To the latest choice point with a candidate left, and tries it (or pauses there); false if there is none. */
+  /** Backtracks to the latest choice point with a candidate left and tries it (or pauses there); false if there is none. */
   private backtrack(): boolean {
     while (this.frameCount > 0) {
       this.restoreTopFrame();
@@ -223,7 +221,7 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
     for (let word = 0; word < words; word++) done[word] = frames[offset++]!;
   }
 
-  /** The configuration, which is that of the latest choice point, has no candidate left. */
+  /** Records the latest choice point, which has no candidates left, as failed and pops it. */
   private popFailed(): void {
     this.failed ??= new ConfigurationSet(this.record.length);
     this.fillRecord();
@@ -273,8 +271,8 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
   }
 
   /**
-   * At the latest choice point: the next candidate takes effect; false if there is none left, or it pauses between two of
-   * them because it must stop. Candidates that lose the state come last.
+   * Linearizes the next candidate of the latest choice point. False if none is left or the search was interrupted between candidates.
+   * Candidates that lead to the lost state (see DeadEndCheck) come last.
    */
   private tryNextCandidate(): boolean {
     const { slotCount, slots, events } = this.timeline;
@@ -289,7 +287,7 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
     const perRound = slotCount + 1;
     const end = this.deadEnds?.lost === undefined ? perRound : 2 * perRound;
     while (frames[at]! < end) {
-      // Each candidate is compared with all that are open: where they are many, one choice takes long.
+      // Each candidate is compared with all open operations, so a single choice can be slow enough to need polling.
       this.untilPoll -= slotCount;
       if (this.untilPoll < 0) {
         this.untilPoll = POLL_EVERY_COMPARISONS;
@@ -312,7 +310,7 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
     return false;
   }
 
-  /** Linearizes the operation, unless nothing can come of it, a twin is better, or it is not the round for it. */
+  /** Linearizes the operation, unless it leads to a dead end, has a better equivalent, or belongs to the other round. */
   private take(index: number, slot: number, next: number, isLastRound: boolean): boolean {
     const { deadEnds, table } = this;
     this.linearize(index);
@@ -329,7 +327,7 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
     return true;
   }
 
-  /** The state changes, and with it which observers are allowed. */
+  /** Changes the state and linearizes the observers that the new state allows. */
   private moveTo(state: number): void {
     if (state === this.state) return;
     const { occupants } = this;

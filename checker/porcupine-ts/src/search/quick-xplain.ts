@@ -1,11 +1,11 @@
 /**
- * QuickXplain (Junker, AAAI 2004): from suspects that are a contradiction together to a smallest part found of which none can
- * be left out. With a predicate that stays true when suspects are added, k of n are found in O(k log (n / k)) questions.
+ * QuickXplain (Junker, AAAI 2004): shrinks a contradictory set of suspects to a subset from which none can be dropped. If the predicate
+ * stays true when suspects are added, it finds k of n in O(k log (n / k)) calls.
  */
 
 /**
- * @param isContradiction asked of parts of the suspects; true of all of them together
- * @param isOver whether to ask no more: what is left then stays in
+ * @param isContradiction called on subsets of the suspects; must be true for the full set
+ * @param isOver whether to stop early; the remaining suspects are then kept
  */
 export const minimalWitness = <T>(
   suspects: readonly T[],

@@ -1,9 +1,9 @@
 /**
- * Quicker ways to a violation, beside a search for an order. The search must exhaust everything that could have happened before the moment
- * at which it gets stuck, and where many operations never returned that is too much. So these are looked for:
+ * Shortcuts to a violation, run alongside a search. On its own, the search must exhaust every possibility before the point where it gets
+ * stuck, which is infeasible when many operations never returned. There are two shortcuts:
  *
- * 1. After a step for each operation: a part of what the history says that no order explains, if the model knows one (`focus`).
- * 2. From time to time: whether the operations called shortly before that moment have no order alone, whatever went before (relaxed.ts).
+ * 1. Once, after as many steps as there are operations: ask the model for a non-linearizable projection (`focus`).
+ * 2. Periodically: check whether the operations called just before that point are a violation whatever came earlier (relaxed.ts).
  */
 
 import type { Model } from '../model.ts';
@@ -12,10 +12,10 @@ import { calledBefore, lastOperations, searchScope } from './relaxed.ts';
 import type { Search, SearchStatus } from './search.ts';
 
 const WINDOWS = [16, 64, 256];
-/** For a window: so many steps, or a part of those that the search has made. */
+/** A window's budget is WINDOW_STEPS or this share of the main search's steps, whichever is larger. */
 const WINDOW_STEPS = 4000;
 const WINDOW_SHARE = 1 / 8;
-/** Windows are tried after this many steps, and again after twice as many, or four times if it was in vain. */
+/** First check after this many steps. The next is at twice the step count, or four times if windows were tried without success. */
 const FIRST_AFTER_STEPS = 3000;
 const GROWTH = 4;
 
@@ -66,7 +66,7 @@ class RefutingSearch<S, I, O> implements Search {
     const isStuck = stuck === this.furthestAtLast;
     this.furthestAtLast = stuck;
     this.nextWindowAt = search.steps * (isStuck ? GROWTH : 2);
-    // While the search gets on, there is nothing to refute.
+    // There is nothing to refute while the search is making progress.
     if (!isStuck) return;
     const steps = Math.max(WINDOW_STEPS, WINDOW_SHARE * search.steps);
     if (WINDOWS.some((length) => isRefuted(this.model, timeline, stuck, length, interrupted, steps)))
@@ -98,7 +98,7 @@ class RefutingSearch<S, I, O> implements Search {
   }
 }
 
-/** Whether the last operations called before the event, a return, have no order up to it, whatever went before. */
+/** Whether the last `length` operations called before the return `event` cannot be linearized up to it, whatever came earlier. */
 export const isRefuted = <S, I, O>(
   model: Model<S, I, O>,
   timeline: Timeline<I, O>,

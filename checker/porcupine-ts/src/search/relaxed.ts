@@ -1,6 +1,6 @@
 /**
- * Whether some operations of a history have no order, even if each of the others is free to take effect (in its time, with the answer
- * it gave) or not to. That allows more than the truth does, so if there is no order even then, the whole history is a violation.
+ * Checks a subset of a history while every other operation is optional: it may take effect (within its interval, with its recorded output)
+ * or not. This allows more than the real history does, so if there is still no order, the whole history is a violation.
  */
 
 import type { Model } from '../model.ts';
@@ -13,15 +13,15 @@ export type Operations<I, O> = readonly CheckOperation<I, O>[];
 
 /** A part of a history, in order of call. */
 export interface Scope<S, I, O> {
-  /** Those that must take effect. */
+  /** Operations that must take effect. */
   readonly bound: Operations<I, O>;
-  /** Those that may. */
+  /** Operations that may take effect. */
   readonly optional: Operations<I, O>;
-  /** The states that it may begin in. */
+  /** The possible start states. */
   readonly states: readonly S[];
   /**
-   * In the midst of a history, operations that never returned may take effect as often as they like: that allows more, and spares the
-   * search to count them.
+   * Lets unreturned operations take effect any number of times, for windows in the middle of a history. This only allows more orders, and
+   * the search no longer has to count them.
    */
   readonly unlimited: boolean;
 }
@@ -30,7 +30,7 @@ export interface Scope<S, I, O> {
 const MEMORY_MAX = 2 ** 28;
 const SLICE_STEPS = 1000;
 
-/** @returns `more` if it can't be told within these steps, or if time or memory ran out */
+/** @returns `more` if steps, time or memory ran out before a decision */
 export const searchScope = <S, I, O>(
   model: Model<S, I, O>,
   { bound, optional, states, unlimited }: Scope<S, I, O>,
@@ -59,8 +59,8 @@ export const searchScope = <S, I, O>(
 };
 
 /**
- * The operations called before an event that no order gets past: what was called later can't help. What returns after it need not have
- * taken effect; but if it has, then with its answer.
+ * The operations called before an event that no order gets past; later calls can't help. An operation that returns after the event need not
+ * have taken effect, but if it did, it must match its recorded output.
  */
 export const calledBefore = <I, O>(
   { operations, events, returns }: Timeline<I, O>,
@@ -75,7 +75,7 @@ export const calledBefore = <I, O>(
   return called;
 };
 
-/** The last operations, whatever the state was before them. Null where the model can't tell which states that may be. */
+/** A scope of the last `length` operations, from any start state. Null if the model can't list the possible start states. */
 export const lastOperations = <S, I, O>(
   model: Pick<Model<S, I, O>, 'cutStates'>,
   operations: Operations<I, O>,

@@ -1,15 +1,15 @@
-/** What every search offers, so that the driver can give keys their budgets in turns and race searches. */
+/** The interface of all searches. They are resumable, so that the driver can give each key a budget and interleave searches. */
 
 export type SearchStatus = 'pass' | 'violation' | 'more';
 
 export interface Search {
-  /** For people: which method decides. */
+  /** The method's name, for display. */
   readonly method: string;
-  /** Goes on for about this many steps (configurations), or until the interruption asks to stop. */
+  /** Runs for about this many steps (configurations), or until `interrupted` returns true. */
   advance(steps: number, interrupted: () => boolean): SearchStatus;
   /** After a pass: positions of operations in the timeline, in an order that explains the history. */
   linearization(): Int32Array | readonly number[];
-  /** After a violation: a few operations that have no order, whatever the others did; null if the search knows none. */
+  /** After a violation: a few operations that no order explains, whatever the others did; null if unknown. */
   witness?(): readonly number[] | null;
   /** Configurations tried so far. */
   readonly steps: number;
@@ -21,15 +21,15 @@ export interface Search {
 
 /** Lets a search allow more than the history does: to find cores, and to refute a history by a part of it. */
 export interface Relaxation<S> {
-  /** Operations, by position in the timeline, that may take effect in their time with any answer, or not at all. */
+  /** Flags, by timeline position, the operations that need not take effect. A search may also ignore their outputs. */
   readonly optional?: Uint8Array;
-  /** Instead of the model's. */
+  /** Overrides the model's initial state. */
   readonly initial?: S;
   /** Operations that never returned may take effect any number of times. */
   readonly unlimited?: boolean;
 }
 
-/** What is open in a configuration. */
+/** The open operations of a configuration. */
 export interface OpenSlots {
   /** The operation in each slot, -1 for none. */
   readonly occupants: Int32Array;
@@ -40,16 +40,16 @@ export interface OpenSlots {
 /** Looks ahead from a configuration, for special kinds of history. */
 export interface DeadEndCheck<S> {
   /**
-   * FINE where nothing can be told; `lostBy(event)` where the state no longer matters, for what happens up to the event
-   * shows that it is replaced before anybody sees it; else the event, a return, that the configuration can't get past.
+   * Returns FINE if nothing can be concluded, or `lostBy(event)` if the history up to that event shows that the state is overwritten before
+   * anyone reads it. Otherwise returns the return event that the configuration can't get past.
    * @param position the event up to which everything has happened
    */
   of(state: S, position: number, open: OpenSlots): number;
-  /** The one state that stands for all that are lost, or undefined if states are never lost. */
+  /** A single state that represents all states overwritten unseen ("lost"); undefined if states are never lost. */
   readonly lost: S | undefined;
 }
 
 export const FINE = -1;
 
-/** Its own inverse. */
+/** Encodes an event as a number below FINE. Applying it again decodes the event. */
 export const lostBy = (event: number): number => -2 - event;

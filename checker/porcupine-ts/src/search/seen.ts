@@ -7,9 +7,9 @@ const INITIAL_CAPACITY = 64;
 export class ConfigurationSet {
   size = 0;
   private readonly stride: number;
-  /** Record numbers, from 1, each at its hash or after it. */
+  /** Record numbers, starting at 1, placed by linear probing. */
   private table: Int32Array;
-  /** One after the other, in the order of their coming. */
+  /** Stored contiguously, in insertion order. */
   records: Int32Array;
 
   /** @param stride words in each record */

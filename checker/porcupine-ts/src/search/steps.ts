@@ -1,6 +1,6 @@
 /**
- * A model's states by number, and its steps: what an operation makes of a state is asked of the model once, or again if
- * another answer took its place in the table.
+ * Numbers a model's states and caches its transitions. The model is called once per state and operation, and again only if the cache entry
+ * was evicted.
  */
 
 import type { Model } from '../model.ts';
@@ -13,7 +13,7 @@ const ROWS_MIN = 128;
 const ROWS_MAX = 1 << 16;
 
 export class StepTable<S, I, O> {
-  /** True once the interruption asked to stop: a step can take long. */
+  /** True once `interrupted` has returned true. Polled after each model step, since a step can be slow. */
   mustStop = false;
   private readonly model: Model<S, I, O>;
   private readonly operations: readonly CheckOperation<I, O>[];
@@ -22,7 +22,7 @@ export class StepTable<S, I, O> {
   private readonly numbers = new Map<string | number, number>();
   private stateBytes = 0;
   private interrupted: () => boolean = () => false;
-  /** Rows of (state + 1, operation, next state), each where its hash says. */
+  /** A direct-mapped cache with rows of (state + 1, operation, next state). */
   private readonly rows: Int32Array;
   private readonly mask: number;
 

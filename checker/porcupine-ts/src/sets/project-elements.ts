@@ -1,9 +1,9 @@
 /**
- * Of a set that is read as a whole: one or two elements whose operations no order explains.
+ * For a set that is read as a whole, finds one or two elements whose operations alone are not linearizable.
  *
- * Without the other elements each operation still says something, if less: a read whether it found these. An order that explains all answers
- * explains what is left of them, too; so if nothing explains that, nothing explains the whole. A few operations show it, while for the
- * whole each element that a read found must have been added.
+ * Projected onto these elements, a read reports only whether it found them. An order that explains the full outputs also explains the
+ * projected ones, so if the projection is not linearizable, neither is the history. The projection needs only a few operations to show the
+ * violation, whereas a full read needs an add for every element it returned.
  */
 
 import type { Focus, Value } from '../model.ts';
@@ -36,14 +36,14 @@ export const projectElements = (
   for (const value of values.values()) {
     if (isOver()) return null;
     const focus = project([value]);
-    // No set has an element twice.
+    // A read survives the projection only if it returned the element twice, which no set allows.
     const isTwice = focus.operations.some(({ input }) => input.f === 'read');
     if (isTwice || isViolation(focus.operations)) return focus;
   }
   return null;
 };
 
-/** @returns what the operations say of some elements */
+/** @returns a function that projects the operations onto the given elements */
 const projection = (operations: Operations): ((values: readonly Value[]) => Focus<SetStep, Value>) => {
   const own = new Map<string, number[]>();
   const answers = new Map<number, ReadonlySet<string>>();
@@ -74,7 +74,7 @@ const projection = (operations: Operations): ((values: readonly Value[]) => Focu
         const output = hasRepeats.has(at)
           ? (operation.output as readonly Value[]).filter((one) => names.has(canonical(one)))
           : values.filter((one) => found.has(canonical(one)));
-        // Of one element alone, a read says no more than whether it is there.
+        // For a single element, a read is equivalent to `contains`.
         if (another === undefined && output.length < 2)
           return { ...operation, input: { f: 'contains', value } as const, output: output.length === 1 };
         return { ...operation, output };

@@ -1,11 +1,11 @@
 /**
- * Sets that only grow, are read as a whole, and to which each element is added once: Jepsen's set workload. Linear in the answers.
+ * Grow-only sets that are read whole, with each element added once: Jepsen's set workload. Linear in the size of the outputs.
  *
- * Such a set only grows, so of two reads one has all that the other has: reads come in order of size. An element is added after every read
- * that lacks it and every `contains` that did not find it, and before the others. These rules and the times are all that counts. So let
- * each operation take effect as early as it can: at its own call, or when the last of those before it does. If that is never later than
- * its return, this is an order. If it is for one operation, there is none: following back what it had to wait for leads to an operation
- * that was called after its return. Of that path, two elements and five operations at most are needed.
+ * The set only grows, so each read is a subset of the next and reads are ordered by size. An element is added after every read or
+ * `contains` that missed it, and before those that found it. These rules and real time are the only constraints. So let each operation take
+ * effect as early as possible: at its own call or with its last predecessor, whichever is later. If that is never after its return, the
+ * result is a linearization. Otherwise none exists: the late operation's chain of predecessors leads to an operation called after its
+ * return. A witness needs at most two elements and five operations from that chain.
  */
 
 import type { Value } from '../model.ts';
@@ -25,7 +25,7 @@ interface Element {
   add: number;
   /** Position, in order of size, of the first read that has it; the number of reads if none has. */
   firstRead: number;
-  /** Of `contains`: those that did not find it, and those that did. */
+  /** The `contains` operations that missed the element, and those that found it. */
   readonly missing: number[];
   readonly found: number[];
 }
@@ -92,7 +92,7 @@ const earliestOrder = (
   const { operations, returns, events } = timeline;
   const calls = callPositions(timeline);
   const moments = calls.slice();
-  /** What each operation had to wait for; NONE if it takes effect at its own call. */
+  /** The predecessor that delayed each operation; NONE if it takes effect at its own call. */
   const waitedFor = new Int32Array(operations.length).fill(NONE);
   const order: number[] = [...silent];
   let late = NONE;
@@ -142,8 +142,8 @@ const pathTo = (late: number, waitedFor: Int32Array): number[] => {
 };
 
 /**
- * Of the reads on the path one is enough, for each larger one has what a smaller one has: the first where the path begins with it, else the
- * last. If the path begins and ends with one, it is an element that only the larger one has.
+ * Larger reads contain smaller ones, so the witness needs only one read from the path: the first if the path starts with a read, otherwise
+ * the last. If both ends are reads, the witness is those two plus the add of an element that only the larger one has.
  */
 const blame = (
   { operations }: Timeline<SetStep, Value>,

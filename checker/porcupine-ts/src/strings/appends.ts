@@ -1,15 +1,14 @@
 /**
  * Strings that grow: get, put and append on one key.
  *
- * A target is a get that returned a string (or an append that told the new value) and is not linearized yet. Take the
- * one that returns first. Until it takes effect the string can only grow, unless something can set it back: a put, cas
- * or delete that is open and not linearized, or called before the target returns. If nothing can, the string must be a
- * prefix of the target's at every moment, so an append that leaves the target's prefix is never tried. Where appended
- * texts are unlike, this leaves hardly a choice.
+ * A "target" is a get that returned a string (or an append that returned the new value) and is not linearized yet. Consider the target that
+ * returns first. Until it takes effect, the string can only grow, unless it is reset by a put, cas or delete that is open and not
+ * linearized, or is called before the target returns. If no reset is possible, the string must always be a prefix of the target's value, so
+ * an append that breaks this is never tried. If the appended strings are distinct, this leaves almost no choice.
  *
- * If something can set it back, a string that is no prefix of the target's is of use only to another target, called
- * before the first one returns, whose prefix it is. If there is none, no get will see it, and one state stands for all
- * such strings: lost. (Not where a cas or an append that tells the new value is about: these see it.)
+ * If a reset is possible, a string that is not a prefix of the target's value matters only as a prefix for another target, called before
+ * the first one returns. If there is no such target, no get will see the string, and all such strings collapse into one "lost" state. (This
+ * is disabled if the history has a cas or an append that returns the new value, because those observe the string.)
  */
 
 import type { Model, Value } from '../model.ts';
@@ -18,17 +17,17 @@ import { type DeadEndCheck, FINE, lostBy, type OpenSlots, type Relaxation, type 
 import type { Timeline } from '../timeline.ts';
 import { isAt } from '../value.ts';
 
-/** What an operation is to a growing string. */
+/** Classifies operations by their effect on a growing string. */
 export interface GrowthOf<I, O> {
-  /** The string that is there when the operation is done, if that is known; else undefined. */
+  /** The string's value after the operation; undefined if unknown. */
   target(input: I, output: O | undefined): string | undefined;
-  /** True if the operation may make the string anything but longer. */
+  /** True if the operation may change the string other than by appending. */
   resets(input: I): boolean;
-  /** True if it is a get, or changes the string without regard to what it is. */
+  /** True for a get, and for an update that does not observe the current value. */
   isBlind(input: I, output: O | undefined): boolean;
 }
 
-/** Stands for all strings that no get will see. */
+/** Represents all strings that no get will see. */
 const LOST_STRING: Value = { 'a string that nobody will see': true };
 
 /** @returns the search for a history of such operations on one key */
@@ -40,7 +39,7 @@ export const appendPath = <I, O>(
     ...model,
     step(state, input, output) {
       if (state !== LOST_STRING || growth.resets(input)) return model.step(state, input, output);
-      // A get of unknown answer may see it.
+      // A get with an unknown output may see the lost string.
       const isSeen = output !== undefined && model.observes?.(input, output) === true;
       return growth.target(input, output) === undefined && !isSeen ? state : undefined;
     },
