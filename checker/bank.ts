@@ -1,6 +1,6 @@
 /**
- * Jepsen's bank test: money moves between accounts, and reads find the balances of all. Whatever the order, a read that sees each transfer
- * wholly or not at all finds the same sum, and no account below zero.
+ * Jepsen's bank test: transfers move money between accounts, and reads return all balances. If transfers are atomic, then in any order
+ * every read finds the same total and no negative balance.
  */
 
 import type { Json, Operation } from '../history/operation.ts';
@@ -8,14 +8,14 @@ import { ModelError, shortJson } from './history-model.ts';
 import { countHistory } from './statistics.ts';
 import type { Verdict } from './verdict.ts';
 
-/** Whether these are transfers and reads of all balances, or one of both. */
+/** Whether the history contains only transfers and reads of all balances. Either kind may be absent. */
 export const isBank = (operations: readonly Operation[]): boolean =>
   operations.length > 0 &&
   operations.every(({ f }) => f === 'transfer' || f === 'read') &&
   operations.some(({ f, result }) => f === 'transfer' || result !== null) &&
   operations.every(({ f, result }) => f !== 'read' || result === null || balancesOf(result) !== null);
 
-/** Throws ModelError for a history that is no bank test. */
+/** Throws ModelError if the history is not a bank test. */
 export const judgeBank = (operations: readonly Operation[]): Verdict => {
   const started = performance.now();
   let first: { readonly index: number; readonly sum: number } | null = null;

@@ -14,8 +14,8 @@ import { otherReadings } from './other-readings.ts';
 import { vacuousHistoryReasons } from './vacuous.ts';
 
 /**
- * Judges each file, and each history in each folder. Throws HistoryError for a path that is not there or an unknown format;
- * a file that can't be read is a result like others, with outcome `broken` and its error.
+ * Judges each file, and each history in each folder. Throws HistoryError for a missing path or an unknown format. An unreadable file yields
+ * an ordinary result, with outcome `broken` and the error.
  */
 export async function* checkFiles(
   paths: readonly string[],
@@ -38,7 +38,7 @@ export async function* checkFiles(
     } catch (error) {
       if (!named && error instanceof UnrecognisedError && !mustBeHistory(path, error.holds))
         options.onSkipped?.(path, error.message);
-      // Whatever is wrong with one file, the others are judged.
+      // An error in one file must not stop the others from being judged.
       else if (error instanceof HistoryError) yield unreadable(path, error.message, performance.now() - started);
       else yield unreadable(path, `${path}: the check failed: ${error}`, performance.now() - started);
     }
@@ -58,7 +58,7 @@ async function read({ path, bytes }: HistoryFile, options: CheckFilesOptions): P
   });
 }
 
-/** An objection as a person is told it: with the line of the operation that is to blame. */
+/** Formats an objection for the user, with the line number of the offending operation. */
 export function objectionWithLine({ operation, text }: Objection, { lineOf }: Pick<ReadHistory, 'lineOf'>): string {
   const line = operation === null ? null : lineOf(operation);
   return line === null ? text : `line ${line}: ${text}`;
@@ -74,7 +74,7 @@ export async function checkHistory(
   const { operations, format, notes } = history;
   const judging = { ...options, ...conventions(history, options) };
   const verdict = await judge(operations, judging);
-  // What is wrong with the file is for its author to mend: no checker has failed.
+  // Report an invalid history as an error in the file, not as a checker failure.
   const objection = verdict.outcome === 'broken' ? objectionTo(operations, options) : null;
   if (objection !== null)
     return {
@@ -128,14 +128,14 @@ export function checkedFileJson(checked: CheckedFile): object {
   return { file, valid, outcome, ops, ms, model, format, notes, ...(error === null ? {} : { error }), ...told };
 }
 
-/** What a format implies of the values at first and of reads of nil, unless the caller says it. */
+/** The format's defaults for initial values and nil reads. The caller's options override them. */
 export function conventions(
   history: Pick<ReadHistory, 'format' | 'initialUnknown'>,
   options: Pick<CheckFilesOptions, 'initial' | 'nilReads'>,
 ): Pick<JudgeOptions, 'initial' | 'nilReads'> {
   const nilReads = options.nilReads === undefined ? {} : { nilReads: options.nilReads };
   if (options.initial !== undefined) return nilReads;
-  // The servers of MIT's 6.824, whose files Porcupine has, answer a get of a key that was never written with "".
+  // Porcupine's files come from MIT 6.824 servers, which return "" for a key that was never written.
   if (history.format === 'porcupine-kv') return { ...nilReads, initial: '' };
   return history.initialUnknown && options.nilReads === undefined ? { nilReads: 'any if 0 at first' } : nilReads;
 }

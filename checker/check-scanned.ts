@@ -1,4 +1,4 @@
-/** Judges a large file of transactions without an object for each: see transaction-scanner.ts. */
+/** Judges a large file of transactions without allocating an object per transaction: see transaction-scanner.ts. */
 
 import { statSync } from 'node:fs';
 import type { CheckedFile, CheckFilesOptions } from './checked-file.ts';
@@ -8,10 +8,10 @@ import type { HistoryCounts } from './statistics.ts';
 import { scanTransactions } from './transaction-scanner.ts';
 import { judgeHistory, verdictOf } from './transaction-verdict.ts';
 
-/** Smaller files are read in no time by the general reader, which also keeps their operations. */
+/** Below this size the general reader is fast enough, and it also keeps the operations. */
 const BYTES_MIN = 16e6;
 
-/** Null for a file that the general reader has to read, and for one of which more is to be told than a verdict. */
+/** Returns null if the file needs the general reader, or if the result needs more than the isolation verdict. */
 export const checkScanned = async (
   path: string,
   { model = 'auto', format = 'auto', initial, nilReads, columns, tuples, expect }: CheckFilesOptions,
@@ -19,14 +19,14 @@ export const checkScanned = async (
 ): Promise<CheckedFile | null> => {
   const started = performance.now();
   const isUsual = [initial, nilReads, columns, tuples].every((said) => said === undefined) && format === 'auto';
-  // What was lost shows without the operations only where no level allows it.
+  // These levels need the separate check for lost appends, which takes all operations.
   if (expect?.some((level) => seesAcknowledged(level) && level !== 'strict-serializable')) return null;
   if (!isUsual || statSync(path).size < bytesMin) return null;
   try {
     const scanned = scanTransactions(path);
     if (scanned === null || (model !== 'auto' && model !== scanned.history.kind)) return null;
     const { history, operationsOf } = scanned;
-    // Nothing that could have been wrong.
+    // Without reads, no response could have been wrong.
     if (!history.stepKind.includes(READ)) return null;
     const counts = countsOf(history);
     const judged = judgeHistory(history, expect);
@@ -50,7 +50,7 @@ export const checkScanned = async (
       operations: [...operations.values()],
     };
   } catch (error) {
-    // The general reader knows the lines that are to blame.
+    // Fall back to the general reader, which can report the offending lines.
     if (error instanceof HistoryRefused) return null;
     throw error;
   }

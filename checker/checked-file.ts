@@ -1,4 +1,4 @@
-/** A file that is judged: what may be said of it, and what came of it. */
+/** The options for checking a file, and the result. */
 
 import type { Operation } from '../history/operation.ts';
 import type { ReadHistoryOptions } from '../history/read-history.ts';
@@ -7,28 +7,28 @@ import type { JudgeOptions } from './judge-options.ts';
 import type { Verdict } from './verdict.ts';
 
 export interface CheckFilesOptions extends JudgeOptions, ReadHistoryOptions {
-  /** Whether a read of nil says that nothing is there, or nothing at all; by default a format's own convention. */
+  /** Whether a nil read means "absent" (`value`) or carries no information (`any`). Default: the format's convention. */
   readonly nilReads?: 'value' | 'any';
-  /** Nobody needs all operations: of a large file only those are kept that the verdict names. */
+  /** For a large file, keep only the operations that the verdict refers to. */
   readonly onlyVerdict?: boolean;
-  /** Told of each file of a folder that is no history, with the reason. */
+  /** Called with the reason for each file in a folder that is skipped because it is not a history. */
   readonly onSkipped?: (path: string, reason: string) => void;
 }
 
 export interface CheckedFile {
   readonly file: string;
-  /** Whether the history is linearizable. A vacuous history is, but that says nothing. */
+  /** Whether the history is linearizable. Trivially true for a vacuous history. */
   readonly valid: true | false | 'unknown';
   readonly outcome: TrialOutcome;
   /** Operations read. */
   readonly ops: number;
-  /** Reading and judging. */
+  /** Time spent reading and judging. */
   readonly ms: number;
   readonly model: string | null;
   readonly format: string | null;
   /** How the file was read, where that is not obvious. */
   readonly notes: readonly string[];
-  /** What is wrong with the file, naming it; null if it could be read and makes sense under its model. */
+  /** An error message that includes the file name; null if the file is readable and well-formed for its model. */
   readonly error: string | null;
   /** Null if the file could not be judged. */
   readonly verdict: Verdict | null;

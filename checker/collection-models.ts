@@ -27,7 +27,7 @@ export const setModel: HistoryModel = {
     if (f === 'read') {
       if (outcome === 'ok' && result !== null && !Array.isArray(result))
         throw wrongOperation(operation, `answered ${shortJson(result)}`, 'a list of all elements');
-      // A set that nobody has added to may not be there yet.
+      // A set may not exist before its first add, so treat null as empty.
       return { input: { f, key }, output: outcome === 'ok' ? (result ?? []) : undefined };
     }
     if (value === null) throw wrongOperation(operation, 'has no value', 'the element that it is about');
@@ -40,7 +40,7 @@ export const setModel: HistoryModel = {
   },
 };
 
-/** What the model calls put, take and peek, as histories name them. */
+/** The names that histories use for the model's put, take and peek. */
 interface Names {
   readonly put: readonly string[];
   readonly take: readonly string[];
@@ -74,12 +74,12 @@ const queueLike = (
   };
 };
 
-/** Histories that were completed beforehand give the answer as the argument, too. */
+/** Preprocessed ("completed") histories also store the result as the argument. */
 function found(operation: Operation, result: Json): Value {
   return result ?? operation.value;
 }
 
-/** What reads answered. */
+/** The results of the successful reads. */
 export function answersOf(operations: readonly Operation[]): Json[] {
   return operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok').map(({ result }) => result);
 }
@@ -106,13 +106,13 @@ export const priorityQueueModel = queueLike(
 export const COLLECTION_ORDER_NOTE =
   'a violation only if the queue promises an order; as one that gives its elements in any order it passes: --model unordered-queue';
 
-/** Elements in a fixed order, and how many takes of unknown outcome there were: each may have taken any of them. */
+/** The sorted elements, and the number of takes with unknown outcome. Each such take may have removed any element. */
 interface Heap {
   readonly elements: readonly string[];
   readonly unknown: number;
 }
 
-/** A queue that promises no order: each element is taken once, and nothing is found only if nothing can be left. */
+/** An unordered queue: each element is taken at most once, and an empty result is legal only if the queue may be empty. */
 const inAnyOrder: Model<Heap, QueueInput, Value> = {
   name: 'unordered-queue',
   init: () => ({ elements: [], unknown: 0 }),
@@ -126,13 +126,13 @@ const inAnyOrder: Model<Heap, QueueInput, Value> = {
     return input.f === 'take' ? { elements: elements.toSpliced(at, 1), unknown } : { elements, unknown };
   },
   key: ({ elements, unknown }) => JSON.stringify([unknown, elements]),
-  /** Each element by itself, unless somebody says that nothing was left. */
+  /** One partition per element, unless an operation found the queue empty. */
   partition(operations) {
     if (operations.some(({ input, output }) => input.f !== 'put' && output === null)) return [{ key: '', operations }];
     const parts = new Map<string, (typeof operations)[number][]>();
     for (const operation of operations) {
       const element = operation.input.f === 'put' ? operation.input.value : operation.output;
-      // A take of unknown outcome contradicts nothing: all of these form a part of their own.
+      // Takes with unknown outcome contradict nothing, so they share a separate partition.
       const key = JSON.stringify(element) ?? 'unknown';
       const part = parts.get(key);
       if (part === undefined) parts.set(key, [operation]);

@@ -24,7 +24,7 @@ export const counterModel: HistoryModel = {
   meaning(operation): Meaning {
     const { f, key, result, outcome } = operation;
     const told = f === 'read' || f === 'add-and-get';
-    // A counter that nobody has added to may not be there yet.
+    // A counter may not exist before its first add, so treat null as 0.
     const found = f === 'read' ? (result ?? 0) : result;
     if (told && outcome === 'ok' && typeof found !== 'number')
       throw wrongOperation(operation, `answered ${shortJson(result)}`, 'a number');
@@ -78,7 +78,7 @@ export const semaphoreModel: HistoryModel = {
   },
   meaning(operation) {
     const { f, key, value, result, outcome } = operation;
-    // A number may mean how many permits are taken at once. It is refused, because it would be judged as one permit.
+    // A number might be a count of permits. Reject it, because the model would treat it as one permit.
     if (value !== null && value !== 1 && typeof value !== 'string')
       throw wrongOperation(
         operation,

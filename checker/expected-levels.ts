@@ -1,10 +1,10 @@
-/** Isolation levels as people name them, those of Elle and elle-cli included. */
+/** Parses the names of isolation levels, including those that Elle and elle-cli use. */
 
 import { LEVEL_NAMES, type LevelName } from './isolation/src/index.ts';
 
 /**
- * Other names. Where a level is not judged by itself, the strongest one stands for it that it implies. Without predicates repeatable read
- * is as strong as serializability; what PostgreSQL calls so is snapshot isolation.
+ * A level that has no check of its own maps to the strongest checked level that it implies. Without predicates, repeatable read is as
+ * strong as serializability. PostgreSQL's "repeatable read" is snapshot isolation.
  */
 const ALIASES: { readonly [name: string]: LevelName } = {
   'strong-serializable': 'strict-serializable',

@@ -1,7 +1,7 @@
 /**
- * What registers, keys, counters, sets and queues held before a history began. A file does not say it, and a store that was not
- * emptied makes every first read a violation. A value that was there at first is told to the checker as an operation that put it
- * there before all others.
+ * The values that registers, keys, counters, sets and queues held before a history began. Files do not record them, so if the store was not
+ * emptied, every first read looks like a violation. The checker receives each initial value as a synthetic write that precedes all other
+ * operations.
  */
 
 import type { Json, Operation } from '../history/operation.ts';
@@ -9,12 +9,12 @@ import { type HistoryModel, plainName } from './history-model.ts';
 import type { Value } from './porcupine-ts/src/model.ts';
 import type { Anomaly, Verdict } from './verdict.ts';
 
-/** By key, null where the history has none; collections hold several. */
+/** Initial values by key (null in a history without keys). A collection can have several. */
 export type FirstValues = ReadonlyMap<string | null, readonly Json[]>;
 
 type Named = Pick<HistoryModel, 'name'>;
 
-/** What puts a value into an object of each model. */
+/** For each model, the operation that stores a value. */
 const PUTS: { readonly [model: string]: string } = {
   'cas-register': 'write',
   register: 'write',
@@ -27,12 +27,12 @@ const PUTS: { readonly [model: string]: string } = {
   'unordered-queue': 'enqueue',
 };
 export const COLLECTIONS: ReadonlySet<string> = new Set(['set', 'queue', 'stack', 'priority-queue', 'unordered-queue']);
-/** More that nobody put there are no remains of an earlier test. */
+/** If more values than this are unexplained, they are not treated as leftovers from an earlier test. */
 const VALUES_MAX = 1000;
 
 /**
- * What `--initial` means for a history: one value for all, or, for an object that names keys of it, one for each. The latter are put
- * there by operations before the first.
+ * Interprets `--initial`: either one value for all keys, or an object that maps the history's keys to their values. Per-key values become
+ * synthetic writes at the start of the history.
  */
 export function initialFor(
   model: HistoryModel,
@@ -48,7 +48,7 @@ export function initialFor(
   return { initial: model.initial, opening: openingWith(values, model, operations) };
 }
 
-/** Operations that put these values there, before all others. */
+/** Synthetic operations that store these values before the history begins. */
 export function openingWith(values: FirstValues, model: Named, operations: readonly Operation[]): Operation[] {
   const f = PUTS[model.name];
   if (f === undefined) return [];
@@ -71,7 +71,7 @@ export function openingWith(values: FirstValues, model: Named, operations: reado
   }));
 }
 
-/** A verdict without the operations that opened the history: nobody recorded them. */
+/** Removes the synthetic initial writes from a verdict, because they are not in the recorded history. */
 export function withoutOpening(verdict: Verdict): Verdict {
   const recorded = (anomaly: Anomaly): Anomaly => {
     const core = anomaly.core.filter((index) => index >= 0);
@@ -82,7 +82,7 @@ export function withoutOpening(verdict: Verdict): Verdict {
   return { ...verdict, anomalies: verdict.anomalies.map(recorded) };
 }
 
-/** The values that may have been there at first, by what was found; empty if nothing was found that needs them. */
+/** Guesses initial values from the values that operations observed. Empty if no observation suggests one. */
 export function likelyFirstValues(operations: readonly Operation[], model: Named): FirstValues {
   const objects = new Map<
     string | null,

@@ -1,9 +1,9 @@
-/** What a model of recorded histories is: how operations are named in them, and what they mean to the checker. */
+/** The interface of a history model: the operation names it accepts, and how it translates operations for the checker. */
 
 import type { Json, Operation } from '../history/operation.ts';
 import { type Model, type Partition, partitionBy, type Value } from './porcupine-ts/src/model.ts';
 
-/** An operation that a model has no meaning for; `operation` is its index, or null if it is no single one's fault. */
+/** The model cannot interpret an operation. `operation` is its index, or null if no single operation is at fault. */
 export class ModelError extends Error {
   override readonly name = 'ModelError';
   readonly operation: number | null;
@@ -14,7 +14,7 @@ export class ModelError extends Error {
   }
 }
 
-/** The operation as the checker takes it; output undefined: nobody knows. */
+/** An operation in the checker's form. `output` is undefined if the result is unknown. */
 export interface Meaning {
   readonly input: unknown;
   readonly output: Value | undefined;
@@ -30,19 +30,19 @@ export interface HistoryModel {
   readonly functions: readonly string[];
   /** Whether these operations look like its own, and not like those of another model that uses the same names. */
   recognises?(operations: readonly Operation[]): boolean;
-  /** The model for the checker; `initial` is what a register or key holds at first. Throws ModelError if it can't be that. */
+  /** Builds the checker's model. `initial` is the initial value of each register or key; throws ModelError if that value is invalid. */
   checked(initial: Value): Model<unknown, unknown, Value>;
-  /** Throws ModelError for operations that mean something one by one, but not together. */
+  /** Throws ModelError for operations that are valid individually but not in combination. */
   refuse?(operations: readonly Operation[]): void;
-  /** What there is at first if nobody says otherwise. */
+  /** The default initial value. */
   readonly initial: Value;
-  /** Whether the parts of its histories are their keys, as keyTag writes them; else they have names of their own. */
+  /** Whether partitions are named by `keyTag(key)`. Otherwise the model chooses their names. */
   readonly byKey: boolean;
   /** Throws ModelError for an operation that makes no sense under the model. Only for ok, info, and observed mismatches. */
   meaning(operation: Operation): Meaning;
 }
 
-/** A name for a key that no other key and no missing key has. */
+/** Encodes a key as a string such that the null key cannot collide with a real one. */
 export const keyTag = (key: string | null): string => (key === null ? '-' : `=${key}`);
 export const keyOfTag = (tag: string): string | null => (tag.startsWith('=') ? tag.slice(1) : null);
 
@@ -51,8 +51,8 @@ interface Keyed {
 }
 
 /**
- * One object of the model for each key of the history, and of each the parts that the model itself sees. `objectOf` is the key of
- * the object that an operation acts on, where that is not the input's `key`.
+ * Gives each key its own instance of the model, then applies the model's own partitioning within each key. Pass `objectOf` if the object
+ * that an operation acts on is not identified by the input's `key`.
  */
 export function perKey<S, I, O>(
   model: Model<S, I, O>,
@@ -74,7 +74,7 @@ export function perKey<S, I, O>(
   return { ...model, partition } as unknown as Model<unknown, unknown, Value>;
 }
 
-/** An error that names the operation, what it is, and what was expected. */
+/** An error that names the operation, the problem and what was expected. */
 export function wrongOperation(operation: Operation, what: string, expected: string): ModelError {
   return new ModelError(`operation ${operation.index} (${operation.f}) ${what}; expected ${expected}`, operation.index);
 }

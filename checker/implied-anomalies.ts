@@ -1,13 +1,13 @@
 /**
- * Long forks and write skews in transactions on lists. Where read skew occurs a verdict leaves them out, as the levels that they break are
- * broken already; whoever compares levels wants to know all the same. Looks at neighbouring versions only, so it finds many, not all.
+ * Finds long forks and write skews in list transactions. A verdict with read skew omits them, because the levels they violate are already
+ * violated, but they still matter when comparing levels. Only adjacent versions are examined, so some instances are missed.
  */
 
 import type { Json, Operation } from '../history/operation.ts';
 import { stepsOf } from './explain/isolation-words.ts';
 import type { Anomaly, ProvenEdge, StepReference } from './isolation/src/index.ts';
 
-/** A transaction found a list so long, before it appended to it. */
+/** The length of a list as a transaction read it, before any append of its own to that list. */
 interface Sight extends StepReference {
   readonly key: string;
   readonly length: number;
@@ -32,7 +32,7 @@ const anomalyOf = (
   return circle === undefined ? null : { name, breaks, count: circles.size, steps: [], circle, isShortest: true };
 };
 
-/** Two transactions, each of which missed what the other appended to another list. */
+/** Pairs of transactions that missed each other's appends, on two different lists. */
 const writeSkews = (lists: Lists): ReadonlyMap<string, Circle> => {
   const found = new Map<string, Circle>();
   for (const sights of lists.sights.values())
@@ -51,7 +51,7 @@ const writeSkews = (lists: Lists): ReadonlyMap<string, Circle> => {
   return found;
 };
 
-/** Two transactions that saw two others in contrary order. */
+/** Pairs of readers that saw two writers in opposite orders. */
 const longForks = (lists: Lists): ReadonlyMap<string, Circle> => {
   const found = new Map<string, Circle>();
   /** By the transaction that was seen and the one that was missed. */
@@ -71,7 +71,7 @@ const longForks = (lists: Lists): ReadonlyMap<string, Circle> => {
   return found;
 };
 
-/** From a read that missed something, as circles are told. */
+/** Joins two halves into a cycle. Like other reported cycles, it starts with an rw edge. */
 const closed = ([saw, missed]: Circle, [otherSaw, otherMissed]: Circle): Circle => [
   missed!,
   otherSaw!,
@@ -123,7 +123,7 @@ class Lists {
     }
   }
 
-  /** The append of the element at this place. */
+  /** The step that appended the element at this index. */
   appended(key: string, place: number): StepReference | undefined {
     const element = this.longest.get(key)?.[place];
     return element === undefined ? undefined : this.appends.get(`${key} ${JSON.stringify(element)}`);

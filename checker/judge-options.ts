@@ -1,4 +1,4 @@
-/** What may be said of a history and of the effort when it is judged. */
+/** Options for judging a history: how to interpret it, and resource limits. */
 
 import type { LevelName } from './isolation/src/index.ts';
 import type { Value } from './porcupine-ts/src/model.ts';
@@ -14,16 +14,16 @@ export interface JudgeOptions {
   /** Memory for the tables of the search. Default: one GiB. */
   readonly memoryBytes?: number;
   readonly stepsMax?: number;
-  /** What registers or keys hold at first: one value for all, or an object with one for each; null is the model's own default. */
+  /** The initial value of all registers or keys, or an object with one value per key. Null selects the model's default. */
   readonly initial?: Value;
   /**
-   * What a read of nil says: that nothing is there ("value", the default), or nothing ("any"). "any if 0 at first" is for
-   * Knossos' files: "any" where the file proves that a register held 0 at first, so that nil can't have been its value.
+   * Whether a nil read means "absent" ("value", the default) or carries no information ("any"). "any if 0 at first" is for Knossos files:
+   * it acts as "any" if the file proves that the register started at 0, so that its value cannot have been nil.
    */
   readonly nilReads?: 'value' | 'any' | 'any if 0 at first';
-  /** Isolation levels that transactions were promised; strict serializability if nothing is said. */
+  /** The isolation levels that the system promises. Default: strict serializability. */
   readonly expect?: readonly LevelName[];
-  /** Of transactions on lists: tells also long forks and write skews where something milder occurred. */
+  /** For list transactions: report long forks and write skews even if another anomaly already violates their levels. */
   readonly everyKind?: boolean;
   readonly signal?: AbortSignal;
   readonly onProgress?: NonNullable<CheckOptions['onProgress']>;

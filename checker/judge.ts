@@ -1,7 +1,7 @@
 /**
- * From a history to a verdict: gives each operation its meaning, has porcupine-ts check it key by key, and believes nothing
- * without its certificate. A pass is one only if the verifier replays the order it comes with; a violation only if a second,
- * independent method rejects its core too. What is left is `unknown` or, where certificates contradict, `broken`.
+ * Turns a history into a verdict: translates each operation, has porcupine-ts check each key, and verifies the results. A pass counts only
+ * if the verifier can replay its linearization, and a violation only if a second, independent method also rejects its core. Anything else
+ * is `unknown`, or `broken` if the methods contradict each other.
  */
 
 import type { Operation } from '../history/operation.ts';
@@ -23,18 +23,18 @@ import { judgeAsTransactions } from './transactions.ts';
 import type { Anomaly, KeyVerdict, Verdict } from './verdict.ts';
 
 export const DEFAULT_TIME_MS = 60_000;
-/** Violating keys that are explained; the rest are only counted. */
+/** The maximum number of violating keys to explain; the rest are only counted. */
 const EXPLAIN_MAX = 10;
 /**
- * Once a violation has been found, this share of the time is kept for explaining, and at most this many milliseconds. The explanation
- * of one key takes no more than its part of what is left. If it does not come in time, nothing confirms the violation: the key is unknown.
+ * Once a violation is found, this fraction of the time limit (at most EXPLAIN_ALL_MS) is reserved for explanations. Each key gets an equal
+ * share of the remaining time. If its explanation times out, the violation is unconfirmed and the key counts as unknown.
  */
 export const EXPLAIN_SHARE = 1 / 5;
 const EXPLAIN_ALL_MS = 20_000;
 
 type Part = readonly CheckOperation<unknown, Value>[];
 
-/** The verdict on a history. Never throws for what a history holds: one that makes no sense is `broken`, with the reason. */
+/** Judges a history. An invalid history never throws: its verdict is `broken`, with the reason. */
 export async function judge(operations: readonly Operation[], options: JudgeOptions = {}): Promise<Verdict> {
   const started = performance.now();
   const counts = countHistory(operations);
@@ -54,7 +54,7 @@ export async function judge(operations: readonly Operation[], options: JudgeOpti
     const verdict = judged(operations, initial);
     if (nilReads === 'value' || verdict.outcome !== 'violation' || !model.functions.includes('write')) return verdict;
     const told = operations.filter(tellsSomething);
-    // What needs no 0 at first to be explained proves nothing: then nil is what was read.
+    // If dropping the nil reads is enough, nothing proves an initial 0. Nil then counts as a real value, so keep the violation.
     if (told.length < operations.length && judged(told, initial).outcome !== 'violation') return verdict;
     const other = judged(told, 0);
     return other.outcome === 'violation' ? verdict : withReason(other, NIL_IS_ANY_FROM_0);
@@ -78,9 +78,9 @@ function tellsSomething({ f, outcome, result }: Operation): boolean {
 }
 
 export interface Objection {
-  /** A sentence for whoever wrote the history. */
+  /** A message for the author of the history. */
   readonly text: string;
-  /** Index of the operation that is to blame, or null if it is no single one. */
+  /** The index of the offending operation, or null if no single operation is at fault. */
   readonly operation: number | null;
 }
 
@@ -110,7 +110,7 @@ function judgeReading(
   const model = historyModel.checked(initial);
   const checked = toCheck(operations, historyModel);
   const result = check(model, checked, checkOptions(options, started));
-  // A part is known by its place in the list: two of them may have the same name.
+  // Partitions are identified by index, because two may have the same name.
   const parts: readonly Part[] = model.partition?.(checked).map((part) => part.operations) ?? [checked];
   const { byKey: partsAreKeys } = historyModel;
   const keyName = (key: string): string | null => (partsAreKeys ? keyOfTag(key) : key || null);
@@ -150,7 +150,7 @@ function judgeReading(
       });
       if (anomaly === null) unproved.push(`${shown} was rejected, but no independent method confirmed it in time`);
       else if (!('shape' in anomaly)) {
-        // Whoever of the two is right, the other has a defect, and what else it said can't be believed either.
+        // One of the two searches has a bug, so its other results cannot be trusted either.
         const wrong = verify(model, checkedPart, anomaly);
         const replays = wrong === null ? 'which replays' : `which does not replay: ${wrong}`;
         broken.push(`one search rejected ${shown}, and another found an order, ${replays}: a defect of the checker`);
@@ -182,13 +182,13 @@ function judgeReading(
   };
 }
 
-/** What ran out is told as it was given: the check had what was left of it. */
+/** A timeout reports the caller's time limit, not the remainder that the search was given. */
 function whyUnknown({ unknown }: PartitionResult, timeMs: number): string {
   if (unknown === null) return 'no reason is known';
   return unknown.cause === 'time' ? `out of time after ${timeMs} ms; ${unknown.hardship}` : unknown.text;
 }
 
-/** Why a pass of a part is not to be believed, or null. */
+/** Why the certificate of a passing partition is invalid; null if it is valid. */
 function certificateError(model: Model<unknown, unknown, Value>, part: Part, result: PartitionResult): string | null {
   if (part.length !== result.operations) return 'it is of other operations';
   if (result.linearization === null) return 'there is none';
@@ -225,7 +225,7 @@ function checkOptions(options: JudgeOptions, started: number): CheckOptions {
   const timeMs = options.timeMs ?? DEFAULT_TIME_MS;
   return {
     timeMs: Math.max(0, timeMs - (performance.now() - started)),
-    // Explained here, as most violations need no search for their core.
+    // We explain violations ourselves, because most cores can be found without a search.
     explainMax: 0,
     explainMs: Math.min(EXPLAIN_ALL_MS, EXPLAIN_SHARE * timeMs),
     ...(options.memoryBytes === undefined ? {} : { memoryBytes: options.memoryBytes }),
@@ -235,14 +235,14 @@ function checkOptions(options: JudgeOptions, started: number): CheckOptions {
   };
 }
 
-/** The recorded operations of a part, with those on its keys that the checker was not given: failed ones, mostly. */
+/** The recorded operations of a partition, plus those on its keys that the checker did not receive (mostly failed ones). */
 function recordedPart(operations: readonly Operation[], part: Part): readonly Operation[] {
   const members = new Set(part.map(({ id }) => id));
   const keys = new Set(operations.filter(({ index }) => members.has(index)).map(({ key }) => key));
   return operations.filter((one) => members.has(one.index) || (!constrains(one) && keys.has(one.key)));
 }
 
-/** What can be told in words comes before what can't, few operations before many, early before late. */
+/** Sorts classified anomalies before unclassified ones, then smaller cores first, then by time. */
 function byUrgency(a: Anomaly, b: Anomaly): number {
   const vague = (anomaly: Anomaly): number => (anomaly.shape === 'no-order' ? 1 : 0);
   return vague(a) - vague(b) || a.core.length - b.core.length || a.at - b.at;

@@ -1,9 +1,9 @@
-/** A history of Elle's list-append that is given to another model is told what it is, and not only which of its operations is odd. */
+/** Detects an Elle list-append history given to another model, so that the error can name the right model as well as the operation. */
 
 import type { Json, Operation } from '../history/operation.ts';
 import { ModelError, plainName, shortJson } from './history-model.ts';
 
-/** Throws ModelError for a transaction that appends anything but text, or that appends in a history that reads by "r". */
+/** Throws ModelError if a transaction appends a non-string, or if the history has both appends and "r" steps. */
 export function refuseListAppend(operations: readonly Operation[]): void {
   let appending: { readonly operation: Operation; readonly step: Json } | null = null;
   let readsAsElle = false;

@@ -1,6 +1,6 @@
 /**
- * Appends to lists that were acknowledged, and that no transaction found that began later: a server lost them. Levels alone may allow
- * it, or show it as a long circle; whoever promises that all see what was acknowledged before must keep it.
+ * Finds acknowledged list appends that no later transaction saw, which means that a server lost them. The isolation check may allow such a
+ * loss or report it as a long cycle, but it violates every level that promises to make acknowledged writes visible.
  */
 
 import type { Json, Operation } from '../history/operation.ts';
@@ -18,7 +18,7 @@ interface Append {
   readonly element: string;
 }
 
-/** The verdict with what was lost in the first place, if anything was. */
+/** If an append was lost, makes that the verdict's first anomaly. */
 export const withLostAppends = (verdict: Verdict, operations: readonly Operation[]): Verdict => {
   const { expected = [] } = verdict.isolation ?? {};
   if (verdict.model !== 'list-append' || !expected.some(seesAcknowledged)) return verdict;
@@ -27,7 +27,7 @@ export const withLostAppends = (verdict: Verdict, operations: readonly Operation
   return { ...verdict, outcome: 'violation', valid: false, reasons: [], anomalies: [lost, ...verdict.anomalies] };
 };
 
-/** Whether all must see what was acknowledged before they began. */
+/** Whether the level requires a transaction to see every write acknowledged before it began. */
 export const seesAcknowledged = (level: string): boolean => /^(?:strict|strong-(?!session))/.test(level);
 
 const lostAppend = (operations: readonly Operation[]): Anomaly | null => {
@@ -46,7 +46,7 @@ const lostAppend = (operations: readonly Operation[]): Anomaly | null => {
       }
     }
   }
-  // Most lists end with all that was ever appended: whatever the last read found needs no further look.
+  // Most lists end up with every appended element, so skip the elements that the last read returned.
   const lastFound = new Map([...reads].map(([key, ofKey]) => [key, elementsOf(ofKey.at(-1)?.list)]));
   const lost = appends.flatMap((append) => {
     if (lastFound.get(append.key)?.has(append.element) !== false) return [];

@@ -1,11 +1,11 @@
-/** A compare-and-set that our own clients saw not match: how it is recorded. models.ts says what follows from it. */
+/** How our clients record a compare-and-set that did not match. See models.ts for how the checker uses it. */
 
 import type { Completion, Operation } from '../history/operation.ts';
 
-/** What the client of a register or key-value machine records for a compare-and-set that was applied and did not match. */
+/** The error that a register or key-value client records for a compare-and-set that was applied but did not match. */
 export const MISMATCH = 'mismatch';
 
-/** An answer as the record has it: a compare-and-set that did not match has surely failed. */
+/** Converts a response to its recorded form: a compare-and-set that did not match is a definite failure. */
 export function recordedAs(f: string, { outcome, result, error }: Completion): Completion {
   if (outcome !== 'ok') return { outcome, result: null, error };
   return f === 'cas' && result !== true

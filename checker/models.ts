@@ -1,16 +1,14 @@
 /**
- * What a history's operations mean: the models that a history can be judged by, and how a recorded operation becomes one that
- * porcupine-ts checks. What each outcome says:
+ * The models that can judge a history, and the translation of recorded operations for porcupine-ts. The outcomes mean:
  *
- * - ok: it took effect between invocation and completion, and answered what it answered.
- * - info: it may have taken effect at any time from its invocation on, or never: it has no return. An info read says nothing
- *   and is left out.
- * - fail: it surely had no effect, and is left out. One kind of fail is also an observation: a compare-and-set that *we*
- *   recorded with the error "mismatch". The machine applied it, between invocation and completion, to a register that did not
- *   hold what was expected. It is given to the checker as an operation that answered "did not match" and changed nothing.
- *   That is sound: the client reports a mismatch only as the answer of the machine, and a session applies a command once, so
- *   the answer belongs to a moment after the invocation. A failed compare-and-set of anyone else's history may have failed
- *   for any reason, and constrains nothing.
+ * - ok: the operation took effect between invocation and completion, with the recorded result.
+ * - info: it may have taken effect at any time after its invocation, or never, so it has no return time. An info read carries no
+ *   information and is omitted.
+ * - fail: it definitely had no effect, and is omitted. The exception is a compare-and-set that *we* recorded with the error "mismatch". The
+ *   state machine applied it, between invocation and completion, to a register that did not hold the expected value. The checker receives
+ *   it as an operation that returned "did not match" and changed nothing. This is sound: the client reports a mismatch only if the state
+ *   machine returned one, and a session applies each command once, so the response reflects a moment after the invocation. In a third-party
+ *   history a compare-and-set may have failed for any reason, so it constrains nothing.
  */
 
 import type { Json, Operation } from '../history/operation.ts';
@@ -96,7 +94,7 @@ const kvModel: HistoryModel = {
   },
 };
 
-/** A transaction's own key names its machine, one of several independent ones. Any other operation's key is a key within a machine. */
+/** A transaction's key selects one of several independent stores. Any other operation's key is a key within a store. */
 function machineOf(input: KvInput): string | null {
   return input.f === 'txn' ? (input as KvInput & { readonly key: string | null }).key : null;
 }
@@ -123,13 +121,13 @@ export const MODELS: readonly HistoryModel[] = [
   uniqueIdsModel,
 ];
 
-/** What people may choose from, with what each is for. */
+/** The models that users can choose from, with their descriptions. */
 export const OFFERED_MODELS: readonly Pick<HistoryModel, 'name' | 'summary' | 'conventions'>[] = [
   ...MODELS,
   ...TRANSACTION_MODELS,
 ];
 
-/** Names that a history can be judged by, those of users' models included. */
+/** All model names, including user-defined ones. */
 export function modelNames(): readonly string[] {
   return [...OFFERED_MODELS.map(({ name }) => name), ...userModelNames(), ...judgeNames()];
 }
@@ -157,7 +155,7 @@ export function modelFor(name: string, operations: readonly Operation[]): Histor
   throw new ModelError(noModelKnows([...used]), stranger?.index ?? null);
 }
 
-/** Functions that are named where no model knows all. */
+/** The maximum number of functions listed in the error when no model fits. */
 const NAMED_MAX = 10;
 
 /** Names the model that knows most of the functions, and what it lacks, rather than every function of every model. */
@@ -173,7 +171,7 @@ function noModelKnows(used: readonly string[]): string {
   return `no model knows ${used.length === 1 ? '' : 'all of '}${listed(used)}${near} (models and what they know: ordeal check --help)`;
 }
 
-/** What each model that knows the names has against the history, first the one that makes sense of most of it; null if nothing. */
+/** Combines the models' errors for this history, starting with the model that got furthest. Null if there are no errors. */
 function objectionOfAll(models: readonly HistoryModel[], operations: readonly Operation[]): ModelError | null {
   const objections = models.flatMap((model) => {
     const error = firstObjection(model, operations);
@@ -200,15 +198,14 @@ function firstObjection(model: HistoryModel, operations: readonly Operation[]): 
 }
 
 /**
- * Whether an operation is given to the checker at all: see the head of this file. One that changes nothing, and of which nobody knows what
- * became, says nothing.
+ * Whether the checker receives this operation: see the top of this file. A read-only operation with unknown outcome carries no information.
  */
 export function constrains(operation: Operation): boolean {
   if (operation.outcome === 'fail') return isObservedMismatch(operation);
   return operation.outcome === 'ok' || !observes(operation.f);
 }
 
-/** True: matched. False: is known not to have matched. */
+/** True if the cas matched, false if it definitely did not, undefined if unknown. */
 function casOutput(operation: Operation): Value | undefined {
   if (operation.outcome === 'info') return undefined;
   return operation.outcome === 'ok' && operation.result !== false;
@@ -255,9 +252,9 @@ function stepsOf(operation: Operation): readonly KvStep[] {
 }
 
 /**
- * The answers to the steps of a transaction: a list of them or, as Jepsen has it, the list of steps again with what was read in its
- * place (no result at all: the very same list, if it has a place for each answer). Of an append that is repeated so, nobody knows
- * what it made; a cas that is repeated so has matched. Undefined if nobody knows.
+ * The results of a transaction's steps, or undefined if unknown. A history gives either a list of results or, as Jepsen does, repeats the
+ * steps with the read values filled in. If there is no result, the operation's value is used, provided that each read has a slot for its
+ * value. In the repeated form, the result of an append is unknown and a cas counts as matched.
  */
 function answersOf(steps: readonly KvStep[], { value, result: told }: Operation): Json | undefined {
   const hasPlaces = Array.isArray(value) && steps.every(({ f }, at) => f !== 'get' || lengthOf(value[at]) === 3);

@@ -1,6 +1,6 @@
 /**
- * Before a violation is told of a history that others recorded, it is judged again as it may also be meant: with other first values,
- * with numbers and texts alike, as a queue without an order. If one of these explains it, its owner must know.
+ * Before reporting a violation in a third-party history, checks other interpretations: different initial values, numeric strings as
+ * numbers, or an unordered queue. The user needs to know if the history passes under one of them.
  */
 
 import { sameJson } from '../history/formats/same-json.ts';
@@ -12,11 +12,11 @@ import type { JudgeOptions } from './judge-options.ts';
 import { OFFERED_MODELS } from './models.ts';
 import type { Verdict } from './verdict.ts';
 
-/** Each other reading takes no longer, and all of them what the verdict left of the time. */
+/** The time limit per interpretation. Together they may use only the time left over from the verdict. */
 const READING_MS = 5000;
 const SHOWN_MAX = 5;
 
-/** What else would explain a violation, one sentence each. */
+/** The interpretations under which the history passes, one sentence each. */
 export async function otherReadings(
   operations: readonly Operation[],
   verdict: Verdict,
@@ -25,13 +25,13 @@ export async function otherReadings(
 ): Promise<string[]> {
   const model = OFFERED_MODELS.find(({ name }) => name === verdict.model);
   if (model === undefined || model.name === 'bank') return [];
-  // What transactions found was there before, or was written otherwise, only if nobody wrote it.
+  // For transactions, another initial value or value type can only explain a read of a value that was never written.
   if (verdict.isolation?.anomalies.every(({ name }) => name !== 'garbage-read')) return [];
   const until = performance.now() + (options.timeMs ?? DEFAULT_TIME_MS) - verdict.statistics.ms;
   const passes = async (read: readonly Operation[], other: JudgeOptions = {}): Promise<boolean> => {
     const timeMs = Math.min(READING_MS, until - performance.now());
     if (timeMs <= 0) return false;
-    // That reading of nil is tried only after a confirmed violation.
+    // "any if 0 at first" applies only after a confirmed violation, and `onlyPass` skips confirmation.
     const onlyPass = options.nilReads !== 'any if 0 at first';
     return (await judge(read, { ...options, model: model.name, timeMs, onlyPass, ...other })).outcome === 'pass';
   };
@@ -66,7 +66,7 @@ export async function otherReadings(
   return [];
 }
 
-/** "x did not hold 130 at first", with the flag that says that it did: `one` if that is one value for all. */
+/** "x did not hold 130 before the test", plus the --initial flag to use if it did. `one` is the value shared by all keys, or null. */
 function heldAtFirst(values: FirstValues, model: string, one: Json): string {
   const shown = [...values].slice(0, SHOWN_MAX).map(([key, list]) => {
     const held = list.slice(0, SHOWN_MAX).map((value) => JSON.stringify(value));
@@ -78,10 +78,10 @@ function heldAtFirst(values: FirstValues, model: string, one: Json): string {
   return `${told}; if so, say it: --initial ${quoted(JSON.stringify(flag))}`;
 }
 
-/** As a shell takes it. */
+/** Quotes JSON for a shell. */
 const quoted = (json: string): string => (/^[\w.-]+$/.test(json) ? json : `'${json.replaceAll("'", "'\\''")}'`);
 
-/** The history with numbers in place of texts that print one; null if none was written as the one and read as the other. */
+/** The history with numeric strings converted to numbers; null if no value was written as one type and read as the other. */
 function numbersForTexts(
   operations: readonly Operation[],
 ): { readonly operations: Operation[]; readonly number: string; readonly written: 'number' | 'text' } | null {

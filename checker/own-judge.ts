@@ -1,6 +1,6 @@
 /**
- * Judges that a workload brings along, for promises that no order of the operations decides: what all nodes agree on in the end, for
- * example. They have names among the models', so that a stored history is judged again by the same one.
+ * Custom judges that a workload supplies for properties that do not depend on an order of operations, such as final agreement among nodes.
+ * They share a namespace with the models, so that a stored history is rechecked by the same judge.
  */
 
 import type { Operation } from '../history/operation.ts';
@@ -12,17 +12,17 @@ import type { Anomaly, Verdict } from './verdict.ts';
 export interface Finding {
   /** A sentence: "order 7 was shipped twice". */
   readonly text: string;
-  /** The operations that show it; the last one gives it away. */
+  /** The operations that show the problem; the last one is the culprit. */
   readonly operations: readonly Operation[];
-  /** One of the known kinds of anomaly, whose sentence is told instead. */
+  /** A known kind of anomaly. If set, its sentence is reported instead of `text`. */
   readonly found?: Found;
 }
 
-/** Says what is wrong with a whole history; nothing: it passes. A sentence in place of a list says why it can't be judged. */
+/** Returns the problems in a history (an empty list is a pass), or a sentence that says why the history can't be judged. */
 export type Judge = (history: readonly Operation[]) => readonly Finding[] | string;
 
 const JUDGES = new Map<string, Judge>();
-/** Of many findings, the first say it all. */
+/** The maximum number of findings to report. */
 const TOLD_MAX = 10;
 
 export function addJudge(name: string, judge: Judge): void {

@@ -1,4 +1,4 @@
-/** Names a contradiction among transactions on registers whose values were written more than once. */
+/** Classifies an anomaly in register transactions that write the same value more than once. */
 
 import type { Json, Operation } from '../history/operation.ts';
 import { stepsOf } from './explain/isolation-words.ts';
@@ -8,7 +8,7 @@ import { transactionAnomaly } from './explain/transactions.ts';
 import { isRead, type Step, stepKey } from './transaction-steps.ts';
 import type { Anomaly } from './verdict.ts';
 
-/** The same anomaly with its kind and the operations that its sentence names, if it has one. */
+/** If the anomaly can be classified, adds its kind and the operations that its sentence mentions. */
 export const namedAnomaly = (anomaly: Anomaly, operations: readonly Operation[], initial: Json): Anomaly => {
   const calls = operations.filter(({ outcome }) => outcome !== 'fail').map(callOf);
   const part: Part = { model: 'multi-register', initial, calls, recorded: operations, isOver: () => false };
@@ -37,7 +37,7 @@ export const namedAnomaly = (anomaly: Anomaly, operations: readonly Operation[],
   };
 };
 
-/** With whoever alone can have written what these found: the search did not need them, but a sentence may. */
+/** Adds the writer of each value that the core read, where only one is possible. The search did not need it, but the sentence may. */
 const withWriters = (core: readonly number[], operations: readonly Operation[]): ReadonlySet<number> => {
   const textOf = (operation: Operation, step: Step): string => JSON.stringify([stepKey(operation, step), step[2]]);
   const writers = new Map<string, number[]>();

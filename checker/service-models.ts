@@ -1,4 +1,4 @@
-/** Locks with fencing tokens, and unique ids: what services promise that do nothing but hand these out. */
+/** Models of services that issue locks with fencing tokens, or unique ids. */
 
 import type { Json } from '../history/operation.ts';
 import { type HistoryModel, perKey, shortJson, wrongOperation } from './history-model.ts';
@@ -27,7 +27,7 @@ const fencedLock: Model<Lock, LockInput, number | boolean> = {
     return { owner: input.owner, token: typeof output === 'number' ? output : token };
   },
   key: ({ owner, token }) => JSON.stringify([owner, token]),
-  // A release says who held the lock: without that acquire it would prove something else.
+  // A core must keep the acquire that belongs to a release, or it would be rejected for the wrong reason.
   provides: (acquired, released) =>
     acquired.output !== false &&
     acquired.input.f === 'acquire' &&
@@ -48,7 +48,7 @@ export const fencedLockModel: HistoryModel = {
   conventions:
     'acquire → the token, release; by the owner given as value, or else by the process; false where it was refused',
   functions: ['acquire', 'release'],
-  // Some histories repeat the value as the answer: that is no token.
+  // Some histories echo the argument as the result; that is not a token.
   recognises: (operations) =>
     operations.some(({ f, value, result }) => f === 'acquire' && typeof result === 'number' && result !== value),
   initial: null,
@@ -63,7 +63,7 @@ export const fencedLockModel: HistoryModel = {
   },
 };
 
-/** Whoever gets an id is the only one: judged id by id. */
+/** No id may be issued twice. Each id is checked separately. */
 const uniqueIds: Model<boolean, unknown, Json> = {
   name: 'unique-ids',
   init: () => false,

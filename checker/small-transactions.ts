@@ -1,4 +1,4 @@
-/** The few transactions of an example as a history of their own, which is judged the same. */
+/** Extracts the transactions of an example into a small history that shows the same anomaly. */
 
 import { sameJson } from '../history/formats/same-json.ts';
 import type { Json, Operation } from '../history/operation.ts';
@@ -8,7 +8,7 @@ import type { Anomaly } from './isolation/src/index.ts';
 import { judgeAsTransactions } from './transactions.ts';
 import type { Verdict } from './verdict.ts';
 
-/** First only the steps that matter, then all of those transactions: the first that shows the same anomaly. Null if none does. */
+/** Tries the relevant steps, then whole transactions, then adds their writers. Returns the first to show the anomaly, or null. */
 export const smallHistory = (
   example: Anomaly,
   operations: readonly Operation[],
@@ -37,7 +37,7 @@ export const smallHistory = (
   for (const attempt of attempts) {
     const small = attempt();
     const verdict = judgeAsTransactions(small, { model, ...(isolation && { expect: isolation.expected }) });
-    // Of a few transactions more is known than that they have no order, as few values are written more than once.
+    // A small history repeats fewer values, so "no-order" may turn into a more specific anomaly. Accept any violation.
     const isSame =
       example.name === 'no-order'
         ? verdict?.outcome === 'violation'
@@ -47,7 +47,7 @@ export const smallHistory = (
   return null;
 };
 
-/** These transactions with the steps that are kept, as if no others had ever been. */
+/** Reduces these transactions to the kept steps, as if no other step or transaction had run. */
 const alone = (
   operations: readonly Operation[],
   { value: unwritten }: Anomaly,

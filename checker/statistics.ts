@@ -1,4 +1,4 @@
-/** Counts of a history, for the verdict and for deciding whether it says anything. */
+/** Statistics of a history, for the verdict and for deciding whether the history is vacuous. */
 
 import type { Operation } from '../history/operation.ts';
 
@@ -8,7 +8,7 @@ export interface HistoryCounts {
   readonly fail: number;
   readonly info: number;
   readonly keys: number;
-  /** Pairs of operations on one key that were under way at the same time, both answered ok. */
+  /** Pairs of concurrent ok operations on the same key. */
   readonly overlappingPairs: number;
 }
 

@@ -24,5 +24,5 @@ export const TRANSACTION_MODELS = [
   },
 ] as const;
 
-/** What elle-cli calls them. */
+/** The model names that elle-cli uses. */
 export const MODEL_ALIASES: { readonly [name: string]: string } = { 'long-fork': 'rw-register', 'set-full': 'set' };

@@ -1,7 +1,7 @@
 /**
- * Reads large files of transactions as Jepsen writes them, one event a line in EDN or JSON, straight into typed arrays: no object for
- * each of millions of steps, and no list for each read. It knows only files whose keys and values are whole numbers, and gives up on
- * anything else: the general reader (history/read-history.ts) knows what that means.
+ * Reads large Jepsen transaction histories (one EDN or JSON event per line) straight into typed arrays, without allocating an object per
+ * step or a list per read. Supports only integer keys and values, and leaves any other file to the general reader
+ * (history/read-history.ts).
  */
 
 import { closeSync, openSync, readSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { HistoryBuilder, type HistoryKind, type Outcome, type TransactionHistory
 export interface ScannedTransactions {
   readonly history: TransactionHistory;
   readonly format: string;
-  /** How it was read, where that is not obvious. */
+  /** How the file was interpreted, where that is not obvious. */
   readonly notes: readonly string[];
   /** Reads the operations of a few transactions once more. */
   operationsOf(transactions: readonly number[]): Promise<ReadonlyMap<number, Operation>>;
@@ -22,10 +22,10 @@ export interface ScannedTransactions {
 
 const CHUNK_BYTES = 8 << 20;
 const DIGITS_MAX = 15;
-/** Within them something is written. */
+/** The first write must occur within this many bytes. */
 const HEAD_BYTES = 1 << 20;
 
-/** Thrown where only the general reader can go on. */
+/** Thrown to fall back to the general reader. */
 class Unfamiliar extends Error {}
 
 const hashOf = (word: string): number => {
@@ -43,7 +43,7 @@ const OUTCOMES = new Map<number, Outcome>((['ok', 'fail', 'info'] as const).map(
 const [NEWLINE, QUOTE, MINUS, BACKSLASH] = [10, 34, 45, 92];
 const [OPEN_BRACKET, CLOSE_BRACKET, OPEN_BRACE, CLOSE_BRACE] = [91, 93, 123, 125];
 
-/** Null for a file that only the general reader knows. Throws HistoryRefused as the builder does. */
+/** Returns null if the file needs the general reader. Passes on the builder's HistoryRefused. */
 export const scanTransactions = (path: string): ScannedTransactions | null => {
   const file = openSync(path, 'r');
   try {
@@ -64,7 +64,7 @@ export const scanTransactions = (path: string): ScannedTransactions | null => {
 };
 
 class Scan {
-  /** By transaction: where its first line begins, and its last one; -1 if it never ended. */
+  /** Per transaction, the byte offsets of its invocation and completion lines. `end` is -1 if it never completed. */
   readonly lines: { readonly begin: number[]; readonly end: number[] } = { begin: [], end: [] };
   isJson = false;
   get notes(): readonly string[] {
@@ -80,9 +80,9 @@ class Scan {
   private line = 0;
   private time = -1;
   private completedAt = -1;
-  /** The first line whose time lies before another's: as in history/formats/times.ts, the order of the file counts then. */
+  /** The first line where time goes backwards. If there is one, file order is used, as in history/formats/times.ts. */
   private wentBack: number | null = null;
-  /** Whether every invocation was directly followed by its own end. */
+  /** Whether every invocation was directly followed by its completion. */
   private isOneByOne = true;
 
   constructor(file: number) {
@@ -114,7 +114,7 @@ class Scan {
     return this.builder!.finish();
   }
 
-  /** The first transactions tell what they are about. */
+  /** Detects the format and the kind of history from the start of the file. */
   private begin(head: string): void {
     this.isJson = /^\s*\{\s*"/.test(head);
     const first = /[:"](append|w)"?[,\s]/.exec(head)?.[1];
@@ -123,7 +123,7 @@ class Scan {
     this.builder = new HistoryBuilder(this.kind);
   }
 
-  /** One line: its fields in any order, so the value is read last. */
+  /** Parses one line. Fields can come in any order, so the value is parsed last. */
   private event(line: number, offset: number): void {
     const { buffer } = this;
     this.at = line;
@@ -153,7 +153,7 @@ class Scan {
     this.time = time;
     const builder = this.builder!;
     if (type === INVOKE) {
-      // What touches is concurrent; here it would be one after the other.
+      // Operations whose end and start times are equal are concurrent, but this scanner would treat them as sequential.
       if (this.open.has(process) || time === this.completedAt) throw new Unfamiliar('events in no order');
       this.isOneByOne &&= this.open.size === 0;
       const transaction = builder.invoke(process);
@@ -173,7 +173,7 @@ class Scan {
     this.steps();
   }
 
-  /** One of which nobody knows whether it committed: what it was asked for is read once more. */
+  /** Completes an unfinished transaction as `info`, rereading its steps from the invocation line. */
   private completeLater(transaction: number): void {
     const line = lineAt(this.file, this.lines.begin[transaction]!);
     this.buffer = Buffer.concat([line, Buffer.alloc(1)]);
@@ -236,7 +236,7 @@ class Scan {
     this.at++;
   }
 
-  /** Goes on to the next byte that says something: blanks, commas and colons don't. */
+  /** Skips blanks, commas and colons, and returns the next byte. */
   private next(): number {
     const { buffer } = this;
     let byte = buffer[this.at]!;
@@ -244,7 +244,7 @@ class Scan {
     return byte;
   }
 
-  /** The hash of a keyword or a text of letters. */
+  /** Reads a keyword or a string of letters and returns its hash. */
   private word(): number {
     const { buffer } = this;
     const isQuoted = buffer[this.at] === QUOTE;
@@ -272,7 +272,7 @@ class Scan {
     return isNegative ? -value : value;
   }
 
-  /** Passes over a value of any kind. */
+  /** Skips a value of any type. */
   private skip(): void {
     const { buffer } = this;
     let depth = 0;
@@ -289,7 +289,7 @@ class Scan {
         }
       } else if (byte === OPEN_BRACKET || byte === OPEN_BRACE || byte === 40) depth++;
       else if (byte === CLOSE_BRACKET || byte === CLOSE_BRACE || byte === 41) {
-        // The end of the map is not the value's.
+        // This bracket closes the enclosing map, so do not consume it.
         if (depth === 0) return;
         depth--;
         if (depth === 0) {

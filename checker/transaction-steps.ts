@@ -1,4 +1,4 @@
-/** Steps of transactions as Elle and Knossos have them: ["r", "x", null], ["w", "x", 1], ["append", "x", 1]. */
+/** Transaction steps in the notation of Elle and Knossos: ["r", "x", null], ["w", "x", 1], ["append", "x", 1]. */
 
 import type { Json, Operation } from '../history/operation.ts';
 import { plainName } from './history-model.ts';
@@ -12,7 +12,7 @@ export const stepName = ([f]: Step): string => {
 
 export const isRead = (step: Step): boolean => stepName(step) === 'r';
 
-/** The name of what a step is about. The operation's own key names one of several independent tests. */
+/** The key that a step accesses. It is prefixed with the operation's key, if any, which identifies one of several independent tests. */
 export const stepKey = ({ key: test }: Pick<Operation, 'key'>, [, key = null]: Step): string => {
   const name = typeof key === 'string' ? key : JSON.stringify(key);
   return test === null ? name : `${test}: ${name}`;

@@ -1,4 +1,4 @@
-/** From the levels that a history of transactions keeps to a verdict, with its anomalies in the words of the data. */
+/** Turns the result of an isolation check into a verdict, describing anomalies in terms of the history's keys and values. */
 
 import {
   exampleArgument,
@@ -71,7 +71,7 @@ export const verdictOf = (
   };
 };
 
-/** @param place where it stands in `Verdict.isolation` */
+/** @param place the example's index in `Verdict.isolation.anomalies` */
 const anomalyOf = (example: IsolationAnomaly, place: number, at: OperationAt): Anomaly => {
   const transactions = transactionsOf(example);
   const answers = transactions.map((transaction) => at(transaction)?.completedAt ?? at(transaction)?.invokedAt ?? 0);

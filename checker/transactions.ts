@@ -1,4 +1,4 @@
-/** Histories of transactions, as Elle has them: which isolation levels they keep. The judge itself is the package isolation/. */
+/** Finds the isolation levels that an Elle-style transaction history satisfies. The checker itself is in isolation/. */
 
 import { sameJson } from '../history/formats/same-json.ts';
 import type { Json, Operation } from '../history/operation.ts';
@@ -22,7 +22,7 @@ import type { Anomaly, Verdict } from './verdict.ts';
 
 type Promises = Pick<JudgeOptions, 'expect' | 'initial' | 'everyKind'>;
 
-/** The verdict if these are transactions that are judged as a whole; null if another model is for them. */
+/** Judges a transaction history as a whole. Returns null if the history needs another model. */
 export const judgeAsTransactions = (
   operations: readonly Operation[],
   options: Promises & Pick<JudgeOptions, 'model'>,
@@ -37,8 +37,8 @@ export const judgeAsTransactions = (
 };
 
 /**
- * The kind of transactions that a history holds, or null for another history. Of appends of text alone the model kv has transactions,
- * too: lists are read by "r".
+ * The kind of transactions in a history, or null for any other history. The kv model also has transactions that append strings, so a
+ * history that appends only strings counts as list-append only if it has "r" steps.
  */
 const transactionKind = (model: string, operations: readonly Operation[]): HistoryKind | null => {
   if (model === 'multi-register') return 'rw-register';
@@ -60,7 +60,7 @@ const transactionKind = (model: string, operations: readonly Operation[]): Histo
   return isOnly('w', 'r') && names.size > 0 ? 'rw-register' : null;
 };
 
-/** Throws ModelError for a history that can't be judged so. */
+/** Throws ModelError if the history is invalid for this kind. */
 const judgeTransactions = (
   kind: HistoryKind,
   operations: readonly Operation[],
@@ -87,12 +87,12 @@ const withImplied = (judged: JudgedHistory, operations: readonly Operation[]): J
 };
 
 /**
- * Transactions keep the numbers of their operations: both are counted by invocation.
- * @param initial what registers hold at first: one value for all, or an object with one for each
+ * Each transaction has the index of its operation, because both are numbered in invocation order.
+ * @param initial the initial value of all registers, or an object with one value per register
  */
 const historyOf = (kind: HistoryKind, operations: readonly Operation[], initial: Json): TransactionHistory => {
   const builder = new HistoryBuilder(kind);
-  /** What registers hold at first is null here. */
+  /** Maps a register's initial value to null, as the builder expects. */
   const held = (key: Json, value: Json): Value => {
     const first = isObject(initial) ? (initial[String(key)] ?? null) : initial;
     return sameJson(first, value) ? null : plain(value);
@@ -114,7 +114,7 @@ const historyOf = (kind: HistoryKind, operations: readonly Operation[], initial:
       } else if (f !== 'r') builder.write(name, plain(found));
       else if (found === null) builder.readList(name, []);
       else if (Array.isArray(found)) {
-        // There are far more elements than anything else.
+        // Hot path: list elements far outnumber everything else.
         builder.beginList(name);
         for (let at = 0; at < found.length; at++) builder.element(plain(found[at]));
         builder.endList();
@@ -125,7 +125,7 @@ const historyOf = (kind: HistoryKind, operations: readonly Operation[], initial:
   ended.sort((a, b) => a.completedAt! - b.completedAt!);
   let next = 0;
   const completeBefore = (time: number): void => {
-    // What touches is concurrent.
+    // Strict comparison: operations whose end and start times are equal are concurrent.
     for (; next < ended.length && ended[next]!.completedAt! < time; next++) complete(ended[next]!);
   };
   for (const operation of operations) {

@@ -1,18 +1,18 @@
-/** A model of a user's own: what a system is allowed to answer, told as the state of one machine that does one thing at a time. */
+/** User-defined models: a sequential state machine specifies which responses a system may give. */
 
 import type { Invocation, Json, Operation } from '../history/operation.ts';
 import { type HistoryModel, perKey } from './history-model.ts';
 import { isObservedMismatch } from './mismatch.ts';
 import type { Model as CheckedModel } from './porcupine-ts/src/model.ts';
 
-/** Keys are judged each on their own. The functions depend on nothing but what they are given, and don't change it. */
+/** Each key is judged separately. The functions must be pure and must not modify their arguments. */
 export interface Model<State = unknown> {
   readonly name?: string;
   /** The state before any operation. Not undefined. */
   init(): State;
   /**
-   * The state after an operation; undefined if it can't have been answered so in this state. An undefined `result` means that nobody
-   * knows the answer: then any that the state leads to is right.
+   * The state after an operation, or undefined if `result` is impossible in this state. An undefined `result` means that the response is
+   * unknown: accept whichever response this state would produce.
    */
   step(state: State, operation: Invocation, result: Json | undefined): State | undefined;
   /** Equal for equal states, and for no others. Default: the state as JSON. */
@@ -21,14 +21,14 @@ export interface Model<State = unknown> {
 
 const USER_MODELS = new Map<string, Model>();
 
-/** From now on histories can be judged by this name. */
+/** Registers a model so that histories can be judged under this name. */
 export function addModel(name: string, model: Model): void {
   USER_MODELS.set(name, model);
 }
 
 export const userModelNames = (): readonly string[] => [...USER_MODELS.keys()];
 
-/** The model as a judge takes it; undefined if no user's model has this name. It takes whatever operations the history has. */
+/** Wraps the named user model as a HistoryModel that accepts every operation name in the history. Undefined if there is no such model. */
 export function userModelFor(name: string, operations: readonly Operation[]): HistoryModel | undefined {
   const given = USER_MODELS.get(name);
   if (given === undefined) return undefined;

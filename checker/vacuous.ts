@@ -1,6 +1,6 @@
 /**
- * When a trial without a violation proves nothing. Thresholds are low on purpose: they are to catch a trial in which something
- * went wrong with the trial itself, not one that could have been longer.
+ * Detects trials that found no violation but prove nothing. The thresholds are low on purpose: they should catch a trial that
+ * malfunctioned, not one that was merely short.
  */
 
 import { commonError } from '../history/common-error.ts';
@@ -11,16 +11,16 @@ import { MODELS } from './models.ts';
 import { userModelFor } from './user-model.ts';
 import type { CheckStatistics } from './verdict.ts';
 
-/** Fewer operations that succeeded than this say nothing of a cluster. */
+/** A trial needs this many successful operations to say anything about a cluster. */
 export const OK_MIN = 20;
-/** A smaller share of all operations than this: the clients were mostly talking to nobody. */
+/** Below this success rate, the clients were mostly unable to reach the cluster. */
 export const OK_SHARE_MIN = 0.05;
 /** Without operations on one key that overlap, any system that answers in order passes. */
 export const OVERLAPPING_PAIRS_MIN = 10;
 
 /**
- * Why a trial is vacuous, one sentence each; empty if it is not. `asked` are the kinds of faults that the trial was to have:
- * of each at least one must have taken effect.
+ * Why a trial is vacuous, one sentence per reason; empty if it is not. `asked` lists the requested fault kinds, each of which must have
+ * taken effect at least once.
  */
 export function vacuousReasons(
   statistics: CheckStatistics,
@@ -50,12 +50,12 @@ export function vacuousReasons(
   return reasons;
 }
 
-/** Asked for as often as this, a function that works has succeeded once. */
+/** A working function should succeed at least once in this many attempts. */
 const TRIES_MIN = 10;
-/** That these were refused each time may be right: the value was another, the lock was not held. */
+/** These can legitimately fail every time: the value did not match, or the lock was not held. */
 const REFUSABLE: ReadonlySet<string> = new Set(['cas', 'release']);
 
-/** What clients asked for again and again, and never got: reads of nothing, say, where no write was ever accepted. */
+/** Reports functions that were tried repeatedly and never succeeded. If no write succeeded, for example, the reads prove nothing. */
 export function neverDoneReasons(operations: readonly Operation[]): string[] {
   const reasons: string[] = [];
   for (const f of new Set(operations.map((operation) => operation.f))) {
@@ -70,8 +70,8 @@ export function neverDoneReasons(operations: readonly Operation[]): string[] {
 }
 
 /**
- * Why a history from elsewhere that has no violation says nothing: less is asked of it, as nobody knows how it came about. But one
- * answer at least must have been able to be wrong.
+ * Why a third-party history without a violation is vacuous. The bar is lower than for a trial, because we do not know how the history was
+ * produced: it only needs one response that could have been wrong.
  */
 export function vacuousHistoryReasons(operations: readonly Operation[], model?: string): string[] {
   if (operations.length === 0) return ['the history has no operation'];
@@ -92,7 +92,7 @@ export function vacuousHistoryReasons(operations: readonly Operation[], model?: 
   return ['nothing was ever written, and nothing was found: no answer was put to the test'];
 }
 
-/** A model may have operations of any name. An answer that it rejects in its initial state depends on the state, and could have been wrong. */
+/** Works for any operation name: a response that the model rejects in its initial state depends on state, so it could have been wrong. */
 function modelNeedsAnswer(name: string, ok: readonly Operation[]): boolean {
   const answered = ok.filter(({ f, result }) => result !== null && f !== 'txn');
   const model = userModelFor(name, ok) ?? MODELS.find((one) => one.name === name);

@@ -1,4 +1,4 @@
-/** What a checker says of a history, as data. The wording belongs to the report. */
+/** The result of checking a history, as data. The report supplies the wording. */
 
 import type { Json } from '../history/operation.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
@@ -8,7 +8,7 @@ import type { IsolationResult, LevelName } from './isolation/src/index.ts';
 /** What kind of promise was broken. */
 export type ViolationKind = 'linearizability' | 'invariant' | 'liveness' | 'crash';
 
-/** The kinds of anomaly: an entry each in the table of explain/kinds.ts. */
+/** The kinds of anomaly. Each has an entry in explain/kinds.ts. */
 export type AnomalyShape = KindName;
 
 /** One contradiction, with the operations that prove it. */
@@ -20,13 +20,13 @@ export interface Anomaly {
   readonly core: readonly number[];
   /** The second, independent method that rejects the core too: "enumeration", "textbook search". Null if not applicable. */
   readonly confirmedBy: string | null;
-  /** The operation that gives the contradiction away (a read, mostly), or null. */
+  /** The operation that exposes the contradiction (usually a read), or null. */
   readonly culprit: number | null;
   /** Nanoseconds since the start of the trial: where to open the timeline. */
   readonly at: number;
   /** A numbered argument, each step naming the operations it rests on. */
   readonly argument: readonly { readonly text: string; readonly operations: readonly number[] }[];
-  /** The operations that the sentence names, by role, and what else it needs: stale-read has `{read, overwrittenBy, write, staleByNs}`. */
+  /** Inputs to the anomaly's sentence: operations by role, and other details. For stale-read: `{read, overwrittenBy, write, staleByNs}`. */
   readonly facts: { readonly [name: string]: Json };
 }
 
@@ -36,7 +36,7 @@ export interface KeyVerdict {
   readonly valid: true | false | 'unknown';
   readonly operations: number;
   readonly ms: number;
-  /** Why it is unknown. */
+  /** Why the result is unknown. */
   readonly reason: string | null;
 }
 
@@ -48,7 +48,7 @@ export interface CheckStatistics {
   readonly keys: number;
   /** Largest number of operations of one key that were open at once. */
   readonly concurrencyMax: number;
-  /** Pairs of operations on one key that overlapped in time: what a checker can learn something from. */
+  /** Pairs of concurrent operations on the same key: a measure of how much the history tests. */
   readonly overlappingPairs: number;
   /** States or configurations visited by the search. */
   readonly steps: number;
@@ -62,17 +62,17 @@ export interface Verdict {
   readonly model: string;
   /** Why unknown, vacuous or broken; one sentence each. */
   readonly reasons: readonly string[];
-  /** The first is the one to explain first. */
+  /** In the order in which they should be explained. */
   readonly anomalies: readonly Anomaly[];
   /** Keys that failed or could not be decided; passed keys only as a count in the statistics. */
   readonly keys: readonly KeyVerdict[];
   readonly statistics: CheckStatistics;
-  /** Of transactions that are judged by isolation levels. */
+  /** Present for transactions that are checked against isolation levels. */
   readonly isolation?: IsolationVerdict;
 }
 
 export interface IsolationVerdict extends Omit<IsolationResult, 'valid' | 'certificate'> {
   readonly expected: readonly LevelName[];
-  /** What an order of all transactions proves, which was replayed; null where a level holds that has no such order. */
+  /** The level proved by replaying an order of all transactions; null if the level that holds has no such certificate. */
   readonly proved: LevelName | null;
 }

@@ -1,6 +1,6 @@
 /**
- * What a recorder hands to the store at once: flat lists of plain values, cheap to copy to another thread, and the one
- * transaction that writes them.
+ * A batch of records that a recorder passes to the store, and the transaction that writes it. Batches are flat lists of plain values, so
+ * they are cheap to copy to another thread.
  */
 
 import type { Database, Statement } from 'better-sqlite3';
@@ -11,7 +11,7 @@ import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from './trial-rec
 /** A value as SQLite holds it. */
 export type Cell = string | number | null;
 
-/** Columns of an operation's row, in the order of the table. */
+/** The number of columns in an operation's row. */
 const OPERATION_CELLS = 11;
 const COMPLETION_CELLS = 6;
 
@@ -20,7 +20,7 @@ export interface Batch {
   readonly operations: Cell[];
   /** Completions of operations of earlier batches: outcome, result, error, completed, node, position. */
   readonly completions: Cell[];
-  /** Faults, whole: a later record replaces an earlier one of the same index. */
+  /** Complete fault records. A later record replaces an earlier one with the same index. */
   readonly faults: FaultRecord[];
   readonly nodeEvents: NodeEvent[];
   readonly logLines: LogLine[];
@@ -43,7 +43,7 @@ export function batchRows(batch: Batch): number {
   );
 }
 
-/** JSON for a column without a type: null and numbers as themselves, everything else as JSON text that reads as it was. */
+/** Encodes JSON for an untyped column: null and numbers as they are, everything else as JSON text that round-trips exactly. */
 export function jsonCell(value: Json): Cell {
   return value === null || typeof value === 'number' ? value : exactJson(value);
 }
@@ -90,7 +90,7 @@ export function rowOperation(row: readonly unknown[]): Operation {
   };
 }
 
-/** @internal Returns a function that writes one batch of a trial in one transaction: all of it, or (it throws) nothing. */
+/** @internal Returns a function that writes a batch in one transaction. If that function throws, nothing was written. */
 export function batchWriter(db: Database, trial: number): (batch: Batch) => void {
   const operation = db.prepare(`INSERT OR REPLACE INTO operations VALUES (${trial},?,?,?,?,?,?,?,?,?,?,?)`);
   const completion = db.prepare(
@@ -136,7 +136,7 @@ export function batchWriter(db: Database, trial: number): (batch: Batch) => void
   const transaction = db.transaction(write);
   return (batch) => {
     transaction.immediate(batch);
-    // Only now: a transaction that failed may be tried again with the same positions.
+    // Advance only after the commit, so that a failed transaction can be retried with the same positions.
     next.nodeEvents += batch.nodeEvents.length;
     next.logLines += batch.logLines.length;
     next.messages += batch.messages.length;

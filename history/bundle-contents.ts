@@ -1,6 +1,6 @@
 /**
- * What the store inside a bundle may hold. Anybody can make one, and SQLite keeps text in a column of integers or a view in the
- * place of a table if it is told to: so that the rest of Ordeal can trust what it reads, every row is looked at before.
+ * Validates the store inside a bundle. Bundles are untrusted, and SQLite allows text in an integer column or a view in place of a table.
+ * Every row is checked up front, so that the rest of Ordeal can trust what it reads.
  */
 
 import type { Database } from 'better-sqlite3';
@@ -36,7 +36,7 @@ const ROWS: { readonly [table: string]: z.ZodType } = {
     world: name.nullable(),
     workload: name.nullable(),
     nodes: jsonOf(z.array(name).max(1000)),
-    // Within what a Date can say.
+    // The largest time that a Date can represent.
     started_at: time.max(8.64e15),
     duration_ns: time.nullable(),
     state: z.enum(['running', 'finished']),
@@ -119,7 +119,7 @@ const LATER_ROWS: typeof ROWS = {
     .refine(({ tries, same, other }) => same + other <= tries),
 };
 
-/** Throws StoreError unless the store at `path`, unpacked from `bundle`, holds tables of ours, one trial, and sound rows. */
+/** Throws StoreError unless the store at `path`, unpacked from `bundle`, has our tables, exactly one trial and only valid rows. */
 export function verifyBundled(path: string, bundle: string): void {
   const db = openDatabase(path, 'read');
   try {
@@ -138,7 +138,7 @@ export function verifyBundled(path: string, bundle: string): void {
   }
 }
 
-/** Views and triggers run when rows are read or written; a store of ours has none. */
+/** Views and triggers run when rows are read or written. Our stores never contain them. */
 function refuseForeignObjects(db: Database, bundle: string): void {
   const foreign = db
     .prepare(

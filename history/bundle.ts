@@ -1,6 +1,6 @@
 /**
- * A trial as one file that another machine can take: a store that holds this trial alone, compressed, behind a first line that
- * says what it is and a checksum, so that a damaged file is noticed before anything is read from it.
+ * A bundle is one trial in a portable file: a header line followed by a compressed store that holds only that trial. The header identifies
+ * the format and has a checksum, so that damage is detected before anything is read.
  */
 
 import { createHash } from 'node:crypto';
@@ -22,7 +22,7 @@ const HEAD_BYTES = MAGIC.length + DIGEST_CHARS + 1;
 /** A bundle unpacks to no more than this. */
 const UNPACKED_BYTES_MAX = 2 ** 30;
 
-/** Whether a file begins as a bundle does; false for one that is not there. */
+/** Whether a file starts with the bundle header; false if the file is missing. */
 export function isBundle(file: string): boolean {
   try {
     return readFileSync(file).subarray(0, MAGIC.length).toString('latin1') === MAGIC;
@@ -31,7 +31,7 @@ export function isBundle(file: string): boolean {
   }
 }
 
-/** Writes a finished trial as a bundle, whole or not at all, in a folder that is made if need be; returns its size in bytes. Throws StoreError. */
+/** Atomically writes a finished trial as a bundle, creating the folder if needed. Returns the size in bytes. Throws StoreError. */
 export function writeBundle(store: Store, id: string, file: string): number {
   const packed = inScratch((directory) => {
     const alone = openStore(directory, 'write');
@@ -56,9 +56,9 @@ export function writeBundle(store: Store, id: string, file: string): number {
 }
 
 /**
- * Takes the trial of a bundle into a store and returns its name there; one that the store holds already is left as it is.
- * `accept` may refuse a trial by throwing. Throws StoreError for a file that is no bundle, is damaged, is of another version,
- * or holds what no store of ours does.
+ * Imports a bundle's trial into a store and returns its id there. A trial that the store already holds is left unchanged. `accept` may
+ * reject a trial by throwing. Throws StoreError if the file is not a bundle, is damaged, has an incompatible version or has invalid
+ * contents.
  */
 export function readBundle(file: string, store: Store, accept: (trial: TrialRow) => void = () => {}): string {
   return withBundle(file, (alone, trial) => {
@@ -68,12 +68,12 @@ export function readBundle(file: string, store: Store, accept: (trial: TrialRow)
   });
 }
 
-/** Throws StoreError for what `readBundle` would not take, without a store to take it into. */
+/** Validates a bundle as `readBundle` does, without importing it. Throws StoreError. */
 export function verifyBundle(file: string): void {
   withBundle(file, () => {});
 }
 
-/** Does some work on the trial of a bundle that was verified, in a store of its own that goes away afterwards. */
+/** Unpacks a bundle into a temporary store, verifies it, and runs `work` on its trial. */
 function withBundle<T>(file: string, work: (alone: Store, trial: TrialRow) => T): T {
   let bytes: Buffer;
   try {
@@ -108,7 +108,7 @@ function withBundle<T>(file: string, work: (alone: Store, trial: TrialRow) => T)
   });
 }
 
-/** Copies a judged trial, with all that was recorded, from one store to another; returns its name there. */
+/** Copies a judged trial and all its records to another store. Returns its id in that store. */
 export function copyTrial(from: Store, trial: TrialRow, to: Store): string {
   if (trial.verdict === null || trial.outcome === null)
     throw new StoreError(
@@ -117,7 +117,7 @@ export function copyTrial(from: Store, trial: TrialRow, to: Store): string {
     );
   const batch = emptyBatch();
   for (const operation of from.readOperations(trial.id)) pushOperation(batch.operations, operation);
-  // Pushed one by one: there may be more than a call takes arguments.
+  // Push one by one, because spreading could exceed the limit on call arguments.
   for (const fault of from.readFaults(trial.id)) batch.faults.push(fault);
   for (const event of from.readNodeEvents(trial.id)) batch.nodeEvents.push(event);
   for (const line of from.readLogLines(trial.id)) batch.logLines.push(line);
@@ -131,7 +131,7 @@ export function copyTrial(from: Store, trial: TrialRow, to: Store): string {
   return id;
 }
 
-/** What is imported names no file of this machine: nobody here chose to run it. */
+/** Strips file paths: an imported trial must not point at local files that the user never chose to run. */
 function withoutPaths(trial: TrialRow): TrialRow {
   const { files, ...provenance } = trial.provenance;
   if (!Array.isArray(files)) return { ...trial, provenance };

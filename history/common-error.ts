@@ -1,11 +1,11 @@
-/** The error that tells most about a mistake in how a system is asked. */
+/** Picks the error most likely to reveal a mistake in how clients call the system. */
 
 import type { Operation } from './operation.ts';
 
-/** What clients of a working system are told, too, while its nodes are down or cut off. */
+/** Errors that clients of a correct system also get while its nodes are down or partitioned. */
 const CAUSED_BY_FAULTS = /^timeout|ECONNREFUSED|ECONNRESET|EPIPE|other side closed|socket hang up/;
 
-/** The most frequent error, and how often it came: one that faults cause only if there is no other. */
+/** The most frequent error and its count. Errors that faults can cause are chosen only if there are no others. */
 export function commonError(operations: readonly Operation[]): readonly [error: string, times: number] | undefined {
   const times = new Map<string, number>();
   for (const { error } of operations) if (error !== null) times.set(error, (times.get(error) ?? 0) + 1);

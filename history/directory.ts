@@ -1,11 +1,11 @@
-/** Making directories without Node 20's trap. */
+/** Works around a hang in Node 20's recursive mkdir. */
 
 import { existsSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 
 /**
- * Makes a directory, and its parents where they are missing. Only there: where nothing can be created, as in /proc, Node 20's
- * recursive mkdir never returns. Throws what the file system says.
+ * Creates a directory and any missing parents. Uses recursive mkdir only if the parent is missing, because in Node 20 it hangs where
+ * nothing can be created, as in /proc. Throws file system errors.
  */
 export function makeDirectory(directory: string): void {
   if (existsSync(directory)) return;

@@ -1,10 +1,10 @@
-/** Giving the room of deleted rows back to the disk, in steps, so that trials that run at the same time can go on recording. */
+/** Returns the space of deleted rows to the file system. Works in steps, so that concurrent trials can keep recording. */
 
 import type { Database } from 'better-sqlite3';
 import { mayBeAlive, type WriterIdentity } from './writer-identity.ts';
 
 const STEP_PAGES = 4000;
-/** A store of an earlier version has to be written anew for it, during which nobody else can write. */
+/** A store from an earlier version first needs a full VACUUM, which blocks other writers. Skip stores larger than this. */
 const REWRITTEN_BYTES_MAX = 2 ** 30;
 
 /** To be called before an empty database gets its first table. */
@@ -12,7 +12,7 @@ export function allowFreeing(db: Database): void {
   db.pragma('auto_vacuum = INCREMENTAL');
 }
 
-/** Does what it can: room that is not given back is used by the next trials. */
+/** Best effort: later trials reuse any space that is not freed. */
 export function freeSpace(db: Database): void {
   try {
     if (numberOf(db, 'auto_vacuum') === 0) {
@@ -28,7 +28,7 @@ export function freeSpace(db: Database): void {
     }
     db.pragma('wal_checkpoint(PASSIVE)');
   } catch {
-    // Locked, or no room for the work: the rows are gone all the same.
+    // The database is locked or the disk is full. The rows are deleted either way.
   }
 }
 

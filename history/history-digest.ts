@@ -1,7 +1,6 @@
 /**
- * A history's SHA-256, which a store keeps with each trial from the moment its recording has ended: a record that was changed
- * afterwards, by hand or by a disk, is told from the one that was recorded. It is no seal: who changes a history on purpose can
- * change its digest too.
+ * The SHA-256 of a history, stored with each trial when recording ends. It detects later changes, such as manual edits or disk corruption.
+ * It is not tamper-proof: anyone who can change the history can also change the digest.
  */
 
 import { createHash } from 'node:crypto';
@@ -9,7 +8,7 @@ import type { Operation } from './operation.ts';
 
 const PIECE_CHARS = 1 << 16;
 
-/** Of the operations in their order, as hexadecimal digits. */
+/** The hexadecimal digest of the operations, in the given order. */
 export function historyDigest(operations: Iterable<Operation>): string {
   const hash = createHash('sha256');
   let piece = '';

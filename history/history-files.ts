@@ -1,4 +1,4 @@
-/** Which files a person means who names files and folders. */
+/** Expands the user's file and folder arguments into a list of history files. */
 
 import { isUtf8 } from 'node:buffer';
 import { lstatSync, readdirSync, statSync } from 'node:fs';
@@ -6,24 +6,24 @@ import { normalize } from 'node:path';
 import { HistoryError } from './formats/format.ts';
 import type { Unrecognised } from './read-history.ts';
 
-/** Instead of a path: what comes through a pipe. */
+/** The path argument that means standard input. */
 export const STANDARD_INPUT = '-';
 
 export interface HistoryFile {
   readonly path: string;
-  /** False for a file found in a folder: there, what is no history is passed over rather than an error. */
+  /** False for a file found in a folder. If such a file is not a history, it is skipped instead of causing an error. */
   readonly named: boolean;
-  /** The path as the system has it, where that is no text in UTF-8. */
+  /** The raw path, if it is not valid UTF-8. */
   readonly bytes?: Buffer;
 }
 
 const FILES_MAX = 100_000;
 const DEPTH_MAX = 20;
 const SLASH = 47;
-/** What a run of Jepsen leaves beside its history.edn, saying the same or nothing about it. */
+/** Files that Jepsen writes next to history.edn. They either duplicate the history or do not contain it. */
 const BESIDE_HISTORY_EDN = new Set(['history.txt', 'jepsen.log', 'results.edn', 'test.jepsen', 'test.fressian']);
 
-/** The files named, and those in the folders named, folders in order of name. Throws HistoryError for what is not there. */
+/** The given files, plus the contents of the given folders sorted by name. Throws HistoryError for a missing path. */
 export function historyFiles(paths: readonly string[]): HistoryFile[] {
   const files: HistoryFile[] = [];
   for (const path of paths) {
@@ -59,7 +59,7 @@ function addFolder(folder: Buffer, files: HistoryFile[], depth: number): void {
   }
 }
 
-/** Follows links; false also for a link to nowhere or to itself. */
+/** Follows symlinks; false for a dangling or circular one. */
 function isFile(path: Buffer): boolean {
   try {
     return statSync(path).isFile();
@@ -68,14 +68,14 @@ function isFile(path: Buffer): boolean {
   }
 }
 
-/** Names of what is no history, whatever stands in it: documents may show examples. */
+/** File types that are never treated as histories, whatever they contain: a document may include examples. */
 export const NO_HISTORY =
   /\.(?:md|html?|svg|png|jpe?g|gif|webp|css|m?[jt]s|py|go|rs|java|cljc?|sh|toml|lock|pdf|sqlite|db|fressian|jepsen)$/i;
-/** Names that promise a history; one that only says what language it is in may also hold something else. */
+/** File names that imply a history. A generic extension such as .json is not enough. */
 const HISTORY = /(?:\.(?:ndjson|jsonl)|(?:^|\/)(?:history[^/]*\.(?:edn|txt|log|json|csv)|jepsen\.log))(?:\.gz)?$/i;
 const EDN = /\.edn(?:\.gz)?$/i;
 
-/** Whether a file of a folder that was not recognised may not be passed over: a history that nobody judged is no green one. */
+/** Whether an unrecognised file in a folder is an error instead of being skipped. An unchecked history must not look like a pass. */
 export function mustBeHistory(path: string, holds: Unrecognised): boolean {
   return (
     holds === 'like a history' || holds === 'no text' || HISTORY.test(path) || (holds === 'nothing' && EDN.test(path))

@@ -1,6 +1,6 @@
 /**
- * A recorder without a thread, for the simulator: it keeps a trial's record in memory, and `batch` hands it to the store
- * afterwards, if it is worth keeping. Nothing in it waits or reads a clock, so it can't disturb a repeatable run.
+ * An in-memory recorder for the simulator, with no worker thread. If the trial is worth keeping, `batch` exports it for the store
+ * afterwards. The recorder never waits or reads a clock, so it cannot break determinism.
  */
 
 import { type Batch, emptyBatch, pushOperation } from './batch.ts';
@@ -15,7 +15,7 @@ import {
 } from './recorder.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from './trial-records.ts';
 
-/** The record so far; `Recorder.operations` is their number. */
+/** Everything recorded so far. Unlike `Recorder.operations`, which is a count, `operations` here is the list. */
 export interface Recording {
   readonly operations: readonly Operation[];
   readonly faults: readonly FaultRecord[];
@@ -88,7 +88,7 @@ export class MemoryRecorder implements Recorder {
     return Promise.resolve();
   }
 
-  /** What was recorded so far. The lists are the recorder's own. */
+  /** Everything recorded so far. All lists except `faults` are shared with the recorder, not copied. */
   recording(): Recording {
     return {
       operations: this.#operations,

@@ -1,19 +1,18 @@
 /**
- * The messages of a trial that were sent nearest in time to some moments. A long simulated trial has hundreds of thousands of them, of
- * which a page shows a few: one pass over the times alone finds those, and only they are read whole.
+ * Finds the messages sent closest to some given times. A long simulated trial has hundreds of thousands of messages and a page shows only a
+ * few, so one pass over the timestamps selects them, and only the selected rows are read in full.
  */
 
 import type { Database } from 'better-sqlite3';
 
-/** Rows of the table `messages` at these positions, and how many the trial has. */
+/** The selected rows of the `messages` table, and the trial's total number of messages. */
 export interface NearestRows {
   readonly rows: readonly { readonly [column: string]: unknown }[];
   readonly total: number;
 }
 
 /**
- * At most `max` rows, in order of position. Of messages equally near, those of the earlier positions. `moments`: nanoseconds, at
- * least one.
+ * Returns at most `max` rows, in order of position. Ties go to the earlier position. `moments` are in nanoseconds and must not be empty.
  */
 export function nearestMessageRows(db: Database, trial: number, moments: readonly number[], max: number): NearestRows {
   const total = db.prepare('SELECT count(*) FROM messages WHERE trial = ?').pluck().get(trial) as number;
@@ -45,7 +44,7 @@ function nearest(sorted: Float64Array, at: number): number {
   return low === 0 ? after : Math.min(after, at - (sorted[low - 1] as number));
 }
 
-/** First and last position of each run of chosen neighbours. */
+/** The first and last position of each run of consecutive selected messages. */
 function runsOfNearest(positions: Float64Array, distances: Float64Array, max: number): (readonly [number, number])[] {
   if (max <= 0) return [];
   const limit = distances.length <= max ? Number.POSITIVE_INFINITY : (distances.slice().sort()[max - 1] as number);

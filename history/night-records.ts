@@ -1,13 +1,13 @@
 /**
- * What is kept of a night: one record for each item of its plan, and what was measured. The same record is `result.json` of a
- * night's directory, a row of the store's memory, and what `ordeal merge` reads from other machines; so it is validated on the
- * way in, and its types follow from the schemas.
+ * The record of a nightly run: one entry per planned item, with its measurements. The same record is written to `result.json` in the
+ * night's directory, kept in the store's `nights` table, and read from other machines by `ordeal merge`. It is therefore validated on
+ * input, and its types are derived from the schemas.
  */
 
 import { z } from 'zod';
 
 const TEXT_CHARS_MAX = 4000;
-/** Items of one night; a matrix of more than that is refused long before. */
+/** The maximum number of items in a night. A larger matrix is rejected much earlier. */
 export const NIGHT_ITEMS_MAX = 20_000;
 
 const text = z.string().max(TEXT_CHARS_MAX);
@@ -17,23 +17,23 @@ const count = z.number().int().min(0);
 const length = z.number().min(0);
 const outcome = z.enum(['pass', 'violation', 'unknown', 'vacuous', 'broken']);
 const calendarDate = z.string().regex(/^\d{4}-\d{2}-\d{2}$/);
-/** A file of the night's directory, below it. */
+/** A relative path inside the night's directory. */
 const file = z
   .string()
   .max(500)
   .regex(/^(?!\/)(?!.*(^|\/)\.\.(\/|$))[\w./+@-]+$/);
 
-/** What makes two failures the same one: see trial/nightly/fingerprint.ts. */
+/** Identifies failures with the same cause: see trial/nightly/fingerprint.ts. */
 export const fingerprintSchema = z.strictObject({
-  /** Twelve hexadecimal digits of a hash over what it is made of. */
+  /** Twelve hexadecimal digits of a hash of the fingerprint's components. */
   id: z.string().regex(/^[0-9a-f]{12}$/),
   outcome,
-  /** What it is made of, for a person: "stale read (linearizability, raft)". */
+  /** The components in readable form: "stale read (linearizability, raft)". */
   title: text,
 });
 export type Fingerprint = z.output<typeof fingerprintSchema>;
 
-/** What was measured of an item; null where it does not apply. */
+/** An item's measurements; null where one does not apply. */
 export const measuresSchema = z.strictObject({
   /** Operations that a checker judged. */
   operations: count,
@@ -43,7 +43,7 @@ export const measuresSchema = z.strictObject({
   checkMs: length.nullable(),
   p50Ns: length.nullable(),
   p99Ns: length.nullable(),
-  /** The longest of the times from a fault's end until service was back at half its usual rate. */
+  /** The longest time from the end of a fault until throughput was back at half its usual rate. */
   recoveryNs: length.nullable(),
   /** Wall time until a canary was caught. */
   detectedMs: length.nullable(),
@@ -70,25 +70,25 @@ export const NIGHT_ITEM_KINDS = ['corpus', 'canary', 'trial', 'hunt'] as const;
 export type NightItemKind = (typeof NIGHT_ITEM_KINDS)[number];
 
 export const nightItemSchema = z.strictObject({
-  /** Says what it is, the same in every night that has it: "trial/register/kill+pause/s123". */
+  /** A descriptive id that is stable across nights: "trial/register/kill+pause/s123". */
   id: name,
   kind: z.enum(NIGHT_ITEM_KINDS),
   title: text,
-  /** Which shard ran it, from 1; null for a night in one piece. */
+  /** The shard that ran the item, counting from 1; null if the night was not sharded. */
   shard: z.number().int().min(1).nullable(),
-  /** `not-run`: the night ended before it. */
+  /** `not-run`: the night ended before this item could run. */
   state: z.enum(['waiting', 'running', 'done', 'not-run']),
   /** Null until it is done. */
   outcome: outcome.nullable(),
-  /** What came of it, in a sentence. */
+  /** The result, in one sentence. */
   sentence: text,
   fingerprint: fingerprintSchema.nullable(),
-  /** Its name in the store it ran with. */
+  /** The trial's id in the store that recorded it. */
   trial: name.nullable(),
   seed: count.nullable(),
   report: file.nullable(),
   bundle: file.nullable(),
-  /** Command that does it again; null where there is nothing to repeat. */
+  /** The command that reruns the item; null if there is nothing to rerun. */
   again: text.nullable(),
   /** Milliseconds since 1970. */
   startedAt: count.nullable(),
@@ -101,7 +101,7 @@ export const nightSchema = z.strictObject({
   format: z.literal('ordeal-night 1'),
   /** "2026-11-21"; a second night of that date in the same store is "2026-11-21-2". */
   id: z.string().max(40),
-  /** The date that all seeds follow from. */
+  /** The date from which all seeds are derived. */
   date: calendarDate,
   /** Which part of the night this is; null for a whole one. */
   shard: z.strictObject({ index: z.number().int().min(1), count: z.number().int().min(1).max(1000) }).nullable(),
@@ -110,16 +110,16 @@ export const nightSchema = z.strictObject({
   version: text,
   commit: text.nullable(),
   host: text,
-  /** Bugs planted in everything that is no canary. */
+  /** Bugs planted in every item except the canaries. */
   bugs: z.array(name).max(20),
   budgetMs: length,
-  /** The configuration file as it was given, from where the night was run; null: the defaults. */
+  /** The configuration file's path as given, relative to the run's working directory; null if the defaults were used. */
   config: text.nullable().default(null),
-  /** Of a night for a system of the user's own: the file, and its workload if one was named. */
+  /** For a night that tests a user's system: the system file, and the workload if one was given. */
   system: text.optional(),
   workload: text.optional(),
   startedAt: count,
-  /** Null while it goes on, and for ever if it was killed. */
+  /** Null while the night is running, and stays null if it was killed. */
   endedAt: count.nullable(),
   interrupted: z.boolean(),
   items: z.array(nightItemSchema).max(NIGHT_ITEMS_MAX),

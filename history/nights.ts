@@ -1,7 +1,7 @@
 /**
- * The memory across nights: the table `nights` of the store, one record a night, newest last. It holds what is compared from
- * night to night and outlives the trials, whose records are large and may be deleted. A night with planted bugs says nothing of
- * the system and is not among them: its failures would be "new" and then "gone", a dent in every trend, and a red badge.
+ * The history of nightly runs: the store's `nights` table, one record per night, newest last. It holds the data that is compared across
+ * nights, and outlives the trials, which are large and may be deleted. Nights with planted bugs are excluded because they say nothing about
+ * the real system: their failures would show as "new" and then "gone", distort trends and turn the badge red.
  */
 
 import { join, resolve } from 'node:path';
@@ -11,18 +11,18 @@ import { openDatabase, STORE_FILE } from './store.ts';
 import { asStoreError } from './store-error.ts';
 
 export interface NightLog {
-  /** A name that no night of the store has yet: the date, or the date with a number behind it. */
+  /** An unused night id: the date, with a numeric suffix if needed. */
   freshId(date: string): string;
-  /** Writes a night, over what there was of it; one with planted bugs is left out. */
+  /** Inserts or replaces a night. Ignores a night with planted bugs. */
   save(night: Night): void;
-  /** The last nights, oldest first, in order of their beginning. `limit` defaults to 400. */
+  /** The most recent nights, sorted by start time, oldest first. `limit` defaults to 400. */
   list(limit?: number): Night[];
-  /** Null if there is none of that name. */
+  /** Null if no night has this id. */
   get(id: string): Night | null;
   close(): void;
 }
 
-/** Opens the memory in a store's directory. `write` makes the store where it is missing. Throws StoreError. */
+/** Opens the night log in a store's directory. `write` creates the store if it is missing. Throws StoreError. */
 export function openNights(directory: string, mode: 'read' | 'write'): NightLog {
   const file = join(resolve(directory), STORE_FILE);
   return new SqliteNightLog(file, openDatabase(file, mode));
@@ -31,7 +31,7 @@ export function openNights(directory: string, mode: 'read' | 'write'): NightLog 
 class SqliteNightLog implements NightLog {
   readonly #file: string;
   readonly #db: Database;
-  /** A store of version 1 that may only be read has no such table. */
+  /** Whether the `nights` table exists. A version 1 store opened read-only lacks it. */
   readonly #present: boolean;
 
   constructor(file: string, db: Database) {
@@ -96,7 +96,7 @@ class SqliteNightLog implements NightLog {
   }
 }
 
-/** Null for a record that another version of Ordeal wrote in another form: what can't be read is no memory. */
+/** Returns null for a record that another version of Ordeal wrote in an incompatible format, so that it is ignored. */
 function parsed(record: unknown): Night | null {
   const night = nightSchema.safeParse(JSON.parse(record as string));
   return night.success ? night.data : null;

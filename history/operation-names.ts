@@ -1,17 +1,17 @@
-/** What operations do by their names, whatever object they work on. Files, models and pages all ask here. */
+/** Classifies operations by name, regardless of data type. Shared by the file readers, models and pages. */
 
 type Doing =
-  /** Looks at what is there; its answer is all that it tells. */
+  /** Returns the current value without changing it. */
   | 'reads'
-  /** Looks whether something is there. */
+  /** Tests whether an element is present. */
   | 'asks'
-  /** Puts a value there, whatever was there before. */
+  /** Stores a value unconditionally. */
   | 'puts'
   /** Changes a number. */
   | 'counts'
-  /** Takes something away, and answers what. */
+  /** Removes an element and returns it. */
   | 'takes'
-  /** Changes something only if that is possible, and answers whether, or what came of it. */
+  /** Changes the state if possible, and returns either a success flag or the resulting value. */
   | 'tries';
 
 const DOING: ReadonlyMap<string, Doing> = new Map<string, Doing>([
@@ -47,14 +47,14 @@ const does = (f: string, ...some: readonly Doing[]): boolean => {
 /** Changes nothing. */
 export const observes = (f: string): boolean => does(f, 'reads', 'asks');
 
-/** Must say what it found when it succeeds, which may be nothing. */
+/** On success, must report the value it found (possibly null). */
 export const findsSomething = (f: string): boolean => does(f, 'reads', 'takes');
 
-/** Its answer says something of the state, so it can be wrong. */
+/** Its result depends on the state, so it can be wrong. */
 export const tellsOfState = (f: string): boolean => does(f, 'reads', 'asks', 'takes', 'tries');
 
-/** Brings a value that others may find. */
+/** Stores a value that other operations may observe. */
 export const putsValue = (f: string): boolean => does(f, 'puts');
 
-/** Changes something when it succeeds, and takes nothing away. */
+/** Changes the state on success, without removing an element. */
 export const changesState = (f: string): boolean => does(f, 'puts', 'counts', 'tries');

@@ -1,17 +1,17 @@
-/** What passes between the rooms of Ordeal: one record per operation of a client, whoever recorded it. */
+/** The record of one client operation. All parts of Ordeal use this type, whichever tool recorded the history. */
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 
 /**
- * ok: took effect and answered. fail: surely never took effect. info: nobody knows; it may take effect at any later time,
- * or never (Jepsen's terms).
+ * Jepsen's terms. ok: took effect and returned a result. fail: definitely did not take effect. info: unknown; the operation may take effect
+ * at any later time, or never.
  */
 export type OperationOutcome = 'ok' | 'fail' | 'info';
 
 /** What a client is about to do. */
 export type Invocation = Pick<Operation, 'f' | 'key' | 'value'>;
 
-/** What came of it, as its client saw it. */
+/** The outcome of an operation, as its client saw it. */
 export type Completion = Pick<Operation, 'outcome' | 'result' | 'error'>;
 
 export interface Operation {
@@ -19,11 +19,11 @@ export interface Operation {
   readonly index: number;
   /** Logical, single-threaded client. An info outcome retires the number: no later operation carries it. */
   readonly process: number;
-  /** What was asked for: "read", "write", "cas", "append", … as the workload names it. */
+  /** The function, as the workload names it: "read", "write", "cas", "append", … */
   readonly f: string;
   /** The key it acts on, or null where the history has no keys. */
   readonly key: string | null;
-  /** The argument: a written value, `[expected, new]` of a cas, null of a read. */
+  /** The argument: the value for a write, `[expected, new]` for a cas, null for a read. */
   readonly value: Json;
   readonly outcome: OperationOutcome;
   /** What the system answered: the value read, or null. Meaningless unless outcome is ok. */
@@ -34,6 +34,6 @@ export interface Operation {
   readonly invokedAt: number;
   /** When the client got an answer or gave up; null when the record ends before either. */
   readonly completedAt: number | null;
-  /** The node that was asked last, or null where the recorder did not say. */
+  /** The last node that the client contacted, or null if that was not recorded. */
   readonly node: string | null;
 }

@@ -1,4 +1,4 @@
-/** Outcomes as exit codes: one place, for the command, the nightly and CI. */
+/** Maps outcomes to exit codes. Shared by the CLI, the nightly run and CI. */
 
 import type { TrialOutcome } from './trial-records.ts';
 
@@ -21,7 +21,7 @@ export function exitCodeOf(outcome: TrialOutcome): number {
   }
 }
 
-/** Over several trials the worst counts: violation, then broken, unknown, vacuous, pass. None at all is vacuous. */
+/** The worst of several outcomes: violation, then broken, unknown, vacuous, pass. An empty list is vacuous. */
 export function worstOf(outcomes: readonly TrialOutcome[]): TrialOutcome {
   const byUrgency: readonly TrialOutcome[] = ['violation', 'broken', 'unknown', 'vacuous', 'pass'];
   return byUrgency.find((outcome) => outcomes.includes(outcome)) ?? 'vacuous';

@@ -1,4 +1,4 @@
-/** Reads a history from a file or stream: unpacks and decodes it, and finds its operations as it comes. */
+/** Reads a history from a file or stream, decompressing, decoding and parsing it incrementally. */
 
 import { isUtf8 } from 'node:buffer';
 import { createReadStream, readFileSync, statSync } from 'node:fs';
@@ -22,7 +22,7 @@ export interface ReadHistory {
   readonly operations: Operation[];
   /** Name of the format. */
   readonly format: string;
-  /** The file does not say what registers hold at first, and `nil` read may stand for "anything" (Knossos' files). */
+  /** True for Knossos files: the registers' initial value is unspecified, and a `nil` read may mean "any value". */
   readonly initialUnknown: boolean;
   readonly notes: readonly string[];
   /** The line on which an operation begins, by its index. */
@@ -36,8 +36,8 @@ const CHUNK_BYTES = 1 << 20;
 const UNPACKED_BYTES_MAX = 16 * 2 ** 30;
 
 /**
- * Reads a whole history. Throws HistoryError for whatever is wrong with its content, with the file's name in front where
- * there is one, and for a file that can't be read.
+ * Reads a whole history. Throws HistoryError if the file is unreadable or its content is invalid. The message starts with the file name, if
+ * there is one.
  */
 export async function readHistory(source: string | Readable, options: ReadHistoryOptions = {}): Promise<ReadHistory> {
   const wanted = formatNamed(options.format ?? 'auto');
@@ -85,7 +85,7 @@ function formatNamed(name: string): string | null {
   throw new HistoryError(`no format is called "${name}": there are auto, ${FORMATS.map((f) => f.name).join(', ')}`);
 }
 
-/** These are written alike: which of them it is, a file may leave open. */
+/** These formats share a syntax, so a file's content may not distinguish them. */
 const ALIKE = /^(?:jepsen-edn|knossos-edn|porcupine-kv)$/;
 
 /** An empty file of a known format is a history without operations. */
@@ -110,10 +110,10 @@ async function parse(stream: Chunks, wanted: string | null, options: ReadHistory
   return { operations, format, initialUnknown, notes, lineOf: parsed.lineOf };
 }
 
-/** What an unrecognised file holds: nothing that could be read, what only histories hold, other text, or no text. */
+/** The content of an unrecognised file: empty, text that resembles a history, other text, or binary data. */
 export type Unrecognised = 'nothing' | 'like a history' | 'other' | 'no text';
 
-/** No format begins like this file: found in a folder it may be something else. */
+/** The file matches no known format. If it was found in a folder, it may simply not be a history. */
 export class UnrecognisedError extends HistoryError {
   readonly holds: Unrecognised;
 
@@ -123,7 +123,7 @@ export class UnrecognisedError extends HistoryError {
   }
 }
 
-/** Of a file without an event so much is looked at to say what it is. */
+/** How many bytes are inspected to classify a file that has no events. */
 const HEAD_BYTES = 4096;
 const ARCHIVES: readonly (readonly [name: string, begins: string])[] = [
   ['a zip file (or a spreadsheet)', 'PK\x03\x04'],
@@ -149,7 +149,7 @@ function unrecognised(head: Buffer, signs: SignsOfHistory): HistoryError {
   signs.seeWhole(text, rows);
   const isJson = /^\s*[[{]/.test(text);
   const columns = isJson ? undefined : rows.map(proposedColumns).find((proposed) => proposed !== null);
-  // A table is known by rows of one width.
+  // Consecutive rows of equal width indicate a table.
   const names = rows.find((row, at) => row.length > 3 && rows[at + 1]?.length === row.length);
   const table =
     names === undefined || isJson
@@ -180,7 +180,7 @@ async function unpacked(stream: Chunks): Promise<AsyncIterable<Buffer>> {
   }
   if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return all();
   const gunzip = createGunzip({ chunkSize: CHUNK_BYTES });
-  // Errors reach the reader through its iteration of what was unpacked.
+  // Errors surface when the caller iterates over the decompressed stream.
   pipeline(all(), gunzip, () => {});
   return limited(gunzip);
 }
@@ -195,7 +195,7 @@ async function* limited(stream: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   }
 }
 
-/** As UTF-8. UTF-16 is known by its byte-order mark, or by every other of the first bytes being 0. */
+/** Converts the input to UTF-8. Detects UTF-16 by its byte-order mark or by alternating zero bytes at the start. */
 async function* decoded(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   let decoder: TextDecoder | null | undefined;
   for await (const chunk of chunks) {

@@ -1,6 +1,6 @@
 /**
- * Reading a store where nothing can be written, as on a read-only volume. SQLite needs files of its own beside a database with a
- * write-ahead log, even to read it; so such a store is read from a copy.
+ * Reads a store in an unwritable location, such as a read-only volume. Even to read a WAL database, SQLite must create auxiliary files next
+ * to it, so we read a copy instead.
  */
 
 import { chmodSync, constants, copyFileSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
@@ -15,13 +15,13 @@ export function wantsToWrite(error: unknown): boolean {
   return code.startsWith('SQLITE_READONLY') || code.startsWith('SQLITE_CANTOPEN');
 }
 
-/** Copies a database, with what its log holds, into another folder; returns the file there. */
+/** Copies a database and its write-ahead log to another folder. Returns the path of the copy. */
 export function copyDatabase(file: string, directory: string): string {
   const copy = join(directory, basename(file));
   for (const part of ['', '-wal'])
     if (existsSync(file + part)) {
       copyFileSync(file + part, copy + part, constants.COPYFILE_FICLONE);
-      // A copy takes over that it can't be written to.
+      // The copy inherits the original's read-only permissions.
       chmodSync(copy + part, 0o600);
     }
   const whole = openSqlite(copy);
@@ -41,7 +41,7 @@ export function openCopy(file: string): Database {
     db.pragma('user_version');
     return db;
   } finally {
-    // What is open stays readable until it is closed.
+    // An open file stays readable after it is deleted.
     rmSync(directory, { recursive: true, force: true });
   }
 }

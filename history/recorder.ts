@@ -1,14 +1,13 @@
 /**
- * Recording a trial without ever making a client wait: calls append to a buffer in memory; every tenth of a second, or sooner
- * when much has gathered, the buffer goes to a thread of its own, which writes it to the store in one transaction.
+ * Records a trial without blocking its clients. Calls append to an in-memory buffer. Every 100 ms, or sooner if it fills up, the buffer
+ * goes to a worker thread, which writes it to the store in one transaction.
  *
- * Why a record stays checkable when its process is killed: one recorder sees all events of a trial, in the order in which they
- * happened. `invoke` is called before the request is handed to a node, `complete` after its answer was received. A batch is
- * everything since the batch before, and batches are written one by one, each whole or not at all. So whatever was written
- * is a prefix of the trial in real time: it ends at some moment T and holds exactly what happened before T, and operations
- * that were open at T are open to the end, i.e. info. No effect is recorded without its cause: a read that was answered
- * before T saw only writes that had been invoked before T. And every prefix of a linearizable history is linearizable
- * (Herlihy and Wing 1990, section 3.2), so what was lost can hide a violation but not make one up.
+ * A recording stays checkable if its process is killed. One recorder sees all events of a trial in the order in which they happened:
+ * `invoke` is called before the request is sent to a node, and `complete` after the response arrives. Each batch holds everything since the
+ * previous one, and batches are written atomically and in order. The store therefore holds a real-time prefix of the trial: exactly the
+ * events before some time T. Operations that were open at T stay open, i.e. info. No effect is recorded without its cause, because a read
+ * that completed before T saw only writes invoked before T. Every prefix of a linearizable history is linearizable (Herlihy and Wing 1990,
+ * section 3.2), so losing the tail can hide a violation but cannot create one.
  */
 
 import { Worker } from 'node:worker_threads';
@@ -36,7 +35,7 @@ export interface CompletionRecord {
   readonly node?: string | null;
 }
 
-/** What changes of a fault while it lasts and when it ends. */
+/** The fields of a fault that can change while it is active or when it ends. */
 export type FaultUpdate = Partial<Pick<FaultRecord, 'endedAt' | 'effect' | 'bit' | 'asked' | 'targets'>>;
 
 export interface Recorder {
@@ -51,7 +50,7 @@ export interface Recorder {
   message(message: MessageRecord): void;
   /** True while the store can't keep up: start no new operations until it is false again. */
   readonly overloaded: boolean;
-  /** Set once when recording failed (no room, store gone): the trial is broken. What was written before is kept. */
+  /** Set once if recording fails (disk full, store deleted), which makes the trial broken. Data already written is kept. */
   readonly error: Error | null;
   /** Nanoseconds spent inside the calls above, on the caller's thread. */
   readonly busyNs: number;
@@ -66,9 +65,9 @@ export interface Recorder {
 export interface RecorderOptions {
   readonly onError?: (error: Error) => void;
   readonly flushEveryMs?: number;
-  /** Rows that make a batch go at once. */
+  /** A batch is sent immediately when it reaches this many rows. */
   readonly batchRowsMax?: number;
-  /** Rows not yet written above which `overloaded` is true. */
+  /** `overloaded` is true while more than this many rows are unwritten. */
   readonly backlogRowsMax?: number;
   /** Size that the store's file may grow to; beyond it recording fails as on a full disk. No limit by default. */
   readonly storeBytesMax?: number;
@@ -77,13 +76,13 @@ export interface RecorderOptions {
 const FLUSH_EVERY_MS = 100;
 const BATCH_ROWS_MAX = 4096;
 const BACKLOG_ROWS_MAX = 200_000;
-/** Beyond this many times the backlog the recorder gives up rather than fill the memory. */
+/** At this multiple of the backlog limit, the recorder fails instead of exhausting memory. */
 const BACKLOG_GIVE_UP = 10;
 
-/** An operation in memory: like Operation, but growing. */
+/** A mutable Operation that is filled in on completion. */
 export type OpenOperation = { -readonly [field in keyof Operation]: Operation[field] };
 
-/** An operation at its start: info, until something better is known. */
+/** A newly invoked operation. Its outcome is info until it completes. */
 export function opened(index: number, invocation: InvocationRecord): OpenOperation {
   return {
     index,
@@ -114,9 +113,9 @@ class ThreadRecorder implements Recorder {
   readonly #worker: Worker;
   readonly #timer: NodeJS.Timeout;
   readonly #batchRowsMax: number;
-  /** Operations invoked since the last batch; they travel with whatever became of them by then. */
+  /** Operations invoked since the last batch. If one completes before the next batch, it is sent with its outcome. */
   #fresh: OpenOperation[] = [];
-  /** Operations of earlier batches that ended since. */
+  /** Operations from earlier batches that have completed since the last batch. */
   #ended: OpenOperation[] = [];
   readonly #open = new Map<number, OpenOperation>();
   readonly #faults = new Map<number, FaultRecord>();
@@ -275,7 +274,7 @@ class ThreadRecorder implements Recorder {
     this.#ended = [];
     this.#freshFrom = this.#count;
     this.#rowsWaiting = 0;
-    // After an error later batches are not written: they would leave a hole, and the record no prefix.
+    // Drop all batches after an error. Writing them would leave a gap, so the recording would no longer be a prefix.
     if (this.#error !== null || this.#exited) return;
     this.#backlog += rows;
     this.#worker.postMessage(batch);

@@ -1,6 +1,6 @@
 /**
- * The thread behind a recorder: writes batches in the order in which they arrive. When a batch can't be written it says so
- * and writes nothing more, so that what is in the store stays a prefix of the trial.
+ * The recorder's worker thread, which writes batches in arrival order. If a write fails, the thread reports the error and stops writing, so
+ * that the store still holds a prefix of the trial.
  */
 
 import { parentPort, workerData } from 'node:worker_threads';

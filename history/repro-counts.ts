@@ -1,6 +1,6 @@
 /**
- * How often a recorded trial failed again when it was run again: what one record alone cannot tell. One row for each `ordeal repro`,
- * kept with the trial in the table `repro_counts`, and carried by its bundle.
+ * How often a recorded failure reproduced on reruns, which a single recording cannot show. Each `ordeal repro` adds one row to the
+ * `repro_counts` table. The rows are included in the trial's bundle.
  */
 
 import { join, resolve } from 'node:path';
@@ -11,18 +11,18 @@ import { asStoreError } from './store-error.ts';
 export interface ReproCount {
   /** Milliseconds since 1970. */
   readonly at: number;
-  /** Of the code that ran it; null where nobody knows. */
+  /** The commit used for the reruns; null if unknown. */
   readonly commit: string | null;
-  /** What the tries were compared with, e.g. "linearizability"; null: the recorded trial did not fail. */
+  /** The oracle that the recorded trial failed, e.g. "linearizability"; null if it did not fail. */
   readonly oracle: string | null;
   readonly tries: number;
-  /** Tries that ended as the recorded trial did: that failed by the same oracle, or did not fail either. */
+  /** Tries that matched the recorded trial: both failed the same oracle, or neither failed. */
   readonly same: number;
-  /** Tries that failed, but otherwise. */
+  /** Tries that failed in a different way. */
   readonly other: number;
 }
 
-/** Keeps one more count with a trial. Throws StoreError. */
+/** Adds a count to a trial. Throws StoreError. */
 export function saveReproCount(directory: string, id: string, count: ReproCount): void {
   withDatabase(directory, 'write', (db) => {
     const insert = db.prepare(

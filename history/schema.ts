@@ -8,9 +8,9 @@ import type { Database } from 'better-sqlite3';
 import { allowFreeing } from './free-space.ts';
 import { StoreError } from './store-error.ts';
 
-/** What every version after the first adds, in order: tables and columns only, so that an older store is upgraded in place. */
+/** One migration per version after the first. They only add tables and columns, so an older store can be upgraded in place. */
 const ADDITIONS: readonly string[] = [
-  // 2: the memory across nights.
+  // 2: the history of nightly runs.
   `CREATE TABLE nights (
      number INTEGER PRIMARY KEY, id TEXT NOT NULL UNIQUE, started_at INTEGER NOT NULL, record TEXT NOT NULL);
    CREATE INDEX nights_by_start ON nights (started_at);`,
@@ -19,12 +19,12 @@ const ADDITIONS: readonly string[] = [
      trial INTEGER NOT NULL, position INTEGER NOT NULL, at INTEGER NOT NULL, code TEXT, oracle TEXT,
      tries INTEGER NOT NULL, same INTEGER NOT NULL, other INTEGER NOT NULL,
      PRIMARY KEY (trial, position)) WITHOUT ROWID;`,
-  // 4: what a history was when its recording had ended.
+  // 4: the digest of a history, taken when recording ends.
   'ALTER TABLE trials ADD COLUMN history_digest TEXT;',
 ];
-/** Counts up with every change of a table. Kept in `PRAGMA user_version`. */
+/** Incremented on every schema change. Stored in `PRAGMA user_version`. */
 export const SCHEMA_VERSION = 1 + ADDITIONS.length;
-/** "ORDL": tells our files from other programs' SQLite files. */
+/** "ORDL": distinguishes our files from other programs' SQLite files. */
 const APPLICATION_ID = 0x4f52444c;
 
 const TABLES = `
@@ -55,7 +55,7 @@ CREATE TABLE messages (
   PRIMARY KEY (trial, position)) WITHOUT ROWID;
 `;
 
-/** Tables with rows of a trial, which go when it goes. */
+/** Tables whose rows belong to a trial and are deleted with it. */
 export const ROW_TABLES = ['operations', 'faults', 'node_events', 'log_lines', 'messages', 'repro_counts'] as const;
 
 /** Creates the tables in an empty database. Safe when several processes do it at once. */
@@ -70,7 +70,7 @@ export function createSchema(db: Database): void {
   }).immediate();
 }
 
-/** Brings a store of an earlier version up to this one; leaves anything else as it is. Safe when several processes do it. */
+/** Upgrades an older store to the current version and leaves other databases alone. Safe to run from several processes at once. */
 export function upgradeSchema(db: Database): void {
   if (!isOurs(db) || versionOf(db) >= SCHEMA_VERSION) return;
   db.transaction(() => {
@@ -79,7 +79,7 @@ export function upgradeSchema(db: Database): void {
   }).immediate();
 }
 
-/** Throws StoreError unless the database holds a store that can be read; one of an earlier version lacks the later tables. */
+/** Throws StoreError unless the database is a readable store. Older versions are accepted, although they lack the newer tables. */
 export function verifySchema(db: Database, file: string): void {
   const version = versionOf(db);
   if (!isOurs(db))

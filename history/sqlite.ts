@@ -1,4 +1,4 @@
-/** SQLite is native code that npm fetches or compiles while it installs. Where that was not done, this says how to do it now. */
+/** Opens SQLite, a native module that npm downloads or compiles on install. If it is missing, the error explains how to build it. */
 
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -33,7 +33,7 @@ function buildCommand(): string {
   return `${there}${approve}${rebuild} better-sqlite3`;
 }
 
-/** What npm answers; nothing where there is none. */
+/** Runs npm and returns its output, or "" if npm is missing or fails. */
 function npm(...args: readonly string[]): string {
   try {
     return execFileSync('npm', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }).trim();

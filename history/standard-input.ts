@@ -1,8 +1,8 @@
-/** A history that comes through a pipe. It is kept whole, as an error may have to be looked up in it once more. */
+/** Reads a piped history into memory, up to a size limit. */
 
 import { HistoryError } from './formats/format.ts';
 
-/** Bytes as they come, packed or not. */
+/** The limit applies to the raw input, before any decompression. */
 export const STANDARD_INPUT_BYTES_MAX = 1 << 30;
 
 /** Reads to the end. Throws HistoryError for more than the limit. */

@@ -1,9 +1,8 @@
-/** An error of the store that a person can do something about: the message says what, where and what to do. */
+/** A store error that the user can act on. The message says what went wrong, where, and what to do. */
 export class StoreError extends Error {
   override readonly name = 'StoreError';
   /**
-   * `full`: no room left on the disk. `version`: written by another version of the store. `place`: where somebody wants a file to
-   * go, none can be.
+   * `full`: the disk is full. `version`: the store was written by another version. `place`: a file cannot be created at the requested path.
    */
   readonly code: 'missing' | 'not-a-store' | 'version' | 'busy' | 'full' | 'io' | 'place' | 'no-such-trial';
 
@@ -13,7 +12,7 @@ export class StoreError extends Error {
   }
 }
 
-/** Translates what SQLite reports into a StoreError; other errors come back as they are. */
+/** Converts a SQLite error to a StoreError. Returns other errors unchanged. */
 export function asStoreError(error: unknown, file: string): unknown {
   const code = (error as { code?: unknown } | null)?.code;
   if (error instanceof StoreError || typeof code !== 'string' || !code.startsWith('SQLITE_')) return error;

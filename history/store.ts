@@ -26,7 +26,7 @@ export const STORE_FILE = 'ordeal.sqlite';
 /** How long one process waits for another one's transaction. */
 const BUSY_TIMEOUT_MS = 20_000;
 const INSERT_ROWS = 5000;
-/** The trial that a run repeats; a provenance that is no JSON any more must not hide the trial. */
+/** SQL for the trial that a run repeats. Guarded so that corrupt provenance JSON does not hide the run. */
 const REPEAT_OF = "CASE WHEN json_valid(provenance) THEN json_extract(provenance, '$.repeatOf') END";
 
 export interface Store {
@@ -37,8 +37,8 @@ export interface Store {
   /** Newest first. `limit` defaults to 1000. */
   listTrials(limit?: number): TrialRow[];
   /**
-   * By id, by "latest", or by any part of an id that only one trial has. "latest" passes over runs that repeat another trial
-   * (`repeatOf` in their provenance), unless there is nothing else. Throws StoreError if there is none or several.
+   * Finds a trial by id, by a unique substring of its id, or by "latest". "latest" skips reruns of other trials (`repeatOf` in their
+   * provenance) unless there are only reruns. Throws StoreError unless exactly one trial matches.
    */
   getTrial(reference: string): TrialRow;
   /** In order of invocation. The store must not be used for writing while an iterator is open. */
@@ -48,7 +48,7 @@ export interface Store {
   readNodeEvents(id: string): NodeEvent[];
   readLogLines(id: string): LogLine[];
   readMessages(id: string): MessageRecord[];
-  /** The `max` messages that were sent nearest to some moments, in their own order, and how many the trial has. */
+  /** The `max` messages sent closest to `moments`, in recorded order, and the trial's total number of messages. */
   readMessagesNear(
     id: string,
     moments: readonly number[],
@@ -60,24 +60,24 @@ export interface Store {
   writeOperations(id: string, operations: Iterable<Operation>): void;
   /** Stores a verdict durably; also for an unfinished trial. */
   saveVerdict(id: string, outcome: TrialOutcome, verdict: object): void;
-  /** Ends a trial, for the first time or, judged again, once more. The first time seals its history by a digest. */
+  /** Marks a trial as finished. May be called again after rejudging; only the first call computes the history's digest. */
   finishTrial(id: string, end: TrialEnd): void;
   saveReportPath(id: string, path: string): void;
-  /** With all that was recorded of it; its room is given back to the disk. */
+  /** Deletes a trial and all its records, and frees their disk space. */
   deleteTrial(id: string): void;
   close(): void;
 }
 
 /**
- * Opens the store in a directory. `write` creates directory and file where they are missing; `read` needs them, and leaves
- * them as they are. Throws StoreError: missing, of another version, not a store, locked, or no room.
+ * Opens the store in a directory. `write` creates the directory and file if needed; `read` requires them and changes nothing. Throws
+ * StoreError if the store is missing, has an incompatible version, is invalid or locked, or if the disk is full.
  */
 export function openStore(directory: string, mode: 'read' | 'write'): Store {
   const file = join(resolve(directory), STORE_FILE);
   return new SqliteStore(directory, file, openDatabase(file, mode));
 }
 
-/** @internal The database of a store, checked; for the recording thread, which has a connection of its own. */
+/** @internal Opens and verifies a store's database, for code that needs its own connection, such as the recording thread. */
 export function openDatabase(file: string, mode: 'read' | 'write'): Database {
   if (mode === 'read' && !existsSync(file))
     throw new StoreError(
@@ -112,7 +112,7 @@ function readCopy(file: string): Database {
   }
 }
 
-/** The switch to write-ahead logging needs the file for itself for a moment, and SQLite does not wait for that by itself. */
+/** Switching to WAL mode briefly needs an exclusive lock. SQLite does not wait for that lock, so retry. */
 function enterWriteAheadLogging(db: Database): void {
   const deadline = Date.now() + BUSY_TIMEOUT_MS;
   for (;;) {
@@ -276,7 +276,7 @@ class SqliteStore implements Store {
     );
   }
 
-  /** None for a trial that had ended before: what its history was then, nobody knows any more. */
+  /** Computes no digest for a trial that has already finished, because its history may have changed since then. */
   #digestAtEnd(id: string, end: TrialEnd): string | null {
     if (end.historyDigest !== undefined) return end.historyDigest;
     const state = this.#guard(() => this.#db.prepare('SELECT state FROM trials WHERE id = ?').pluck().get(id));
@@ -304,7 +304,7 @@ class SqliteStore implements Store {
     this.#db.close();
   }
 
-  /** Changes a trial's row durably: the verdict is on the disk before any page is drawn. */
+  /** Updates a trial's row durably, so that the verdict is on disk before any report is rendered. */
   #update(id: string, assignments: string, values: unknown[]): void {
     const number = this.#number(id);
     this.#guard(() => {
@@ -340,7 +340,7 @@ class SqliteStore implements Store {
   }
 }
 
-/** @internal The number of a trial's rows; the recording thread is told it rather than the id. */
+/** @internal Looks up the internal number by which other tables refer to a trial. */
 export function trialNumber(db: Database, id: string): number {
   return db.prepare('SELECT number FROM trials WHERE id = ?').pluck().get(id) as number;
 }

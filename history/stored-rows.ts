@@ -1,4 +1,4 @@
-/** The rows of a store as what they mean. */
+/** Converts database rows to typed records. */
 
 import type { Json } from './operation.ts';
 import { StoreError } from './store-error.ts';
@@ -13,14 +13,14 @@ export interface Row {
 /** `2026-11-21-0403-register-s42`: when (UTC), what, and which seed. */
 export function trialIdStem(trial: NewTrial): string {
   const iso = new Date(trial.startedAt).toISOString();
-  // A workload may be a file of the user's.
+  // The workload may be the path of a user's file.
   const workload = (trial.workload ?? 'history').replace(/^.*\//, '').replace(/\.[cm]?[jt]s$/, '');
   const what = workload.replace(/[^A-Za-z0-9_-]+/g, '-').slice(0, 40);
   const seed = trial.seed === null ? '' : `-s${trial.seed}`;
   return `${iso.slice(0, 10)}-${iso.slice(11, 13)}${iso.slice(14, 16)}-${what}${seed}`;
 }
 
-/** A row of the table of trials. Throws StoreError where somebody made something else of it. */
+/** Parses a row of the `trials` table. Throws StoreError if the row is corrupt. */
 export function trialRow(row: unknown): TrialRow {
   const r = row as Row;
   const parsed = (text: unknown): Json => parsedColumn(text, r.id as string);
@@ -104,7 +104,7 @@ function stateOf(row: Row): TrialState {
   return mayBeAlive(writer, row.heartbeat_at as number, Date.now()) ? 'running' : 'unfinished';
 }
 
-/** A column of a trial that is JSON. Throws StoreError where somebody made something else of it. */
+/** Parses a JSON column of a trial. Throws StoreError if it is not valid JSON. */
 function parsedColumn(text: unknown, id: string): Json {
   try {
     return parsed(text);

@@ -1,4 +1,4 @@
-/** A trial as the store knows it. */
+/** The types of a stored trial. */
 
 import type { Json } from './operation.ts';
 import type { TrialOutcome } from './trial-records.ts';
@@ -6,7 +6,7 @@ import type { TrialOutcome } from './trial-records.ts';
 /** `unfinished`: the process that recorded it died before the end. Its record is a prefix, and can be judged. */
 export type TrialState = 'running' | 'finished' | 'unfinished';
 
-/** What is known of a trial before it runs. */
+/** The fields that are known before a trial runs. */
 export interface NewTrial {
   readonly spec: Json;
   readonly seed: number | null;
@@ -21,7 +21,7 @@ export interface NewTrial {
 }
 
 export interface TrialRow extends NewTrial {
-  /** What a person types, e.g. "2026-11-21-0403-register-s42". */
+  /** The user-facing id, e.g. "2026-11-21-0403-register-s42". */
   readonly id: string;
   readonly state: TrialState;
   readonly durationNs: number | null;
@@ -31,16 +31,16 @@ export interface TrialRow extends NewTrial {
   readonly marks: { readonly [name: string]: number };
   readonly traceHash: string | null;
   readonly reportPath: string | null;
-  /** SHA-256 of the history (`historyDigest`) when the recording had ended; null before, and of trials of older versions. */
+  /** The history's SHA-256 (`historyDigest`), taken when recording ended. Null until then, and for trials from older versions. */
   readonly historyDigest: string | null;
 }
 
-/** What is known when a trial has ended. */
+/** The fields that are set when a trial ends. */
 export interface TrialEnd {
   readonly durationNs: number;
   readonly outcome: TrialOutcome;
   readonly traceHash?: string | null;
   readonly marks?: { readonly [name: string]: number };
-  /** Of a trial that is copied: what was recorded then, not what is there now. */
+  /** When copying a trial, pass the original digest so that it is not recomputed from the current rows. */
   readonly historyDigest?: string | null;
 }

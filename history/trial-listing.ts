@@ -1,6 +1,6 @@
 /**
- * Many trials at a glance: pages of a list, counts, and a part of one trial's operations. Answers come from one narrow index
- * that covers all a list shows, so that ten thousand trials with their specs and verdicts are never loaded to show fifty.
+ * Queries for paginated trial lists, counts, and slices of a trial's operations. Lists use one narrow covering index, so showing fifty
+ * trials never loads the specs and verdicts of ten thousand.
  */
 
 import type { Database } from 'better-sqlite3';
@@ -10,9 +10,9 @@ import type { TrialState } from './stored-trial.ts';
 import type { TrialOutcome } from './trial-records.ts';
 import { mayBeAlive } from './writer-identity.ts';
 
-/** What a line of a list says of a trial. */
+/** The summary of a trial that a list shows. */
 export interface TrialLine {
-  /** Counts up with every trial of the store; pages are cut by it. */
+  /** The trial's sequence number in the store, used as the pagination cursor. */
   readonly number: number;
   readonly id: string;
   readonly state: TrialState;
@@ -28,7 +28,7 @@ export interface TrialLine {
   readonly bugs: readonly string[];
 }
 
-/** Each given field narrows the list; `bug` is a planted one's name, "none" or "any". Times are milliseconds since 1970. */
+/** Each field narrows the list. `bug` is the name of a planted bug, "none" or "any". Times are milliseconds since 1970. */
 export interface TrialFilter {
   readonly outcome?: TrialOutcome | undefined;
   readonly state?: TrialState | undefined;
@@ -44,11 +44,11 @@ export interface TrialFilter {
 export interface TrialPage {
   /** Newest first. */
   readonly trials: readonly TrialLine[];
-  /** Trials that fit the filter, on all pages. */
+  /** The number of matching trials across all pages. */
   readonly total: number;
-  /** Give it as `before` for the page of older ones; null on the last. */
+  /** Pass this as `before` to get the next (older) page; null on the last page. */
   readonly next: number | null;
-  /** Trials that fit and are newer than this page. */
+  /** The number of matching trials that are newer than this page. */
   readonly newer: number;
 }
 
@@ -56,10 +56,10 @@ const INDEX = 'trials_listing';
 const BUGS = "json_extract(spec, '$.bugs')";
 const COLUMNS = `number, id, state, outcome, system, world, workload, seed, started_at, duration_ns, ${BUGS}`;
 const LISTED = `FROM trials INDEXED BY ${INDEX}`;
-/** Operations looked at for one page of them. */
+/** The maximum number of operations scanned for one page. */
 const SCAN_MAX = 50_000;
 
-/** Makes the index where it is missing; for a connection that may write. */
+/** Creates the index if it is missing. Needs a writable connection. */
 export function indexTrials(db: Database): void {
   db.exec(`CREATE INDEX IF NOT EXISTS ${INDEX} ON trials (${COLUMNS})`);
 }
@@ -72,10 +72,10 @@ export class TrialListing {
     this.#db = db;
   }
 
-  /** One page of the trials that fit, newest first. `before` is the `next` of the page before. */
+  /** One page of matching trials, newest first. `before` is the previous page's `next`. */
   page(filter: TrialFilter, limit: number, before: number | null = null): TrialPage {
     const where = conditions(filter);
-    // Those that say they run are few, and only a look at their writers tells which of them died.
+    // Filter in memory: few trials are marked as running, and only checking their writer processes shows which have died.
     if (filter.state === 'running' || filter.state === 'unfinished')
       return cut(
         this.#lines(where, -1).filter(({ state }) => state === filter.state),
@@ -105,7 +105,7 @@ export class TrialListing {
     return new Map(rows as [TrialOutcome | 'none', number][]);
   }
 
-  /** The newest trial of ours that was judged and had no bug planted, or null. */
+  /** The newest judged trial that Ordeal ran itself without planted bugs, or null. */
   latestJudged(): TrialLine | null {
     const honest = `system IS NOT NULL AND coalesce(${BUGS}, '[]') = '[]'`;
     const row = this.#db
@@ -115,7 +115,7 @@ export class TrialListing {
     return row === undefined ? null : this.#line(row as unknown[]);
   }
 
-  /** The trial that was started with this mark in its provenance, not earlier than `since`, or null. */
+  /** The id of the newest trial started at or after `since` whose `provenance.job` is `mark`, or null. */
   startedFor(mark: string, since: number): string | null {
     const id = this.#db
       .prepare(`SELECT id FROM trials WHERE started_at >= ? AND json_extract(provenance, '$.job') = ?
@@ -126,8 +126,8 @@ export class TrialListing {
   }
 
   /**
-   * Operations of a trial after a position, narrowed by key, function, process and time of invocation (nanoseconds). Looks at
-   * a bounded number of them: `next` may be set although fewer than `limit` were found.
+   * A trial's operations after a position, filtered by key, function, process and invocation time (nanoseconds). The scan is bounded, so
+   * `next` may be set even if fewer than `limit` operations were found.
    */
   operations(
     id: string,
@@ -167,7 +167,7 @@ export class TrialListing {
     return { operations, next: more === undefined ? null : seen };
   }
 
-  /** Newest first; a negative `limit` is none. */
+  /** Newest first. A negative `limit` means no limit. */
   #lines(where: Condition, limit: number): TrialLine[] {
     return this.#db
       .prepare(`SELECT ${COLUMNS} ${LISTED} ${where.sql} ORDER BY number DESC LIMIT ?`)
@@ -212,7 +212,7 @@ export class TrialListing {
   }
 }
 
-/** The page of a list that is there as a whole. */
+/** Paginates a list that is already in memory. */
 function cut(all: readonly TrialLine[], limit: number, before: number | null): TrialPage {
   const from = before === null ? 0 : all.filter(({ number }) => number >= before).length;
   const trials = all.slice(from, from + limit);
@@ -235,7 +235,7 @@ function and(condition: Condition, sql: string, ...values: readonly unknown[]): 
 function conditions(filter: TrialFilter): Condition {
   let where: Condition = { sql: '', values: [] };
   if (filter.outcome !== undefined) where = and(where, 'outcome = ?', filter.outcome);
-  // A trial that says it runs may have died: its line tells, once its writer has been looked at.
+  // A trial marked as running may have died. Its real state is resolved later, by checking its writer process.
   if (filter.state === 'finished') where = and(where, "state = 'finished'");
   else if (filter.state !== undefined) where = and(where, "state IN ('running', 'unfinished')");
   if (filter.world !== undefined) where = and(where, 'world = ?', filter.world);

@@ -1,11 +1,11 @@
-/** What a trial records beside its operations. Times are integer nanoseconds since the start of the trial. */
+/** The records that a trial keeps besides its operations. Times are integer nanoseconds since the start of the trial. */
 
 import type { Json } from './operation.ts';
 
 /** The five outcomes of a trial (docs/outcomes.md). */
 export type TrialOutcome = 'pass' | 'violation' | 'unknown' | 'vacuous' | 'broken';
 
-/** A fault: what was asked for, and the evidence of what took effect, side by side. */
+/** A fault's requested parameters, together with evidence of its actual effect. */
 export interface FaultRecord {
   readonly index: number;
   /** "partition", "kill", "pause", "clock", … : the name of a fault's file. */
@@ -14,7 +14,7 @@ export interface FaultRecord {
   readonly startedAt: number;
   /** When the fault ended; null while it lasts. */
   readonly endedAt: number | null;
-  /** The parameters as drawn from the seed, in the fault's own terms, with a `summary` a person can read. */
+  /** Fault-specific parameters generated from the seed, with a human-readable `summary`. */
   readonly asked: Json;
   /** Evidence collected while it lasted and when it ended, e.g. messages dropped per link. Null until there is some. */
   readonly effect: Json;
@@ -22,7 +22,7 @@ export interface FaultRecord {
   readonly bit: boolean;
 }
 
-/** Something a node reported or that was seen of it from outside. */
+/** An event that a node reported or that was observed from outside. */
 export interface NodeEvent {
   readonly at: number;
   readonly node: string;
@@ -31,7 +31,7 @@ export interface NodeEvent {
   readonly term: number | null;
   readonly commitIndex: number | null;
   readonly appliedIndex: number | null;
-  /** Exit code and last lines of output, clock offset and rate, …: whatever belongs to the kind. */
+  /** Depends on `kind`: exit code and last lines of output, clock offset and rate, … */
   readonly detail: Json;
 }
 
@@ -43,7 +43,7 @@ export interface LogLine {
   readonly text: string;
 }
 
-/** A message between nodes (kept by the simulator; on processes only counts per link are). */
+/** A message between nodes. Only the simulator records these; trials on real processes keep just a count per link. */
 export interface MessageRecord {
   readonly id: number;
   readonly from: string;

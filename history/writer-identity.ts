@@ -1,6 +1,6 @@
 /**
- * Who writes a trial, so that a later reader can tell a running trial from one whose process died. A process id alone is
- * reused sooner or later; with the moment the process was born it is not.
+ * Identifies the process that records a trial, so that readers can distinguish a running trial from one whose process died. Process ids get
+ * reused, but an id together with the process's start time is unique.
  */
 
 import { readFileSync } from 'node:fs';
@@ -9,11 +9,11 @@ import { hostname } from 'node:os';
 export interface WriterIdentity {
   readonly host: string;
   readonly pid: number;
-  /** When the kernel started the process, in its own unit, with the boot it belongs to; null where the system does not say. */
+  /** The boot id and the process's start time in kernel ticks; null if the OS does not provide them. */
   readonly born: string | null;
 }
 
-/** A heartbeat older than this, where nothing better is known, means that the writer died. */
+/** If the process cannot be checked directly, a heartbeat older than this means that the writer died. */
 const SILENT_MS = 30_000;
 
 export function ownIdentity(): WriterIdentity {

@@ -1,4 +1,4 @@
-/** Counters: what an answer can be at least and at most, by all that was asked for until then. */
+/** Counters: checks a returned count against the lower and upper bounds set by the additions invoked so far. */
 
 import { type Call, endOf, type Found, found, isBefore, type Part } from './part.ts';
 
@@ -15,7 +15,7 @@ export function counterAnomaly({ calls, initial }: Part, core: readonly Call[]):
       if (isSure || amount < 0) least += amount;
       if (isSure || amount > 0) most += amount;
     }
-    // A count that somebody saw before stays, unless something is taken away.
+    // Without decrements, the count cannot fall below a value that was read earlier.
     const seen = core
       .filter((one) => isBefore(one, answer) && typeof one.output === 'number')
       .map((one) => Number(one.output));

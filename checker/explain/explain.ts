@@ -1,7 +1,7 @@
 /**
- * From a part of a history that the checker rejected to an anomaly: a few operations that no order explains, what kind of
- * contradiction they are, and where the longest orders get stuck. A new model needs nothing here: what no file describes is told as
- * "No possible order", with the same operations.
+ * Turns a rejected partition into an anomaly: a few operations that no order explains, the kind of contradiction, and where the longest
+ * legal orders get stuck. A new model needs no code here: an unclassified anomaly is reported as "No possible order", with the same
+ * operations.
  */
 
 import type { Json, Operation } from '../../history/operation.ts';
@@ -22,14 +22,14 @@ export interface Rejected {
   readonly model: CheckedModel;
   readonly initial: Json;
   readonly key: string | null;
-  /** As the checker saw them. */
+  /** The operations as the checker saw them. */
   readonly checked: readonly unknown[];
-  /** As recorded, failed operations included. */
+  /** The same operations as recorded, including failed ones. */
   readonly operations: readonly Operation[];
   readonly timeMs: number;
 }
 
-/** Finds anomalies in a whole part, each with its proof, in time that grows with the part no faster than judging it does. */
+/** Detectors that scan a whole partition and yield anomalies with proofs. They scale no worse than the check itself. */
 const IN_WHOLE: { readonly [model: string]: readonly ((part: Part) => Iterable<Found>)[] } = {
   register: [registerAnomalies],
   'cas-register': [registerAnomalies],
@@ -37,7 +37,7 @@ const IN_WHOLE: { readonly [model: string]: readonly ((part: Part) => Iterable<F
   set: [setAnomalies],
 };
 
-/** Tells of what kind a small core is, that was proved already; null if none. */
+/** Classifiers for a small core that is already confirmed. They return null if no kind fits. */
 const OF_CORE: { readonly [model: string]: (part: Part, core: readonly Call[]) => Found | null } = {
   'cas-register': refusedCas,
   kv: (part, core) => refusedCas(part, core) ?? transactionAnomaly(part, core),
@@ -52,13 +52,13 @@ const OF_CORE: { readonly [model: string]: (part: Part, core: readonly Call[]) =
   semaphore: lockAnomaly,
 };
 
-/** Of the time, what is for looking at the whole part; the rest is for a small core. */
+/** The fraction of the time for scanning the whole partition; the rest is for finding a small core. */
 const WHOLE_SHARE = 0.4;
 const CORE_MS = 5000;
 
 /**
- * The anomaly in a rejected part; null if no independent method confirmed it in time. Should that method find an order (ids), it is
- * returned: then one of the two has a defect.
+ * The anomaly in a rejected partition, or null if no independent method confirmed it in time. If that method finds a legal order instead,
+ * returns the order (as ids): either the method or the checker then has a bug.
  */
 export function explainAnomaly(rejected: Rejected): Anomaly | readonly number[] | null {
   const { model, initial, timeMs, operations } = rejected;
@@ -86,20 +86,20 @@ export function explainAnomaly(rejected: Rejected): Anomaly | readonly number[] 
     part,
     calls.filter(({ id }) => ids.has(id)),
   );
-  // A kind may know all that its sentence rests on; that is easier to follow than a core which leaves some of it out.
+  // Prefer the classifier's proof: it has every operation that the sentence relies on, so it is easier to follow than the core.
   const complete = kind?.proof === undefined ? null : tryEveryOrder(model, kind.proof);
   return anomalyOf(rejected, complete ?? core, kind ?? null);
 }
 
 function anomalyOf({ key, operations }: Rejected, violation: Violation, kind: Found | null): Anomaly {
   const { core, about, startsFrom, confirmedBy, minimal, longest, stuckAt } = violation;
-  // Failed operations and later ones are no part of the proof, but the sentence names them.
+  // Failed and later operations are not part of the proof, but the sentence mentions them.
   const roles = kind === null ? [] : KINDS[kind.kind].roles.map((role) => Number(kind.facts[role]));
   const shown = new Set([...core, ...roles]);
-  // If only one operation could come next, that one does not fit.
+  // If only one operation could come next, it is the culprit.
   const [blocked, another] = longest[0]?.blocked ?? [];
   const isOnlyOne = blocked !== undefined && another === undefined;
-  // Whoever told the state that the others start from is not to blame.
+  // Do not blame the operation that established the starting state.
   const suspect = stuckAt === startsFrom?.operation ? (core.findLast((id) => id !== stuckAt) ?? stuckAt) : stuckAt;
   const culprit = kind?.answer ?? (isOnlyOne ? blocked.id : suspect);
   const answer = operations.find(({ index }) => index === culprit);

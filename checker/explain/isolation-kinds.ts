@@ -1,4 +1,4 @@
-/** Kinds of anomalies that only transactions with isolation levels have. */
+/** Anomaly kinds that only the isolation checker reports. */
 
 import { type Facts, kind } from './kind.ts';
 

@@ -1,4 +1,4 @@
-/** What transactions show of isolation levels, in terms of the data: "process 3 read x without process 2's append of 7". */
+/** Describes isolation anomalies in terms of the data: "process 3 read x without process 2's append of 7". */
 
 import type { Json, Operation } from '../../history/operation.ts';
 import { plainName, shortJson } from '../history-model.ts';
@@ -15,12 +15,12 @@ import type { IsolationVerdict } from '../verdict.ts';
 /** The operations of an example, by their indexes. */
 export type OperationAt = (index: number) => Operation | undefined;
 
-/** What of a circle is told in a sentence; the rest is counted. */
+/** The maximum number of a cycle's edges that a sentence describes; the rest are only counted. */
 const EDGES_TOLD = 4;
-/** Elements of a list on each side of the one that matters. */
+/** How many list elements to show on each side of the relevant one. */
 const NEIGHBOURS = 2;
 
-/** What happened, in one sentence without its full stop. `apart`: how a length of time is written. */
+/** Describes the anomaly in one sentence, without the full stop. `apart` formats a duration. */
 export const exampleSentence = (example: Anomaly, at: OperationAt, apart: (ns: number) => string): string => {
   const words = new Words(example, at);
   const [first, ...others] = example.circle;
@@ -40,7 +40,7 @@ export const exampleSentence = (example: Anomaly, at: OperationAt, apart: (ns: n
   return `${words.ofEdge(first)}, ${joint} ${told.join(', and ')}${more > 0 ? `, and so on over ${more} more` : ''}`;
 };
 
-/** An acknowledged append that nobody ever found. */
+/** Describes an acknowledged append that no later read saw. */
 export const lostSentence = (
   { read, other, of = null, missing = null }: { readonly [fact: string]: Json },
   at: OperationAt,
@@ -70,7 +70,7 @@ export const levelsSentence = ({
   const held =
     strongest === 'none' ? 'no isolation level holds' : `${levelWords(strongest)} is the strongest level that holds`;
   const [promised, ...more] = expected;
-  // The strongest is told by its plain name: what was acknowledged before may have to be seen as well.
+  // `strongest` has no "strong-" or "strong-session-" prefix, so also check that the promised variant holds.
   const isAsExpected =
     promised !== undefined &&
     more.length === 0 &&
@@ -81,7 +81,7 @@ export const levelsSentence = ({
   return `${held}${isAsExpected ? ', as expected' : expectation}${open === undefined ? '' : `; there was too much to look at to decide ${levelWords(open)}`}`;
 };
 
-/** The steps that an example rests on, each with the value that it is about: of a read, what was found or missed. */
+/** The steps that an example relies on, each with the relevant value. For a read, that is the value it saw or missed. */
 export const stepsThatMatter = (
   { name, steps, circle }: Anomaly,
   at: OperationAt,
@@ -93,7 +93,7 @@ export const stepsThatMatter = (
   if (circle.length === 0) {
     const values = steps.map(valueAt);
     const written = values.find((value) => !Array.isArray(value)) ?? null;
-    // Updates get lost by what was read before.
+    // A lost update also involves the reads that preceded the writes.
     const reads = name !== 'lost-update' ? [] : steps.flatMap((step) => readBefore(step, at));
     return [...reads, ...steps].map(({ transaction, step }) => [transaction, step, written]);
   }
@@ -105,7 +105,7 @@ export const stepsThatMatter = (
   });
 };
 
-/** Why each transaction of a circle comes before the next one. What is a fault by itself needs no more than its sentence. */
+/** Why each transaction in a cycle precedes the next. Empty for an anomaly without a cycle, which needs only its sentence. */
 export const exampleArgument = (
   example: Anomaly,
   at: OperationAt,
@@ -118,7 +118,7 @@ export const exampleArgument = (
   }));
 };
 
-/** What an edge says of the order of its two transactions. */
+/** The ordering that each kind of edge implies. */
 const COMES_FIRST: { readonly [kind in EdgeKind]: string } = {
   rw: 'the read comes before the write',
   wr: 'the write comes before the read',
@@ -127,12 +127,12 @@ const COMES_FIRST: { readonly [kind in EdgeKind]: string } = {
   realtime: 'what was acknowledged comes first',
 };
 
-/** Each once, in the order of the example. */
+/** The example's transactions in order of appearance, without duplicates. */
 export const transactionsOf = ({ steps, circle }: Anomaly): readonly number[] => [
   ...new Set([...steps.map(({ transaction }) => transaction), ...circle.map(({ from }) => from)]),
 ];
 
-/** The first read of what a step writes, in the same transaction. */
+/** The transaction's first read of the key that this step writes, if that read precedes the step. */
 const readBefore = ({ transaction, step }: StepReference, at: OperationAt): readonly StepReference[] => {
   const operation = at(transaction);
   const all = operation === undefined ? [] : stepsOf(operation);
@@ -149,7 +149,7 @@ const ORDINALS = ['first', 'second', 'third', 'fourth', 'fifth', 'sixth'];
 
 class Words {
   private readonly at: OperationAt;
-  /** By transaction. Several of one client are told apart by their order. */
+  /** Display names by transaction. Transactions of the same client are distinguished by ordinals. */
   private readonly names = new Map<number, string>();
 
   constructor(example: Anomaly, at: OperationAt) {
@@ -181,7 +181,7 @@ class Words {
     }
   }
 
-  /** Read skew and long fork: readers that saw one write but not another. Null for other circles. */
+  /** Describes read skew and long fork: readers that saw one write but not another. Null for other cycles. */
   ofParts(circle: readonly ProvenEdge[]): string | null {
     const kinds = circle.map(({ kind }) => kind).join(' ');
     const [missed, seen, missedToo, seenToo] = circle;
@@ -194,7 +194,7 @@ class Words {
     return `${this.name(missed.from)} saw ${put(seenToo)} but not ${put(missed)}, and ${this.name(missedToo.from)} saw ${put(seen)} but not ${put(missedToo)}`;
   }
 
-  /** A client that missed what it had done itself. */
+  /** Describes a client that missed its own write. */
   ownMissed({ from, to, key, toStep = 0 }: ProvenEdge): string {
     const own = this.write(to, toStep).replace('the ', 'its own ');
     return `process ${this.at(from)?.process} read ${keyWords(key)} without ${own}`;
@@ -243,7 +243,7 @@ class Words {
     }
   }
 
-  /** "process 3's transaction", where the name does not say so. */
+  /** "process 3's transaction": adds the word unless the name already ends with it. */
   private transaction(transaction: number): string {
     const name = this.name(transaction);
     return name.endsWith('transaction') ? name : `${name}'s transaction`;
@@ -280,13 +280,13 @@ class Words {
 export const stepsOf = ({ outcome, value, result }: Operation): readonly (readonly Json[])[] =>
   (outcome === 'ok' && result !== null ? result : value) as readonly (readonly Json[])[];
 
-/** A number is told to be a key. */
+/** Prefixes a numeric key with the word "key". */
 const keyWords = (key: Json | undefined): string => {
   const name = plainName(String(key ?? 'a key'));
   return /^[-+]?\d/.test(name) ? `key ${name}` : name;
 };
 
-/** "[… 5, 6, 7 …]": a list around one of its places, by default its end. */
+/** "[… 5, 6, 7 …]": an excerpt of a list around index `at`, by default around its end. */
 export const shownList = (value: Json, at = Number.POSITIVE_INFINITY): string => {
   if (!Array.isArray(value)) return value === null ? 'nothing' : shortJson(value);
   const middle = Math.min(at, value.length - 1);

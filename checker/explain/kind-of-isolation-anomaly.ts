@@ -1,4 +1,4 @@
-/** Which kind each of the anomalies in `isolation/` is told as. */
+/** Maps each anomaly of `isolation/` to the kind under which it is reported. */
 
 import type { AnomalyName } from '../isolation/src/index.ts';
 import type { KindName } from './kinds.ts';

@@ -1,20 +1,20 @@
-/** What an entry of the table of anomalies is, and the words that its sentence is made of. */
+/** The type of an entry in the anomaly table, and the phrases that its sentence is built from. */
 
 import type { Json } from '../../history/operation.ts';
 
-/** An operation as a sentence names it. `reports/phrases.ts` writes these words: times, nodes and roles are known there. */
+/** Phrases that describe an operation. They come from `reports/phrases.ts`, which has the times, nodes and roles. */
 export interface Told {
   /** "client 1's write of 15 (n1, leader, term 5)" */
   readonly name: string;
   /** "client 3's read of k7 from 8.409 to 8.412 s (via n2, follower, term 4)" */
   readonly call: string;
-  /** The call and its answer: "client 3's read of k7 … returned 12". Of a long answer, what is or is not in it: "with 5". */
+  /** The call and its result: "client 3's read of k7 … returned 12". For a long result, `aside` gives the relevant part: "with 5". */
   answered(aside?: string): string;
   /** "had returned 12" */
   readonly hadAnswered: string;
-  /** What the client was told of a failure, in quotes; else empty. */
+  /** The error that the client received, in quotes; empty if there was none. */
   readonly error: string;
-  /** "310 ms before the read began": how long before the other began this one was over. */
+  /** "310 ms before the read began": the gap between the end of this operation and the start of `other`. */
   before(other: Told): string;
   /** "had been acknowledged 310 ms before the read began" */
   acknowledgedBefore(other: Told): string;
@@ -24,15 +24,15 @@ export interface Facts {
   readonly [name: string]: Json;
 }
 
-/** One kind of anomaly. To add one: an entry in a table, and a place that finds it (see README.md). */
+/** One kind of anomaly. A new kind needs a table entry and code that detects it (see README.md). */
 export interface Kind<Role extends string = string> {
-  /** Two or three words of the field. */
+  /** Two or three words, in standard terminology. */
   readonly title: string;
-  /** The promise that was broken, for somebody who meets it for the first time. */
+  /** The violated guarantee, explained for a newcomer. */
   readonly meaning: string;
-  /** Operations that the sentence names, by their names in the anomaly's facts. The first gave the impossible answer. */
+  /** The keys in the anomaly's facts that hold the operations the sentence mentions. The first returned the impossible result. */
   readonly roles: readonly Role[];
-  /** What happened, without a capital and a full stop. */
+  /** Describes what happened, with no initial capital or full stop. */
   readonly sentence: (told: { readonly [role in Role]: Told }, facts: Facts) => string;
 }
 

@@ -1,4 +1,4 @@
-/** The one table of all kinds of anomalies: what each is called, what it means, and the sentence that tells it. */
+/** The table of all anomaly kinds, each with its title, meaning and sentence. */
 
 import { ISOLATION_KINDS } from './isolation-kinds.ts';
 import { type Facts, type Kind, kind } from './kind.ts';
@@ -32,7 +32,7 @@ export const KINDS = {
 export type KindName = keyof typeof KINDS;
 export type RolesOf<Name extends KindName> = (typeof KINDS)[Name]['roles'][number];
 
-/** Kinds of version 0.1.0 that are told as another one now. Stored anomalies still have these names. */
+/** Maps kinds from version 0.1.0 to their replacements. Stored anomalies still use the old names. */
 const FORMER: { readonly [name: string]: KindName } = {
   'lifo-violation': 'fifo-violation',
   'priority-violation': 'fifo-violation',
@@ -51,7 +51,7 @@ const FORMER: { readonly [name: string]: KindName } = {
 /** Every name that a stored anomaly can have. */
 export const STORED_NAMES: readonly string[] = [...Object.keys(KINDS), ...Object.keys(FORMER)];
 
-/** Today's name of a kind, however old the record is; what nobody knows is told in general. */
+/** The current name of a stored kind. Unknown names fall back to "no-order". */
 export function currentKind(name: string): KindName {
   if (Object.hasOwn(KINDS, name)) return name as KindName;
   return Object.hasOwn(FORMER, name) ? (FORMER[name] as KindName) : 'no-order';

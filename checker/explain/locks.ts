@@ -1,4 +1,4 @@
-/** Locks, semaphores and ids: who got one, and who was refused, in a proved core. */
+/** Classifies a confirmed core of lock, semaphore or id operations by which requests were granted and which were refused. */
 
 import { type Call, type Found, found, type Part } from './part.ts';
 
@@ -11,7 +11,7 @@ export function lockAnomaly({ calls }: Part, core: readonly Call[]): Found | nul
   );
   const released = core.filter(({ input }) => input.f === 'release');
   const [last, before] = [...acquired].sort((a, b) => b.call - a.call);
-  // The core may leave out a release: then it is the token alone that can't be.
+  // The core may omit a release. In that case the lock was free, and only the token is wrong.
   const wasFree = calls.some(({ input }) => input.f === 'release' && input.owner === before?.input.owner);
   if (last !== undefined && before !== undefined && wasFree && isNoHigher(last.output, before.output))
     return found('token-not-higher', { read: last.id, other: before.id });

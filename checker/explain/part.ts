@@ -1,4 +1,4 @@
-/** What explanations are given, and what they find. */
+/** The input and output types of the anomaly detectors. */
 
 import type { Json, Operation } from '../../history/operation.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
@@ -6,7 +6,7 @@ import { canonical } from '../porcupine-ts/src/value.ts';
 import type { Facts } from './kind.ts';
 import { KINDS, type KindName, type RolesOf } from './kinds.ts';
 
-/** What our models are asked, all of them in one type: each has a name and some of the fields. */
+/** One input type for all built-in models. Each operation has `f` and some of the other fields. */
 export interface Input {
   readonly f: string;
   readonly key?: string | null;
@@ -33,7 +33,7 @@ export interface Part {
   readonly model: string;
   readonly initial: Json;
   readonly calls: readonly Call[];
-  /** The same as recorded, failed operations included. */
+  /** The same operations as recorded, including failed ones. */
   readonly recorded: readonly Operation[];
   /** Whether the time for explaining is over. */
   readonly isOver: () => boolean;
@@ -44,7 +44,7 @@ export interface Found {
   /** The operation that gave the impossible answer. */
   readonly answer: number;
   readonly facts: Facts;
-  /** The few operations that prove it by themselves, with what they say of this matter alone. */
+  /** A few operations that suffice to prove the anomaly, with their results reduced to the relevant part. */
   readonly proof?: readonly Call[];
 }
 
@@ -60,7 +60,7 @@ export function found<Name extends KindName>(
   return { kind, answer, facts: { ...roles, ...facts }, ...(proof === undefined ? {} : { proof }) };
 }
 
-/** When an operation was over; infinite if it never returned. */
+/** The operation's return time; infinite if it never returned. */
 export const endOf = (call: Call): number => call.return ?? Number.POSITIVE_INFINITY;
 
 export const isBefore = (a: Call, b: Call): boolean => endOf(a) < b.call;
@@ -69,7 +69,7 @@ export const isBefore = (a: Call, b: Call): boolean => endOf(a) < b.call;
 export const identity = (value: Value): Value =>
   typeof value === 'object' && value !== null ? `\0${canonical(value)}` : value;
 
-/** A value in a sentence. */
+/** Formats a value for a sentence. */
 export function shown(value: Value): string {
   const text = value === null ? 'nothing' : JSON.stringify(value);
   return text.length > 48 ? `${text.slice(0, 47)}…` : text;

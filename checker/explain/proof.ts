@@ -1,4 +1,4 @@
-/** How a contradiction is confirmed: this is all that explanations use of porcupine-ts. */
+/** Confirms contradictions. This is the only place where explanations run porcupine-ts searches. */
 
 import { check } from '../porcupine-ts/src/check.ts';
 import { ENUMERATION_MAX, enumerate } from '../porcupine-ts/src/enumerate.ts';
@@ -12,7 +12,7 @@ export type CheckedModel = Model<unknown, unknown, Value>;
 
 const WHOLE_PART_BYTES = 2 ** 29;
 
-/** A few operations with every order of them tried; null if one explains them, or if they are too many. */
+/** Confirms a violation by trying every order. Null if some order is legal, or if there are too many operations. */
 export function tryEveryOrder(model: CheckedModel, calls: readonly Call[]): Violation | null {
   if (calls.length > ENUMERATION_MAX) return null;
   const { outcome, longest } = enumerate(model, calls);
@@ -44,8 +44,8 @@ function stuckAfter(model: CheckedModel, calls: readonly Call[], ids: readonly n
 }
 
 /**
- * A small core of a part that no order explains. Where none can be confirmed in time, the whole part as an independent search
- * rejects it; that search's order if it finds one, for then one of the two has a defect; else null.
+ * Finds a small non-linearizable core of a partition. If none is confirmed in time, runs an independent search on the whole partition.
+ * Returns its violation, or the order it found (in which case one of the two searches has a bug), or null if it is undecided.
  */
 export function smallCore(
   model: CheckedModel,

@@ -1,4 +1,4 @@
-/** Queues, stacks and priority queues: what a proved core shows of the elements in it. */
+/** Classifies a confirmed core of queue, stack or priority-queue operations. */
 
 import type { Value } from '../porcupine-ts/src/model.ts';
 import { precedes } from '../porcupine-ts/src/models/queues.ts';
@@ -31,7 +31,7 @@ export function queueAnomaly(part: Part, core: readonly Call[]): Found | null {
   return passedOver(part, core, answers);
 }
 
-/** An answer during which an element was there that should have come out first. */
+/** Finds a result that skipped an element that was present and should have come out first. */
 function passedOver(part: Part, core: readonly Call[], answers: readonly Call[]): Found | null {
   const puts = core.filter(({ input }) => input.f === 'put');
   const comesFirst = (put: Call, own: Call): boolean => {

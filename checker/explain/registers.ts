@@ -1,22 +1,22 @@
 /**
- * Registers and keys: finds an answer that can't be in one pass over the history, however long it is. "Replaced" means that every
- * operation that may have written the value was over before another one changed it, and that one was over before the read began.
+ * Registers and keys: finds impossible results in one pass over a history of any length. A value counts as "replaced" if all its possible
+ * writers completed before another operation changed it, and that operation completed before the read began.
  */
 
 import type { Operation } from '../../history/operation.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import { type Call, endOf, type Found, found, identity, isBefore, type Part, push } from './part.ts';
 
-/** More operations than this are left to the search for a small core. */
+/** Proofs that need more operations than this are left to the search for a small core. */
 const PROOF_MAX = 8;
 
-/** What an operation read or matched; undefined if it says nothing of that. */
+/** The value that an operation read or matched; undefined if it observed none. */
 function seenBy({ input, output }: Call): Value | undefined {
   if (input.f === 'read' || input.f === 'get') return output;
   return input.f === 'cas' && output === true ? input.expected : undefined;
 }
 
-/** What an operation wrote, or may have written. */
+/** The value that an operation wrote or may have written. */
 function writtenBy({ input, output }: Call, initial: Value): Value | undefined {
   if (input.f === 'write' || input.f === 'put') return input.value;
   if (input.f === 'delete') return initial;
@@ -31,7 +31,7 @@ interface Register {
   readonly writers: ReadonlyMap<Value, Call[]>;
 }
 
-/** Each with its proof. Those whose value nobody can have written come first. */
+/** Yields anomalies with their proofs, starting with reads that have no possible writer. */
 export function* registerAnomalies(part: Part): Generator<Found> {
   if (part.calls.some(({ input }) => input.f === 'append' || input.f === 'txn')) return;
   const initial = identity(part.initial);
@@ -64,7 +64,7 @@ export function* registerAnomalies(part: Part): Generator<Found> {
   yield* replacedValues(register);
 }
 
-/** What was read before anybody began to write it. */
+/** Finds values that were read before any write of them began. */
 function* valuesFromNowhere(part: Part, initial: Value): Generator<Found> {
   const firstWriters = new Map<Value, Call>();
   for (const call of part.calls) {
@@ -92,7 +92,7 @@ function fromNowhere(part: Part, read: Call, value: Value, later: Call | undefin
 const askedToWrite = ({ f, value }: Operation): Value =>
   f === 'cas' && Array.isArray(value) ? (value[1] ?? null) : value;
 
-/** Of operations by their end: the one up to each place that began last. */
+/** Given operations sorted by return time, returns for each prefix the operation that began last. */
 function latestBegun(calls: readonly Call[]): readonly Call[] {
   let latest: Call | null = null;
   return calls.map((call) => {
@@ -101,7 +101,7 @@ function latestBegun(calls: readonly Call[]): readonly Call[] {
   });
 }
 
-/** Writers in order of call, and the latest end among those up to each place. */
+/** Writers sorted by call time, and the latest return time in each prefix. */
 function writeTimes(writers: readonly Call[]): {
   readonly calls: readonly Call[];
   readonly lastEnds: readonly number[];
@@ -134,12 +134,12 @@ function* replacedValues(register: Register): Generator<Found> {
       const before = countWhile(calls, (one) => endOf(one) < read.call);
       const newer = before === 0 ? undefined : latest[before - 1];
       if (newer === undefined || identity(valueAfter(newer) ?? null) === value) continue;
-      // Of a value that is written again and again, most reads are explained without going through its writers.
+      // Fast path: most reads of a frequently written value can be cleared without scanning its writers.
       const count = countWhile(begun, (one) => one.call <= endOf(read));
       if (count > 1 && (lastEnds[count - 1] as number) >= newer.call) continue;
       if (part.isOver()) return;
       const sources = begun.slice(0, count);
-      // Of a value with one source, whoever saw it shows that it had been written by then.
+      // If a value has one possible writer, any read of it proves that the write had taken effect by then.
       const shownBy = count === 1 && value !== initial ? firstSeen.get(value) : undefined;
       const settled = (source: Call): Call =>
         shownBy !== undefined && shownBy !== read && endOf(shownBy) < endOf(source) ? shownBy : source;
@@ -180,7 +180,7 @@ function countWhile(calls: readonly Call[], holds: (call: Call) => boolean): num
   return low;
 }
 
-/** The operations with a writer of each value that one of them saw: without it they would be rejected for the wrong reason. */
+/** Adds a writer for each value that these operations saw. Otherwise they would be rejected for the wrong reason. */
 function withWriters({ initial, writers, part }: Register, calls: readonly Call[]): readonly Call[] {
   const proof = new Set(calls);
   for (const call of proof) {
@@ -193,7 +193,7 @@ function withWriters({ initial, writers, part }: Register, calls: readonly Call[
   return [...proof];
 }
 
-/** A compare-and-set that did not match although the value that it expects was there; of a proved core. */
+/** Finds, in a confirmed core, a compare-and-set that did not match although the register held the expected value. */
 export function refusedCas({ initial, calls }: Part, core: readonly Call[]): Found | null {
   const refused = core.find(({ input, output }) => input.f === 'cas' && output === false);
   if (refused === undefined || core.some(({ input }) => input.f === 'txn')) return null;

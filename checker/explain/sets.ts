@@ -1,6 +1,6 @@
 /**
- * Sets: of reads that list 50,000 elements only those in question are compared, so the time grows with the length of the history. What
- * is lost for good is told before what only came late.
+ * Sets: a read may list 50,000 elements, so only the suspect elements are compared, which keeps the time linear in the history's size.
+ * Permanent losses are reported before stale reads.
  */
 
 import type { Value } from '../porcupine-ts/src/model.ts';
@@ -47,7 +47,7 @@ export function* setAnomalies(part: Part): Generator<Found> {
   yield found('lost-element', { read: read.id, other: add.id }, facts, [add, { ...read, output: [] }]);
 }
 
-/** What an operation shows of an element: whether it was there. */
+/** Whether the operation found the element present; null if its result does not show that. */
 function sight(call: Call, element: Value): boolean | null {
   const { f, value = null } = call.input;
   const list = listOf(call);
@@ -56,7 +56,7 @@ function sight(call: Call, element: Value): boolean | null {
   return f === 'contains' ? call.output : call.output !== (f === 'add');
 }
 
-/** Of a proved core. */
+/** Classifies a confirmed core. */
 export function setAnomaly(part: Part, core: readonly Call[]): Found | null {
   const elementOf = ({ input }: Call): Value => identity(input.value ?? null);
   const elements = new Set(core.filter(({ input }) => input.f !== 'read').map(elementOf));
@@ -79,7 +79,7 @@ export function setAnomaly(part: Part, core: readonly Call[]): Found | null {
         if (adds.every((one) => one.call > endOf(answer)))
           return found('added-later', { ...roles, other: first.id }, facts);
       }
-      // Of all operations: one that the core leaves out may have removed it.
+      // Search the whole partition: an operation outside the core may have removed the element.
       const changes = part.calls.filter(
         (one) => one !== answer && elementOf(one) === element && one.output !== false && one.call <= endOf(answer),
       );

@@ -1,4 +1,4 @@
-/** What was seen of the system itself rather than in its answers to clients. Whoever found it says in `facts.summary` what happened. */
+/** Anomalies observed in the system itself, not in its responses to clients. The detector describes each one in `facts.summary`. */
 
 import { type Facts, kind } from './kind.ts';
 
@@ -65,7 +65,7 @@ export const SYSTEM_KINDS = {
   }),
 };
 
-/** Titles and meanings of the invariants that the simulator watches; others come with their own words. */
+/** Titles and meanings of the invariants that the simulator checks. Other invariants supply their own descriptions. */
 export const INVARIANTS: { readonly [name: string]: { readonly title: string; readonly meaning: string } } = {
   'current reads': {
     title: 'Read from an old state',

@@ -1,7 +1,6 @@
 /**
- * Texts that grow by append. If no text that was written begins with another, each text that was read is put together from them in
- * one way. Then a contradiction is between two or three of these pieces, however long the texts are, and what operations say of the
- * other pieces is left out of its proof.
+ * Strings that grow by append. If no written string is a prefix of another, each string that was read splits into written pieces in only
+ * one way. A contradiction then involves just two or three pieces, however long the strings are, and its proof omits the other pieces.
  */
 
 import type { Value } from '../porcupine-ts/src/model.ts';
@@ -11,18 +10,18 @@ interface Piece {
   readonly text: string;
   /** Whether it replaces the text rather than being appended. */
   readonly isWhole: boolean;
-  /** Those that may have written it. */
+  /** The operations that may have written this piece. */
   readonly writers: Call[];
 }
 
-/** An operation that was answered with the whole text. */
+/** An operation that observed the whole text. */
 interface Sight {
   readonly call: Call;
   readonly text: string;
   readonly pieces: readonly Piece[];
-  /** What nobody wrote, or not there; empty if it is all known. */
+  /** A substring that no operation wrote, or that is impossible at its position; empty if the whole text is accounted for. */
   readonly foreign: string;
-  /** The only operation that can have put the beginning there; null for none, undefined where that is not known. */
+  /** The operation that last replaced the whole text; null if it was never replaced, undefined if that is ambiguous. */
   readonly since: Call | null | undefined;
 }
 
@@ -30,7 +29,7 @@ interface Texts {
   readonly part: Part;
   readonly pieceOf: ReadonlyMap<number, Piece>;
   readonly appended: readonly Piece[];
-  /** By their end. */
+  /** Sorted by return time. */
   readonly sights: readonly Sight[];
 }
 
@@ -47,7 +46,7 @@ export function* textAnomalies(part: Part): Generator<Found> {
   yield* contradicting(texts);
 }
 
-/** What an operation says of the text before it changed it; undefined if nothing. */
+/** The text that a get or append returned, or that a cas matched; undefined if the operation observed none. */
 function textSeenBy({ input, output }: Call): string | undefined {
   const seen = input.f === 'cas' ? (output === true ? input.expected : undefined) : output;
   if (input.f === 'append') return typeof seen === 'string' ? seen : undefined;
@@ -115,7 +114,7 @@ function piecesOf(
   return { pieces, foreign: text.slice(at, end) };
 }
 
-/** Operations with what they say of these pieces alone. */
+/** Projects operations onto these pieces, removing all other pieces from their inputs and results. */
 function about(
   { pieceOf, part }: Texts,
   sights: readonly Sight[],
@@ -134,12 +133,12 @@ function about(
     if (sight !== undefined && piece.isWhole)
       return { ...call, input: { f: 'cas', key, expected: left(sight), value: piece.text }, output: true };
     const input = { f: piece.isWhole ? 'put' : 'append', key, value: piece.text };
-    // Null is what an append answers that does not tell the text.
+    // Avoid null, which would mean that the append did not return the text.
     return { ...call, input, output: sight === undefined ? undefined : (left(sight) ?? '') };
   });
 }
 
-/** A piece that nobody wrote, whose writer failed, or began only later; or an append's answer without its own text. */
+/** Finds a piece whose writer is missing, failed or began too late, or an append whose result does not end with its own piece. */
 function unknownPiece(texts: Texts, sight: Sight): Found | null {
   const { call, foreign, pieces } = sight;
   const read = call.id;
@@ -168,7 +167,7 @@ function unknownPiece(texts: Texts, sight: Sight): Found | null {
   return found('internal-inconsistency', { read }, { piece: own.text }, about(texts, [sight], [own], []));
 }
 
-/** A piece that is in a text more often than it was appended, or in two texts of which one replaced the other. */
+/** Finds a piece that occurs more often than it was appended, or both before and after the text was replaced. */
 function repeated(texts: Texts, sight: Sight, seenSince: Map<Piece, Sight>): Found | null {
   const seen = new Map<Piece, number>();
   for (const piece of sight.pieces) {
@@ -210,7 +209,7 @@ function outOfOrder(texts: Texts, sight: Sight): Found | null {
   return null;
 }
 
-/** What was written after the text was replaced last, and acknowledged before it was read, is not in it. */
+/** Finds a piece that a read lacks, although it was written after the last replacement and acknowledged before the read. */
 function missing(texts: Texts, sight: Sight): Found | null {
   const { call, since, pieces } = sight;
   if (since === undefined) return null;
@@ -236,7 +235,7 @@ function missing(texts: Texts, sight: Sight): Found | null {
   return null;
 }
 
-/** Of two texts since the same replacement one begins with the other, and the shorter one did not begin after the longer. */
+/** For two reads after the same replacement, one text must be a prefix of the other, and the shorter must not be read after the longer. */
 function* contradicting(texts: Texts): Generator<Found> {
   const longest = new Map<Call | null, Sight>();
   for (const sight of texts.sights) {

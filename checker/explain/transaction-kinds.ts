@@ -1,4 +1,4 @@
-/** Anomalies of transactions, by the names that the field gives them (Adya, Weak consistency, 1999). */
+/** Transaction anomalies, under their standard names (Adya, Weak consistency, 1999). */
 
 import { type Facts, kind } from './kind.ts';
 

@@ -1,8 +1,8 @@
 /**
- * Transactions of a proved core: which of them must come before which, and what a circle among them is called. `a` comes before `b` if
- * it was over before `b` began (rt), if `b` read what it wrote (wr), or if it read what `b` replaced (rw); and the writer of a value
- * comes after another writer that its reader came after (ww). What follows from what is known is added until nothing is new (Biswas
- * and Enea, On the complexity of checking transactional consistency, 2019).
+ * Builds the dependency graph of the transactions in a confirmed core and classifies a cycle in it. `a` precedes `b` if `a` completed
+ * before `b` began (rt), if `b` read a value that `a` wrote (wr), or if `a` read a value that `b` replaced (rw). The writer of a value also
+ * follows any other writer of the key that precedes the value's reader (ww). Edges are inferred until a fixed point is reached (Biswas and
+ * Enea, On the complexity of checking transactional consistency, 2019).
  */
 
 import type { Value } from '../porcupine-ts/src/model.ts';
@@ -10,9 +10,9 @@ import { type Call, endOf, type Found, found, type Input, identity, isBefore, ty
 
 interface Transaction {
   readonly call: Call;
-  /** What it found at each key before it wrote there. */
+  /** The value read from each key before the transaction wrote to it. */
   readonly reads: ReadonlyMap<string, Value>;
-  /** What it left at each key. */
+  /** The last value written to each key. */
   readonly writes: ReadonlyMap<string, Value>;
 }
 
@@ -55,7 +55,7 @@ export function transactionAnomaly(part: Part, core: readonly Call[]): Found | n
   return fromNowhere(part, transactions) ?? circle(part, transactions);
 }
 
-/** Null where the key changes in another way than to a new value. */
+/** Null if a step cannot be expressed as plain reads and writes. */
 function stepsOf({ input, output }: Call, initial: Value): readonly Step[] | null {
   const steps: Step[] = [];
   const many = input.steps;
@@ -74,14 +74,14 @@ function stepsOf({ input, output }: Call, initial: Value): readonly Step[] | nul
   return steps;
 }
 
-/** Those that may have written this value there, in the whole part. */
+/** The operations in the whole partition that may have written this value to this key. */
 const writersOf = ({ calls, initial }: Part, reader: Call, key: string, value: Value): readonly Call[] =>
   calls.filter((one) => {
     const wrote = (step: Step): boolean => !step.isRead && step.key === key && identity(step.value) === identity(value);
     return one !== reader && stepsOf(one, initial)?.some(wrote) === true;
   });
 
-/** A value that nobody left there. */
+/** Finds a read of a value that no transaction could have committed by then. */
 function fromNowhere(part: Part, core: readonly Transaction[]): Found | null {
   for (const { call, reads } of core)
     for (const [key, value] of reads) {
@@ -162,7 +162,7 @@ function pathOf(edges: readonly Edge[], from: Transaction, to: Transaction): rea
   return null;
 }
 
-/** What a circle is called, by its edges. */
+/** Classifies a cycle by its edges. */
 function named(circle: readonly Edge[]): Found {
   const turned = (...whys: readonly Why[]): readonly Edge[] | null => {
     const at = circle.findIndex((_, i) => whys.every((why, j) => circle[(i + j) % circle.length]?.why === why));

@@ -1,18 +1,18 @@
 /**
- * A drain takes from a queue until nothing is left, and tells of it as one operation: `:drain` in Jepsen's queue tests. What it did is
- * told here as the dequeues that it stands for. jepsen.checker/expand-queue-drain-ops puts a pair of events for each element where
- * the drain completed, for a checker that only counts what came out; it refuses a drain of unknown outcome. Here orders are
- * judged, so no more is said than a drain says:
+ * Expands drains into dequeues. A drain (`:drain` in Jepsen's queue tests) dequeues until the queue is empty, but is recorded as one
+ * operation. jepsen.checker/expand-queue-drain-ops inserts a pair of events per element at the drain's completion, which suits a checker
+ * that only counts elements, and it rejects drains with unknown outcome. We also check order, so the expansion must not claim more than the
+ * drain does:
  *
- * - ok, with a list: a dequeue of each element at some time of the drain. In which order they came out, the list does not
- *   promise (it may be a set), so they are concurrent: by clients of their own, as one client does one thing at a time.
- * - That the queue was empty at the end is said by a drain that took nothing (`[]`), by a nil in the list, and by
- *   `:exhausted` in place of a list: each a dequeue that found nothing, at some time of the drain. A drain that took
- *   something may have ended for another reason, and says nothing of what is left.
- * - info: it may have taken any elements, now or later: dequeues of unknown outcome. There are as many as can have taken anything,
- *   which is what was put in, without what others are known to have got. The drain that was invoked first stands for all of the
- *   same queue, as its dequeues can happen whenever those of the others can.
- * - fail: it took nothing.
+ * - ok, with a list: one dequeue per element, at some point during the drain. The list implies no order (it may be a set), so the dequeues
+ *   are concurrent. Each gets its own client, because a client runs one operation at a time.
+ * - An empty list (`[]`), a nil in the list, or `:exhausted` instead of a list shows that the queue was empty at the end. Each becomes a
+ *   dequeue that found nothing, at some point during the drain. Any other drain may have stopped for another reason, and says nothing about
+ *   the remaining elements.
+ * - info: the drain may have taken any elements, then or later. It becomes one dequeue with unknown outcome per element that may have been
+ *   enqueued and is not known to have been dequeued. Only the earliest such drain of each queue is expanded, because its dequeues can take
+ *   effect whenever those of later drains can.
+ * - fail: the drain took nothing.
  */
 
 import type { Json, Operation } from '../operation.ts';
@@ -23,8 +23,8 @@ const TAKES: ReadonlySet<string> = new Set(['dequeue', 'delete-min']);
 const EXHAUSTED: ReadonlySet<Json> = new Set([':exhausted', 'exhausted']);
 
 /**
- * The history with dequeues in place of its drains. The first of each drain has its index and client, others come after all others.
- * Throws HistoryError for a drain that is ok and does not say what it took.
+ * Replaces drains with dequeues. A drain's first dequeue inherits its index and client; the rest get new, higher numbers. Throws
+ * HistoryError for an ok drain that does not list the elements it took.
  */
 export function expandDrains(parsed: ParsedHistory): ParsedHistory {
   const drains = parsed.operations.filter(({ f }) => f === 'drain');
@@ -69,9 +69,9 @@ export function expandDrains(parsed: ParsedHistory): ParsedHistory {
   return { ...parsed, operations, notes };
 }
 
-/** What was taken, null for each time that nothing was found. */
+/** The drained elements, with null for each time the queue was found empty. */
 function elementsOf({ index, process, value, result }: Operation): readonly Json[] {
-  // Histories that were completed beforehand give the answer as the argument, too.
+  // Preprocessed ("completed") histories also store the result as the argument.
   const told = result ?? value;
   if (EXHAUSTED.has(told)) return [null];
   if (!Array.isArray(told))
@@ -91,7 +91,7 @@ function firstOfEachKey(drains: readonly Operation[]): readonly Operation[] {
   return [...first.values()];
 }
 
-/** How many elements can have been put in that nobody is known to have got. */
+/** The number of elements that may have been enqueued and are not known to have been dequeued. */
 function leftBy(operations: readonly Operation[], key: string | null): number {
   let left = 0;
   for (const operation of operations) {
@@ -103,7 +103,7 @@ function leftBy(operations: readonly Operation[], key: string | null): number {
   return Math.max(0, left);
 }
 
-/** Indexes and clients that nobody has. */
+/** Allocates unused operation indexes and client numbers. */
 class FreshNumbers {
   readonly firstProcess: number;
   #index = -1;

@@ -1,19 +1,19 @@
 /**
- * Numbers of EDN as JSON. Numbers that denote the same value are equal however they are written (1, 1.0, 1N and 1M are one
- * number, as for readers of JSON; Clojure's `=` tells integers from floats). What a number of ours can't hold exactly becomes
- * its text with the suffix that it has in EDN, so that two of them never look alike: 9007199254740993 is
- * "9007199254740993N", 0.10000000000000000001M is itself. A float without M is a double there, too, and stays one.
+ * Converts EDN numbers to JSON. Numbers with the same value are equal however they are written: 1, 1.0, 1N and 1M are one number, as in
+ * JSON, although Clojure's `=` distinguishes integers from floats. A value that a double can't hold exactly becomes a string with its EDN
+ * suffix, so that distinct values stay distinct: 9007199254740993 becomes "9007199254740993N", and 0.10000000000000000001M keeps its text.
+ * A float without M is a double in EDN too, and stays one.
  */
 
-/** Digits that a double surely tells apart. */
+/** The number of significant digits that a double always preserves. */
 const DOUBLE_DIGITS = 15;
 const EXPONENT_MAX = 300;
 
 const HEXADECIMAL = /^([+-]?)(0[xX][0-9a-fA-F]+)N?$/;
 
 /**
- * The value of a token that begins like a number, or null if it is none: also 010, which EDN does not have. It does not have
- * 0x1a either, but Clojure prints such: the identity of an object.
+ * Parses a token that begins like a number. Returns null if it is invalid, as 010 is in EDN. Hexadecimal (0x1a) is not EDN either, but is
+ * accepted because Clojure prints object identities that way.
  */
 export function numberOf(token: string): number | string | null {
   const hexadecimal = HEXADECIMAL.exec(token);
@@ -36,7 +36,7 @@ export function numberOf(token: string): number | string | null {
   return decimalText(minus, whole, (fraction ?? '').slice(1), Number(exponent ?? 0));
 }
 
-/** One text for each decimal number: digits without zeros at either end, and the power of ten. */
+/** The canonical text of a decimal, built from its significant digits and a power of ten. */
 function decimalText(minus: string, whole: string, fraction: string, exponent: number): string {
   const all = whole + fraction;
   const digits = all.replace(/0+$/, '');

@@ -1,4 +1,4 @@
-/** JSON as EDN, such that reading it gives the same JSON. */
+/** Serializes JSON as EDN that reads back as the same JSON. */
 
 import type { Json } from '../operation.ts';
 import { keyOfName } from './map-name.ts';
@@ -12,10 +12,10 @@ export function edn(value: Json): string {
     return `{${Object.entries(value)
       .map(([name, item]) => `${edn(keyOfName(name))} ${edn(item)}`)
       .join(', ')}}`;
-  // Digits alone would be an integer of Clojure's, exact where ours is not.
+  // Clojure would read bare digits as an exact integer, but this value is an inexact double.
   if (typeof value === 'number' && Number.isInteger(value) && !Number.isSafeInteger(value))
     return value.toExponential();
-  // Of Clojure's zeros only the double has a sign.
+  // In Clojure, only a floating-point zero has a sign.
   if (Object.is(value, -0)) return '-0.0';
   return JSON.stringify(value);
 }

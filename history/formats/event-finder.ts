@@ -1,7 +1,7 @@
 /**
- * Finds the events and operations of a text, whatever it is written in: maps of EDN or objects of JSON, alone or in a vector, rows
- * of a log, tables. Other text between them is passed over, as is all that follows where a checker prints the events once more.
- * What looks like an event and can't be read is refused by its line.
+ * Finds events and operations in any supported syntax: EDN maps or JSON objects (alone or in a vector), log lines, and tables. Skips other
+ * text between them, and everything after the start of a checker's report, which repeats the events. Text that looks like an event but
+ * can't be parsed causes an error with its line number.
  */
 
 import { stripVTControlCharacters } from 'node:util';
@@ -30,11 +30,11 @@ const [SPACE, HASH, OPEN_PAREN, CLOSE_PAREN, OPEN_BRACKET, CLOSE_BRACKET, OPEN_B
   32, 35, 40, 41, 91, 93, 123, 125,
 ];
 const EXPECTED = 'expected an event like {:process 0, :type :invoke, :f :read, :value nil}';
-/** An object's first name, and the colon after it: a keyword of EDN has its first letter right behind. */
+/** Matches a JSON object's first name and colon. A colon directly followed by a letter starts an EDN keyword instead. */
 const JSON_OBJECT = /^\{\s*"(?:[^"\\]|\\.)*"\s*:(?!(?!true|false|null)[a-zA-Z])/;
-/** The type of an event, before any map within it. */
+/** Matches an event's type field if it comes before any nested map. */
 const TYPED = /^(?:[^{]*\{)?[^{]*[:"]type"?\s*:?\s*[:"]+(?:invoke|ok|fail|info)\b/;
-/** Names of a list of events within a map. */
+/** Field names under which a map may hold its list of events. */
 const LIST = /^(?:history|operations|ops|events|entries|records|calls|log)$/;
 const ROW_AS_VECTOR = /^[[(]\s*(?:"[^"]*"|[\w:-]+)[\s,]+:(?:invoke|ok|fail|info)[\s,]/;
 const VECTOR = /^[[(]\s*(?:[[({#;\])]|$)/;
@@ -43,7 +43,7 @@ const REPORT = /linearizable prefix was|^analysis invalid/i;
 const jsonNames = (text: string): string[] =>
   text.includes('":') || text.includes('" :') ? [...text.matchAll(/"([^"]+)"\s*:/g)].map(([, name = '']) => name) : [];
 
-/** A dictionary as Python prints it: JSON in other quotes. */
+/** A dictionary as Python prints it: like JSON, but with single quotes. */
 const PYTHON = /\{'\w+': /;
 const fromPython = (text: string): string =>
   text
@@ -56,7 +56,7 @@ const GO = /\{[A-Za-z]\w*:[^\s:]/;
 const fromGo = (text: string): string => text.replace(/([\s{])([A-Za-z]\w*):(?=\S)/g, '$1$2=');
 const PRINTED = new RegExp(`^(?:${PYTHON.source}|${GO.source})`);
 
-/** A field's name as it is written, with what ends it. */
+/** A field name and its raw bytes, including the delimiter after it. */
 interface Named {
   readonly bytes: Uint8Array;
   readonly name: string;
@@ -73,21 +73,21 @@ export class EventFinder {
   readonly #builder: OperationBuilder;
   readonly #unknown = new UnknownFields();
   readonly #record: EventRecord = new Array(FIELD_COUNT).fill(undefined);
-  /** In how many objects the lists of events stand. */
+  /** The number of objects that enclose the current list of events. */
   #depth = 0;
-  /** Whether events stand in objects that say more. */
+  /** Whether each event is wrapped in an object with additional fields. */
   #nested = false;
-  /** What closes the vector or list around the events; 0 outside. */
+  /** The byte that closes the enclosing vector or list; 0 if there is none. */
   #closing = 0;
   #openedAt = 0;
   #inVector = false;
   #structured = false;
   #tagged = false;
   #reportOn: number | null = null;
-  /** Bytes that are worth another attempt, where a value did not end: each is then read a few times at most. */
+  /** Bytes to wait for before retrying an incomplete value. This backoff ensures that each byte is parsed only a few times. */
   #enough = 0;
   #searched = 0;
-  /** An event that can't be read, before any other was: this may be no history at all. */
+  /** A parse error from before the first valid event. It is deferred because the file may not be a history at all. */
   spoilt: HistoryError | null = null;
   readonly signs = new SignsOfHistory();
 
@@ -129,7 +129,7 @@ export class EventFinder {
     if (this.#rows.isTable || (this.#builder.whole && !this.#structured && !this.#rows.prefixed)) return 'table';
     if (!this.#structured) return this.#rows.prefixed ? 'jepsen-log' : 'jepsen-txt';
     if (this.#reader.json) return this.#builder.whole ? 'ndjson' : 'json-events';
-    // The servers of these files answer a get of a key that was never written with "".
+    // The servers behind Porcupine's files return "" for a key that was never written.
     const isPorcupine =
       this.#builder.keyed &&
       operations.every(
@@ -177,7 +177,7 @@ export class EventFinder {
     }
   }
 
-  /** A row of a table: a cell in quotes may go on over several lines. */
+  /** Reads a table row. A quoted cell may span several lines. */
   #row(): string {
     const reader = this.#reader;
     const line = reader.line;
@@ -195,7 +195,7 @@ export class EventFinder {
     return text;
   }
 
-  /** Goes into an object around lists of events; false for any other, which is still to be read. */
+  /** Enters an object that wraps lists of events. For any other object, rewinds and returns false. */
   #isAround(): boolean {
     const reader = this.#reader;
     const [start, line] = [reader.position, reader.line];
@@ -211,7 +211,7 @@ export class EventFinder {
     return false;
   }
 
-  /** Goes to the next list of events in these objects. False if there is none up to their end, which was passed then. */
+  /** Advances to the next list of events in the enclosing objects. If there is none, consumes the objects and returns false. */
   #toList(): boolean {
     const reader = this.#reader;
     while (this.#depth > 0) {
@@ -269,7 +269,7 @@ export class EventFinder {
     }
   }
 
-  /** A vector of events, or an event as one: `[0 :invoke :write 3]`. False for a line of text that begins so. */
+  /** Opens a vector of events, or reads an event such as `[0 :invoke :write 3]`. False for other text that starts with a bracket. */
   #vector(line: number): boolean {
     const reader = this.#reader;
     const ahead = reader.ahead(300);
@@ -323,7 +323,7 @@ export class EventFinder {
     });
   }
 
-  /** A spoilt event is refused, unless it may stand in a file that has none. */
+  /** Throws for a malformed event, but defers the error until a valid event shows that the file is a history. */
   #unlessOther(read: () => void): void {
     const before = this.#builder.count;
     try {
@@ -351,7 +351,7 @@ export class EventFinder {
         this.#line(reader.wholeLine(since), line);
         return;
       }
-      // A bracket or quote that is missing shows lines later: then the line on which the event began is named, too.
+      // A missing bracket or quote is detected several lines later, so also report the line where the event began.
       if (thrown.line === null || thrown.line <= line) throw thrown;
       throw new HistoryError(
         `${thrown.message.replace(/^line \d+: /, '')} (in the event that began on line ${line})`,
@@ -361,7 +361,7 @@ export class EventFinder {
     if (this.#take(this.#record, line, reader.json)) this.#structured = true;
   }
 
-  /** Whether a map that can't be read begins as an event does. */
+  /** Whether an unparsable map starts like an event. */
   #isEvent(text: string): boolean {
     const name = /^(?:#[^{]*)?\{\s*:?["“”]?([\w:/-]+)/.exec(text)?.[1];
     return TYPED.test(text) || (name !== undefined && this.#names.makeRecord(name));
@@ -381,7 +381,7 @@ export class EventFinder {
     return taken;
   }
 
-  /** Names that stood in this place of a record before, as they are written: nearly every record has the same. */
+  /** Caches the names seen at each field position, as raw bytes. Nearly all records have the same layout. */
   readonly #layout: Named[][] = [];
 
   #expected(reader: ValueReader, field: number): Named | null {
@@ -397,16 +397,16 @@ export class EventFinder {
       throw reader.error('a word processor put in quotes or blanks of its own: replace them by " and plain blanks');
     this.#layout[field] ??= [];
     const names = this.#layout[field] as Named[];
-    // A keyword ends only with the blank after it.
+    // Include the space after a keyword, so that it cannot match the start of a longer one.
     const bytes = reader.since(start, reader.json ? 0 : 1);
     if (names.length < LAYOUT_MAX && (reader.json || bytes.at(-1) === SPACE))
       names.push({ bytes, name, place: this.#names.placeOf(name) });
     return name;
   }
 
-  /** Whether the record has the very names of our own format, of which none is passed over. */
+  /** Whether the record uses the exact field names of our own format, in which unknown fields are errors. */
   #exact = false;
-  /** Places of the fields that were read by other names. */
+  /** A bit mask of the fields that were read under an alias. */
   #others = 0;
 
   #readFields(reader: ValueReader): void {

@@ -1,30 +1,30 @@
-/** What the events of a history are made of. */
+/** Event types, outcomes and function names, with the synonyms that histories use for them. */
 
 import type { Json, Operation, OperationOutcome } from '../operation.ts';
 
 export type EventType = 'invoke' | 'ok' | 'fail' | 'info';
 
-/** A client by its number; or by a name, as the nemesis and other bystanders have, too. */
+/** A process number or name. The nemesis and other non-client processes also have names. */
 export type Who = number | string;
 
 export type GrowingOperation = { -readonly [field in keyof Operation]: Operation[field] };
 
-/** Names by the words that others have for them. */
+/** Builds a map from each synonym to its canonical name. */
 const named = <Name extends string>(words: { readonly [name in Name]: string }): ReadonlyMap<string, Name> =>
   new Map(Object.entries<string>(words).flatMap(([name, all]) => all.split(' ').map((word) => [word, name as Name])));
 
-/** What other programs call the events that Jepsen calls so. What failed for them may have happened. */
+/** Other programs' words for Jepsen's event types. "failed" maps to info, because the operation may still have taken effect. */
 const TYPES = named<EventType>({
   invoke: 'invoke invoked invocation call begin start started request req sent',
   ok: 'ok return returned response complete completed success succeeded successful done end ended finish finished resp reply replied received committed acked acknowledged yes true t',
   fail: 'fail',
   info: 'info error failed failure timeout timedout unknown indeterminate no false f',
 });
-/** As nearly all files have them. */
+/** Fast path for the keyword form, which nearly all files use. */
 const KEYWORDS: ReadonlyMap<string, EventType> = new Map([...TYPES].map(([word, type]) => [`:${word}`, type]));
 const UNSURE = /err|fail|time|exception|refused|reset|closed|abort|cancel|unavailable|lost|unknown|conflict|retry|dead/;
 
-/** A word without what editors and other spellings add to it. */
+/** Normalises a word's Unicode form, case, and surrounding whitespace and punctuation. */
 const plain = (word: string): string =>
   word
     .normalize('NFKC')
@@ -32,15 +32,15 @@ const plain = (word: string): string =>
     .toLowerCase()
     .replace(/^:|[.:]$/g, '');
 
-/** What programs write where there was no error. */
+/** Whether this is a placeholder that means "no error". */
 export const isNoError = (error: Json): boolean =>
   error === false || /^(?:|-|0|none|nil|null|no|false|ok)$/i.test(String(error));
 
-/** What stands in a field like `timeout` where an operation did not go well; a number or a duration may be its limit. */
+/** Whether a field such as `timeout` signals a failure. Durations and numbers other than 1 don't: they may be the configured limit. */
 export const saysFailed = (value: Json | undefined): boolean =>
   /^(?:true|t|yes|y|1)$/i.test(String(value)) || (typeof value === 'string' && UNSURE.test(value.toLowerCase()));
 
-/** Words that some write as the result of whatever was done. */
+/** Whether a result is a generic status word instead of a value. */
 export const isStatus = (result: Json | undefined): boolean =>
   typeof result === 'string' && /^(?:(?:ok|success|succeeded)$|(?:fail|failed|failure|error|timeout)\b)/i.test(result);
 
@@ -50,8 +50,7 @@ export function eventType(value: Json | undefined): EventType | null {
 }
 
 /**
- * What became of an operation, by a word or an HTTP status; "absent" for one that found nothing there, undefined for a word that tells
- * nothing.
+ * Derives an operation's outcome from a word or an HTTP status. Returns "absent" for "not found", and undefined for an unrecognised word.
  */
 export function outcomeOf(said: Json): OperationOutcome | 'absent' | undefined {
   const text = plain(String(said));
@@ -67,13 +66,13 @@ export function isRead(f: string): boolean {
   return f === 'read' || f === 'get';
 }
 
-/** A read asks for nothing, whatever the file fills in (completed histories carry the result already); a tuple has its key. */
+/** Drops a read's argument, which in preprocessed histories is the result. Arrays are kept, because a tuple holds the key. */
 export function argumentOf(f: string, value: Json): Json {
   if (!isRead(f)) return value;
   return Array.isArray(value) ? value : null;
 }
 
-/** Functions by the names that models have for them. */
+/** Maps synonyms to the function names that the models use. */
 const FUNCTIONS = named({
   read: 'read load',
   write: 'write store set',
@@ -89,7 +88,7 @@ const FUNCTIONS = named({
 
 export const functionNamed = (f: string): string => FUNCTIONS.get(f) ?? FUNCTIONS.get(plain(f)) ?? f;
 
-/** Tells of functions that were read by another name than they have. */
+/** A note that lists the renamed functions. */
 export function renamingNotes(names: Iterable<readonly [f: string, name: string]>): string[] {
   const renamed = [...names].filter(([f, name]) => f !== name);
   if (renamed.length === 0) return [];
@@ -98,7 +97,7 @@ export function renamingNotes(names: Iterable<readonly [f: string, name: string]
   ];
 }
 
-/** Names one register's functions alike where a file takes them from registers and from key-value stores, or has no keys. */
+/** Unifies function names: read/write if the file has no keys, and get/put if it mixes register and key-value names. */
 export function nameAlike(operations: readonly GrowingOperation[]): string[] {
   const used = new Set<string>();
   for (const { f } of operations) used.add(f);

@@ -1,11 +1,11 @@
 /**
- * Operations as a sequence of events, in which an operation precedes another exactly if it completed before the other was
- * invoked: what Knossos and Elle go by is the order of events, not their times. Operations that touch (one completes at the
- * very nanosecond at which the other is invoked) are concurrent, so at each time invocations come before completions.
+ * Converts operations to a sequence of events in which one operation precedes another if and only if it completed before the other was
+ * invoked. Knossos and Elle use the order of events, not their times. If one operation completes in the same nanosecond that another is
+ * invoked, the two are concurrent, so at equal times invocations come before completions.
  *
- * A client that goes on in the moment of its last answer is in the way: its completion must come before its invocation. One
- * such client can be written last of the invocations and first of the completions. For two of them there is no order, as
- * each one's invocation would have to come before the other's completion. All but one then go on under a new number.
+ * The exception is a client that invokes at the instant its previous operation completes: that completion must come first. One such client
+ * can be written after the other invocations and before the other completions. For two there is no valid order, because each one's
+ * invocation would have to precede the other's completion. All but one therefore continue under a new process number.
  */
 
 import type { Operation } from '../operation.ts';
@@ -31,7 +31,7 @@ export function* eventsInOrder(operations: readonly Operation[]): Generator<Orde
       invocation?.invokedAt ?? Infinity,
       completion === undefined ? Infinity : completionOf(completion),
     );
-    // Nearly all times are of one event.
+    // Usually there is only one event at each time.
     const invoked: Operation[] = [];
     for (let next = invocations[i]; next?.invokedAt === time; next = invocations[++i]) invoked.push(next);
     const completed: Operation[] = [];
@@ -70,7 +70,7 @@ function* eventsAt(
     if (!done.has(operation)) yield { operation, invokes: false, process: numbers.complete(operation) };
 }
 
-/** Under which number each client acts. */
+/** Tracks the process number that each client currently uses. */
 class Numbers {
   readonly #open = new Map<number, Operation>();
   readonly #current = new Map<number, number>();
@@ -85,7 +85,7 @@ class Numbers {
     return this.#open.get(process);
   }
 
-  /** Under a new number if the client has an operation open. */
+  /** Assigns a new number if the client still has an open operation. */
   invoke(operation: Operation): number {
     const { process } = operation;
     if (this.#open.has(process)) this.#current.set(process, this.#next++);

@@ -1,6 +1,6 @@
 /**
- * The one table of field names. Whatever a file is written in, an event or operation is a record of these fields; names are compared
- * without case, colons, blanks, dashes and underscores, so that `client_id`, `:client-id` and `ClientId` are one.
+ * The table of field names. In every format, an event or operation is a record of these fields. Name matching ignores case, colons, spaces,
+ * dashes and underscores, so `client_id`, `:client-id` and `ClientId` are equivalent.
  */
 
 import type { Json } from '../operation.ts';
@@ -8,7 +8,7 @@ import { saysFailed } from './event.ts';
 import { HistoryError } from './format.ts';
 import { UNITS } from './times.ts';
 
-/** Places of the fields in a record. */
+/** The index ("place") of each field in a record. */
 export const F = {
   process: 0,
   type: 1,
@@ -38,17 +38,17 @@ export const F = {
 export type Field = keyof typeof F;
 export const FIELD_COUNT = Object.keys(F).length;
 
-/** One event or operation as a file has it; undefined where it says nothing. */
+/** An event or operation as read from a file. Missing fields are undefined. */
 export type EventRecord = (Json | undefined)[];
 
-/** Names of a moment: startTime, t_start, started_at. */
+/** Generates the variants of a timestamp's name: startTime, t_start, started_at. */
 const timed = (words: string): string =>
   words
     .split(' ')
     .flatMap((word) => ['', 'time', 'ts', 'at', 'timestamp'].flatMap((end) => [`${word}${end}`, `t${word}${end}`]))
     .join(' ');
 
-/** Other names of a field, which are read as it where the file has no field of its proper name. */
+/** Aliases of each field, used if the file has no field with the canonical name. */
 const SYNONYMS: { readonly [field in Field]?: string } = {
   process: 'client vu clientid clientname thread threadid threadname worker workerid proc procid processid goroutine',
   type: 'eventtype kind phase event',
@@ -67,7 +67,7 @@ const SYNONYMS: { readonly [field in Field]?: string } = {
   expected: 'old expect',
 };
 
-/** What people call a field that other things are called, too: only proposed. */
+/** Ambiguous names. They are only suggested to the user, never applied automatically. */
 const GUESSES: { readonly [field in Field]?: string } = {
   process: 'consumer producer user session connection conn actor agent caller who pid',
   f: 'request verb type name call query',
@@ -82,7 +82,7 @@ export function normalised(name: string): string {
   return name.toLowerCase().replace(/[^\p{L}\p{N}]/gu, '');
 }
 
-/** A time's unit behind its name: `start_ms`, `endNs`, `latency (s)`. */
+/** Matches a unit suffix in a field name: `start_ms`, `endNs`, `latency (s)`. */
 const WITH_UNIT = /^(.*?)(?:[\s_.([-]*(ns|us|[µμ]s|ms)|[\s_.([-]+(s|secs?|seconds|millis|milliseconds))[)\]]?$/i;
 const TIMES: ReadonlySet<number | undefined> = new Set([F.time, F.invokedAt, F.completedAt, F.duration]);
 
@@ -94,28 +94,28 @@ const proper: ReadonlyMap<string, number> = new Map(
 );
 const guesses = index(GUESSES);
 
-/** Added to the place of a field that is named otherwise. */
+/** Added to a field's place to mark that it was matched by an alias. */
 export const OTHER_NAME = 64;
 export const UNKNOWN = -1;
 
-/** Whether a field of another name still has its place: of `timedOut: false, cancelled: true` the one counts that is true. */
+/** Whether an alias may still fill this place. Given `timedOut: false, cancelled: true`, the true value wins. */
 export const isVacant = (record: EventRecord, place: number): boolean =>
   record[place] === undefined || (place === F.failed && !saysFailed(record[place]));
 
-/** Names of fields in one file, with what its reader was told of them (`--columns`). */
+/** Resolves the field names of one file, taking `--columns` into account. */
 export class FieldNames {
   readonly #places = new Map<string, number>();
   readonly #told: ReadonlyMap<string, number>;
-  /** Other names that were read as a field, in the order of the file. */
+  /** The aliases that were matched, in file order. */
   readonly #used = new Map<string, Field>();
-  /** Nanoseconds in a unit of each time, where the file tells it. */
+  /** Nanoseconds per unit for each time field whose name gives a unit. */
   readonly #units = new Map<number, number>();
 
   constructor(columns: Columns = {}) {
     this.#told = new Map(Object.entries(columns).map(([field, name]) => [normalised(name), F[field as Field]]));
   }
 
-  /** The place of a field; OTHER_NAME more if that is not its name, UNKNOWN if it is no field. */
+  /** The place of the named field, plus OTHER_NAME if the name is an alias. UNKNOWN if the name matches no field. */
   placeOf(name: string): number {
     const known = this.#places.get(name);
     if (known !== undefined) return known;
@@ -132,7 +132,7 @@ export class FieldNames {
     if (told !== undefined) return told;
     const own = proper.get(plain);
     const place = own ?? synonyms.get(plain) ?? this.#timed(name);
-    // What --columns names is that field, and no other.
+    // If --columns maps a name to a field, no other name may match that field.
     if (place === undefined || [...this.#told.values()].includes(place)) return UNKNOWN;
     return own ?? place + OTHER_NAME;
   }
@@ -145,17 +145,17 @@ export class FieldNames {
     return place;
   }
 
-  /** Nanoseconds in a unit of this time: what another one tells is true of all. */
+  /** Nanoseconds per unit of this time field. Falls back to the unit of the start or end time. */
   unitOf(place: number): number | undefined {
     return this.#units.get(place) ?? this.#units.get(F.invokedAt) ?? this.#units.get(F.completedAt);
   }
 
-  /** What the file calls a field. */
+  /** The file's name for a field. */
   nameOf(place: number): string {
     return [...this.#places].find(([, own]) => own % OTHER_NAME === place)?.[0] ?? (FIELDS[place] as string);
   }
 
-  /** Whether these are the names of a table's columns: of a function, and of a type or a time. */
+  /** Whether these names are enough for a record: they must include a function, and a type or a time. */
   makeRecords(names: readonly string[]): boolean {
     const places = new Set(names.map((name) => this.#find(name) % OTHER_NAME));
     const isTimed =
@@ -168,12 +168,12 @@ export class FieldNames {
     return this.#find(name) !== UNKNOWN;
   }
 
-  /** Whether an object says what was done: that of an event within one that says more. */
+  /** Whether a nested object has a function field, which marks it as a wrapped event. */
   tellsFunction(object: Json): boolean {
     return object !== null && Object.keys(object).some((name) => this.#find(name) % OTHER_NAME === F.f);
   }
 
-  /** Gives a record what an object within it says. */
+  /** Copies the known fields of a nested object into the record. */
   addFields(record: EventRecord, object: Json): void {
     for (const [name, value] of Object.entries(object as object)) {
       const place = this.#find(name) % OTHER_NAME;
@@ -181,7 +181,7 @@ export class FieldNames {
     }
   }
 
-  /** What stands within a function, an argument or an answer of another name: `"args": {"value": 2}`, and all that was asked in Porcupine's `Input`. */
+  /** Flattens an object in an aliased function, argument or result field, such as `"args": {"value": 2}` or Porcupine's `Input`. */
   unpack(record: EventRecord, others: number): void {
     for (const place of [F.f, F.value, F.result]) {
       const given = record[place];
@@ -189,14 +189,14 @@ export class FieldNames {
         continue;
       const inner = Object.entries(given).map(([name, value]) => [this.#find(name) % OTHER_NAME, value] as const);
       if (inner.some(([own]) => own === UNKNOWN)) continue;
-      // A checker's report has events in its objects, too: these are none of the history.
+      // A checker's report also has nested events, but they are not part of the history.
       if (place === F.f && inner.some(([own]) => own === F.type)) continue;
       record[place] = undefined;
       for (const [own, value] of inner) record[place === F.result && own === F.value ? F.result : own] ??= value;
     }
   }
 
-  /** Other names that were read as the fields of this mask. */
+  /** The aliases that were used for the fields in this mask. */
   others(mask: number): string[] {
     return [...this.#used]
       .filter(([, field]) => (mask & (1 << F[field])) !== 0)
@@ -206,16 +206,16 @@ export class FieldNames {
 
 const FIELDS = Object.keys(F) as readonly Field[];
 
-/** Names that a file has for fields. */
+/** Maps fields to their names in a file. */
 export type Columns = { readonly [field in Field]?: string };
 
-/** What --columns calls them, where that is not their name. */
+/** Short field names that --columns accepts. */
 const SHORT: ReadonlyMap<string, Field> = new Map([
   ['start', 'invokedAt'],
   ['end', 'completedAt'],
 ]);
 
-/** Reads `process=client,f=op,key=item`. Throws HistoryError for a field that there is not. */
+/** Parses `process=client,f=op,key=item`. Throws HistoryError for an unknown field. */
 export function parseColumns(text: string): Columns {
   const fields = FIELDS.filter((field) => !field.startsWith('ordeal/'));
   const columns: { [field in Field]?: string } = {};
@@ -231,7 +231,7 @@ export function parseColumns(text: string): Columns {
   return columns;
 }
 
-/** Names of fields as --columns takes them, to be pasted into any shell: it compares letters and digits only. */
+/** Formats a --columns option for pasting into any shell. Special characters can be dropped, as only letters and digits are matched. */
 export function columnsOption(names: Iterable<readonly [field: string, name: string]>): string {
   const pairs = [...names]
     .map(([field, name]) => `${field}=${name.replace(/[^\p{L}\p{N}_.:-]+/gu, ' ').trim()}`)
@@ -239,7 +239,7 @@ export function columnsOption(names: Iterable<readonly [field: string, name: str
   return `--columns ${pairs.includes(' ') ? `"${pairs}"` : pairs}`;
 }
 
-/** How these names may be meant, as --columns takes it; null if they don't make an operation. */
+/** Suggests a --columns option for these names; null if they cannot describe an operation. */
 export function proposedColumns(names: readonly string[]): string | null {
   const found = new Map<number, string>();
   const taken = new Set<string>();

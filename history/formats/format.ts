@@ -1,8 +1,8 @@
-/** The formats that are read, what reading yields, and the one kind of error it raises. */
+/** Types that the history readers share: formats, parse results and HistoryError. */
 
 import type { Operation } from '../operation.ts';
 
-/** What a bad file gets: which file, which line, what is wrong there and what was expected. */
+/** The error for an invalid file. It gives the file, the line, the problem and what was expected. */
 export class HistoryError extends Error {
   override readonly name = 'HistoryError';
   readonly line: number | null;
@@ -13,7 +13,7 @@ export class HistoryError extends Error {
   }
 }
 
-/** Limits on what is read, against files that are not what they seem. */
+/** Limits that guard against malformed or hostile files. */
 export const READ_LIMITS = {
   operationsMax: 20_000_000,
   /** Bytes of one line of text, or of one value. */
@@ -23,16 +23,16 @@ export const READ_LIMITS = {
 
 export interface ParsedHistory {
   readonly operations: Operation[];
-  /** What a reader should know of how the file was read, e.g. that times were missing. */
+  /** Notes for the user on how the file was interpreted, e.g. that times were missing. */
   readonly notes: string[];
   /** The line on which an operation begins. */
   readonly lineOf: (index: number) => number | null;
 }
 
 export interface ParserOptions {
-  /** Whether values are `[key value]` tuples of Jepsen's independent tests; by default that is recognised. */
+  /** Whether values are the `[key value]` tuples of Jepsen's independent tests. Detected by default. */
   readonly tuples?: boolean;
-  /** What fields are called in the file, where that can't be guessed: `process=client,f=op,key=item`. */
+  /** The file's field names, if they can't be guessed: `process=client,f=op,key=item`. */
   readonly columns?: string;
 }
 
@@ -41,9 +41,9 @@ export interface HistoryFormat {
   readonly name: string;
   /** One line for --help. */
   readonly summary: string;
-  /** A line or two as they may stand in a file. */
+  /** One or two sample lines. */
   readonly example: string;
-  /** Knossos' test histories do not say what a register held at first. */
+  /** Set for Knossos' test histories, which do not specify a register's initial value. */
   readonly initialUnknown?: true;
 }
 

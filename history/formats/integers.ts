@@ -1,4 +1,4 @@
-/** A growing list of small integers in four bytes each, which the garbage collector need not look at. */
+/** A growable list of 32-bit integers, which the garbage collector does not need to scan. */
 export class Integers {
   #items = new Int32Array(1024);
   length = 0;

@@ -1,13 +1,13 @@
 /**
- * Writes a history as Jepsen's EDN, which Knossos and Elle read, with what is needed to read it back unchanged. Fields of ours:
+ * Writes a history as Jepsen EDN, which Knossos and Elle can read. These extra fields let us read it back unchanged:
  *
- * - `:ordeal/key` of each invocation: the key, or nil. It says that the file is ours, so that its times are kept as they are.
- * - `:ordeal/index` where it is not the position among the invocations; `:ordeal/process` where the client goes by another
- *   number (events-in-order.ts says why).
- * - `:ordeal/value` where what was asked is written otherwise for the others (jepsen-values.ts).
- * - `:ordeal/result` where the value of the completion does not say it.
- * - `:ordeal/outcome` of a completion that is :fail to the others: it is :ok, and the result says that it changed nothing.
- * - `:ordeal/outcome`, `:ordeal/error` and `:ordeal/result` of an invocation without a completion.
+ * - `:ordeal/key` on each invocation: the key, or nil. It also marks the file as ours, so that its times are not adjusted.
+ * - `:ordeal/index` if the index differs from the position among the invocations; `:ordeal/process` if the client was renumbered (see
+ *   events-in-order.ts).
+ * - `:ordeal/value` if the argument was rewritten for other checkers (jepsen-values.ts).
+ * - `:ordeal/result` if the result cannot be derived from the completion's value.
+ * - `:ordeal/outcome` on a completion that other checkers see as :fail, but that is :ok with a result showing it changed nothing.
+ * - `:ordeal/outcome`, `:ordeal/error` and `:ordeal/result` on an invocation that has no completion.
  */
 
 import type { Json, Operation } from '../operation.ts';
@@ -17,7 +17,7 @@ import { eventsInOrder } from './events-in-order.ts';
 import { completionOf, elementsOf, readsSets, valueAsked } from './jepsen-values.ts';
 import { canonical } from './map-name.ts';
 
-/** A key makes the value a `[key value]` tuple, as in Jepsen's independent tests. Yields some thousand characters at a time. */
+/** A keyed operation's value becomes a `[key value]` tuple, as in Jepsen's independent tests. Yields chunks of about 64 kB. */
 export function* writeJepsenEdn(operations: readonly Operation[]): Generator<string> {
   let text = '';
   let event = 0;
@@ -61,7 +61,7 @@ function completionText(o: Operation, process: number, event: number, sets: bool
   return `{${fields.join(', ')}}\n`;
 }
 
-/** Whether a reader derives the result from this value of the completion. */
+/** Whether our reader can recover the result from this completion value. */
 function tells(o: Operation, value: Json): boolean {
   if (o.outcome !== 'ok') return o.result === null;
   if (valueAsked(o) !== o.value) return false;

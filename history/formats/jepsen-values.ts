@@ -1,8 +1,8 @@
 /**
- * What an operation is to the checkers of others that read Jepsen's histories: the types and values of its two events. Facts about
- * them: a model of Knossos takes every :ok for one that took effect, and :value for what it answered. It has no cas that did not
- * match and no take from what is empty: Jepsen's clients say :fail of these. Its set reads sets. Transactions are lists of
- * `[f key value]`, where f is :r or :w to Elle, :read or :write to Knossos.
+ * Chooses the types and values of an operation's two events for other checkers of Jepsen histories. Knossos models assume that every :ok
+ * took effect and that :value is its result. They cannot represent a cas that did not match or a take from an empty collection, so Jepsen
+ * clients report these as :fail. Knossos' set model expects reads to return sets. Transactions are lists of `[f key value]`, where f is :r
+ * or :w for Elle, and :read or :write for Knossos.
  */
 
 import type { Json, Operation, OperationOutcome } from '../operation.ts';
@@ -15,20 +15,20 @@ export interface Completion {
   readonly value: Json;
 }
 
-/** Functions beside findsSomething's whose :value is what they answered, where they answered anything. */
+/** Functions whose :value is their result (if any), in addition to those that `findsSomething` covers. */
 const ANSWERED_TOO: ReadonlySet<string> = new Set(['contains', 'add-and-get', 'acquire']);
 const REFUSABLE: ReadonlySet<string> = new Set(['cas', 'acquire', 'release']);
-/** What a transaction of ours answers in which a cas did not match. */
+/** The result of one of our transactions if a cas in it did not match. */
 const ABORTED = 'aborted';
 
-/** The value of its invocation: the argument or, of a transaction, what Jepsen writes for it. */
+/** The invocation's :value: the argument, converted to Jepsen's notation for a transaction. */
 export function valueAsked({ f, value }: Operation): Json {
   if (f !== 'txn') return value;
   const steps = stepsOf(value);
   return steps === null || isList(value, steps) ? value : steps.map(({ f, key, value }) => [f, key, value]);
 }
 
-/** What its completion says; operations that are not ok say what was asked once more. */
+/** The completion's type and value. An operation that is not ok repeats its argument. */
 export function completionOf(o: Operation): Completion {
   const type = o.outcome;
   if (type !== 'ok') return { type, value: valueAsked(o) };
@@ -39,7 +39,7 @@ export function completionOf(o: Operation): Completion {
   return { type, value: answers ? (o.result ?? o.value) : o.value };
 }
 
-/** It was answered, and changed nothing. */
+/** Whether the result shows that an attempted change did not happen. */
 function isRefused({ f, value, result }: Operation): boolean {
   if (f === 'txn') return result === ABORTED;
   if (REFUSABLE.has(f)) return result === false;
@@ -55,7 +55,7 @@ export function readsSets(operations: readonly Operation[]): boolean {
   );
 }
 
-/** The elements in the order in which a set is read; null if one stands there twice, so that these are none of a set. */
+/** The elements in the order in which our reader returns a set; null if the list has duplicates and so is not a set. */
 export function elementsOf(list: readonly Json[]): readonly Json[] | null {
   const byText = new Map(list.map((element) => [canonical(element), element]));
   if (byText.size < list.length) return null;
@@ -97,12 +97,12 @@ function fieldsOf(step: Json): readonly Json[] {
   return [f, key, value];
 }
 
-/** Whether the value is the list of these steps as it stands. */
+/** Whether the value already lists these steps in Jepsen's notation. */
 function isList(value: Json, steps: readonly Step[]): boolean {
   return Array.isArray(value) && steps.every(({ f }, at) => Array.isArray(value[at]) && value[at][0] === f);
 }
 
-/** The transaction with what its reads found. Its result is the list of steps again, or one of their answers. */
+/** The transaction's steps with the read values filled in. `result` either repeats the steps or lists one result per step. */
 function transactionFound(o: Operation): Json {
   const { value, result } = o;
   if (!Array.isArray(result)) return valueAsked(o);
@@ -112,7 +112,7 @@ function transactionFound(o: Operation): Json {
   return asked.map(({ f, key, value }, at) => [f, key, isReading(f) ? (result[at] as Json) : value]);
 }
 
-/** Whether the result is the list of steps once more: only what is read may differ. */
+/** Whether the result repeats the steps, differing only in the values read. */
 function repeats(value: Json, result: readonly Json[]): boolean {
   if (!Array.isArray(value) || value.length !== result.length) return false;
   return value.every((asked: Json, at) => {

@@ -1,11 +1,11 @@
 /**
- * How numbers are written that JSON.stringify would change: it prints 2^53 and above as integers that are not always the number's
- * own, and -0 without its sign.
+ * Serializes the numbers that JSON.stringify would alter: from 2^53 up it prints integer digits that may not be the exact value, and it
+ * drops the sign of -0.
  */
 
 import type { Json } from '../operation.ts';
 
-/** Whether JSON.stringify prints all numbers of this value as they are read back. */
+/** Whether all numbers in this value survive JSON.stringify and our reader unchanged. */
 export function isPlain(value: Json): boolean {
   if (typeof value === 'number')
     return value === 0 ? !Object.is(value, -0) : Number.isSafeInteger(value) || value % 1 !== 0;
@@ -13,7 +13,7 @@ export function isPlain(value: Json): boolean {
   return Object.values(value).every(isPlain);
 }
 
-/** JSON in which large integers have an exponent, and -0 its sign. */
+/** Like JSON.stringify, but writes large integers with an exponent and keeps the sign of -0. */
 export function exactJson(value: Json): string {
   if (isPlain(value)) return JSON.stringify(value);
   if (typeof value === 'number') return value === 0 ? '-0' : value.toExponential();

@@ -1,10 +1,10 @@
-/** Keys as the strings that operations carry: `1` is "1", and so is `"1"`, unless both occur in one file. */
+/** Converts keys to strings. Both `1` and `"1"` become "1", unless they occur in the same file. */
 
 import type { Json } from '../operation.ts';
 import { canonical } from './map-name.ts';
 
 export class KeyNames {
-  /** Texts, numbers and the like by themselves, lists and maps by their JSON. */
+  /** Primitive keys are looked up directly; lists and maps by their canonical JSON. */
   readonly #plain = new Map<Json, string>();
   readonly #others = new Map<string, string>();
   readonly #taken = new Set<string>();

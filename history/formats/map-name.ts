@@ -1,22 +1,22 @@
 /**
- * Keys of EDN's maps as names of JSON's objects, so that unlike keys stay unlike: a string is itself, anything else its JSON,
- * and a string that reads like JSON (`"1"` beside `1`) is put in quotes.
+ * Converts EDN map keys to JSON property names so that distinct keys stay distinct. A string is used as is and any other key as its JSON. A
+ * string that looks like JSON (`"1"` versus `1`) gets extra quotes.
  */
 
 import type { Json } from '../operation.ts';
 
-/** The name of a key whose value is given as the reader gives it. */
+/** The property name for a key as ValueReader returns it. */
 export function mapName(key: Json): string {
   if (typeof key !== 'string') return canonical(key);
   return meantAsJson(key) === undefined ? key : JSON.stringify(key);
 }
 
-/** The key that has this name. */
+/** The inverse of `mapName`. */
 export function keyOfName(name: string): Json {
   return meantAsJson(name) ?? (name === 'null' ? null : name);
 }
 
-/** JSON in which equal objects have equal texts. */
+/** Serializes JSON with sorted keys, so that equal objects give equal strings. */
 export function canonical(value: Json): string {
   if (value === null || typeof value !== 'object') return JSON.stringify(value);
   if (Array.isArray(value)) return `[${value.map(canonical).join(',')}]`;
@@ -24,7 +24,7 @@ export function canonical(value: Json): string {
   return `{${fields.map(([name, item]) => `${JSON.stringify(name)}:${canonical(item)}`).join(',')}}`;
 }
 
-/** What a name stands for that is the JSON of a key; undefined for a name that is a string's own. */
+/** Decodes a name that is a JSON-encoded key; undefined if the name is a plain string. */
 function meantAsJson(name: string): Json | undefined {
   if (!/^(?:[-0-9"[{]|null$|true$|false$)/.test(name)) return undefined;
   let value: Json;

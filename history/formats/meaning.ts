@@ -1,7 +1,7 @@
 /**
- * What values mean shows only when all operations are read: nothing in a file says that its values are `[key value]` tuples of
- * Jepsen's independent tests, that they carry versions, or that operations are transactions by another name. Each of these is
- * recognised by the shape of all values; of completions those count that are ok, as a failed one may carry anything.
+ * Interprets values once all operations are read. A file does not declare that its values are `[key value]` tuples from Jepsen's
+ * independent tests, that they carry versions, or that its operations are transactions under another name. Each case is detected from the
+ * shape of all values. Only ok completions count, because a failed one may carry anything.
  */
 
 import type { Json } from '../operation.ts';
@@ -25,21 +25,21 @@ const LATE_NOTE = 'what was written is told by completions only';
 
 export interface ReadingOf {
   readonly keys: KeyNames;
-  /** Operations say their keys by themselves. */
+  /** Operations have an explicit key field. */
   readonly keyed: boolean;
-  /** Whole operations, or events of our own writing: they mean what they say. */
+  /** The file has whole operations, or events that Ordeal wrote, so its values are taken literally. */
   readonly own: boolean;
   readonly whole: boolean;
-  /** The file has our own names for everything. */
+  /** The file uses exactly our field names. */
   readonly exact: boolean;
   readonly tuples: boolean | undefined;
-  /** The keys of tuples were taken out already. */
+  /** Tuples have already been split into key and value. */
   readonly tupled: boolean;
   /** The line on which an operation was answered. */
   readonly answeredOn: (index: number) => number | null;
 }
 
-/** Gives values their meaning, in place. Returns what to tell of it. Throws HistoryError for answers that contradict questions. */
+/** Normalises values in place and returns notes for the user. Throws HistoryError if a result contradicts its invocation. */
 export function settleMeaning(operations: GrowingOperation[], reading: ReadingOf): string[] {
   const notes: string[] = [];
   let hint = '';
@@ -82,7 +82,7 @@ const isPair = (value: Json): value is readonly [Json, Json] => Array.isArray(va
 
 const STEPS: ReadonlySet<Json> = new Set([':r', ':w', ':append', ':read', ':write', 'r', 'w', 'append']);
 
-/** A list of Jepsen's micro-operations, `[[:r 1 nil] [:w 2 3]]`. `[:r key]` says as much as `[:r key nil]`. */
+/** A list of Jepsen's micro-operations, `[[:r 1 nil] [:w 2 3]]`. `[:r key]` is equivalent to `[:r key nil]`. */
 export function isMicroOperations(value: Json | undefined): value is readonly Json[] {
   return (
     Array.isArray(value) &&
@@ -95,7 +95,7 @@ export function isMicroOperations(value: Json | undefined): value is readonly Js
   );
 }
 
-/** Jepsen's long-fork test calls its transactions :read and :write. No register holds such lists. */
+/** Detects transactions by shape, because Jepsen's long-fork test calls them :read and :write. No register holds such lists. */
 function areTransactions(operations: readonly GrowingOperation[], behindKey: boolean): boolean {
   let some = false;
   for (const { value, result } of operations)
@@ -114,16 +114,16 @@ function nameTransactions(operations: readonly GrowingOperation[]): string[] {
     if (operation.f === 'txn') continue;
     renamed = true;
     operation.f = 'txn';
-    // A completion that repeats the argument says nothing of its own.
+    // A completion that only repeats the argument has no result.
     if (sameJson(operation.result, operation.value)) operation.result = null;
   }
   return renamed ? [TRANSACTIONS_NOTE] : [];
 }
 
 /**
- * A read of tuples asks `[key nil]`, where a plain one asks nothing; a compare-and-set has a pair behind its key, or both values; a
- * transaction has its list of steps there. A single invocation that can't be a tuple decides against all, and what is left
- * needs one that can't be anything else.
+ * With tuples, a read's argument is `[key nil]` instead of nil, a compare-and-set has a pair or two values after its key, and a transaction
+ * has its list of steps there. One invocation that can't be a tuple rules tuples out. Otherwise the result is ambiguous unless some
+ * invocation can only be a tuple.
  */
 function tuplesIn(operations: readonly GrowingOperation[]): 'tuples' | 'ambiguous' | 'plain' {
   let surely = false;
@@ -135,29 +135,29 @@ function tuplesIn(operations: readonly GrowingOperation[]): 'tuples' | 'ambiguou
       surely = true;
     } else if (f === 'cas') {
       if (!isPair(value[1])) return 'plain';
-      // `[[1 2] [3 4]]` may expect and write pairs.
+      // `[[1 2] [3 4]]` could be a plain cas from one pair to another.
       if (!isPair(value[0])) surely = true;
     } else surely = true;
   }
   return surely ? 'tuples' : operations.length > 0 ? 'ambiguous' : 'plain';
 }
 
-/** Splits tuples where these are surely such, and nothing else must be known of their values; false if they are not. */
+/** Splits tuples before the whole file is read, if they are unambiguous and hold no transactions or versions. Otherwise false. */
 export function splitEarly(operations: readonly GrowingOperation[], keys: KeyNames): boolean {
   const isPlain =
     tuplesIn(operations) === 'tuples' && !areTransactions(operations, true) && !versionsIn(operations, true);
   return isPlain && splitTuples(operations, keys, false);
 }
 
-/** The key and what stands behind it; a compare-and-set may have both its values there. Null for no tuple. */
+/** Splits a tuple into key and value, also accepting `[key old new]` for a compare-and-set. Null if the value is not a tuple. */
 export function tupleOf(f: string, value: Json): readonly [Json, Json] | null {
   if (f === 'cas' && Array.isArray(value) && value.length === 3) return [value[0] as Json, value.slice(1)];
   return isPair(value) ? value : null;
 }
 
 /**
- * Splits the tuples of all operations into key and value. False, with nothing changed, where an answer speaks of another key than its
- * question, so that these are no tuples. Throws HistoryError for an operation without a tuple.
+ * Splits every operation's tuple into key and value. Returns false and changes nothing if a result has a different key from its invocation,
+ * because then the values are not tuples. Throws HistoryError for an operation without a tuple.
  */
 export function splitTuples(operations: readonly GrowingOperation[], keys: KeyNames, transactions: boolean): boolean {
   for (const { index, f, process, value, result } of operations) {
@@ -176,14 +176,14 @@ export function splitTuples(operations: readonly GrowingOperation[], keys: KeyNa
     const asksForNothing = isRead(f) && !transactions;
     operation.value = asksForNothing ? null : value;
     operation.result = tupleOf(f, result)?.[1] ?? result;
-    // A tuple of nothing is nothing, and a completion that repeats the argument says nothing of its own.
+    // The result is null for `[key nil]`, and for a completion that only repeats the argument.
     if (tupleOf(f, result)?.[1] === null || (!asksForNothing && sameJson(operation.result, value)))
       operation.result = null;
   }
   return true;
 }
 
-/** Jepsen's etcd test asks for `[nil 3]` and is answered `[version 3]`. */
+/** Jepsen's etcd test invokes with `[nil 3]` and completes with `[version 3]`. */
 function versionsIn(operations: readonly GrowingOperation[], behindKey: boolean): boolean {
   const inner = (value: Json): Json => (behindKey ? (isPair(value) ? value[1] : null) : value);
   let answered = false;
@@ -214,7 +214,7 @@ function removeVersions(operations: readonly GrowingOperation[], behindKey: bool
   return true;
 }
 
-/** Some record the arguments of a call as a list: `read []` and `write [1]`, or `get ["x"]` and `put ["x", 1]`. */
+/** Some tools record a call's arguments as a list: `read []` and `write [1]`, or `get ["x"]` and `put ["x", 1]`. */
 function spreadArguments(operations: readonly GrowingOperation[], { keyed, keys }: ReadingOf): boolean {
   const reads = operations.filter(({ f }) => isRead(f));
   const keyArguments = reads.some(({ value }) => Array.isArray(value) && value.length === 1) ? 1 : 0;
@@ -225,7 +225,7 @@ function spreadArguments(operations: readonly GrowingOperation[], { keyed, keys 
         !Array.isArray(result)
       : Array.isArray(value) && value.length === counts.get(f) && !Array.isArray(value.at(-1));
   if (reads.length === operations.length || (keyed && keyArguments > 0) || !operations.every(isList)) return false;
-  // Without a key, a register may be asked to hold a pair in place of another.
+  // Without keys, only a write proves that these are argument lists: an ordinary cas also takes a pair.
   if (keyArguments === 0 && !operations.some(({ f }) => f !== 'cas' && !isRead(f))) return false;
   for (const operation of operations) {
     const given = (operation.value ?? []) as readonly Json[];
@@ -237,21 +237,21 @@ function spreadArguments(operations: readonly GrowingOperation[], { keyed, keys 
   return true;
 }
 
-/** How many arguments say what is written. */
+/** The number of arguments of each write function, not counting the key. */
 const WRITTEN: ReadonlyMap<string, number> = new Map([
   ['write', 1],
   ['put', 1],
   ['cas', 2],
 ]);
 
-/** Many counters answer an increment with the sum; where all answers are alike, these may count the rows that were changed. */
+/** Many counters return the new total from an increment. If all results are equal, they may be affected-row counts instead. */
 function answerSums(operations: readonly GrowingOperation[]): boolean {
   const counts = operations.filter(({ f }) => f === 'inc' || f === 'dec');
   const ok = counts.filter(({ outcome }) => outcome === 'ok');
   const sums = new Set(ok.map(({ result }) => result));
   if (sums.size < 2 || ![...sums].every(Number.isInteger)) return false;
   const amount = ({ f, value }: GrowingOperation): number => (f === 'inc' ? 1 : -1) * Number(value ?? 1);
-  // Some answer what was there before: the first of them nothing.
+  // Some counters return the previous value, so the first increment returns 0.
   const isBefore = counts.every(({ f }) => f === 'inc') && sums.has(0);
   for (const operation of counts) {
     operation.value = amount(operation);
@@ -263,7 +263,7 @@ function answerSums(operations: readonly GrowingOperation[]): boolean {
 
 const EMPTY = /^[<(]?(?:empty|nothing|missing|absent|not[ _]?found)[>)]?$/i;
 
-/** Where a queue was empty or a key missing, some say so in words; they are values where somebody wrote them. */
+/** Converts results such as "empty" or "not found" to null, unless some operation wrote such a word as a value. */
 function emptyWords(operations: readonly GrowingOperation[]): void {
   const isWord = (value: Json): boolean => typeof value === 'string' && EMPTY.test(value);
   const empty = operations.filter(({ f, result }) => findsSomething(f) && isWord(result));
@@ -271,7 +271,7 @@ function emptyWords(operations: readonly GrowingOperation[]): void {
   for (const operation of empty) operation.result = null;
 }
 
-/** Many stores answer `{value: 1, version: 3}` where 1 was written. */
+/** Unwraps read results: many stores return `{value: 1, version: 3}` after a write of 1. */
 function openEnvelopes(operations: readonly GrowingOperation[]): boolean {
   const isObject = (value: Json): value is { readonly [name: string]: Json } =>
     typeof value === 'object' && value !== null && !Array.isArray(value);
@@ -287,7 +287,7 @@ function openEnvelopes(operations: readonly GrowingOperation[]): boolean {
   return some;
 }
 
-/** Some record what was written only with its answer. Of a write without one nobody knows it. */
+/** Some tools record the written value only in the completion. Not applied if a write is info, because its value would be unknown. */
 function writtenLate(operations: readonly GrowingOperation[]): boolean {
   const writes = operations.filter(({ f }) => f === 'write' || f === 'put');
   if (
@@ -300,10 +300,10 @@ function writtenLate(operations: readonly GrowingOperation[]): boolean {
   return writes.length > 0;
 }
 
-/** Their answers, whatever these are, bind no model. */
+/** The models ignore the results of these functions. */
 const ANSWER_UNUSED: ReadonlySet<string> = new Set(['put', 'add', 'inc', 'dec', 'enqueue', 'push', 'insert']);
 
-/** Tells of answers that were passed over. Throws HistoryError for one that contradicts its question. */
+/** Returns a note about ignored results. Throws HistoryError for a result that contradicts its invocation. */
 function refuseContradictions(
   operations: readonly GrowingOperation[],
   { whole, own, answeredOn }: ReadingOf,
@@ -330,15 +330,15 @@ function refuseContradictions(
   ];
 }
 
-/** An addition may be answered with its value and whether that was new. */
+/** An add may return its value followed by a flag that says whether the value was new. */
 function resultOf({ f, result }: GrowingOperation): Json {
   return f === 'add' && Array.isArray(result) ? (result.at(-1) ?? null) : result;
 }
 
 /**
- * With :ok stands the value that was asked for again: a different one is a contradiction in the record, which readers resolve
- * differently (Knossos takes the completion's to be what was written), so that a verdict would be one on another history. Some
- * clients put the answer there instead: what a compare-and-set found or wrote, or whether it matched; the sum of an addition.
+ * An :ok completion should repeat the invocation's value. Tools resolve a mismatch differently (Knossos treats the completion's value as
+ * the one written), so a verdict might apply to a different history than intended. Some clients put the result there instead, which is
+ * allowed: the value that a compare-and-set found or wrote, whether it matched, or the total after an addition.
  */
 export function contradictionIn({ f, value, result, process }: GrowingOperation, whole: boolean): string | null {
   if (result === null || (whole && typeof result === 'boolean' && (f !== 'write' || result))) return null;
@@ -360,7 +360,7 @@ function contradicts(f: string, asked: Json, answered: Json): boolean {
   return !isPair(asked) || !asked.some((value) => sameJson(value, answered));
 }
 
-/** Operations without a key among others with one: to a model they are all on an object of its own. */
+/** Notes keyless operations in a history that has keys. Models treat them all as acting on one separate object. */
 function withoutKey(operations: readonly GrowingOperation[], { answeredOn }: ReadingOf): string[] {
   const bare = operations.filter(({ f, key }) => key === null && f !== 'txn');
   const first = bare[0];

@@ -1,7 +1,7 @@
 /**
- * Who acts in a history of events. Jepsen numbers its clients and gives its nemesis a name; others name clients, too. A name that
- * invokes something is a client, and gets a number above all others. A name that only reports (`:info` of nothing that it
- * invoked, as the nemesis does) is a bystander, whose events are passed over; all but the nemesis are told of.
+ * Handles named processes. Jepsen numbers its clients and names its nemesis, but other tools name their clients too. A named process that
+ * invokes an operation is a client, and gets a number above all existing ones. One that only emits `:info` without invoking, as the nemesis
+ * does, is a bystander, and its events are skipped. A note lists all bystanders except the nemesis.
  */
 
 import type { GrowingOperation } from './event.ts';

@@ -1,13 +1,13 @@
-/** Writes our own format: one Operation a line as JSON (history/operation.ts). */
+/** Writes our own format: one Operation (history/operation.ts) per line, as JSON. */
 
 import type { Operation } from '../operation.ts';
 import { exactJson, isPlain } from './json-number.ts';
 
-/** Writes operations as NDJSON, some thousand characters at a time. */
+/** Writes operations as NDJSON, in chunks of about 64 kB. */
 export function* writeNdjson(operations: Iterable<Operation>): Generator<string> {
   let text = '';
   for (const o of operations) {
-    // Named one by one, so that the order of fields is the same in every file.
+    // List the fields explicitly, so that their order is the same in every file.
     const { index, process, f, key, value, outcome, result, error, invokedAt, completedAt, node } = o;
     const fields = { index, process, f, key, value, outcome, result, error, invokedAt, completedAt, node };
     text += `${isPlain(value) && isPlain(result) ? JSON.stringify(fields) : exactJson(fields)}\n`;

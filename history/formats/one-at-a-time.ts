@@ -1,20 +1,20 @@
 /**
- * A process is a single-threaded client: it has at most one operation under way, and one whose outcome is unknown retires it.
- * Files of events can't say otherwise; files of whole operations can.
+ * A process is a single-threaded client: it has at most one open operation, and an unknown outcome retires it. Overlapping operations of
+ * one process cannot be expressed in a file of events, but can in a file of whole operations.
  *
- * An operation without an end is not in the way of the next: its client gave it up at a time that nobody recorded.
+ * An operation without an end time does not block the next one: its client abandoned it at an unrecorded time.
  */
 
 import type { Operation } from '../operation.ts';
 
 export interface ClientsAtWork {
-  /** Positions, in the list, of an operation and of one of the same process invoked before its end; null if there are none. */
+  /** The list positions of two overlapping operations of the same process; null if there are none. */
   readonly overlap: readonly [earlier: number, later: number] | null;
   /** How many operations a process invoked after one of unknown outcome. */
   readonly reused: number;
 }
 
-/** Looks at operations in any order. Linear where they are in order of invocation, as nearly all files are. */
+/** Accepts operations in any order. Takes linear time if they are sorted by invocation, as in nearly all files. */
 export function clientsAtWork(operations: readonly Operation[]): ClientsAtWork {
   let sorted = true;
   for (let at = 1; at < operations.length && sorted; at++)
@@ -34,24 +34,24 @@ export function clientsAtWork(operations: readonly Operation[]): ClientsAtWork {
       if (retired.has(process)) reused++;
     }
     if (outcome === 'info') retired.add(process);
-    // One that began and ended in the moment in which the other began was over before it.
+    // A zero-length operation at the start time of another counts as the earlier of the two.
     if (before === undefined || endOf(operation) >= endOf(operations[before] as Operation)) latest.set(process, at);
   }
   return { overlap: null, reused };
 }
 
-/** `later` was not invoked earlier. A client may go on in the moment of its last answer. */
+/** Assumes that `later` was not invoked before `earlier`. A client may invoke at the instant its previous operation completes. */
 function overlaps(earlier: Operation, later: Operation): boolean {
   const instant = endOf(later) === later.invokedAt && later.invokedAt === earlier.invokedAt;
   return later.invokedAt < endOf(earlier) && !instant;
 }
 
-/** An operation without an end lasts no time here. */
+/** An operation without an end time counts as zero-length. */
 function endOf({ invokedAt, completedAt }: Operation): number {
   return completedAt ?? invokedAt;
 }
 
-/** What to say of processes that went on after an operation of unknown outcome. */
+/** A note about processes that continued after an operation with unknown outcome. */
 export function reuseNotes(reused: number): string[] {
   if (reused === 0) return [];
   const were = reused === 1 ? 'operation was' : 'operations were';

@@ -1,6 +1,6 @@
 /**
- * From records to operations, whatever the file they stand in. A record with a type is an event, half an operation: an invocation
- * and what became of it are put together. A record with a start is a whole operation.
+ * Builds operations from records of any format. A record with a type is an event, and each invocation event is paired with its completion.
+ * A record with a start time is a whole operation.
  */
 
 import type { Json, OperationOutcome } from '../operation.ts';
@@ -32,7 +32,7 @@ import { Clock, durationOf, EventOrder, expectedTime, unitSince1970 } from './ti
 import { stringMeantBy } from './value-reader.ts';
 
 const EVENT = 'expected an event like {:process 0, :type :invoke, :f :read, :value nil}';
-/** After so many operations it is sure enough what their values are. */
+/** This many operations are enough to decide whether values are tuples. */
 const TUPLES_SEEN = 1000;
 const WHOLE = '{"process":0,"f":"read","invokedAt":1,"outcome":"ok","completedAt":2,"result":5}';
 
@@ -40,7 +40,7 @@ export class OperationBuilder {
   readonly #options: ParserOptions;
   readonly #names: FieldNames;
   readonly #operations: GrowingOperation[] = [];
-  /** The lines on which each operation begins, and was answered. */
+  /** The line numbers of each operation's invocation and completion. */
   readonly #lines = new Integers();
   readonly #answers = new Integers();
   readonly #open = new Map<Who, GrowingOperation>();
@@ -51,15 +51,15 @@ export class OperationBuilder {
   readonly #clock = new Clock();
   readonly #order = new EventOrder();
   #processMax = -1;
-  /** Whether the file is of our own writing: its times, indexes and keys come back as they were. */
+  /** Whether Ordeal wrote the file. If so, its times, indexes and keys are restored unchanged. */
   #own = false;
   #whole = false;
   #exact = false;
   #untold: { operations: number; readonly f: string; readonly line: number } | null = null;
   #unordered = false;
-  /** Values are tuples, of which the keys are taken out as they are read. */
+  /** Whether values are tuples that are split into key and value while reading. */
   #tupled = false;
-  /** Whether events say their keys, or their positions, by themselves. */
+  /** Whether events have explicit key and index fields, respectively. */
   keyed = false;
   indexed = false;
   /** Index of the operation that the last record is about. */
@@ -82,16 +82,16 @@ export class OperationBuilder {
     return this.#order.timeless;
   }
 
-  /** False for a record that is neither event nor operation. Throws HistoryError for one that was spoilt. */
+  /** Returns false if the record is neither an event nor an operation. Throws HistoryError if it is malformed. */
   add(record: EventRecord, line: number, exact: boolean): boolean {
     const timed = record[F.invokedAt] !== undefined || (record[F.completedAt] ?? record[F.duration]) !== undefined;
     const message = record[F.message];
-    // A logger's message is the type of an event, or else other text.
+    // A logger's message field holds either an event type or unrelated text.
     if (message !== undefined && record[F.type] === undefined) {
       if (record[F.f] === undefined) return false;
       if (!timed && eventType(message) !== null) record[F.type] = message;
     }
-    // What has a start is a whole operation; its type may say what became of it.
+    // A record with a start time is a whole operation, and its type field may hold the outcome.
     let type = eventType(record[F.type]);
     const isWhole = this.#whole || this.count === 0;
     if (
@@ -106,10 +106,10 @@ export class OperationBuilder {
       type = null;
     }
     const whole = type === null && timed;
-    // What only began is a run, say, and no operation.
+    // A record with times but no operation fields describes something else, such as the test run.
     if (whole && [F.f, F.type, F.process, F.key, F.value, F.result].every((place) => record[place] === undefined))
       return false;
-    // Some say by the type what was done.
+    // Some files put the function in the type field.
     if (whole && record[F.f] === undefined) record[F.f] = record[F.type];
     if (type === null && !whole) {
       if (typeof record[F.f] !== 'string' && record[F.process] === undefined) return false;
@@ -150,7 +150,7 @@ export class OperationBuilder {
     else this.#complete(this.#became(type, f, record, line), who, f, record, time, line);
   }
 
-  /** Where an event only says that something came back, other fields tell what. */
+  /** A generic type such as "response" does not imply success, so derive the outcome from the other fields. */
   #became(type: Exclude<EventType, 'invoke'>, f: string, record: EventRecord, line: number): typeof type {
     if (
       type !== 'ok' ||
@@ -184,7 +184,7 @@ export class OperationBuilder {
     if (this.count === TUPLES_SEEN && !this.#own && !this.keyed && this.#options.tuples !== false)
       this.#tupled = splitEarly(this.#operations, this.#keys);
     if (this.#tupled) {
-      // A million tuples would take much memory.
+      // Split now, because keeping a million tuples would take a lot of memory.
       const tuple = tupleOf(f, value);
       if (tuple === null)
         throw new HistoryError(`:value is no [key value] tuple, unlike before in this file; ${EVENT}`, line);
@@ -247,13 +247,13 @@ export class OperationBuilder {
       throw new HistoryError(`:${type} of :${f} by process ${who}, whose open operation is :${operation.f}`, line);
     this.#open.delete(who);
     this.lastOperation = operation.index;
-    // Our own files have an index of theirs.
+    // Our own files carry explicit indexes, which may differ from the positions in this list.
     if (!this.#own) this.#answers.set(operation.index, line);
     const position = this.#own ? this.count - 1 : operation.index;
     operation.completedAt = this.#order.add(position, time, false, line);
     const error = record[F.error] ?? null;
     operation.error = error === null || typeof error === 'string' ? error : canonical(error);
-    // To others, what changed nothing is :fail, and where the result is told, the value is for them.
+    // In our files :type and :value are meant for other checkers (a refusal is :fail), so the :ordeal/ fields override them.
     operation.outcome = this.#own && record[F['ordeal/outcome']] === ':ok' ? 'ok' : type;
     const told = record[F['ordeal/result']];
     if (told !== undefined && this.#own) operation.result = told;
@@ -271,7 +271,7 @@ export class OperationBuilder {
     }
   }
 
-  /** A transaction without a client: nobody knows when it was, so that it is concurrent with all. */
+  /** A transaction without a process has no known timing, so it is concurrent with all others. */
   #committed(type: EventType, steps: Json, line: number): void {
     if (type !== 'ok') return;
     this.#unordered = true;
@@ -311,7 +311,7 @@ export class OperationBuilder {
     return name;
   }
 
-  /** A whole operation. One of our own fields is held to them exactly; others may leave out what follows from the rest. */
+  /** Adds a whole operation. Our own format is validated strictly; other formats may omit fields that can be inferred. */
   #operation(record: EventRecord, line: number, exact: boolean): void {
     this.#whole = true;
     if (exact) this.#exact = true;
@@ -328,7 +328,7 @@ export class OperationBuilder {
     )
       [record[F.outcome], record[F.result]] = [record[F.result], undefined];
     const became = this.#outcome(record, end, exact, line);
-    // What is absent was not changed, or was read as nothing.
+    // "Not found" means that a read returned null, or that any other operation had no effect.
     const outcome = became !== 'absent' ? became : isRead(f) ? 'ok' : 'fail';
     const result = became === 'absent' ? null : record[F.result];
     const value = record[F.value] ?? null;
@@ -383,7 +383,7 @@ export class OperationBuilder {
     return [start, end];
   }
 
-  /** The same from one of both and how long it took; null for an operation that does not say it so. */
+  /** Derives start and end from one of them plus a duration; null if the record does not use that form. */
   #lasting(record: EventRecord, line: number): readonly [start: number, end: number] | null {
     const given = record[F.duration] ?? null;
     const [start = null, end = null] = [record[F.invokedAt], record[F.completedAt]];
@@ -415,7 +415,7 @@ export class OperationBuilder {
   #outcome(record: EventRecord, end: number | null, exact: boolean, line: number): OperationOutcome | 'absent' {
     if (!exact && isNoError(record[F.error] ?? null)) record[F.error] = undefined;
     const told = record[F.outcome] ?? null;
-    // Databases have 0 and 1 for false and true; as a status, 0 may be a success.
+    // Databases store booleans as 0 and 1, but a status code of 0 may mean success, so go by the field's name.
     const isTruth = (told === 0 || told === 1) && /^(?:ok|succe)/i.test(this.#names.nameOf(F.outcome));
     const said = isTruth ? told === 1 : told;
     const given = said === null || (said === '' && !exact) ? null : outcomeOf(said);
@@ -495,7 +495,7 @@ export class OperationBuilder {
   }
 }
 
-/** What an invocation of our own says of its operation, as no completion will. */
+/** Applies the :ordeal/ fields of an invocation. They hold data that no completion will supply. */
 function complement(operation: GrowingOperation, record: EventRecord): void {
   const index = record[F['ordeal/index']];
   if (typeof index === 'number') operation.index = index;
@@ -509,7 +509,7 @@ function complement(operation: GrowingOperation, record: EventRecord): void {
   if (result !== undefined) operation.result = result;
 }
 
-/** A number that was written as a text is one. */
+/** Converts a numeric string to a process number. */
 const clientOf = (who: Json | undefined): Json | undefined =>
   typeof who === 'string' && /^\d{1,15}$/.test(who) ? Number(who) : who;
 
@@ -519,7 +519,7 @@ function wrong(field: string, value: unknown, expected: string, line: number): H
 
 const TAKEN = ' that says what was found, taken as ';
 
-/** Whether a note tells of operations that are ok and do not say what they found. */
+/** Whether this is the note about ok operations that have no recorded result. */
 export function isUntoldNote(note: string): boolean {
   return note.includes(TAKEN);
 }

@@ -1,4 +1,4 @@
-/** All formats that can be read, in the order in which --help lists them. One reader knows them all: event-finder.ts. */
+/** All readable formats, in the order in which --help lists them. event-finder.ts parses all of them. */
 
 import type { HistoryFormat } from './format.ts';
 

@@ -1,12 +1,12 @@
 /**
- * What the answer to a transaction says of its steps once more: `[[:w 1 2] [:r 3 nil]]` is answered with `[[:w 1 2] [:r 3 4]]`. The
- * steps have the same kinds and keys, and write what was asked for; only what was read is new.
+ * Checks a transaction result that repeats the steps: `[[:w 1 2] [:r 3 nil]]` completes with `[[:w 1 2] [:r 3 4]]`. The kinds, keys and
+ * written values must match the invocation; only the values read may differ.
  */
 
 import type { Json } from '../operation.ts';
 import { sameJson } from './same-json.ts';
 
-/** Names of one kind of step, by the name that stands for them here. */
+/** Maps each step name to its canonical kind. */
 const KINDS: ReadonlyMap<string, string> = new Map([
   ['r', 'read'],
   ['read', 'read'],
@@ -21,7 +21,7 @@ const KINDS: ReadonlyMap<string, string> = new Map([
 
 type Step = readonly [f: string, key: Json, ...rest: Json[]];
 
-/** False also where the answer is something else than steps: a list of what each of them answered, for one. */
+/** Also false if the result is not a list of steps, for example if it lists one result per step. */
 export function stepsContradict(asked: Json, answered: Json): boolean {
   if (!isSteps(asked) || !isSteps(answered) || asked.length === 0) return false;
   return asked.length !== answered.length || asked.some((step, at) => contradicts(step, answered[at] as Step));

@@ -1,6 +1,6 @@
 /**
- * Events as lines of text: rows that Jepsen prints to its log and its history.txt (process, type, function, value), whatever stands
- * before them and between their fields, and tables with a row of names, as spreadsheets save them.
+ * Parses line-based events: the rows of Jepsen's log and history.txt (process, type, function, value), with any prefix or separator, and
+ * tables with a header row, as spreadsheets save them.
  */
 
 import type { Json } from '../operation.ts';
@@ -11,11 +11,11 @@ import type { UnknownFields } from './unknown-fields.ts';
 import { ValueReader } from './value-reader.ts';
 
 const ROW = /(?:^|\s)(:?[^\s:]+)[ \t]+(:(?:invoke|ok|fail|info))[ \t]+(:[^\s]+)(?:[ \t]+(.*))?$/s;
-/** The same without colons, where nothing else stands on the line but numbers and times. */
+/** Like ROW, but without colons. Only numbers and timestamps may precede the event. */
 const BARE_ROW = /^\s*(?:[\d:.,TZ/-]+[ \t]+)*(\d+)[ \t]+(invoke|ok|fail|info)[ \t]+([a-z][\w-]*)(?:[ \t]+(.*))?$/s;
 /**
- * An event that was spoilt or cut off: a type after a tab; a process and, after it and a tab, a keyword in one of the next two
- * fields; or what jepsen.util logs, with whatever blanks between the fields.
+ * Matches a malformed or truncated event: a type after a tab; a process followed by a keyword in one of the next two tab-separated fields;
+ * or a jepsen.util log line with any whitespace between its fields.
  */
 const LIKE_ROW = new RegExp(
   [
@@ -28,24 +28,24 @@ const LIKE_ROW = new RegExp(
 );
 const EXPECTED = 'expected process, :type, :f and value separated by tabs, like "0\\t:invoke\\t:read\\tnil"';
 const SEPARATORS = [';', ',', '\t', '|'];
-/** Columns may also be set apart by blanks, where every cell holds something. */
+/** Columns may also be separated by spaces, provided that no cell is empty. */
 const BLANKS = ' ';
-/** What loggers write: client=1 op=read key="a b". */
+/** Matches a field of a structured log line: client=1 op=read key="a b". */
 const FIELD_OF_LOG = /(?:^|[\s,[({])([\w.-]+)=("(?:[^"\\]|\\.)*"|\[[^\]]*\]|\S*?)(?=[,;)}\]]*(?:\s|$)|,[\w.-]+=)/g;
 const KEPT_AS_TEXT: ReadonlySet<number> = new Set([F.f, F.type, F.time, F.invokedAt, F.completedAt, F.duration]);
 
-/** What a line is: an event, as a record; text; or a table's row of names, after which rows are records. */
+/** Classifies each line as an event, other text, or a table header. After a header, lines are read as table rows. */
 export class Rows {
   readonly #names: FieldNames;
   readonly #unknown: UnknownFields;
-  /** Of a table: what stands between cells, and the place of each column's field. */
+  /** For a table: the cell separator, and the place of each column's field. */
   #separator: string | null = null;
   #places: readonly number[] | null = null;
   #columns: readonly string[] = [];
-  /** Rows of a table without an operation. */
+  /** Table rows that were skipped because they hold no operation. */
   #passed: { rows: number; readonly line: number } | null = null;
   #begun = false;
-  /** Whether anything stood before the process on the line of an event. */
+  /** Whether any event line had a prefix before the process. */
   prefixed = false;
 
   constructor(names: FieldNames, unknown: UnknownFields) {
@@ -57,7 +57,7 @@ export class Rows {
     return this.#places !== null;
   }
 
-  /** Places of the fields that have other names, as a mask. */
+  /** A bit mask of the fields that were read under an alias. */
   get others(): number {
     return (this.#places ?? []).reduce(
       (mask, place) => (place >= OTHER_NAME ? mask | (1 << (place - OTHER_NAME)) : mask),
@@ -65,7 +65,7 @@ export class Rows {
     );
   }
 
-  /** What of a table was passed over. */
+  /** Notes on the skipped columns and rows of a table. */
   notes(): string[] {
     const columns = this.#columns.filter((name, at) => name !== '' && this.#places?.[at] === UNKNOWN);
     const passed = this.#passed;
@@ -88,7 +88,7 @@ export class Rows {
     );
   }
 
-  /** The event on this line, or null for other text. Throws HistoryError for an event that was spoilt. */
+  /** The event on this line, or null for other text. Throws HistoryError for a malformed event. */
   read(line: string, number: number): EventRecord | null {
     if (this.#places !== null) return this.#tableRow(line, number);
     const cells = this.#separator === null ? null : cellsOf(line, this.#separator);
@@ -100,7 +100,7 @@ export class Rows {
         ([, name = '', text = '']) => [name, text.replace(/^"|"$/g, '')] as const,
       );
       const names = fields.map(([name]) => name);
-      // What happened may stand before them, behind the level of a logger.
+      // The event type may appear between the log level and the fields.
       const message = /([a-z]+)[:\s]*$/i.exec(line.slice(0, line.indexOf(`${names[0]}=`)))?.[1] ?? '';
       if (!this.#names.makeRecords(names) && !/^(?:info|error)$/i.test(message) && eventType(message) !== null) {
         fields.push(['type', message]);
@@ -116,7 +116,7 @@ export class Rows {
     }
     const [, who = '', type = '', f = '', rest = ''] = row;
     const process = /^\d+(?:\.0*)?(?:[eE]\+?0+)?$/.test(who) ? Number(who) : who;
-    // Other programs log such words, too; Jepsen puts tabs between them.
+    // Other programs log these words too, but Jepsen separates them with tabs.
     if (
       typeof process === 'string' &&
       ((line.trimStart() !== line.slice(line.indexOf(who)) && !LIKE_ROW.test(line)) || who === ':type')
@@ -133,7 +133,7 @@ export class Rows {
     record[F.f] = f;
     const outcome = eventType(type);
     const name = f.replace(/^:/, '');
-    // Jepsen prints the value of every event. Where it can be told without, a line may do without.
+    // Jepsen prints a value for every event. Allow it to be omitted only where it can be inferred.
     if (
       rest.trim() === '' &&
       typeof process === 'number' &&
@@ -145,7 +145,7 @@ export class Rows {
       );
     const [value, after] =
       rest.trim() === '' ? [null, ''] : readValue(rest, number, outcome === 'fail' || outcome === 'info');
-    // What stands after the value is the error; older logs print it in place of the value: `:info :cas :timed-out`.
+    // Any text after the value is the error. Older logs print the error instead of the value: `:info :cas :timed-out`.
     const named = outcome !== 'ok' && outcome !== 'invoke' && typeof value === 'string' && value.startsWith(':');
     // Jepsen prints an error after a tab.
     const isAsked = outcome === 'ok' || (outcome === 'invoke' && !isRead(name));
@@ -160,7 +160,7 @@ export class Rows {
     return record;
   }
 
-  /** A row that a spreadsheet saved: its cells are separated otherwise, and may stand in quotes. */
+  /** Parses an event row saved by a spreadsheet, which uses other separators and may quote its cells. */
   #separatedRow(line: string): RegExpExecArray | null {
     if (!/invoke|:info/.test(line)) return null;
     for (const separator of SEPARATORS) {
@@ -174,13 +174,13 @@ export class Rows {
     return null;
   }
 
-  /** A row of names: of a function, and of a type or a start. */
+  /** Detects a header row, which must name a function column and a type or start column. */
   #isHeader(line: string): boolean {
     for (const separator of [...SEPARATORS, BLANKS]) {
       if (!line.includes(separator)) continue;
       const names = cellsOf(line, separator).map((cell) => cell.trim());
       if (!this.#names.makeRecords(names)) continue;
-      // A sentence may have such words, too.
+      // Ordinary prose may contain these words too.
       if (separator === BLANKS && (names.length < 4 || !names.every((name) => this.#names.makeRecord(name)))) continue;
       [this.#separator, this.#columns] = [separator, names];
       this.#places = names.map((name) => (name === '' ? UNKNOWN : this.#names.placeOf(name)));
@@ -191,15 +191,15 @@ export class Rows {
 
   #tableRow(line: string, number: number): EventRecord | null {
     const cells = cellsOf(line, this.#separator ?? ',');
-    // Tables that were put together have their names once more.
+    // Concatenated tables repeat their header.
     if (cells.every((cell, at) => cell.trim() === '' || cell.trim() === this.#columns[at])) return null;
     const places = this.#places ?? [];
     const isFirst = !this.#begun;
     this.#begun = true;
-    // Below the names may stand units, or a line.
+    // The header may be followed by a row of units or a divider.
     if (isFirst && !cells.some((cell) => /\d/.test(cell) || eventType(cell) !== null)) return null;
     const record = this.#record(places, cells);
-    // Below the table may stand text, and sums.
+    // The table may be followed by notes or totals.
     const isTimed = [F.type, F.time, F.invokedAt, F.completedAt].some((place) => record[place] !== undefined);
     if (!isTimed && !/[a-z]/i.test(String(record[F.f] ?? ''))) {
       this.#passed ??= { rows: 0, line: number };
@@ -218,7 +218,7 @@ export class Rows {
       const cell = (cells[at] ?? '').trim();
       const own = place % OTHER_NAME;
       if (cell === '') continue;
-      // Semicolons separate cells where a comma stands in numbers.
+      // Semicolon-separated files use a decimal comma.
       const text = this.#separator === ';' ? cell.replace(/^(-?\d+),(\d+)$/, '$1.$2') : cell;
       if (place === UNKNOWN || (place >= OTHER_NAME && !isVacant(record, own))) {
         if (this.#unknown.looking) this.#unknown.see(this.#columns[at] ?? '', cellValue(text));
@@ -230,7 +230,7 @@ export class Rows {
 
 const quotesIn = (line: string): number => line.split('"').length - 1;
 
-/** The cells of a line; those that hold the separator stand in quotes. */
+/** Splits a line into cells. A cell that contains the separator is quoted. */
 function cellsOf(line: string, separator: string): string[] {
   if (separator === BLANKS) return line.trim().split(/\s+/);
   if (!line.includes('"')) return line.split(separator);
@@ -246,12 +246,12 @@ function cellsOf(line: string, separator: string): string[] {
   return cells;
 }
 
-/** As what ROW finds. */
+/** Finds an event in these cells and returns it in the shape of a ROW match. */
 function eventCells(cells: readonly string[]): RegExpExecArray | null {
   const at = cells.findIndex((cell, place) => place > 0 && /^\s*:?(?:invoke|ok|fail|info)\s*$/.test(cell));
   const f = cells[at + 1]?.trim() ?? '';
   if (at < 0 || !/^:?[a-zA-Z][\w-]*$/.test(f)) return null;
-  // Before a number may stand what a logger prints.
+  // The process number may follow a log prefix.
   const before = cells[at - 1]?.trim() ?? '';
   const who = /\s(\d+)$/.exec(before)?.[1] ?? before;
   const type = cells[at]?.trim() ?? '';
@@ -268,7 +268,7 @@ function eventCells(cells: readonly string[]): RegExpExecArray | null {
   return Object.assign(found, { index: 0, input: '' }) as unknown as RegExpExecArray;
 }
 
-/** A cell without quotes: a number, nil, true, a list; else text. */
+/** Parses an unquoted cell as a number, nil, boolean or list, and otherwise as a string. */
 function cellValue(cell: string): Json {
   if (/^(?:-|nil|null|none|undefined|\(nil\)|<(?:nil|null|none)>|#?n\/a)$/i.test(cell)) return null;
   if (/^(?:true|false)$/i.test(cell)) return cell.toLowerCase() === 'true';
@@ -284,7 +284,7 @@ function cellValue(cell: string): Json {
   }
 }
 
-/** The EDN value at the start of the text, and what is left of it. What did not happen may carry anything. */
+/** Parses the leading EDN value and returns it with the remaining text. `lenient` is for fail and info events, which may carry anything. */
 function readValue(text: string, line: number, lenient: boolean): [Json, string] {
   // Most values need no reader.
   if (text === 'nil') return [null, ''];

@@ -1,9 +1,9 @@
-/** Whether two values are the same. */
+/** Deep equality of JSON values. */
 
 import type { Json } from '../operation.ts';
 import { canonical } from './map-name.ts';
 
-/** The order in which a map is printed says nothing. */
+/** Ignores the order of object keys. */
 export function sameJson(a: Json, b: Json): boolean {
   if (a === b) return true;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;

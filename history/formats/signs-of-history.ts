@@ -1,6 +1,6 @@
 /**
- * Tells text that holds a history from other text, also where nobody can read its events: in a folder, a history that was not judged
- * must not look like one that passed. It has what only histories have, or somebody both reads and writes in it.
+ * Detects text that resembles a history even if its events can't be parsed, so that an unchecked history in a folder does not look like a
+ * pass. Text qualifies if it has markers unique to histories, or if it shows clients both reading and writing.
  */
 
 const SURE =
@@ -26,13 +26,13 @@ export class SignsOfHistory {
   #reads = false;
   #writes = false;
 
-  /** A line that is no event. */
+  /** Inspects a line that was not parsed as an event. */
   see(line: string): void {
     this.#sure ||= SURE.test(line);
     this.#seeSomebody(line);
   }
 
-  /** The beginning of a file, and the cells of its lines. A checker's report names operations, too. */
+  /** Inspects the start of a file, as text and as cells. The text of a checker's report is ignored, as it also mentions operations. */
   seeWhole(text: string, rows: readonly (readonly string[])[]): void {
     if (!VERDICT.test(text)) this.#seeSomebody(text);
     this.#sure ||= CELLS.every((word) => rows.some((row) => row.length > 2 && row.some((cell) => word.test(cell))));

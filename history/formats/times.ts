@@ -1,9 +1,9 @@
 /**
- * The times of a history as integers that agree with the order in which things happened.
+ * Converts a history's times to integers that agree with the real order of events.
  *
- * Events count in the order of their file, which one process wrote while they happened: Jepsen stamps an event before it writes it,
- * so that its times run back a little. Only a file in which every invocation is directly followed by its own end was written as
- * operations ended (or client by client): if its times run back, they say what its order does not. Equal times mean concurrent.
+ * File order takes precedence, because one process wrote the events as they happened. Jepsen timestamps an event before writing it, so its
+ * times can go slightly backwards. The exception is a file in which every invocation is directly followed by its completion: it was written
+ * as operations ended (or client by client), so if its times go backwards, they take precedence. Equal times mean concurrent.
  */
 
 import type { Json } from '../operation.ts';
@@ -11,7 +11,7 @@ import type { GrowingOperation } from './event.ts';
 import { HistoryError } from './format.ts';
 import { Integers } from './integers.ts';
 
-/** Of a file whose events have an order and no times; their positions, from 0, stand for nanoseconds. */
+/** The note for a file with ordered events but no times. Event positions, from 0, are used as nanoseconds. */
 export const TIMELESS_NOTE = 'the file has no times: the positions of events stand for them';
 
 export const backwardsNote = (line: number): string =>
@@ -30,21 +30,21 @@ export const UNITS: ReadonlyMap<string, number> = new Map(
 const CLOCK =
   /^(?:#inst )?"?(?:(?:(?<y>\d{4})[-/.](?<m>\d\d?)[-/.](?<d>\d\d?)|(?<d2>\d\d?)\.(?<m2>\d\d?)\.(?<y2>\d{4})|(?<slashed>\d\d?\/\d\d?\/\d{4}))[T, ]+)?(?<h>\d\d?):(?<min>\d\d):(?<s>\d\d)(?:[.,](?<fraction>\d+))? ?(?<noon>[AP]M)? ?(?:Z|UTC|GMT|(?<zone>[+-]\d\d)(?::?(?<minutes>\d\d))?)?"?$/i;
 const MONTH = /\b(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)/i;
-/** As Go prints it: 1m2.5s, 250µs. */
+/** A duration as Go prints it: 1m2.5s, 250µs. */
 const DURATION = /^(?:(\d+)h)?(?:(\d+)m(?!s))?(?:(\d+(?:\.\d+)?) ?(ns|us|[µμ]s|ms|s))?$/;
-/** 1 000 000 and 1,000,000, but not 1,000: that may be 1. */
+/** Matches 1 000 000 and 1,000,000, but not 1,000, which may be 1 with a decimal comma. */
 const GROUPED = /^\d{1,3}(?:(?:[ \u00a0\u202f'’]\d{3})+|(?:,\d{3}){2,}|(?:\.\d{3}){2,})$/;
 
-/** Reads times of whatever spelling. Nanoseconds since 1970 are more than a number holds: such count from the first. */
+/** Parses times in any notation. Nanoseconds since 1970 exceed the safe integer range, so they are made relative to the first time. */
 export class Clock {
-  /** The first time, without its last nine digits, if a number can't hold it. */
+  /** The first time that needed an offset, split into its last nine digits (`low`) and the rest (`high`). */
   #base: { readonly high: number; readonly low: number; readonly text: string } | null = null;
   #fractions = false;
   #slashed: string | undefined;
-  /** Of times without a date: the last one, in seconds, with the midnights since the first. */
+  /** For times without a date: the previous time in seconds, plus a day for each midnight since the first. */
   #last: number | null = null;
 
-  /** Null for no time, undefined for what is none. `unit` is how many nanoseconds one of a number is, where that is known. */
+  /** Returns null for a missing time and undefined for an invalid one. `unit` is nanoseconds per unit of a numeric value, if known. */
   read(value: Json | undefined, unit?: number): number | null | undefined {
     if (value === undefined || value === null || value === -1 || value === '') return null;
     if (typeof value === 'string') return this.#text(value.trim(), unit);
@@ -94,7 +94,7 @@ export class Clock {
     return Number.isSafeInteger(time) ? time : undefined;
   }
 
-  /** Makes integers of seconds with fractions. */
+  /** Converts fractional seconds to integer nanoseconds. */
   settle(operations: readonly GrowingOperation[]): void {
     if (!this.#fractions) return;
     const first = operations.reduce((least, { invokedAt }) => Math.min(least, invokedAt), Number.POSITIVE_INFINITY);
@@ -114,7 +114,7 @@ export class Clock {
   }
 }
 
-/** In nanoseconds; undefined for a text that names no unit. */
+/** Parses a duration into nanoseconds; undefined if the text has no unit. */
 export function durationOf(text: string): number | undefined {
   const [, h, min, s] = /^(\d+):(\d\d):(\d\d(?:\.\d+)?)$/.exec(text) ?? [];
   if (h !== undefined) return Math.round(((Number(h) * 60 + Number(min)) * 60 + Number(s)) * 1e9);
@@ -123,13 +123,13 @@ export function durationOf(text: string): number | undefined {
   return (Number(hours) * 60 + Number(minutes)) * 6e10 + Math.round(Number(rest) * (UNITS.get(unit) as number));
 }
 
-/** The unit of a time that counts from 1970, by its size; undefined for one that counts from elsewhere. */
+/** Infers the unit of a Unix timestamp from its magnitude; undefined if the value is too small to be one. */
 export function unitSince1970(time: number): number | undefined {
   const [least = Number.POSITIVE_INFINITY] = [1e17, 1e14, 1e11, 1e9].filter((size) => time >= size);
   return UNITS.get({ 1e17: 'ns', 1e14: 'us', 1e11: 'ms', 1e9: 's' }[least] ?? '');
 }
 
-/** What to write instead of a time that can't be read. */
+/** Describes the expected format, for the error about an unparsable time. */
 export function expectedTime(given: Json | undefined): string {
   if (typeof given === 'object' && given !== null)
     return 'a number, and an object for each operation: pandas writes such with orient="records"';
@@ -144,19 +144,19 @@ export function expectedTime(given: Json | undefined): string {
   return 'a number, or a time like 2026-03-04T10:00:01.5Z';
 }
 
-/** Events in the order of their file: of each the position of its operation, of which the first is the invocation. */
+/** The events in file order, each stored as the position of its operation. An operation's first event is its invocation. */
 export class EventOrder {
   readonly #events = new Integers();
   #timed: boolean | null = null;
   #first: number | null = null;
   #last = Number.NEGATIVE_INFINITY;
   #differ = false;
-  /** The line of the first event whose time lies before another's. */
+  /** The first line where time goes backwards. */
   #back: number | null = null;
-  /** Every invocation so far was directly followed by its own end. */
+  /** Whether every invocation so far was directly followed by its completion. */
   #ended = true;
 
-  /** Returns the time of an event, which is its position where the file has none. Throws HistoryError if some have one. */
+  /** Returns the event's time, or its position if the file has no times. Throws HistoryError if only some events have a time. */
   add(operation: number, time: number | null, invokes: boolean, line: number): number {
     this.#timed ??= time !== null;
     if (this.#timed !== (time !== null))
@@ -177,7 +177,7 @@ export class EventOrder {
     return this.#timed === false || (!this.#differ && this.#events.length > 2);
   }
 
-  /** Brings times into agreement with the order that counts. Returns notes of that. */
+  /** Reconciles times with file order (see the top of this file). Returns notes on the adjustments. */
   settle(operations: GrowingOperation[]): string[] {
     if (this.#events.length === 0) return [];
     if (this.timeless) {

@@ -1,6 +1,6 @@
 /**
- * Fields that nobody knows are passed over, unless one looks as if it told the key or the value: then the history would be judged
- * without them, and the verdict would mean nothing. The first operations of a file show it.
+ * Unknown fields are ignored unless one appears to hold the key or the value, because a verdict without that field would be meaningless.
+ * Only the first operations of a file are inspected.
  */
 
 import type { Json, Operation } from '../operation.ts';
@@ -10,14 +10,14 @@ import { type Columns, columnsOption, normalised } from './fields.ts';
 import { HistoryError } from './format.ts';
 
 const RECORDS_LOOKED_AT = 2000;
-/** What tells operations apart, too, and is no key. */
+/** Fields that vary between operations but are not keys. */
 const HARMLESS =
   /^(?:node|host|server|session|user|thread|worker|link|level|logger|message|msg|debug|latency|duration|elapsed|uuid|traceid|consumer|producer|comment|note|remark|attempt|retr|status)/;
 
 export const isHarmless = (name: string): boolean => HARMLESS.test(normalised(name));
 
 interface Sightings {
-  /** Of operations by their index: what stood there when they were invoked, and when they were answered. */
+  /** The field's value at invocation and at completion, by operation index. */
   readonly asked: Map<number, Json>;
   readonly answered: Map<number, Json>;
 }
@@ -27,7 +27,7 @@ export class UnknownFields {
   #records = 0;
   #pending: [name: string, value: Json][] = [];
 
-  /** Whether records are still looked at. */
+  /** Whether records are still being sampled. */
   get looking(): boolean {
     return this.#records < RECORDS_LOOKED_AT;
   }
@@ -36,7 +36,7 @@ export class UnknownFields {
     this.#pending.push([name, value]);
   }
 
-  /** The fields seen last belong to an event of this operation, or to the whole of it. */
+  /** Assigns the pending fields to this operation's invocation, its completion, or both. */
   belongTo(operation: number, invokes: boolean, answers: boolean): void {
     this.#records++;
     for (const [name, value] of this.#pending) {
@@ -55,12 +55,12 @@ export class UnknownFields {
     this.#pending = [];
   }
 
-  /** Names seen since. */
+  /** The names seen since the last `belongTo` or `forget`. */
   get pending(): readonly string[] {
     return this.#pending.map(([name]) => name);
   }
 
-  /** Throws HistoryError for a field that looks like the key, the value or the result of these operations, which have none. */
+  /** Throws HistoryError if the operations lack a key, value, result or outcome and an unknown field appears to hold it. */
   refuse(operations: readonly Operation[], columns: Columns): void {
     const seen = operations.filter(({ index }) => index < RECORDS_LOOKED_AT);
     const keyless = columns.key === undefined && seen.every(({ key, f }) => key === null && f !== 'txn');

@@ -1,11 +1,11 @@
 /**
- * Reads values of EDN (https://github.com/edn-format/edn) and of JSON from UTF-8 that comes in pieces. Packages for either build whole
- * documents in memory and are several times slower: a history of a million operations is 200 MB.
+ * A streaming parser for EDN (https://github.com/edn-format/edn) and JSON in UTF-8. Existing packages build whole documents in memory and
+ * are several times slower, which matters because a history of a million operations is 200 MB.
  *
- * Values become JSON: nil is null, lists and vectors are arrays, maps are objects (map-name.ts), sets are sorted arrays,
- * numbers are numbers where these are exact (edn-number.ts). What JSON does not have becomes the text that it has in EDN: a
- * keyword is the string ":a", a character "\\a", a tagged string '#inst "2020…"'; a symbol is "'a". A string that could be
- * taken for such a text is put in quotes, so that unlike values stay unlike. Any other tagged value is the value.
+ * Values become JSON: nil is null, lists and vectors are arrays, maps are objects (map-name.ts), sets are sorted arrays, and numbers stay
+ * numbers if that is exact (edn-number.ts). Types that JSON lacks become their EDN text: a keyword is the string ":a", a character "\\a", a
+ * tagged string '#inst "2020…"', and a symbol "'a". A string that could be mistaken for one of these gets extra quotes, so that distinct
+ * values stay distinct. Any other tagged value loses its tag.
  */
 
 import { isUtf8 } from 'node:buffer';
@@ -28,7 +28,7 @@ const [BYTE_ORDER_MARK, NO_BREAK_SPACE] = [
 ];
 const DIGITS_SAFE = 15;
 
-/** Bytes that end a keyword, number or symbol; so does the 0 after the last one. */
+/** Bytes that end a keyword, number or symbol, including the 0 sentinel at the end of the buffer. */
 const ENDS_TOKEN = new Uint8Array(256);
 for (let c = 0; c <= SPACE; c++) ENDS_TOKEN[c] = 1;
 for (const c of [
@@ -54,31 +54,31 @@ const CHARACTER_NAMES: ReadonlyMap<string, string> = new Map([
 ]);
 const ESCAPES: ReadonlyMap<string, string> = new Map(Object.entries({ n: '\n', t: '\t', r: '\r', b: '\b', f: '\f' }));
 
-/** What Clojure prints for what it can't read back: in such nothing is wrong. */
+/** Tags of values that Clojure prints but can't read back. Their contents are parsed leniently. */
 const OPAQUE_TAGS: ReadonlySet<string> = new Set(['object', 'error']);
 
-/** Words that were read lately, found by their bytes: most words of a history stand there a million times. */
+/** A cache of recent words, indexed by a hash of their bytes. Most words in a history repeat a million times. */
 const words: string[] = new Array(4096).fill('');
 const WORD_BYTES_MAX = 64;
 
 export class ValueReader {
-  /** What was not consumed yet, and a 0 after it. */
+  /** The unconsumed input, followed by a 0 sentinel. */
   #bytes: Buffer = Buffer.alloc(1);
   #at = 0;
   #end = 0;
   #final = false;
-  /** Whether what is no value is taken as it stands. */
+  /** Whether invalid tokens are accepted verbatim. */
   #lenient = false;
   /** Whether the last string has escapes. */
   #escaped = false;
   /** The line, from 1, on which the current position lies. */
   line = 1;
-  /** Whether objects are JSON's: then a string stands for itself, and a colon follows each name. */
+  /** Whether the input is JSON, where strings are taken literally and a colon follows each name. */
   json = false;
   /** Whether the last line of text was UTF-8. */
   lineIsText = true;
 
-  /** A reader of this text alone. */
+  /** A reader whose entire input is this text. */
   static of(text: string): ValueReader {
     const reader = new ValueReader();
     reader.push(Buffer.from(text));
@@ -86,7 +86,7 @@ export class ValueReader {
     return reader;
   }
 
-  /** Adds a piece of text; what was consumed is let go. */
+  /** Appends a chunk of input and discards the bytes already consumed. */
   push(piece: Uint8Array): void {
     const rest = this.#end - this.#at;
     if (rest > READ_LIMITS.itemCharsMax)
@@ -110,7 +110,7 @@ export class ValueReader {
     return this.#at;
   }
 
-  /** Goes back to a position of the same piece, and to its line. */
+  /** Restores a position and line number saved since the last `push`. */
   rewind(position: number, line: number): void {
     this.#at = position;
     this.line = line;
@@ -136,7 +136,7 @@ export class ValueReader {
     }
   }
 
-  /** Several in a row discard as many values: `#_ #_ 1 2`. */
+  /** Each of several consecutive `#_` discards one value: `#_ #_ 1 2`. */
   #discard(): void {
     let values = 0;
     for (; this.#bytes[this.#at] === HASH && this.#peek(1) === UNDERSCORE; values++) {
@@ -172,7 +172,7 @@ export class ValueReader {
     return text;
   }
 
-  /** The same from the line's beginning on, if that lies after `since`. */
+  /** Like `restOfLine`, but first backs up to the start of the line, going no further back than `since`. */
   wholeLine(since: number): string {
     while (this.#at > since && this.#bytes[this.#at - 1] !== LF && this.#bytes[this.#at - 1] !== CR) this.#at--;
     return this.restOfLine();
@@ -187,13 +187,13 @@ export class ValueReader {
     }
   }
 
-  /** The next bytes as text, for a look at what they are. */
+  /** Peeks at the next bytes as text. */
   ahead(bytes: number): string {
     if (this.#at + bytes > this.#end && !this.#final) throw NEED_MORE;
     return this.#bytes.toString('utf8', this.#at, Math.min(this.#end, this.#at + bytes));
   }
 
-  /** Moves past this text, which stands here. */
+  /** Consumes this text, which must be at the current position. */
   advance(text: string): void {
     this.#at += Buffer.byteLength(text);
     this.line += text.split(/\r\n|\r|\n/).length - 1;
@@ -204,7 +204,7 @@ export class ValueReader {
     return this.#end - this.#at;
   }
 
-  /** Moves past these bytes if they stand here. */
+  /** Consumes these bytes if they come next. */
   take(expected: Uint8Array): boolean {
     const bytes = this.#bytes;
     const start = this.#at;
@@ -213,7 +213,7 @@ export class ValueReader {
     return true;
   }
 
-  /** The bytes from a position of the same piece up to the current one, and `more` after it. */
+  /** Copies the bytes from `position` (saved since the last `push`) to the current position, plus `more` bytes. */
   since(position: number, more: number): Uint8Array {
     return Uint8Array.prototype.slice.call(this.#bytes, position, this.#at + more);
   }
@@ -223,14 +223,14 @@ export class ValueReader {
     this.#at++;
   }
 
-  /** Reads `#tag` if one stands here, and says which; null otherwise. */
+  /** If a `#tag` comes next, consumes it and returns its name; otherwise returns null. */
   tag(): string | null {
     if (this.next() !== HASH || this.#peek(1) === OPEN_BRACE) return null;
     this.#at++;
     return this.#token();
   }
 
-  /** A key of a map as a name: a keyword without its colon, a string of JSON as it is. */
+  /** Reads a map key as a name: a keyword without its colon, or a JSON string unchanged. */
   name(depth: number): string {
     const c = this.next();
     if (c === COLON) {
@@ -277,7 +277,7 @@ export class ValueReader {
     }
   }
 
-  /** Reads a value that counts for nothing: what is no EDN within it is taken as it stands, as long as it is seen where it ends. */
+  /** Reads a value that will be ignored. Invalid EDN inside it is tolerated as long as its end can be found. */
   passOver(depth: number): Json {
     const before = this.#lenient;
     this.#lenient = true;
@@ -292,7 +292,7 @@ export class ValueReader {
     return new HistoryError(what, this.line);
   }
 
-  /** What stands at the current position, for a message. */
+  /** An excerpt of the input at the current position, for error messages. */
   here(): string {
     return excerpt(this.#bytes.toString('utf8', this.#at, Math.min(this.#end, this.#at + 61)));
   }
@@ -315,7 +315,7 @@ export class ValueReader {
     return this.#word(start, at, hash);
   }
 
-  /** The text of these bytes: of short ones the same string again, so that a million of them take no memory. */
+  /** Decodes these bytes. Short strings are interned, so that repeats take no extra memory. */
   #word(start: number, end: number, hash: number): string {
     const bytes = this.#bytes;
     const slot = (hash ^ (hash >>> 12)) & (words.length - 1);
@@ -335,12 +335,12 @@ export class ValueReader {
 
   #atom(c: number): Json {
     const start = this.#at;
-    // Small integers, which most tokens are, without a string in between.
+    // Fast path: most tokens are small integers, which are parsed without allocating a string.
     if (c >= ZERO && c <= NINE) {
       const bytes = this.#bytes;
       let number = c - ZERO;
       let at = start + 1;
-      // A zero in front would make the rest octal in Clojure: no number of EDN's.
+      // Stop after a leading zero: it means octal in Clojure and is invalid in EDN.
       for (; number > 0 && at - start < DIGITS_SAFE; at++) {
         const digit = (bytes[at] as number) - ZERO;
         if (digit < 0 || digit > 9) break;
@@ -372,7 +372,7 @@ export class ValueReader {
     throw this.error(`not a number: ${excerpt(token)}`);
   }
 
-  /** Moves past a string. Returns the text between its quotes as it stands. */
+  /** Consumes a string and returns the raw text between its quotes. */
   #quoted(): string {
     const bytes = this.#bytes;
     const start = this.#at + 1;
@@ -444,7 +444,7 @@ export class ValueReader {
     }
   }
 
-  /** `namespace` is put before keywords that have none, as `#:namespace{…}` means it. */
+  /** `namespace` is added to unqualified keywords, as `#:namespace{…}` requires. */
   #map(depth: number, namespace: string | null): Json {
     const map: { [name: string]: Json } = {};
     for (;;) {
@@ -457,7 +457,7 @@ export class ValueReader {
       const key = this.json ? this.name(depth + 1) : this.#mapKey(depth + 1, namespace);
       if (Object.hasOwn(map, key) && !this.#lenient) throw this.error(standsTwice(key));
       const value = this.value(depth + 1);
-      // Plain assignment would set the prototype for one name.
+      // Plain assignment to `__proto__` would set the prototype.
       if (key === '__proto__')
         Object.defineProperty(map, key, { value, enumerable: true, writable: true, configurable: true });
       else map[key] = value;
@@ -477,7 +477,7 @@ export class ValueReader {
       return [...texts.keys()].sort().map((text) => texts.get(text) ?? null);
     }
     this.#at++;
-    // A regular expression: in it backslashes stand for themselves.
+    // A regular expression: its backslashes are literal.
     if (c === QUOTE) return `#"${this.#quoted()}"`;
     const tag = this.#token();
     // Symbolic values: ##Inf, ##-Inf, ##NaN; and vars: #'user/f.
@@ -498,7 +498,7 @@ export const notUtf8 = (text: string): string =>
 
 export const standsTwice = (name: string): string => `${excerpt(name)} stands twice in an object; expected it once`;
 
-/** Whatever a number does not hold exactly becomes the text that it has in EDN; null for what is no number of JSON. */
+/** Parses a JSON number; null if it is invalid. A value that a double cannot hold exactly becomes its EDN text. */
 function jsonNumber(token: string): number | string | null {
   if (!/^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?$/.test(token)) return null;
   const number = Number(token);
@@ -507,12 +507,12 @@ function jsonNumber(token: string): number | string | null {
   return isExact(token, number) ? number : numberOf(`${token}M`);
 }
 
-/** Whether the number prints as these digits: in as many, or by itself, as half-way between two of 17 digits these differ. */
+/** Whether the number prints as the literal's digits, at equal precision or in shortest form. The two can differ on 17-digit ties. */
 function isExact(literal: string, number: number): boolean {
   if (!Number.isFinite(number)) return false;
   const digits = significantDigits(literal);
   if (digits.length === 0) return true;
-  // Digits with which every double can be told from all others.
+  // 17 digits are enough to identify any double.
   if (digits.length > 17 || number === 0) return false;
   return (
     significantDigits(number.toPrecision(digits.length)) === digits || significantDigits(String(number)) === digits
@@ -525,22 +525,22 @@ const significantDigits = (literal: string): string =>
     .replace(/[-+.]/g, '')
     .replace(/^0+|0+$/g, '');
 
-/** The JSON that stands for a string: itself, or its EDN where it could be taken for something else. */
+/** Encodes an EDN string as a JSON string, adding quotes if it could be mistaken for another EDN type. */
 function imageOf(text: string): string {
   return ednMeantBy(text) === null ? text : JSON.stringify(text);
 }
 
-/** The string that is given as this text: without the quotes that tell it from something else. */
+/** The inverse of `imageOf`: removes the disambiguating quotes. */
 export function stringMeantBy(image: string): string {
   return image.startsWith('"') && ednMeantBy(image) !== null ? (JSON.parse(image) as string) : image;
 }
 
-/** First characters of texts that may stand for something else than a string. */
+/** Matches the start of a string that may encode another EDN type. */
 const MAY_MEAN_EDN = /^(?:[:'\\"#]|[+-]?\d.*[NM/])/s;
 
 /**
- * The EDN that a JSON string stands for: the text of a keyword, a symbol, a character, a number that a number of ours can't
- * hold, a tagged or quoted string. Null for a string that stands for itself: any that would not be read as this very text.
+ * The EDN that a JSON string encodes: a keyword, symbol, character, number that a double can't hold, or tagged or quoted string. Returns
+ * null for an ordinary string, meaning one that does not parse back to the same text.
  */
 export function ednMeantBy(text: string): string | null {
   if (!MAY_MEAN_EDN.test(text)) return null;
@@ -554,7 +554,7 @@ export function ednMeantBy(text: string): string | null {
   }
 }
 
-/** A keyword of a map with a namespace; `:_/a` says that it has none. */
+/** Qualifies a keyword in a namespaced map. `:_/a` opts out of the namespace. */
 function qualified(key: Json, namespace: string): Json {
   if (typeof key !== 'string' || !key.startsWith(':')) return key;
   if (key.startsWith(':_/')) return `:${key.slice(3)}`;
