@@ -8,14 +8,14 @@ if (major === undefined || major < 20) {
   console.error(`ordeal: needs Node 20 or newer, this is ${process.version}`);
   process.exit(64);
 }
-// Whatever goes wrong unseen is a broken harness (4), never a violation (1).
+// An uncaught error is a broken harness (exit code 4), never a violation (1).
 for (const event of ['uncaughtException', 'unhandledRejection'])
   process.on(event, (error) => {
     console.error(`ordeal: broken: ${error instanceof Error ? error.message : error}`);
     if (process.env.ORDEAL_DEBUG !== undefined) console.error(error);
     process.exit(4);
   });
-// Whoever reads the output may have seen enough, as `head` does: nothing is broken then. 128 and SIGPIPE, as other programs end.
+// A reader such as `head` may close the pipe early, which is not an error. Exit with 128 + SIGPIPE, as other programs do.
 for (const stream of [process.stdout, process.stderr])
   stream.on('error', (error) => {
     if (error.code !== 'EPIPE') throw error;
@@ -23,7 +23,7 @@ for (const stream of [process.stdout, process.stderr])
   });
 const { main } = await import(await program());
 process.exitCode = await main(process.argv.slice(2));
-// What a user's file left waiting must not keep the program, once its output is written.
+// Timers or sockets that a user's file left open must not keep the process alive after its output is written.
 setInterval(() => process.stdout.writableLength === 0 && process.exit(), 1000).unref();
 
 async function program() {

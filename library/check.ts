@@ -15,13 +15,13 @@ import { OrdealError } from './failure.ts';
 import { recordedOperations } from './record.ts';
 
 export interface CheckOptions {
-  /** Limit for judging. Default: one minute. */
+  /** Time limit for the check. Default: one minute. */
   readonly timeMs?: number;
-  /** Where the page goes if the history does not pass. Default: "ordeal-data/reports". */
+  /** Directory for the report if the history does not pass. Default: "ordeal-data/reports". */
   readonly reports?: string;
 }
 
-/** An operation as a line of NDJSON has it: what is left out is null, or follows from the position. */
+/** An operation in the form of an NDJSON line. Omitted fields are null, except `index` (its position) and `outcome` ('info'). */
 export type ListedOperation = Pick<Operation, 'process' | 'f' | 'invokedAt'> & Partial<Operation>;
 
 const LEFT_OUT = {
@@ -35,8 +35,8 @@ const LEFT_OUT = {
 } as const;
 
 /**
- * Judges what a recorded client did, or a list of operations. The model is a name (`ordeal check --help` lists them; by default it is
- * recognised) or one of your own. Rejects with OrdealError unless the history passes.
+ * Checks a recorded client's history, or a list of operations. The model is a name (see `ordeal check --help`; detected by default) or a
+ * model of your own. Rejects with OrdealError unless the history passes.
  */
 export async function check(
   history: object | readonly ListedOperation[],
@@ -60,7 +60,7 @@ export async function check(
   throw new OrdealError(verdictSentence(data), judged, outcome, page);
 }
 
-/** A model of the user's own gets a name to be judged by. */
+/** Returns the model's name, registering the model first if it is user-defined. */
 export function modelName(model: string | Model): string {
   if (typeof model === 'string') return model;
   const name = model.name ?? 'your model';

@@ -1,11 +1,11 @@
-/** Why a check or a trial did not pass: the sentence and the page that a person needs. */
+/** Thrown when a check or a trial does not pass. Carries a one-sentence explanation and the path of the report. */
 
 import type { Verdict } from '../checker/verdict.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
 
 export class OrdealError extends Error {
   override readonly name = 'OrdealError';
-  /** "violation" above all; "unknown", "vacuous" and "broken" are no pass either. */
+  /** Usually "violation", but "unknown", "vacuous" and "broken" also fail. */
   readonly outcome: Exclude<TrialOutcome, 'pass'>;
   readonly verdict: Verdict;
   /** Path of the HTML page; null if none could be written. */

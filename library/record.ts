@@ -1,11 +1,11 @@
-/** Records what a test of the user's own asks of a store, so that `check` can judge it. */
+/** Records the calls that a user's test makes to a store, so that `check` can judge them. */
 
 import { recordedAs } from '../checker/mismatch.ts';
 import type { Completion, Json, Operation } from '../history/operation.ts';
 import { bodyOf, checkedResult, isNotDone, isResponse, messageOf, NonsenseError } from '../systems/user-client.ts';
 
 export interface RecordOptions {
-  /** False: the operations have no key, as those of one queue; all that they are given is the value. Default: true. */
+  /** False if operations have no key, as on a single queue; all arguments then form the value. Default: true. */
   readonly keys?: boolean;
 }
 
@@ -22,13 +22,13 @@ interface Recording {
 const recordings = new WeakMap<object, Recording>();
 
 /**
- * The same client, with every call recorded: `record({ read: (key) => redis.get(key), … })`. Methods are called as the models call
- * operations, and what they throw may have happened, unless it is NotDone. Calls may overlap.
+ * Wraps a client so that every call is recorded: `record({ read: (key) => redis.get(key), … })`. Name the methods after the model's
+ * operations. A call that throws may still have taken effect, unless it throws NotDone. Calls may overlap.
  */
 export function record<C extends object>(client: C, { keys = true }: RecordOptions = {}): C {
   const recording: Recording = { operations: [], pending: new Set(), nonsense: null };
   const began = process.hrtime.bigint();
-  /** Processes that have nothing under way, and when each had its last answer. */
+  /** Processes with no operation in flight, and when each got its last answer. */
   const idle: { readonly process: number; readonly since: number }[] = [];
   let processes = 0;
   const now = (): number => Number(process.hrtime.bigint() - began);
@@ -54,7 +54,7 @@ export function record<C extends object>(client: C, { keys = true }: RecordOptio
     return (at, answer) => {
       const completedAt = Math.max(at, operation.invokedAt);
       Object.assign(operation, recordedAs(f, answer), { completedAt });
-      // A process whose operation may still take effect does nothing more.
+      // Never reuse a process whose operation may still take effect.
       if (operation.outcome !== 'info') idle.push({ process: number, since: completedAt });
     };
   };
@@ -83,7 +83,7 @@ export function record<C extends object>(client: C, { keys = true }: RecordOptio
           failed(now(), error);
           throw error;
         }
-        // Comes before whatever the test does with the answer. The body of a response is read from a copy.
+        // Runs before the test's own handlers for the answer. A response's body is read from a clone.
         const told = Promise.resolve(answer)
           .then(
             (value) => {
@@ -106,11 +106,11 @@ export function record<C extends object>(client: C, { keys = true }: RecordOptio
   return recorded;
 }
 
-/** What was recorded of a client so far; null for anything that `record` did not return. Rejects for answers that are no JSON. */
+/** A client's operations so far; null if the client did not come from `record`. Rejects if an answer was not JSON. */
 export async function recordedOperations(client: object): Promise<readonly Operation[] | null> {
   const recording = recordings.get(client);
   if (recording === undefined) return null;
-  // Answers that have arrived are read to their end; calls that were never answered are not waited for.
+  // Finish reading the answers that have arrived, but give up on unanswered calls after SETTLE_MS.
   await Promise.race([Promise.all(recording.pending), new Promise((resolve) => setTimeout(resolve, SETTLE_MS))]);
   if (recording.nonsense !== null) throw recording.nonsense;
   return recording.operations.map((operation) => ({ ...operation }));

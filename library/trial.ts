@@ -18,7 +18,7 @@ import { modelName } from './check.ts';
 import { OrdealError } from './failure.ts';
 
 export interface TrialOptions {
-  /** A system, the path of its file, or "raft". In a system that is no file, paths count from the working directory. */
+  /** A system, the path of its file, or "raft". Paths in a system passed as an object are relative to the working directory. */
   readonly system: System | string;
   /** Values for the system's options. */
   readonly options?: { readonly [name: string]: string | number | boolean };
@@ -32,9 +32,9 @@ export interface TrialOptions {
   readonly time?: string | number;
   readonly nodes?: number;
   readonly clients?: number;
-  /** Operations per second of all clients; 0: as fast as they are answered. Default: 400. */
+  /** Operations per second across all clients; 0 for no limit. Default: 400. */
   readonly rate?: number;
-  /** All random draws follow from it. Default: drawn. */
+  /** Determines every random choice. Default: random. */
   readonly seed?: number;
   /** Only the built-in cluster runs in the simulator. */
   readonly world?: 'processes' | 'simulator';
@@ -43,7 +43,7 @@ export interface TrialOptions {
 }
 
 export interface PassedTrial extends Pick<TrialResult, 'verdict'> {
-  /** Its name in the store. */
+  /** The trial's name in the store. */
   readonly trial: string;
   readonly seed: number;
   readonly sentence: string;

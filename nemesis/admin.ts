@@ -1,4 +1,4 @@
-/** Orders of the nemesis: sent to the leader, again and again until it says yes or the time is over. */
+/** The nemesis's admin requests: sent to the leader and retried until it accepts or time runs out. */
 
 import type { Order } from '../cluster/operator.ts';
 import type { NodeId } from '../cluster/world.ts';
@@ -10,7 +10,7 @@ const PAUSE_NS = 50_000_000;
 
 export interface AdminAnswer {
   readonly accepted: boolean;
-  /** The node that said so. */
+  /** The node that answered. */
   readonly node: NodeId | null;
   readonly message: string;
 }
@@ -47,7 +47,7 @@ export function askLeader(
   attempt('no time to ask');
 }
 
-/** Asks one node once. `done` is told whom that node takes for the leader, if it refused and knows one. */
+/** Asks one node once. If the node refuses, `done` also receives its leader hint, if any. */
 export function askNode(
   context: NemesisContext,
   node: NodeId,

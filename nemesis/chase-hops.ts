@@ -1,6 +1,6 @@
 /**
- * The hops of a chase: each a moment to wait for, an operator's request, and a strike. Some are drawn one by one; others belong
- * together as plots, so that the second meets what the first began.
+ * The hops (steps) of a chase. Each has a moment to wait for, an admin request, and a strike: a fault aimed at the leader. Some hops are
+ * independent; others form plots, fixed sequences in which one hop exploits the state left by the previous one.
  */
 
 import { z } from 'zod';
@@ -9,16 +9,16 @@ import { between, type Draw, pick } from '../seed/draw.ts';
 const US = 1_000;
 const MS = 1_000_000;
 
-/** What a new leader is waited for to have done. */
+/** The state that the chase waits for a new leader to reach. */
 const MOMENTS = ['elected', 'appended', 'committed', 'settled', 'members', 'behind'] as const;
-/** What it is asked for then. */
+/** The admin request sent to the leader at that moment. */
 const ORDERS = ['none', 'compact', 'transfer', 'add', 'remove'] as const;
-/** What is done to it. 'bounce': it is cut off, and who follows it dies and is started again. 'spare': nothing, but the one before it is let go. */
+/** Faults for the leader. 'bounce': isolate it and restart the followers cut off from it. 'spare': only heal the previous leader. */
 const STRIKES = ['isolate', 'narrow', 'deafen', 'mute', 'kill', 'pause', 'bounce', 'spare'] as const;
 
 export const hopSchema = z.object({
   moment: z.enum(MOMENTS),
-  /** After so long without that moment it is struck all the same. */
+  /** If the moment has not come after this long, strike anyway. */
   patienceNs: z.number().int().min(0),
   order: z.enum(ORDERS),
   /** From the request (or the moment) to the strike. */
@@ -31,45 +31,45 @@ export const hopSchema = z.object({
 });
 export type Hop = z.infer<typeof hopSchema>;
 
-/** Hops that belong together, so that the second meets what the first began. Which ones come, and in which order, is drawn. */
+/** Sequences in which each hop exploits the state left by the previous one. The choice and order of plots are random. */
 const PLOTS: readonly (readonly Partial<Hop>[])[] = [
   [{}],
-  // Cut off with entries of its own, which the next leader overtakes.
+  // The leader is cut off with uncommitted entries, which the next leader supersedes.
   [{ moment: 'appended', order: 'none', strike: 'isolate' }],
   [
     { moment: 'appended', order: 'none', strike: 'isolate', company: 0 },
     { moment: 'committed', order: 'none', strike: 'isolate' },
   ],
-  // The same, and what it lacks is compacted before it is back.
+  // The same, and the entries it lacks are compacted before it returns.
   [
     { moment: 'appended', order: 'none', strike: 'isolate', company: 0 },
     { moment: 'committed', order: 'compact', lagNs: 10 * MS, strike: 'spare' },
   ],
-  // Handing over, without hearing what comes of it.
+  // The leader starts a leadership transfer and never learns the outcome.
   [{ moment: 'settled', order: 'transfer', lagNs: 0, strike: 'deafen' }],
-  // A change of members that only its leader and the newcomer know of, and another one by the next leader.
+  // A membership change known only to the leader and the new member, followed by another change under the next leader.
   [
     { moment: 'settled', order: 'add', lagNs: 0, strike: 'spare' },
     { moment: 'members', order: 'none', lagNs: 0, strike: 'isolate', company: 1 },
     { moment: 'elected', order: 'remove', strike: 'isolate' },
   ],
-  // The same, and one member only hears of the second change before the first leader is back.
+  // The same, but just one member learns of the second change before the first leader returns.
   [
     { moment: 'settled', order: 'add', lagNs: 0, strike: 'spare' },
     { moment: 'members', order: 'none', lagNs: 0, strike: 'isolate', company: 1 },
     { moment: 'elected', order: 'remove', lagNs: 0, strike: 'isolate', company: 1 },
   ],
   [{ moment: 'elected', order: 'remove', strike: 'isolate' }],
-  // Who has just voted for it forgets what was not synced, before it hears of the leader.
+  // The nodes that just voted for the leader lose their unsynced state before they hear from it.
   [{ moment: 'elected', order: 'none', lagNs: 0, strike: 'bounce' }],
-  // Who needed a snapshot counts for a majority as soon as it is back, while another is away; then that one counts.
+  // A node that needed a snapshot is required for a majority as soon as it returns, because another is cut off; then that one is.
   [
     { moment: 'appended', order: 'none', strike: 'isolate', company: 0 },
     { moment: 'behind', patienceNs: 100 * MS, order: 'none', strike: 'spare' },
     { moment: 'committed', order: 'none', strike: 'isolate', company: 1 },
     { moment: 'committed', order: 'none', lagNs: 0, strike: 'isolate', company: 0 },
   ],
-  // Members leave, if there are few until one is left, which is a majority of its own; then others join again.
+  // Members are removed, in a small cluster down to a single node that is its own majority; then others join again.
   [
     { moment: 'settled', order: 'remove', lagNs: 10 * MS, strike: 'spare' },
     { moment: 'settled', order: 'remove', lagNs: 10 * MS, strike: 'spare' },

@@ -1,11 +1,11 @@
 /**
- * Chase: whoever leads is struck at a chosen moment, and as it is struck, the one before it is let go. What distributed logs get
- * wrong shows when leadership changes hands while something is half done: an entry that is on one follower only, a change of
- * members that only its leader knows, a snapshot under way, a hand-over (figure 8 of the Raft paper takes four such steps).
- * Faults that come by the clock alone hardly ever meet these moments; this one looks at the cluster and waits for them.
+ * Chase: attacks the current leader at a chosen moment and heals the previous leader at the same time. Bugs in replicated logs show when
+ * leadership changes while something is half done: an entry is on only one follower, only the leader knows of a membership change, a
+ * snapshot or a leadership transfer is in progress (figure 8 of the Raft paper takes four such steps). Faults on a timer rarely hit these
+ * moments, so this fault polls the cluster and waits for them.
  *
- * What is drawn is a list of hops, each a moment, an operator's request and a strike, so that a schedule tells what was done
- * and can be made smaller hop by hop.
+ * Its parameters are a random list of hops, each with a moment, an admin request and a strike. The schedule therefore records what was
+ * done and can be shrunk hop by hop.
  */
 
 import { z } from 'zod';
@@ -22,21 +22,21 @@ import { currentLeader, forEachOf } from './targets.ts';
 import { changeVoters } from './voters.ts';
 
 const schema = z.object({
-  /** Permutation of all nodes, from which company, heirs and members are chosen. */
+  /** Permutation of all nodes, used to choose the leader's side of a partition, transfer targets and members. */
   order: z.array(z.string()),
-  /** How often the cluster is looked at while a moment is near. */
+  /** Polling interval while the awaited moment may be imminent. */
   lookNs: z.number().int().min(10_000),
-  /** Done in turn, from the first again after the last. */
+  /** Run in order, wrapping around after the last. */
   hops: z.array(hopSchema).min(1).max(32),
 });
 
 const MS = 1_000_000;
-/** How often the cluster is looked at without a leader to strike, in a world that tells of elections. */
+/** Polling interval while there is no leader to strike, in a world that reports elections. */
 const IDLE_LOOK_NS = 20 * MS;
-/** How often it is looked at for a member that lags, which lasts longer than the other moments. */
+/** Polling interval while waiting for a lagging member; that state lasts longer than the other moments. */
 const LASTING_LOOK_NS = 2 * MS;
 const SPARED_NS = 20 * MS;
-/** Longer than most leaders without a majority go on leading. */
+/** Most leaders that have lost their majority step down within this time. */
 const STAYED_NS = 200 * MS;
 const ORDER_TIMEOUT_NS = 2_000 * MS;
 const RESTORE_TIMEOUT_NS = 15_000 * MS;
@@ -63,7 +63,7 @@ export const chase: Fault = {
           running.end((struck) =>
             context.links.counts(allLinks(context.world.nodes), (after) => {
               const { dropped } = difference(after, before);
-              // A kill and a pause are proved by the process, being cut off by what was lost on the links.
+              // The process state proves a kill or a pause; dropped messages prove a partition.
               const bit = struck.some(({ proved }) => proved ?? dropped > 0);
               healed({ evidence: { struck, dropped }, bit });
             }),
@@ -73,10 +73,10 @@ export const chase: Fault = {
   },
 };
 
-/** A strike as it is kept. `proved`: whether the process shows it; null where only the links can. */
+/** The record of a strike. `proved`: whether the process state confirms it; null if only the link counters can. */
 type Struck = { readonly node: NodeId; readonly strike: string; readonly at: number; readonly proved: boolean | null };
 
-/** A leader that was struck, and how to let it go. */
+/** A leader that was struck, and how to heal it. */
 interface Victim {
   readonly node: NodeId;
   readonly release: (done: () => void) => void;
@@ -89,21 +89,21 @@ class Chase {
   readonly #lookNs: number;
   readonly #struck: Struck[] = [];
   #hop = 0;
-  /** The leader that is watched, by its term. */
+  /** The leader being watched, identified by node and term. */
   #watched: { readonly node: NodeId; readonly term: number; readonly since: number; readonly commit: number } | null =
     null;
-  /** The leader that was struck last; `commit`: what it had committed when it still led some time after that. */
+  /** The leader struck last. `commit`: its commit index, if it was still leader some time after the strike. */
   #last: { readonly node: NodeId; readonly term: number; readonly at: number; commit: number | null } | null = null;
   #victim: Victim | null = null;
   /** Strikes and releases under way. */
   #underWay = 0;
   #whenIdle: (() => void) | null = null;
-  /** The node that was asked to be added last. */
+  /** The node named in the latest request to add a member. */
   #newcomer: NodeId | null = null;
-  /** The members are to be put right again. */
+  /** Whether the membership must be restored at the end. */
   #membersAsked = false;
   #over = false;
-  /** Cancels the look that is planned; null while a hop is under way. */
+  /** Cancels the next poll; null while a hop is running. */
   #cancelLook: (() => void) | null = null;
   #awaitsElection = false;
 
@@ -115,7 +115,7 @@ class Chase {
     this.#look();
   }
 
-  /** Ends it: the last victim is let go, the members are what they were. `done` is told whom it struck. */
+  /** Ends the chase: heals the last victim and restores the membership. `done` receives the strikes. */
   end(done: (struck: Struck[]) => void): void {
     this.#over = true;
     this.#whenIdle = () => {
@@ -151,7 +151,7 @@ class Chase {
     this.#checkIdle();
   };
 
-  /** Looks at the cluster, again and again; one hop at a time is under way. */
+  /** Polls the cluster. Only one hop runs at a time. */
   #look(): void {
     if (this.#over) return;
     this.#cancelLook = null;
@@ -177,7 +177,7 @@ class Chase {
     this.#lookLater(near, hop);
   }
 
-  /** `near`: a leader is watched that may be struck at any moment. Until there is one, little matters but an election. */
+  /** `near`: the watched leader may be struck at any moment. Without such a leader, we mostly just wait for an election. */
   #lookLater(near: boolean, { moment }: Hop): void {
     const { world } = this.#context;
     const waits = !near && world.whenElected !== undefined;
@@ -196,8 +196,8 @@ class Chase {
   readonly #lookAgain = (): void => this.#look();
 
   /**
-   * Whether a leader may be struck: once in its term, and again if it goes on committing after that, or leads for so long that a
-   * majority must have stayed with it, although nothing commits. Leaders are told apart by node and term: two of one term are just what a hunt looks for.
+   * A leader may be struck once per term, and again if it keeps committing, or leads so long without commits that it must still have a
+   * majority. Leaders are identified by node and term, because two leaders in one term are exactly what a hunt looks for.
    */
   #mayBeStruck(leader: NodeId, { term, commitIndex }: NodeStatus, { patienceNs, lagNs }: Hop, now: number): boolean {
     const last = this.#last;
@@ -210,7 +210,7 @@ class Chase {
 
   #momentOf(hop: Hop, leader: NodeId, status: NodeStatus, commitBefore: number): boolean {
     const { world, operator } = this.#context;
-    /** Whether a member that runs, beside the leader, reports this. */
+    /** Whether any running member other than the leader has a status that satisfies `reports`. */
     const someMember = (reports: (other: NodeStatus) => boolean): boolean =>
       world.nodes.some((node) => {
         if (node === leader || !status.voters.includes(node) || world.view(node).state !== 'running') return false;
@@ -243,7 +243,7 @@ class Chase {
       this.#strike(hop, leader, (victim) => {
         this.#victim = victim;
         const next = (): void => {
-          // A leader that was spared has some time to itself, unless the next hop is about what it was asked for.
+          // Leave a spared leader alone for a while, unless the next hop has to catch its membership change in progress.
           const changing = hop.order === 'add' || hop.order === 'remove';
           world.clock.after(
             hop.strike === 'spare' && !changing ? Math.max(hop.patienceNs, SPARED_NS) : this.#lookNs,
@@ -257,7 +257,7 @@ class Chase {
     });
   }
 
-  /** An operator's request; what becomes of it is for the cluster to decide. */
+  /** Sends the hop's admin request. The cluster may accept or refuse it. */
   #give({ order, turn }: Hop, leader: NodeId, { voters }: NodeStatus): void {
     const { world, lostNodes } = this.#context;
     const inTurn = this.#inTurn(turn);
@@ -280,11 +280,11 @@ class Chase {
       case 'remove': {
         const sound = lostNodes.sound(inTurn);
         const outside = order === 'add' ? sound.find((candidate) => !voters.includes(candidate)) : undefined;
-        // Where everybody is a member already, one goes: the next time there is somebody to add.
+        // If all nodes are already members, remove one, so that there is a node to add next time.
         const adding = outside !== undefined;
         const leaving = sound.find((candidate) => voters.includes(candidate) && candidate !== leader);
         const node = adding || voters.length === 1 ? outside : leaving;
-        // Members are changed by one operator at a time (lost-nodes.ts).
+        // Only one fault at a time may change the membership (lost-nodes.ts).
         if (node === undefined || (!this.#membersAsked && !lostNodes.begin())) return;
         this.#membersAsked = true;
         if (adding) this.#newcomer = node;
@@ -339,7 +339,7 @@ class Chase {
     }
   }
 
-  /** Those that follow somebody, among these nodes, die and are started again at once. */
+  /** Kills the followers among these nodes and restarts them at once. */
   #bounce(among: readonly NodeId[], done: () => void): void {
     const { world, operator, lostNodes } = this.#context;
     const followers = lostNodes
@@ -347,7 +347,7 @@ class Chase {
       .filter((node) => world.view(node).state === 'running' && operator.status(node)?.role === 'follower');
     forEachOf(followers, world.kill.bind(world), () => {
       const down = lostNodes.sound(followers).filter((node) => world.view(node).state === 'killed');
-      // The chase goes on before they serve again.
+      // The chase continues without waiting for the restarts.
       this.#underWay++;
       forEachOf(down, world.restart.bind(world), this.#stepDone);
       done();
@@ -362,7 +362,7 @@ class Chase {
   ): DirectedLink[] {
     const links = allLinks(this.#context.world.nodes);
     const others = this.#inTurn(turn).filter((node) => node !== leader);
-    // A new member first where the leader took it in: it knows most of what was begun. To any other leader it is of no use.
+    // Prefer the new member if this leader added it, since it knows most about the change. For any other leader, pick it last.
     const members = this.#context.operator.status(leader)?.voters ?? [];
     const newcomers = others.filter((node) => node === this.#newcomer);
     const rest = others.filter((node) => node !== this.#newcomer);

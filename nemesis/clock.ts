@@ -48,7 +48,7 @@ export const clock: Fault = {
           summary: `clock of ${nodes.join(', ')} ${describe(offsetNs, ratePpm)}`,
           evidence,
           heal: (healed) => {
-            // Only what jumped jumps back: leases rest on clocks that never do.
+            // Reset a clock only if it jumped: leases rely on clocks that never jump.
             const right = offsetNs === 0 ? setSteady(world) : world.resetClock.bind(world);
             forEachOf(nodes, right, (after) =>
               healed({ evidence: { reset: after }, bit: evidence.some(({ acknowledged }) => acknowledged !== false) }),
@@ -59,7 +59,7 @@ export const clock: Fault = {
   },
 };
 
-/** Lets a clock run at its true speed again, and keep what it has gained or lost. */
+/** Restores a clock's normal speed but keeps the offset it has accumulated. */
 export function setSteady(world: World): (node: NodeId, done: (evidence: Evidence) => void) => void {
   return (node, done) => world.setClock(node, { offsetNs: 0, ratePpm: 0 }, done);
 }
@@ -70,8 +70,8 @@ function describe(offsetNs: number, ratePpm: number): string {
 }
 
 /**
- * The same fault for a cluster whose leases rest on clocks that drift by at most `boundPpm`: no jump, and a rate at the bound at
- * most, towards the side that was drawn.
+ * Adapts a clock fault to a cluster whose leases assume a drift of at most `boundPpm`: no jump, and a rate within the bound, in the same
+ * direction as the original fault.
  */
 export function withinDrift(asked: Json, boundPpm: number): Json {
   const { offsetNs, ratePpm, ...target } = schema.parse(asked);
@@ -79,7 +79,7 @@ export function withinDrift(asked: Json, boundPpm: number): Json {
   return { ...target, offsetNs: 0, ratePpm: Math.max(-boundPpm, Math.min(boundPpm, drift)) };
 }
 
-/** Whether a clock fault stays within that bound. */
+/** Whether a clock fault has no jump and drifts by at most `boundPpm`. */
 export function isWithinDrift(asked: Json, boundPpm: number): boolean {
   const { offsetNs, ratePpm } = schema.parse(asked);
   return offsetNs === 0 && Math.abs(ratePpm) <= boundPpm;

@@ -31,7 +31,7 @@ export const disk: Fault = {
     const fault: DiskFault = full ? { disk: 'full' } : { disk: 'slow', delayNs: syncDelayNs };
     const setAll = (setting: DiskFault, then: (evidence: Evidence[]) => void): void =>
       forEachOf(nodes, (node, set: (evidence: Evidence) => void) => world.setDisk(node, setting, set), then);
-    // A node that stopped may be started again by another fault before this one is healed: remember it when it is seen.
+    // Another fault may restart a stopped node before this one is healed, so record each stop as soon as it is seen.
     const stopped = new Set<string>();
     let over = false;
     const look = (): void => {

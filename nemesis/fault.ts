@@ -1,7 +1,7 @@
 /**
- * A fault of the nemesis. One file each exports the fault, how it is drawn, how it begins, and how it is healed. A fault
- * works against the World interface alone, so the same file serves processes and the simulator. What was asked for and what
- * took effect are kept side by side: a fault is proved, not assumed.
+ * A nemesis fault. Each fault has one file that defines how to generate, start and heal it. Faults use only the World interface, so the
+ * same file works on processes and in the simulator. The request and the observed effect are stored together, because a fault must be
+ * shown to have taken effect.
  */
 
 import type { z } from 'zod';
@@ -15,13 +15,13 @@ import type { LostNodes } from './lost-nodes.ts';
 /** Everything a fault may use. */
 export interface NemesisContext {
   readonly world: World;
-  /** Who leads and who belongs, and how to change that. */
+  /** Reports and changes the leader and the membership. */
   readonly operator: Operator;
-  /** The members to return to when a change of members is healed. */
+  /** The initial members, restored when a membership change is healed. */
   readonly founders: readonly NodeId[];
   /** All link faults go through here, so that two of them on one link add up instead of undoing each other. */
   readonly links: LinkTable;
-  /** Nodes that can't come back, and who may change the members now. */
+  /** Permanently lost nodes, and the lock on membership changes. */
   readonly lostNodes: LostNodes;
 }
 
@@ -30,9 +30,9 @@ export interface ActiveFault {
   readonly targets: readonly NodeId[];
   /** For people: "{n2} | {n1,n3,n4,n5}", "n3 killed", "n1 +2.0 s". */
   readonly summary: string;
-  /** Seen right after it began. */
+  /** Observed right after the fault began. */
   readonly evidence: Json;
-  /** Ends the fault; `done` says what it did while it lasted, and whether that proves it did anything. */
+  /** Ends the fault. `done` receives the evidence gathered while it lasted, and whether that proves an effect (`bit`). */
   heal(done: (effect: { readonly evidence: Json; readonly bit: boolean }) => void): void;
 }
 
@@ -40,10 +40,10 @@ export interface Fault {
   readonly name: string;
   readonly summary: string;
   readonly needs: readonly Capability[];
-  /** What its parameters look like: checked before a trial, for a schedule may come from a person. */
+  /** Schema of the parameters. They are validated before a trial, because a schedule may be handwritten. */
   readonly asked: z.ZodType;
   /** Parameters of the `which`-th occurrence: plain data, stored in the schedule. */
   draw(draw: Draw, which: number, nodes: readonly NodeId[]): Json;
-  /** `done` gets null when there was nothing to do it to (say, every node is down already). */
+  /** `done` receives null if there is no target (for example, every node is already down). */
   begin(context: NemesisContext, asked: Json, done: (active: ActiveFault | null) => void): void;
 }

@@ -1,6 +1,6 @@
 /**
- * Flip: one bit of a node's files changes while it is down. A node must notice by its checksums, and may then neither serve what
- * it read nor forget it silently; if the bit was in a file of no more use, it starts as if nothing had been.
+ * Flip: one bit in a node's files changes while the node is down. Its checksums must detect this, and it must neither serve the corrupt
+ * data nor silently drop it. If the bit was in an obsolete file, the node starts normally.
  */
 
 import { z } from 'zod';

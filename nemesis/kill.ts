@@ -1,6 +1,6 @@
 /**
- * Kill: nodes end at once, lose what they had not synced, and are started again. Three of four kills are a loss of power: for a moment
- * before it no sync comes to its end any more, so that there is something to lose.
+ * Kill: nodes crash, lose their unsynced data, and are restarted. Three in four kills model a power loss: syncs hang for a moment before
+ * the kill, so that there is data to lose.
  */
 
 import { z } from 'zod';
@@ -10,12 +10,12 @@ import type { Fault } from './fault.ts';
 import { drawTarget, forEachOf, resolveTargets, targetSchema } from './targets.ts';
 
 const schema = targetSchema.extend({
-  /** For so long before the kill syncs do not end. */
+  /** How long syncs hang before the kill. */
   holdNs: z.number().int().min(0).default(0),
 });
 
 const MS = 1_000_000;
-/** Longer than any hold: what is under way when the kill comes is lost. */
+/** Longer than any `holdNs`, so that syncs in flight at the kill are lost. */
 const HELD_NS = 60_000 * MS;
 
 export const kill: Fault = {
@@ -45,7 +45,7 @@ export const kill: Fault = {
             summary: `${nodes.join(', ')} killed (${target.target})${holdNs > 0 ? ` ${holdNs / MS} ms after their disks hung` : ''}`,
             evidence,
             heal: (healed) => {
-              // A node that somebody else has started in the meantime needs nothing.
+              // Skip nodes that another fault has already restarted.
               const down = lostNodes
                 .sound(nodes)
                 .filter((node) => ['killed', 'exited'].includes(world.view(node).state));
@@ -60,7 +60,7 @@ export const kill: Fault = {
   },
 };
 
-/** Lets no sync end for a while, then calls `held` with what puts the disks right again. */
+/** Stalls all syncs for `holdNs`, then calls `held` with a function that restores the disks. */
 function holdSyncs(
   world: World,
   nodes: readonly NodeId[],
@@ -77,7 +77,7 @@ function holdSyncs(
   world.clock.after(holdNs, () => held((then) => setAll({ disk: 'healthy' }, then)));
 }
 
-/** The process is gone (processes), or the node's life has ended (simulator). */
+/** Whether the process is gone or the simulated node was killed. */
 export function provesKill(evidence: Evidence): boolean {
   return evidence.gone === true || evidence.state === 'killed';
 }

@@ -1,4 +1,4 @@
-/** What slow and lossy links have in common: a rule on all links, or on those of some nodes. */
+/** Shared by slow and lossy links: applies a rule to all links, or to those of some nodes. */
 
 import { z } from 'zod';
 import type { Capability, DirectedLink, LinkRule, NodeId } from '../cluster/world.ts';
@@ -17,11 +17,10 @@ interface LinkTrouble {
   draw(draw: Draw, which: number): { readonly [name: string]: Json };
   readonly parameters: z.ZodType<Partial<LinkRule>>;
   describe(rule: Partial<LinkRule>): string;
-  /** Whether what happened on the links shows that the rule worked. */
+  /** Whether the link counters show that the rule took effect. */
   proves(seen: LinkSums): boolean;
 }
 
-/** Makes a fault of it. */
 export function linkTrouble(trouble: LinkTrouble): Fault {
   const askedSchema = z.object({ target: targetSchema, parameters: trouble.parameters });
   return {

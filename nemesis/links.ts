@@ -1,4 +1,4 @@
-/** Keeps track of which fault wants what of each link, and sets the sum: two faults on one link add up. */
+/** Tracks each fault's rules for each link and applies their combination, so that two faults on one link add up. */
 
 import {
   CLEAR_LINK,
@@ -13,7 +13,7 @@ export type LinkChange = DirectedLink & { readonly rule: Partial<LinkRule> };
 
 export class LinkTable {
   readonly #world: World;
-  /** What each running fault contributes, by a number of its own. */
+  /** The rules of each active fault, by ID. */
   readonly #contributions = new Map<number, readonly LinkChange[]>();
   #next = 0;
 
@@ -21,7 +21,7 @@ export class LinkTable {
     this.#world = world;
   }
 
-  /** Adds one fault's rules; the returned number removes them again. */
+  /** Adds one fault's rules and returns an ID for `remove`. */
   add(changes: readonly LinkChange[], done: () => void): number {
     const id = this.#next++;
     this.#contributions.set(id, changes);
@@ -35,7 +35,7 @@ export class LinkTable {
     this.#apply(changes, done);
   }
 
-  /** Sums of what happened to messages on the given links. */
+  /** Message counters, summed over the given links. */
   counts(links: readonly DirectedLink[], done: (sum: LinkSums) => void): void {
     const wanted = new Set(links.map(linkName));
     this.#world.linkCounts((counts) => done(sumOf(counts.filter((link) => wanted.has(linkName(link))))));
@@ -103,7 +103,7 @@ function sumOf(counts: readonly LinkCounts[]): LinkSums {
   return sum;
 }
 
-/** The worse of both for everything that blocks, the sum for what slows down. */
+/** Delays add up; every other setting takes the worse of the two values. */
 function combined(a: LinkRule, b: Partial<LinkRule>): LinkRule {
   return {
     drop: a.drop || (b.drop ?? false),
@@ -117,7 +117,7 @@ function combined(a: LinkRule, b: Partial<LinkRule>): LinkRule {
   };
 }
 
-/** 0 stands for no limit. */
+/** 0 means no limit. */
 function lowerLimit(a: number, b: number): number {
   if (a === 0 || b === 0) return a + b;
   return Math.min(a, b);

@@ -1,10 +1,10 @@
 /**
- * Nodes that are lost for good: their disk is gone or damaged, so they may have made promises that nobody remembers, and can't
- * come back under their names. Raft survives that as it survives a crash without return, as long as a majority is left; an
- * operator then replaces the node by one of another name. This is the nemesis' memory of it.
+ * Tracks permanently lost nodes. A node whose disk is wiped or corrupt may have forgotten its votes and acknowledgements, so it cannot
+ * rejoin under the same name. Raft tolerates this like a permanent crash, as long as a majority remains; an operator then replaces the
+ * node with one of a different name.
  *
- * Losses and changes of members exclude each other. A change that was asked for may need any node of either configuration: one
- * lost in its midst could leave a joint configuration that can never commit, which is the operator's fault, not the cluster's.
+ * Losses and membership changes are mutually exclusive. A requested change may need any node of either configuration. Losing one midway
+ * could leave a joint configuration that can never commit, which would be the operator's fault, not the cluster's.
  */
 
 import type { NodeId, World } from '../cluster/world.ts';
@@ -12,9 +12,9 @@ import type { Sight } from './targets.ts';
 import { votersNow } from './targets.ts';
 
 export class LostNodes {
-  /** All that were ever lost. */
+  /** Every node lost so far. */
   readonly lost = new Set<NodeId>();
-  /** A change of members, or a loss and its replacement, is under way. */
+  /** Whether a membership change, or a loss and its replacement, is in progress. */
   #busy = false;
 
   /** Starts a membership change; false if one is already running. */
@@ -29,12 +29,12 @@ export class LostNodes {
     this.#busy = !settled;
   }
 
-  /** The nodes that may be members at all. */
+  /** Filters out lost nodes, which can never be members again. */
   sound(nodes: readonly NodeId[]): NodeId[] {
     return nodes.filter((node) => !this.lost.has(node));
   }
 
-  /** The founders, each that was lost replaced by a node that was none of them, as long as there are such. */
+  /** The initial members, with each lost one replaced by a spare node while spares last. */
   restored(world: World, founders: readonly NodeId[]): NodeId[] {
     const kept = this.sound(founders);
     const others = this.sound(world.nodes).filter((node) => !founders.includes(node));
@@ -42,8 +42,8 @@ export class LostNodes {
   }
 
   /**
-   * The voters, if the cluster could lose one of them and go on: the leader is known, no voter is lost or has ended, and
-   * either there is a node to replace it by, or more than three are left without. Else null.
+   * Returns the voters if the cluster can afford to lose one, else null. That requires a known leader, at least three voters, none of
+   * them lost or exited, and either a replacement node or more than three voters.
    */
   votersToSpare(sight: Sight): readonly NodeId[] | null {
     const { world } = sight;
@@ -53,7 +53,7 @@ export class LostNodes {
     return voters.length > 3 || this.replacement(world, voters) !== null ? voters : null;
   }
 
-  /** A sound node that is no voter, and could become one. */
+  /** A non-voter that is not lost and could become a voter. */
   replacement(world: World, voters: readonly NodeId[]): NodeId | null {
     const free = this.sound(world.nodes).filter((node) => !voters.includes(node));
     return free.find((node) => ['running', 'exited'].includes(world.view(node).state)) ?? null;

@@ -1,4 +1,4 @@
-/** Membership: the cluster is resized or has members replaced while clients run; the heal brings the founders back. */
+/** Membership: resizes the cluster or replaces members while clients run. Healing restores the initial members. */
 
 import { z } from 'zod';
 import type { NodeId } from '../cluster/world.ts';
@@ -31,7 +31,7 @@ export const membership: Fault = {
     const before = [...currentMembers(context)].sort();
     const able = lostNodes.sound(order);
     const drawn = able.slice(0, size);
-    // What is there already would be no change: one less, then.
+    // If the chosen set equals the current one, drop a node so that something changes.
     const voters = (sameNodes(drawn, before) ? drawn.slice(0, -1) : drawn).sort();
     if (voters.length === 0 || before.some((node) => lostNodes.lost.has(node)) || !lostNodes.begin()) {
       done(null);

@@ -16,19 +16,19 @@ export interface NemesisObserver {
 }
 
 export interface Nemesis {
-  /** Descriptions of the faults in force, for the progress line. */
+  /** Descriptions of the active faults, for the progress line. */
   active(): readonly string[];
-  /** No further fault begins; those in force are healed, every node and link is put right; then `done`. */
+  /** Stops starting faults, heals the active ones, restores every node and link, then calls `done`. */
   healAll(done: () => void): void;
 }
 
 const RETRY_NS = 100_000_000;
-/** How long a fault that finds nothing to do tries again, if it would not have lasted longer anyway. */
+/** A fault without a target retries for this long, or for its planned duration if that is longer. */
 const PATIENCE_NS = 4_000_000_000;
-/** The least that a fault lasts, even if it could begin only late. */
+/** A late start does not shorten a fault to less than this. */
 const LASTS_MIN_NS = 200_000_000;
 
-/** Starts carrying out the schedule; its times count from now. */
+/** Starts running the schedule. Its times are relative to now. */
 export function startNemesis(
   context: NemesisContext,
   schedule: readonly ScheduledFault[],
@@ -61,7 +61,7 @@ export function startNemesis(
     });
   };
 
-  /** A fault that finds nothing to be done to tries again for a while, then is recorded as without effect. */
+  /** A fault without a target retries for a while, then is recorded as having had no effect. */
   const begin = (planned: ScheduledFault, index: number, firstTriedAt = world.clock.now()): void => {
     const kind = FAULTS.get(planned.kind);
     if (stopping !== null || kind === undefined) return;
@@ -111,7 +111,7 @@ export function startNemesis(
   };
 }
 
-/** Whatever the faults left behind: clears all links, resumes and restarts nodes (lost ones stay down), and steadies clocks and disks. */
+/** Cleans up after the faults: clears all links, resumes and restarts nodes (except lost ones), and restores clock rates and disks. */
 function putRight({ world, lostNodes }: NemesisContext, done: () => void): void {
   type Step = (next: () => void) => void;
   const links: Step = (next) =>

@@ -1,8 +1,8 @@
 /**
- * What wiped disks and flipped bits have in common. A voter is killed, its disk is harmed, and it is started again under its own
- * name, as somebody would who does not know better. A correct replica notices and refuses: the node is lost, and the heal
- * replaces it by a node of another name through a change of members, or leaves it out where there is none. Only one is lost at
- * a time, and only while a majority is left (see lost-nodes.ts). A replica that serves again stays where it is.
+ * Shared by the wipe and flip faults. Kills a voter, damages its disk, and restarts it under the same name, as a naive operator would. A
+ * correct replica detects the damage and refuses to start. The node is then lost, and healing replaces it with a spare through a
+ * membership change, or removes it if there is no spare. Only one node is lost at a time, and only while a majority remains (see
+ * lost-nodes.ts). A replica that serves again stays a member.
  */
 
 import type { z } from 'zod';
@@ -17,19 +17,18 @@ interface NodeLoss<Harm extends { readonly [name: string]: Json }> {
   readonly name: string;
   readonly summary: string;
   readonly needs: Capability;
-  /** How the disk is harmed, beside the target. Components 0 and 1 of the draw are taken by the target. */
+  /** Parameters of the disk damage. Components 0 and 1 of the draw are reserved for the target. */
   draw(draw: Draw, which: number): Harm;
   readonly parameters: z.ZodType<Harm>;
-  /** Does it to a node that is down. */
+  /** Damages the disk of a node that is down. */
   harm(world: World, node: NodeId, parameters: Harm, done: (evidence: Evidence) => void): void;
-  /** Whether that evidence shows harm. */
+  /** Whether the evidence from `harm` shows damage. */
   proves(evidence: Evidence): boolean;
   readonly what: string;
 }
 
 const REPLACE_TIMEOUT_NS = 15_000_000_000;
 
-/** Makes a fault of it. */
 export function nodeLoss<Harm extends { readonly [name: string]: Json }>(loss: NodeLoss<Harm>): Fault {
   const schema = targetSchema.and(loss.parameters);
   return {
@@ -72,7 +71,7 @@ export function nodeLoss<Harm extends { readonly [name: string]: Json }>(loss: N
   };
 }
 
-/** Puts a sound node in the place of a lost one, if it still has a place. */
+/** Replaces a lost node with a healthy one, if the lost node is still a voter. */
 function replace(context: NemesisContext, node: NodeId, done: (evidence: Evidence) => void): void {
   const { world, lostNodes } = context;
   const voters = votersNow(context);
@@ -84,7 +83,7 @@ function replace(context: NemesisContext, node: NodeId, done: (evidence: Evidenc
     done({ replaced: false, settled: true, note: 'it is no voter any more' });
     return;
   }
-  // Without a leader in sight, whoever is elected is asked for what there should be.
+  // With no known leader the voters are unknown, so ask the next leader for the expected membership.
   const before = voters.length > 0 ? voters : lostNodes.restored(world, context.founders);
   const kept = before.filter((voter) => voter !== node);
   const heir = lostNodes.replacement(world, before);

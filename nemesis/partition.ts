@@ -70,7 +70,7 @@ export const partition: Fault = {
   },
 };
 
-/** Nobody talks to a node that is no member: to cut it off alone would do nothing. */
+/** Non-members get no traffic, so isolating one would have no effect. */
 function membersFirst(order: readonly NodeId[], members: readonly NodeId[]): readonly NodeId[] {
   const isMember = (node: NodeId): boolean => members.includes(node);
   return [...order.filter(isMember), ...order.filter((node) => !isMember(node))];
@@ -105,13 +105,13 @@ export function blockedLinks(shape: PartitionShape, order: readonly NodeId[]): D
     case 'one-way-out':
       return links.filter((link) => at(link.from) === 0);
     case 'bridge': {
-      // The middle node hears both halves, which do not hear each other (Jepsen's bridge).
+      // The middle node reaches both halves, which cannot reach each other (Jepsen's bridge).
       const middle = Math.floor(order.length / 2);
       const side = (node: NodeId): number => Math.sign(at(node) - middle);
       return links.filter((link) => side(link.from) * side(link.to) === -1);
     }
     case 'ring': {
-      // Everyone hears a majority, no two hear the same one (Jepsen's majorities-ring).
+      // Every node reaches a majority, but no two reach the same one (Jepsen's majorities-ring).
       const reach = Math.ceil(Math.floor(order.length / 2) / 2);
       const distance = (link: DirectedLink): number => {
         const apart = Math.abs(at(link.from) - at(link.to));

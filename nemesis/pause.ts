@@ -1,4 +1,4 @@
-/** Pause: nodes stop in the middle of whatever they do, as under a stalled hypervisor or a long collection of garbage. */
+/** Pause: nodes freeze at an arbitrary point, as under a stalled hypervisor or a long garbage collection. */
 
 import type { Evidence } from '../cluster/world.ts';
 import type { Fault } from './fault.ts';
@@ -34,7 +34,7 @@ export const pause: Fault = {
   },
 };
 
-/** The kernel says the process is stopped (where it says so at all), or the simulated node is paused. */
+/** Whether the simulated node is paused or the kernel reports the process as stopped. Assumed if the kernel reports no state. */
 export function provesPause(evidence: Evidence): boolean {
   return evidence.state === 'paused' || evidence.processState === 'T' || evidence.processState === null;
 }

@@ -1,7 +1,7 @@
 /**
- * When which fault happens: drawn from the seed before the trial and stored with it. Each kind of fault has a line of its own
- * in time, so kinds overlap freely while two of one kind do not. Every draw is keyed by kind and occurrence: removing one
- * fault leaves all others as they are.
+ * The fault schedule: generated from the seed before the trial and stored with it. Each kind of fault has its own timeline, so different
+ * kinds may overlap but two faults of one kind do not. Every random draw is keyed by kind and occurrence, so removing one fault leaves
+ * the others unchanged.
  */
 
 import { z } from 'zod';
@@ -23,15 +23,15 @@ const MS = 1_000_000;
 const DURATION_MS = { min: 400, max: 3000 } as const;
 const GAP_MS = { min: 600, max: 3500 } as const;
 
-/** In a trial with many kinds of faults: how much of its time each kind needs, to come often enough that one fault shows an effect. */
+/** Trial time needed per kind of fault when there are many kinds, so that each occurs often enough to take effect once. */
 const NS_PER_KIND = 2_300 * MS;
 
 /** How many times longer the gaps between faults of one kind are, given the number of kinds. */
 const stretchOf = (kinds: number): number => Math.max(1, kinds / 3);
 
 /**
- * The pace at which so many kinds of faults each get several chances in a window, without coming more often than one kind alone
- * would. 1 for few kinds, or a long window.
+ * The pace that gives each kind of fault several chances within the window, but no more than it would get as the only kind. Returns 1 for
+ * few kinds or a long window.
  */
 export function paceFor(kinds: number, windowNs: number): number {
   return Math.max(1, Math.min(stretchOf(kinds), (kinds * NS_PER_KIND) / windowNs));

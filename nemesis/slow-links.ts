@@ -1,4 +1,4 @@
-/** Slow links: messages take long, vary in how long, and overtake each other; some links are narrow. */
+/** Slow links: messages get delay, jitter and reordering; some links also get a bandwidth limit. */
 
 import { z } from 'zod';
 import { between, type Draw } from '../seed/draw.ts';

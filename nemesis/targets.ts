@@ -1,11 +1,11 @@
-/** Which nodes a fault hits: drawn as a kind of target and an order of nodes, resolved when the fault begins. */
+/** Fault targets: generated as a kind of target and an order of nodes, and resolved to nodes when the fault begins. */
 
 import { z } from 'zod';
 import type { Operator } from '../cluster/operator.ts';
 import type { NodeId, NodeState, World } from '../cluster/world.ts';
 import { type Draw, pick, shuffled } from '../seed/draw.ts';
 
-/** What it takes to see the system's state. */
+/** The handles needed to observe the system's state. */
 export interface Sight {
   readonly world: World;
   readonly operator: Operator;
@@ -27,7 +27,7 @@ export function drawTarget(
   return { target: pick(draw(which, 0), from), order: shuffled(draw, which * 2 + 1, nodes) };
 }
 
-/** The node that most recently said it leads: the leader of the highest term among the nodes that run, or null. */
+/** The running node that claims leadership in the highest term, or null. */
 export function currentLeader({ world, operator }: Sight): NodeId | null {
   let leader: NodeId | null = null;
   let term = -1;
@@ -43,8 +43,8 @@ export function currentLeader({ world, operator }: Sight): NodeId | null {
 }
 
 /**
- * The nodes meant, among those in one of `states`. Sizes refer to the current members (or all nodes, before the first status). Without a known leader,
- * 'leader' means one node.
+ * Resolves a target to nodes that are in one of `states`. Sizes refer to the current members (all nodes before the first status). Without
+ * a known leader, 'leader' means any one node.
  */
 export function resolveTargets(sight: Sight, asked: Target, states: readonly NodeState[] = ['running']): NodeId[] {
   const members = currentMembers(sight);
@@ -74,7 +74,7 @@ export function currentMembers(sight: Sight): readonly NodeId[] {
   return voters.length > 0 ? voters : sight.world.nodes;
 }
 
-/** Voters as the leader says; none without a leader. */
+/** The voters according to the leader; empty if there is no leader. */
 export function votersNow(sight: Sight): readonly NodeId[] {
   const leader = currentLeader(sight);
   return leader === null ? [] : (sight.operator.status(leader)?.voters ?? []);

@@ -8,7 +8,7 @@ import type { Fault } from './fault.ts';
 import { currentLeader, currentMembers } from './targets.ts';
 
 const schema = z.object({ order: z.array(z.string()) });
-/** How long one heir is waited for, and how long heirs are tried in all. */
+/** Timeouts for one transfer attempt and for all attempts together. */
 const ATTEMPT_NS = 600_000_000;
 const TRY_NS = 6_000_000_000;
 const PAUSE_NS = 50_000_000;
@@ -23,7 +23,7 @@ export const transfer: Fault = {
     const { order } = schema.parse(asked);
     const { world } = context;
     const deadline = world.clock.now() + TRY_NS;
-    // In the middle of other faults there may be no leader, or an heir that can't be reached: one after the other is tried.
+    // During other faults there may be no leader, or the successor may be unreachable, so try the candidates in turn.
     const attempt = (tries: number): void => {
       const leader = currentLeader(context);
       const members = currentMembers(context);

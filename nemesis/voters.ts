@@ -1,4 +1,4 @@
-/** Changes of members as an operator makes them: asked for until they are done, with the nodes they need awake. */
+/** Changes the membership as an operator would: retries until the change completes, and keeps the nodes it needs running. */
 
 import type { NodeId } from '../cluster/world.ts';
 import { type AdminAnswer, askLeader } from './admin.ts';
@@ -8,8 +8,8 @@ import { forEachOf } from './targets.ts';
 const WAKE_EVERY_NS = 200_000_000;
 
 /**
- * Asks for the change until it is done, for at most `timeoutNs`. New voters that had ended because they were removed are
- * started, also those that end while the change waits for them to catch up.
+ * Retries the change until it completes, for at most `timeoutNs`. Restarts new voters that exited after an earlier removal, including
+ * those that exit while the change waits for them to catch up.
  */
 export function changeVoters(
   context: NemesisContext,

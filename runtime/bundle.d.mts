@@ -2,8 +2,8 @@
 export function freshBundle(): string;
 
 /**
- * The folder below `cache` that `build(directory)` has filled since the files it returned (relative to `root`) last changed. Several
- * processes may ask at once: each that finds it out of date builds one of its own.
+ * Returns an up-to-date build folder under `cache`. Calls `build(directory)` if any input file it last returned (relative to `root`) has
+ * changed. Safe for concurrent processes: each one that finds the build stale builds into its own folder.
  */
 export function freshBuild(root: string, cache: string, build: (directory: string) => readonly string[]): string;
 

@@ -1,7 +1,7 @@
 /**
- * Compiles Ordeal into one folder of JavaScript, all files side by side: the command, the library, each program that runs in a
- * thread or process of its own, and the browser's code and styles. The published package carries that folder as dist/. In a checkout it
- * is kept below node_modules/.cache and made anew when a file that went into it has changed. Plain JavaScript: it runs first.
+ * Compiles Ordeal into one flat folder of JavaScript: the command, the library, each thread or subprocess entry point, and the browser's
+ * code and styles. The published package ships that folder as dist/. A checkout keeps it under node_modules/.cache and rebuilds it when
+ * an input changes. This file is plain JavaScript because it runs before anything is compiled.
  */
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -9,7 +9,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** Named as `compiled()` (compiled.ts) asks for them, without extension. */
+/** Keys are the names passed to `compiled()` (compiled.ts), without the extension. */
 const PROGRAMS = {
   main: 'cli/main.ts',
   index: 'index.ts',
@@ -18,7 +18,7 @@ const PROGRAMS = {
   'user-module': 'runtime/user-module.ts',
   'defined-node': 'systems/defined-node-main.ts',
   'recording-thread': 'history/recording-thread.ts',
-  // The name under which checker/porcupine-ts looks for it.
+  // checker/porcupine-ts expects this name.
   'worker-start': 'checker/porcupine-ts/src/worker.ts',
   'hunting-batch': 'trial/hunting-batch.ts',
   'replay-batch': 'trial/replay-batch.ts',
@@ -27,7 +27,7 @@ const PROGRAMS = {
   'background-tasks': 'service/work/background-tasks.ts',
   'parent-watch': 'runtime/parent-watch.ts',
 };
-/** Nodes are killed and started all the time: one file each starts fastest. */
+/** Nodes restart constantly, so each program is bundled as a single file, which starts fastest. */
 const NODE_PROGRAMS = {
   node: 'cluster/processes/node-main.ts',
   network: 'cluster/processes/network-main.ts',
@@ -44,14 +44,14 @@ const BROWSER = {
   bar: 'service/bar.css',
   service: 'service/service.css',
 };
-/** They decide over the result, too, though they are no part of it. */
+/** Files that affect the bundle without being part of it. */
 const SETTINGS = ['package.json', 'package-lock.json', 'tsconfig.json', 'runtime/bundle.mjs'];
 
 const TARGET = 'node20';
 const TRIES_MAX = 3;
-/** File times are no finer than this. */
+/** Resolution of file timestamps. */
 const TICK_MS = 20;
-/** Programs that still run may use an older bundle: the newest stay, and all that are younger than this. */
+/** Running programs may still use an older bundle, so keep the newest KEPT and any younger than KEPT_MS. */
 const KEPT = 5;
 const KEPT_MS = 24 * 3600 * 1000;
 
@@ -63,8 +63,8 @@ export function freshBundle() {
 }
 
 /**
- * The folder below `cache` that `build(directory)` has filled since the files it returned (relative to `root`) last changed. Several
- * processes may ask at once: each that finds it out of date builds one of its own.
+ * Returns an up-to-date build folder under `cache`. Calls `build(directory)` if any input file it last returned (relative to `root`) has
+ * changed. Safe for concurrent processes: each one that finds the build stale builds into its own folder.
  */
 export function freshBuild(root, cache, build) {
   const latest = join(cache, 'latest.json');
@@ -79,7 +79,7 @@ export function freshBuild(root, cache, build) {
     const began = Date.now();
     const files = build(join(cache, directory));
     const inputs = Object.fromEntries(files.map((file) => [file, stampOf(root, file)]));
-    // A file that was saved in the meantime may have been read before or after that.
+    // If a file was saved during the build, we cannot know which version was read.
     if (files.some((file) => changedAt(root, file) >= began - TICK_MS)) continue;
     const draft = join(cache, `${directory}.json`);
     writeFileSync(draft, JSON.stringify({ directory, inputs }));
@@ -124,7 +124,7 @@ function sourceRoot() {
   return fileURLToPath(new URL('..', import.meta.url));
 }
 
-/** Without a helper process of its own that Ctrl-C could reach: one process for each call. */
+/** Loads esbuild to use one process per call, rather than a long-lived helper process that Ctrl-C could kill. */
 function esbuild() {
   const before = process.env.ESBUILD_WORKER_THREADS;
   process.env.ESBUILD_WORKER_THREADS = '0';
@@ -144,7 +144,7 @@ function read(file) {
   }
 }
 
-/** The time of change can't be set, as that of modification can: no copy or checkout passes for what was there before. */
+/** Uses ctime because, unlike mtime, it cannot be set: a copied or checked-out file is never mistaken for the previous one. */
 function stampOf(root, file) {
   const stat = statSync(join(root, file), { throwIfNoEntry: false });
   return stat === undefined ? 'missing' : `${stat.size} ${stat.ctimeMs} ${stat.ino}`;

@@ -1,6 +1,6 @@
 /**
- * Where Ordeal's own files are: the programs of threads and processes, the browser's code, what lies in the package beside them.
- * The same call works in the compiled program and in sources that a test or tsx runs.
+ * Locates Ordeal's own files: thread and process entry points, browser code, and the other files in the package. Works both in the
+ * compiled program and in sources run by a test or tsx.
  */
 
 import { existsSync } from 'node:fs';
@@ -8,12 +8,12 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freshBundle } from './bundle.mjs';
 
-/** True in what bundle.mjs has compiled, and not there in the sources. */
+/** True in code compiled by bundle.mjs; undefined when running from source. */
 declare const ORDEAL_COMPILED: true | undefined;
 
 let directory: string | null = null;
 
-/** Path of a compiled file. Its name is one that bundle.mjs gives. */
+/** Path of a compiled file. bundle.mjs defines the names. */
 export function compiled(file: string): string {
   directory ??= typeof ORDEAL_COMPILED === 'undefined' ? freshBundle() : here();
   return path.join(directory, file);

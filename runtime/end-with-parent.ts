@@ -1,4 +1,4 @@
-/** For a child process: it ends when the process that started it is gone, whatever it is doing. */
+/** Call in a child process to make it exit when its parent is gone, even if it is busy. */
 
 import { Worker } from 'node:worker_threads';
 import { compiled } from './compiled.ts';

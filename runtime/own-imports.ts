@@ -1,6 +1,6 @@
 /**
- * Module hooks for users' files. 'ordeal' in them is the program that runs them, wherever they lie and whatever is installed there:
- * what they make or throw is known to it. And a file that imports or exports is a module, also where no package.json says so.
+ * Module hooks for users' files. 'ordeal' always resolves to the running program, whatever is installed beside the file, so both share
+ * the same classes. A file that uses import or export is treated as an ES module even if no package.json says so.
  */
 
 import { readFileSync } from 'node:fs';
@@ -8,7 +8,7 @@ import type { InitializeHook, ResolveFnOutput, ResolveHook } from 'node:module';
 
 let own: { readonly [specifier: string]: string } = {};
 
-/** Told the URL of each module of ours. */
+/** Receives the URLs of Ordeal's own modules. */
 export const initialize: InitializeHook<typeof own> = (urls) => {
   own = urls;
 };

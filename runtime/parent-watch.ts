@@ -1,6 +1,6 @@
 /**
- * A thread that ends its process once the parent is gone. The closed channel says so too, but only to a main thread that listens, and
- * one that is deep in a search, or hangs, does not.
+ * A thread that kills its process once the parent is gone. The closed IPC channel signals this too, but a main thread that hangs or is
+ * busy with a search never sees that event.
  */
 
 import { workerData } from 'node:worker_threads';

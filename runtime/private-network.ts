@@ -1,6 +1,4 @@
-/**
- * Running a whole program again in a network of its own, where it may do as it likes without any rights outside. It sees the same files and processes, but no network besides its own.
- */
+/** Re-runs the program in its own network namespace, which it controls without host privileges. Files and processes stay shared. */
 
 import { spawn, spawnSync } from 'node:child_process';
 import { constants } from 'node:os';
@@ -9,12 +7,12 @@ import { endWithParent } from './end-with-parent.ts';
 const INSIDE = 'ORDEAL_PRIVATE_NETWORK';
 const TOOLS = ['unshare', 'nsenter', 'ip', 'nft'];
 
-/** Whether this process is the one that runs in there. */
+/** Whether this process runs inside the namespace. */
 export function hasPrivateNetwork(): boolean {
   return process.env[INSIDE] === '1';
 }
 
-/** Why this machine can't do it, or null. */
+/** Why this machine cannot create a private network; null if it can. */
 export function refusalOfPrivateNetwork(): string | null {
   if (process.platform !== 'linux') return 'network namespaces exist on Linux only';
   const missing = TOOLS.filter((tool) => spawnSync(tool, ['--version']).error !== undefined);
@@ -30,8 +28,8 @@ export function refusalOfPrivateNetwork(): string | null {
 }
 
 /**
- * Runs this program once more with the same arguments, in a private network, and resolves to its exit code. In there it resolves to
- * null: the program goes on, and ends with the one outside.
+ * Re-runs this program with the same arguments in a private network and resolves to its exit code. In the inner process it resolves to
+ * null: that process continues, and exits when the outer one does.
  */
 export async function enterPrivateNetwork(): Promise<number | null> {
   if (hasPrivateNetwork()) {
@@ -43,7 +41,7 @@ export async function enterPrivateNetwork(): Promise<number | null> {
     stdio: 'inherit',
     env: { ...process.env, [INSIDE]: '1' },
   });
-  // Ctrl-C reaches both; the one inside decides what comes of it.
+  // Ctrl-C reaches both processes; the inner one handles it.
   process.on('SIGINT', () => {});
   process.on('SIGTERM', () => inner.kill('SIGTERM'));
   return new Promise((resolve, reject) => {
@@ -52,7 +50,7 @@ export async function enterPrivateNetwork(): Promise<number | null> {
   });
 }
 
-/** Root needs no user namespace to be allowed to make the others. */
+/** Root can create network and mount namespaces without a user namespace. */
 function options(): readonly string[] {
   return [process.getuid?.() === 0 ? '-nm' : '-Urnm', '--'];
 }

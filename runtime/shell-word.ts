@@ -1,23 +1,23 @@
-/** Commands that a reader copies: every word is quoted here, and nowhere else. */
+/** Formats commands for users to copy. All shell quoting happens here. */
 
 import { oneLine } from './visible.ts';
 
-/** The text as one word of a POSIX shell, quoted if a shell would not take it as it is. */
+/** The text as one POSIX shell word, quoted if necessary. */
 export function shellWord(text: string): string {
-  // A control character would act on the terminal that shows the command: its bytes are written in octal, which bash and zsh know.
+  // A control character would affect the terminal that shows the command, so write its bytes in octal, which bash and zsh accept.
   if (oneLine(text) !== text) return `$'${[...text].map(plainly).join('')}'`;
-  // zsh takes "=name" for the path of a program.
+  // zsh expands "=name" to the path of a program.
   return /^(?!=)[\w./@:+=,%-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }
 
-/** A character between $' and '. */
+/** Escapes a character for use inside $'…'. */
 function plainly(character: string): string {
   if (character === "'" || character === '\\') return `\\${character}`;
   if (oneLine(character) === character) return character;
   return [...Buffer.from(character)].map((byte) => `\\${byte.toString(8).padStart(3, '0')}`).join('');
 }
 
-/** "npx ordeal repro NAME --store 'my store'": a command of ours, to be pasted as it stands. */
+/** An Ordeal command, ready to paste: "npx ordeal repro NAME --store 'my store'". */
 export function ordealCommand(...words: readonly (string | number)[]): string {
   return ['npx', 'ordeal', ...words.map((word) => shellWord(String(word)))].join(' ');
 }

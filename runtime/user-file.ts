@@ -1,4 +1,4 @@
-/** A file that a user wrote, with what it is worth knowing about it: where it is wrong, and whether it has changed. */
+/** Loads a user's file, locates errors in it, and hashes it to detect changes. */
 
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -16,7 +16,7 @@ const NEVER_LOADED = 'it is not loaded after 10 s: an await outside of all funct
 export interface UserFile {
   /** Absolute. */
   readonly path: string;
-  /** Over the file and the files of the user's that it imports. */
+  /** Covers the file and the user files it imports. */
   readonly sha256: string;
   readonly exported: { readonly [name: string]: unknown };
 }
@@ -26,7 +26,7 @@ export class UserFileError extends Error {
   override readonly name = 'UserFileError';
 }
 
-/** Rejects with UserFileError for a file that is missing, is no program, or throws. */
+/** Rejects with UserFileError if the file is missing, does not parse, or throws. */
 export async function importUserFile(file: string): Promise<UserFile> {
   const source = path.resolve(file);
   if (!existsSync(source)) throw new UserFileError(`${file}: there is no such file`);
@@ -39,10 +39,10 @@ export async function importUserFile(file: string): Promise<UserFile> {
   }
 }
 
-/** The file, and the files of the user's that it imports, directly or not. */
+/** The file and all user files it imports, directly or indirectly. */
 export function partsOf(source: string): readonly string[] {
   const files = new Set([source]);
-  // A set goes on with what is added to it on the way.
+  // Iterating over a Set also visits elements added during the loop.
   for (const file of files)
     for (const [, imported = ''] of readFileSync(file, 'utf8').matchAll(IMPORTS)) {
       const target = path.resolve(path.dirname(file), imported);
@@ -57,17 +57,17 @@ function digestOf(source: string): string {
   return hash.digest('hex');
 }
 
-/** "my-store.ts:12:7: Cannot read …": the place in the user's files that the error came through, if it did. */
+/** Prefixes the message with the error's location in the user's files, if known: "my-store.ts:12:7: Cannot read …". */
 function describe(error: unknown, file: string, folder: string): string {
   if (!(error instanceof Error)) return `${file}: it threw ${String(error)}`;
-  // As the compiler of TypeScript writes it.
+  // The error format of the TypeScript loader.
   const [, at, syntax] = /^(\/.*:\d+:\d+): ERROR: (.*)$/m.exec(error.message) ?? [];
   if (at !== undefined) return `${path.relative(process.cwd(), at)}: ${syntax}`;
   const place = placeIn(error, folder) ?? (error instanceof SyntaxError ? syntaxErrorIn(path.resolve(file)) : null);
   return `${place ?? file}: ${error.message}`;
 }
 
-/** Node tells the line of a syntax error only when a program ends with it. */
+/** Node reports the line of a syntax error only when that error terminates the process. */
 function syntaxErrorIn(source: string): string | null {
   const directory = mkdtempSync(path.join(tmpdir(), 'ordeal-syntax-'));
   try {
@@ -84,7 +84,7 @@ function syntaxErrorIn(source: string): string | null {
   }
 }
 
-/** Begins the error's message with the place in the user's files that it came through, and returns the error, to be thrown on. */
+/** Prefixes the error's message with its location in the user's files, and returns the error for rethrowing. */
 export function withPlace(error: unknown, folder: string): unknown {
   const place = placeIn(error, folder);
   if (error instanceof Error && place !== null && !error.message.startsWith(place))
@@ -92,7 +92,7 @@ export function withPlace(error: unknown, folder: string): unknown {
   return error;
 }
 
-/** "my-store.ts:12:7", where an error passed through a file in this folder or below; null if it did not. */
+/** The first stack frame in a file under `folder`, as "my-store.ts:12:7"; null if there is no such frame. */
 export function placeIn(error: unknown, folder: string): string | null {
   const stack = error instanceof Error ? (error.stack ?? '') : '';
   for (const [, file = '', position = ''] of stack.matchAll(/\(?(?:file:\/\/)?(\/[^()\n]*?):(\d+:\d+)\)?$/gm))

@@ -6,19 +6,19 @@ import { pathToFileURL } from 'node:url';
 import { compiled } from './compiled.ts';
 import { initialize, resolve } from './own-imports.ts';
 
-/** What this thread can import by now. */
+/** Which loader hooks this thread has registered so far. */
 let ready: 'nothing' | 'JavaScript' | 'TypeScript' = 'nothing';
 
 /**
- * What a file of JavaScript or TypeScript exports; `import … from 'ordeal'` in it means this program. Rejects with what the file
- * throws, or with why it can't be read. Each thread has to call it for itself: functions can't be sent from one to another.
+ * Returns the exports of a JavaScript or TypeScript file, in which 'ordeal' resolves to this program. Rejects if the file throws or
+ * cannot be read. Each thread must call this itself, because functions cannot be sent between threads.
  */
 export async function importUserModule(file: string): Promise<{ readonly [name: string]: unknown }> {
   const isTypeScript = /\.[cm]?tsx?$/.test(file);
   if (isTypeScript && ready !== 'TypeScript') {
     const { register } = await import('tsx/esm/api');
     register();
-    // After tsx, so that they are asked before it.
+    // Register our hooks after tsx's, so that ours run first.
     registerOwnHooks();
     ready = 'TypeScript';
   } else if (ready === 'nothing') {

@@ -1,4 +1,4 @@
-/** Text that a reader sees as it is: nothing in it hides, reorders or overwrites what stands beside it, in a page or a terminal. */
+/** Escapes text so that it cannot hide, reorder or overwrite neighbouring text in a page or a terminal. */
 
 /** Controls, bidirectional formatting, zero-width characters, line separators, specials and lone surrogates. */
 const HIDDEN =
@@ -10,7 +10,7 @@ export function visible(text: string): string {
   return text.replace(HIDDEN, (hidden) => `\\u${hidden.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
-/** The same for text that must not begin a line of its own in a terminal, as the name of a file or the message of an error. */
+/** Like `visible`, but also escapes line feeds and tabs. For text that must stay on one line, such as a file name or error message. */
 export function oneLine(text: string): string {
   return visible(text).replaceAll('\n', '\\n').replaceAll('\t', '\\t');
 }

@@ -1,5 +1,5 @@
-// Writes dist/, what the published package runs: the compiled program and the types of the library. npm calls it before it packs, or
-// installs from a git URL; and after `npm ci` in a checkout, where nothing is needed: a command compiles what it runs.
+// Writes dist/ for the published package: the compiled program and the library's types. npm runs this before packing or installing from a
+// git URL. It also runs after `npm ci` in a checkout, where it does nothing, because commands compile on demand.
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -7,7 +7,7 @@ import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildBundle } from '../runtime/bundle.mjs';
 
-// Set where npm packs a folder.
+// npm sets this variable when it packs a folder.
 if (process.env.npm_package_resolved === undefined) process.exit();
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -19,7 +19,7 @@ execFileSync(process.execPath, [join(typescript, 'bin', 'tsc'), '--project', 'ts
   stdio: ['ignore', 2, 2],
 });
 
-// tsc describes every module; the library's users need those that its own types lead to.
+// tsc emits declarations for every module; keep only those reachable from the public types.
 const types = join(root, 'dist', 'types');
 const needed = new Set();
 const need = (file) => {

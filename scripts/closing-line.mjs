@@ -1,4 +1,4 @@
-// Prints "N passed, N failed, N skipped" from vitest's JSON record and exits as CI should: never 0 without a test that ran.
+// Prints "N passed, N failed, N skipped" from vitest's JSON record and sets the exit code for CI, which is never 0 if no test ran.
 import { readFileSync } from 'node:fs';
 
 const [file, status] = process.argv.slice(2);

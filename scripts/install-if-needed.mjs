@@ -28,7 +28,7 @@ function install() {
     shell: process.platform === 'win32',
   });
   if (status === 0 && opensSqlite()) return;
-  // npm leaves out the script that fetches or compiles SQLite where it is told to ignore scripts, and does not call that a failure.
+  // With ignore-scripts set, npm skips the script that fetches or compiles SQLite and still reports success.
   const problem =
     status === 0
       ? 'SQLite was not built: run  npm rebuild --ignore-scripts=false better-sqlite3'
@@ -39,7 +39,7 @@ function install() {
   process.exit(4);
 }
 
-/** Whether node_modules holds what the lock file wants, whoever installed it. */
+/** Whether node_modules matches the lock file, however it was installed. */
 function isInstalled() {
   const installed = JSON.parse(read(join(root, 'node_modules', '.package-lock.json')) || '{"packages":{}}').packages;
   return Object.entries(JSON.parse(lock).packages).every(

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Installs from Debian's packages the servers that tests start, where that is possible. Tests of a server that is missing are skipped.
+# Installs the Debian packages of the servers that tests need, if possible. Tests of a missing server are skipped.
 set -u
 packages=()
-# A program, or a pattern of its path, and the package that brings it.
+# Arguments: a program (or a glob for its path) and the package that provides it.
 need() {
   command -v "$1" >/dev/null || compgen -G "$1" >/dev/null || packages+=("$2")
 }

@@ -1,7 +1,6 @@
 /**
- * Makes the pictures of docs/: `npx tsx scripts/make-pictures.ts`. The trials are the fixtures of the report's tests, so that a
- * picture shows the same thing on every machine; comparison.json is what `ordeal compare` once measured. The browser is the one the
- * tests find.
+ * Generates the pictures in docs/: `npx tsx scripts/make-pictures.ts`. The trials are the fixtures of the report tests, so the pictures
+ * are the same on every machine; comparison.json is a saved result of `ordeal compare`. Uses the same browser as the tests.
  */
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -23,7 +22,7 @@ interface Picture {
   readonly height: number;
   readonly hash?: string;
   readonly dark?: boolean;
-  /** Part of the page to show; the top of the page without one. */
+  /** Selector of the part to show. Default: the top of the page. */
   readonly part?: string;
 }
 
@@ -61,7 +60,7 @@ async function take({ file, draw, height, hash, dark, part }: Picture): Promise<
 async function shoot(page: Page, part: string, path: string): Promise<void> {
   const place = page.locator(part);
   await place.scrollIntoViewIfNeeded();
-  // Charts are drawn when they come into sight; two frames later they are there.
+  // Charts are drawn when they scroll into view, which takes two frames.
   await page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))');
   if (part === '#charts') await page.waitForTimeout(300);
   await place.screenshot({ path });

@@ -1,6 +1,6 @@
 /**
- * Writes the tables of anomalies into the two pages that have them, from the table that reports use: npx tsx
- * scripts/write-reading-a-report.ts. A test fails when they are out of date.
+ * Regenerates the anomaly tables in two documentation pages from the definitions that reports use.
+ * Run `npx tsx scripts/write-reading-a-report.ts`. A test fails when the tables are out of date.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { TRANSACTION_KINDS } from '../checker/explain/transaction-kinds.ts';
 
 const [BEGIN, END] = ['<!-- anomalies: npx tsx scripts/write-reading-a-report.ts -->', '<!-- end of anomalies -->'];
 
-/** Kinds that mean the same to a reader stand in one row, with the meaning of the first. */
+/** Kinds that mean the same to a reader share one row, which uses the first kind's explanation. */
 const TOLD_WITH: { readonly [name in KindName]?: KindName } = {
   'never-appended': 'never-written',
   'never-added': 'never-written',
@@ -56,13 +56,13 @@ function table(head: readonly string[], rows: readonly (readonly string[])[]): s
 
 const page = (file: string): string => fileURLToPath(new URL(`../${file}`, import.meta.url));
 
-/** Each page with the tables that stand between its two marks. */
+/** Each page, with the tables that go between its two markers. */
 export const PAGES: readonly (readonly [path: string, tables: () => string])[] = [
   [page('docs/reading-a-report.md'), kindTables],
   [page('cluster/raft/README.md'), invariantTable],
 ];
 
-/** The page with its tables as the code has them. */
+/** Replaces the text between a page's markers with `tables`. */
 export function withTables(text: string, tables: string): string {
   return `${text.slice(0, text.indexOf(BEGIN))}${BEGIN}\n\n${tables}\n${text.slice(text.indexOf(END))}`;
 }

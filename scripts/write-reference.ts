@@ -1,4 +1,4 @@
-/** Writes docs/reference.md from the registries, so that it can't lie: npx tsx scripts/write-reference.ts */
+/** Generates docs/reference.md from the registries, so that it matches the code: npx tsx scripts/write-reference.ts */
 
 import { writeFileSync } from 'node:fs';
 import { OFFERED_MODELS } from '../checker/models.ts';
@@ -18,7 +18,7 @@ function table(head: readonly string[], rows: readonly (readonly string[])[]): s
 
 const code = (name: string): string => `\`${name}\``;
 
-/** Names of the systems for which the name is among those that fit. */
+/** Names of the systems that support this fault or workload, or "all". */
 function systemsFor(name: string, fitting: (system: TrialSystem) => readonly string[]): string {
   const systems = [...SYSTEMS.values()];
   const names = systems.filter((system) => fitting(system).includes(name)).map((system) => system.name);

@@ -6,7 +6,7 @@
  * on 32-bit integers, so a draw is the same on every machine.
  */
 
-/** A source of draws for one purpose: give it what identifies the decision, get an unsigned 32-bit integer. */
+/** A source of random draws for one purpose: maps the numbers that identify a decision to an unsigned 32-bit integer. */
 export type Draw = (a?: number, b?: number, c?: number) => number;
 
 /** Largest seed accepted: 2^48 - 1, so that a seed survives JSON, SQLite and a command line unharmed. */

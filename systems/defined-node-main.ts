@@ -1,4 +1,4 @@
-/** The program of a node that a user defined: `node defined-node.mjs <NodeConfig as JSON>`. */
+/** Entry point of a user-defined node's process: `node defined-node.mjs <NodeConfig as JSON>`. */
 
 import type { NodeConfig } from '../cluster/processes/control.ts';
 import { runNode } from '../cluster/processes/node-run.ts';
@@ -6,7 +6,7 @@ import { importUserModule } from '../runtime/user-module.ts';
 import { DefinedReplica } from './defined-replica.ts';
 import type { DefinedHost, NodeDefinition } from './node.ts';
 
-/** What the program is told beside what every node is. */
+/** Settings that a user-defined node needs in addition to those of every node. */
 export interface DefinedSettings {
   readonly file: string;
   readonly nodeOptions: DefinedHost['options'];

@@ -1,4 +1,4 @@
-/** A node that a user defined (node.ts) with the face that both worlds know: that of our replicas. */
+/** Adapts a user-defined node (node.ts) to the replica interface that both worlds use. */
 
 import type { PeerFrame, ReplicaStatus, Role } from '../cluster/raft/types.ts';
 import type { ClientRequest, ClientResponse } from '../cluster/replica/client-protocol.ts';
@@ -6,7 +6,7 @@ import type { Host } from '../cluster/replica/host.ts';
 import type { Invocation, Json } from '../history/operation.ts';
 import type { DefinedHost, Handlers, NodeDefinition, Reply } from './node.ts';
 
-/** An operation as it travels to a defined node. Worlds only look at the envelope of a request. */
+/** An operation sent to a user-defined node. Worlds read only a request's envelope. */
 export interface OperationRequest extends Invocation {
   readonly kind: 'operation';
   readonly id: number;
@@ -16,9 +16,9 @@ interface MessageFrame extends PeerFrame {
   readonly message: Json;
 }
 
-/** Calls the node's code, and says whether that may use its host at present. */
+/** Calls the node's code, and decides whether that code may currently use its host. */
 export interface Guard {
-  /** `source`: the function of the node's that is called. Undefined if it was ended. */
+  /** `source`: the node's function being called. Returns undefined if the guard aborted the call. */
   handle<T>(call: () => T, source: unknown): T | undefined;
   mayUse(): boolean;
 }
@@ -108,7 +108,7 @@ export class DefinedReplica {
       mark: (name) => host.mark(name),
       log: (text) => host.log('info', text),
       send: called((to, message) => {
-        // Links lie between nodes: what a node tells itself takes none.
+        // A node's message to itself crosses no link.
         if (to === id) host.after(0, () => this.#deliver(id, message));
         else host.send(to, { type: typeOf(message), term: 0, message } as MessageFrame);
       }),
@@ -124,7 +124,7 @@ export class DefinedReplica {
     this.#tellStatus();
   }
 
-  /** What people and faults see of the node: told at once when it changes. */
+  /** Reports a change of status immediately, for the display and for faults. */
   #tellStatus(): void {
     const status = this.status();
     const told = `${status.role} ${status.term} ${status.voters}`;

@@ -1,6 +1,6 @@
 /**
- * The world of a cluster that runs elsewhere: its file says where the nodes are, and what can be done to them. Nothing else is
- * touched: no process is started here, and none is ended.
+ * The world of an external cluster. The system file says where the nodes are and how to inject faults. This world touches nothing else,
+ * and never starts or stops a process itself.
  */
 
 import { acceptsConnections, whenReady } from '../cluster/commands/readiness.ts';
@@ -41,7 +41,7 @@ export class ElsewhereWorld implements World {
   readonly #observer: WorldObserver;
   readonly #nodes: ReadonlyMap<NodeId, Node>;
   readonly #states = new Map<NodeId, NodeState>();
-  /** Links that are cut, and how often each was: nobody counts messages here, so the word of the system's file is the proof. */
+  /** The cut links, and how often each was cut. Messages are not counted here, so a successful `cut` call is the evidence. */
   readonly #cut = new Map<string, DirectedLink>();
   readonly #cuts = new Map<string, number>();
 
@@ -131,7 +131,7 @@ export class ElsewhereWorld implements World {
   readonly wipe = refuse;
   readonly flipBit = refuse;
 
-  /** Resolves to null, or to why it failed; the trial is over then, as its faults are not what they seem. */
+  /** Resolves to null, or to the error message. A failure ends the trial, because its fault record can no longer be trusted. */
   async #try(name: string, act: () => unknown): Promise<string | null> {
     try {
       await act();

@@ -1,6 +1,6 @@
 /**
- * What clients do with etcd, each in one transaction. Where a value has to be read before it is changed, the transaction asks that it
- * is still the same: if not, nothing happened, and the client reads again. What may have happened is never sent again.
+ * Client operations on etcd, one transaction each. A read-modify-write is conditional on the value being unchanged; if it has changed,
+ * nothing is written and the client reads again. A request that may have taken effect is never resent.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -10,7 +10,7 @@ import { type Client, type ClientAccess, type Node, NotDone } from './system.ts'
 
 type Access = Pick<Node, 'id' | 'url' | 'nodes'> & ClientAccess;
 
-/** Elements of sets and queues have keys of their own: that of the set or queue, this sign, and a name. */
+/** Each element of a set or queue has its own key: the collection's key, this separator, and a name. */
 const ELEMENT = '\0';
 const PAST_ELEMENTS = '\x01';
 
@@ -24,7 +24,7 @@ interface Answered {
   readonly header: { readonly revision: string };
 }
 
-/** `isSerializable`: a node answers reads with what it knows, which is documented to be stale now and then. */
+/** `isSerializable`: nodes serve reads from local state, which etcd documents as possibly stale. */
 export function etcdClient(node: Access, isSerializable: boolean): Client {
   let isClosed = false;
   const range = async (request: object): Promise<readonly Entry[]> => {
@@ -33,7 +33,7 @@ export function etcdClient(node: Access, isSerializable: boolean): Client {
   };
   const put = (key: string, value: Json): Promise<Answered> =>
     askAny(node, 'kv/put', { key: base64(key), value: encoded(value) });
-  /** Does something if a condition holds, and answers whether it did and at which revision. */
+  /** Runs a conditional request. Returns the revision if the condition held, else false. */
   const change = async (condition: object, success: object): Promise<number | false> => {
     const request = { compare: [condition], success: [success] };
     const { succeeded, header } = await askAny<Answered & { readonly succeeded?: true }>(node, 'kv/txn', request);
@@ -43,7 +43,7 @@ export function etcdClient(node: Access, isSerializable: boolean): Client {
   const absent = (key: string): object => ({ target: 'VERSION', key: base64(key), version: '0' });
   const same = (key: string, value: Json): object => ({ target: 'VALUE', key: base64(key), value: encoded(value) });
   const putting = (key: string, value: Json): object => ({ requestPut: { key: base64(key), value: encoded(value) } });
-  /** Tries until nobody else was quicker. */
+  /** Retries until no concurrent write interferes. */
   const untilDone = async <T>(attempt: () => Promise<T | undefined>): Promise<T> => {
     while (!isClosed) {
       const done = await attempt();
@@ -90,7 +90,7 @@ export function etcdClient(node: Access, isSerializable: boolean): Client {
         const done = await change(unchanged(first), { requestDeleteRange: { key: first.key } });
         return done === false ? undefined : decoded(first.value);
       }),
-    // Revisions rise with every change, so they are fencing tokens and ids.
+    // Revisions increase with every change, so they serve as fencing tokens and IDs.
     acquire: (key: string, owner: string) => change(absent(key), putting(key, owner)),
     release: async (key: string, owner: string) =>
       (await change(same(key, owner), { requestDeleteRange: { key: base64(key) } })) !== false,
@@ -101,7 +101,7 @@ export function etcdClient(node: Access, isSerializable: boolean): Client {
   };
 }
 
-/** Asks the client's own node, and the others while nobody listens there. */
+/** Tries the client's own node first, and moves on to the next whenever the connection is refused. */
 async function askAny<Answer>(
   { id, url, nodes, urls, turnsTo }: Access,
   path: string,

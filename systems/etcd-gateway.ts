@@ -1,22 +1,22 @@
 /**
- * Requests to etcd's JSON gateway, where keys and values are base64, large numbers are text, and whatever is false, 0 or empty is
- * left out. fetch repeats no request by itself: a client that does makes one write two.
+ * Requests to etcd's JSON gateway, which encodes keys and values as base64 and large numbers as strings, and omits false, 0 and empty
+ * fields. Uses fetch because it never retries; a client that retries can apply a write twice.
  */
 
 import type { Json } from '../history/operation.ts';
 import { NotDone } from './system.ts';
 
 /**
- * Reasons of etcd that tell that a write has not taken effect and never will. The code of an error doesn't: "request timed out" has
- * the same one as "unhealthy cluster", and may well have happened.
+ * etcd error messages that guarantee a write has not taken effect and never will. The error code is not enough: "request timed out"
+ * shares its code with "unhealthy cluster", yet may have taken effect.
  */
 const CERTAIN =
   /key is not provided|request is too large|lease not found|permission denied|too many requests|database space exceeded|compacted|future revision|unhealthy cluster/;
 
-/** Nobody listens there: the request was not sent. */
+/** The connection was refused, so the request was never sent. */
 export class Refused extends NotDone {}
 
-/** Throws NotDone for a request that has surely had no effect. */
+/** Throws NotDone if the request definitely had no effect. */
 export async function askGateway<Answer>(url: string, path: string, request: object): Promise<Answer> {
   let response: Response;
   try {

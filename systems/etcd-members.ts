@@ -1,6 +1,6 @@
 /**
- * Changes of etcd's members. One that was removed ends by itself, and its files are of no use any more: to come back it is added as
- * a new member, and begins with an empty folder and the names of those that it joins. What it begins with is kept in a file beside them.
+ * etcd membership changes. A removed member exits, and its data becomes useless. To return, it is added as a new member and starts with
+ * an empty data folder and the current member list. These startup settings are kept in a file in the node's directory.
  */
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -10,12 +10,12 @@ import type { Node } from './system.ts';
 
 interface Member {
   readonly ID: string;
-  /** Left out until it has started. */
+  /** Absent until the member has started. */
   readonly name?: string;
   readonly peerURLs: readonly string[];
 }
 
-/** What a member begins with. */
+/** A member's startup settings. */
 interface Beginning {
   readonly data: string;
   readonly cluster: string;
@@ -38,7 +38,7 @@ export async function membersSeenBy(url: string): Promise<readonly Member[]> {
   return (await askGateway<{ readonly members: readonly Member[] }>(url, 'cluster/member/list', {})).members;
 }
 
-/** Adds a member, and waits for it to serve; the nemesis starts it. May be asked for again while it does. */
+/** Adds a member and waits until it serves; the nemesis starts its process. Safe to call again during the wait. */
 export async function addMember({ url }: Place, joining: Place): Promise<void> {
   const peerUrl = peerUrlOf(joining, joining.id);
   const isJoining = (member: Member): boolean => member.peerURLs.includes(peerUrl);

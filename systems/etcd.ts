@@ -1,4 +1,4 @@
-/** etcd, as installed on this machine, or a cluster that runs already (`--set url=http://…,http://…`). */
+/** etcd, either installed on this machine or an existing cluster (`--set url=http://…,http://…`). */
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { etcdClient } from './etcd-client.ts';
@@ -7,7 +7,7 @@ import { addMember, beginningOf, membersSeenBy, removeMember } from './etcd-memb
 import { installedServer } from './installed-server.ts';
 import { defineSystem, type Node } from './system.ts';
 
-/** So long a trial waits for all members; after that a majority is enough, as in a cluster of the user's that lacks one. */
+/** How long a trial waits for all members. After that a majority is enough, since a user's cluster may have a member down. */
 const PATIENCE_MS = 10_000;
 const HEALTH_TIMEOUT_MS = 2000;
 
@@ -32,7 +32,7 @@ export const etcd = defineSystem({
       ...['--logger', 'zap', '--log-outputs', 'stderr', '--log-level', 'warn'],
     ];
   },
-  // It listens before it knows whether it may start. This answer needs no majority.
+  // etcd opens its port before it knows whether it can start. This endpoint answers without a quorum.
   ready: async ({ url }) => (await fetch(`${url}/version`)).ok,
   prepare: async ({ nodes }) => {
     const patientUntil = performance.now() + PATIENCE_MS;

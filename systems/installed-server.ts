@@ -1,4 +1,4 @@
-/** Servers that Ordeal tests but does not bring along. */
+/** Locates servers that Ordeal tests but does not ship. */
 
 import { accessSync, constants } from 'node:fs';
 import path from 'node:path';
@@ -12,7 +12,7 @@ export function installedServer(program: string, debianPackage: string): string 
   );
 }
 
-/** The program's path, or null if it is in no folder of PATH, nor among those that only root has there. */
+/** The program's path, or null if it is neither on PATH nor in the sbin directories. */
 export function findProgram(program: string): string | null {
   for (const directory of [...(process.env.PATH ?? '').split(path.delimiter), '/usr/sbin', '/usr/local/sbin']) {
     const file = path.join(directory, program);
@@ -20,7 +20,7 @@ export function findProgram(program: string): string | null {
       accessSync(file, constants.X_OK);
       return file;
     } catch {
-      // Perhaps in the next one.
+      // Try the next directory.
     }
   }
   return null;

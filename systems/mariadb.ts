@@ -1,6 +1,6 @@
 /**
- * MariaDB: one server, as installed on this machine, or one that runs already (`--set url=mysql://user@host/database`, with its
- * password in MYSQL_PWD). Its levels have the names of PostgreSQL's, but not all of their meaning.
+ * MariaDB: a single server, either installed on this machine or already running (`--set url=mysql://user@host/database`, with the
+ * password in MYSQL_PWD). Its isolation levels have the same names as PostgreSQL's, but not always the same meaning.
  */
 
 import type { Connection } from 'mysql2/promise';
@@ -13,7 +13,7 @@ const options = {
   isolation: ['repeatable-read', 'read-uncommitted', 'read-committed', 'serializable'],
   url: '',
 } as const;
-/** What each level is called in the literature. All see what was acknowledged before. */
+/** Each level's name in the literature. At every level, a transaction sees all previously acknowledged writes. */
 const PROMISES = {
   'read-uncommitted': 'strong-read-uncommitted',
   'read-committed': 'strong-read-committed',
@@ -41,7 +41,7 @@ export const mariadb = defineSystem({
       ...[`--bind-address=${host}`, `--port=${port}`, `--socket=${directory}/socket`, `--pid-file=${directory}/pid`],
       // It refuses to run as root unless it is told to.
       ...(process.getuid?.() === 0 ? ['--user=root'] : []),
-      // Nothing here takes the power away: what was written outlives a killed process.
+      // Trials never cut the power, and unsynced writes survive a killed process.
       '--innodb-flush-log-at-trx-commit=2',
     ];
     return ['sh', '-c', START, `${directory}/data`, ...programs, ...settings];
@@ -54,7 +54,7 @@ export const mariadb = defineSystem({
   client: (server) => sqlClient(() => connect(server)),
 });
 
-/** The database ended the transaction for a deadlock, or as it waited too long for a lock, or for a conflict with another one. */
+/** Errors that mean the database aborted the transaction: a deadlock, a lock wait timeout, or a conflict. */
 const ROLLED_BACK = ['ER_LOCK_DEADLOCK', 'ER_LOCK_WAIT_TIMEOUT', 'ER_CHECKREAD'];
 
 async function connect(server: Server): Promise<SqlConnection> {
@@ -88,16 +88,16 @@ async function connect(server: Server): Promise<SqlConnection> {
 }
 
 async function connected({ host, port, url, options }: Server): Promise<Connection> {
-  // Loaded here: other commands and systems start without it.
+  // Imported lazily, so that other commands and systems do not load the driver.
   const { createConnection } = await import('mysql2/promise');
   const password = process.env.MYSQL_PWD;
   const connection = await createConnection({
-    // MariaDB's JSON is text, whatever newer versions say of it.
+    // Always read JSON columns as text, whichever type newer MariaDB versions report.
     jsonStrings: true,
     ...(options.url === '' ? { host, port, user: 'root', database: 'mysql' } : { uri: url }),
     ...(options.url === '' || password === undefined ? {} : { password }),
   });
-  // A broken connection is told by the next query.
+  // The next query reports a broken connection.
   connection.on('error', () => {});
   return connection;
 }

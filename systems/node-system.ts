@@ -1,4 +1,4 @@
-/** A node that a user defined as a system: as processes, and in the simulator. */
+/** Turns a user-defined node into a system that runs on processes and in the simulator. */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Operator } from '../cluster/operator.ts';
@@ -22,9 +22,9 @@ import { optionsSchema } from './user-system.ts';
 const NODES = 3;
 const SLICE_NS = 200_000_000;
 const LOOK_EVERY_MS = 20;
-/** Members are the nodes' own affair: nobody can add one, or replace one that lost its disk. */
+/** The nodes manage their own membership, so the nemesis cannot add a node or replace one that lost its disk. */
 const CAPABILITIES: ReadonlySet<Capability> = new Set(['links', 'delay', 'messages', 'kill', 'pause', 'clock', 'disk']);
-/** Nodes of users have none of this; the worlds of replicas want to be told. */
+/** User-defined nodes ignore these settings, but the replica worlds require them. */
 const REPLICA = {
   ...DEFAULT_TIMING,
   reads: 'read-index',
@@ -64,7 +64,7 @@ export function nodeSystem(definition: NodeDefinition, file: string): TrialSyste
       const { recordMessages, trace } = watching;
       const past = importPastHost(file);
       if (past !== null) throw new Error(past);
-      // A mistake in the node's file, not in what it does: the trial ends as broken.
+      // This is misuse of the API, not a bug in the node's protocol, so the trial ends as broken.
       const onlyHost = new OnlyHost(file, (problem) => observer.failure(problem, null));
       const world = new SimulatedWorld(
         // Frames are copied: a node may change what it was sent.
@@ -90,7 +90,7 @@ function simulatedRun(world: SimulatedWorld, definition: NodeDefinition, onlyHos
         try {
           onlyHost.during(() => world.runUntil(over, world.now + SLICE_NS));
         } catch (error) {
-          // By a workload: the trial is over.
+          // A workload caused this error. It has been reported, which ends the trial.
           if (!(error instanceof NotRepeatableError)) throw error;
         }
         slice();
@@ -107,7 +107,7 @@ function simulatedRun(world: SimulatedWorld, definition: NodeDefinition, onlyHos
   };
 }
 
-/** Looks at all nodes after every event. */
+/** Checks the invariants across all nodes after every event. */
 function watchOf(invariants: NonNullable<NodeDefinition['invariants']>) {
   return (core: Core): Watch => {
     const nothing = (): void => {};

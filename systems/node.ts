@@ -1,6 +1,6 @@
 /**
- * A node in one file, as an event handler. It reaches the outside through its host alone, so the same file runs as processes and in
- * the simulator, where a seed repeats event by event. Our own replicas are such nodes.
+ * A node, written as event handlers in one file. All its I/O goes through its host, so the same file runs as processes and in
+ * the simulator, where a seed reproduces every event. The built-in replicas work the same way.
  *
  *     export default defineNode({
  *       name: 'echoes',
@@ -22,7 +22,7 @@ import type { NodeHost } from '../cluster/replica/host.ts';
 import type { Invocation, Json } from '../history/operation.ts';
 import type { NodeReport, OptionDefaults, OptionValues } from './system.ts';
 
-/** Keeps the types of a node's file together; it returns what it is given. */
+/** Returns its argument; exists only for type inference. */
 export function defineNode<const O extends OptionDefaults = Record<never, never>, State = unknown>(
   node: NodeDefinition<O, State>,
 ): NodeDefinition<O, State> {
@@ -33,38 +33,38 @@ export interface NodeDefinition<O extends OptionDefaults = OptionDefaults, State
   readonly name: string;
   /** Size of the cluster, unless `--nodes` says otherwise. Default: 3. */
   readonly nodes?: number;
-  /** What `--set name=value` may change, as in a system. */
+  /** Options for `--set name=value`, as in a system. */
   readonly options?: O;
-  /** What clients can ask for: "read", "write", … as workloads call it. */
+  /** The supported operations, named as in the workloads: "read", "write", … */
   readonly operations: readonly string[];
-  /** Called at each start of a node. What its disk holds is all that is left of its earlier lives. */
+  /** Called each time the node starts. Only its disk survives a restart. */
   start(host: DefinedHost<O>): Handlers<State>;
   /**
-   * What must hold over all nodes that run, looked at after every event of a simulated trial: each returns a sentence where it is
-   * broken, or nothing. They get what the nodes' `state` returns; written after `start`, TypeScript knows its type.
+   * Invariants over all running nodes, checked after every simulated event. Each receives the results of the nodes' `state`, and returns
+   * a description of the violation, or undefined. Define them after `start` so that TypeScript can infer the state's type.
    */
   readonly invariants?: {
     readonly [name: string]: (nodes: readonly { readonly id: string; readonly state: State }[]) => string | undefined;
   };
 }
 
-/** Called one at a time. They must not wait for anything: what takes time is asked of the host, with a callback. */
+/** Handlers run one at a time and must be synchronous. For anything that takes time, call the host with a callback. */
 export interface Handlers<State = unknown> {
-  /** Another node has sent this. It may come late, twice, or never. */
+  /** Handles a message from another node. Messages may arrive late, twice, or never. */
   message?(from: string, message: never): void;
-  /** A client asks. Without a reply it gives up in the end: then nobody knows whether it happened. */
+  /** Handles a client request. Without a reply, the client times out and the outcome is unknown. */
   request(operation: Invocation, reply: Reply): void;
-  /** What the node is at present, so that faults can aim at the leader. */
+  /** The node's current role, so that faults can target the leader. */
   status?(): NodeReport;
-  /** What the invariants are told. It is only read. */
+  /** The state passed to the invariants, which only read it. */
   state?(): State;
 }
 
 export interface Reply {
   ok(result?: Json): void;
-  /** It has not happened, and never will. */
+  /** The operation has not taken effect, and never will. */
   notDone(why: string): void;
-  /** It may have happened. */
+  /** The operation may have taken effect. */
   unknown(why: string): void;
 }
 
@@ -74,7 +74,7 @@ export interface DefinedHost<O extends OptionDefaults = OptionDefaults> extends 
   /** Names of all nodes, this one included. */
   readonly nodes: readonly string[];
   readonly options: OptionValues<O>;
-  /** Sends plain data to a node, also to itself, without any promise that it arrives. */
+  /** Sends plain data to any node, including this one. Delivery is not guaranteed. */
   send(to: string, message: Json): void;
   log(text: string): void;
 }

@@ -1,6 +1,6 @@
 /**
- * Keeps simulated nodes to their host. Clocks, chance, timers and files that are not its own, and whatever goes on after a handler has
- * returned, would make two runs of one seed differ: each is refused, and named with its line.
+ * Restricts simulated nodes to their host. Real clocks, randomness, timers, files, and work that continues after a handler returns would
+ * make two runs of one seed differ. Each such use is rejected and reported with its line number.
  */
 
 import { readFileSync } from 'node:fs';
@@ -8,7 +8,7 @@ import path from 'node:path';
 import { partsOf, placeIn, withPlace } from '../runtime/user-file.ts';
 import type { Guard } from './defined-replica.ts';
 
-/** Ends the handler that did what can't be repeated; it has been reported by then. */
+/** Aborts a handler that did something nondeterministic. The problem has already been reported. */
 export class NotRepeatableError extends Error {
   override readonly name = 'NotRepeatableError';
 }
@@ -33,7 +33,7 @@ const REFUSED: readonly Refused[] = [
   [globalThis, 'fetch', 'fetch', 'host.send(node, message)'],
 ];
 
-/** Modules whose functions can't be refused one by one when they are called. */
+/** Modules rejected at import, because their functions cannot be intercepted individually. */
 const OUTSIDE =
   /^(?:import|export)\b[^;'"]*?\bfrom\s*['"](?:node:)?(child_process|cluster|dgram|dns|fs|http|https|http2|net|os|perf_hooks|process|timers|tls|worker_threads)(?:\/\w+)?['"]/gm;
 
@@ -43,13 +43,13 @@ export class OnlyHost implements Guard {
   #handling = false;
   #reported = false;
 
-  /** `file`: the node's. `found` is told of what can't be repeated. */
+  /** `file`: the node's source file. `found` receives the first use of nondeterminism. */
   constructor(file: string, found: (problem: string) => void) {
     this.#file = file;
     this.#found = found;
   }
 
-  /** Lets simulated time pass. Whatever runs meanwhile, a user's workload too, has no clock, chance or timers of its own. */
+  /** Runs `act`, which advances the simulation, with real clocks, randomness and timers disabled, even for a user's workload. */
   during<T>(act: () => T): T {
     const RealDate = Date;
     const before = REFUSED.map(([holder, name]) => Reflect.get(holder, name) as unknown);
@@ -83,7 +83,7 @@ export class OnlyHost implements Guard {
     }
   }
 
-  /** Only a handler may use the host, while it runs. What waited for a promise gets no error: it would end the whole process. */
+  /** Only a running handler may use the host. Does not throw, because an error in a promise continuation would crash the process. */
   mayUse(): boolean {
     if (!this.#handling)
       this.#report('the host was used after the handler had returned: what was waited for differs from run to run');
@@ -102,7 +102,7 @@ export class OnlyHost implements Guard {
   }
 }
 
-/** "my-node.js:3: …" for the first import that leads past the host; null if there is none. */
+/** An error message ("my-node.js:3: …") for the first import that bypasses the host, or null. */
 export function importPastHost(file: string): string | null {
   for (const part of partsOf(file)) {
     const text = readFileSync(part, 'utf8');
@@ -114,7 +114,7 @@ export function importPastHost(file: string): string | null {
   return null;
 }
 
-/** Where a function stands in a file, by its first line; null if it was written otherwise there. */
+/** Locates a function in a file by searching for its first line; null if the source text differs. */
 function placeOf(given: unknown, file: string): string | null {
   const [first = ''] = String(given).split('\n');
   const text = readFileSync(file, 'utf8');

@@ -1,4 +1,4 @@
-/** What clients can do on the built-in cluster, as commands of its key-value machine. */
+/** Translates client operations into commands for the built-in cluster's key-value state machine. */
 
 import type { Client, CommandOutcome } from '../cluster/client.ts';
 import type { KvCommand } from '../cluster/kv/command.ts';
@@ -8,10 +8,10 @@ import type { TransactionStep, Transfer } from './system.ts';
 
 type Done = (outcome: CommandOutcome) => void;
 
-/** Where the machine keeps what has no key, such as the last of the unique ids. */
+/** The key used for keyless operations, such as generating unique IDs. */
 const NO_KEY = 'without key';
 
-/** Registers and key-value machines name the same things differently. */
+/** The register and key-value workloads use different names for the same commands. */
 const COMMANDS: { readonly [f: string]: (key: string, value: Json) => KvCommand } = {
   read: (key) => ({ f: 'get', key }),
   get: (key) => ({ f: 'get', key }),
@@ -34,10 +34,10 @@ const COMMANDS: { readonly [f: string]: (key: string, value: Json) => KvCommand 
 
 export const RAFT_OPERATIONS: ReadonlySet<string> = new Set([...Object.keys(COMMANDS), 'txn', 'transfer']);
 
-/** What an account holds that no transfer has touched. */
+/** An account's balance before its first transfer. */
 const OPENING_BALANCE = 10;
 
-/** Carries out one operation of a client. `now` is the clock of its time limit. */
+/** Runs one client operation. `now` is the clock for its timeout. */
 export function operate(
   client: Client,
   { f, key, value }: Invocation,
@@ -65,7 +65,7 @@ export function operate(
   }
 }
 
-/** Lists are texts that grow: the machine appends to nothing else. */
+/** Lists are stored as strings, because the state machine can append only to strings. */
 function commandOf([f, key, value]: TransactionStep): Exclude<KvCommand, { readonly f: 'txn' }> {
   if (f === 'r') return { f: 'get', key };
   return f === 'w' ? { f: 'put', key, value } : { f: 'append', key, value: `,${JSON.stringify(value)}` };
@@ -79,7 +79,7 @@ function listOrValue(found: Json): Json {
   return typeof found === 'string' && found.startsWith(',') ? (JSON.parse(`[${found.slice(1)}]`) as Json) : found;
 }
 
-/** Reads both balances, and writes the new ones if both are still the same then. */
+/** Reads both balances, then writes the new ones if neither has changed. */
 function transfer(client: Client, asked: Transfer, timeoutNs: number, timeLeft: () => number, done: Done): void {
   const { from, to, amount } = asked;
   client.execute(readOf([from, to]), timeoutNs, (read) => {

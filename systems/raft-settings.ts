@@ -1,4 +1,4 @@
-/** What a trial's spec says to the built-in cluster alone. */
+/** The parts of a trial's spec that apply only to the built-in cluster. */
 
 import { z } from 'zod';
 import { findBug } from '../cluster/bugs/catalogue.ts';
@@ -6,7 +6,7 @@ import { findBug } from '../cluster/bugs/catalogue.ts';
 const range = z.strictObject({ min: z.number().int().min(0), max: z.number().int().min(0) });
 const ppm = z.number().int().min(0).max(1_000_000);
 
-/** What a simulated world does of itself, and how its replicas are tuned; drawn by the swarm, or left at its calm default. */
+/** The simulator's background faults and the replicas' tuning: randomized by the swarm, or left at the fault-free default. */
 const simulationSchema = z.strictObject({
   replica: z.strictObject({
     tickNs: z.number().int().min(100_000),
@@ -65,10 +65,10 @@ export const raftSettingsSchema = z.strictObject({
   /** Planted bugs. */
   bugs: z.array(bugName).max(10).default([]),
   reads: z.enum(['read-index', 'lease']).default('read-index'),
-  /** The bound on clock drift that lease reads rest on. */
+  /** The bound on clock drift that lease reads assume. */
   maxClockDriftPpm: z.number().int().min(0).max(500_000).default(100_000),
   snapshotThresholdBytes: z.number().int().min(1000).max(1_000_000_000).default(4_000_000),
-  /** Null: a calm simulated world. Means nothing on processes. */
+  /** Null: no background faults in the simulator. Ignored on processes. */
   simulation: simulationSchema.nullable().default(null),
 });
 

@@ -30,12 +30,12 @@ import type {
 type Tuning = NonNullable<RaftSettings['simulation']>['replica'];
 
 const { appendEntriesMax, inflightMax } = DEFAULT_LIMITS;
-/** How replicas are tuned where nobody says otherwise. */
+/** Default replica tuning. */
 export const TUNING: Tuning = { ...DEFAULT_TIMING, snapshotChunkBytes: 64_000, appendEntriesMax, inflightMax };
 const CALM = { network: CALM_NETWORK, disk: CALM_DISK, process: CALM_PROCESS, clock: TRUE_CLOCKS };
 
 const NS_PER_MS = 1_000_000;
-/** Simulated time between two looks at signals and progress. */
+/** Simulated time between checks for signals and progress. */
 const SLICE_NS = 200 * NS_PER_MS;
 const LOOK_EVERY_MS = 20;
 
@@ -133,7 +133,7 @@ export class RaftCluster implements RunningSystem {
   readonly #attemptTimeoutNs: number;
   readonly #jitter;
   #requestId = 0;
-  /** By client. */
+  /** Each client's latest request ID. */
   readonly #lastRequests: number[] = [];
 
   constructor(world: ReplicaWorld, seed: number, attemptTimeoutMs: number) {
@@ -154,7 +154,7 @@ export class RaftCluster implements RunningSystem {
     };
   }
 
-  /** The client that sent a request, if it has sent none since. */
+  /** The client whose latest request has this ID, or null. */
   clientOf(requestId: number): number | null {
     const client = this.#lastRequests.indexOf(requestId);
     return client < 0 ? null : client;

@@ -1,14 +1,11 @@
-/**
- * A connection to a Redis server or a Sentinel. It never sends anything twice: a client that repeats a request by itself makes one
- * write two, and hides it.
- */
+/** A connection to a Redis server or a Sentinel. It never retries: a client that retries can silently apply a write twice. */
 
 import net from 'node:net';
 import { NotDone } from './system.ts';
 
 export type Reply = string | number | null | readonly Reply[] | ErrorReply;
 
-/** How the server refuses a command: it has no effect then. */
+/** The server rejected the command, so it had no effect. */
 export class ErrorReply extends NotDone {}
 
 export type Command = readonly (string | number)[];
@@ -21,10 +18,10 @@ interface Waiting {
 export class RedisConnection {
   readonly #socket: net.Socket;
   readonly #waiting: Waiting[] = [];
-  /** What has arrived, one character a byte, and is not a whole reply yet. */
+  /** Received bytes (one per character) that do not yet form a complete reply. */
   #received = '';
 
-  /** Throws NotDone if there is nobody. */
+  /** Rejects with NotDone if the connection fails. */
   static open(host: string, port: number): Promise<RedisConnection> {
     return new Promise((resolve, reject) => {
       const socket = net.connect({ host, port, noDelay: true });
@@ -48,7 +45,7 @@ export class RedisConnection {
     this.#socket.destroy();
   }
 
-  /** Sends commands at once, and returns what each was answered. Whatever it throws but NotDone may have happened. */
+  /** Pipelines the commands and returns their replies. After any error other than NotDone, they may have taken effect. */
   ask(...commands: readonly Command[]): Promise<readonly Reply[]> {
     if (!this.isOpen) return Promise.reject(new NotDone('the connection is closed'));
     const replies = commands.map(
@@ -78,7 +75,7 @@ function encoded(command: Command): string {
   return `*${parts.length}\r\n${parts.join('')}`;
 }
 
-/** The reply that begins at `start`, and where it ends; null if it has not arrived as a whole. */
+/** The reply that begins at `start`, and its end position; null if it is incomplete. */
 export function parseReply(received: string, start: number): { readonly reply: Reply; readonly end: number } | null {
   const lineEnd = received.indexOf('\r\n', start);
   if (lineEnd < 0) return null;

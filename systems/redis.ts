@@ -1,8 +1,8 @@
 /**
- * Redis with Sentinel, as installed on this machine: each node is a server and a Sentinel beside it. Or one that runs already
- * (`--set url=redis://host:26379`: its Sentinels, or a server without any). Clients ask for the master and talk to it, as client
- * libraries do. Redis copies writes to its replicas after it has acknowledged them; `--set wait=1` and `--set min-replicas=1` are
- * what people recommend against losing them.
+ * Redis with Sentinel. With a local installation, each node runs a server and a Sentinel. For an existing deployment,
+ * `--set url=redis://host:26379` names its Sentinels or a standalone server. Clients discover the master and talk to it, as client
+ * libraries do. Redis replicates writes after acknowledging them; `--set wait=1` and `--set min-replicas=1` are the usual advice for not
+ * losing them.
  */
 
 import { existsSync, writeFileSync } from 'node:fs';
@@ -12,9 +12,9 @@ import { installedServer } from './installed-server.ts';
 import { type Command, ErrorReply, RedisConnection, type Reply } from './redis-connection.ts';
 import { type Client, type ClientAccess, defineSystem, type Node, NotDone } from './system.ts';
 
-/** What Sentinels call the master. */
+/** The master's name in Sentinel. */
 const NAME = 'ordeal';
-/** A client asks so often whether the master is still the same. */
+/** How often a client checks whether the master has changed. */
 const ASK_EVERY_MS = 200;
 /** How long a write may wait for replicas. */
 const WAIT_MS = 500;
@@ -31,7 +31,7 @@ export const redis = defineSystem({
   command: (node) => {
     const server = installedServer('redis-server', 'redis-server');
     const files = { server: `${node.directory}/redis.conf`, sentinel: `${node.directory}/sentinel.conf` };
-    // Both programs write into their files what they have become, and need it after a restart.
+    // Both programs save their current state in their config files and need it after a restart.
     if (!existsSync(files.server)) writeFileSync(files.server, serverSettings(node));
     if (!existsSync(files.sentinel)) writeFileSync(files.sentinel, sentinelSettings(node));
     return [{ command: [server, files.server] }, { command: [server, files.sentinel, '--sentinel'] }];
@@ -39,9 +39,9 @@ export const redis = defineSystem({
   prepare: async ({ nodes }) => {
     const [first] = nodes;
     if (first === undefined) return;
-    // A cluster that runs already only has to answer.
+    // An existing cluster only has to respond.
     if (first.ports.sentinel === undefined) return void (await askOnce(first.host, first.port, ['ROLE']));
-    // A Sentinel asks a master for its replicas at once, and then every 10 s: so it is told of it when they are there.
+    // A Sentinel polls the master for replicas at once and then only every 10 s, so start monitoring after they have connected.
     await until(async () => {
       const [, , replicas] = (await askOnce(first.host, first.port, ['ROLE'])) as readonly Reply[];
       return (replicas as readonly Reply[]).length === nodes.length - 1;
@@ -55,13 +55,13 @@ export const redis = defineSystem({
   status: async (node) => {
     const master = await askOnce(node.host, node.ports.sentinel as number, ['SENTINEL', 'MASTER', NAME]);
     const { ip, port, 'config-epoch': epoch } = fieldsOf(master);
-    // A master that was cut off still leads as its own Sentinel has it, at an older epoch.
+    // A partitioned master is still the leader according to its own Sentinel, at an older epoch.
     const leads = `${ip}:${port}` === node.sharedAddress(node.id, 'server');
     return { role: leads ? 'leader' : 'follower', term: Number(epoch) };
   },
 });
 
-/** Each script writes once at most, so an error says that it wrote nothing. */
+/** Each script writes at most once, so an error means that it wrote nothing. */
 const SCRIPTS = {
   cas: `
     if (redis.call('GET', KEYS[1]) or 'null') ~= ARGV[1] then return 0 end
@@ -88,7 +88,7 @@ function operationsOf(master: MasterConnection): Client {
     master.write(['EVAL', SCRIPTS[script], 1, key, ...values]);
   const read = async (key: string): Promise<Json> => {
     const [value, members] = await master.ask(['GET', key], ['SMEMBERS', key]);
-    // Of the two, the one for another type of value is refused.
+    // Redis rejects whichever of the two commands does not match the key's type.
     return Array.isArray(members) && members.length > 0 ? members.map(decoded) : decoded(answered(value));
   };
   const write = async (key: string, value: Json): Promise<null> => {
@@ -117,7 +117,7 @@ function operationsOf(master: MasterConnection): Client {
   };
 }
 
-/** A text is kept with a quotation mark in front of it, so that something can be appended. */
+/** Strings are stored with only an opening quotation mark, so that they can be appended to. */
 function encoded(value: Json): string {
   return typeof value === 'string' ? `"${value}` : JSON.stringify(value);
 }
@@ -127,7 +127,7 @@ function decoded(reply: Reply): Json {
   return reply.startsWith('"') ? reply.slice(1) : (JSON.parse(reply) as Json);
 }
 
-/** A client's way to whoever is master. */
+/** A client's connection to the current master. */
 class MasterConnection {
   readonly #node: RedisNode & ClientAccess;
   #sentinel: RedisConnection | null = null;
@@ -164,7 +164,7 @@ class MasterConnection {
     try {
       address = await this.#findMaster();
     } catch (error) {
-      // Nothing was asked for yet. A connection that stands is good without a Sentinel, too.
+      // The operation has not been sent yet. An open connection is still usable without a Sentinel.
       if (known !== null) return known.connection;
       throw new NotDone(`no master found: ${(error as Error).message}`);
     }
@@ -179,7 +179,7 @@ class MasterConnection {
     const { id, host, port, ports, nodes, urls, sharedAddress, turnsTo } = this.#node;
     if (!this.#sentinel?.isOpen) this.#sentinel = await RedisConnection.open(host, ports.sentinel ?? port);
     const address = await masterAsSeenBy(this.#sentinel);
-    // Nodes know each other by addresses that faults can cut; clients go straight to them.
+    // Nodes reach each other through addresses that faults can cut; clients connect directly.
     const master = address === null ? id : nodes.find((node) => sharedAddress(node, 'server') === address);
     if (master !== undefined) turnsTo(master);
     if (address === null) return `${host}:${port}`;
@@ -228,12 +228,12 @@ function sentinelSettings({ id, host, ports, directory, sharedAddress }: RedisNo
   );
 }
 
-/** Has the Sentinel beside a node watch the first master; it keeps that in its file. */
+/** Makes a node's Sentinel monitor the initial master. The Sentinel saves this in its config file. */
 async function watchMaster({ id, nodes, host, ports, sharedAddress }: RedisNode): Promise<void> {
   const [first = ''] = nodes;
   const majority = Math.floor(nodes.length / 2) + 1;
   const master = sharedAddress(first, 'server').split(':');
-  // Long enough for a busy machine, and not the same for all: two that miss the master at once vote for themselves, and try again late.
+  // Long enough for a busy machine, and staggered: Sentinels that time out together split the vote and are slow to retry.
   const patienceMs = 1000 + 300 * nodes.indexOf(id);
   const limits = ['down-after-milliseconds', patienceMs, 'failover-timeout', 2000];
   for (const command of [
@@ -247,19 +247,19 @@ function lines(...settings: readonly (readonly (string | number | undefined)[])[
   return settings.map((words) => `${words.join(' ')}\n`).join('');
 }
 
-/** Whether the Sentinel beside a node knows all others and all replicas: without them it can't replace the master. */
+/** Whether a node's Sentinel has discovered all other Sentinels and all replicas, which it needs for a failover. */
 async function knowsAll({ host, ports, nodes }: RedisNode): Promise<boolean> {
   const master = fieldsOf(await askOnce(host, ports.sentinel as number, ['SENTINEL', 'MASTER', NAME]));
   const others = String(nodes.length - 1);
   return master['num-other-sentinels'] === others && master['num-slaves'] === others && master.flags === 'master';
 }
 
-/** Asks again and again; whoever calls sets the limit. */
+/** Polls until `check` succeeds. The caller enforces the timeout. */
 async function until(check: () => Promise<boolean>): Promise<void> {
   while (!(await check().catch(() => false))) await pause(50);
 }
 
-/** Sentinel's lists of names and values. */
+/** Parses Sentinel's flat list of alternating names and values. */
 function fieldsOf(reply: Reply): { readonly [name: string]: string } {
   const words = reply as readonly string[];
   return Object.fromEntries(words.flatMap((word, at) => (at % 2 === 0 ? [[word, words[at + 1] ?? '']] : [])));

@@ -1,4 +1,4 @@
-/** All systems by name; those of users' files are added by the name of the file. */
+/** All systems by name. A user's system is added under its file name. */
 
 import { etcd } from './etcd.ts';
 import { maelstrom } from './maelstrom/system.ts';
@@ -13,5 +13,4 @@ const BUILT_IN: readonly TrialSystem[] = [raft, ...[etcd, redis, postgres, maria
 
 export const SYSTEMS = new Map(BUILT_IN.map((system) => [system.name, system]));
 
-/** What is tested where nobody says otherwise. */
 export const DEFAULT_SYSTEM = raft.name;

@@ -1,6 +1,6 @@
 /**
- * A system as the inside of Ordeal speaks to it: by callbacks on the trial's own clock, so that a simulated trial is exact. A
- * system that a user writes (system.ts) is wrapped into this once.
+ * Ordeal's internal interface to a system. It uses callbacks on the trial's clock, which keeps simulated trials deterministic. A
+ * user-written system (system.ts) is wrapped in this interface once.
  */
 
 import type { z } from 'zod';
@@ -12,22 +12,22 @@ import type { Capability, NodeId, World, WorldObserver } from '../cluster/world.
 import type { Completion, Invocation } from '../history/operation.ts';
 import type { RaftSettings } from './raft-settings.ts';
 
-/** What came of an operation, and the node that was asked last. */
+/** An operation's outcome, and the last node contacted. */
 export interface Answer extends Completion {
   readonly node: NodeId;
 }
 
 /** The system as one client sees it. It has one operation open at a time. */
 export interface Connection {
-  /** Gets ready to operate. */
+  /** Prepares the connection for operations. */
   open(timeoutNs: number, done: (opened: boolean) => void): void;
-  /** Exactly one call of `done`, at the latest after `timeoutNs` and a little. */
+  /** Calls `done` exactly once, at the latest shortly after `timeoutNs`. */
   invoke(operation: Invocation, timeoutNs: number, done: (answer: Answer) => void): void;
-  /** The client is not used any more; what it had under way may still take effect. */
+  /** Retires the client. An operation in flight may still take effect. */
   close(): void;
 }
 
-/** Who connects. An operation of unknown outcome ends a client's process; it goes on as another one. */
+/** Identifies a client. After an operation with an unknown outcome, the client continues under a new process number. */
 export interface ClientIdentity {
   readonly client: number;
   readonly process: number;
@@ -45,12 +45,12 @@ export interface RunningSystem {
   connect(identity: ClientIdentity): Connection;
 }
 
-/** A running system with the time that passes in it. */
+/** A running system, with control over the passage of time. */
 export interface SystemRun {
   readonly system: RunningSystem;
   /** Lets time pass until `over()`; `slice` is called now and then in between. */
   advance(over: () => boolean, slice: () => void): Promise<void>;
-  /** Ends the troubles a world makes of itself, when everything is to be healed. */
+  /** Stops the world's background faults, as part of the final healing. */
   calm(): void;
   /** Null where runs are not repeatable. */
   readonly simulated: SimulatedRun | null;
@@ -58,7 +58,7 @@ export interface SystemRun {
 }
 
 export interface SimulatedRun {
-  /** Over all events so far. */
+  /** A hash of all events so far. */
   traceHash(): string;
   events(): number;
   /** Interesting states and how often they were reached. */
@@ -66,11 +66,11 @@ export interface SimulatedRun {
 }
 
 export interface SystemObserver extends WorldObserver {
-  /** An invariant was found broken; `client` is the one that waits for the answer that broke it, if one does. */
+  /** Reports a violated invariant. `client` is the client waiting for the offending response, if any. */
   invariantBroken(violation: InvariantViolation, client: number | null): void;
 }
 
-/** What a simulated world is to keep or to tell; none of it changes what happens. */
+/** Recording and checking options for a simulated world. They do not affect the execution. */
 export interface Watching {
   readonly recordMessages: boolean;
   readonly invariants: boolean;
@@ -80,21 +80,21 @@ export interface Watching {
 export const WORLD_KINDS = ['processes', 'simulator'] as const;
 export type WorldKind = (typeof WORLD_KINDS)[number];
 
-/** What a trial's spec says to the system alone. */
+/** The system-specific part of a trial's spec. */
 export interface SystemSettings extends RaftSettings {
-  /** What `--set` said, as the system's schema has it. */
+  /** The `--set` values, parsed by the system's schema. */
   readonly options: { readonly [name: string]: string | number | boolean };
 }
 
-/** What a trial says to every system. */
+/** Startup parameters common to all systems. */
 export interface StartPlan {
   readonly seed: number;
   readonly world: WorldKind;
-  /** Name of what clients will do. */
+  /** The workload's name. */
   readonly workload: string;
-  /** "n1" to "nN": the members at first. */
+  /** The initial members, "n1" to "nN". */
   readonly founders: readonly NodeId[];
-  /** The founders, and nodes that wait to be added. */
+  /** The initial members plus the spare nodes. */
   readonly nodes: readonly NodeId[];
   /** For the nodes' files; '' in the simulator. */
   readonly directory: string;
@@ -104,23 +104,23 @@ export interface StartPlan {
 export interface TrialSystem {
   readonly name: string;
   readonly summary: string;
-  /** Size of the cluster where nobody says otherwise. */
+  /** Default cluster size. */
   readonly nodes: number;
-  /** Kinds of faults where nobody says otherwise, if not the usual ones. */
+  /** Default kinds of faults, if they differ from the usual ones. */
   readonly faults?: (workload: string) => readonly string[];
-  /** What `--set name=value` may say. */
+  /** Schema of the `--set name=value` options. */
   readonly options: z.ZodType<SystemSettings['options']>;
-  /** The same system as these options make it, if they decide over what can be done to it. */
+  /** Returns the system configured with these options, if they affect its capabilities. */
   readonly given?: (options: SystemSettings['options']) => TrialSystem;
   /** Values of its option `isolation`, if it has one. */
   readonly isolationLevels?: readonly string[];
-  /** The isolation level that its transactions promise; left out: strict serializability. */
+  /** The isolation level that its transactions promise. Default: strict serializability. */
   readonly isolation?: LevelName;
-  /** What its clients can do; left out where only a client that connects can tell. */
+  /** The operations its clients support; absent if they are known only after a client connects. */
   readonly operations?: ReadonlySet<string>;
-  /** An option says where it runs already. */
+  /** True if an option points to an existing cluster. */
   readonly isElsewhere?: boolean;
-  /** What can be done to it in each world that it runs in. */
+  /** The fault capabilities in each world that the system runs in. */
   readonly worlds: { readonly [kind in WorldKind]?: ReadonlySet<Capability> };
   start(plan: StartPlan, settings: SystemSettings, observer: SystemObserver, watching: Watching): Promise<SystemRun>;
 }

@@ -1,6 +1,6 @@
 /**
- * What clients do in a database that speaks SQL, each operation as one transaction on one connection. It ends in one of three ways:
- * committed; surely not committed; or nobody knows, as the connection broke while COMMIT was under way.
+ * Client operations on a SQL database, each as one transaction on one connection. There are three outcomes: committed, definitely not
+ * committed, or unknown because the connection broke during COMMIT.
  */
 
 import type { Json } from '../history/operation.ts';
@@ -9,7 +9,7 @@ import { type Client, NotDone, type TransactionStep, type Transfer } from './sys
 /** One connection, with the statements of one kind of database. */
 export interface SqlConnection {
   begin(): Promise<unknown>;
-  /** Rejects with NotDone where the database says that it has rolled back instead. */
+  /** Rejects with NotDone if the database reports a rollback instead. */
   commit(): Promise<unknown>;
   rollback(): Promise<unknown>;
   /** Null if there is no such row. */
@@ -20,7 +20,7 @@ export interface SqlConnection {
   close(): unknown;
 }
 
-/** What an account holds that no transfer has touched. */
+/** An account's balance before its first transfer. */
 const OPENING_BALANCE = 10;
 
 export function sqlClient(connect: () => Promise<SqlConnection>): Client {
@@ -35,7 +35,7 @@ export function sqlClient(connect: () => Promise<SqlConnection>): Client {
       await on.begin();
       result = await body(on);
     } catch (error) {
-      // Without COMMIT nothing lasts.
+      // COMMIT was never sent, so the transaction had no effect.
       await rollBack(on);
       throw error instanceof NotDone ? error : new NotDone((error as Error).message);
     }
@@ -53,7 +53,7 @@ export function sqlClient(connect: () => Promise<SqlConnection>): Client {
       if (on === null) throw new Error('there is no connection');
       await on.rollback();
     } catch {
-      // The next operation connects anew.
+      // The next operation reconnects.
       connection = null;
       on?.close();
     }
@@ -88,7 +88,7 @@ export function sqlClient(connect: () => Promise<SqlConnection>): Client {
           [from, left],
           [to, (await balanceOf(on, to)) + amount],
         ];
-        // All in one order, so that transfers wait for each other, and none for itself.
+        // Write the accounts in a fixed order to avoid deadlocks between transfers.
         for (const [account, balance] of changes.sort(([a], [b]) => (a < b ? -1 : 1)))
           await on.write(accountRow(account), balance);
         return null;

@@ -1,4 +1,4 @@
-/** What is used of the databases' drivers. */
+/** Types for the parts of the database drivers that Ordeal uses. */
 
 declare module 'pg' {
   export interface QueryResult {

@@ -1,6 +1,6 @@
 /**
  * A system is one file that says how its nodes start and how a client speaks to it. Only `name`, `client` and one of `command` and
- * `urls` are needed; each of the others lets more faults aim better.
+ * `urls` are required; the other fields enable more faults or target them better.
  *
  *     export default defineSystem({
  *       name: 'my-store',
@@ -16,50 +16,50 @@
 import type { LevelName } from '../checker/isolation/src/index.ts';
 import type { Json } from '../history/operation.ts';
 
-/** Keeps the types of a system file together; it returns what it is given. */
+/** Returns its argument; exists only for type inference. */
 export function defineSystem<const O extends OptionDefaults = Record<never, never>>(system: System<O>): System<O> {
   return system;
 }
 
 export interface System<O extends OptionDefaults = OptionDefaults> {
   readonly name: string;
-  /** What it is, in a line, for lists. */
+  /** A one-line description, shown in lists. */
   readonly summary?: string;
   /** Size of the cluster, unless `--nodes` says otherwise. Default: 3, or as many as `urls`. */
   readonly nodes?: number;
-  /** What `--set name=value` may change: each with its default, or with a list of its values, the default first. */
+  /** Options for `--set name=value`. Each has a default value, or a list of allowed values with the default first. */
   readonly options?: O;
 
   /**
-   * The program of one node and its arguments; several programs, if a node is more than one. Ordeal starts it in a directory of its
-   * own, kills, pauses and restarts it, and keeps its output. Whatever begins with "./" or "../" counts from the system file. A
-   * program has to stay in the foreground.
+   * A node's program and arguments, or several programs if the node has several processes. Ordeal starts the node in its own directory,
+   * kills, pauses and restarts it, and saves its output. Words that begin with "./" or "../" are relative to the system file. Programs
+   * must stay in the foreground.
    */
   command?(node: Node<O>): Command | readonly Program[];
   /** Names of the ports of a node, if it listens on several. Clients use the first. */
   readonly ports?: readonly [string, ...string[]];
-  /** Called until it neither throws nor returns false: the node is ready then. Default: its first port accepts connections. */
+  /** Polled until it neither throws nor returns false, which means the node is ready. Default: its first port accepts connections. */
   ready?(node: Node<O>): unknown;
   /**
-   * Instead of `command`: addresses of a cluster that runs already, one a node. Ordeal starts and stops nothing there, and each trial
-   * begins its keys with a word of its own.
+   * Alternative to `command`: the addresses of an existing cluster, one per node. Ordeal starts and stops nothing there, and each trial
+   * gives its keys a unique prefix.
    */
   readonly urls?: readonly string[];
-  /** The same, if an option says where it runs. Undefined: `command` starts one. */
+  /** Like `urls`, but derived from the options. Return undefined to start a cluster with `command`. */
   urlsGiven?(options: OptionValues<O>): readonly string[] | undefined;
 
   /** Called once, when all nodes are ready: creates a table, forms the cluster. */
   prepare?(cluster: Cluster<O>): unknown;
-  /** Connects one client. It asks the node that it is given, and others if it likes. */
+  /** Connects one client to the given node. The client may also contact other nodes. */
   client(node: Node<O> & ClientAccess): Client | Promise<Client>;
-  /** Called at the end of a trial on a cluster that runs elsewhere: removes what the trial left there. */
+  /** Called at the end of a trial on an external cluster, to remove the trial's data. */
   cleanUp?(cluster: Cluster<O>): unknown;
   /** The isolation level that its transactions promise. Default: strict serializability. */
   isolation?(options: OptionValues<O>): LevelName;
 
-  /** What a node says of itself, so that faults can aim at the leader. Asked now and then. */
+  /** A node's own view of its role, so that faults can target the leader. Polled periodically. */
   status?(node: Node<O>): NodeReport | Promise<NodeReport>;
-  /** What an operator can do; each is asked of the leader, if one is known, and throws if it was refused. */
+  /** Admin operations. Each is called with the leader, if one is known, and must throw if it is refused. */
   readonly admin?: {
     add?(node: Node<O>, joining: Node<O>): unknown;
     remove?(node: Node<O>, leaving: Node<O>): unknown;
@@ -67,48 +67,48 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
     compact?(node: Node<O>): unknown;
   };
 
-  /** For clusters that run elsewhere: how to do to a node what Ordeal can't. Each returns when it is done. */
+  /** Fault hooks for external clusters, whose nodes Ordeal cannot control itself. Each returns when it is done. */
   kill?(node: Node<O>): unknown;
   restart?(node: Node<O>): unknown;
   pause?(node: Node<O>): unknown;
   resume?(node: Node<O>): unknown;
-  /** No message may pass on these links from now on, and every message on all others. Without any: all is healed. */
+  /** Blocks exactly these links and opens all others. An empty list heals the network. */
   cut?(links: readonly { readonly from: Node<O>; readonly to: Node<O> }[]): unknown;
 }
 
-/** What a client is told beside its node. */
+/** Passed to a client along with its node. */
 export interface ClientAccess {
-  /** Of all nodes, in the order of `nodes`. */
+  /** URLs of all nodes, in the order of `nodes`. */
   readonly urls: readonly string[];
-  /** To be called by a client that turns to another node than it asked before: the record names the node that answered. */
+  /** Call this when the client switches to another node, so that the history names the node that answered. */
   turnsTo(node: string): void;
 }
 
 /**
- * One method for each operation that the system can do: `read(key)`, `write(key, value)`. What it returns is the answer; a
- * response of `fetch` stands for its body. **What it throws may have happened all the same, and so may what takes too long**:
- * only `throw new NotDone(why)` says that it did not, and never will. A response of `fetch` that is not ok counts as thrown.
+ * One method per supported operation: `read(key)`, `write(key, value)`. The return value is the result; for a `fetch` response, its body
+ * is. **An operation that throws or times out may still have taken effect**: only `throw new NotDone(why)` says that it did not and never
+ * will. A `fetch` response that is not ok counts as a thrown error.
  */
 export interface Client {
   read?(key: string): unknown;
   write?(key: string, value: Json): unknown;
-  /** Answers true, or false if the value was not the expected one. */
+  /** Returns true, or false if the value was not the expected one. */
   cas?(key: string, expected: Json, value: Json): unknown;
   get?(key: string): unknown;
   put?(key: string, value: Json): unknown;
-  /** Answers the whole new text. */
+  /** Returns the whole new text. */
   append?(key: string, text: string): unknown;
-  /** All steps in one transaction. Answers the same steps, with what each read found in place of null. */
+  /** Runs all steps in one transaction. Returns the same steps, with each read's result in place of null. */
   txn?(steps: readonly TransactionStep[]): unknown;
-  /** Moves money between two accounts, unless the first has too little: then it throws NotDone. `read(accounts)` answers all balances. */
+  /** Moves money between two accounts; throws NotDone for insufficient funds. `read(accounts)` must return all balances. */
   transfer?(transfer: Transfer): unknown;
-  /** Called when this client is not used any more. It is no operation. */
+  /** Called when this client is retired. Not recorded as an operation. */
   close?(): unknown;
-  /** Any other operation of a workload: its key, if it has one, then its value, if it has one. */
+  /** Any other workload operation. Its arguments are the key (if any), then the value (if any). */
   readonly [operation: string]: ((...given: never[]) => unknown) | undefined;
 }
 
-/** Reads a key (null for one that nobody wrote), writes it, or adds to the end of the list that it holds. */
+/** Reads a key (null if it was never written), writes it, or appends to the list it holds. */
 export type TransactionStep = readonly [f: 'r' | 'w' | 'append', key: string, value: Json];
 
 export interface Transfer {
@@ -117,33 +117,33 @@ export interface Transfer {
   readonly amount: number;
 }
 
-/** Thrown by a client that knows: the operation has not taken effect, and never will. */
+/** Thrown by a client that is certain the operation has not taken effect and never will. */
 export class NotDone extends Error {
   override readonly name = 'NotDone';
 }
 
-/** Where a node lives. Addresses are written as "127.0.0.1:10001". */
+/** A node's addresses and settings. Addresses are written as "127.0.0.1:10001". */
 export interface Node<O extends OptionDefaults = OptionDefaults> {
   /** "n1", "n2", … */
   readonly id: string;
   /** Names of all nodes. */
   readonly nodes: readonly string[];
-  /** Where it is to listen, and where clients find it. */
+  /** The node must listen here; clients connect here. */
   readonly host: string;
   readonly port: number;
-  /** "http://127.0.0.1:10001", or as `urls` has it. */
+  /** "http://127.0.0.1:10001", or the entry in `urls`. */
   readonly url: string;
-  /** Its port by each name in the system's `ports`. */
+  /** The node's port for each name in the system's `ports`. */
   readonly ports: { readonly [name: string]: number };
-  /** Where this node reaches the others: these links are what faults cut and delay. */
+  /** The addresses at which this node reaches the others. Faults cut and delay these links. */
   readonly peers: readonly string[];
-  /** The same for one node, and for one of its ports, if it has several. */
+  /** Like `peers`, for a single node and optionally one of its named ports. */
   addressOf(node: string, port?: string): string;
-  /** Where all others reach a node, for systems whose members are told one address each. */
+  /** One address at which all other nodes reach a node, for systems that advertise a single address per member. */
   sharedAddress(node: string, port?: string): string;
-  /** For its files; it is still there after a restart. */
+  /** The node's data directory, which survives restarts. */
   readonly directory: string;
-  /** A word that no other trial has: for the names of tables and topics in a cluster that others use, too. */
+  /** An identifier unique to this trial, for naming tables and topics in a shared cluster. */
   readonly trial: string;
   readonly options: OptionValues<O>;
 }
@@ -163,9 +163,9 @@ export interface Program {
 }
 
 export interface NodeReport {
-  /** "leader" and "follower" mean something to faults; any other word is only shown. */
+  /** Faults use "leader" and "follower"; any other value is only displayed. */
   readonly role: string;
-  /** Rises with each new leader: of two that claim to lead, the one with the higher term does. */
+  /** Increases with each new leader. If two nodes claim leadership, the higher term wins. */
   readonly term?: number;
   /** Names of the members, if they can change. */
   readonly members?: readonly string[];

@@ -1,4 +1,4 @@
-/** A client that a user wrote, with promises, as a connection with callbacks. What it answers and throws gets its meaning here. */
+/** Adapts a user's promise-based client to a callback-based connection, and maps its results and errors to outcomes. */
 
 import type { Clock, NodeId } from '../cluster/world.ts';
 import type { Invocation, Json } from '../history/operation.ts';
@@ -7,7 +7,7 @@ import type { Client, TransactionStep } from './system.ts';
 
 type Outcome = Omit<Answer, 'node'>;
 
-/** What no client may answer: a mistake in the system's file, not in the system. */
+/** A client returned an invalid result: a mistake in the system file, not in the system. */
 export class NonsenseError extends Error {
   override readonly name = 'NonsenseError';
 }
@@ -21,19 +21,19 @@ export function operationsOf(client: Client): ReadonlySet<string> {
   return names;
 }
 
-/** Connects a client, which says by `turnsTo` when it asks another node than its first. */
+/** Connects a client, which calls `turnsTo` when it switches to another node. */
 export type Connect = (turnsTo: (node: NodeId) => void) => Promise<Client>;
 
 export class UserConnection implements Connection {
   readonly #clock: Clock;
-  /** The node that is asked. */
+  /** The node that the client is currently using. */
   #node: NodeId;
   readonly #connect: Connect;
   readonly #onNonsense: (reason: string) => void;
   readonly #prefix: string;
   #client: Promise<Client> | null = null;
 
-  /** `connect` is called once, at the first use. `prefix`: what keys begin with in the system, but not in the record. */
+  /** `connect` is called on first use. `prefix` is prepended to keys in the system, but not in the history. */
   constructor(clock: Clock, home: NodeId, connect: Connect, onNonsense: (reason: string) => void, prefix = '') {
     this.#clock = clock;
     this.#node = home;
@@ -50,7 +50,7 @@ export class UserConnection implements Connection {
     const tell = (outcome: Outcome): void => done({ ...outcome, node: this.#node });
     const deadline = this.#clock.now() + timeoutNs;
     this.#withinTime(this.#connected(), timeoutNs, (connected) => {
-      // Without a client nothing was asked for.
+      // Without a connection nothing was sent, so the operation definitely failed.
       if (connected === null) return tell({ outcome: 'fail', result: null, error: 'timeout: no connection' });
       if ('error' in connected) return tell({ outcome: 'fail', result: null, error: messageOf(connected.error) });
       const answered = answerOf(connected.value, operation, this.#prefix);
@@ -65,7 +65,7 @@ export class UserConnection implements Connection {
   }
 
   close(): void {
-    // Whatever goes wrong with a client that nobody uses any more is nobody's business.
+    // Errors from closing a retired client do not matter.
     this.#client?.then((client) => client.close?.()).catch(() => {});
     this.#client = null;
   }
@@ -82,7 +82,7 @@ export class UserConnection implements Connection {
     return promise;
   }
 
-  /** Exactly one call of `done`: null if the time was over first. */
+  /** Calls `done` exactly once, with null on timeout. */
   #withinTime<T>(
     promise: Promise<T>,
     timeoutNs: number,
@@ -103,7 +103,7 @@ export class UserConnection implements Connection {
   }
 }
 
-/** Calls the client's method and gives its answer as JSON. Rejects with what the method throws. */
+/** Calls the client's method and returns its result as JSON. Rejects if the method throws. */
 async function answerOf(client: Client, { f, key, value }: Invocation, prefix: string): Promise<Json> {
   const method = client[f] as ((...given: unknown[]) => unknown) | undefined;
   if (typeof method !== 'function') throw new NonsenseError(`the system's client has no method "${f}"`);
@@ -121,17 +121,17 @@ async function answerOf(client: Client, { f, key, value }: Invocation, prefix: s
   return resultOf(f, await method.apply(client, key === null ? values : [prefix + key, ...values]));
 }
 
-/** The steps of a transaction on keys of other names. */
+/** Renames the keys in a transaction's steps. */
 function renamed(steps: Json, rename: (key: string) => string): Json {
   return (steps as readonly TransactionStep[]).map(([f, key, value]) => [f, rename(key), value]);
 }
 
-/** What a client's method returned, as the record has it. Rejects for a response of fetch that is not ok. */
+/** Converts a client method's return value to its recorded form. Rejects for a fetch response that is not ok. */
 async function resultOf(f: string, answer: unknown): Promise<Json> {
   return checkedResult(f, isResponse(answer) ? await bodyOf(answer) : answer);
 }
 
-/** The same for what is no response. Throws NonsenseError for what can't be recorded. */
+/** Like `resultOf`, for values other than responses. Throws NonsenseError if the value cannot be recorded. */
 export function checkedResult(f: string, answer: unknown): Json {
   const result = jsonOf(answer, `client.${f}`);
   if (f === 'cas' && typeof result !== 'boolean')
@@ -139,7 +139,7 @@ export function checkedResult(f: string, answer: unknown): Json {
   return result;
 }
 
-/** By its tag: a response of another fetch than this process' own is one, too. */
+/** Checks the tag, so that responses from other fetch implementations also match. */
 export function isResponse(value: unknown): value is Response {
   return Object.prototype.toString.call(value) === '[object Response]';
 }
@@ -155,7 +155,7 @@ export async function bodyOf(response: Response): Promise<Json> {
   }
 }
 
-/** By its name: a system file may come with a copy of Ordeal of its own. */
+/** Checks the name, because a system file may use its own copy of Ordeal. */
 export function isNotDone(error: unknown): boolean {
   return error instanceof Error && error.name === 'NotDone';
 }
@@ -167,7 +167,7 @@ export function messageOf(error: unknown): string {
   return cause instanceof Error && cause.message !== '' ? `${message}: ${cause.message}` : message || error.name;
 }
 
-/** Throws NonsenseError for what JSON can't say: it would be recorded as something else. */
+/** Throws NonsenseError for a value that JSON cannot represent, since it would be recorded as something else. */
 function jsonOf(value: unknown, source: string): Json {
   switch (typeof value) {
     case 'undefined':

@@ -1,4 +1,4 @@
-/** A user's `status` and `admin` functions as the operator that faults ask. */
+/** Adapts a user's `status` and `admin` functions to the Operator that faults use. */
 
 import type { NodeStatus, Operator, Order } from '../cluster/operator.ts';
 import type { NodeId, World } from '../cluster/world.ts';
@@ -6,7 +6,7 @@ import type { Node, System } from './system.ts';
 import { messageOf } from './user-client.ts';
 
 const ASK_EVERY_MS = 200;
-/** A node that does not answer by then is asked again. */
+/** A node that does not answer within this time is asked again. */
 const ANSWER_MS = 2000;
 
 export class UserOperator implements Operator {
@@ -61,7 +61,7 @@ export class UserOperator implements Operator {
       const { role, term = 0, members = [] } = report;
       this.#reports.set(node.id, { role, term, voters: members, firstIndex: 0, lastIndex: 0, commitIndex: 0 });
     } catch {
-      // What can't be reached keeps its last status, as a paused leader does.
+      // An unreachable node, such as a paused leader, keeps its last status.
     }
   }
 

@@ -1,4 +1,4 @@
-/** A system that a user wrote (system.ts), as a trial starts it and speaks to it. */
+/** Adapts a user-written system (system.ts) so that a trial can start and use it. */
 
 import { randomBytes } from 'node:crypto';
 import path from 'node:path';
@@ -28,7 +28,7 @@ const LOOK_EVERY_MS = 20;
 /** How long `prepare` and the first client may take. */
 const PREPARE_TIMEOUT_MS = 60_000;
 
-/** A system of our own. Its clients connect at their first operation: what they can do is seen without a server. */
+/** A built-in system. Its clients connect lazily, so their operations can be listed without a server. */
 export function builtInSystem(system: System): TrialSystem {
   const options = optionsSchema(system.options ?? {}).parse({});
   const nowhere = { id: 'n1', nodes: ['n1'], urls: [], options } as unknown as Parameters<System['client']>[0];
@@ -37,7 +37,7 @@ export function builtInSystem(system: System): TrialSystem {
   return { ...known, operations, given: (options) => ({ ...known, ...known.given?.(options), operations }) };
 }
 
-/** `folder` is that of the system's file, from which its paths count. */
+/** `folder` contains the system file; relative paths resolve against it. */
 export function userSystem(system: System, folder: string): TrialSystem {
   const levels = system.options?.isolation;
   return {
@@ -48,7 +48,7 @@ export function userSystem(system: System, folder: string): TrialSystem {
     ...(Array.isArray(levels) && { isolationLevels: levels }),
     given: (options) => {
       const urls = system.urlsGiven?.(options);
-      // Somebody's cluster, in use perhaps: clients touch keys of their own there, and nobody operates it.
+      // The user's cluster may be in use, so clients touch only their own keys and admin operations are disabled.
       const given = userSystem(urls === undefined ? system : { ...system, urls, admin: {} }, folder);
       const isolation = system.isolation?.(options);
       return { ...given, ...(isolation !== undefined && { isolation }), isElsewhere: urls !== undefined };
@@ -61,7 +61,7 @@ export function userSystem(system: System, folder: string): TrialSystem {
 function capabilitiesOf(system: System): ReadonlySet<Capability> {
   const { admin, status } = system;
   const can = new Set<Capability>(system.urls === undefined ? COMMAND_CAPABILITIES : elsewhereCapabilities(system));
-  // Without a leader that says who belongs, nobody knows whom to add or remove.
+  // Choosing a node to add or remove requires the leader's member list, which comes from `status`.
   if (admin?.add !== undefined && admin.remove !== undefined && status !== undefined) can.add('membership');
   if (admin?.transfer !== undefined && status !== undefined) can.add('transfer');
   if (admin?.compact !== undefined) can.add('compact');
@@ -72,10 +72,10 @@ function capabilitiesOf(system: System): ReadonlySet<Capability> {
 
 const PASSWORD =
   'an address with a password would be stored with the trial: leave it out, and put it into the environment (PGPASSWORD, MYSQL_PWD, or what the system file reads)';
-/** What stands before the host of a web address is a secret even without a colon. */
+/** In an HTTP URL, the part before "@" is a secret even without a colon. */
 const hidesNothing = (text: string): boolean => !/:\/\/\S*:\S*@|https?:\/\/\S*@|[?&](?:password|pwd)=/i.test(text);
 
-/** What `--set` gives is text; a spec file may have the values themselves. */
+/** `--set` supplies strings; a spec file may supply typed values. */
 export function optionsSchema(defaults: OptionDefaults): TrialSystem['options'] {
   const fields = Object.entries(defaults).map(([name, value]): [string, z.ZodType<string | number | boolean>] => {
     if (typeof value === 'number') return [name, z.coerce.number().default(value)];
@@ -104,7 +104,7 @@ async function start(
   const stopAll = async (): Promise<void> => {
     operator.stop();
     running?.disconnect();
-    // Whatever hinders it, the trial has its verdict.
+    // A failed cleanup does not affect the verdict.
     if (system.urls !== undefined) await step('cleanUp', async () => system.cleanUp?.(cluster)).catch(() => {});
     await stop();
   };
@@ -125,7 +125,7 @@ async function start(
       world,
       operator,
       operations,
-      // What earlier trials left in a cluster that goes on must not be read by this one.
+      // An external cluster may hold data from earlier trials, which this one must not read.
       system.urls === undefined ? '' : `${trial}-`,
       (id, turnsTo) => connect(nodes.find((n) => n.id === id) as Node, turnsTo),
       observer,
@@ -183,7 +183,7 @@ async function startCommands(
   return { world, nodes: nodes.map((id) => nodeAt(world.place(id))), stop: () => world.stop() };
 }
 
-/** With all paths in place: a program runs in a folder of its own. */
+/** Resolves relative paths, because each program runs in its own folder. */
 function programsOf(given: Command | readonly Program[], folder: string): NodeCommand[] {
   if (typeof given !== 'object' || given === null)
     throw new Error(`command returned ${JSON.stringify(given)}, not a list like ['./my-store', '--port', port]`);
@@ -227,7 +227,7 @@ function startElsewhere(
   return { world: new ElsewhereWorld(system, nodes, observer), nodes, stop: async () => {} };
 }
 
-/** Some nodes of a cluster that runs elsewhere may be down, but not all. Rejects with an Error that says where nothing listens. */
+/** At least one node of an external cluster must be up. Otherwise rejects with an Error that lists the addresses. */
 async function expectListener(nodes: readonly Node[]): Promise<void> {
   const refused = await Promise.all(
     nodes.map(({ host, port }) => port > 0 && refusesConnections(host.replace(/^\[|\]$/g, ''), port)),
@@ -236,7 +236,7 @@ async function expectListener(nodes: readonly Node[]): Promise<void> {
   throw new Error(`nothing listens at ${nodes.map(({ host, port }) => `${host}:${port}`).join(' or ')}`);
 }
 
-/** A step of the system's file. Rejects with an Error that names it. */
+/** Runs a function of the system file with a timeout. Rejects with an Error that names the function. */
 async function step<T>(name: string, act: () => Promise<T>): Promise<T> {
   try {
     return await inTime(act(), PREPARE_TIMEOUT_MS, `it did not end within ${PREPARE_TIMEOUT_MS / 1000} s`);
@@ -252,7 +252,7 @@ class UserCluster implements RunningSystem {
   readonly operator: UserOperator;
   readonly operations: ReadonlySet<string>;
   readonly provesService = false;
-  /** What keys begin with in the system, but not in the record. */
+  /** Prepended to keys in the system, but not in the history. */
   readonly #prefix: string;
   readonly #connect: ConnectTo;
   readonly #observer: SystemObserver;
@@ -287,7 +287,7 @@ class UserCluster implements RunningSystem {
     return connection;
   }
 
-  /** A server that goes on would keep connections open, and these this process. */
+  /** Open connections to an external server would keep this process alive. */
   disconnect(): void {
     for (const connection of this.#connections) connection.close();
   }

@@ -1,16 +1,16 @@
-/** The `ordeal check` command that judges a file as it was judged: a reader copies it from a report. */
+/** Builds the `ordeal check` command that repeats a check, for users to copy from a report. */
 
 import type { Json } from '../history/operation.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 
-/** The limits of `ordeal check` where nobody gives any. */
+/** Default limits of `ordeal check`. */
 export const CHECK_TIME_MS = 60_000;
 export const CHECK_MEMORY_MB = 1024;
 
 /** How a history was judged. */
 export interface CheckedWith {
   readonly model: string;
-  /** "auto" or absent where the file is recognised. */
+  /** "auto" or absent if the format is detected automatically. */
   readonly format?: string;
   readonly initial?: Json;
   readonly nilReads?: string;
@@ -22,7 +22,7 @@ export interface CheckedWith {
   readonly memoryMb?: number;
 }
 
-/** Flags that say no more than the defaults are left out. */
+/** Omits flags that have their default value. */
 export function checkCommandLine(
   file: string,
   { model, format, initial, nilReads, tuples, columns, expect, timeMs, memoryMb }: CheckedWith,
@@ -37,6 +37,6 @@ export function checkCommandLine(
   if (timeMs !== undefined && timeMs !== CHECK_TIME_MS)
     words.push('--time', timeMs % 1000 === 0 ? `${timeMs / 1000}s` : `${timeMs}ms`);
   if (memoryMb !== undefined && memoryMb !== CHECK_MEMORY_MB) words.push('--memory', String(memoryMb));
-  // A name that begins with a dash is no flag; a dash alone is standard input.
+  // Keep a name that begins with a dash from being parsed as a flag. A lone dash means standard input.
   return ordealCommand(...words, file.startsWith('-') && file !== '-' ? `./${file}` : file);
 }

@@ -1,4 +1,4 @@
-/** What a trial can be made of, by name and in a line each: for forms, help texts and documents. */
+/** Names and one-line summaries of a trial's building blocks, for forms, help texts and documents. */
 
 import { BUGS } from '../cluster/bugs/catalogue.ts';
 import { FAULTS } from '../nemesis/registry.ts';
@@ -23,11 +23,11 @@ export interface TrialChoices {
 
 export const systemChoices = (): readonly Choice[] => [...SYSTEMS].map(([name, { summary }]) => ({ name, summary }));
 
-/** Names of the systems that start without being told more, such as a program of the user's. */
+/** Names of the systems that have no required options (such as a user's program). */
 export const readySystems = (): readonly string[] =>
   [...SYSTEMS].flatMap(([name, { options }]) => (options.safeParse({}).success ? name : []));
 
-/** All there is; for one system only what fits it. */
+/** All choices, or only those that the named system supports. */
 export function trialChoices(name?: string): TrialChoices {
   const workloads = [...WORKLOADS.values()].map(choice);
   const faults = [...FAULTS.values()].map(choice);
@@ -39,7 +39,7 @@ export function trialChoices(name?: string): TrialChoices {
     worlds: WORLD_KINDS.filter((world) => system.worlds[world] !== undefined),
     workloads: workloads.filter((one) => fittingWorkloads.includes(one.name)),
     faults: faults.filter((one) => fittingFaults.includes(one.name)),
-    // They are mistakes in the code of our own cluster.
+    // Planted bugs exist only in the built-in cluster.
     bugs: system.name === DEFAULT_SYSTEM ? bugs : [],
   };
 }

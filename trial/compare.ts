@@ -20,8 +20,8 @@ export function contestantOf(name: string): Contestant {
 }
 
 /**
- * A spec for each system; they differ in nothing else. Without `faults` the leader is cut off once, which is easy to follow and
- * enough to tell systems apart. Throws InputError for what one of them can't do.
+ * One spec per system, otherwise identical. Without `faults` the leader is cut off once, which is easy to follow and enough to tell
+ * systems apart. Throws InputError if a system does not support the settings.
  */
 export function comparisonSpecs(contestants: readonly Contestant[], common: Partial<SpecInput>): CompleteSpec[] {
   const specs = contestants.map(({ system, options }) => parseSpec({ ...common, system, options, faults: [] }));
@@ -35,7 +35,7 @@ export function comparisonSpecs(contestants: readonly Contestant[], common: Part
 
 const canBeCut = (spec: CompleteSpec): boolean => faultsFor(systemOf(spec), spec.world).includes('partition');
 
-/** For long enough that the others choose a new one, at a second try if need be. */
+/** Cuts off the leader long enough for the others to elect a new one, even if that takes two attempts. */
 function leaderCutOff(timeMs: number, nodes: number): ScheduledFault {
   const asked = { shape: 'leader', mode: 'drop', order: nodeNames(nodes) };
   return { kind: 'partition', at: timeMs * 250_000, durationNs: timeMs * 500_000, asked };

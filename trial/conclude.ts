@@ -1,6 +1,6 @@
 /**
- * From everything a trial showed to its one outcome. Fail closed: a violation outweighs all, a broken harness is never a
- * pass, and a trial in which too little happened proves nothing.
+ * Derives a trial's outcome from all its evidence. Fails closed: a violation overrides everything else, a broken harness is never a pass,
+ * and a trial in which too little happened proves nothing.
  */
 
 import { neverDoneReasons, vacuousReasons } from '../checker/vacuous.ts';
@@ -12,7 +12,7 @@ import { oneLine } from '../runtime/visible.ts';
 import type { DriveResult } from './driver.ts';
 import type { CompleteSpec } from './spec.ts';
 
-/** Reasons of a trial that did not last as long as it was to. */
+/** Verdict reasons for a trial that ended early. */
 export const INTERRUPTED = 'the trial was interrupted before its end';
 export const ENDED_EARLY = 'the trial was ended before its time';
 
@@ -20,7 +20,7 @@ export const ENDED_EARLY = 'the trial was ended before its time';
 export interface Failure {
   readonly at: number;
   readonly reason: string;
-  /** Facts; `node` names the node that ended, if that is what happened. */
+  /** If a node exited, `node` names it. */
   readonly detail: Json;
 }
 
@@ -28,13 +28,13 @@ export interface Evidence {
   readonly spec: CompleteSpec;
   /** The clients' history. */
   readonly operations: readonly Operation[];
-  /** What the checker says of it. */
+  /** The checker's verdict on the history. */
   readonly judged: Verdict;
   readonly faults: readonly FaultRecord[];
   readonly failures: readonly Failure[];
-  /** Broken invariants and the like, found by looking into the replicas. */
+  /** Violated invariants and other findings from the replicas' internal state. */
   readonly anomalies: readonly Anomaly[];
-  /** Null: only a record is left, nobody knows how far the trial got. */
+  /** Null if only the stored record is available, so the trial's progress is unknown. */
   readonly drive: DriveResult | null;
   readonly interrupted: boolean;
 }
@@ -44,9 +44,9 @@ export function conclude(evidence: Evidence): Verdict {
   const { spec, judged, failures, drive } = evidence;
   const found: Anomaly[] = [...evidence.anomalies, ...judged.anomalies];
   const reasons: string[] = [];
-  // A node that ends unasked is a finding, unless a fault excuses it (the world knows); anything else that fails is a defect of ours.
+  // An unexpected node exit is a finding (the world omits exits that a fault explains). Any other failure is a harness bug.
   found.push(...failures.filter(isEndOfNode).map(crash));
-  // On processes a cluster that never served may be the machine's fault; on virtual time it is the cluster's.
+  // If the cluster never served, the machine may be at fault on processes; in the simulator only the cluster can be.
   const started = drive !== null && (!drive.neverServed || spec.world === 'simulator');
   if (started && !drive.abandoned && drive.recoveredAfterNs === null) found.push(noProgress(drive, spec.recoveryMs));
 
@@ -56,7 +56,7 @@ export function conclude(evidence: Evidence): Verdict {
     outcome = 'broken';
     reasons.push(...failures.map((failure) => failure.reason));
   } else if (drive?.neverServed && spec.world === 'simulator') {
-    // Its troubles are drawn, and some draws are too harsh to begin with; that the cluster serves without them was seen.
+    // Random background faults are sometimes too harsh for startup. The cluster did serve once they stopped.
     outcome = 'vacuous';
     reasons.push('simulated faults kept some clients from connecting within 20 s; without them all connected');
   } else if (drive?.neverServed) {
@@ -85,7 +85,7 @@ export function conclude(evidence: Evidence): Verdict {
   };
 }
 
-/** What the simulator found by looking into the replicas; an answer that cannot be is told with the operation that waited for it. */
+/** Converts a simulator invariant violation to an anomaly. For an impossible response, `operation` is the one that awaited it. */
 export function brokenInvariant(violation: InvariantViolation, operation: number | null = null): Anomaly {
   const { invariant, kind, summary, nodes, event, at, facts } = violation;
   return {

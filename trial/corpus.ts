@@ -1,7 +1,7 @@
 /**
- * The corpus: failures that were found once and shrunk, kept as specs in the repository, each a regression that runs in
- * milliseconds. A failure of the correct code, once mended, must not come back. A failure by a planted bug must still be found;
- * as any change of the replica may shift the order of events, the seeds next to the recorded one count too.
+ * The corpus: shrunk failures, kept as specs in the repository. Each is a regression test that runs in milliseconds. A real bug that was
+ * fixed must not come back, and a planted bug must still be caught. Any change to the replica may shift the order of events, so a planted
+ * bug may also be caught on a neighbouring seed.
  */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
@@ -18,12 +18,12 @@ export const CORPUS_DIRECTORY = 'test/corpus';
 
 const entrySchema = z.strictObject({
   name: z.string(),
-  /** What it was found by. */
+  /** The check that detected the failure. */
   oracle: z.strictObject({
     violation: z.enum(['linearizability', 'invariant', 'liveness', 'crash']),
     invariant: z.string().nullable(),
   }),
-  /** Commit it was found at, for those who want to see it fail. */
+  /** The commit at which the failure was found, for reproducing it. */
   commit: z.string().nullable(),
   note: z.string(),
   spec: z.unknown(),
@@ -37,7 +37,7 @@ export interface CorpusEntry {
   readonly spec: CompleteSpec;
 }
 
-/** All entries of a directory, by name. Throws InputError for a directory that can't be read, and names the file that makes no sense. */
+/** All entries in a directory, sorted by name. Throws InputError for an unreadable directory or an invalid file, which it names. */
 export function readCorpus(directory: string): CorpusEntry[] {
   const files = namesIn(directory)
     .filter((name) => name.endsWith('.json'))
@@ -65,14 +65,14 @@ function readEntry(file: string): CorpusEntry {
   }
 }
 
-/** In one line; what zod throws is a page of JSON. */
+/** Describes an error in one line; zod's own message is a page of JSON. */
 function describe(error: unknown): string {
   if (error instanceof z.ZodError)
     return error.issues.map(({ path, message }) => `${path.join('.') || 'all of it'}: ${message}`).join('; ');
   return (error instanceof Error ? error.message : String(error)).replaceAll(/\s*\n\s*/g, ' ');
 }
 
-/** Writes a new entry and returns its file. Throws InputError for a trial that can't be one, and for a name that is taken. */
+/** Writes a new entry and returns its file. Throws InputError if the name is invalid or taken. */
 export function addToCorpus(directory: string, entry: CorpusEntry): string {
   if (!/^[a-z0-9][a-z0-9-]{0,60}$/.test(entry.name))
     throw new InputError(`"${entry.name}" is no name for an entry: use small letters, digits and dashes`);
@@ -82,7 +82,7 @@ export function addToCorpus(directory: string, entry: CorpusEntry): string {
   return file;
 }
 
-/** What is wrong with an entry now, as a sentence; null if it is as it should be. */
+/** Runs an entry. Returns a sentence describing the regression, or null if it behaves as expected. */
 export async function checkEntry({ spec, oracle, name }: CorpusEntry): Promise<string | null> {
   if (spec.bugs.length === 0) {
     const { verdict } = await simulateTrial(spec, { details: false });

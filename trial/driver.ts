@@ -1,7 +1,7 @@
 /**
- * Drives one trial on a system that has been started: clients do the workload's operations while the nemesis carries out its
- * schedule; then everything is healed, the system must serve again, and final reads look at what is left. Written with
- * callbacks against the system and the clock of its world alone, so it is the same code on real and on virtual time.
+ * Drives one trial on a started system. In the main phase ('ordeal'), clients run the workload while the nemesis runs its schedule. Then
+ * all faults are healed, the system must serve again, and final reads check the remaining data. The driver uses only callbacks, the
+ * system and the world's clock, so the same code runs in real and in virtual time.
  */
 
 import type { NodeId, World } from '../cluster/world.ts';
@@ -17,7 +17,7 @@ import { WorkloadRun } from '../workload/run.ts';
 import type { Workload } from '../workload/workload.ts';
 import type { CompleteSpec } from './spec.ts';
 
-/** What the driver needs of a recorder. */
+/** The recorder methods that the driver uses. */
 export type DriverRecorder = Pick<Recorder, 'invoke' | 'complete' | 'fault' | 'overloaded'>;
 
 export type Phase = 'starting' | 'ordeal' | 'healing' | 'final reads' | 'done';
@@ -31,7 +31,7 @@ export interface Progress {
   readonly info: number;
   readonly leader: NodeId | null;
   readonly faults: readonly string[];
-  /** What each node is seen to be: the role it last reported while it runs, else its state ("paused", "killed", …). */
+  /** Each running node's last reported role; for other nodes, their state ("paused", "killed", …). */
   readonly roles: { readonly [node: NodeId]: string };
 }
 
@@ -45,27 +45,27 @@ export interface DriveResult {
   readonly ordealEndedAt: number;
   /** When the last heal had taken effect. */
   readonly healedAt: number;
-  /** The cluster did not serve before the ordeal, which therefore never began. */
+  /** The cluster did not serve at startup, so the main phase never began. */
   readonly neverServed: boolean;
-  /** Ended from outside, before its time: nothing follows from what is missing. */
+  /** The trial was aborted, so missing results prove nothing. */
   readonly abandoned: boolean;
-  /** The operations of the ordeal in order of invocation, each as client and its count. Final reads are none of them. */
+  /** The main phase's operations in invocation order, each as a client and its sequence number. Excludes final reads. */
   readonly performed: readonly (readonly [client: number, count: number])[];
 }
 
 const MS = 1_000_000;
 /** How long a fresh system may take to serve every client. */
 const START_TIMEOUT_NS = 20_000 * MS;
-/** Between two attempts to get anything done after healing. */
+/** Pause between probes after healing. */
 const PROBE_PAUSE_NS = 100 * MS;
-/** Between two looks at voters that catch up. */
+/** Polling interval while voters catch up. */
 const CATCH_UP_PAUSE_NS = 20 * MS;
 const OVERLOAD_PAUSE_NS = 50 * MS;
 const CALM_TIMEOUT_MS = 1000;
-/** A final read is tried this often before its key is left unread. */
+/** Attempts at a final read before its key is left unread. */
 const FINAL_READ_TRIES = 5;
 
-/** One client: a process number that an unknown outcome retires. */
+/** One client. It gets a new process number after each unknown outcome. */
 interface Worker {
   readonly home: NodeId;
   readonly number: number;
@@ -85,14 +85,14 @@ export class Driver {
   readonly #workload: WorkloadRun;
   readonly #recorder: DriverRecorder;
   readonly #finished: (result: DriveResult) => void;
-  /** Ends the troubles that the world makes of itself. */
+  /** Stops the world's background faults. */
   readonly #calm: () => void;
   readonly #workers: Worker[];
   readonly #pacing;
   readonly #links: LinkTable;
   #nemesis: Nemesis | null = null;
   #phase: Phase = 'starting';
-  /** By client: the operation that it has under way. */
+  /** Each client's operation in flight. */
   readonly #underWay: (number | null)[] = [];
   #operations = 0;
   #counts = { ok: 0, fail: 0, info: 0 };
@@ -102,7 +102,7 @@ export class Driver {
   #healedAt = 0;
   #neverServed = false;
   readonly #performed: (readonly [client: number, count: number])[] = [];
-  /** Per client the counts of the operations it is to do, ascending; null: all. */
+  /** For each client, the ascending sequence numbers of the operations to run; null means all. */
   readonly #chosen: readonly (readonly number[])[] | null;
   #afterLastOpen: (() => void) | null = null;
 
@@ -127,7 +127,7 @@ export class Driver {
     this.#workers = Array.from({ length: spec.clients }, (_, number) => this.#worker(number));
   }
 
-  /** Begins; `finished` is called once, from an event of the world. */
+  /** Starts the trial. `finished` is called once, from a world event. */
   start(): void {
     if (this.#spec.clientsAfterMs !== null) {
       this.#startTogether(this.#spec.clientsAfterMs);
@@ -136,7 +136,7 @@ export class Driver {
     this.#prepareAll(START_TIMEOUT_NS, (ready) => {
       this.#beganAt = this.#world.clock.now();
       if (!ready) {
-        // Perhaps the world's own troubles were too much: does it serve without them?
+        // The background faults may have been too harsh, so check whether the system serves without them.
         this.#neverServed = true;
         this.#phase = 'healing';
         this.#endedAt = this.#beganAt;
@@ -150,7 +150,7 @@ export class Driver {
     });
   }
 
-  /** Faults from the first moment on, while the first leader is elected; clients follow, each as soon as it is served. */
+  /** Starts faults immediately, during the first election. Clients join later, each as soon as it connects. */
   #startTogether(clientsAfterMs: number): void {
     this.#beginOrdeal();
     const leftMs = Math.max(1, this.#spec.timeMs - clientsAfterMs);
@@ -174,7 +174,7 @@ export class Driver {
     this.#world.clock.after(this.#spec.timeMs * MS, () => this.stop());
   }
 
-  /** Ends the ordeal early or on time: no new operations, everything is healed, final reads follow. */
+  /** Ends the main phase, early or on time: stops new operations, heals all faults, then runs the final reads. */
   stop(): void {
     if (this.#phase !== 'ordeal') return;
     this.#phase = 'healing';
@@ -186,7 +186,7 @@ export class Driver {
     });
   }
 
-  /** Ends at once, wherever it is: operations that are open stay unknown. */
+  /** Aborts the trial in any phase. Open operations keep an unknown outcome. */
   abandon(): void {
     if (this.#phase !== 'done') this.#finish(null, true);
   }
@@ -207,7 +207,7 @@ export class Driver {
     };
   }
 
-  /** Index of the operation that a client has under way; null if it has none. */
+  /** Index of a client's operation in flight, or null. */
   operationOf(client: number): number | null {
     return this.#underWay[client] ?? null;
   }
@@ -218,14 +218,14 @@ export class Driver {
     return { home, number, process: number, connection, count: 0, completedAt: -1, dueAt: 0 };
   }
 
-  /** The worker goes on as another process, which knows nothing of what the last one left undone. */
+  /** Gives the worker a new process number and a connection that shares no state with the old one. */
   #reconnect(worker: Worker): void {
     worker.connection.close();
     worker.process += this.#spec.clients;
     worker.connection = this.#system.connect({ client: worker.number, process: worker.process, home: worker.home });
   }
 
-  /** Connects all clients; `done` is told whether every one is served. */
+  /** Connects all clients; `done` receives whether all succeeded. */
   #prepareAll(timeoutNs: number, done: (all: boolean) => void): void {
     let left = this.#workers.length;
     let failed = false;
@@ -242,7 +242,7 @@ export class Driver {
     const now = this.#world.clock.now();
     const last = this.#nextCount(worker);
     if (last === null) return;
-    // Operations left out take their time all the same, so that those after them keep their places.
+    // Omitted operations still use their time slots, so that later ones keep their timing.
     for (; worker.count < last; worker.count++) this.#makeDue(worker, 0);
     this.#makeDue(worker, now);
     const next = (): void => {
@@ -251,19 +251,19 @@ export class Driver {
       const invocation = this.#workload.next(worker.number, worker.count++);
       this.#operate(worker, invocation, () => this.#schedule(worker));
     };
-    // A store that can't keep up makes the clients slower, never the record shorter.
+    // If the store cannot keep up, slow the clients down rather than drop records.
     if (this.#recorder.overloaded) this.#world.clock.after(OVERLOAD_PAUSE_NS, () => this.#schedule(worker));
     else if (worker.dueAt > now) this.#world.clock.after(worker.dueAt - now, next);
     else next();
   }
 
-  /** The count of a worker's next operation; null if it has none left. */
+  /** The sequence number of a worker's next operation; null if it has none left. */
   #nextCount(worker: Worker): number | null {
     if (this.#chosen === null) return worker.count;
     return this.#chosen[worker.number]?.find((count) => count >= worker.count) ?? null;
   }
 
-  /** Sets when the operation of the worker's present count is due. */
+  /** Sets the due time of the worker's current operation. */
   #makeDue(worker: Worker, now: number): void {
     const { ratePerSecond, clients } = this.#spec;
     if (ratePerSecond === 0) {
@@ -276,11 +276,11 @@ export class Driver {
     worker.dueAt = Math.max(worker.dueAt + Math.floor(intervalNs / 2) + below(drawn, intervalNs), now);
   }
 
-  /** One recorded operation. */
+  /** Runs and records one operation. */
   #operate(worker: Worker, invocation: Invocation, then: (completion: Completion) => void): void {
     this.#operations++;
     this.#open++;
-    // Two operations of one client never touch: at one and the same time they would count as concurrent.
+    // Two operations of one client must not share a timestamp, or they would count as concurrent.
     const invokedAt = Math.max(this.#world.clock.now(), worker.completedAt + 1);
     const { f, key, value } = invocation;
     const index = this.#recorder.invoke({ process: worker.process, f, key, value, invokedAt, node: worker.home });
@@ -343,8 +343,8 @@ export class Driver {
   }
 
   /**
-   * Waits until only one node says that it leads: what another one still holds, and is about to give up, is not what is left. On virtual
-   * time, until all its voters have caught up, too: whoever looks into them sees who never does. At the deadline the reads tell.
+   * Waits until at most one node claims leadership, since a stale leader's data is not the final state. In the simulator, also waits for
+   * the voters to catch up, so that the invariants can detect one that never does. At the deadline, the final reads run anyway.
    */
   #whenAgreed(deadline: number, done: () => void, goal = 0): void {
     const { world, operator } = this.#system;

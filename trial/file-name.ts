@@ -1,9 +1,9 @@
-/** "./orders.ts", "/home/me/store.js", "store.js": a file of the user's; not "raft", which is a name. */
+/** True for a path ("./orders.ts", "/home/me/store.js", "store.js"); false for a built-in name such as "raft". */
 export function isFileName(name: string): boolean {
   return name.includes('/') || /\.[cm]?[jt]s$/.test(name);
 }
 
-/** "orders" for "./orders.ts"; any other name is its own. */
+/** "orders" for "./orders.ts". A name that is not a path is returned unchanged. */
 export function fileStem(name: string): string {
   return isFileName(name) ? name.replace(/^.*\//, '').replace(/\.[cm]?[jt]s$/, '') : name;
 }

@@ -1,4 +1,4 @@
-/** Which workloads and faults a system can have. */
+/** Which workloads and faults a system supports. */
 
 import type { Capability } from '../cluster/world.ts';
 import { FAULTS } from '../nemesis/registry.ts';
@@ -6,24 +6,24 @@ import type { TrialSystem, WorldKind } from '../systems/running-system.ts';
 import { type KnownWorkload, WORKLOADS } from '../workload/registry.ts';
 import { InputError } from './input-error.ts';
 
-/** Names of the workloads that the system's clients can do; of all, where only a client that connects can tell what it can do. */
+/** Names of the workloads that the system supports; all of them if its operations are known only after a client connects. */
 export function workloadsFor({ operations }: TrialSystem): string[] {
   const all = [...WORKLOADS.values()];
   return all.filter((one) => operations === undefined || lacking(one, operations).length === 0).map(({ name }) => name);
 }
 
-/** Names of the faults that can be done to the system in a world; by default in any. */
+/** Names of the faults that the system supports in the given world, or by default in any world. */
 export function faultsFor({ worlds }: TrialSystem, world?: WorldKind): string[] {
   const possible = world === undefined ? Object.values(worlds) : [worlds[world] ?? new Set<Capability>()];
   return [...FAULTS.keys()].filter((name) => possible.some((can) => missingFor(name, can).length === 0));
 }
 
-/** What a fault needs and can't have. */
+/** The capabilities that a fault needs and the system lacks. */
 export function missingFor(fault: string, capabilities: ReadonlySet<Capability>): readonly Capability[] {
   return FAULTS.get(fault)?.needs.filter((need) => !capabilities.has(need)) ?? [];
 }
 
-/** Throws InputError if clients that can do these operations can't do the workload. */
+/** Throws InputError if the workload needs an operation that is not in `operations`. */
 export function refuseUnfitWorkload(workload: KnownWorkload, system: string, operations: ReadonlySet<string>): void {
   const missing = lacking(workload, operations);
   if (missing.length > 0)

@@ -1,24 +1,24 @@
-/** How a history from elsewhere is to be read and judged, as far as a person says it. */
+/** User-supplied options for reading and judging an imported history. */
 
 import type { Json } from '../history/operation.ts';
 
-/** What a person may say of a history, as `ordeal check` takes it. What is not said is recognised, or follows from the format. */
+/** The history options of `ordeal check`. Omitted ones are detected or implied by the format. */
 export interface HistoryReading {
   /** "auto", or a name from MODELS. */
   readonly model: string;
   /** "auto", or a name from FORMATS. */
   readonly format: string;
-  /** What a register, key or counter holds at first; how many can hold a semaphore. */
+  /** The initial value of a register, key or counter, or a semaphore's number of permits. */
   readonly initial?: Json;
   readonly nilReads?: 'value' | 'any';
   readonly tuples?: boolean;
-  /** What the file calls its fields. */
+  /** The field names that the file uses. */
   readonly columns?: string;
 }
 
 type Said = Pick<HistoryReading, 'initial' | 'nilReads' | 'tuples' | 'columns'>;
 
-/** What is said of the value at first, of nil, of tuples and of columns, if anything is; what is not is not there. */
+/** Picks `initial`, `nilReads`, `tuples` and `columns`, omitting those that are undefined. */
 export function saidOf({ initial, nilReads, tuples, columns }: Said): Said {
   return {
     ...(initial === undefined ? {} : { initial }),
@@ -28,7 +28,7 @@ export function saidOf({ initial, nilReads, tuples, columns }: Said): Said {
   };
 }
 
-/** A value as a person gives it: JSON, or a plain word that stands for itself. Undefined for what is neither. */
+/** Parses a user-supplied value: JSON, or a bare word taken as a string. Returns undefined for anything else. */
 export function givenJson(text: string): Json | undefined {
   if (text === 'nil') return null;
   try {

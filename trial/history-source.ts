@@ -1,7 +1,4 @@
-/**
- * What stands in the place of a spec where a trial is a history from elsewhere: how it came, how it was read, and how it is to be
- * judged, now and again.
- */
+/** Stored in place of a spec when a trial is an imported history: its origin, how it was read, and how to judge it. */
 
 import { z } from 'zod';
 import { conventions } from '../checker/check-files.ts';
@@ -11,11 +8,11 @@ import type { TrialRow } from '../history/stored-trial.ts';
 import type { HistoryReading } from './history-reading.ts';
 
 export interface HistorySource extends HistoryReading {
-  /** What the file was called. */
+  /** The original file name. */
   readonly history: string;
-  /** What the reader of the file noted. */
+  /** Notes from the file's parser. */
   readonly notes: readonly string[];
-  /** How many the file has: fewer in the store mean that keeping it was cut short. */
+  /** The number of operations in the file. Fewer in the store means that the import was cut short. */
   readonly operations: number;
 }
 
@@ -31,19 +28,19 @@ const historySourceSchema = z.object({
   operations: z.number().int(),
 });
 
-/** Null for a trial that is no history from elsewhere. */
+/** Null unless the trial is an imported history. */
 export function historySourceOf({ spec, workload }: Pick<TrialRow, 'spec' | 'workload'>): HistorySource | null {
   if (workload !== null) return null;
   return historySourceSchema.safeParse(spec).data ?? null;
 }
 
-/** How the operations of a kept history are judged: what its format implies is not in them. */
+/** Options for judging a stored history. They restore its format's conventions, which the operations do not carry. */
 export function judgedAs(source: HistorySource): JudgeOptions {
   const { model, initial } = source;
   return { model, ...(initial === undefined ? {} : { initial }), ...conventions(readAs(source), source) };
 }
 
-/** The format that a history was read in, and what that leaves open. */
+/** The history's format, and whether that format leaves initial values unknown. */
 export function readAs({ format }: HistorySource): { readonly format: string; readonly initialUnknown: boolean } {
   return { format, initialUnknown: FORMATS.find(({ name }) => name === format)?.initialUnknown ?? false };
 }

@@ -1,7 +1,6 @@
 /**
- * Hunting: seeds of the swarm over all cores until a number of them or a time is spent, or a violation is found. Seeds go out
- * in order, in batches, and a hunt ends only when all batches it sent out are back; so which seed is found first does not
- * depend on how fast each core is.
+ * Hunting: runs swarm seeds on all cores until a seed or time limit is reached, or a violation is found. Seeds are dispatched in order,
+ * in batches, and a hunt waits for every dispatched batch, so the first failing seed does not depend on core speed.
  */
 
 import { availableParallelism } from 'node:os';
@@ -17,16 +16,16 @@ export interface HuntOptions {
   readonly hunted?: Hunted;
   readonly bugs: readonly string[];
   readonly from: number;
-  /** Whichever is spent first ends the hunt; null: no limit. */
+  /** The hunt ends at whichever limit it reaches first; null means no limit. */
   readonly seedsMax: number | null;
   readonly budgetMs: number | null;
   /** Virtual milliseconds of each trial. */
   readonly timeMs: number;
   /** Go on after a violation. */
   readonly keepGoing: boolean;
-  /** Processor time after which no more batches go out, those of other hunts in this process not counted; default: no limit. */
+  /** CPU time after which no more batches are dispatched, excluding earlier hunts in this process. Default: no limit. */
   readonly cpuBudgetMs?: number;
-  /** Look into the replicas (the default), or judge by what clients saw alone. */
+  /** Whether to check the replicas' invariants (the default), or only the client history. */
   readonly invariants?: boolean;
   readonly onProgress?: (progress: HuntTotals) => void;
   readonly signal?: AbortSignal;
@@ -40,20 +39,20 @@ export interface HuntTotals {
   readonly cpuMs: number;
   readonly wallMs: number;
   readonly outcomes: { readonly [outcome in TrialOutcome]: number };
-  /** Violations in which a node ended by itself. */
+  /** Violations in which a node exited unexpectedly. */
   readonly crashes: number;
   readonly marks: ReadonlyMap<string, { readonly times: number; readonly seeds: number }>;
 }
 
 export interface HuntResult extends HuntTotals {
-  /** By seed. */
+  /** Sorted by seed. */
   readonly finds: readonly SeedFinding[];
   /** Seeds that ended as unknown or broken, by seed. */
   readonly spoiled: readonly SeedFinding[];
   readonly interrupted: boolean;
-  /** What the first find took; null without one. */
+  /** The cost of the first find; null if nothing was found. */
   readonly firstFind: Effort | null;
-  /** What was spent until each find was reported. */
+  /** The cost up to the report of each find. */
   readonly efforts: ReadonlyMap<SeedFinding, Effort>;
 }
 
@@ -65,7 +64,7 @@ export interface Effort {
   readonly wallMs: number;
 }
 
-/** Threads that hunt; they can be used for several hunts, one at a time. */
+/** A pool of hunting threads, reusable for one hunt after another. */
 export interface Hunters {
   readonly threads: number;
   run(task: HuntTask): Promise<HuntBatch>;
@@ -73,9 +72,9 @@ export interface Hunters {
 }
 
 const SEEDS_PER_BATCH = 8;
-/** Memory of one thread, beyond which it fails rather than fill the machine. */
+/** Per-thread memory limit, so that a runaway thread fails instead of exhausting the machine. */
 const THREAD_MEMORY_MB = 2000;
-/** Room for the short-lived objects of several trials, which then need not be told apart from others so often. */
+/** A young generation large enough for several trials, which makes minor garbage collections less frequent. */
 const YOUNG_MEMORY_MB = 96;
 
 export function startHunters(threads = availableParallelism()): Hunters {
@@ -90,7 +89,7 @@ export function startHunters(threads = availableParallelism()): Hunters {
   return { threads, run: (task) => pool.run(task), close: () => pool.destroy() };
 }
 
-/** Hunts until something given is spent, or something is found. */
+/** Hunts until a limit is reached or, without `keepGoing`, a violation is found. */
 export async function hunt(hunters: Hunters, options: HuntOptions): Promise<HuntResult> {
   const began = performance.now();
   const totals = new Totals(began);
@@ -157,8 +156,8 @@ export async function hunt(hunters: Hunters, options: HuntOptions): Promise<Hunt
 }
 
 /**
- * The outcome of a whole hunt. A seed in which some fault did not bite is nothing unusual among thousands: a hunt is vacuous
- * only if no seed passed, and no seed did anything worse.
+ * The outcome of a whole hunt. Among thousands of seeds it is normal for some faults to have no effect, so a hunt is vacuous only if
+ * every seed was.
  */
 export function outcomeOfHunt({ outcomes }: HuntTotals): TrialOutcome {
   const byUrgency = ['violation', 'broken', 'unknown', 'pass'] as const;
@@ -191,7 +190,7 @@ class Totals {
     }
   }
 
-  /** Of the whole process: a thread cannot tell its own apart on Node 20. */
+  /** CPU time of the whole process, because Node 20 cannot measure it per thread. */
   cpuMs(): number {
     const { user, system } = process.cpuUsage(this.#usage);
     return (user + system) / 1000;

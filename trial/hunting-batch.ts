@@ -1,4 +1,4 @@
-/** What a hunting thread does: a few seeds of the swarm, one after the other, each judged. */
+/** A hunting thread's task: run and judge a few swarm seeds in sequence. */
 
 import { AID_OF, findBug } from '../cluster/bugs/catalogue.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
@@ -8,7 +8,7 @@ import { type Hunted, swarmSpec } from './swarm.ts';
 import { type GivenFile, takeFiles } from './user-files.ts';
 
 export interface HuntTask {
-  /** That the thread has to know. */
+  /** User files that the thread must load. */
   readonly files?: readonly GivenFile[];
   readonly hunted?: Hunted;
   readonly from: number;
@@ -16,15 +16,15 @@ export interface HuntTask {
   readonly bugs: readonly string[];
   /** Virtual milliseconds of each trial. */
   readonly timeMs: number;
-  /** Look into the replicas; without, a find has to show in what clients saw. */
+  /** Whether to check the replicas' invariants. If false, a violation must show in the client history. */
   readonly invariants: boolean;
   /** End the batch with the first violation. */
   readonly stopAtFind: boolean;
-  /** Shared with whoever hunts: anything but 0 ends the batch after the trial that is running. */
+  /** Shared with the main thread. A nonzero value ends the batch after the current trial. */
   readonly stop?: Int32Array;
 }
 
-/** A seed that is no pass. */
+/** A seed that did not pass. */
 export interface SeedFinding {
   readonly seed: number;
   readonly outcome: TrialOutcome;
@@ -53,7 +53,7 @@ export interface HuntBatch {
   readonly findings: readonly SeedFinding[];
 }
 
-/** Runs `task.count` seeds. With `invariants` off, only linearizability counts: as for a system one cannot look into. */
+/** Runs `task.count` seeds. With `invariants` off, only linearizability counts, as for a black-box system. */
 export async function huntBatch(task: HuntTask): Promise<HuntBatch> {
   await takeFiles(task.files ?? []);
   const outcomes = { pass: 0, violation: 0, unknown: 0, vacuous: 0, broken: 0 };
@@ -98,7 +98,7 @@ export async function huntBatch(task: HuntTask): Promise<HuntBatch> {
   return { task, seeds, operations, virtualNs, outcomes, marks, findings };
 }
 
-/** A planted bug's aid switches off another safeguard. A seed that fails in the same way by that alone says nothing of the bug. */
+/** A planted bug's aid disables a second safeguard. If a seed fails the same way with the aid alone, it has not caught the bug. */
 async function aidAloneFails(seed: number, task: HuntTask, oracle: Oracle): Promise<boolean> {
   const [bug, another] = task.bugs;
   if (bug === undefined || another !== undefined || findBug(bug).aid === undefined) return false;

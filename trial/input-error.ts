@@ -1,4 +1,4 @@
-/** An error that a person can cause and mend: shown as one line, exit code 64. */
+/** An error that the user can fix. Shown as one line, with exit code 64. */
 export class InputError extends Error {
   override readonly name = 'InputError';
   /** Whether each line of the message is a problem of its own. */
@@ -17,7 +17,7 @@ export function unknownName(what: string, name: string, all: readonly string[]):
   return `unknown ${what} "${name}"${hint}; there are: ${all.join(', ')}`;
 }
 
-/** The name within edit distance 3 (and less than half of its length), or null. */
+/** The closest name, if its edit distance is at most 3 and less than half its length; else null. */
 function nearest(name: string, all: readonly string[]): string | null {
   let best: string | null = null;
   let bestDistance = 4;

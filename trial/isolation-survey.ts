@@ -1,6 +1,6 @@
 /**
- * Runs transactions at each isolation level that a system offers, and gathers what they showed. A trial is judged twice: by what its level
- * promises, as every trial is, and by strict serializability, for all that the level allows.
+ * Runs transactions at each isolation level that a system offers and collects the anomalies. Each trial is judged twice: against the
+ * promised level, as usual, and against strict serializability, to reveal the anomalies that the level permits.
  */
 
 import { join } from 'node:path';
@@ -19,7 +19,7 @@ import { type CompleteSpec, parseSpec, systemOf } from './spec.ts';
 import { trialData } from './trial-report.ts';
 import { writeWhole } from './write-file.ts';
 
-/** Few clients on few lists collide most, and find everything within a second (docs/isolation.md). */
+/** A few clients on a few lists conflict the most, and expose every anomaly within a second (docs/isolation.md). */
 const CLIENTS = 10;
 
 export interface SurveyOptions {
@@ -27,7 +27,7 @@ export interface SurveyOptions {
   /** Folder for the reports of the examples. */
   readonly out: string;
   readonly seed: number;
-  /** For each level. */
+  /** Trials per level. */
   readonly trials: number;
   readonly timeMs: number;
   readonly signal: AbortSignal;
@@ -54,7 +54,7 @@ export async function surveySystem(name: string, options: SurveyOptions): Promis
 function specsOf(system: string, { seed, timeMs }: SurveyOptions): readonly CompleteSpec[] {
   const shared = {
     ...{ seed, system, timeMs, workload: 'list-append', clients: CLIENTS, ratePerSecond: 0, faults: [] },
-    // Nothing is disturbed: a slow answer comes from a busy machine.
+    // There are no faults, so a slow answer only means a busy machine.
     operationTimeoutMs: 30_000,
   };
   const { isolationLevels = [] } = SYSTEMS.get(system) ?? {};
@@ -74,7 +74,7 @@ interface SurveyedTrial {
 }
 
 async function surveyTrial(spec: CompleteSpec, { store, signal }: SurveyOptions): Promise<SurveyedTrial> {
-  // Each trial listens to a signal of its own: Node warns of many listeners on one.
+  // Give each trial its own signal, because Node warns when one signal has many listeners.
   const result = await runTrial(spec, { store, signal: AbortSignal.any([signal]) });
   const data = trialData(store, result.id);
   const strictly = await judge(data.operations, { model: 'list-append', everyKind: true });
@@ -124,7 +124,7 @@ function exampleOf(
     ...data,
     verdict: { ...data.verdict, anomalies: [anomaly] },
     trial: { ...data.trial, outcome: 'violation', exitCode: exitCodeOf('violation') },
-    // Judged by the level that was promised, the history may pass: so the command must not expect that level.
+    // The history may pass at the promised level, so remove --expect from the command.
     repeat: data.repeat
       .filter(({ name }) => name === 'check')
       .map((command) => ({ ...command, command: command.command.replace(/ --expect \S+/, ''), expect: null })),
@@ -133,7 +133,7 @@ function exampleOf(
   return { sentence: anomalySentence(about, anomaly), report };
 }
 
-/** What a server calls itself when it starts. */
+/** The name and version that the server logs at startup. */
 function versionIn({ logs, trial }: TrialData): string | null {
   const version = new RegExp(`\\b(${trial.system}\\w*) (\\d+(?:\\.\\d+)+)`, 'i');
   for (const { text } of logs) {

@@ -1,4 +1,4 @@
-/** Judges what a trial left in the store: one whose recording was cut short, or one that is judged once more. */
+/** Judges a stored trial, either again or because its recording was cut short. */
 
 import { judge } from '../checker/judge.ts';
 import type { Verdict } from '../checker/verdict.ts';
@@ -12,9 +12,9 @@ import { judgingOf } from './judging.ts';
 import { parseSpec } from './spec.ts';
 
 /**
- * Judges the record, stores the verdict and marks the trial as finished. Only the clients' history can be judged again: what
- * was seen of the replicas themselves, and what broke or ended the trial, stays as the first verdict has it, so that judging
- * again never turns such a failure green. Throws InputError for a history that was changed since it was recorded.
+ * Judges the record, stores the verdict and marks the trial as finished. Only the client history can be judged again. Findings inside the
+ * replicas, harness failures and early endings carry over from the first verdict, so judging again never turns them into a pass. Throws
+ * InputError if the history has changed since it was recorded.
  */
 export async function judgeRecord(store: Store, trial: TrialRow): Promise<Verdict> {
   const change = changeOf(store, trial);
@@ -44,7 +44,7 @@ export async function judgeRecord(store: Store, trial: TrialRow): Promise<Verdic
   return verdict;
 }
 
-/** Whether the trial did not last as long as it was to: then it is no pass, however its record is judged. */
+/** A trial that ended early cannot pass, whatever the verdict on its history. */
 function endedEarly({ reasons }: Verdict): boolean {
   return reasons.some((reason) => reason === INTERRUPTED || reason === ENDED_EARLY);
 }

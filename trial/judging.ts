@@ -6,12 +6,12 @@
  *     next: ({ key, unique }) => ({ f: 'txn', value: [['append', 'x', 7], ['r', 'y', null]] })
  *
  * with the steps `["append", key, element]` and `["r", key, null]` for lists, and `["w", key, value]` and `["r", key, null]` for registers.
- * No element is appended to a key twice, and no value written twice (`Turn.unique`). A transaction that committed answers the same steps
- * with what was read in the place of null: `["r", "y", [1, 2]]`, and null where nothing is there. It fails only if it surely never commits:
- * whoever reads its writes then breaks read committed. Where nobody knows, its outcome is `info`.
+ * No element is appended to a key twice, and no value written twice (`Turn.unique`). A transaction that committed returns the same steps
+ * with the values read in place of null: `["r", "y", [1, 2]]`, or null for a missing key. It fails only if it can never commit;
+ * reading its writes then violates read committed. An unknown outcome is `info`.
  *
- * The system says which isolation level it promises (`TrialSystem.isolation`, which `given` may set by the options); without a word it is
- * strict serializability. The verdict is a violation if that level is broken, and tells all levels in `Verdict.isolation`.
+ * The system says which isolation level it promises (`TrialSystem.isolation`, which `given` may set from the options); the default is
+ * strict serializability. The verdict is a violation if that level is broken, and reports all levels in `Verdict.isolation`.
  */
 
 import type { JudgeOptions } from '../checker/judge-options.ts';

@@ -1,13 +1,13 @@
-/** Any change of the code may shift the events of a seed, so a failure that one seed no longer shows is looked for in the next ones. */
+/** Any code change may shift a seed's events, so when a seed no longer fails, we search the following seeds for the failure. */
 
 import { type Oracle, oracleOf, sameOracle } from './oracle.ts';
 import { simulateTrial } from './simulate.ts';
 import type { CompleteSpec } from './spec.ts';
 
-/** Seeds that are tried, from the spec's own. */
+/** How many seeds to try, starting with the spec's own. */
 export const NEARBY_SEEDS = 30;
 
-/** A simulated trial like this one that fails by the oracle; null if none is found before `isOver`. */
+/** A variant of the spec that fails with the same oracle, or an invariant; null if none is found before `isOver`. */
 export async function nearbyFailure(
   spec: CompleteSpec,
   oracle: Oracle,
@@ -18,7 +18,7 @@ export async function nearbyFailure(
     for (let seed = spec.seed; seed < spec.seed + NEARBY_SEEDS && !isOver(); seed++) {
       const nearby = { ...spec, seed, operations };
       const now = oracleOf((await simulateTrial(nearby, { details: false })).verdict);
-      // An invariant may see the mistake before the harm that it was found by.
+      // An invariant may catch the bug before the original symptom appears.
       if (sameOracle(now, oracle) || now?.violation === 'invariant') return nearby;
     }
   return null;

@@ -1,10 +1,10 @@
-/** Who noticed: the oracle that a trial was found wrong by. Two failures of one kind have the same. */
+/** An oracle identifies the check that detected a failure. Two failures of the same kind have the same oracle. */
 
 import type { Anomaly, Verdict, ViolationKind } from '../checker/verdict.ts';
 
 export interface Oracle {
   readonly violation: ViolationKind;
-  /** Of an invariant, and of what was owed within bounded time: its name. Null for the other kinds, of which there is one each. */
+  /** The name of the invariant or liveness property. Null for the other kinds, which have only one check each. */
   readonly invariant: string | null;
 }
 

@@ -11,7 +11,7 @@ export interface Provenance {
   readonly version: string;
   /** Commit of Ordeal itself, with "-dirty" when files were changed; null outside a git checkout. */
   readonly commit: string | null;
-  /** Digest of the code that decides how a trial goes and how it is judged. */
+  /** Digest of the code that runs and judges trials. */
   readonly code: string;
   readonly node: string;
   readonly host: string;
@@ -41,7 +41,7 @@ export function ordealVersion(): string {
   return version;
 }
 
-/** Whether a trial was recorded by the code that runs now. Records of version 0.1.0 tell it by their commit alone. */
+/** Whether a trial was recorded by the running code. Records from version 0.1.0 have no digest, so their commit is compared. */
 export function isThisCode(recorded: { readonly code?: unknown; readonly commit?: unknown }): boolean {
   if (typeof recorded.code === 'string') return recorded.code === trialCode();
   const commit = commitOf(ordealDirectory());
@@ -50,7 +50,7 @@ export function isThisCode(recorded: { readonly code?: unknown; readonly commit?
 
 let digest: string | null = null;
 
-/** Over the compiled program that hunts, with all that it imports: it runs, records and judges trials, and draws no pages. */
+/** Digest of the compiled hunting program and its imports. That covers running, recording and judging trials, but not rendering. */
 function trialCode(): string {
   digest ??= digestOf(compiled('hunting-batch.mjs'));
   return digest;
@@ -71,7 +71,7 @@ function digestOf(program: string): string {
   return hash.digest('hex').slice(0, 16);
 }
 
-/** The commit as twelve digits. Null where git is missing or the folder is no checkout of its own (an installed package). */
+/** The commit as twelve hex digits. Null if git is missing or the folder is not the root of a checkout (an installed package). */
 function commitOf(directory: string): string | null {
   const git = (...args: string[]): string =>
     execFileSync('git', ['-C', directory, ...args], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }).trim();

@@ -1,16 +1,16 @@
-/** How often something happened in so many tries, and how well that is known. */
+/** Reproduction rates and their confidence intervals. */
 
 import type { ReproCount } from '../history/repro-counts.ts';
 
-/** How often a trial on processes is run again where nobody says how often. */
+/** Default number of reruns for a trial on processes. */
 export const PROCESS_TRIES = 5;
 
-/** 97.5 % quantile of the normal distribution: 95 % lie within it on both sides. */
+/** The 97.5 % quantile of the normal distribution, for a two-sided 95 % interval. */
 const Z = 1.959964;
 
 /**
- * Wilson's interval for a proportion at 95 % (E. B. Wilson, 1927): it stays within 0 to 1 and makes sense for few tries and for
- * none or all of them, as the plain normal interval does not.
+ * Wilson's 95 % interval for a proportion (E. B. Wilson, 1927). Unlike the normal approximation, it stays between 0 and 1 and works for
+ * few tries and for rates of 0 or 100 %.
  */
 export function wilsonInterval(found: number, tries: number): { readonly low: number; readonly high: number } {
   if (tries === 0) return { low: 0, high: 1 };
@@ -29,15 +29,15 @@ export function describeRate(found: number, tries: number, noun = ''): string {
   return `${found} of ${tries}${of}, ${percent(tries === 0 ? 0 : found / tries)} %, 95 % CI ${percent(low)}–${percent(high)} %`;
 }
 
-/** Sums of counts that were made by one version of the code, looking for one thing. */
+/** Summed counts for one version of the code and one oracle. */
 export interface Rate extends Omit<ReproCount, 'at'> {
-  /** When the last of them was made, milliseconds since 1970. */
+  /** Time of the latest count, in milliseconds since 1970. */
   readonly at: number;
 }
 
 /**
- * Counts of the same commit and oracle added up, the latest first. Code with changes that no commit has may differ each time: such
- * counts stay by themselves.
+ * Sums the counts by commit and oracle, latest first. Counts from uncommitted code stay separate, because the code may have differed each
+ * time.
  */
 export function ratesOf(counts: readonly ReproCount[]): Rate[] {
   const rates = new Map<string, Rate>();
@@ -56,14 +56,14 @@ export function ratesOf(counts: readonly ReproCount[]): Rate[] {
   return [...rates.values()].reverse();
 }
 
-/** "failed again in 3 of 20 runs, 15 %, 95 % CI 5–36 %; 1 failed otherwise"; of a trial without a failure, the runs without one. */
+/** "failed again in 3 of 20 runs, 15 %, 95 % CI 5–36 %; 1 failed otherwise". If the trial did not fail, counts the clean runs. */
 export function describeReproRate({ oracle, tries, same, other }: Rate): string {
   const rate = describeRate(same, tries, 'run');
   if (oracle === null) return `no failure again in ${rate}`;
   return `failed again in ${rate}${other === 0 ? '' : `; ${other} failed otherwise`}`;
 }
 
-/** The same with where it is from: "…, at commit 3f9c2ab81d04, on 2026-11-21". */
+/** Like `describeReproRate`, with the commit and date: "… (at commit 3f9c2ab81d04, 2026-11-21)". */
 export function describeReproRateAt(rate: Rate): string {
   const code = rate.commit === null ? 'at an unknown commit' : `at commit ${rate.commit}`;
   return `${describeReproRate(rate)} (${code}, ${new Date(rate.at).toISOString().slice(0, 10)})`;

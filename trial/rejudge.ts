@@ -1,4 +1,4 @@
-/** Is the record of a trial judged as it was? Where not, either the store was changed or a checker is wrong. */
+/** Checks that a stored trial still gets the same verdict. If not, either the store was modified or a checker is wrong. */
 
 import { isDeepStrictEqual } from 'node:util';
 import { judge } from '../checker/judge.ts';
@@ -11,22 +11,22 @@ import { modelOf } from './model-of.ts';
 import { isThisCode } from './provenance.ts';
 import { storedVerdict } from './repeat.ts';
 
-/** What judging the clients' history once more has shown. */
+/** The result of judging the client history again. */
 export interface Rejudged {
   readonly agrees: boolean;
-  /** What the record said of the history, and what is said now: pass, violation or unknown, and what of it differs. */
+  /** The stored and the new outcome (pass, violation or unknown), each with any detail that differs. */
   readonly recorded: string;
   readonly now: string;
 }
 
-/** Judging that took longer may have had to leave a core larger than it would be another time. */
+/** A check that took longer than this may have run out of time while minimizing its core. */
 const UNHURRIED_MS = 1500;
 
 /**
- * Judges a trial's history again: outcome, numbers of operations, keys that failed, and what each anomaly blames. The last only
- * with `exact`; by default that is where the code is that of the record and neither judgement took long, as another version, or
- * the lack of time, may make another core of the same history. Where either verdict is unknown (out of time or memory), its
- * outcome can't disagree. Throws InputError for a trial without a verdict.
+ * Judges a trial's history again and compares the outcome, operation counts and failed keys. With `exact`, also compares each anomaly.
+ * That is the default if the code is unchanged and both checks were quick, since another version or a timeout may yield a different core
+ * for the same history. An unknown outcome (out of time or memory) agrees with any other. Throws InputError for a trial without a
+ * verdict.
  */
 export async function rejudge(store: Store, trial: TrialRow, exact?: boolean): Promise<Rejudged> {
   const stored = storedVerdict(trial);
@@ -59,7 +59,7 @@ export async function rejudge(store: Store, trial: TrialRow, exact?: boolean): P
     : { agrees: false, recorded: `${recorded} (${other.recorded})`, now: `${now} (${other.now})` };
 }
 
-/** What two verdicts on one record tell differently although their outcome is the same, or null. */
+/** The first difference between two verdicts with compatible outcomes, or null. */
 function differenceOf(
   recorded: Verdict,
   now: Verdict,
@@ -92,7 +92,7 @@ function ofClients({ anomalies }: Verdict): readonly Anomaly[] {
   return anomalies.filter(({ violation }) => violation === 'linearizability');
 }
 
-/** Once written as JSON, as a store does: there undefined and the like are gone. */
+/** Compares after a JSON round trip, because the store drops values such as undefined. */
 function sameBlame(recorded: Anomaly, now: Anomaly | undefined): boolean {
   if (now === undefined) return false;
   const told = ({ shape, key, core, culprit, argument, facts }: Anomaly): unknown =>
@@ -110,10 +110,7 @@ function counted(count: number, what: string): string {
   return count === 1 ? `1 ${what}` : `${count} ${what.replace(/y$/, 'ies')}`;
 }
 
-/**
- * The first operation in which two recorded trials differ, as a sentence, or null: of a trial that was repeated event by event
- * there is none.
- */
+/** Describes the first operation that differs between two recorded trials. Returns null if they match, as in an exact replay. */
 export function differingOperation(store: Store, recorded: string, again: string): string | null {
   const [first, second] = [[...store.readOperations(recorded)], [...store.readOperations(again)]];
   const ends = new Set(first.map(({ completedAt }) => completedAt));

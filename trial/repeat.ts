@@ -1,4 +1,4 @@
-/** Runs a recorded trial again: does it happen once more? Whether its record is judged as it was: rejudge.ts. */
+/** Reruns a recorded trial to see whether its outcome recurs. To recheck only its stored verdict, see rejudge.ts. */
 
 import { z } from 'zod';
 import type { Verdict } from '../checker/verdict.ts';
@@ -14,7 +14,7 @@ import { isThisCode, provenance } from './provenance.ts';
 import { runTrial, type TrialResult } from './run.ts';
 import { type CompleteSpec, parseSpec } from './spec.ts';
 
-/** What every verdict has, whichever version wrote it. */
+/** The fields that verdicts of all versions share. */
 const verdictSchema = z.looseObject({
   outcome: z.enum(['pass', 'violation', 'unknown', 'vacuous', 'broken']),
   model: z.string(),
@@ -24,7 +24,7 @@ const verdictSchema = z.looseObject({
   statistics: z.looseObject({ operations: z.number() }),
 });
 
-/** The verdict of a trial. Throws InputError where there is none, or what is there is none. */
+/** The verdict of a trial. Throws InputError if it is missing or malformed. */
 export function storedVerdict(trial: TrialRow): Verdict {
   if (trial.verdict === null)
     throw new InputError(`trial ${trial.id} has no verdict yet: \`${ordealCommand('report', trial.id)}\` judges it`);
@@ -37,7 +37,7 @@ export function storedVerdict(trial: TrialRow): Verdict {
   return trial.verdict as unknown as Verdict;
 }
 
-/** The complete spec of a recorded trial. Throws InputError where there is none, or none this version can run. */
+/** The complete spec of a recorded trial. Throws InputError if it is missing or this version cannot run it. */
 export function storedSpec(trial: TrialRow): CompleteSpec {
   if (trial.spec === null || historySourceOf(trial) !== null)
     throw new InputError(`trial ${trial.id} is a history without a spec: it can be judged, not run again`);
@@ -49,7 +49,7 @@ export function storedSpec(trial: TrialRow): CompleteSpec {
   }
 }
 
-/** A sentence if the recorded trial was run by other code than this, or null. */
+/** A warning if the trial was recorded by different code, else null. */
 export function otherVersion({ provenance: recorded }: TrialRow): string | null {
   if (isThisCode(recorded)) return null;
   const name = (commit: unknown): string => (typeof commit === 'string' ? commit : 'an unknown commit');
@@ -60,16 +60,16 @@ export function otherVersion({ provenance: recorded }: TrialRow): string | null 
 }
 
 export interface Repetition {
-  /** What was left out: kinds of faults; none for the trial as it was. */
+  /** The kinds of faults left out; empty for the unmodified trial. */
   readonly without: readonly string[];
-  /** Tries that tell something: those that the harness broke are not among them. */
+  /** The number of tries, excluding those in which the harness broke. */
   readonly tries: number;
   readonly broken: number;
-  /** Tries that failed by the same oracle. */
+  /** Tries that failed with the same oracle. */
   readonly same: number;
-  /** Tries that failed otherwise. */
+  /** Tries that failed in a different way. */
   readonly other: number;
-  /** Of a simulated trial as it was: whether every event was the same. Null elsewhere. */
+  /** For an unmodified simulated trial, whether every event was the same; otherwise null. */
   readonly sameTrace: boolean | null;
   readonly trials: readonly TrialResult[];
 }
@@ -79,17 +79,17 @@ export interface RepeatOptions {
   readonly traceHash: string | null;
   /** Kinds of faults to leave out. */
   readonly without: readonly string[];
-  /** The trial that is repeated: noted with each run, so that none of them passes for the latest trial. */
+  /** The trial being repeated. Stored with each rerun, so that a rerun is never mistaken for the latest trial. */
   readonly of: string;
   readonly signal?: AbortSignal;
-  /** Told of each try when it is over. */
+  /** Called after each try. */
   readonly onTry?: (so: { readonly tries: number; readonly same: number }) => void;
 }
 
-/** How long other seeds are tried for a failure that changed code no longer shows with the recorded one. */
+/** How long to search other seeds when, after a code change, the recorded seed no longer fails. */
 const NEARBY_MS = 10_000;
 
-/** Runs a spec `tries` times, each stored. `oracle` is what the recorded trial failed by, or null. */
+/** Runs a spec `tries` times and stores each run. `oracle` is the one that detected the recorded failure, or null. */
 export async function repeat(
   store: Store,
   spec: CompleteSpec,
@@ -112,11 +112,11 @@ export async function repeat(
       const nearby = await nearbyFailure(spec, oracle, () => signal?.aborted || performance.now() > until);
       if (nearby !== null) trial = await run(nearby);
     }
-    // A trial that was cut short tells nothing of the recorded one.
+    // An interrupted run is no evidence either way.
     if (trial.interrupted) break;
     trials.push(trial);
     const now = oracleOf(trial.verdict);
-    // A broken harness says nothing of the system: neither that it failed again, nor that it did not.
+    // A run with a broken harness counts neither as a failure nor as a pass.
     if (trial.verdict.outcome === 'broken') broken++;
     else if (oracle === null ? now === null : sameOracle(now, oracle)) same++;
     else if (now !== null) other++;
@@ -128,8 +128,8 @@ export async function repeat(
 }
 
 /**
- * Keeps with a trial on processes how often it happened again, which its own record cannot tell; returns what was kept. Null for
- * what tells nothing of that: no try that ended soundly, a trial with faults left out, or a simulated one, which is always the same.
+ * Stores and returns the reproduction count of a trial on processes, which its own record cannot show. Returns null if the count is
+ * meaningless: no try completed, faults were left out, or the trial is simulated and therefore deterministic.
  */
 export function keepRate(
   store: Store,

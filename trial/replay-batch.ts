@@ -1,4 +1,4 @@
-/** What a searching thread does: a few candidates of a plan, one after the other, until one fails by the oracle looked for. */
+/** A search thread's task: run a few of a plan's candidates in sequence, until one fails with the plan's oracle. */
 
 import { oracleOf, sameOracle } from './oracle.ts';
 import { type ReplayPlan, replayCandidate } from './replay-in-simulator.ts';
@@ -8,7 +8,7 @@ export interface ReplayTask {
   readonly plan: ReplayPlan;
   readonly from: number;
   readonly count: number;
-  /** No candidate is begun after this time, in milliseconds as Date.now() counts; null: no limit. */
+  /** No candidate starts after this Date.now() time; null means no limit. */
   readonly until: number | null;
 }
 
@@ -16,7 +16,7 @@ export interface ReplayBatch {
   /** Candidates tried; fewer than asked for if one was found. */
   readonly tried: number;
   readonly virtualNs: number;
-  /** Number of the first candidate that fails by the oracle; null if none does. */
+  /** Number of the first candidate that fails with the plan's oracle; null if none does. */
   readonly found: number | null;
 }
 

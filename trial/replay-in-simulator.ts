@@ -1,11 +1,11 @@
 /**
- * Carrying a trial from processes into the simulator: the faults as they were seen to begin and end, the same spec, and a
- * simulated machine that is unlike every time. What happened once on processes, by whatever turns the operating system took, may
- * then be found again by a seed, and a seed repeats.
+ * Replays a trial from real processes in the simulator, with the same spec, the observed fault times, and a different simulated machine
+ * on each attempt. A failure that depended on the operating system's scheduling may then be found with a seed, which makes it
+ * reproducible.
  *
- * A candidate is a function of the plan and its number. Candidates differ in the seed (what clients do, latencies), in how much of the
- * schedule they keep (the last seconds before the anomaly show it sooner than the whole trial, if they show it), in how slow
- * network and disk are, and, every other one, in when exactly faults begin and end.
+ * A candidate is a function of the plan and its number. Candidates vary the seed (client operations, latencies), the network and disk
+ * speed, and how much of the schedule they keep: the last seconds before the anomaly, if they are enough, reproduce it faster than the
+ * whole trial. Every second candidate also shifts the faults' start and end times.
  */
 
 import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, TRUE_CLOCKS } from '../cluster/simulator/options.ts';
@@ -16,12 +16,12 @@ import { TUNING } from '../systems/raft.ts';
 import type { Oracle } from './oracle.ts';
 import { type CompleteSpec, parseSpec } from './spec.ts';
 
-/** What a candidate is made from: plain data, it goes to threads. */
+/** The input for generating candidates. Plain data, because it is sent to threads. */
 export interface ReplayPlan {
   readonly spec: CompleteSpec;
-  /** The faults as they happened, in time since clients began. */
+  /** The faults as observed, with times relative to the clients' start. */
   readonly schedule: readonly ScheduledFault[];
-  /** When the anomaly showed, since clients began; null if there is no such moment. */
+  /** When the anomaly appeared, relative to the clients' start; null if it has no specific time. */
   readonly shownAtNs: number | null;
   readonly oracle: Oracle;
 }
@@ -39,7 +39,7 @@ const SECOND = 1_000 * MS;
 const WINDOWS_NS = [3 * SECOND, 6 * SECOND, 3 * SECOND, 12 * SECOND, 6 * SECOND, null] as const;
 const AFTER_NS = 1_000 * MS;
 const SHIFT_MAX_MS = 200;
-/** Networks and disks from that of an idle machine to that of a very busy one. */
+/** Network and disk latencies, ranging from an idle machine to a very busy one. */
 const LATENCY_MAX_NS = [MS, MS, 5 * MS, 20 * MS, 40 * MS] as const;
 const SYNC_MAX_NS = [MS, MS, 5 * MS, 20 * MS] as const;
 
@@ -62,7 +62,6 @@ export function planReplay(
   return { spec, schedule, shownAtNs, oracle };
 }
 
-/** The candidate of this number. */
 export function replayCandidate(plan: ReplayPlan, which: number): Candidate {
   const draw = draws(plan.spec.seed, 'carry');
   const windowNs =
@@ -75,7 +74,7 @@ export function replayCandidate(plan: ReplayPlan, which: number): Candidate {
   const schedule = kept.map((planned, index) => {
     const shift = (component: number): number =>
       shifted ? (below(draw(which, 3 + component, index), 2 * SHIFT_MAX_MS + 1) - SHIFT_MAX_MS) * MS : 0;
-    // A fault that was in force already begins with the window.
+    // A fault that was already active starts at the beginning of the window.
     const at = Math.max(0, Math.max(planned.at, from) - from + shift(0));
     const durationNs = Math.max(0, planned.durationNs - Math.max(0, from - planned.at) + shift(1));
     return { ...planned, at, durationNs };
@@ -94,7 +93,7 @@ export function replayCandidate(plan: ReplayPlan, which: number): Candidate {
       process: CALM_PROCESS,
       clock: TRUE_CLOCKS,
     },
-    // What clients saw is to be seen by clients again, not cut short by a look into a replica.
+    // A client-visible failure must reach the clients again, so do not let an invariant end the trial first.
     check: { ...plan.spec.check, invariants: plan.oracle.violation === 'invariant' },
   });
   const part = windowNs === null ? 'all its faults' : `the faults of the ${windowNs / SECOND} s before the anomaly`;

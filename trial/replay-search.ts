@@ -1,4 +1,4 @@
-/** Searching the simulator for the anomaly of a trial on processes, on all cores, until it is found or the time is over. */
+/** Searches the simulator, on all cores, for an anomaly seen on real processes, until it is found or time runs out. */
 
 import { availableParallelism } from 'node:os';
 import { Piscina } from 'piscina';
@@ -22,12 +22,12 @@ export interface ReplayProgress {
 }
 
 export interface ReplayResult extends ReplayProgress {
-  /** The first candidate, by number, that fails by the oracle; null if none was found. */
+  /** The lowest-numbered candidate that fails with the plan's oracle; null if none was found. */
   readonly found: Candidate | null;
 }
 
 const PER_BATCH = 4;
-/** Memory of one thread, beyond which it fails rather than fill the machine. */
+/** Per-thread memory limit, so that a runaway thread fails instead of exhausting the machine. */
 const THREAD_MEMORY_MB = 2000;
 
 export async function searchReplay(plan: ReplayPlan, options: ReplaySearchOptions): Promise<ReplayResult> {
@@ -63,7 +63,7 @@ export async function searchReplay(plan: ReplayPlan, options: ReplaySearchOption
     }
   };
   try {
-    // All batches that went out come back, so which candidate is the first does not depend on which core is faster.
+    // Wait for every dispatched batch, so that the first failing candidate does not depend on core speed.
     await Promise.all(Array.from({ length: threads }, searcher));
   } finally {
     await pool.destroy();

@@ -1,4 +1,4 @@
-/** What a person means by TRIAL or FILE: a trial of the store or of a bundle, a spec, an entry of the corpus, or a history. */
+/** Resolves a TRIAL or FILE argument to a stored trial, a bundle, a spec, a corpus entry, or a history. */
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { isBundle } from '../history/bundle.ts';
@@ -9,21 +9,21 @@ import { type CompleteSpec, parseSpec } from './spec.ts';
 export type Subject =
   | { readonly kind: 'trial'; readonly reference: string }
   | { readonly kind: 'bundle'; readonly file: string }
-  /** A trial that was not run here, or not yet. `oracle`: what it is known to fail by, if that is known. */
+  /** A trial that has not been run here. `oracle`: the check that it fails, if known. */
   | { readonly kind: 'spec'; readonly spec: CompleteSpec; readonly oracle: Oracle | null }
   | { readonly kind: 'history'; readonly file: string };
 
-/** A spec is smaller than this; what is larger is a history. */
+/** A larger file is assumed to be a history, not a spec. */
 const SPEC_BYTES_MAX = 64 * 1024 * 1024;
 
-/** The subject of that name: no store has to be there to tell. Throws InputError for a spec that is not valid. */
+/** Classifies a reference without opening a store. Throws InputError for an invalid spec. */
 export function subjectOf(reference: string): Subject {
   if (isBundle(reference)) return { kind: 'bundle', file: reference };
   if (!isFile(reference)) return { kind: 'trial', reference };
   return specIn(reference) ?? { kind: 'history', file: reference };
 }
 
-/** A trial's name has neither dots nor slashes, so that a file in the way of one does no harm. */
+/** Trial names contain no dots or slashes. Requiring one here keeps a file from shadowing a trial of the same name. */
 function isFile(reference: string): boolean {
   return /[./]/.test(reference) && existsSync(reference) && statSync(reference).isFile();
 }
@@ -38,7 +38,7 @@ function specIn(file: string): Subject | null {
     return null;
   }
   if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed)) return null;
-  // One operation in one line is JSON too.
+  // An NDJSON history with a single operation is also valid JSON.
   if ('f' in parsed && 'process' in parsed) return null;
   try {
     if ('spec' in parsed && 'oracle' in parsed)

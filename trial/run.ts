@@ -17,7 +17,7 @@ import { filesOf } from './user-files.ts';
 
 export interface RunOptions extends DriveOptions {
   readonly store: Store;
-  /** Who had it run, stored beside where it ran. */
+  /** The trial's initiator, stored with its provenance. */
   readonly origin?: { readonly [name: string]: Json };
   /** Called once the trial is registered in the store, with its name. */
   readonly onBegan?: (id: string) => void;
@@ -26,17 +26,17 @@ export interface RunOptions extends DriveOptions {
 export interface TrialResult {
   readonly id: string;
   readonly verdict: Verdict;
-  /** Null if the page could not be drawn; the verdict is stored all the same. */
+  /** Null if the report could not be written; the verdict is stored anyway. */
   readonly reportPath: string | null;
   readonly reportError: string | null;
   readonly interrupted: boolean;
   readonly traceHash: string | null;
-  /** Length of the trial on its world's clock, and share of it that went into recording. */
+  /** The trial's duration on its world's clock, and the time spent recording. */
   readonly durationNs: number;
   readonly recordingNs: number;
 }
 
-/** What became of a trial, before its page. */
+/** A trial's result before its report is written. */
 type Ended = Pick<TrialResult, 'verdict' | 'traceHash' | 'durationNs' | 'recordingNs'> & {
   readonly marks: { readonly [name: string]: number };
 };
@@ -81,10 +81,10 @@ function unwritten(error: unknown): string {
   return `the record could not be written: ${describe(error)}`;
 }
 
-/** On processes: recorded while it runs, so that a crash of the trial leaves what was recorded. */
+/** Runs a trial on processes, recording as it goes, so that a crash leaves a partial record. */
 async function perform(spec: CompleteSpec, id: string, options: RunOptions): Promise<Ended> {
   const { store } = options;
-  // A record that can't be written any more ends the trial: clients must not go on unseen.
+  // A write error ends the trial, because clients must not continue unrecorded.
   const recorder: Recorder = startRecorder(store.file, id, {
     onError: (error) => running.observer.failure(unwritten(error), null),
   });

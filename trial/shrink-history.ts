@@ -1,4 +1,4 @@
-/** Shrinking a history that cannot be run again exactly: what is left are the operations of its first core. */
+/** Shrinks a history that cannot be replayed exactly, by keeping only the operations of its first core. */
 
 import { checkHistory } from '../checker/check-files.ts';
 import { judge } from '../checker/judge.ts';
@@ -17,7 +17,7 @@ import { storedVerdict } from './repeat.ts';
 import { writeReport } from './trial-report.ts';
 import { writeWhole } from './write-file.ts';
 
-/** Operations of a whole history, and of its core. */
+/** Operation counts of the whole history and of its core. */
 export interface ShrunkTo {
   readonly before: number;
   readonly after: number;
@@ -33,7 +33,7 @@ export interface ShrunkFile extends ShrunkTo {
   readonly model: string;
 }
 
-/** The operations of the first core of a verdict, numbered anew; null if no anomaly has one. */
+/** The operations of a verdict's first core, renumbered; null if no anomaly has a core. */
 function coreOf(verdict: Verdict, operations: readonly Operation[]): Operation[] | null {
   const anomaly = verdict.anomalies.find(({ core }) => core.length > 0);
   if (anomaly === undefined) return null;
@@ -75,8 +75,8 @@ export async function shrinkHistory(store: Store, trial: TrialRow): Promise<Shru
 }
 
 /**
- * Writes the core of a history's first violation as a history of its own. Throws InputError for a history that can't be read or
- * is no violation, and if the core alone, read back, is not rejected.
+ * Writes the core of a history's first violation as a separate history. Throws InputError if the history is unreadable or has no
+ * violation, or if the core alone is not rejected.
  */
 export async function shrinkHistoryFile(file: string, target: string): Promise<ShrunkFile> {
   const checked = await checkFile(file);

@@ -1,8 +1,7 @@
 /**
- * Shrinking a failing simulated trial: tries smaller specs, one change at a time, and keeps each that still fails by the same
- * oracle, until no change can be made (Zeller and Hildebrandt's delta debugging, "Simplifying and Isolating
- * Failure-Inducing Input", 2002, for the lists). Because draws are keyed, taking one thing away leaves the others as they
- * were, so small changes mostly keep the failure.
+ * Shrinks a failing simulated trial. Tries smaller specs, one change at a time, and keeps each that still fails with the same oracle,
+ * until no change works. Lists use delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", 2002).
+ * Because random draws are keyed, removing one thing leaves the others unchanged, so small changes usually preserve the failure.
  */
 
 import { type Oracle, oracleOf, sameOracle } from './oracle.ts';
@@ -12,7 +11,7 @@ import { type CompleteSpec, parseSpec } from './spec.ts';
 
 export interface ShrinkOptions {
   readonly oracle: Oracle;
-  /** Wall time after which the smallest spec so far is the answer. */
+  /** Wall time after which the smallest spec so far is returned. */
   readonly budgetMs: number;
   readonly onProgress?: (progress: ShrinkProgress) => void;
   readonly signal?: AbortSignal;
@@ -22,7 +21,7 @@ export interface ShrinkProgress {
   readonly tried: number;
   readonly kept: number;
   readonly size: TrialSize;
-  /** What is being tried. */
+  /** The name of the current pass. */
   readonly trying: string;
 }
 
@@ -45,7 +44,7 @@ export interface Shrunk {
   readonly after: TrialSize;
   readonly tried: number;
   readonly kept: number;
-  /** Nothing more could be taken away; false if the time was over before. */
+  /** True if nothing more could be removed; false if time ran out first. */
   readonly minimal: boolean;
 }
 
@@ -60,9 +59,7 @@ export function sizeOf(spec: CompleteSpec, simulated: Simulated): TrialSize {
   };
 }
 
-/**
- * Shrinks a spec of a simulated trial. Returns null if the spec does not fail by that oracle in the first place.
- */
+/** Shrinks the spec of a simulated trial. Returns null if the original spec does not fail with the given oracle. */
 export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Promise<Shrunk | null> {
   const deadline = performance.now() + options.budgetMs;
   const fails = async (candidate: CompleteSpec): Promise<Simulated | null> => {
@@ -79,7 +76,7 @@ export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Pr
     changed = false;
     for (const pass of simplerSpecs) {
       const candidates = pass.begin(best, simulated);
-      // A pass is told what became of its last candidate, so that it can go on from there.
+      // The pass needs to know whether its last candidate was accepted, so that it can continue from there.
       let accepted = false;
       for (let step = candidates.next(); !step.done && !over(); step = candidates.next(accepted)) {
         options.onProgress?.({ tried, kept, size: sizeOf(best, simulated), trying: pass.name });

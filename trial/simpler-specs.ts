@@ -7,8 +7,8 @@ import type { Simulated } from './simulate.ts';
 import { type CompleteSpec, nodeNames } from './spec.ts';
 
 /**
- * Yields candidates; `next` is told whether the one before was accepted. Candidates are made from the accepted spec, so a
- * pass keeps its own copy up to date.
+ * Yields candidates; `next` receives whether the previous one was accepted. Candidates derive from the accepted spec, so each pass keeps
+ * its own copy up to date.
  */
 export type Candidates = Generator<CompleteSpec, void, boolean>;
 
@@ -33,7 +33,7 @@ export const simplerSpecs: readonly Pass[] = [
   { name: 'fewer operations, with other dice', begin: otherDice },
 ];
 
-/** Nothing after the moment at which the contradiction shows. */
+/** Tries ending the trial earlier, for example right after the anomaly. */
 function* earlierEnd(spec: CompleteSpec, { verdict, drive }: Simulated): Candidates {
   const began = drive?.ordealBeganAt ?? 0;
   const shown = Math.ceil(((verdict.anomalies[0]?.at ?? Number.MAX_SAFE_INTEGER) - began) / MS) + 1;
@@ -60,7 +60,7 @@ function* fewerFaults(spec: CompleteSpec): Candidates {
   yield* fewerOf(spec.schedule, (schedule) => withSchedule(spec, schedule));
 }
 
-/** A chase is a list of hops: fewer of them, and each no more than it has to be. */
+/** Removes hops from each chase, then simplifies the remaining ones. */
 function* fewerHops(spec: CompleteSpec): Candidates {
   let current = spec;
   for (let at = 0; at < current.schedule.length; at++) {
@@ -107,7 +107,7 @@ function* fewerOperations(spec: CompleteSpec, { drive }: Simulated): Candidates 
   const performed = (drive?.performed ?? []).map(([client, count]): [number, number] => [client, count]);
   const planned = spec.operations?.length ?? Number.POSITIVE_INFINITY;
   let start = spec;
-  // First the same operations as a list; those after the end are left out already.
+  // First list the performed operations explicitly, which already drops those after the end.
   if (performed.length < planned) {
     start = { ...spec, operations: performed };
     if (!(yield start)) return;
@@ -115,13 +115,13 @@ function* fewerOperations(spec: CompleteSpec, { drive }: Simulated): Candidates 
   yield* fewerOf(start.operations ?? [], (operations) => ({ ...start, operations }));
 }
 
-/** Operations beyond which they are worth other dice, and how many dice. */
+/** The minimum number of operations that justifies trying other seeds, and how many seeds to try. */
 const MANY_OPERATIONS = 10;
 const DICE = 16;
 
 /**
- * Some failures turn on where the bytes of a file happen to lie, or on which of two messages comes first: then each operation that
- * goes away moves everything after it, and none can go alone. Half of them with another seed may fail in the same way.
+ * Some failures depend on byte offsets in a file, or on the order of two messages. Removing any one operation then shifts everything
+ * after it and loses the failure. Half of the operations with a different seed may still fail the same way.
  */
 function* otherDice(spec: CompleteSpec): Candidates {
   const { operations } = spec;
@@ -154,7 +154,7 @@ function* fewerKeys(spec: CompleteSpec): Candidates {
   for (let keys = 1; keys < spec.keys; keys++) if (yield { ...spec, keys }) return;
 }
 
-/** Each setting of the simulated world back to its calm value, one by one. */
+/** Resets the simulator's settings to their fault-free values, one by one. */
 function* calmer(spec: CompleteSpec): Candidates {
   let current = spec;
   const calm = { network: CALM_NETWORK, disk: CALM_DISK, process: CALM_PROCESS, clock: TRUE_CLOCKS };
@@ -170,7 +170,7 @@ function* calmer(spec: CompleteSpec): Candidates {
   }
 }
 
-/** Shorter faults, and settings of the replica that are nothing special. */
+/** Restores default replica settings and shortens faults. */
 function* smallerNumbers(spec: CompleteSpec): Candidates {
   let current = spec;
   const plain: Partial<CompleteSpec>[] = [
@@ -195,12 +195,12 @@ function* smallerNumbers(spec: CompleteSpec): Candidates {
   }
 }
 
-/** Delta debugging over a list: all gone, then ever smaller parts of it. */
+/** Delta debugging over a list: tries removing everything, then smaller and smaller chunks. */
 function* fewerOf<T>(list: readonly T[], make: (rest: T[]) => CompleteSpec): Candidates {
   let rest = [...list];
   if (rest.length === 0 || (yield make([]))) return;
   for (let part = Math.ceil(rest.length / 2); ; part = Math.ceil(part / 2)) {
-    // From the end: what came last is least likely to be what caused it.
+    // Start at the end: the last elements are the least likely to have caused the failure.
     for (let to = rest.length; to > 0; to -= part) {
       const without = [...rest.slice(0, Math.max(0, to - part)), ...rest.slice(to)];
       if (without.length > 0 && without.length < rest.length && (yield make(without))) rest = without;
@@ -209,13 +209,13 @@ function* fewerOf<T>(list: readonly T[], make: (rest: T[]) => CompleteSpec): Can
   }
 }
 
-/** The spec with this schedule; kinds of faults that are not in it are not asked for any more. */
+/** The spec with this schedule, and without the kinds of faults that no longer occur in it. */
 function withSchedule(spec: CompleteSpec, schedule: readonly ScheduledFault[]): CompleteSpec {
   const faults = spec.faults.filter((name) => schedule.some(({ kind }) => kind === name));
   return { ...spec, faults, schedule: [...schedule] };
 }
 
-/** The spec with fewer nodes; faults forget those that are gone. */
+/** The spec with fewer nodes. Removed nodes are also dropped from the faults' parameters. */
 function withNodes(spec: CompleteSpec, nodes: number, spares: number): CompleteSpec {
   const left = nodeNames(nodes + spares);
   const schedule = spec.schedule.map((fault) => {

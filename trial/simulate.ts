@@ -1,6 +1,6 @@
 /**
- * One simulated trial in memory, from its spec to its verdict. Nothing is written: hunting and shrinking run thousands of
- * these, and only what is worth keeping goes to a store.
+ * Runs and judges one simulated trial in memory. Nothing is written, because hunting and shrinking run thousands of trials and store only
+ * the interesting ones.
  */
 
 import type { Verdict } from '../checker/verdict.ts';
@@ -16,18 +16,18 @@ import { type DriveOptions, describe, TrialRun } from './trial-run.ts';
 export interface SimulateOptions extends DriveOptions {
   /** Called for every event of the trace. */
   readonly trace?: (event: TraceEvent) => void;
-  /** Keep messages, logs and node events, for a report. Neither changes the trial. Default: true. */
+  /** Keep messages, logs and node events for a report. Like `trace`, this does not affect the trial. Default: true. */
   readonly details?: boolean;
-  /** False: don't look into the replicas, even if the spec says so. */
+  /** False disables invariant checks, even if the spec enables them. */
   readonly invariants?: boolean;
 }
 
 export interface Simulated {
   readonly verdict: Verdict;
   readonly recording: Recording;
-  /** The record as a store takes it. */
+  /** The record in the form that a store accepts. */
   batch(): Batch;
-  /** How it was driven; null if it could not be. */
+  /** The driver's result; null if the trial could not run. */
   readonly drive: DriveResult | null;
   readonly traceHash: string;
   /** Events of the world until the end of the trial. */
@@ -75,7 +75,7 @@ export async function simulateTrial(spec: CompleteSpec, options: SimulateOptions
   };
 }
 
-/** Keeps what a verdict needs and forgets the rest. */
+/** Records only the data needed for a verdict. */
 class TerseRecorder extends MemoryRecorder {
   override nodeEvent(): void {}
   override logLine(): void {}

@@ -1,6 +1,6 @@
 /**
- * Everything that determines a trial, as one validated record. Flags, a spec file and defaults all end here; it is stored
- * with the trial, and running it again is running this record again.
+ * Everything that determines a trial, as one validated record built from flags, a spec file and defaults. It is stored with the trial and
+ * used to rerun it.
  */
 
 import { z } from 'zod';
@@ -21,7 +21,7 @@ import { isFileName } from './file-name.ts';
 import { missingFor, refuseUnfitWorkload } from './fitting.ts';
 import { InputError, unknownName } from './input-error.ts';
 
-/** Faults that end a node for good. */
+/** Faults that lose a node permanently. */
 const LOSING_FAULTS = ['wipe', 'flip'];
 
 const known = (what: string, names: () => Iterable<string>) =>
@@ -41,38 +41,38 @@ export const specSchema = z.strictObject({
   seed: z.number().int().min(0).max(SEED_MAX),
   world: z.enum(WORLD_KINDS).default('processes'),
   system: known('system', () => SYSTEMS.keys()).default(DEFAULT_SYSTEM),
-  /** What `--set` says to the system. */
+  /** The system's options, from `--set`. */
   options: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])).optional(),
   nodes: z.number().int().min(1).max(9).default(5),
-  /** Nodes beyond them that run and wait to be added by a change of members. By default one if a fault can lose a node. */
+  /** Extra running nodes that a membership change can add. Default: one if a fault can lose a node, else none. */
   spares: z.number().int().min(0).max(9).optional(),
   workload: known('workload', () => WORKLOADS.keys()).default('register'),
   /** Judges the history in place of the workload's own model. */
   model: known('model', modelNames).optional(),
-  /** Clients at the same time, each with one operation open at most. */
+  /** Concurrent clients, each with at most one open operation. */
   clients: z.number().int().min(1).max(1000).default(15),
-  /** Operations invoked per second by all clients together; 0: each goes on as soon as it has its answer. */
+  /** Operations per second across all clients. With 0, each client continues as soon as it has an answer. */
   ratePerSecond: z.number().int().min(0).max(1_000_000).default(400),
   keys: z.number().int().min(1).max(10_000).default(4),
   operationsPerKey: z.number().int().min(1).max(1_000_000).default(500),
-  /** How long clients run and faults happen; starting, healing and final reads come on top. */
+  /** How long clients and faults run, excluding startup, healing and final reads. */
   timeMs: z.number().int().min(100).max(86_400_000).default(20_000),
   operationTimeoutMs: z.number().int().min(10).max(600_000).default(1000),
   faults: z.array(known('fault', () => FAULTS.keys())).default(DEFAULT_FAULTS),
   /**
-   * Null: clients and faults begin once every client is served. A number: faults begin with the nodes themselves, and
-   * clients come so many milliseconds later.
+   * Null: clients and faults start once every client has connected. A number: faults start together with the nodes, and clients start
+   * this many milliseconds later.
    */
   clientsAfterMs: z.number().int().min(0).max(60_000).nullable().default(null),
-  /** The faults in time; null: drawn from the seed. */
+  /** The fault schedule; null to generate it from the seed. */
   schedule: z.array(scheduledFaultSchema).max(100_000).nullable().default(null),
-  /** The only operations that clients do, each as client and its count from 0; null: as many as there is time for. */
+  /** Restricts clients to these operations, each a client and a zero-based sequence number. Null: as many as time allows. */
   operations: z
     .array(z.tuple([z.number().int().min(0), z.number().int().min(0).max(10_000_000)]))
     .max(1_000_000)
     .nullable()
     .default(null),
-  /** Bounded progress after everything is healed; beyond it the trial is a liveness violation. */
+  /** After healing, the system must make progress within this time, or the trial is a liveness violation. */
   recoveryMs: z.number().int().min(100).max(600_000).default(30_000),
   /** Fields that only the built-in cluster reads. */
   ...raftSettingsSchema.shape,
@@ -80,7 +80,7 @@ export const specSchema = z.strictObject({
     .strictObject({
       timeMs: z.number().int().min(1).max(86_400_000).default(60_000),
       memoryMb: z.number().int().min(16).max(64_000).default(2000),
-      /** Look into the replicas after every event; only a simulated world can. Without, a violation has to show in what clients see. */
+      /** Check the replicas' invariants after every event (simulator only). If false, a violation must be visible to clients. */
       invariants: z.boolean().default(true),
     })
     .prefault({}),
@@ -91,8 +91,8 @@ export type Spec = z.output<typeof specSchema> & { readonly spares: number };
 export type SpecInput = z.input<typeof specSchema>;
 
 /**
- * Parses a spec, draws its schedule if it has none, and returns it complete. Throws InputError that names the field, by the name
- * that `nameOf` gives it: whoever typed a flag never heard of the field.
+ * Parses and completes a spec, generating its schedule if it has none. Throws an InputError that names the invalid field. `nameOf`
+ * translates that name, because a user who typed a flag does not know the field.
  */
 export function parseSpec(
   input: unknown,
@@ -164,24 +164,24 @@ export function parseSpec(
   return complete;
 }
 
-/** The system that a spec names, as its options make it. */
+/** The system that a spec names, configured with the spec's options. */
 export function systemOf({ system, options = {} }: Pick<Spec, 'system' | 'options'>): TrialSystem {
   const named = SYSTEMS.get(system);
   if (named === undefined) throw new Error(`unknown system "${system}"`);
   return named.given?.(options) ?? named;
 }
 
-/** All faults that can be done to the system. */
+/** All faults that the system supports. */
 export function possibleFaults(
   spec: Pick<Spec, 'system' | 'options' | 'world'> & { readonly nodes?: number },
 ): string[] {
   const capabilities = new Set(capabilitiesOf(systemOf(spec), spec.world));
-  // A single node has nobody to be cut off from.
+  // A single node has no links to cut.
   if (spec.nodes === 1) capabilities.delete('links');
   return [...FAULTS.keys()].filter((name) => missingFor(name, capabilities).length === 0);
 }
 
-/** Faults that a trial has where nobody says otherwise, but not with this system. */
+/** The default faults that this system does not support. */
 export function faultsLeftOut(spec: Pick<Spec, 'system' | 'options' | 'world' | 'nodes' | 'workload'>): string[] {
   const possible = possibleFaults(spec);
   return (systemOf(spec).faults?.(spec.workload) ?? DEFAULT_FAULTS).filter((name) => !possible.includes(name));
@@ -203,7 +203,7 @@ function drawnSchedule(spec: Spec, kinds: readonly Fault[]): ScheduledFault[] {
   return withinLeases(drawn, spec);
 }
 
-/** A schedule whose clock faults stay within what lease reads rest on, if there are any. */
+/** With lease reads, limits the schedule's clock faults to the drift that leases assume. */
 export function withinLeases(
   schedule: readonly ScheduledFault[],
   { reads, maxClockDriftPpm }: Pick<Spec, 'reads' | 'maxClockDriftPpm'>,
@@ -219,7 +219,7 @@ function problemsOf(error: z.ZodError, root = '', nameOf = (field: string): stri
   const problems = error.issues.map((issue) => {
     const [field, ...rest] = issue.path.map(String);
     const name = field === undefined ? [] : [nameOf(field)];
-    // The list of a flag is typed as one word: which of them it is, the message says.
+    // A flag's list is typed as one word, so omit the index; the message names the invalid element.
     const inside = name[0]?.startsWith('--') ? rest.filter((part) => !/^\d+$/.test(part)) : rest;
     const where = [...(root === '' ? [] : [root]), ...name, ...inside].join('.');
     const what = problemOf(issue, field?.endsWith('Ms') ? ' ms' : '');
@@ -243,7 +243,7 @@ export function nodeNames(count: number): string[] {
   return Array.from({ length: count }, (_, at) => `n${at + 1}`);
 }
 
-/** Throws InputError for a fault that can't be done to the system. */
+/** Throws InputError for a fault that the system does not support. */
 export function refuseImpossibleFaults(
   spec: Pick<CompleteSpec, 'system' | 'world' | 'faults' | 'schedule'>,
   capabilities: ReadonlySet<Capability>,

@@ -1,4 +1,4 @@
-/** From a seed to a trial in a world of its own: what the swarm draws, as a spec. */
+/** Turns a seed into a trial spec, using the swarm's randomized simulator configuration. */
 
 import { drawSmallLimits, drawSwarm } from '../cluster/simulator/swarm.ts';
 import type { SwarmConfiguration } from '../cluster/simulator/swarm-configuration.ts';
@@ -9,7 +9,7 @@ import { below, draws } from '../seed/draw.ts';
 import { DEFAULT_SYSTEM } from '../systems/registry.ts';
 import { type CompleteSpec, nodeNames, parseSpec, possibleFaults, type SpecInput, systemOf } from './spec.ts';
 
-/** What a hunt is for; by default the built-in cluster. */
+/** The target of a hunt. Default: the built-in cluster. */
 export type Hunted = Pick<SpecInput, 'system' | 'options' | 'workload' | 'model'>;
 
 export interface SwarmOptions {
@@ -19,7 +19,6 @@ export interface SwarmOptions {
   readonly timeMs: number;
 }
 
-/** The spec that a seed of the swarm stands for. */
 export function swarmSpec(seed: number, options: SwarmOptions): CompleteSpec {
   const { hunted = {} } = options;
   const { system = DEFAULT_SYSTEM } = hunted;
@@ -58,7 +57,7 @@ export function swarmSpec(seed: number, options: SwarmOptions): CompleteSpec {
   });
 }
 
-/** Faults by the clock, at the drawn pace; a chase goes on nearly all the time where worlds are aimed. */
+/** Timed faults at the swarm's pace. In 'chased' and 'lagging' worlds, one chase also runs for most of the trial. */
 function scheduleOf(
   { seed, faults, founders, spares, pace, kind }: SwarmConfiguration,
   timeMs: number,

@@ -1,4 +1,4 @@
-/** From the store to the page: gathers what was recorded of a trial and writes its report. A failure to draw changes nothing. */
+/** Gathers a trial's records from the store and writes its report. A rendering failure does not affect the trial. */
 
 import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
@@ -24,8 +24,8 @@ export interface WrittenReport {
 }
 
 /**
- * What the store knows of a judged trial and a page shows of it: all but messages far from what it is about. `bundle`: a file that
- * the page's commands use instead of the store, for those who have only the files. Throws InputError while there is no verdict.
+ * The report data of a judged trial: everything stored, except messages far from the moments of interest. If `bundle` is given, the
+ * report's commands use that file, for readers without the store. Throws InputError if there is no verdict yet.
  */
 export function trialData(store: Store, id: string, bundle: string | null = null): TrialData {
   const trial = store.getTrial(id);
@@ -66,7 +66,7 @@ export function trialData(store: Store, id: string, bundle: string | null = null
   };
 }
 
-/** Writes `reports/<id>.html` beside the store, whole or not at all. */
+/** Atomically writes `reports/<id>.html` in the store's directory. */
 export function writeReport(store: Store, id: string): WrittenReport {
   const directory = join(store.directory, 'reports');
   const path = join(directory, `${id}.html`);
@@ -83,19 +83,19 @@ export function writeReport(store: Store, id: string): WrittenReport {
   }
 }
 
-/** A part of a page on a disk that is full helps nobody. */
+/** Removes a partly written report, which would only waste space on a full disk. */
 function removeIfThere(path: string): void {
   try {
     rmSync(path, { force: true });
   } catch {
-    // The directory itself is missing, or none.
+    // The parent is missing or is not a directory.
   }
 }
 
-/** Every store but the default one has to be named. */
+/** Commands need --store for any other store. */
 const DEFAULT_STORE = 'ordeal-data';
 
-/** By its own name alone: the page of a trial is the same bytes wherever the command that wrote it was started. */
+/** Uses only the base name, so that a report is byte-identical regardless of the working directory. */
 function storeName(store: Store): string {
   return basename(resolve(store.directory));
 }
@@ -129,20 +129,20 @@ function repeatCommands(store: Store, id: string, bundle: string | null): Repeat
   return [repro, shrink, ...check];
 }
 
-/** What the machine does in between differs each time, and no record of one trial knows how often it matters. */
+/** Scheduling on real processes differs between runs, and a single trial cannot show how often that changes the outcome. */
 const PROCESSES_REPRO = [
   'the same plan, run again; what the machine does in between differs, so the outcome may',
   `runs the same plan ${PROCESS_TRIES} times and tells how often it fails so; not counted yet. The rate is kept with the trial and told here (--tries 50 for a closer one)`,
 ] as const;
 
-/** The record alone, judged anywhere: all that can be done with a history from elsewhere. Judged as it was, limits included. */
+/** The command that rechecks the history with the original options and limits. An imported history has no other command. */
 function checkAgain(trial: TrialRow, inStore: readonly string[]): RepeatCommand {
   const verdict = trial.verdict as unknown as Verdict | null;
   const expect = expectedOfCheck(verdict);
   const model = verdict?.model ?? 'auto';
   const promised = verdict?.isolation === undefined ? {} : { expect: verdict.isolation.expected };
   const source = historySourceOf(trial);
-  // What a format implies of the first values is in the file alone, not in what is exported of it.
+  // Use the original file, because an export loses the format's conventions about initial values.
   if (source !== null) {
     const { history, format } = source;
     return {
@@ -167,7 +167,7 @@ function fieldsOf(json: Json): { readonly [name: string]: Json } {
   return json as { readonly [name: string]: Json };
 }
 
-/** A history holds what clients asked and were answered. What was seen of the nodes, or of the harness, is not in it. */
+/** Describes the expected result of a recheck. A history holds only client operations, not findings about nodes or the harness. */
 export function expectedOfCheck(verdict: Verdict | null): string {
   const anomalies = verdict?.anomalies ?? [];
   const ofClients = anomalies.filter(({ violation }) => violation === 'linearizability').length;

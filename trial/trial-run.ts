@@ -1,4 +1,4 @@
-/** One trial while it runs in a world that was started: drives it, and gathers what decides its outcome. */
+/** A trial in progress on a started world: drives it and gathers the evidence for its outcome. */
 
 import { judge } from '../checker/judge.ts';
 import type { Anomaly, Verdict } from '../checker/verdict.ts';
@@ -15,7 +15,7 @@ import type { CompleteSpec } from './spec.ts';
 
 export interface DriveOptions {
   readonly onProgress?: (progress: Progress) => void;
-  /** Ends the trial early; what was recorded is judged and reported. */
+  /** Ends the trial early; the partial record is still judged and reported. */
   readonly signal?: AbortSignal;
 }
 
@@ -26,7 +26,7 @@ const PROGRESS_EVERY_MS = 250;
  */
 const REPORTED_LAST = 'justified read';
 
-/** Collects what a world reports: the record goes to the recorder, what decides the outcome stays here. */
+/** Observes a world. Forwards events to the recorder, and keeps the evidence that decides the outcome. */
 export class TrialRun {
   readonly spec: CompleteSpec;
   readonly recorder: Recorder;
@@ -65,17 +65,17 @@ export class TrialRun {
     };
   }
 
-  /** How the trial was driven; null before its end. */
+  /** The driver's result; null until the trial ends. */
   get result(): DriveResult | null {
     return this.#drive;
   }
 
-  /** The harness itself failed. */
+  /** Records a harness failure. */
   failed(at: number, reason: string): void {
     this.failures.push({ at, reason, detail: null });
   }
 
-  /** Drives the trial to its end. Throws InputError where clients can't do what the workload needs. */
+  /** Drives the trial to its end. Throws InputError if the clients lack an operation that the workload needs. */
   async drive({ system, advance, calm }: SystemRun, options: DriveOptions): Promise<void> {
     const { world } = system;
     const { spec } = this;
@@ -88,7 +88,7 @@ export class TrialRun {
       };
       const driver = new Driver(system, spec, this.workload, this.#driverRecorder(), finished, calm);
       this.#operationOf = (client) => driver.operationOf(client);
-      // A planted bug may bring a node down: then the trial goes on, for what clients see of it.
+      // A planted bug may crash a node. The trial then continues, to show the effect on clients.
       this.#onSpoiled = () => {
         if (spec.bugs.length === 0 || this.anomalies.length > 0) driver.abandon();
       };
@@ -108,7 +108,7 @@ export class TrialRun {
     if (this.#drive === null) throw new Error('the trial ended without a result: the world stopped before the driver');
   }
 
-  /** The verdict on the trial, whose clients recorded these operations. */
+  /** The trial's verdict, given the operations that its clients recorded. */
   async conclude(operations: readonly Operation[], interrupted: boolean): Promise<Verdict> {
     const { spec, faults, failures } = this;
     const anomalies = this.anomalies.length > 0 ? this.anomalies : this.#reportedLast;

@@ -1,6 +1,6 @@
 /**
- * Systems, workloads and models in files of the user's. A process runs only files that its user named on the command line (or, of
- * a trial that this store recorded itself, that he named then): a spec, a bundle or a request can't have one run.
+ * Loads systems, workloads and models from user files. A process runs only files that the user named on the command line, either now or
+ * when this store recorded the trial. A spec, a bundle or a request can never cause a file to run.
  */
 
 import { createHash } from 'node:crypto';
@@ -23,23 +23,23 @@ import { isFileName } from './file-name.ts';
 import { InputError } from './input-error.ts';
 import type { SpecInput } from './spec.ts';
 
-/** A node is a program that Maelstrom could run. */
+/** 'node' means a Maelstrom node program. */
 export const FILE_ROLES = ['system', 'workload', 'model', 'node'] as const;
 export type FileRole = (typeof FILE_ROLES)[number];
 
 /** A file that is in use, as it is stored with a trial. */
 export interface GivenFile {
   readonly role: FileRole;
-  /** As it was typed, and as specs call it. */
+  /** The name as typed, which specs also use. */
   readonly name: string;
-  /** Absolute; of a node, its command. */
+  /** An absolute path, or for a node program its command. */
   readonly path: string;
   readonly sha256: string;
 }
 
 const given = new Map<string, GivenFile>();
 
-/** Imports a file, so that specs can name it. Throws InputError that says where it is wrong. */
+/** Imports a file so that specs can name it. Throws an InputError with the location of any mistake. */
 export async function giveFile(role: FileRole, name: string, file = name): Promise<GivenFile> {
   const known = given.get(`${role} ${name}`);
   if (known !== undefined) return known;
@@ -64,7 +64,7 @@ export async function giveFile(role: FileRole, name: string, file = name): Promi
   return entry;
 }
 
-/** A program is not imported: its nodes run it. */
+/** Registers a node program. It is not imported; each node runs it as a process. */
 function giveProgram(name: string, command: string): GivenFile {
   const words = wordsOf(command);
   const files = words.filter((word) => path.isAbsolute(word));
@@ -91,7 +91,7 @@ function isExecutable(file: string): boolean {
   }
 }
 
-/** The files among these names. */
+/** Loads those names that refer to files. */
 export async function giveFiles(names: { readonly [role in FileRole]?: string | undefined }): Promise<void> {
   for (const role of FILE_ROLES) {
     const name = names[role];
@@ -99,10 +99,10 @@ export async function giveFiles(names: { readonly [role in FileRole]?: string | 
   }
 }
 
-/** All files that are in use here, for a process that is to know them, too. */
+/** All loaded user files, for passing to another process. */
 export const givenFiles = (): readonly GivenFile[] => [...given.values()];
 
-/** Imports the files that another process of ours uses. */
+/** Imports the files that another Ordeal process uses. */
 export async function takeFiles(files: readonly GivenFile[]): Promise<void> {
   for (const { role, name, path: file } of files) await giveFile(role, name, file);
 }
@@ -118,7 +118,7 @@ const storedSchema = z.array(
 );
 
 /**
- * Imports the files of a trial that this store recorded itself, as its provenance tells. Returns a sentence for each that has changed
+ * Imports the files listed in the provenance of a trial that this store recorded itself. Returns a warning for each file that has changed
  * since. `replaced`: roles for which another file or name was given.
  */
 export async function giveRecordedFiles(
@@ -135,7 +135,7 @@ export async function giveRecordedFiles(
   return changed;
 }
 
-/** From now on specs can name the system so; returns the name. `folder`: from where its paths count. */
+/** Registers a system under `name` for use in specs, and returns the name. Its relative paths resolve against `folder`. */
 export function addSystem(name: string, system: System, folder: string): string {
   SYSTEMS.set(name, userSystem(system, folder));
   return name;

@@ -1,4 +1,4 @@
-/** Files that a person asked for by name: written whole or not at all, and clear about what kept them from it. */
+/** Writes user-named output files atomically, with a clear error on failure. */
 
 import { realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
@@ -6,12 +6,12 @@ import { makeDirectory } from '../history/directory.ts';
 import { StoreError } from '../history/store-error.ts';
 import { InputError } from './input-error.ts';
 
-/** Writes a file, and makes its folder where it is missing. `advice`: what to do if that place can't be written to. */
+/** Writes a file, creating its folder if needed. `advice` tells the user what to do if the path is not writable. */
 export function writeWhole(path: string, text: string, advice: string): void {
   const there = statSync(path, { throwIfNoEntry: false });
   const unfinished = `${path}.tmp`;
   try {
-    // A device or a pipe, as /dev/stdout, is written to and never replaced.
+    // A device or pipe, such as /dev/stdout, is written directly and never replaced.
     if (there !== undefined && !there.isFile()) {
       writeFileSync(path, text);
       return;
@@ -25,7 +25,7 @@ export function writeWhole(path: string, text: string, advice: string): void {
   }
 }
 
-/** A full disk is nobody's wrong usage; a place that can't be written to was named by somebody. */
+/** A full disk is a store error. Any other failure is a usage error, because the user chose the path. */
 export function unwritable(path: string, error: unknown, advice: string): InputError | StoreError {
   const { code, message = String(error) } = error as NodeJS.ErrnoException;
   if (code === 'ENOSPC' || code === 'EDQUOT')

@@ -1,6 +1,6 @@
 /**
- * Transfers between accounts, and reads of all accounts. Money only moves: whoever sees each transfer wholly or not at all finds the same
- * sum every time.
+ * Transfers between accounts, and reads of all accounts. Transfers conserve money, so if they are atomic, every read finds the same
+ * total.
  */
 
 import type { Workload } from './workload.ts';

@@ -1,4 +1,4 @@
-/** Messages are told to single nodes; in the end every node must know all of them. */
+/** Each message is sent to one node; eventually every node must have all of them. */
 
 import { AGREE_MS, hasAll } from './in-the-end.ts';
 import type { Workload } from './workload.ts';

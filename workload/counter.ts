@@ -1,4 +1,4 @@
-/** Counters go up and are read: a read tells whether an increment was lost or applied twice. */
+/** Increments and reads of counters. A read reveals an increment that was lost or applied twice. */
 
 import type { Workload } from './workload.ts';
 

@@ -1,4 +1,4 @@
-/** Nodes answer what they are told. */
+/** Nodes must echo each request's value. */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Workload } from './workload.ts';

@@ -1,9 +1,9 @@
-/** Elements are added to one set that only grows; in the end every node must have all of them. */
+/** Adds to one grow-only set; eventually every node must have all elements. */
 
 import { AGREE_MS, hasAll } from './in-the-end.ts';
 import type { Workload } from './workload.ts';
 
-/** Few: each answers everything that was added before. */
+/** Kept low, because each read returns the whole set. */
 const READ_PERCENT = 5;
 
 export const gSet = {

@@ -1,10 +1,10 @@
-/** Promises of stores whose nodes agree only in the end: what each of them answers once everything is healed. */
+/** Checks for eventually consistent stores, based on each node's final read after healing. */
 
 import { found, shown } from '../checker/explain/part.ts';
 import type { Finding, Judge } from '../checker/own-judge.ts';
 import type { Operation } from '../history/operation.ts';
 
-/** How long nodes may take to agree. */
+/** How long nodes may take to converge. */
 export const AGREE_MS = 10_000;
 const NO_READS = 'no node was read after the last change: what they agree on is not known';
 
@@ -19,7 +19,7 @@ function finalReads(history: readonly Operation[]): readonly Operation[] {
   return [...byNode.values()];
 }
 
-/** Every node has all that was acknowledged, and nothing that nobody asked for. `add`: how operations are called that put something in. */
+/** Every node must have all acknowledged elements, and none that was never submitted. `add`: the name of the adding operation. */
 export function hasAll(add: string): Judge {
   return (history) => {
     const reads = finalReads(history);
@@ -52,7 +52,7 @@ export function hasAll(add: string): Judge {
   };
 }
 
-/** Every node has the sum of what was acknowledged, with any of what may have happened. */
+/** Every node must hold the sum of all acknowledged increments, plus any subset of those with an unknown outcome. */
 export const hasSum: Judge = (history) => {
   const reads = finalReads(history);
   if (reads.length === 0) return NO_READS;

@@ -1,13 +1,12 @@
 /**
- * Gets, puts and appends on keys that come and go. What is put or appended is unique, and an append answers the whole new
- * value: one answer names, in order, everything that was appended since the last put, so that an append that was lost or
- * applied twice shows at once.
+ * Gets, puts and appends on short-lived keys. Every value is unique, and an append returns the whole new value. Each result therefore
+ * lists, in order, every append since the last put, so a lost or duplicated append shows at once.
  */
 
 import type { Workload } from './workload.ts';
 
 const GET_PERCENT = 35;
-/** Few: a put makes all earlier appends invisible. */
+/** Kept low, because a put hides all earlier appends. */
 const PUT_PERCENT = 10;
 
 export const kv = {

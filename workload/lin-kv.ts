@@ -1,4 +1,4 @@
-/** Registers by the name that Maelstrom gives to this workload. */
+/** The register workload under Maelstrom's name for it. */
 
 import { register } from './register.ts';
 import type { Workload } from './workload.ts';

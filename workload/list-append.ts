@@ -1,13 +1,13 @@
 /**
- * Transactions that append to lists and read them. Each value is appended once, so that a list names, in order, the transactions that
- * changed it: no other workload shows so much.
+ * Transactions that append to lists and read them. Each value is appended once, so a list identifies, in order, the transactions that
+ * changed it. No other workload reveals as much.
  */
 
 import { readEach, readOf, transaction } from './transactions.ts';
 import type { Workload } from './workload.ts';
 
 const READ_PERCENT = 60;
-/** Of those who read before they append, two may build on the same list: a lost update. */
+/** Reading before appending exposes lost updates: two transactions that build on the same list. */
 const READ_AND_APPEND_PERCENT = 25;
 
 export const listAppend = {
@@ -16,7 +16,7 @@ export const listAppend = {
   model: 'list-append',
   needs: ['txn'],
   keys: 5,
-  // Some 50 appends: lists are read whole.
+  // About 50 appends per list, because reads return the whole list.
   operationsPerKey: 130,
   next: (turn) =>
     transaction(turn, (key) => {

@@ -1,6 +1,6 @@
 /**
- * Clients take turns holding locks: two at once, or a fencing token that does not rise, is what a lock is there to prevent. A client
- * that does not know whether it got the lock releases it all the same, under the same name.
+ * Clients acquire and release locks. Two holders at once, or a fencing token that does not increase, is a violation. A client that does
+ * not know whether it got the lock releases it anyway, under the same owner name.
  */
 
 import type { Workload } from './workload.ts';
@@ -14,7 +14,7 @@ export const lock = {
     const value = `client ${client}`;
     const key = previous?.operation.key ?? null;
     if (previous?.operation.f === 'acquire' && key !== null) {
-      // Refused by a lock that an earlier request of its own may have taken late: now and then it tries to release that, too.
+      // A refused client may hold the lock itself, through an earlier request that took effect late, so it sometimes releases anyway.
       const refused = previous.answer.outcome === 'fail' || previous.answer.result === false;
       if (!refused || draw(4) === 0) return { f: 'release', key, value };
     }

@@ -1,6 +1,6 @@
 /**
- * Registers that are written once, by transactions of one write each, and transactions that read several. If one of these found the first
- * write without the second, and another the second without the first, the two saw time fork.
+ * Single-write transactions on write-once registers, and transactions that read several registers. A long fork occurs when one reader
+ * sees write A without B, and another sees B without A.
  */
 
 import { readEach, readOf, txn } from './transactions.ts';

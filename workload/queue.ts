@@ -1,10 +1,10 @@
-/** Elements go through queues, each once and in order; in the end the queues are emptied, so that a lost one shows. */
+/** Each element must leave its queue once and in order. The queues are drained at the end to reveal lost elements. */
 
 import type { Workload } from './workload.ts';
 
-/** More than half, so that queues stay short and what is lost shows soon. */
+/** More than half, so that queues stay short and losses show quickly. */
 const DEQUEUE_PERCENT = 55;
-/** Dequeues that empty a queue in the end. */
+/** The number of final dequeues that drain each queue. */
 const LEFT_MAX = 40;
 
 export const queue = {

@@ -20,7 +20,7 @@ export const register = {
     if (drawn < READ_PERCENT) return { f: 'read', key };
     const value = turn.unique(key);
     if (drawn < READ_PERCENT + WRITE_PERCENT) return { f: 'write', key, value };
-    // The newest value that anybody saw: expecting it has a fair chance to match.
+    // Expect the last value that any client saw, which has a fair chance of matching.
     return { f: 'cas', key, value: [turn.seen(key), value] };
   },
   sees({ f, value }, result) {

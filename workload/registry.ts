@@ -1,4 +1,4 @@
-/** All workloads by name; those of users' files are added by the name of the file. */
+/** All workloads by name. A user's workload is added under its file name. */
 
 import { addJudge } from '../checker/own-judge.ts';
 import { addModel } from '../checker/user-model.ts';
@@ -47,7 +47,7 @@ const BUILT_IN: readonly Workload[] = [
 export const WORKLOADS = new Map<string, KnownWorkload>();
 for (const workload of BUILT_IN) addWorkload(workload.name, workload);
 
-/** From now on specs can name the workload so; returns the name. What judges it gets a name, too. */
+/** Registers a workload under `name` for use in specs, along with its model or judge. Returns the name. */
 export function addWorkload(name: string, workload: Workload): string {
   const { model, judge, summary = '' } = workload;
   const called = typeof model === 'string' ? model : (model?.name ?? (judge ? name : `the model of ${name}`));

@@ -1,11 +1,11 @@
 /**
- * Keys that come and go: so many are in use at a time, and each retires after its quota of operations, so that every key's
- * history stays short enough to be judged, however long a trial runs.
+ * Short-lived keys. A fixed number are in use at a time, and each is retired after its quota of operations, so that every key's history
+ * stays short enough to check, however long the trial runs.
  */
 
 import { below, type Draw } from '../seed/draw.ts';
 
-/** Sizes that a workload is told; all from the spec. */
+/** Workload parameters, all taken from the spec. */
 export interface WorkloadShape {
   readonly seed: number;
   /** Keys in use at the same time. */
@@ -14,13 +14,13 @@ export interface WorkloadShape {
   readonly operationsPerKey: number;
 }
 
-/** The newest retired keys are read at the end too: a lost write of a key nobody touches any more would go unseen. */
+/** Final reads also cover recently retired keys, whose lost writes would otherwise go unnoticed. */
 const FINAL_KEYS_MAX = 1000;
 
 export class RotatingKeys {
   readonly #shape: WorkloadShape;
   readonly #draw: Draw;
-  /** Operations invoked on each slot; slot and quotient by the quota name the key. */
+  /** Operations invoked per slot. The slot and this count divided by the quota determine the key's name. */
   readonly #invokedOn: number[];
 
   constructor(shape: WorkloadShape, draw: Draw) {
@@ -29,7 +29,7 @@ export class RotatingKeys {
     this.#invokedOn = new Array<number>(shape.keys).fill(0);
   }
 
-  /** A key for a client's `count`-th operation, the `which`-th (from 0) it asks for; it counts towards the key's quota. */
+  /** The `which`-th key (from 0) of a client's `count`-th operation. Counts towards that key's quota. */
   next(client: number, count: number, which: number): string {
     const slot = below(this.#draw(client, count, which), this.#shape.keys);
     const invoked = this.#invokedOn[slot] ?? 0;
@@ -37,7 +37,7 @@ export class RotatingKeys {
     return this.#keyOf(slot, invoked);
   }
 
-  /** Keys that were in use, the newest first; not all of them if there were very many. */
+  /** The keys used so far, newest first, up to FINAL_KEYS_MAX. */
   newestFirst(): readonly string[] {
     const { operationsPerKey } = this.#shape;
     const keys: string[] = [];

@@ -1,4 +1,4 @@
-/** One run of a workload: draws its operations and remembers what they need to know of each other. */
+/** One run of a workload: generates its operations and holds the state they share. */
 
 import { recordedAs } from '../checker/mismatch.ts';
 import type { Completion, Invocation, Json } from '../history/operation.ts';
@@ -6,12 +6,12 @@ import { below, draws } from '../seed/draw.ts';
 import { RotatingKeys, type WorkloadShape } from './rotating-keys.ts';
 import type { Step, Turn, Workload } from './workload.ts';
 
-/** So often a workload is asked for an operation that the client can do. */
+/** Attempts to get an operation that the client supports from the workload. */
 const TRIES_MAX = 1000;
 
 export class WorkloadRun {
   readonly #workload: Workload;
-  /** What clients can do; null: everything. */
+  /** The operations that clients support; null means all. */
   readonly #operations: ReadonlySet<string> | null;
   readonly #keys: RotatingKeys;
   readonly #draw;
@@ -37,7 +37,7 @@ export class WorkloadRun {
     throw new Error(`the workload "${this.#workload.name}" asks for nothing that the system's client can do`);
   }
 
-  /** What the record says of an answer. It also tells later operations what there is to aim at. */
+  /** Converts an answer to its recorded form, and saves it for later turns (`previous` and `seen`). */
   completed(client: number, operation: Invocation, answer: Completion): Completion {
     this.#previous[client] = { operation, answer };
     const completion = recordedAs(operation.f, answer);
@@ -47,7 +47,7 @@ export class WorkloadRun {
     return completion;
   }
 
-  /** How long nodes may take to agree before they are looked at in the end; null: they always agree. */
+  /** How long nodes may take to converge before the final reads; null if they must always agree. */
   get agreesInMs(): number | null {
     return this.#workload.agreesInMs ?? null;
   }

@@ -1,6 +1,6 @@
 /**
- * Transactions that read registers and write them. Whoever writes has read before: what was read tells which value the new one came
- * after, and so the order of all of them.
+ * Transactions that read and write registers. Every write follows a read of the same key, which identifies the value it replaces and so
+ * reveals the version order.
  */
 
 import { readEach, readOf, transaction } from './transactions.ts';

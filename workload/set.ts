@@ -1,8 +1,8 @@
-/** Elements are added to sets, which are read whole: what was added and acknowledged must be in every later read. */
+/** Adds to sets, and reads of whole sets. Every acknowledged element must appear in every later read. */
 
 import type { Workload } from './workload.ts';
 
-/** Few: each answers everything that was added before. */
+/** Kept low, because each read returns the whole set. */
 const READ_PERCENT = 10;
 
 export const set = {

@@ -1,4 +1,4 @@
-/** Transactions of a few steps each, on keys that come and go. */
+/** Short transactions on short-lived keys. */
 
 import type { Json } from '../history/operation.ts';
 import type { Step, Turn } from './workload.ts';
@@ -8,8 +8,7 @@ const STEPS_MAX = 4;
 export type TransactionStep = readonly [f: string, key: string, value: Json];
 
 /**
- * One operation that does up to four things. They come in the order of their keys: databases that lock what a transaction touches would
- * otherwise spend the trial on deadlocks.
+ * A transaction on up to four keys. Its steps are sorted by key, because a locking database would otherwise spend the trial on deadlocks.
  */
 export function transaction(turn: Turn, stepsOn: (key: string) => readonly TransactionStep[]): Step {
   const parts = Array.from({ length: 1 + turn.draw(STEPS_MAX) }, () => stepsOn(turn.key()));

@@ -1,4 +1,4 @@
-/** Clients ask for ids, and nobody may ever get one that somebody else got. */
+/** Clients request IDs; no ID may be issued twice. */
 
 import type { Workload } from './workload.ts';
 

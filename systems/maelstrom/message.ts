@@ -1,4 +1,4 @@
-/** Messages of the Maelstrom protocol, one JSON object a line, and what clients' operations are in it. */
+/** Messages of the Maelstrom protocol (one JSON object per line), and how client operations map to them. */
 
 import { z } from 'zod';
 import type { Completion, Invocation, Json } from '../../history/operation.ts';
@@ -22,7 +22,7 @@ const messageSchema = z.looseObject({
   body: z.looseObject({ type: z.string(), msg_id: z.number().optional(), in_reply_to: z.number().optional() }),
 });
 
-/** Null for a line that is no message. */
+/** Returns null if the line is not a valid message. */
 export function parseMessage(line: string): Message | null {
   try {
     return messageSchema.parse(JSON.parse(line)) as Message;
@@ -38,7 +38,7 @@ interface Request {
 
 const done = (): Json => null;
 
-/** What clients can ask a node for, by the names that workloads use. */
+/** Client requests, keyed by the operation names that workloads use. */
 const REQUESTS: { readonly [f: string]: Request } = {
   echo: { ask: ({ value }) => ({ type: 'echo', echo: value }), answer: ({ echo }) => echo },
   generate: { ask: () => ({ type: 'generate' }), answer: ({ id }) => id },
@@ -59,7 +59,7 @@ const REQUESTS: { readonly [f: string]: Request } = {
   },
   txn: {
     ask: ({ value }) => ({ type: 'txn', txn: stepsOf(value).map(([f, key, given]) => [f, keyOf(key), given]) }),
-    // With the keys as they were asked for.
+    // Restores the workload's original keys.
     answer: ({ txn }, { value }) => {
       const asked = stepsOf(value);
       if (!Array.isArray(txn) || txn.length !== asked.length) return undefined;
@@ -80,7 +80,7 @@ function keyOf(key: string | null): Json {
   return number === undefined ? key : Number(number);
 }
 
-/** Errors after which the operation has not happened and never will; any other may have. */
+/** Error codes that guarantee the operation has not taken effect and never will. After any other error, it may have. */
 const DEFINITE: ReadonlySet<unknown> = new Set([1, 10, 11, 12, 14, 20, 21, 22, 30]);
 export const NO_SUCH_KEY = 20;
 export const OTHER_VALUE = 22;
@@ -91,11 +91,11 @@ export function requestOf(operation: Invocation): Body {
   return request.ask(operation);
 }
 
-/** What a node's answer says of an operation. */
+/** Converts a node's reply to the operation's outcome. */
 export function completionOf(operation: Invocation, body: Body): Completion {
   if (body.type === 'error') {
     const { code, text = '' } = body;
-    // Nobody has written the key.
+    // The key was never written.
     if (operation.f === 'read' && code === NO_SUCH_KEY) return { outcome: 'ok', result: null, error: null };
     return { outcome: DEFINITE.has(code) ? 'fail' : 'info', result: null, error: `error ${code}: ${text}` };
   }

@@ -1,6 +1,6 @@
 /**
- * The network of Maelstrom's nodes: every message between them passes through it, so links can lose, repeat, delay and reorder single
- * messages. Clients and services are reached whatever happens to links.
+ * The network between Maelstrom nodes. Every message passes through it, so links can drop, duplicate, delay and reorder individual
+ * messages. Link faults do not affect clients or services.
  */
 
 import { eachFrame, encodeFrame, HEADER_BYTES } from '../../cluster/processes/frames.ts';
@@ -13,9 +13,9 @@ export interface MessageNetworkOptions {
   readonly nodes: readonly NodeId[];
   readonly seed: number;
   readonly clock: Clock;
-  /** Hands a line to a node; false if it can't take it. */
+  /** Sends a line to a node; false if the node cannot receive it. */
   readonly say: (node: NodeId, line: string) => boolean;
-  /** A node wrote something that is no message. */
+  /** Called when a node writes a line that is not a valid message. */
   readonly onNonsense: (node: NodeId, line: string) => void;
 }
 
@@ -25,7 +25,7 @@ export class MessageNetwork {
   readonly #options: MessageNetworkOptions;
   readonly #services;
   readonly #links = new Map<string, Link>();
-  /** Requests of clients, by client and message. */
+  /** Pending client requests, by client and message ID. */
   readonly #waiting = new Map<string, Answered>();
   #messages = 0;
   #clients = 0;
@@ -50,12 +50,12 @@ export class MessageNetwork {
       }
   }
 
-  /** The name of a client that nobody had before. */
+  /** Returns an unused client name. */
   newClient(): string {
     return `c${++this.#clients}`;
   }
 
-  /** Asks a node; `done` is called once, with null if there is no answer in time. Returns false, and never calls it, if it can't be asked. */
+  /** Sends a request and calls `done` once, with null on timeout. If it cannot be sent, returns false and never calls `done`. */
   ask(client: string, node: NodeId, body: Body, timeoutNs: number, done: Answered): boolean {
     const msgId = ++this.#messages;
     const message: Message = { src: client, dest: node, body: { ...body, msg_id: msgId } };
@@ -71,7 +71,7 @@ export class MessageNetwork {
     return true;
   }
 
-  /** A node has written a line. */
+  /** Handles a line that a node wrote. */
   take(node: NodeId, line: string): void {
     const message = parseMessage(line);
     if (message === null) this.#options.onNonsense(node, line);
@@ -88,7 +88,7 @@ export class MessageNetwork {
     return [...this.#links.values()].map((link) => link.counts());
   }
 
-  /** `node` is where it comes from; its `src` may be a client, whose request the node passes on. */
+  /** `node` is the sender. The message's `src` may be a client whose request the node is forwarding. */
   #route(node: NodeId, message: Message): void {
     const { clock, say } = this.#options;
     const { src, dest, body } = message;
@@ -101,11 +101,11 @@ export class MessageNetwork {
       const answer = { ...service(src, body), in_reply_to: body.msg_id ?? 0, msg_id: ++this.#messages };
       clock.after(0, () => say(node, JSON.stringify({ src: dest, dest: src, body: answer })));
     } else if (dest === node) clock.after(0, () => say(node, JSON.stringify(message)));
-    // An answer to nothing that waits came late, or twice.
+    // A reply with no pending request is late or a duplicate.
     else this.#waiting.get(`${dest} ${body.in_reply_to}`)?.(body);
   }
 
-  /** Delivers what links hold back when it is due. */
+  /** Sets a timer to deliver the next delayed message. */
   #arm(): void {
     const next = Math.min(...[...this.#links.values()].map(({ nextDueAt }) => nextDueAt));
     if (next >= this.#timerAt) return;

@@ -1,11 +1,11 @@
-/** Programs that speak the Maelstrom protocol, by the names under which specs know them. Only whoever types a command adds one. */
+/** Maelstrom node programs, by the names that specs use. Only the command line can register one. */
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 
 const PROGRAMS = new Map<string, readonly string[]>();
 
-/** The command's words; files among them with their whole path. `"python3 ./node.py --fast"`, `./node.py`. */
+/** Splits a command such as `"python3 ./node.py --fast"` or `./node.py` into words, making the paths of existing files absolute. */
 export function wordsOf(command: string): string[] {
   const words = existsSync(command) ? [command] : (command.match(/"[^"]*"|'[^']*'|\S+/g) ?? []);
   return words.map((word) => {

@@ -1,4 +1,4 @@
-/** The services that Maelstrom offers to nodes. Each keeps exactly the promise in its name, and no more. */
+/** The services that Maelstrom offers to nodes. Each provides exactly the guarantee in its name, and no more. */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Json } from '../../history/operation.ts';
@@ -8,7 +8,7 @@ import { type Body, NO_SUCH_KEY, OTHER_VALUE } from './message.ts';
 /** Answers a request of the node `src`. */
 export type Service = (src: string, request: Body) => Body;
 
-/** By the name that messages are sent to. */
+/** The services, keyed by their message address. */
 export function services(seed: number): ReadonlyMap<string, Service> {
   return new Map([
     ['lin-kv', linearizable()],
@@ -24,10 +24,10 @@ interface Entry {
   readonly at: number;
 }
 
-/** By key as JSON: keys may be any JSON. */
+/** Keyed by the key's JSON text, because a key may be any JSON value. */
 type Entries = Map<string, Entry>;
 
-/** Carries out a request on one copy. */
+/** Applies a request to one replica. */
 function answerFrom(entries: Entries, { type, key = null, value = null, ...more }: Body, at: number): Body {
   const name = JSON.stringify(key);
   const found = entries.get(name);
@@ -56,10 +56,10 @@ function linearizable(): Service {
   return (_, request) => answerFrom(entries, request, 0);
 }
 
-/** States that a read may still be answered from. */
+/** How many recent states are kept for stale reads. */
 const STATES_MAX = 32;
 
-/** One order for all: changes are made to the newest state, but a node may read any that is no older than what it saw last. */
+/** Sequential consistency: writes apply to the newest state, but a node may read any state at least as new as the last it saw. */
 function sequential(draw: Draw): Service {
   let newest = 0;
   let requests = 0;
@@ -83,7 +83,7 @@ function sequential(draw: Draw): Service {
 
 const COPIES = 5;
 
-/** Each request goes to one of several copies, which meet now and then: what was written last wins, and other changes are lost. */
+/** Each request goes to one of several replicas, which merge occasionally. The last write wins and other updates are lost. */
 function lastWriteWins(draw: Draw): Service {
   const copies = Array.from({ length: COPIES }, (): Entries => new Map());
   let requests = 0;

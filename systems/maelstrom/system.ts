@@ -24,7 +24,7 @@ import { nodeProgram } from './node-programs.ts';
 
 const NODES = 5;
 const LOOK_EVERY_MS = 20;
-/** How long a node may take to answer `init`: it is given up before. */
+/** Timeout for a node's reply to `init`. The startup timeout expires first. */
 const GREETING_TIMEOUT_NS = 60_000_000_000;
 const SHOWN_CHARS = 200;
 const NO_ANSWER: Completion = { outcome: 'info', result: null, error: 'timeout: no answer' };
@@ -48,7 +48,7 @@ export const maelstrom: TrialSystem = {
   options: z.strictObject({ node: known }),
   operations: OPERATIONS,
   worlds: { processes: capabilities },
-  // Most such nodes keep everything in memory, and may lose it when they are killed. For some workloads they need not even talk.
+  // No kills by default: most Maelstrom nodes keep their state only in memory. Some workloads need no links between nodes either.
   faults: (workload) => (['echo', 'unique-ids'].includes(workload) ? [] : ['partition']),
   start: (plan, { options }, observer) => start(plan, nodeProgram(String(options.node)) ?? [], observer),
 };
@@ -74,7 +74,7 @@ async function start(
   });
   const spoiled = (node: NodeId, what: string): void => {
     const greeting = greetings.get(node);
-    // What never worked is a mistake in how it is started, not in what it does.
+    // A node that fails before the handshake completes is a setup error, not a finding.
     observer.failure(`node ${node} ${what}`, greeting?.isOver ? { node } : null);
     greeting?.finish();
   };
@@ -105,7 +105,7 @@ async function start(
             command,
             talk(say) {
               inputs.set(id, say);
-              // Once the program runs.
+              // Deferred until the program is running.
               clock.after(0, () => greet(id));
               return (line) => network.take(id, line);
             },
@@ -136,7 +136,7 @@ async function start(
   };
 }
 
-/** From the start of a node until it has answered all that it is asked before any client. */
+/** A node's startup handshake, which must complete before clients send requests. */
 class Greeting {
   isOver = false;
   finish = (): void => {};

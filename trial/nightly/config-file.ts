@@ -1,4 +1,4 @@
-/** Reading a night's configuration: YAML, every problem with the line it is in and what to write instead. */
+/** Reads the nightly YAML configuration, and reports each problem with its line number and a suggested fix. */
 
 import { readFileSync, statSync } from 'node:fs';
 import { isMap, isScalar, LineCounter, parseDocument } from 'yaml';
@@ -10,7 +10,7 @@ export const CONFIG_FILE = 'ordeal.yaml';
 const FILE_BYTES_MAX = 1_000_000;
 const PROBLEMS_MAX = 10;
 
-/** Reads a configuration file. Throws InputError that names file, line, place and a remedy, one problem a line. */
+/** Throws an InputError with one line per problem, giving the file, line, field and fix. */
 export function readConfig(file: string): NightlyConfig {
   let text: string;
   try {
@@ -26,10 +26,10 @@ export function readConfig(file: string): NightlyConfig {
   return parseConfig(text, file);
 }
 
-/** `file` is the name that problems are told with. Throws InputError. */
+/** `file` is used only in error messages. Throws InputError. */
 export function parseConfig(text: string, file: string): NightlyConfig {
   const lines = new LineCounter();
-  // A document that refers to itself a million times is refused by the parser's own limit on aliases.
+  // The parser's alias limit rejects "billion laughs" documents.
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, uniqueKeys: true });
   const [broken] = document.errors;
   if (broken !== undefined)
@@ -80,7 +80,7 @@ interface SchemaNode {
   readonly items?: SchemaNode;
 }
 
-/** The keys that may stand at a place. */
+/** The keys allowed at this path. */
 function keysAt(path: readonly PropertyKey[]): string[] {
   const root = z.toJSONSchema(nightlyConfigSchema, { io: 'input' }) as SchemaNode;
   const node = path.reduce<SchemaNode | undefined>(

@@ -1,6 +1,6 @@
 /**
- * What a night consists of, as a validated record: matrices of trials, canaries, the hunt, the memory. Everything has a default,
- * so a night needs no file; the JSON Schema for editors is made from the same schema that validates.
+ * The validated nightly configuration: trial matrices, canaries, the hunt, and retention of past nights. Everything has a default, so the
+ * file is optional. The JSON Schema for editors is generated from the validating schema.
  */
 
 import { z } from 'zod';
@@ -12,7 +12,7 @@ import { WORLD_KINDS } from '../../systems/running-system.ts';
 import { WORKLOADS } from '../../workload/registry.ts';
 import { DURATION_PATTERN, parseDuration } from '../duration.ts';
 
-/** A length of time; its default as a person writes it. */
+/** A duration field with a default such as "30s". */
 const duration = (usual: string) =>
   z
     .string()
@@ -113,12 +113,12 @@ const oneCanarySchema = z.strictObject({
 });
 const canarySchema = oneCanarySchema
   .refine((canary) => (canary.bug === undefined) !== (canary.system === undefined), 'name either a bug or a system')
-  // The same for editors.
+  // The same constraint, for the JSON Schema.
   .meta({ oneOf: [{ required: ['bug'] }, { required: ['system'] }] });
 
 /**
- * For each oracle something only it can find: the history alone (two of them), the invariants, progress; and one over real
- * processes, whose record goes through files. Each was found in well over half of the seeds tried.
+ * For each oracle, a bug that only it can find: two for the history, one for invariants, one for liveness. One more runs on real
+ * processes, where the record goes through files. Each was caught in well over half of the seeds tried.
  */
 const USUAL_CANARIES: z.input<typeof canarySchema>[] = [
   { bug: 'follower-read' },
@@ -164,7 +164,7 @@ export const nightlyConfigSchema = z.strictObject({
     .prefault({}),
 });
 
-/** Of a matrix that says nothing. */
+/** A matrix with every field at its default. */
 export const USUAL_MATRIX = matrixSchema.parse({});
 
 type Checked = z.output<typeof nightlyConfigSchema>;

@@ -1,6 +1,6 @@
 /**
- * Canaries: planted bugs that must be caught, each by the kind of oracle it is there for. One that is missed means that something
- * in the harness sleeps, and then the night's green would mean nothing: the outcome is broken, not a violation.
+ * Canaries: planted bugs that must be caught, each by a specified oracle. A missed canary means that part of the harness is not working
+ * and a green night would mean nothing, so the outcome is broken rather than a violation.
  */
 
 import { NOTHING_MEASURED } from '../../history/night-records.ts';
@@ -21,7 +21,7 @@ export function doCanary(item: CanaryItem, doing: ItemContext): Promise<ItemResu
   return item.canary.world === 'simulator' ? inSimulator(item, doing) : onProcesses(item, doing);
 }
 
-/** Hunts for it. Where the history alone must show it, the invariants are not looked at. */
+/** Hunts for the canary. Invariants are off if the history alone must reveal it. */
 async function inSimulator(item: CanaryItem, { hunters, signal, progress }: ItemContext): Promise<ItemResult> {
   const { bug = '', by } = item.canary;
   const began = performance.now();
@@ -74,12 +74,12 @@ async function onProcesses(item: CanaryItem, doing: ItemContext): Promise<ItemRe
     operations += trial.verdict.statistics.operations;
     const caught = trial.verdict.anomalies.some(({ violation }) => violation === by);
     if (!caught) {
-      // A try that was cut off says less than one before it that came to its end.
+      // Prefer an earlier complete attempt to an interrupted one.
       if (last === null || !trial.interrupted)
         last = resultOfTrial({ id: item.id, title: item.title, again: commandOf(spec) }, trial, doing);
       continue;
     }
-    // What was planted and found as it should be is no failure to keep.
+    // A caught canary is expected, so its trial is not kept as a failure.
     discardTrial(store, trial.id);
     const detectedMs = performance.now() - began;
     return {
@@ -138,7 +138,7 @@ function missed(item: CanaryItem, measured: Measured, tried: string, note: strin
   };
 }
 
-/** Told to stop before its last try: whether by a person or by the end of the budget, the night knows. */
+/** The canary was stopped before its last attempt. night.ts distinguishes an interrupt from an exhausted budget. */
 function stopped(item: CanaryItem, measured: Measured, note: string): ItemResult {
   const sentence = `stopped before ${whatIs(item)} was caught by ${item.canary.by}: ${note}`;
   return { ...named(item, measured), outcome: 'unknown', sentence, fingerprint: null };

@@ -1,4 +1,4 @@
-/** Hunting with what remains of the night: seeds of the swarm, each find run again with all details, shrunk, and kept. */
+/** Hunts swarm seeds for the rest of the night. Each find is rerun with full details, shrunk, and stored. */
 
 import { NOTHING_MEASURED } from '../../history/night-records.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
@@ -18,9 +18,9 @@ import { resultOfTrial } from './trial-result.ts';
 import type { ItemResult } from './worker-messages.ts';
 
 const SHRINK_MS = 20_000;
-/** Time that is left for closing files behind a hunt. */
+/** Time reserved for closing files after a hunt. */
 const ENDING_MS = 500;
-/** A batch of seeds takes a second or two; one that is out for so long behind the end of the hunt hangs. */
+/** A batch takes a second or two. One still running this long after the hunt's deadline has hung. */
 const HANGING_MS = 10_000;
 
 /** The hunt's own result first, then one for each find. */
@@ -52,7 +52,7 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
       break;
     }
     finds.push(await keep(find, item, doing, Math.min(SHRINK_MS, Math.max(0, left()))));
-    // On from the seed behind the find: what other threads had tried beyond it is tried again.
+    // Resume at the seed after the find, repeating any later seeds that other threads had tried.
     seeds = find.seed + 1 - item.seed;
   }
   const outcome = outcomeOf(outcomes, finds.length, doing.signal.aborted);
@@ -80,7 +80,7 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
   ];
 }
 
-/** As `hunt`, but a batch that does not come back ends it with an error that names the seeds. */
+/** Like `hunt`, but if a batch hangs, rejects with an error that names its seeds. */
 function huntWatched(hunters: Hunters, options: HuntOptions & { readonly budgetMs: number }): Promise<HuntResult> {
   const out = new Set<HuntTask>();
   const watched: Hunters = {
@@ -102,7 +102,7 @@ function huntWatched(hunters: Hunters, options: HuntOptions & { readonly budgetM
   });
 }
 
-/** Finds are items of their own: of the hunt itself only the rest counts. */
+/** Finds are separate items, so the hunt's own outcome ignores violations. */
 function outcomeOf(
   outcomes: { readonly [outcome in TrialOutcome]: number },
   finds: number,

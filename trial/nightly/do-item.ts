@@ -1,4 +1,4 @@
-/** Runs one item of a plan, in the process at hand: the result says what came of it, whatever that is. */
+/** Runs one item of a plan in the current process and returns its results, whether it passed or failed. */
 
 import { NOTHING_MEASURED } from '../../history/night-records.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
@@ -30,7 +30,7 @@ async function doCorpus({ id, title, directory, entry, seed }: CorpusItem): Prom
   const found = readCorpus(directory).find(({ name }) => name === entry);
   if (found === undefined) throw new Error(`the corpus has no entry ${entry} any more`);
   const problem = await checkEntry(found);
-  // What came back is a violation; a bug that is not found any more means that the harness has lost power.
+  // A fixed bug that returns is a violation. A planted bug that is no longer caught means that the harness has become weaker.
   const outcome = problem === null ? 'pass' : found.spec.bugs.length === 0 ? 'violation' : 'broken';
   return {
     id,

@@ -1,8 +1,8 @@
 /**
- * When are two failures the same one? A fingerprint is a hash over what stays the same when a defect shows again on another
- * night, with other seeds, on another machine: the outcome, the system, the kind of promise that was broken, and by it the
- * invariant's name, the shape of the contradiction, or the words of an error without its numbers and names. Seeds, keys, times,
- * faults and the size of the core are left out: they differ between occurrences of the same bug.
+ * Decides whether two failures are the same. A fingerprint hashes the properties that stay the same when a bug recurs on another night,
+ * seed or machine: the outcome, the system, the kind of violation and, depending on that kind, the invariant's name, the anomaly's shape,
+ * or the error text without numbers and names. It omits seeds, keys, times, faults and the size of the core, which differ between
+ * occurrences of the same bug.
  */
 
 import { createHash } from 'node:crypto';
@@ -13,13 +13,13 @@ import type { Operation } from '../../history/operation.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 
 export interface FingerprintContext {
-  /** "raft", …; null for a history from elsewhere. */
+  /** "raft", …; null for an imported history. */
   readonly system: string | null;
-  /** Finds an operation by its index; used where a contradiction has no shape of its own. */
+  /** Finds an operation by its index; used for anomalies without a specific shape. */
   readonly operation?: (index: number) => Operation | undefined;
 }
 
-/** The fingerprint of a verdict's first anomaly, or of why it is no pass; null for a pass. */
+/** The fingerprint of a verdict's first anomaly, or else of its first reason; null for a pass. */
 export function fingerprintOf(verdict: Verdict, context: FingerprintContext): Fingerprint | null {
   if (verdict.outcome === 'pass') return null;
   const [anomaly] = verdict.anomalies;
@@ -27,7 +27,7 @@ export function fingerprintOf(verdict: Verdict, context: FingerprintContext): Fi
   return fingerprintOfReason(verdict.outcome, verdict.reasons[0] ?? '', context.system);
 }
 
-/** The fingerprint of an outcome that only has words: a harness that failed, a canary that was missed. */
+/** The fingerprint of an outcome described only by text, such as a harness failure or a missed canary. */
 export function fingerprintOfReason(outcome: TrialOutcome, reason: string, system: string | null): Fingerprint {
   const words = withoutParticulars(reason);
   return made(outcome, system, [words], words === '' ? outcome : `${outcome}: ${words}`);
@@ -58,7 +58,7 @@ function ofAnomaly(anomaly: Anomaly, { system, operation }: FingerprintContext):
   }
 }
 
-/** The kinds of operations of a core, each once: "cas", "read", "write?" (nobody knows whether it took effect). */
+/** The distinct operation types in a core: "cas", "read", "write?" ("?" marks an unknown outcome). */
 function kindsOf(core: readonly number[], operation: FingerprintContext['operation']): string[] {
   const kinds = core.flatMap((index) => {
     const found = operation?.(index);
@@ -75,7 +75,7 @@ function made(outcome: TrialOutcome, system: string | null, parts: readonly stri
 
 const WORDS_CHARS_MAX = 160;
 
-/** An error's words without what differs from time to time: paths, hexadecimal and other numbers, names of nodes, quoted text. */
+/** Masks the parts of an error that vary between runs: paths, node names, and decimal and hexadecimal numbers. */
 function withoutParticulars(reason: string): string {
   return reason
     .replace(/(?:\.{0,2}\/)?(?:[\w.@+-]+\/)+[\w.@+-]*/g, '…')

@@ -1,4 +1,4 @@
-/** What an item of a night may use while it runs. */
+/** The resources available to a running nightly item. */
 
 import type { Store } from '../../history/store.ts';
 import type { Hunters } from '../hunt.ts';
@@ -7,7 +7,7 @@ import type { Places } from './worker-messages.ts';
 export interface ItemContext {
   readonly places: Places;
   readonly store: Store;
-  /** Wall milliseconds there are for a hunt; other items have their own measure. */
+  /** Wall-clock milliseconds available to a hunt. Other items have their own limits. */
   readonly budgetMs: number;
   readonly hunters: () => Hunters;
   readonly progress: (text: string) => void;

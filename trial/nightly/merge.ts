@@ -1,6 +1,6 @@
 /**
- * Joining the shards of a night: their items in one record, their reports and bundles in one directory. A shard that is missing, or
- * that did not get to its end, is broken: what it would have found nobody knows.
+ * Merges a night's shards: their items into one record, their reports and bundles into one directory. A missing or unfinished shard
+ * counts as broken, because it might have found a failure.
  */
 
 import { cpSync, existsSync, statSync } from 'node:fs';
@@ -24,16 +24,16 @@ export interface ShardResult {
 export interface Shards {
   /** In order of their index. */
   readonly results: readonly ShardResult[];
-  /** What is wrong with the results that can't be read. */
+  /** An error message for each unreadable result. */
   readonly damaged: readonly string[];
   /** How many shards the night has. */
   readonly count: number;
 }
 
 /**
- * Reads the results in these directories; one without a result is left out, as a machine that died early leaves none, and a
- * damaged one is told of. `count`: how many shards there are, if that is known without them. Throws InputError where they are no
- * shards of one night, or there is none at all and `count` is null.
+ * Reads the results in these directories. Skips directories without a result (a machine that dies early leaves none) and reports damaged
+ * results. `count` is the number of shards, if known in advance. Throws InputError if the results are not shards of one night, or if
+ * there are no results and `count` is null.
  */
 export function readShards(directories: readonly string[], count: number | null = null): Shards {
   const damaged: string[] = [];
@@ -53,7 +53,7 @@ export function readShards(directories: readonly string[], count: number | null 
   return { results, damaged, count: known ?? directories.length };
 }
 
-/** Throws InputError where shards do not belong together. */
+/** Throws InputError if the shards do not belong to the same night. */
 function refuseStrangers(shards: readonly ShardResult[], count: number | null): void {
   const [first] = shards;
   if (first === undefined) return;
@@ -78,7 +78,7 @@ function refuseStrangers(shards: readonly ShardResult[], count: number | null): 
     throw new InputError(`--shards says ${count}, but ${first.directory} is one of ${first.night.shard?.count} shards`);
 }
 
-/** One night of all shards; `id` is the name it is remembered by, `today` the date of a night that no shard tells of. */
+/** Merges all shards into one night. `id` gives its stored name; `today` is its date if no shard left a result. */
 export function mergeShards(
   { results: shards, damaged, count }: Shards,
   id: (date: string) => string,
@@ -103,7 +103,7 @@ export function mergeShards(
     id: id(base.date),
     shard: null,
     host: [...new Set(nights.map(({ host }) => host))].join(', ').slice(0, 500),
-    // Also of the shards that are missing: the night was planned with it.
+    // Includes the missing shards, because the night was planned with the full budget.
     budgetMs: base.budgetMs * count,
     startedAt: Math.min(base.startedAt, ...nights.map(({ startedAt }) => startedAt)),
     endedAt: Math.max(base.startedAt, ...nights.map(({ startedAt, endedAt }) => endedAt ?? startedAt)),
@@ -112,7 +112,7 @@ export function mergeShards(
   };
 }
 
-/** What is known of a night that left nothing but its date. */
+/** A placeholder for a night in which no shard left a result. */
 function unheardOf(date: string): Night {
   return {
     format: 'ordeal-night 1',
@@ -133,7 +133,7 @@ function unheardOf(date: string): Night {
   };
 }
 
-/** Copies what the shards kept of their trials, each below a directory of its own: two may have files of one name. */
+/** Copies each shard's reports and bundles into its own subdirectory, because file names may collide. */
 export function copyShardFiles({ results }: Shards, out: string): void {
   for (const { directory, night } of results)
     for (const kind of ['reports', 'bundles'])
@@ -177,7 +177,7 @@ function brokenItem(id: string, index: number | null, sentence: string): NightIt
   };
 }
 
-/** The night, or null without a result, or what is wrong with the result. */
+/** Returns the night, null if there is no result, or an error message if the result is damaged. */
 function readNight(directory: string): Night | string | null {
   if (existsSync(directory) && !statSync(directory).isDirectory())
     throw new InputError(`${directory} is no directory: give the --out directories of \`ordeal nightly --shard\``);

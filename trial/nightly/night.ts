@@ -1,6 +1,6 @@
 /**
- * Running a night: the items of its plan one after the other, each in a child process, within the budget. Whatever an item does
- * to its process, the night goes on; whatever is done to the night, what it knows by then is written already.
+ * Runs a night's planned items in sequence, in a child process, within the budget. The night continues even if an item crashes that
+ * process. Results are written as they arrive, so they survive if the night itself is killed.
  */
 
 import { hostname } from 'node:os';
@@ -19,18 +19,18 @@ export interface NightOptions {
   readonly shard: Shard | null;
   /** The configuration file that the plan is from; null: the defaults. */
   readonly config: string | null;
-  /** What the plan is for, if not for the systems that the configuration names. */
+  /** Overrides the systems named in the configuration. */
   readonly own?: Pick<Night, 'system' | 'workload'>;
   readonly places: Places;
   readonly signal: AbortSignal;
-  /** Called with the night whenever something of it has changed; the last time when it has ended. */
+  /** Called after every change, and a last time when the night ends. */
   readonly onChange: (night: Night) => void;
   readonly onProgress: (item: NightItem, text: string) => void;
 }
 
 /** An item that runs past the end of the budget is stopped after this. */
 const OVERTIME_MS = 15_000;
-/** Less than this is not worth beginning to hunt. */
+/** A hunt does not start with less time than this. */
 const HUNT_MS_MIN = 1000;
 const SENTENCE_CHARS_MAX = 3000;
 
@@ -93,7 +93,7 @@ export async function runNight(plan: Plan, options: NightOptions): Promise<Night
       for (const result of resultsOf(planned, done, signal.aborted)) {
         if (!items.has(result.id)) items.set(result.id, { ...unrun(planned, shard), startedAt: Date.now() });
         const outcome = outcomeOf(planned, result, signal.aborted);
-        // What fails is listed by its fingerprint: a canary that only the night calls broken needs one, too.
+        // Failures are listed by fingerprint, so a canary reclassified here as broken needs one too.
         const fingerprint =
           outcome === result.outcome
             ? result.fingerprint
@@ -107,7 +107,7 @@ export async function runNight(plan: Plan, options: NightOptions): Promise<Night
         });
       }
       publish();
-      // What a trial on real processes leaves behind in a process is not carried into the next one.
+      // Replace the worker after a trial on real processes, so that no state leaks into the next item.
       if (done.results === null || usesProcesses(planned)) {
         worker.kill();
         worker = null;
@@ -125,7 +125,7 @@ function usesProcesses(item: PlanItem): boolean {
   return item.kind === 'canary' && item.canary.world === 'processes';
 }
 
-/** Why an item is not begun with so much of the budget left; null if it is. Canaries are run whatever it costs. */
+/** Why the remaining budget is too small to start an item, or null if it is enough. Canaries always run. */
 function noTimeFor(item: PlanItem, leftMs: number): string | null {
   const needed =
     item.kind === 'hunt' ? HUNT_MS_MIN : item.kind === 'canary' ? Number.NEGATIVE_INFINITY : item.estimateMs;
@@ -133,12 +133,12 @@ function noTimeFor(item: PlanItem, leftMs: number): string | null {
   return `no time was left: ${Math.max(0, Math.floor(leftMs / 1000))} s, and it takes about ${Math.ceil(needed / 1000)} s`;
 }
 
-/** A canary that had no time to be caught leaves the night as unproved as one that was missed; an interrupt is nobody's fault. */
+/** A canary that ran out of time counts as missed, unless the night was interrupted. */
 function outcomeOf(planned: PlanItem, { outcome }: ItemResult, interrupted: boolean): ItemResult['outcome'] {
   return planned.kind === 'canary' && outcome !== 'pass' && !interrupted ? 'broken' : outcome;
 }
 
-/** What came of an item; without results its harness failed, unless the night was interrupted. */
+/** An item's results. Having none counts as a harness failure, unless the night was interrupted. */
 function resultsOf(planned: PlanItem, done: Done, interrupted: boolean): readonly ItemResult[] {
   if (done.results !== null) return done.results;
   const outcome = interrupted ? 'unknown' : 'broken';

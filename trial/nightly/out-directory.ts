@@ -1,4 +1,4 @@
-/** The directory of a night: prepared without touching what is not a night's, and written so that it is whole at any moment. */
+/** A night's output directory. Preparing it leaves unrelated files alone, and every write is atomic. */
 
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,10 +12,10 @@ import { InputError } from '../input-error.ts';
 import { unwritable } from '../write-file.ts';
 
 export const RESULT_FILE = 'result.json';
-/** Everything a night writes; an earlier night's is removed before the next one. */
+/** Everything that a night writes. These entries are removed before the next night. */
 const WRITTEN = [RESULT_FILE, 'junit.xml', 'summary.md', 'index.html', 'reports', 'bundles', 'shards'];
 
-/** Makes the directory, or empties it of an earlier night. Throws InputError for one that holds anything else. */
+/** Creates the directory or clears an earlier night's output. Throws InputError if it has other files and no earlier result. */
 export function prepareOut(directory: string): void {
   try {
     makeDirectory(directory);
@@ -32,7 +32,7 @@ export function prepareOut(directory: string): void {
   }
 }
 
-/** Writes result, JUnit file, summary and page, each whole or not at all; the result last, as it says that the others are there. */
+/** Writes the JUnit file, summary, page and result, each atomically. The result comes last, as it signals that the others exist. */
 export function writeNight(directory: string, page: NightPage): void {
   const { night, failures, gone } = page;
   const result = {

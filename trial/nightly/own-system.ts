@@ -1,11 +1,11 @@
-/** Matrices of other systems than the built-in cluster: what they leave open becomes what fits the system. */
+/** Adapts a matrix's defaults to systems other than the built-in cluster. */
 
 import { SYSTEMS } from '../../systems/registry.ts';
 import { faultsFor, workloadsFor } from '../fitting.ts';
 import { InputError, unknownName } from '../input-error.ts';
 import { type Matrix, type NightlyConfig, USUAL_MATRIX } from './config.ts';
 
-/** `name` and `workload` are known by now. Canaries, regressions and the hunt are of the built-in cluster. */
+/** `name` and `workload` must already be registered. Drops canaries, regressions and the hunt, which test the built-in cluster. */
 export function withSystem(config: NightlyConfig, name: string, workload = 'register'): NightlyConfig {
   const system = SYSTEMS.get(name);
   if (system === undefined) throw new InputError(unknownName('system', name, [...SYSTEMS.keys()]));
@@ -21,7 +21,7 @@ export function withSystem(config: NightlyConfig, name: string, workload = 'regi
   return { ...config, matrices, canaries: [], corpus: null, hunt: { ...config.hunt, share: 0 } };
 }
 
-/** The matrix with what fits its system in place of what fits the built-in cluster; what it says itself stays. */
+/** Replaces the built-in cluster's defaults with values that suit the matrix's system. Non-default values are kept. */
 export function fitted(matrix: Matrix): Matrix {
   const system = SYSTEMS.get(matrix.system ?? '');
   if (system === undefined) return matrix;
@@ -37,7 +37,7 @@ export function fitted(matrix: Matrix): Matrix {
   };
 }
 
-/** Each set of faults without those that can't be, once. */
+/** Removes unsupported faults from each set, then removes duplicate sets. */
 function possible(sets: Matrix['faults'], able: readonly string[]): Matrix['faults'] {
   const left = sets.map((set) => set.filter((fault) => able.includes(fault)));
   return [...new Map(left.map((set) => [set.join(), set])).values()];

@@ -1,10 +1,10 @@
 /**
- * The plan of a night: which regressions, canaries and trials there are, in which order, with which seeds. A function of the
- * date, the configuration and the budget alone: never of the clock, the machine or an earlier night. So a night can be planned
- * again from its date, and shards agree on who does what without talking to each other.
+ * The plan of a night: its regressions, canaries and trials, their order and their seeds. It depends only on the date, the configuration
+ * and the budget, never on the clock, the machine or an earlier night. A plan can therefore be recreated from its date, and shards can
+ * divide the work without communicating.
  *
- * How many trials there are follows from the budget and from how long each takes by rule of thumb. Where the machine is slower
- * than that, hunting gives way first, as it comes last.
+ * The number of trials follows from the budget and an estimate of each trial's duration. On a slower machine the hunt loses time first,
+ * because it runs last.
  */
 
 import { createHash } from 'node:crypto';
@@ -20,7 +20,7 @@ import { type CompleteSpec, parseSpec, type SpecInput } from '../spec.ts';
 import type { Canary, Matrix, NightlyConfig } from './config.ts';
 import { fitted } from './own-system.ts';
 
-/** One thing to do. `estimateMs` is what is set aside for it; after `limitMs` it is stopped, as it hangs. */
+/** One planned item. `estimateMs` is the time budgeted for it; after `limitMs` it is considered hung and is stopped. */
 export type PlanItem = CorpusItem | CanaryItem | TrialItem | HuntItem;
 
 interface Planned {
@@ -61,38 +61,38 @@ export interface HuntItem extends Planned {
 }
 
 export interface Shard {
-  /** From 1. */
+  /** One-based. */
   readonly index: number;
   readonly count: number;
 }
 
 export interface Plan {
   readonly date: string;
-  /** Of the whole night; a shard has its part of it. */
+  /** The budget of the whole night, divided among its shards. */
   readonly budgetMs: number;
   readonly bugs: readonly string[];
   readonly items: readonly PlanItem[];
-  /** Twelve hexadecimal digits over everything above. */
+  /** A hash of the fields above, as twelve hexadecimal digits. */
   readonly hash: string;
 }
 
 const CORPUS_ESTIMATE_MS = 1500;
 const SIMULATED_CANARY_ESTIMATE_MS = 5000;
 const CANARY_TRIAL_MS = 8000;
-/** A trial on processes takes this much longer than clients run: starting, healing, last reads, judging, its page. */
+/** Overhead of a trial on processes: startup, healing, final reads, judging and the report. */
 const PROCESSES_EXTRA_MS = 7000;
 const SIMULATED_TRIAL_ESTIMATE_MS = 4000;
-/** What a trial may take beyond its estimate before it counts as hanging. */
+/** How far a trial may exceed its estimate before it counts as hung. */
 const SLACK_MS = 120_000;
 const CANARY_TRIES = { simulator: 200, processes: 3, system: 10 } as const;
-/** Longer than one with a planted bug: other systems fail less surely. */
+/** Longer than for a planted bug, because other systems fail less reliably. */
 const SYSTEM_CANARY_TRIAL_MS = 12_000;
-/** Short enough to type, as those of `ordeal run`. */
+/** Keeps seeds short enough to type, like those of `ordeal run`. */
 const SEEDS = 1_000_000_000;
-/** Seeds between the hunts of two shards: more than any of them gets through. */
+/** Distance between the shards' first hunt seeds; more than any shard can run. */
 const SHARD_STRIDE = 100_000_000;
 
-/** Plans a night. Throws InputError for a matrix that makes no sense, or a budget that no trial fits into. */
+/** Plans a night. Throws InputError for an invalid matrix, or a budget too small for any trial. */
 export function planNight(
   config: NightlyConfig,
   { date, bugs }: { readonly date: string; readonly bugs: readonly string[] },
@@ -111,8 +111,8 @@ export function planNight(
 }
 
 /**
- * The part of a plan that one of several machines does: every n-th regression and trial, so that a matrix is spread evenly; every
- * canary, as a shard's green means nothing if its own checkers sleep; and a hunt over seeds of its own.
+ * One machine's share of a plan: every n-th regression and trial, which spreads a matrix evenly; every canary, because a shard's pass
+ * means nothing unless its own checkers work; and a hunt over its own range of seeds.
  */
 export function shardOf(plan: Plan, { index, count }: Shard): Plan {
   const turns = { corpus: 0, trial: 0 };
@@ -129,7 +129,7 @@ export function shardOf(plan: Plan, { index, count }: Shard): Plan {
   return { ...plan, items };
 }
 
-/** An item of the plan before it ran. */
+/** The record of a planned item that has not run yet. */
 export function unrun(item: PlanItem, shard: Shard | null): NightItem {
   return {
     id: item.id,
@@ -200,7 +200,7 @@ export function canaryName({ bug, system, set = {} }: Canary): string {
   return bug ?? `${system}${settings.length === 0 ? '' : `:${settings.join()}`}`;
 }
 
-/** What a canary runs on processes. */
+/** The spec for one attempt at a canary on processes. */
 export function canarySpec({ canary, seed }: CanaryItem, attempt: number): CompleteSpec {
   const { bug, system, set, workload, faults } = canary;
   if (bug === undefined)
@@ -222,7 +222,7 @@ export function canarySpec({ canary, seed }: CanaryItem, attempt: number): Compl
   });
 }
 
-/** A cell of a matrix: everything of a trial but its seed. */
+/** A cell of a matrix: a trial's spec without the seed. */
 interface Cell {
   readonly name: string;
   readonly matrix: Matrix;
@@ -257,7 +257,7 @@ function cellsOf(matrix: Matrix, bugs: readonly string[]): Cell[] {
   return cells;
 }
 
-/** Trials of each cell in turn, the order of the cells drawn anew for every round, until the room is used up. */
+/** Plans one trial per cell per round, reshuffling the cells each round, until the time in `room` is used up. */
 function trialItems(matrices: readonly Matrix[], day: number, bugs: readonly string[], room: number): TrialItem[] {
   const cells = withoutTwins(
     matrices
@@ -323,7 +323,7 @@ function huntItem({ hunt }: NightlyConfig, day: number, bugs: readonly string[])
   };
 }
 
-/** Throws InputError where two have one name: their results could not be told apart. */
+/** Throws InputError for duplicate IDs, whose results would be indistinguishable. */
 function withoutTwins<T extends { readonly id: string }>(items: readonly T[], what: string): T[] {
   const seen = new Set<string>();
   for (const { id } of items) {
@@ -334,7 +334,7 @@ function withoutTwins<T extends { readonly id: string }>(items: readonly T[], wh
   return [...items];
 }
 
-/** The same on every machine, wherever the repository lies. */
+/** Drops paths, so that the hash does not depend on the repository's location. */
 function withoutPaths(item: PlanItem): object {
   return item.kind === 'corpus' ? { ...item, directory: undefined } : item;
 }

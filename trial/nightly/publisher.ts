@@ -1,6 +1,6 @@
 /**
- * Keeps what is written of a night up to date while it goes on: its directory and its row in the memory. At most once a second, so
- * that many quick items don't spend the night on files; what a SIGKILL loses is that second.
+ * Keeps a running night's output directory and stored row up to date. Writes at most once a second, so that many quick items do not spend
+ * the budget on file writes. A SIGKILL loses at most that second.
  */
 
 import type { Night } from '../../history/night-records.ts';
@@ -14,16 +14,16 @@ export interface PublishOptions {
   readonly out: string;
   /** Nights before this one, oldest first. */
   readonly earlier: readonly Night[];
-  /** How many of them are looked back on. */
+  /** How many earlier nights to compare with. */
   readonly nights: number;
-  /** Where the night is remembered; null for a shard, whose merge is the night. */
+  /** The log that stores the night; null for a shard, since only the merged night is stored. */
   readonly memory: NightLog | null;
 }
 
 export interface Publisher {
-  /** The night as it is now; written soon. */
+  /** Schedules a write of the night's current state. */
   changed(night: Night): void;
-  /** Writes the night as it ended, at once. */
+  /** Writes the night's final state immediately. */
   ended(night: Night): NightPage;
 }
 

@@ -1,4 +1,4 @@
-/** What of earlier nights is deleted: the records of trials that passed long ago. The memory keeps their numbers. */
+/** Deletes the records of old passing trials. The night log keeps their statistics. */
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,10 +6,10 @@ import type { Night } from '../../history/night-records.ts';
 import type { Store } from '../../history/store.ts';
 import { StoreError } from '../../history/store-error.ts';
 
-/** Nights behind the kept ones that are looked at each time: more than one, in case a night did not get here. */
+/** How many expired nights each cleanup scans. More than one, in case an earlier night skipped its cleanup. */
 const NIGHTS_BEHIND = 30;
 
-/** Deletes records and pages of what passed before the last `keep` of these nights (oldest first); returns how many. */
+/** Deletes passing trials and their reports from all but the last `keep` of `nights` (oldest first). Returns the number deleted. */
 export function forgetPasses(store: Store, nights: readonly Night[], keep: number): number {
   const old = nights.slice(Math.max(0, nights.length - keep - NIGHTS_BEHIND), Math.max(0, nights.length - keep));
   const passed = old.flatMap(({ items }) =>

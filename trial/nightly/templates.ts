@@ -1,4 +1,4 @@
-/** What `ordeal init` writes: a configuration that says every default, and a workflow. */
+/** The files that `ordeal init` writes: a configuration that spells out every default, and a workflow. */
 
 import { stringify } from 'yaml';
 import { CONFIG_FILE, parseConfig } from './config-file.ts';
@@ -6,7 +6,7 @@ import { CONFIG_FILE, parseConfig } from './config-file.ts';
 export const SCHEMA_FILE = 'ordeal.schema.json';
 export const WORKFLOW_FILE = '.github/workflows/ordeal.yml';
 
-/** A configuration with which a night is as it is without one; a test keeps it so. */
+/** A configuration equivalent to the defaults; a test enforces this. */
 export function nightlyConfigTemplate(): string {
   const { matrices, canaries } = parseConfig('', CONFIG_FILE);
   const [usual] = matrices;

@@ -1,4 +1,4 @@
-/** From a trial in the store to the item of a night: its sentence, fingerprint, numbers, and the files that are kept of it. */
+/** Converts a stored trial to a nightly item: its summary sentence, fingerprint, statistics and saved files. */
 
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,14 +19,14 @@ import type { ItemResult, Places } from './worker-messages.ts';
 
 const SENTENCE_CHARS_MAX = 2000;
 
-/** `again`: the command that does it again where there is no bundle. */
+/** `again`: the command that reruns the item if there is no bundle. */
 export interface ItemNames {
   readonly id: string;
   readonly title: string;
   readonly again: string | null;
 }
 
-/** Copies the trial's page beside the night's, makes a bundle of a failure, and says what came of it. */
+/** Writes the trial's report to the night's directory, bundles the trial if it failed, and returns its result. */
 export function resultOfTrial(
   names: ItemNames,
   trial: TrialResult,
@@ -54,7 +54,7 @@ export function resultOfTrial(
   };
 }
 
-/** A name for files: what an item's id is made of, without what a file system or a shell takes amiss. */
+/** Converts an item's ID to a name that is safe for file systems and shells. */
 export function fileNameOf(id: string): string {
   return id.replace(/[^\w+.-]+/g, '-').slice(0, 150);
 }
@@ -65,7 +65,7 @@ function bundleOf(store: Store, id: string, places: Places, file: string): strin
   return `bundles/${file}.ordeal`;
 }
 
-/** A downloaded night has no store, and no bundle of a pass: such a trial is started anew. */
+/** A downloaded night has no store, and passing trials have no bundle, so show a command that runs the trial from scratch. */
 function withoutStore(data: TrialData, command: string | null): TrialData {
   const repeat = command === null ? [] : [{ name: 'repro', command, expect: null } as const];
   return { ...data, repeat, repeatIn: 'the project in which the night ran' };

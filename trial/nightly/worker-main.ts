@@ -1,6 +1,6 @@
 /**
- * The child process that does a night's items, one after the other. It lives no longer than the night: when that is gone, even
- * by SIGKILL, the channel closes and this process ends, and with it the nodes it started.
+ * The child process that runs a night's items in sequence. If the parent dies, even by SIGKILL, the IPC channel closes and this process
+ * exits, along with the nodes it started.
  */
 
 import { openStore, type Store } from '../../history/store.ts';
@@ -10,14 +10,14 @@ import { takeFiles } from '../user-files.ts';
 import { doItem } from './do-item.ts';
 import type { FromWorker, ToWorker } from './worker-messages.ts';
 
-/** Progress is told no more often than this. */
+/** Minimum interval between progress messages. */
 const PROGRESS_EVERY_MS = 500;
 
 let hunters: Hunters | null = null;
 let stop = new AbortController();
 let told = 0;
 
-// Ctrl-C reaches every process of a terminal: what it means is for the night to say.
+// Ctrl-C may reach this process too; the parent decides how to handle it.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => {});
 process.on('disconnect', () => process.exit(0));
 endWithParent();
@@ -33,7 +33,7 @@ function progress(text: string): void {
   tell({ type: 'progress', text });
 }
 
-/** Threads are started once there is something to hunt, and kept. */
+/** Starts the threads on first use and reuses them. */
 function sharedHunters(): Hunters {
   hunters ??= startHunters();
   return hunters;
@@ -58,7 +58,7 @@ process.on('message', (message: ToWorker) => {
     return;
   }
   run(message).catch((error: unknown) => {
-    // Its last words are what the night reports.
+    // The parent reports the end of this output.
     console.error(error instanceof Error ? (error.stack ?? error.message) : String(error));
     process.exit(1);
   });

@@ -1,4 +1,4 @@
-/** What passes between a night and the child process that does its items. */
+/** Messages between the nightly runner and its worker process. */
 
 import type { Fingerprint, Measures } from '../../history/night-records.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
@@ -21,7 +21,7 @@ export type ToWorker =
       readonly budgetMs: number;
       readonly files: readonly GivenFile[];
     }
-  /** End the item early; what was recorded is judged. */
+  /** Ends the item early; the partial record is still judged. */
   | { readonly type: 'stop' };
 
 export type FromWorker =
@@ -29,7 +29,7 @@ export type FromWorker =
   | { readonly type: 'progress'; readonly text: string }
   | { readonly type: 'done'; readonly results: readonly ItemResult[] };
 
-/** What came of an item. A hunt has one for itself and one for each find, whose `id` says so. */
+/** An item's result. A hunt has one for itself and one per find, distinguished by `id`. */
 export interface ItemResult {
   readonly id: string;
   readonly title: string;

@@ -1,4 +1,4 @@
-/** The child process that does items, as the night holds it: given one item at a time, watched, and ended when it hangs. */
+/** The parent's handle on the worker process: sends it one item at a time and kills it if it hangs. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { compiled } from '../../runtime/compiled.ts';
@@ -6,26 +6,23 @@ import { givenFiles } from '../user-files.ts';
 import type { PlanItem } from './plan.ts';
 import type { FromWorker, ItemResult, Places, ToWorker } from './worker-messages.ts';
 
-/**
- * How long an item may take to judge and store what there is, once the night is interrupted: CI systems wait hardly longer
- * before they kill.
- */
+/** How long an item may take to judge and store its partial record after an interrupt. CI systems kill a job soon after that. */
 const INTERRUPT_GRACE_MS = 6000;
-/** The same once its own time is over: half of that time again, as a long trial on a slow machine is no hang, up to this. */
+/** After its time limit, an item gets half that limit as a grace period, up to this cap: a slow machine is not a hang. */
 const GRACE_MS_MAX = 30_000;
 const START_MS = 60_000;
-/** How long the words of a worker that has ended are waited for. */
+/** How long to wait for a worker's remaining output after it exits. */
 const DRAIN_MS = 2000;
 const LAST_WORDS_CHARS = 1500;
 
-/** What became of an item: its results, or why there are none. */
+/** An item's results, or the reason it has none. */
 export type Done =
   | { readonly results: readonly ItemResult[]; readonly problem: null }
   | { readonly results: null; readonly problem: string };
 
 export interface RunOptions {
   readonly places: Places;
-  /** For a hunt: how long. */
+  /** How long a hunt may run. */
   readonly budgetMs: number;
   /** Wall time after which the item is told to stop, and killed if it does not. */
   readonly limitMs: number;
@@ -36,16 +33,16 @@ export interface RunOptions {
 export interface Worker {
   /** Resolves, whatever happens to the process. */
   run(item: PlanItem, options: RunOptions): Promise<Done>;
-  /** False once it has ended or was told to. */
+  /** False once the process has exited or been killed. */
   readonly alive: boolean;
-  /** Ends it at once; with the channel its nodes end too. */
+  /** Kills the worker. Its nodes exit when their channels to it close. */
   kill(): void;
 }
 
 export function startWorker(): Worker {
   const child = spawn(process.execPath, ['--no-warnings', compiled('night-worker.mjs')], {
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
-    // A process group of its own: Ctrl-C is for the night, which then ends its items in order.
+    // A separate process group, so that Ctrl-C reaches only the parent, which then stops the item cleanly.
     detached: true,
   });
   return new ChildWorker(child);
@@ -73,7 +70,7 @@ class ChildWorker implements Worker {
     child.stderr?.on('data', listen);
     child.on('message', (message) => this.#onMessage(message as FromWorker));
     child.on('error', (error) => this.#end(`could not be started: ${error.message}`));
-    // Its words may come after it: 'close' waits for them, but not for ever, as a child of its own may hold the pipe.
+    // Output may arrive after 'exit'. Wait for 'close', but with a timeout, because a grandchild may hold the pipe open.
     child.on('exit', (code, signal) => {
       const how = signal === null ? `exit code ${code}` : `signal ${signal}`;
       setTimeout(() => this.#end(how), DRAIN_MS).unref();
