@@ -1,7 +1,7 @@
 /**
- * A client of the key-value cluster: one replicated session, one operation at a time, with retries that apply at most once
- * (Raft dissertation, section 6.3). It says of each operation what can honestly be said: ok with its answer, fail only if
- * no attempt can ever take effect, info for the rest.
+ * A client of the key-value cluster: one replicated session, one operation at a time, with retries that apply at most once (Raft
+ * dissertation, section 6.3). An operation ends as ok with its result, as fail only if no attempt can ever take effect, and otherwise as
+ * info.
  */
 
 import type { Json } from '../history/operation.ts';
@@ -25,16 +25,16 @@ export interface ClientOptions {
   readonly nextRequestId: () => number;
   /** Jitter of the pauses between attempts. */
   readonly jitter: Draw;
-  /** How long one node is waited for before another one is tried. */
+  /** How long to wait for one node before trying another. */
   readonly attemptTimeoutNs: number;
 }
 
 const RETRY_PAUSE_NS = 10_000_000;
 const RETRY_JITTER_NS = 20_000_000;
-/** The pause grows with each round over all nodes that brought no answer, up to this many times the first. */
+/** The pause grows after each unanswered round of all nodes, up to this multiple of the initial pause. */
 const BACKOFF_MAX = 4;
 
-/** What is common to the attempts of one operation. */
+/** State shared by all attempts of one operation. */
 interface Attempts {
   readonly deadline: number;
   readonly done: (outcome: CommandOutcome) => void;
@@ -59,8 +59,8 @@ export class Client {
   }
 
   /**
-   * Executes one command; exactly one call of `done`, at the latest after `timeoutNs` and a little. A command of gets alone is
-   * a linearizable read, sent to the home node first.
+   * Executes one command. Calls `done` exactly once, at the latest shortly after `timeoutNs`. A command that contains only gets is a
+   * linearizable read, sent to the home node first.
    */
   execute(command: KvCommand, timeoutNs: number, done: (outcome: CommandOutcome) => void): void {
     const deadline = this.#options.world.clock.now() + timeoutNs;
@@ -99,7 +99,7 @@ export class Client {
         proceed(outcome.result);
       } else {
         const why = outcome.outcome === 'ok' ? 'the node sent no session number' : outcome.error;
-        // The command itself was never sent, so it surely has no effect.
+        // The command itself was never sent, so it definitely has no effect.
         failed({ outcome: 'fail', error: `no session: ${why}`, node: outcome.node });
       }
     };
@@ -145,7 +145,7 @@ export class Client {
         attempts.done({ outcome: attempts.mayHaveTakenEffect ? 'info' : 'fail', error: attempts.lastError, node });
         return;
       case 'bad-session':
-        // Closed by the cluster. Whether an earlier attempt was applied before that can no longer be found out.
+        // The cluster closed the session, so we can no longer find out whether an earlier attempt was applied.
         this.#session = null;
         attempts.done({ outcome: attempts.mayHaveTakenEffect ? 'info' : 'fail', error: attempts.lastError, node });
         return;

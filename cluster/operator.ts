@@ -1,26 +1,26 @@
 /**
- * What faults ask of a system itself, as the person would who operates it: who leads, who belongs, and changes of that. A world
- * only knows nodes; this is what the system makes of them.
+ * The administrative interface that faults use to query and change a system's leader and membership. A world knows only nodes; their roles
+ * are specific to the system.
  */
 
 import type { NodeId } from './world.ts';
 
-/** What a node last reported. It may be old: a paused leader still looks like one. */
+/** A node's last reported status. It may be stale: a paused leader still appears to be leader. */
 export interface NodeStatus {
   /** "leader" and "follower" are understood by faults; any other word is only shown to people. */
   readonly role: string;
-  /** Rises with each new leader: of two nodes that claim to lead, the one with the higher term does. */
+  /** Increases with each new leader. If two nodes claim to lead, the one with the higher term is the leader. */
   readonly term: number;
-  /** The members that decide, as this node knows them; empty if it doesn't. */
+  /** The voters according to this node; empty if unknown. */
   readonly voters: readonly NodeId[];
-  /** Positions in its replicated log, for faults that wait for a telling moment; 0 where a system doesn't tell them. */
+  /** Positions in the replicated log, for faults that wait for a critical moment; 0 if the system does not report them. */
   readonly firstIndex: number;
   readonly lastIndex: number;
   readonly commitIndex: number;
 }
 
 export type Order =
-  /** These are to be the voters from now on. */
+  /** Replaces the set of voters. */
   | { readonly order: 'voters'; readonly voters: readonly NodeId[] }
   | { readonly order: 'transfer'; readonly to: NodeId }
   | { readonly order: 'compact' };
@@ -28,13 +28,13 @@ export type Order =
 export interface OrderAnswer {
   readonly accepted: boolean;
   readonly message: string;
-  /** Whom the node takes for the leader, if it refused and knows one. */
+  /** The node's leader hint, if it refused and knows a leader. */
   readonly leader: NodeId | null;
 }
 
 export interface Operator {
-  /** Null before a node's first report, and always for a system that tells nothing: then no fault can aim at its leader. */
+  /** Null before a node's first report. Always null if the system reports no status, in which case no fault can target its leader. */
   status(node: NodeId): NodeStatus | null;
-  /** Asks one node once; exactly one call of `done`, at the latest after `timeoutNs`. */
+  /** Sends the order to one node, without retries. Calls `done` exactly once, within `timeoutNs`. */
   ask(node: NodeId, order: Order, timeoutNs: number, done: (answer: OrderAnswer) => void): void;
 }

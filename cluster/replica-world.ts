@@ -1,20 +1,20 @@
-/** A world whose nodes are replicas of our own cluster: beside faults, it carries requests and shows what each replica reports. */
+/** A world whose nodes are our own replicas. Besides injecting faults, it delivers requests and exposes each replica's status. */
 
 import type { ReplicaStatus } from './raft/types.ts';
 import type { ClientRequest, ClientResponse } from './replica/client-protocol.ts';
 import type { NodeId, World } from './world.ts';
 
-/** Answer to a client's request: a response of the node, or why there is none. */
+/** The result of a client request: the node's response, or why none arrived. */
 export type RequestResult =
   | { readonly kind: 'response'; readonly response: ClientResponse }
-  /** The request was surely never handed to the node (no connection): definite. */
+  /** Definite failure: the request never reached the node (no connection). */
   | { readonly kind: 'not-sent'; readonly reason: string }
-  /** It may have been received: the connection broke, or the time is over. Indefinite. */
+  /** Indefinite: the connection broke or the request timed out, so the node may have received it. */
   | { readonly kind: 'no-answer'; readonly reason: string };
 
 export interface ReplicaWorld extends World {
-  /** The last status that a node reported; null before the first. It may be old: a paused leader still looks like one. */
+  /** The last status that a node reported; null before the first. It may be stale: a paused leader still appears to lead. */
   status(node: NodeId): ReplicaStatus | null;
-  /** Sends one request to one node; exactly one call of `done`, at the latest after `timeoutNs`. */
+  /** Sends one request to one node. Calls `done` exactly once, within `timeoutNs`. */
   request(node: NodeId, request: ClientRequest, timeoutNs: number, done: (result: RequestResult) => void): void;
 }

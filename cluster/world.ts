@@ -1,13 +1,13 @@
 /**
- * Where the nodes of a system run, as faults see it: nodes, links, clocks and disks, whatever the nodes are programs of. What a
- * client or an operator says to a node is no part of it. Callbacks instead of promises: in the simulator everything between two
- * events happens synchronously, which keeps it fast and repeatable.
+ * The environment that faults act on: nodes, links, clocks and disks, regardless of the software that the nodes run. Client and operator
+ * requests are not part of it. It uses callbacks instead of promises, so that in the simulator everything between two events is
+ * synchronous, which keeps it fast and repeatable.
  */
 
 import type { Json } from '../history/operation.ts';
 import type { LogLine, MessageRecord, NodeEvent } from '../history/trial-records.ts';
 
-/** "n1", "n2", …: the name of a node, also after its restart. */
+/** "n1", "n2", …: the name of a node, stable across restarts. */
 export type NodeId = string;
 
 /** Time as the trial sees it: real on processes, virtual in the simulator. Integer nanoseconds since the start of the trial. */
@@ -17,14 +17,14 @@ export interface Clock {
   after(delayNs: number, fire: () => void): () => void;
 }
 
-/** What a world can do to a system. A fault that needs more than its world offers is refused by name before the trial. */
+/** The faults that a world can support. A fault that needs a missing capability is rejected, by name, before the trial starts. */
 export const CAPABILITIES = [
   'links',
-  /** Links that are cut close their connections; without it, they drop what is sent. */
+  /** Cutting a link closes its connections. Without this capability, a cut only drops traffic. */
   'close',
-  /** Links are slow or narrow. */
+  /** Links can add latency or limit bandwidth. */
   'delay',
-  /** Links lose, repeat and reorder single messages; impossible where only bytes are seen. */
+  /** Links can lose, duplicate and reorder individual messages; impossible on opaque byte streams. */
   'messages',
   'kill',
   'pause',
@@ -71,7 +71,7 @@ export interface DirectedLink {
   readonly to: NodeId;
 }
 
-/** What the network did to the messages of one directed link since the trial began. */
+/** Message counts for one directed link since the trial began. */
 export interface LinkCounts extends DirectedLink {
   readonly sent: number;
   readonly delivered: number;
@@ -105,17 +105,17 @@ export type DiskFault =
   | { readonly disk: 'full' }
   | { readonly disk: 'healthy' };
 
-/** Which bit of a node's files is flipped: two 32-bit draws, of which the world takes the remainder by what there is. */
+/** Selects the bit to flip: two random 32-bit numbers, which the world maps onto the available files and bits. */
 export interface BitChoice {
-  /** Among the files that hold anything, by name. */
+  /** Selects among the non-empty files, sorted by name. */
   readonly file: number;
-  /** Among the bits of that file. */
+  /** Selects a bit of that file. */
   readonly bit: number;
 }
 
 /**
- * How the faults of a schedule reach the nodes. Each `done` is called once, later, with evidence that was seen after the action. A
- * method is only called if `capabilities` has what it does; a world may throw in the others.
+ * How the faults of a schedule reach the nodes. Each `done` is called once, asynchronously, with evidence observed after the action. A
+ * method is called only if `capabilities` includes it; unsupported methods may throw.
  */
 export interface World {
   readonly kind: 'processes' | 'simulator';
@@ -124,13 +124,13 @@ export interface World {
   /** All nodes, in a fixed order, including those that do not belong to the cluster yet. */
   readonly nodes: readonly NodeId[];
   view(node: NodeId): NodeView;
-  /** Calls `fire` once, after the next event in which a node becomes leader. Not every world can tell. */
+  /** Calls `fire` once, after the next event in which a node becomes leader. Not every world can detect this. */
   whenElected?(fire: () => void): void;
 
   /** Replaces the rules of the given directed links; other links keep theirs. */
   setLinks(rules: readonly (DirectedLink & { readonly rule: LinkRule })[], done: () => void): void;
   linkCounts(done: (counts: readonly LinkCounts[]) => void): void;
-  /** Ends a node at once; what it had not synced is lost. */
+  /** Kills a node immediately; its unsynced data is lost. */
   kill(node: NodeId, done: (evidence: Evidence) => void): void;
   /** Starts a killed or exited node on the disk it left; done when it accepts clients again. */
   restart(node: NodeId, done: (evidence: Evidence) => void): void;
@@ -148,7 +148,7 @@ export interface World {
    * before and after), or why none (`flipped: false`).
    */
   flipBit(node: NodeId, choice: BitChoice, done: (evidence: Evidence) => void): void;
-  /** Whether a node may end by itself, as some do that an operator removed. Where it is left out, the nodes' exit codes tell. */
+  /** Sets whether a node may exit on its own, as some do after removal. Worlds without this method go by the node's exit code. */
   mayEnd?(node: NodeId, may: boolean): void;
 }
 
@@ -157,6 +157,6 @@ export interface WorldObserver {
   nodeEvent(event: NodeEvent): void;
   logLine(line: LogLine): void;
   message(record: MessageRecord): void;
-  /** A node ended although nobody killed it (`detail.node` names it), which is a violation; or Ordeal itself failed: `broken`. */
+  /** Reports an unrequested node exit (`detail.node` names the node), which is a violation, or a failure of Ordeal itself (`broken`). */
   failure(reason: string, detail: Json): void;
 }

@@ -1,7 +1,7 @@
 /**
- * A planted bug: one entry of the catalogue. A bug changes *rules*, the named decisions of the algorithm that raft, kv, replica
- * and client read from a record of pure functions and constants (`cluster/raft/rules.ts`, `cluster/replica/rules.ts`). The
- * correct code never asks "is this bug on?"; it asks its rules, and without bugs these are the correct ones, unchanged.
+ * A planted bug: one entry of the catalogue. A bug replaces *rules*: the algorithm's named decisions, which raft, kv, replica and client
+ * read from a record of pure functions and constants (`cluster/raft/rules.ts`, `cluster/replica/rules.ts`). The implementation never checks
+ * whether a bug is on. It only calls its rules, which are the correct ones unless a bug replaces them.
  */
 
 import type { RaftRules } from '../raft/rules.ts';
@@ -19,7 +19,7 @@ export type Property =
   | 'liveness';
 
 export interface Aid {
-  /** Why it is needed, as a part of a sentence. */
+  /** Why the aid is needed, as a sentence fragment. */
   readonly why: string;
   readonly raft: Partial<RaftRules>;
 }
@@ -33,11 +33,11 @@ export interface Bug {
   /** One line: a schedule that exposes it. */
   readonly exposedBy: string;
   readonly breaks: readonly Property[];
-  /** Where the bug is known from. */
+  /** Where the bug is documented. */
   readonly source: string;
   /**
-   * What is given up beside the mistake, as it would hide or mend it. Harmless by itself, or harmful in ways of its own: hunted for
-   * as `aid-of-NAME`, it is the control that tells the finds of the mistake from those of its aid.
+   * A safeguard that is disabled along with the bug, because it would mask or repair the bug. That may cause failures by itself, so the aid
+   * can be run alone as `aid-of-NAME`: a control that separates the bug's failures from the aid's.
    */
   readonly aid?: Aid;
   readonly raft?: Partial<RaftRules>;

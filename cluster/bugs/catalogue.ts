@@ -1,4 +1,4 @@
-/** All planted bugs, and what a replica's rules become when some of them are switched on. */
+/** All planted bugs, and the replica rules that result from enabling some of them. */
 
 import { CORRECT_RULES, type RaftRules } from '../raft/rules.ts';
 import { CORRECT_REPLICA_RULES, type ReplicaRules } from '../replica/rules.ts';
@@ -17,10 +17,10 @@ export const BUGS: readonly Bug[] = [
   ...MEMBERSHIP_BUGS,
 ];
 
-/** Before the name of a bug: what it is planted with, without the mistake itself. */
+/** Prefix for a bug's name that selects only its aid, without the bug itself. */
 export const AID_OF = 'aid-of-';
 
-/** The bug of that name, or the control of one. Throws RangeError for an unknown one, naming those that are spelled nearly like it. */
+/** Finds a bug, or its control, by name. Throws RangeError for an unknown name, suggesting similar ones. */
 export function findBug(name: string): Bug {
   const bug = BUGS.find((candidate) => candidate.name === name);
   if (bug !== undefined) return bug;
@@ -45,8 +45,8 @@ export interface Rules {
 }
 
 /**
- * The rules with these bugs in them; without any, the correct rules themselves. Throws RangeError for an unknown name, and for two
- * bugs that replace the same rule, of which one would hide the other.
+ * Returns the correct rules with these bugs applied. Throws RangeError for an unknown name, or if two bugs replace the same rule, since one
+ * would mask the other.
  */
 export function rulesFor(names: readonly string[]): Rules {
   if (names.length === 0) return { raft: CORRECT_RULES, replica: CORRECT_REPLICA_RULES };
@@ -68,7 +68,7 @@ function merged<T extends object>(rules: T, patch: T, name: string, names: reado
   return { ...rules, ...patch };
 }
 
-/** Names within a third of their length of the given one, nearest first, at most three. */
+/** Up to three similar names (edit distance within a third of their length, or containing `name`), nearest first. */
 function nearTo(name: string): string[] {
   return BUGS.map((bug) => ({ name: bug.name, distance: editDistance(name, bug.name) }))
     .filter(

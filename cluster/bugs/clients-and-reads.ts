@@ -1,4 +1,4 @@
-/** Planted bugs in reads, sessions, and what clients are told. */
+/** Planted bugs in reads, sessions and client responses. */
 
 import type { Aid, Bug } from './bug.ts';
 

@@ -1,4 +1,4 @@
-/** Planted bugs in elections: votes, terms, timers, and the checks that keep a cluster calm. */
+/** Planted bugs in elections: votes, terms, timers, and the checks that keep leadership stable. */
 
 import type { Bug } from './bug.ts';
 

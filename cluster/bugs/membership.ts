@@ -1,4 +1,4 @@
-/** Planted bugs in changes of members. */
+/** Planted bugs in membership changes. */
 
 import type { Bug } from './bug.ts';
 

@@ -43,8 +43,8 @@ export const SNAPSHOT_BUGS: readonly Bug[] = [
     exposedBy: 'a divergent follower that is behind a snapshot',
     breaks: ['state-machine safety', 'linearizability'],
     source: 'Raft paper, figure 13 (discard the entire log)',
-    // Merely kept, they do no harm beyond the log itself: they are of earlier terms than the snapshot, so no vote that matters turns on
-    // them, and the next entries replace them. Where the answer names the end of the log (right, were it emptied), they count.
+    // Keeping the entries harms only the log itself: their terms precede the snapshot's, so they decide no vote that matters, and new
+    // entries overwrite them. They do harm once the reply acknowledges the last log index (which is correct only for an emptied log).
     raft: { keptAfterInstall: (tail) => tail, acknowledgedByInstall: (_index, lastIndex) => lastIndex },
   },
   {

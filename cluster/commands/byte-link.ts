@@ -1,7 +1,7 @@
 /**
- * One direction between two nodes whose connections carry bytes that Ordeal does not understand: the rule in force, and what came
- * of the bytes. Counted are pieces as they were read, for nobody knows where a message ends. Bytes can't be lost, repeated or
- * reordered without breaking a connection, so those parts of a rule mean nothing here.
+ * One direction of a link that carries opaque bytes: its current rule and its traffic counters. It counts chunks as they are read, because
+ * message boundaries are unknown. Bytes can't be lost, duplicated or reordered without breaking the connection, so those parts of a rule
+ * are ignored.
  */
 
 import { type Draw, draws } from '../../seed/draw.ts';
@@ -30,7 +30,7 @@ export class ByteLink implements DirectedLink {
     return this.rule.drop || this.rule.cut;
   }
 
-  /** When bytes that are sent now arrive. */
+  /** The arrival time of bytes sent now. */
   arrival(bytes: number, now: number): number {
     const { delayNs, jitterNs, bytesPerSecond } = this.rule;
     let at = now;
@@ -46,7 +46,7 @@ export class ByteLink implements DirectedLink {
     this.#freeAt = 0;
   }
 
-  /** `dropped`: kept from arriving in time. What a partition held back arrives after it, as TCP would send it again. */
+  /** `dropped` counts chunks that a partition blocked. They still arrive after it heals, as TCP would retransmit them. */
   counts(): LinkCounts {
     const { from, to, sent, delivered, dropped, delayed } = this;
     return { from, to, sent, delivered, dropped, delayed, duplicated: 0, reordered: 0 };

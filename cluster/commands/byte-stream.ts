@@ -7,7 +7,7 @@ const NS_PER_MS = 1_000_000;
 /** Beyond this the sender has to wait, as it would with a full TCP window. */
 const HELD_BYTES_MAX = 1024 * 1024;
 
-/** The end of the connection travels like its bytes: nobody learns of it through a link that is cut. */
+/** A close or reset is queued like data, so it does not cross a blocked link. */
 type Piece = Buffer | 'end' | 'reset';
 
 export class ByteStream {
@@ -33,13 +33,13 @@ export class ByteStream {
     target.on('drain', () => this.#regulate());
   }
 
-  /** The target can be written to from now on. */
+  /** Called once the target is writable. */
   connected(): void {
     this.#connected = true;
     this.release();
   }
 
-  /** After a change of the rule: what was held back under the old one arrives now, in order, or is held back still. */
+  /** Called after a rule change: delivers all held data in order, unless the link is still blocked. */
   release(): void {
     if (this.#blocked()) {
       this.#disarm();

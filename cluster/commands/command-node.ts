@@ -1,6 +1,6 @@
 /**
- * One node that is one or more ordinary programs, through all its starts, kills and pauses. A node that has served once and then
- * ends unasked, or does not serve again after a restart, is reported with its last lines of output.
+ * Manages a node made of one or more ordinary programs across starts, kills and pauses. Once the node has served, an unexpected exit or a
+ * failure to serve after a restart is reported with its last lines of output.
  */
 
 import fs from 'node:fs';
@@ -25,26 +25,26 @@ export interface CommandSurroundings {
   readonly clock: Clock;
   readonly network: NetworkProcess<NetworkReport>;
   readonly observer: WorldObserver;
-  /** Put into the environment of every process, so that none is lost. */
+  /** Set in the environment of every process, so that stray processes can be found. */
   readonly marker: readonly [name: string, value: string];
-  /** What is put in front of a command so that it runs in the node's own network. */
+  /** The command prefix that runs a program in the node's own network. */
   readonly enter: (node: NodeId) => readonly string[];
-  /** Whether a fault is in force that may keep a sound node from becoming ready. */
+  /** Whether an active fault may keep a healthy node from becoming ready. */
   readonly disturbed: () => boolean;
 }
 
-/** From the start of a node's programs to their end. */
+/** One run of a node's programs, from start to exit. */
 interface Life {
   readonly children: Child<never, never>[];
   readonly startedAt: number;
-  /** Waits for the node to serve; null once told. */
+  /** Callback for the outcome of the start; null once called. */
   onServing: ((evidence: Evidence) => void) | null;
   stopWaiting: () => void;
   /** Why it does not count as ready yet. */
   notReady: string;
   serving: boolean;
   killed: boolean;
-  /** One of its programs has ended by itself. */
+  /** One of its programs has exited on its own. */
   ended: boolean;
 }
 
@@ -67,12 +67,12 @@ export class CommandNode {
     return { id: this.place.id, state: this.#state };
   }
 
-  /** Of the programs that run; not of what they started themselves. */
+  /** Ids of the running programs, excluding their child processes. */
   get pids(): readonly number[] {
     return (this.#life?.children ?? []).flatMap(({ pid, ended }) => (pid === undefined || ended ? [] : [pid]));
   }
 
-  /** Starts the node on what its directory holds; `done` when it serves, or has failed to (`served: false`, and the reason). */
+  /** Starts the node from its existing directory. Calls `done` once it serves or has failed to (`served: false`, with the reason). */
   start(done: (evidence: Evidence) => void): void {
     if (this.#life !== null || this.#dismissed) {
       const note = this.#dismissed ? 'the trial is over' : 'was not down';
@@ -175,7 +175,7 @@ export class CommandNode {
     });
   }
 
-  /** Whether the node may end by itself, as one does that was removed from its cluster. */
+  /** Sets whether the node may exit on its own, e.g. after removal from its cluster. */
   mayEnd(may: boolean): void {
     this.#mayEnd = may;
   }
@@ -193,7 +193,7 @@ export class CommandNode {
     setImmediate(done, { wiped: true, files });
   }
 
-  /** Ends the node for good: nothing about it is reported any more. */
+  /** Stops the node permanently and reports no further events for it. */
   dismiss(done: () => void): void {
     this.#dismissed = true;
     this.kill(() => done());
@@ -240,7 +240,7 @@ export class CommandNode {
     const how = end.signal === null ? `exit code ${end.code}` : `signal ${end.signal}`;
     const output = end.output.slice(-LAST_LINES);
     const why = lastWords(end.output);
-    // The error itself may stand above the lines of its stack.
+    // A stack trace may have pushed the error message out of the last lines.
     const told = output.includes(why) ? output : [why, '…', ...output];
     const words = output.length === 0 ? 'it wrote nothing' : `its last lines: ${told.join(' | ')}`;
     this.#failed(life, `ended unasked (${file}: ${how}); ${words}`, { ...end });
@@ -257,7 +257,7 @@ export class CommandNode {
     this.#served(life, evidence);
   }
 
-  /** Gives a node up that is not ready in time. After a restart, the time begins anew while a fault may be the reason. */
+  /** Fails a node that is not ready in time. After a restart, the timeout is renewed while a fault could be the cause. */
   #limit(life: Life, timeoutMs: number): () => void {
     const timer = setInterval(() => {
       if (this.#hasServed && this.#around.disturbed()) return;
@@ -268,7 +268,7 @@ export class CommandNode {
     return () => clearInterval(timer);
   }
 
-  /** Ends what is left of a life that went wrong. Until the node has served, whoever started it gets the reason. */
+  /** Kills the remaining processes of a failed run. If the start is still pending, its callback gets the reason. */
   #failed(life: Life, reason: string, detail: Evidence | null): void {
     life.stopWaiting();
     life.ended = true;
@@ -293,7 +293,7 @@ export class CommandNode {
     done?.(evidence);
   }
 
-  /** Stops or continues all processes of the node, and looks until their states show it. */
+  /** Stops or continues all processes of the node, and polls until their states confirm it. */
   #signal(signal: 'SIGSTOP' | 'SIGCONT', done: (evidence: Evidence, seen: boolean) => void): void {
     const life = this.#life;
     if (life === null) {
@@ -309,7 +309,7 @@ export class CommandNode {
       );
       const afterNs = clock.now() - askedAt;
       if (waiting.length > 0 && life === this.#life && afterNs < SIGNAL_TIMEOUT_NS) {
-        // Again each time: a process may have started another one before the signal reached it.
+        // Signal again on each poll: a process may have forked before the signal reached it.
         for (const pid of this.pids) signalFamily(pid, signal);
         setTimeout(look, 1);
         return;

@@ -1,9 +1,9 @@
-/** What the trial's process and the network process of a world of commands tell each other besides the messages of `processes/`. */
+/** Messages between the trial process and the network process of a commands world, in addition to those in `processes/`. */
 
 import type { Origin } from '../processes/control.ts';
 import type { NodeId } from '../world.ts';
 
-/** What is between the nodes: proxies of ours, or network namespaces and a firewall. */
+/** How nodes are connected: through our proxies, or through network namespaces and a firewall. */
 export type NetworkKind = 'proxies' | 'namespaces';
 
 export interface CommandNetworkConfig {
@@ -22,16 +22,16 @@ export type PortsByName = { readonly [name: string]: number };
 /** The address and ports of one node. */
 export interface NodePorts {
   readonly host: string;
-  /** Free for it to listen on. */
+  /** The ports reserved for the node to listen on. */
   readonly own: PortsByName;
-  /** Where all other nodes can reach it: the proxy finds out who calls. */
+  /** Proxy ports that all other nodes may use; the proxy identifies the caller. */
   readonly shared: PortsByName;
-  /** Where each other node alone reaches it, by the name of that node. */
+  /** Proxy ports dedicated to one caller each, keyed by caller. */
   readonly from: { readonly [caller: NodeId]: PortsByName };
 }
 
 export type NetworkReport =
-  /** Its first message. */
+  /** The network process's first message. */
   | { readonly type: 'listening'; readonly ports: { readonly [node: NodeId]: NodePorts } }
-  /** Two nodes are connected although their link is cut; said once. */
+  /** Two nodes are connected although their link is cut; reported once. */
   | { readonly type: 'bypass'; readonly reason: string };

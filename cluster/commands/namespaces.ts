@@ -1,7 +1,7 @@
 /**
- * Each node in a network namespace of its own, on one bridge with the trial, and the firewall nftables between them: for programs
- * that can't be told where to reach each other. It runs in a network namespace itself (runtime/private-network.ts), so nothing of this is
- * seen outside, and all of it is gone with the last process.
+ * Puts each node in its own network namespace, on a bridge shared with the trial and filtered by nftables. For programs whose peer
+ * addresses can't be configured. This code itself runs in a network namespace (runtime/private-network.ts), so the setup is invisible
+ * outside and disappears when the last process exits.
  */
 
 import { execFile, execFileSync } from 'node:child_process';
@@ -10,17 +10,17 @@ import type { DirectedLink, LinkCounts, LinkRule, NodeId } from '../world.ts';
 import type { CommandNetworkConfig, NodePorts } from './control.ts';
 
 const NETWORK = '10.77.0';
-/** The trial's own address: it reaches every node, whatever is cut. */
+/** The trial's own address, which reaches every node regardless of partitions. */
 const TRIAL = `${NETWORK}.254`;
 const FIRST_PORT = 10_000;
 
-/** What is put in front of a node's command. It starts no other process. */
+/** The prefix for a node's command. It does not fork an extra process. */
 export function inNamespaceOf(node: NodeId): readonly string[] {
   return ['nsenter', `--net=/run/netns/${node}`];
 }
 
 interface Link extends DirectedLink {
-  /** As nftables writes the pair. */
+  /** The address pair in nftables syntax. */
   readonly pair: string;
   /** Packets dropped in earlier cuts. */
   dropped: number;
@@ -68,7 +68,7 @@ export class Namespaces {
     return Object.fromEntries(chosen);
   }
 
-  /** The firewall knows one rule only: drop everything. */
+  /** The firewall supports only one rule: drop everything. */
   async setRules(rules: readonly (DirectedLink & { readonly rule: LinkRule })[]): Promise<void> {
     const change: { readonly [action in 'add' | 'delete']: string[] } = { add: [], delete: [] };
     const before = await packetsOf('cut');
@@ -97,7 +97,7 @@ export class Namespaces {
     });
   }
 
-  /** Makes the bridge and one namespace a node, each with one address. */
+  /** The script that creates the bridge and one namespace per node, each with one address. */
   #script(): string {
     const nodes = [...this.#addresses].map(
       ([node, address], at) => `

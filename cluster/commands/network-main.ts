@@ -1,6 +1,6 @@
 /**
- * The program of the network process of a world of commands: `node command-network.cjs <CommandNetworkConfig as JSON>`. It
- * makes the network between the nodes, and puts the rules of faults in force there.
+ * Entry point of a commands world's network process: `node command-network.cjs <CommandNetworkConfig as JSON>`. It sets up the network
+ * between the nodes and applies the faults' link rules.
  */
 
 import type { NetworkAnswer, ToNetwork } from '../processes/control.ts';

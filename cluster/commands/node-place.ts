@@ -1,17 +1,16 @@
-/** What a system says about its nodes when they are ordinary programs, and what it is told about each of them. */
+/** How a system describes nodes that are ordinary programs, and the directory and addresses it gets for each node. */
 
 import type { NodeId } from '../world.ts';
 import type { NodePorts, PortsByName } from './control.ts';
 
-/** How the nodes of a system run. Whatever these functions throw ends the trial as broken. */
+/** How the nodes of a system run. An exception from any of these functions ends the trial as broken. */
 export interface NodeCommands {
   /** Names of the ports that each node listens on. Clients use the first; it may serve other nodes, too. */
   readonly ports: readonly [string, ...string[]];
-  /** The programs of one node, asked for at each of its starts. Most nodes are one; Redis comes with a Sentinel. */
+  /** Returns the programs of one node; called at every start. Most nodes have one program; Redis also has a Sentinel. */
   start(place: NodePlace): readonly NodeCommand[];
   /**
-   * Called again and again after a start until it resolves to anything but false. Without it a node is ready as soon as its first
-   * port accepts connections.
+   * Polled after a start until it resolves to anything but false. Without it a node is ready as soon as its first port accepts connections.
    */
   readonly ready?: (place: NodePlace) => Promise<unknown>;
   /** How long a node may take to become ready. */
@@ -19,34 +18,34 @@ export interface NodeCommands {
 }
 
 export interface NodeCommand {
-  /** The program and its arguments. The program is looked for as a shell would; it has to stay in the foreground. */
+  /** The program and its arguments. The program is looked up as in a shell and must stay in the foreground. */
   readonly command: readonly string[];
   readonly environment?: { readonly [name: string]: string };
   /**
-   * For a program that speaks through its standard input and output. Given a way to write a line to it (false: it can't take it),
-   * returns what gets each line that it writes.
+   * For a program that communicates over stdin and stdout. Receives `say`, which writes a line to the program (false if the program can't
+   * accept it), and returns the handler for the program's output lines.
    */
   readonly talk?: (say: (line: string) => boolean) => (line: string) => void;
 }
 
-/** Where a node lives, and where it reaches the others. Addresses are written as "127.0.0.1:4000". */
+/** A node's directory, ports and peer addresses. Addresses are written as "127.0.0.1:4000". */
 export interface NodePlace {
   readonly id: NodeId;
   /** All nodes, this one included. */
   readonly nodes: readonly NodeId[];
-  /** For its files, and where it is started. It is there again after a restart. */
+  /** The node's data and working directory. It survives restarts. */
   readonly directory: string;
   readonly host: string;
-  /** What it listens on: the first port, and all of them by name. */
+  /** The node's listening ports: the first one, and all of them by name. */
   readonly port: number;
   readonly ports: PortsByName;
-  /** Addresses of the first port of each other node, for this node alone: their links can be cut. */
+  /** The address of every other node's first port. Only this node may use them, so that its links can be cut individually. */
   readonly peers: readonly string[];
-  /** The same for one node and one of its ports, the first if none is named. For this node itself, where it listens. */
+  /** Like `peers`, for one node and port (default: the first). For this node itself, returns its listening address. */
   addressOf(node: NodeId, port?: string): string;
   /**
-   * The address to announce for a node where nodes tell each other, or where one configuration serves all. Who calls is then found by
-   * the owner of the socket.
+   * The address to advertise for a node when nodes exchange addresses or share one configuration. The caller is then identified by the
+   * process that owns the socket.
    */
   sharedAddress(node: NodeId, port?: string): string;
 }

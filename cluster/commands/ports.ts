@@ -1,6 +1,6 @@
 /**
- * Ports for programs that must know theirs before they start, and keep them while they are down. They lie below the range from
- * which the system takes the ports of outgoing connections: one of these could otherwise take the port of a node that was killed.
+ * Ports for programs that must know their port before they start and keep it while they are down. The ports lie below the ephemeral range;
+ * otherwise an outgoing connection could take the port of a killed node.
  */
 
 import { randomInt } from 'node:crypto';
@@ -11,8 +11,8 @@ const PAIRS = 11_000;
 const TRIES = 1000;
 
 /**
- * Finds a free port, and listens with `server` on the one before it. So no other trial takes the same port, not even while the
- * program that it is for is down.
+ * Finds a free port and reserves it by listening with `server` on the port just below. This keeps other trials from taking it, even while
+ * its program is down.
  */
 export async function reservePort(server: net.Server): Promise<number> {
   for (let tried = 0; tried < TRIES; tried++) {

@@ -1,6 +1,6 @@
 /**
- * A connection that goes through a proxy of the network process, as two: from the caller to us, and from us to the node that is
- * meant. Each direction follows the rule of its link.
+ * A proxied connection consists of two: from the caller to the network process, and from there to the target node. Each direction follows
+ * the rule of its link.
  */
 
 import net from 'node:net';
@@ -23,7 +23,7 @@ export class ProxiedConnection {
   #links: LinkPair | null = null;
   #connecting = false;
 
-  /** `port`: where the node that is called listens. `closed` is called once both sides are closed. */
+  /** `port`: the target node's listening port. `closed` is called once both sides are closed. */
   constructor(caller: net.Socket, port: number, links: LinkPair | null, now: () => number, closed: () => void) {
     this.#caller = caller;
     this.callerPort = caller.remotePort ?? 0;
@@ -41,7 +41,7 @@ export class ProxiedConnection {
     this.belongsTo(links);
   }
 
-  /** Null: the caller is no node, as far as is known. */
+  /** Null if the caller is not known to be a node. */
   get links(): LinkPair | null {
     return this.#links;
   }
@@ -53,7 +53,7 @@ export class ProxiedConnection {
     this.ruleChanged();
   }
 
-  /** Closes the connection if its link is cut; else lets pass what may pass now. */
+  /** Closes the connection if its link is cut; otherwise releases the data that the rule now allows. */
   ruleChanged(): void {
     const { there, back } = this.#links ?? {};
     if (there?.rule.cut) {
@@ -62,9 +62,9 @@ export class ProxiedConnection {
       this.#destroy();
       return;
     }
-    // To connect takes a message in each direction.
+    // The TCP handshake needs both directions.
     if (!this.#connecting && !there?.blocked && !back?.blocked) {
-      // What a caller sent that has given up since would never have left it.
+      // The caller has given up. On a real network, its data would never have been sent.
       if (this.#caller.readableEnded || this.#caller.destroyed) {
         this.#destroy();
         return;

@@ -1,5 +1,5 @@
 /**
- * TCP proxies between the nodes, on loopback and without privileges: one for each ordered pair, whose port names the caller, and one
+ * TCP proxies between the nodes, on loopback and without privileges: one for each ordered pair, whose port identifies the caller, and one
  * for each node that all others may use.
  */
 
@@ -13,7 +13,7 @@ import { type LinkPair, ProxiedConnection } from './proxied-connection.ts';
 import { connectionsTo } from './sockets.ts';
 
 const HOST = '127.0.0.1';
-/** How often connections past the proxies are looked for while a link is cut. */
+/** How often to check for connections that bypass the proxies while a link is cut. */
 const LOOK_EVERY_MS = 250;
 
 /** A port that nodes may connect to. */
@@ -25,7 +25,7 @@ interface Address {
 
 export class Proxies {
   readonly #config: CommandNetworkConfig;
-  /** Of the nodes that run. */
+  /** Maps process ids to running nodes. */
   readonly #processes: ReadonlyMap<number, NodeId>;
   readonly #now: () => number;
   readonly #bypassed: (reason: string) => void;
@@ -72,7 +72,7 @@ export class Proxies {
     return chosen;
   }
 
-  /** Puts rules in force; afterwards no byte is on its way that they forbid. */
+  /** Applies the rules. Afterwards, no byte that they forbid is in flight. */
   async setRules(rules: readonly (DirectedLink & { readonly rule: LinkRule })[]): Promise<void> {
     await this.#nameCallers();
     const changed = new Set<ByteLink>();
@@ -121,7 +121,7 @@ export class Proxies {
     this.#connections.add(connection);
   }
 
-  /** Of a connection to a shared port, only the socket's owner tells who calls. */
+  /** On a shared port, the caller can be identified only by the process that owns the socket. */
   async #takeUnnamed(caller: net.Socket, to: NodeId, port: number): Promise<void> {
     caller.on('error', () => {});
     const shared = new Set([caller.localPort as number]);
@@ -130,7 +130,7 @@ export class Proxies {
     this.#take(caller, port, owner === undefined ? null : this.#pair(owner, to));
   }
 
-  /** A process that was not known yet when it connected would pass for a client for ever. */
+  /** Retries unidentified callers: a process that connected before it was registered would otherwise count as a client forever. */
   async #nameCallers(): Promise<void> {
     const unnamed = [...this.#connections].filter(({ links }) => links === null);
     if (unnamed.length === 0) return;
@@ -141,8 +141,8 @@ export class Proxies {
   }
 
   /**
-   * As long as a link is cut: looks again for callers that could not be named yet, and for nodes that have another way than their
-   * link. They are not cut off from each other, whatever the rules say.
+   * While any link is cut, keeps trying to identify unknown callers and checks for nodes that bypass their link. Such nodes are not
+   * partitioned from each other, regardless of the rules.
    */
   async #watchForBypass(): Promise<void> {
     this.#looking = true;

@@ -1,12 +1,11 @@
-/** Waiting until a program that was started serves. */
+/** Waits until a newly started program is serving. */
 
 import net from 'node:net';
 
 const RETRY_MS = 20;
-/** A check that does not answer is given up after this long, and made again. */
+/** A check that hangs is abandoned and retried after this long. */
 const CHECK_TIMEOUT_MS = 2000;
 
-/** Whether something accepts connections there. */
 export function acceptsConnections(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = net.connect({ host, port });
@@ -18,7 +17,7 @@ export function acceptsConnections(host: string, port: number): Promise<boolean>
   });
 }
 
-/** Whether nothing listens there: the machine answers, and refuses. A host that can't be reached in time is not known to. */
+/** Whether the host actively refuses connections to the port. A timeout does not count as a refusal. */
 export function refusesConnections(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = net.connect({ host, port, timeout: CHECK_TIMEOUT_MS });
@@ -32,8 +31,8 @@ export function refusesConnections(host: string, port: number): Promise<boolean>
 }
 
 /**
- * Makes the check until it resolves to anything but false, then calls `ready`. A check that throws says that it is too early.
- * The returned function gives up.
+ * Repeats the check until it resolves to anything but false, then calls `ready`. An exception means "not ready yet". Returns a function
+ * that cancels the wait.
  */
 export function whenReady(check: () => Promise<unknown>, ready: () => void): () => void {
   let over = false;

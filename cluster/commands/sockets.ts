@@ -1,6 +1,6 @@
 /**
- * Which TCP connections the processes of nodes have on this machine. Linux tells it in /proc (proc(5)); elsewhere `lsof` does, which
- * takes some tenths of a second.
+ * Lists the TCP connections of node processes on this machine. Reads /proc on Linux (proc(5)); elsewhere runs `lsof`, which takes a few
+ * tenths of a second.
  */
 
 import { execFile } from 'node:child_process';
@@ -14,7 +14,7 @@ export interface NodeConnection {
   readonly remotePort: number;
 }
 
-/** Connections to any of `ports`, wherever they are, of the given processes and those they started. */
+/** Connections from the given processes and their descendants to any of `ports`, on any host. */
 export async function connectionsTo(
   ports: { has(port: number): boolean },
   processes: ReadonlyMap<number, NodeId>,
@@ -29,7 +29,7 @@ const TABLES = ['/proc/net/tcp', '/proc/net/tcp6'];
 function listedInProc(ports: { has(port: number): boolean }, processes: ReadonlyMap<number, NodeId>): NodeConnection[] {
   const byInode = new Map<string, Omit<NodeConnection, 'node'>>();
   for (const line of TABLES.flatMap((table) => unlessGone(() => readFileSync(table, 'latin1').split('\n')))) {
-    // Its number, local address and port in hexadecimal, the remote ones, …, and last the socket's inode: 0 once it is closed.
+    // Columns: row number, local address:port in hexadecimal, remote address:port, …, socket inode (0 once closed).
     const [, local, remote, , , , , , , inode] = line.trim().split(/\s+/);
     const [localPort, remotePort] = [local, remote].map((address) => Number.parseInt(address?.split(':')[1] ?? '', 16));
     if (localPort === undefined || remotePort === undefined || inode === undefined || inode === '0') continue;
@@ -71,7 +71,7 @@ async function listedByLsof(processes: ReadonlyMap<number, NodeId>): Promise<Nod
   return found;
 }
 
-/** It ends with an error if it has nothing to list. */
+/** Ignores errors, because lsof also fails when it has nothing to list. */
 function lsof(options: readonly string[]): Promise<string> {
   return new Promise((resolve) => execFile('lsof', options, (_error, output) => resolve(output)));
 }

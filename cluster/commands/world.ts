@@ -1,7 +1,7 @@
 /**
- * The world of commands: every node is one or more programs of any make on this machine, each started with a directory and ports
- * of its own. Needs no privileges, so trials can run side by side. Proxies are the network between the nodes, or, in a process that
- * has a private network, namespaces.
+ * The commands world: each node is one or more arbitrary programs on this machine, with its own directory and ports. It needs no
+ * privileges, so trials can run side by side. Nodes are connected through proxies, or through namespaces if this process has a private
+ * network.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -27,7 +27,7 @@ export interface CommandsWorldOptions {
   readonly directory: string;
 }
 
-/** What can be done to nodes that are programs of any make. A firewall delays nothing and closes no connection. */
+/** The faults available for arbitrary programs. The firewall can neither delay packets nor close connections. */
 export const COMMAND_CAPABILITIES: ReadonlySet<Capability> = new Set([
   'links',
   ...(hasPrivateNetwork() ? [] : (['close', 'delay'] as const)),
@@ -39,8 +39,8 @@ export const COMMAND_CAPABILITIES: ReadonlySet<Capability> = new Set([
 const MARKER = 'ORDEAL_TRIAL_PROCESS';
 
 /**
- * Starts all nodes; resolves when every node is ready. Rejects with an Error that says what could not be done, with nothing left
- * running. The files of a failed start are left for a look.
+ * Starts all nodes and resolves when every node is ready. On failure, stops all processes, keeps the files for inspection and rejects with
+ * an Error that names the cause.
  */
 export async function startCommandsWorld(
   { nodes, system, seed, directory }: CommandsWorldOptions,
@@ -145,7 +145,6 @@ export class CommandsWorld implements World {
   readonly setDisk: World['setDisk'] = () => refuse('disk');
   readonly flipBit: World['flipBit'] = () => refuse('flip');
 
-  /** Where a node lives. */
   place(node: NodeId): NodePlace {
     return this.#node(node).place;
   }
@@ -155,11 +154,11 @@ export class CommandsWorld implements World {
     return [...[...this.#nodes.values()].flatMap(({ pids }) => pids), this.#network.pid ?? []].flat();
   }
 
-  /** Ends everything; what happens from now on is not reported. The nodes' files and output stay. */
+  /** Stops all processes and reports no further events. The nodes' files and output are kept. */
   async stop(): Promise<void> {
     this.#ending.asked = true;
     await Promise.all([...this.#nodes.values()].map((node) => new Promise<void>((resolve) => node.dismiss(resolve))));
-    // What left the family of its node, as a daemon does.
+    // Kill processes that left their node's process tree, as daemons do.
     startedWith(this.#marker).forEach(killFamily);
     await new Promise<void>((resolve) => this.#network.end(resolve));
   }

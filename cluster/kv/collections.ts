@@ -6,22 +6,22 @@
 import type { Json } from '../../history/operation.ts';
 
 export type CollectionStep =
-  /** Puts an element into a set, a list of all its elements. */
+  /** Adds an element to a set, which is stored as a list. */
   | { readonly f: 'add'; readonly key: string; readonly value: Json }
-  /** Adds to a number; answers the new one. */
+  /** Adds to a number and returns the sum. */
   | { readonly f: 'increment'; readonly key: string; readonly value: number }
   | { readonly f: 'enqueue'; readonly key: string; readonly value: Json }
-  /** Answers the first element of a queue and takes it out; null if there is none. */
+  /** Removes and returns the first element of a queue; null if it is empty. */
   | { readonly f: 'dequeue'; readonly key: string }
-  /** `value` names the owner. Answers a fencing token, higher than all before it; false if the lock is held. */
+  /** `value` names the owner. Returns a fencing token, higher than all before it; false if the lock is held. */
   | { readonly f: 'acquire'; readonly key: string; readonly value: string }
-  /** Answers false if that owner does not hold the lock. */
+  /** Returns false if that owner does not hold the lock. */
   | { readonly f: 'release'; readonly key: string; readonly value: string };
 
 /** A lock as it is stored: free if nobody owns it. */
 interface Lock {
   readonly owner: string | null;
-  /** Of the last owner. */
+  /** The last owner's fencing token. */
   readonly token: number;
 }
 
@@ -30,7 +30,7 @@ export interface Change {
   readonly result: Json;
 }
 
-/** What a command makes of a key's value; a text if the value is nothing that the command can change. */
+/** Applies a command to a key's value. Returns an error message if the command does not apply to that value. */
 export function changeCollection(old: Json, step: CollectionStep): Change | string {
   switch (step.f) {
     case 'increment': {

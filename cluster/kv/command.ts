@@ -1,4 +1,4 @@
-/** What the replicated machine can be asked, and what it answers. */
+/** Commands and results of the replicated state machine. */
 
 import type { Json } from '../../history/operation.ts';
 import type { CollectionStep } from './collections.ts';
@@ -14,7 +14,8 @@ export type KvCommand =
   | { readonly f: 'txn'; readonly steps: readonly Exclude<KvCommand, { readonly f: 'txn' }>[] };
 
 /**
- * Answer of the machine to a command. get: the value; put, delete: null; cas: true, or false when the expected value did not
- * match; append: the new value; sets, queues, counters and locks: kv/collections.ts; txn: the list of its steps' results (all or nothing: `aborted` if a cas in it did not match).
+ * The result of a command. get: the value; put, delete: null; cas: true, or false when the expected value did not match; append: the new
+ * value; sets, queues, counters and locks: kv/collections.ts; txn: the list of its steps' results (all or nothing: `aborted` if a cas in it
+ * did not match).
  */
 export type KvResult = Json;

@@ -1,6 +1,6 @@
 /**
- * The state machine that Raft replicates: a key-value store with client sessions. It takes committed entries in order and
- * answers each; its whole state travels as text in snapshots.
+ * The state machine that Raft replicates: a key-value store with client sessions. It applies committed entries in order and returns a
+ * result for each. Snapshots hold its whole state as text.
  */
 
 import type { Json } from '../../history/operation.ts';
@@ -9,8 +9,8 @@ import { CORRECT_SESSION_RULES, type SessionRecord, type SessionRules, Sessions 
 import { type KvOutcome, KvStore } from './store.ts';
 
 /**
- * What a log entry asks of the machine. Short names: every entry is written to disk and sent to every node. `sessionsMax`
- * travels with the request so that nodes with unlike options still agree.
+ * The command in a log entry. Names are short because every entry is written to disk and sent to every node. `sessionsMax` is part of the
+ * command so that nodes with different options still agree.
  */
 export type LoggedCommand =
   | { readonly op: 'open'; readonly nonce: string; readonly sessionsMax: number }
@@ -58,8 +58,8 @@ export class KvMachine {
   }
 
   /**
-   * The answer to a command that was applied before, or can never be any more; null if it would have to go through the log.
-   * True for good once it is given: safe to tell a client on any node, however far behind.
+   * The result of a command that was already applied or can no longer be applied; null if the command must go through the log. Such a
+   * result stays valid forever, so any node may return it to a client, however far behind the node is.
    */
   answerAgain(session: number, sequence: number): MachineOutcome | null {
     return this.#sessions.has(session) ? this.#answerKnown(session, sequence) : null;
@@ -77,7 +77,7 @@ export class KvMachine {
     throw new TypeError(`${command.f} is not a read`);
   }
 
-  /** What a command would be answered now, without applying it. */
+  /** The result a command would have now, without applying it. */
   preview(command: KvCommand): KvOutcome {
     return this.#store.preview(command);
   }
@@ -90,7 +90,7 @@ export class KvMachine {
     return this.#sessions.size;
   }
 
-  /** 32 hexadecimal digits over values and sessions: equal for equal states, whatever the history. Kept up to date as it goes. */
+  /** 32 hexadecimal digits over values and sessions: equal for equal states, whatever the history. Updated incrementally. */
   hash(): string {
     return this.#store.hash() + this.#sessions.hash();
   }

@@ -10,7 +10,7 @@ import { hashJson } from './json-value.ts';
 const SEED_LOW = 0x1b873593;
 const SEED_HIGH = 0x68e31da4;
 
-/** Hash of one record, kept by whoever added it, so that removing costs nothing. */
+/** Hash of one record. The caller keeps it, so that removal needs no rehashing. */
 export interface RecordHash {
   readonly low: number;
   readonly high: number;

@@ -14,13 +14,13 @@ import { type RecordHash, SetHash } from './state-hash.ts';
 
 export type KvStep = Exclude<KvCommand, { readonly f: 'txn' }>;
 
-/** Answer of a txn in which a cas did not match: nothing of it was done. */
+/** The result of a txn in which a cas did not match: none of its steps took effect. */
 export const ABORTED = 'aborted';
 
 /** An append that would make a string longer than this (in UTF-16 code units) is refused. Part of the machine, so the same everywhere. */
 export const APPENDED_LENGTH_MAX = 1 << 20;
 
-/** What a command came to. A refused one changed nothing; like any answer it is the same on every node. */
+/** The outcome of a command, the same on every node. A rejected command changes nothing. */
 export type KvOutcome =
   | { readonly done: true; readonly result: KvResult }
   | { readonly done: false; readonly error: 'bad-request' | 'too-large'; readonly message: string };
@@ -30,7 +30,7 @@ interface Stored {
   readonly hash: RecordHash;
 }
 
-/** A key's value before a change, to take it back. */
+/** A key's previous value, for rollback. */
 interface Undo {
   readonly key: string;
   readonly value: Json;
@@ -49,12 +49,12 @@ export class KvStore {
     return this.#values.size;
   }
 
-  /** Carries out one command, all of it or nothing. */
+  /** Executes one command atomically. */
   execute(command: KvCommand): KvOutcome {
     return command.f === 'txn' ? this.#transaction(command.steps, []) : this.#step(command, null);
   }
 
-  /** What `execute` would answer now, without doing it. */
+  /** The result `execute` would return now, without changing the state. */
   preview(command: KvCommand): KvOutcome {
     const undo: Undo[] = [];
     const outcome = command.f === 'txn' ? this.#transaction(command.steps, undo) : this.#step(command, undo);
@@ -78,7 +78,7 @@ export class KvStore {
     return this.#hash.text();
   }
 
-  /** Leaves in `undo` what it changed; nothing if it changed nothing. */
+  /** Records its changes in `undo`, which is empty after a rollback. */
   #transaction(steps: readonly KvStep[], undo: Undo[]): KvOutcome {
     const results: KvResult[] = [];
     for (const step of steps) {

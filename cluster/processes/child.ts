@@ -1,4 +1,4 @@
-/** A child process as its parent holds it: started, listened to, and seen to its end with its last words. */
+/** A handle on a child process: starts it, reads its output, and reports its exit with its last lines. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
@@ -7,14 +7,13 @@ import { OutputFile } from './output-file.ts';
 
 const LAST_LINES = 20;
 const LINE_CHARS_MAX = 2000;
-/** Lines passed on per second; more are counted and left out. */
+/** Maximum lines forwarded per second; the rest are counted and dropped. */
 const LINES_PER_SECOND_MAX = 500;
-/** What a program may leave unread of its input; beyond it, it is sent nothing. */
+/** Limit on a program's unread input; beyond it, further lines are refused. */
 const UNREAD_BYTES_MAX = 16 * 1024 * 1024;
-/** How long output is waited for that is still in the pipes of a process that has ended; a parent that stands still loses none. */
+/** How long to wait for the pipes of an exited process to drain; long enough that a stalled parent loses no output. */
 const DRAIN_MS = 2000;
 
-/** What is run, and where. */
 export interface Command {
   readonly file: string;
   readonly arguments: readonly string[];
@@ -23,9 +22,9 @@ export interface Command {
   readonly environment?: { readonly [name: string]: string };
   /** Where its output is kept in full. */
   readonly outputFile?: string;
-  /** Whether it is a program of ours, which speaks through an IPC channel. */
+  /** Whether this is one of our own programs, which communicate over an IPC channel. */
   readonly ours: boolean;
-  /** For a program that speaks through its standard input and output: gets each line of output. Its log is the error output alone. */
+  /** For a program that communicates over stdin and stdout: receives each stdout line. Only stderr is then logged. */
   readonly said?: (line: string) => void;
 }
 
@@ -44,7 +43,7 @@ export interface ChildEnd {
 export interface ChildObserver<From> {
   message(message: From): void;
   line(level: LogLevel, text: string): void;
-  /** It has ended; its output may still be arriving. */
+  /** The process has exited; its output may still be arriving. */
   ended(): void;
   /** Called once, after `ended` and all output; also if it could not be started, with the error as its output. */
   gone(end: ChildEnd): void;
@@ -64,13 +63,13 @@ export class Child<To, From> {
     this.#observer = observer;
     this.#process = spawn(command.file, command.arguments, {
       stdio: [command.said ? 'pipe' : 'ignore', 'pipe', 'pipe', ...(command.ours ? (['ipc'] as const) : [])],
-      // A process group of its own: Ctrl-C in a terminal is for the trial, which then ends its nodes in order.
+      // Use a separate process group, so that Ctrl-C reaches only the trial, which then shuts its nodes down cleanly.
       detached: true,
       cwd: command.directory,
       env: { ...environment(), ...command.environment },
     });
     const file = command.outputFile === undefined ? null : new OutputFile(command.outputFile);
-    // One that has ended reads no more.
+    // Ignore failed writes to a process that has exited.
     this.#process.stdin?.on('error', () => {});
     for (const stream of [command.said ? null : this.#process.stdout, this.#process.stderr])
       stream?.on('data', (text: string) => file?.write(text));
@@ -101,7 +100,7 @@ export class Child<To, From> {
     return this.#ended;
   }
 
-  /** Of its output so far, oldest first. */
+  /** The most recent lines of output, oldest first. */
   get lastLines(): readonly string[] {
     return [...this.#last];
   }
@@ -110,7 +109,7 @@ export class Child<To, From> {
     if (this.#process.connected) this.#process.send(message as object, () => {});
   }
 
-  /** Writes a line to its standard input; false if it can't take it. */
+  /** Writes a line to the child's stdin; false if the child can't accept it. */
   say(line: string): boolean {
     const { stdin } = this.#process;
     if (this.#ended || stdin === null || stdin.writableLength > UNREAD_BYTES_MAX) return false;
@@ -147,8 +146,8 @@ export class Child<To, From> {
 }
 
 /**
- * Why a process ended, by its last lines of output (oldest first): the last one; where that is the version that Node.js ends an
- * uncaught error with, or a piece of a stack, the line of the error itself.
+ * Picks the output line that best explains an exit (`output` is oldest first). This is the last line, unless that is part of a stack trace
+ * or the version that Node.js prints after an uncaught error; then it is the error message.
  */
 export function lastWords(output: readonly string[]): string {
   const lines = output.map((line) => line.trimEnd()).filter((line) => line !== '');
@@ -159,7 +158,7 @@ export function lastWords(output: readonly string[]): string {
   );
 }
 
-/** What a debugger, a coverage tool or a loader puts into the environment of the trial is not for its nodes. */
+/** Nodes must not inherit variables that a debugger, coverage tool or loader set for the trial. */
 function environment(): NodeJS.ProcessEnv {
   const { NODE_OPTIONS: _options, NODE_V8_COVERAGE: _coverage, ...rest } = process.env;
   return rest;

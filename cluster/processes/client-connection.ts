@@ -1,6 +1,6 @@
 /**
- * The trial's connection to one node, shared by all clients: requests are told apart by their ids. A request gets exactly one
- * result. What was surely not sent is told apart from what may have arrived.
+ * The trial's connection to one node, shared by all clients and multiplexed by request id. Each request gets exactly one result, which
+ * distinguishes "definitely not sent" from "may have arrived".
  */
 
 import net from 'node:net';
@@ -11,7 +11,7 @@ import type { Hello } from './control.ts';
 import { eachFrame, FrameError, FrameSplitter, FrameWriter, frameValue } from './frames.ts';
 
 const NS_PER_MS = 1_000_000;
-/** How soon a broken connection to a node that runs is tried again. */
+/** Delay before reconnecting to a running node. */
 const RETRY_MS = 10;
 /** Bytes that a node may leave unread; beyond it requests are not sent. */
 const BACKLOG_BYTES_MAX = 16 * 1024 * 1024;
@@ -36,7 +36,7 @@ export class ClientConnection {
     this.#hello = JSON.stringify(hello);
   }
 
-  /** The node listens at this port: connects, and again whenever the connection breaks. */
+  /** Connects to the node at this port, and reconnects whenever the connection breaks. */
   open(port: number, connected: () => void): void {
     this.close('the node was restarted');
     this.#port = port;
@@ -44,7 +44,7 @@ export class ClientConnection {
     this.#connect(port);
   }
 
-  /** No further connection; what waits for an answer gets none. */
+  /** Disconnects and stops reconnecting. Pending requests end as `no-answer`. */
   close(reason: string): void {
     this.#port = null;
     this.#onConnected = null;
@@ -52,7 +52,7 @@ export class ClientConnection {
     this.#drop(reason);
   }
 
-  /** `request.id` must differ from those of the requests to this node that are still waiting. */
+  /** `request.id` must be unique among the pending requests to this node. */
   request(request: ClientRequest, timeoutNs: number, done: (result: RequestResult) => void): void {
     const problem = this.#send(request);
     if (problem !== null) {
@@ -126,7 +126,7 @@ export class ClientConnection {
     } catch (error) {
       socket.destroy(error as Error);
     }
-    // An answer to nothing that waits came too late.
+    // A response with no pending request arrived too late and is ignored.
     for (const response of responses) this.#finish(response.id, { kind: 'response', response });
   }
 

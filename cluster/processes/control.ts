@@ -1,6 +1,6 @@
 /**
- * What the trial's process says to its child processes over their IPC channels, and they to it. Both ends are ours and are
- * started together, so these are trusted types; what arrives on sockets is checked where it arrives.
+ * IPC messages between the trial process and its children. Both ends are our code and start together, so these types are trusted. Data from
+ * sockets is validated on receipt.
  */
 
 import type { NodeId, ReplicaStatus } from '../raft/types.ts';
@@ -8,21 +8,21 @@ import type { ReplicaOptions } from '../replica/options.ts';
 import type { DirectedLink, DiskFault, Evidence, LinkCounts, LinkRule } from '../world.ts';
 import type { ClockPiece } from './node-clock.ts';
 
-/** `process.hrtime()` at the start of the trial. The monotonic clock is the machine's, so children read the trial's time from it. */
+/** `process.hrtime()` at the start of the trial. The monotonic clock is machine-wide, so children can derive trial time from it. */
 export type Origin = readonly [seconds: number, nanoseconds: number];
 
-/** All a node is told at its start, as JSON in its first argument. */
+/** A node's startup configuration, passed as JSON in its first argument. */
 export interface NodeConfig {
   readonly replica: ReplicaOptions;
   /** All nodes of the world, itself included. */
   readonly nodes: readonly NodeId[];
   readonly seed: number;
-  /** How often it has started before. */
+  /** Number of earlier starts. */
   readonly starts: number;
   /** Directory of its files. */
   readonly directory: string;
   readonly networkPort: number;
-  /** Secret of this trial: a port may have been another trial's a moment ago. */
+  /** A secret that identifies this trial, since another trial may have used the same port a moment ago. */
   readonly token: string;
   readonly origin: Origin;
   readonly clock: ClockPiece;
@@ -36,9 +36,9 @@ export type ToNode =
 export type HaltCode = 'corrupt' | 'disk-full' | 'removed' | 'unsupported';
 
 export type FromNode =
-  /** The replica stands and its port is open. */
+  /** The replica has been created and its port is open. */
   | { readonly type: 'listening'; readonly port: number }
-  /** `at`: trial time. `changed`: the replica said so; else it was noticed by polling. */
+  /** `at`: trial time. `changed`: true if the replica reported the change, false if polling found it. */
   | { readonly type: 'status'; readonly at: number; readonly changed: boolean; readonly status: ReplicaStatus }
   | { readonly type: 'halt'; readonly code: HaltCode; readonly reason: string }
   | { readonly type: 'ack'; readonly id: number; readonly evidence: Evidence };
@@ -69,19 +69,19 @@ export interface NetworkListening {
   readonly port: number;
 }
 
-/** What the network process of any world answers. */
+/** Replies common to the network processes of all worlds. */
 export type NetworkAnswer =
   | { readonly type: 'ack'; readonly id: number }
   | { readonly type: 'counts'; readonly id: number; readonly counts: readonly LinkCounts[] };
 
-/** First frame on every connection: who speaks, and to whom it means to speak. */
+/** The first frame on every connection: identifies the sender and the intended receiver. */
 export type Hello =
   | { readonly hello: 'client'; readonly token: string; readonly to: NodeId }
   | { readonly hello: 'peer'; readonly token: string; readonly from: NodeId; readonly to: NodeId }
   /** From a node to the network process: all frames that follow are for `to`. */
   | { readonly hello: 'link'; readonly token: string; readonly from: NodeId; readonly to: NodeId };
 
-/** The hello in a first frame, or null if it is none of this trial's. */
+/** Parses a first frame; null unless it is a valid hello from this trial. */
 export function parseHello(value: unknown, token: string): Hello | null {
   if (typeof value !== 'object' || value === null) return null;
   const { hello, token: theirs, from, to } = value as { [name: string]: unknown };

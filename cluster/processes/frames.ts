@@ -1,19 +1,19 @@
 /**
- * Frames on a TCP stream: four bytes of length (big endian), then that many bytes of JSON. Everything a world of processes says
- * over a socket is such a frame, so that the network process can pass on, hold back or lose messages without reading them.
+ * Frames on a TCP stream: four bytes of length (big endian), then that many bytes of JSON. All socket traffic in a process world uses these
+ * frames, so the network process can forward, delay or drop messages without parsing them.
  *
- * Writers collect the frames of one turn of the event loop and hand them to the kernel at once: under load, the number of
- * system calls depends on the number of turns, not of messages.
+ * Writers collect the frames of one turn of the event loop and hand them to the kernel at once: under load, the number of system calls
+ * depends on the number of turns, not of messages.
  */
 
 import type { Socket } from 'node:net';
 import { atTurnEnd } from './turn.ts';
 
-/** Largest payload of a frame. The replica's own limits (1 MiB a command, 1 MiB an AppendEntries) lie well below. */
+/** Largest payload of a frame. The replica's own limits (1 MiB per command, 1 MiB per AppendEntries) are well below it. */
 export const FRAME_BYTES_MAX = 16 * 1024 * 1024;
 export const HEADER_BYTES = 4;
 
-/** Buffers larger than this are given back after use. */
+/** Buffers larger than this are released after use. */
 const KEPT_BYTES_MAX = 1024 * 1024;
 const FIRST_BYTES = 16 * 1024;
 
@@ -78,12 +78,12 @@ export function eachFrame(batch: Buffer, each: (start: number, end: number) => v
   }
 }
 
-/** The JSON value in the frame with these bounds. Throws SyntaxError if it is none. */
+/** The JSON value in the frame with these bounds. Throws SyntaxError for invalid JSON. */
 export function frameValue(batch: Buffer, start: number, end: number): unknown {
   return JSON.parse(batch.toString('utf8', start + HEADER_BYTES, end));
 }
 
-/** One frame by itself. Throws FrameError if the text is larger than FRAME_BYTES_MAX. */
+/** Encodes a single frame. Throws FrameError if the text is larger than FRAME_BYTES_MAX. */
 export function encodeFrame(text: string): Buffer {
   const length = Buffer.byteLength(text);
   refuseTooLarge(length);

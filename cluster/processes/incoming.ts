@@ -1,4 +1,4 @@
-/** What arrives at a node's listener: a connection's first frame says whether a client or another node speaks. */
+/** Handles a node's incoming connections. The first frame identifies the sender as a client or a peer. */
 
 import type { Socket } from 'node:net';
 import type { NodeId, PeerFrame } from '../raft/types.ts';
@@ -12,13 +12,13 @@ const CLIENT_BACKLOG_BYTES_MAX = 64 * 1024 * 1024;
 export interface Receiver {
   onFrame(from: NodeId, frame: PeerFrame): void;
   onRequest(request: ClientRequest): void;
-  /** A client has introduced itself; the writer leads back to it. */
+  /** A client has sent its hello; `writer` sends responses to that client. */
   onClient(writer: FrameWriter): void;
   /** `problem`: why the connection was closed from this side, or null. */
   onClosed(problem: string | null): void;
 }
 
-/** Reads one connection until it ends. Whatever is not of this trial, or not what it announced, closes it. */
+/** Reads one connection until it ends. Closes it if it belongs to another trial or its frames do not match its hello. */
 export function receive(socket: Socket, config: Pick<NodeConfig, 'token' | 'replica'>, receiver: Receiver): void {
   const splitter = new FrameSplitter();
   let hello: Hello | null = null;
@@ -29,7 +29,7 @@ export function receive(socket: Socket, config: Pick<NodeConfig, 'token' | 'repl
   const take = (value: unknown): string | null => {
     if (hello === null) {
       hello = parseHello(value, config.token);
-      // Most likely the client or the network of another trial, at a port that was one of its nodes' a moment ago.
+      // Most likely a client or the network process of another trial, whose node used this port a moment ago.
       if (hello === null || hello.hello === 'link' || hello.to !== config.replica.id) return 'a stranger';
       if (hello.hello === 'client') {
         writer = new FrameWriter(socket);
@@ -79,7 +79,7 @@ export function receive(socket: Socket, config: Pick<NodeConfig, 'token' | 'repl
   socket.on('close', () => receiver.onClosed(problem));
 }
 
-/** The envelope only: the replica checks the rest and answers bad-request. */
+/** Checks only the envelope; the replica validates the rest and responds with bad-request. */
 function isRequest(value: unknown): value is ClientRequest {
   if (typeof value !== 'object' || value === null) return false;
   const { kind, id } = value as { [name: string]: unknown };

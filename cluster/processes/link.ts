@@ -1,9 +1,8 @@
 /**
- * One direction of one link between two nodes: decides for every message whether it arrives, how often and when. It knows
- * neither sockets nor timers; the network process gives it the time and carries out what it decides, so every rule can be
- * tested on virtual time.
+ * One direction of one link between two nodes: decides for every message whether it arrives, how often and when. It uses no sockets or
+ * timers: the network process supplies the time and performs the deliveries, so every rule can be tested on virtual time.
  *
- * Draws are keyed by (seed, link, number of the message): another message more or less elsewhere changes none of them.
+ * Random draws are keyed by (seed, link, message number), so traffic on other links does not affect them.
  */
 
 import { chance, type Draw, draws } from '../../seed/draw.ts';
@@ -11,16 +10,16 @@ import type { NodeId } from '../raft/types.ts';
 import { CLEAR_LINK, type LinkCounts, type LinkRule } from '../world.ts';
 import { eachFrame } from './frames.ts';
 
-/** Messages that a link holds back at most; more are dropped and counted. */
+/** Maximum number of messages queued on a link; further ones are dropped and counted. */
 export const QUEUE_FRAMES_MAX = 20_000;
 export const QUEUE_BYTES_MAX = 16 * 1024 * 1024;
 /**
- * A reordered message is held back at least this long, even on a link without delay: less could not let another one pass,
- * since the timers of the network process are no finer than a millisecond.
+ * A reordered message is held back at least this long, even on a link without delay: a shorter hold would not let another message overtake
+ * it, since the timers of the network process are no finer than a millisecond.
  */
 export const REORDER_HOLD_MIN_NS = 2_000_000;
 
-/** Hands complete frames to the receiving node; false if it is not there to take them. */
+/** Hands complete frames to the receiving node; false if the node is unavailable. */
 export type Deliver = (frames: Buffer, count: number) => boolean;
 
 interface Held {
@@ -48,7 +47,7 @@ export class Link {
   readonly #queue: Held[] = [];
   #queuedBytes = 0;
   #order = 0;
-  /** Due time of the last message that keeps the order. */
+  /** Due time of the last message that was not reordered. */
   #lastDueAt = 0;
   /** When the throttled line is free again. */
   #freeAt = 0;
@@ -78,8 +77,8 @@ export class Link {
   }
 
   /**
-   * What happened to the messages since the start. `dropped` counts those that the rules or a full queue threw away; a message
-   * whose receiver was down is neither delivered nor dropped. Each copy of a duplicated message is delivered by itself.
+   * Message counts since the start. `dropped` counts messages discarded by a rule or a full queue; a message whose receiver was down is
+   * neither delivered nor dropped. Each copy of a duplicated message is delivered separately.
    */
   counts(): LinkCounts {
     return {
@@ -111,8 +110,8 @@ export class Link {
   }
 
   /**
-   * Puts a rule in force. What is still held back under the old one is lost if the link is closed, and else arrives now, in
-   * the order in which it would have arrived: a heal does not have to wait for a throttled queue.
+   * Applies a rule. Messages queued under the old rule are dropped if the link is now blocked, and otherwise delivered at once in their
+   * scheduled order, so that healing does not wait for a throttled queue.
    */
   setRule(rule: LinkRule, now: number): void {
     if (sameRule(rule, this.#rule)) return;
@@ -177,7 +176,7 @@ export function sameRule(a: LinkRule, b: LinkRule): boolean {
   return (Object.keys(CLEAR_LINK) as (keyof LinkRule)[]).every((name) => a[name] === b[name]);
 }
 
-/** Maps a 32-bit draw to 0..max, both included, also where max is beyond 32 bits. */
+/** Maps a 32-bit draw to 0..max inclusive, even if max exceeds 32 bits. */
 function upTo(max: number, drawn: number): number {
   return Math.floor((drawn / 4294967296) * (max + 1));
 }
@@ -199,7 +198,7 @@ function pushHeld(heap: Held[], held: Held): void {
   heap[at] = held;
 }
 
-/** Removes and returns the first of a heap that is not empty. */
+/** Removes and returns the minimum of a non-empty heap. */
 function popFirst(heap: Held[]): Held {
   const first = heap[0] as Held;
   const last = heap.pop() as Held;

@@ -1,7 +1,7 @@
 /**
- * The program of the network process: `node network.cjs <NetworkConfig as JSON>`. Every message between two nodes passes
- * through it, so it alone decides what a partition is. A node connects once for each peer; for each such link there is one
- * connection on to the receiver. It reads the bounds of frames, never their content.
+ * Entry point of the network process: `node network.cjs <NetworkConfig as JSON>`. Every message between two nodes passes through it, so it
+ * alone implements partitions. A node connects once for each peer; for each such link there is one onward connection to the receiver. It
+ * reads frame boundaries, never payloads.
  */
 
 import net from 'node:net';
@@ -20,7 +20,7 @@ import { trialClock } from './trial-clock.ts';
 import { guardTrial } from './watchdog.ts';
 
 const NS_PER_MS = 1_000_000;
-/** How soon a broken connection to a node that is up is tried again. */
+/** Delay before reconnecting to a running node. */
 const RETRY_MS = 10;
 /** Bytes that a node may leave unread (a paused one does) before further messages to it are lost. */
 const BACKLOG_BYTES_MAX = 16 * 1024 * 1024;
@@ -54,7 +54,7 @@ class Line {
     this.connect();
   }
 
-  /** Connects to the receiver unless that is done, cut, or impossible. */
+  /** Connects to the receiver, unless it is already connected, the link is cut or the receiver is down. */
   connect(): void {
     if (this.#target !== null || this.#port === null || this.link.rule.cut) return;
     const target = net.connect({ host: '127.0.0.1', port: this.#port, noDelay: true });
@@ -110,7 +110,7 @@ const lines = new Map<string, Line>();
 for (const from of config.nodes)
   for (const to of config.nodes) if (from !== to) lines.set(`${from}>${to}`, new Line(from, to));
 
-/** Delivers what is due and sees to it that the rest is delivered in time. */
+/** Fires when the next queued message is due. */
 let timer: NodeJS.Timeout | null = null;
 let timerAt = Number.POSITIVE_INFINITY;
 
@@ -141,7 +141,7 @@ const listener = net.createServer({ noDelay: true }, (socket) => {
   const splitter = new FrameSplitter();
   let line: Line | null = null;
 
-  /** The first frame of a connection; null if it is none of ours. */
+  /** Finds the line named in a connection's first frame; null unless that is a link hello from this trial. */
   const introduced = (batch: Buffer): Line | null => {
     let first: unknown = null;
     try {
@@ -164,7 +164,7 @@ const listener = net.createServer({ noDelay: true }, (socket) => {
       }
       frames = batch.subarray(frameEnd(batch, 0));
       left--;
-      // A cut link refuses connections. What was sent into this one is counted as dropped, and so shows that the cut bit.
+      // A cut link refuses connections. Frames already sent on this one count as dropped, which shows that the cut took effect.
       if (line.link.rule.cut) socket.destroy();
       else line.attach(socket);
     }

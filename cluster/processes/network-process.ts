@@ -1,4 +1,4 @@
-/** The network process as a world holds it: rules set, counts asked for, child processes put under its watch. */
+/** A world's handle on the network process: sets link rules, fetches counts and registers child processes with the watchdog. */
 
 import type { NodeId } from '../raft/types.ts';
 import type { Clock, DirectedLink, LinkCounts, LinkRule, WorldObserver } from '../world.ts';
@@ -8,13 +8,13 @@ import type { NetworkAnswer, ToNetwork } from './control.ts';
 const LISTENING_TIMEOUT_MS = 60_000;
 
 export interface NetworkEvents<Said> {
-  /** Whatever it says that is no answer. */
+  /** Receives every message that is not a reply. */
   said(message: Said): void;
   line(level: 'debug' | 'info' | 'warn' | 'error', text: string): void;
   gone(end: ChildEnd): void;
 }
 
-/** `Said`: what its program reports by itself; these messages have no `id`. */
+/** `Said`: the messages that the process sends unprompted; they have no `id`. */
 export class NetworkProcess<Said extends { readonly type: string }> {
   readonly #child: Child<ToNetwork, NetworkAnswer | Said>;
   readonly #waiting = new Map<number, (counts: readonly LinkCounts[]) => void>();
@@ -47,7 +47,7 @@ export class NetworkProcess<Said extends { readonly type: string }> {
     this.#ask((id) => ({ type: 'links', id, rules }), done);
   }
 
-  /** If the network process is gone, the last counts it gave. */
+  /** Reports the last known counts if the network process has exited. */
   counts(done: (counts: readonly LinkCounts[]) => void): void {
     this.#ask((id) => ({ type: 'counts', id }), done);
   }
@@ -68,7 +68,7 @@ export class NetworkProcess<Said extends { readonly type: string }> {
     this.#child.send({ type: 'node-down', node });
   }
 
-  /** Ends it; `done` when it is gone. */
+  /** Kills the process and calls `done` once it has exited. */
   end(done: () => void): void {
     if (this.#child.ended) {
       setImmediate(done);
@@ -102,10 +102,10 @@ function isAnswer<Said extends { readonly type: string }>(message: NetworkAnswer
 
 export interface NetworkContext<Said> {
   readonly clock: Clock;
-  /** Once it is asked for, the end of the network process is no failure. */
+  /** Once shutdown has been requested, an exit of the network process is not a failure. */
   readonly ending: { readonly asked: boolean };
   readonly observer: WorldObserver;
-  /** Whatever it reports after it listens. */
+  /** Receives the unprompted messages that follow the first one. */
   readonly said?: (message: Said) => void;
 }
 

@@ -1,6 +1,6 @@
 /**
- * A node's clock as a straight piece over the trial's clock. The trial computes the pieces, so that a killed node that comes
- * back has the clock it had before, as a machine would.
+ * A node's clock as a piecewise linear function of trial time. The trial computes the pieces, so a killed node keeps its clock across a
+ * restart, as a real machine would.
  */
 
 import type { ClockSetting } from '../world.ts';
@@ -15,7 +15,7 @@ export interface ClockPiece {
 /** The trial's own clock. */
 export const TRUE_CLOCK: ClockPiece = { from: 0, reading: 0, ratePpm: 0 };
 
-/** What the clock reads at trial time `t`, an integer. */
+/** The clock's integer reading at trial time `t`. */
 export function readClock(piece: ClockPiece, t: number): number {
   const elapsed = t - piece.from;
   return piece.reading + elapsed + Math.floor((elapsed * piece.ratePpm) / 1_000_000);
@@ -26,7 +26,7 @@ export function adjustClock(piece: ClockPiece, t: number, setting: ClockSetting)
   return { from: t, reading: readClock(piece, t) + setting.offsetNs, ratePpm: setting.ratePpm };
 }
 
-/** How long `durationNs` of this clock last on the trial's. */
+/** Converts a duration on this clock to trial time. */
 export function trialDuration(piece: ClockPiece, durationNs: number): number {
   return (durationNs * 1_000_000) / (1_000_000 + piece.ratePpm);
 }

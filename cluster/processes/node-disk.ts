@@ -1,9 +1,9 @@
 /**
- * A node's directory on a real file system. Appends wait in user space until `sync`, because a SIGKILL does not empty the
- * kernel's page cache: so what was not synced dies with a killed process, as it would with a machine.
+ * A node's directory on a real file system. Appends wait in user space until `sync`, because a SIGKILL does not empty the kernel's page
+ * cache. A killed process therefore loses its unsynced data, as in a power failure.
  *
- * All operations run one after another, in the order of their calls: at any moment the directory holds the effect of a prefix
- * of them. Syncs of one file that wait are merged into one (group commit).
+ * All operations run one after another, in the order of their calls: at any moment the directory holds the effect of a prefix of them.
+ * Consecutive queued syncs of one file are merged (group commit).
  */
 
 import fs from 'node:fs';
@@ -15,7 +15,7 @@ import { atTurnEnd } from './turn.ts';
 
 const NS_PER_MS = 1_000_000;
 const TEMPORARY = '.new';
-/** Written and removed to see what a fault does; never listed. */
+/** A temporary file used to measure a fault's effect; never listed. */
 const PROBE = `probe${TEMPORARY}`;
 
 type Operation =
@@ -40,9 +40,9 @@ export class NodeDisk implements Disk {
   #stopped = false;
 
   /**
-   * Opens the directory, creating it. `onError` is called once, for the first operation that fails; nothing is done after it.
-   * `onSlowSync` hears of each sync that took unusually long, injected delays included.
-   * Throws the file system's error if the directory can't be used.
+   * Opens the directory, creating it. `onError` is called once, for the first operation that fails; nothing is done after it. `onSlowSync`
+   * is called for each sync that took unusually long, injected delays included. Throws the file system's error if the directory can't be
+   * used.
    */
   constructor(
     directory: string,
@@ -182,7 +182,7 @@ export class NodeDisk implements Disk {
         this.#refuseIfFull();
         const fd = this.#descriptor(name);
         const { bytes } = operation;
-        // Written only when the sync is about to be: a kill during an injected delay finds nothing on disk.
+        // Write only just before the sync, so that a kill during an injected delay leaves nothing on disk.
         const write = (): void => {
           // The copy into the page cache is a matter of microseconds; only the sync is worth a thread.
           const only = bytes[0];
@@ -278,7 +278,7 @@ export class NodeDisk implements Disk {
   }
 }
 
-/** Runs `action`; what it throws goes to `finish`, like what fails later. */
+/** Runs `action` and passes any exception to `finish`, like an asynchronous error. */
 function attempt(finish: (error: NodeJS.ErrnoException) => void, action: () => void): void {
   try {
     action();

@@ -11,14 +11,14 @@ import { beforeTurnEnd } from './turn.ts';
 const NS_PER_MS = 1_000_000;
 const LOG_TEXT_MAX = 2000;
 
-/** What the host reaches outside of itself. */
+/** The host's external dependencies. */
 export interface Outside {
   /** The trial's time. */
   readonly trialNow: () => number;
   readonly sendToPeer: (to: NodeId, text: string) => void;
   readonly respond: (connection: number, response: ClientResponse) => void;
   readonly statusChanged: (status: ReplicaStatus) => void;
-  /** The node is to end; called once. */
+  /** Called once, when the node must exit. */
   readonly halted: (code: HaltCode, reason: string) => void;
 }
 
@@ -41,7 +41,7 @@ export class NodeHost implements Host {
   readonly #outside: Outside;
   #clock: ClockPiece;
   readonly #draws = new Map<string, Draw>();
-  /** Those that have not fired yet. */
+  /** Pending timers. */
   readonly #timers = new Set<Timer>();
   #stopped = false;
 

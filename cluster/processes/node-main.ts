@@ -1,4 +1,4 @@
-/** The program of a node process: `node node.cjs <NodeConfig as JSON>`. */
+/** Entry point of a node process: `node node.cjs <NodeConfig as JSON>`. */
 
 import { rulesFor } from '../bugs/catalogue.ts';
 import { Replica } from '../replica/replica.ts';

@@ -1,6 +1,6 @@
 /**
- * One node as the world holds it: through all its starts, kills and pauses. A process that ends without having been asked to
- * is a failure, unless its end is what the faults of the trial had to lead to.
+ * Manages one node's process across starts, kills and pauses. An unrequested exit is a failure, unless it is an expected result of the
+ * trial's faults.
  */
 
 import fs from 'node:fs';
@@ -29,7 +29,7 @@ import { adjustClock, type ClockPiece, readClock } from './node-clock.ts';
 import { hasEnded, processState } from './process-family.ts';
 
 const NS_PER_MS = 1_000_000;
-/** A node that does not serve this long after its start is reported as such. */
+/** A start is reported as failed if the node is not serving after this long. */
 const SERVING_TIMEOUT_MS = 60_000;
 /** How long a node may take to acknowledge a setting. */
 const ACKNOWLEDGE_TIMEOUT_MS = 10_000;
@@ -49,18 +49,18 @@ export interface NodeSurroundings {
   readonly observer: WorldObserver;
 }
 
-/** One life of the process, from its start to its end. */
+/** One run of the process, from start to exit. */
 interface Life {
   readonly child: Child<ToNode, FromNode>;
   readonly startedAt: number;
-  /** Waits for it to serve; null once told. */
+  /** Callback for the outcome of the start; null once called. */
   onServing: ((evidence: Evidence) => void) | null;
-  /** Wait for it to end, having been asked to kill it. */
+  /** Callbacks of kill requests, called when the process exits. */
   readonly onKilled: (() => void)[];
   killed: boolean;
-  /** It has been seen to accept clients. */
+  /** The process has accepted the client connection. */
   serving: boolean;
-  /** Its disk has been full for some of this life, so it may find out later. */
+  /** The disk was full at some point in this run; the process may notice only later. */
   diskWasFull: boolean;
   halt: { readonly code: HaltCode; readonly reason: string } | null;
 }
@@ -76,9 +76,9 @@ export class NodeProcess {
   #state: NodeState = 'killed';
   #status: ReplicaStatus | null = null;
   #starts = 0;
-  /** It has reported a status: from then on its disk must know who it is. */
+  /** The node has reported a status, so from now on its disk must hold its identity. */
   #hasReported = false;
-  /** Its files were tampered with: that it can't start on them any more is no failure. */
+  /** A fault damaged the node's files, so refusing to start is not a failure. */
   #excused = false;
   #clock: ClockPiece;
   #diskFault: DiskFault = { disk: 'healthy' };
@@ -103,12 +103,12 @@ export class NodeProcess {
     return { id: this.id, state: this.#state };
   }
 
-  /** The last one it reported; null before the first. */
+  /** The last reported status; null before the first. */
   get status(): ReplicaStatus | null {
     return this.#status;
   }
 
-  /** Of the process that runs; null if none does. */
+  /** Null if no process is running. */
   get pid(): number | null {
     return this.#life?.child.pid ?? null;
   }
@@ -117,14 +117,14 @@ export class NodeProcess {
     this.#client.request(request, timeoutNs, done);
   }
 
-  /** Starts the process on what its disk holds; `done` when it serves clients, or has failed to (`served: false`). */
+  /** Starts the process from its existing files. Calls `done` once it serves clients or has failed to (`served: false`). */
   start(done: (evidence: Evidence) => void): void {
     if (this.#life !== null) {
       setImmediate(done, { served: this.#state === 'running', state: this.#state, note: 'was not down' });
       return;
     }
     if (this.#dismissed) {
-      // A fault that was under way when the trial was ended: nobody would end the process any more.
+      // The call comes from a fault still in progress when the trial ended. A process started now would never be stopped.
       setImmediate(done, { served: false, note: 'the trial is over' });
       return;
     }
@@ -207,7 +207,7 @@ export class NodeProcess {
     this.#putClock(adjustClock(this.#clock, this.#around.clock.now(), setting), done);
   }
 
-  /** Puts a clock in force at once if the process runs, else at its next start or when it is resumed. */
+  /** Sets the clock: immediately if the process is running, otherwise when it next starts or resumes. */
   #putClock(piece: ClockPiece, done: (evidence: Evidence) => void): void {
     this.#clock = piece;
     this.#tell(
@@ -262,7 +262,7 @@ export class NodeProcess {
     setImmediate(done, evidence);
   }
 
-  /** Ends the process for good: nothing about it is reported any more. */
+  /** Stops the process permanently and reports no further events for it. */
   dismiss(done: () => void): void {
     this.#dismissed = true;
     if (this.#life === null) done();
@@ -319,9 +319,9 @@ export class NodeProcess {
     for (const done of life.onKilled) done();
   }
 
-  /** After its last line of output. */
+  /** Called after the process's last line of output. */
   #gone(life: Life, end: ChildEnd): void {
-    // A process that could not even be started has not ended before.
+    // If the process failed to spawn, `#ended` has not been called yet.
     this.#ended(life);
     // A crash just before the kill is still a crash.
     if (life.killed && end.signal === 'SIGKILL') return;
@@ -335,7 +335,7 @@ export class NodeProcess {
     this.#around.observer.failure(`node ${this.id} ended unasked (${how}): ${why}`, { node: this.id, ...detail });
   }
 
-  /** Whether the end of a process is what the trial did to it had to lead to. */
+  /** Whether the exit is an expected result of the trial's faults. */
   #expected(life: Life): boolean {
     if (life.halt === null) return false;
     if (life.halt.code === 'removed' || this.#excused) return true;
@@ -351,7 +351,7 @@ export class NodeProcess {
     }
     this.#life.child.send(message(id));
     if (this.#state === 'paused') {
-      // It will find the message when it is resumed.
+      // The node will read the message when it resumes.
       setImmediate(done, null);
       return;
     }
@@ -363,7 +363,7 @@ export class NodeProcess {
     this.#acknowledgements.set(id, finish);
   }
 
-  /** Stops or continues the process, and looks until its state shows it. */
+  /** Stops or continues the process, and polls until its state confirms it. */
   #signal(signal: 'SIGSTOP' | 'SIGCONT', done: (evidence: Evidence, stopped: boolean) => void): void {
     const life = this.#life;
     const pid = life?.child.pid;

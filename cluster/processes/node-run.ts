@@ -1,7 +1,6 @@
 /**
- * One node process: a listener for clients and for frames of other nodes, connections to the network process, and a replica
- * on a Host. It ends when the trial's process does, when its replica halts, and on any exception: a replica that went wrong
- * must not go on.
+ * One node process: a listener for clients and for frames from other nodes, connections to the network process, and a replica on a Host. It
+ * exits when the trial process exits, when the replica halts, and on any exception: a faulty replica must not keep running.
  */
 
 import net from 'node:net';
@@ -21,7 +20,7 @@ import { slowSyncText, stallText, watchForStalls } from './stall-watch.ts';
 import { trialClock } from './trial-clock.ts';
 
 const STATUS_POLL_MS = 100;
-/** How long a halting node tries to say why. */
+/** How long a halting node tries to report the reason. */
 const LAST_WORDS_MS = 500;
 
 export const CRASH_EXIT_CODE = 19;
@@ -48,12 +47,12 @@ function tell(message: FromNode, sent?: () => void): void {
 export function runNode(config: NodeConfig, create: (host: Host, options: ReplicaOptions) => RunningReplica): void {
   const { id } = config.replica;
   process.on('uncaughtException', (error) => {
-    // What went wrong comes last, where the trial looks for it.
+    // The error message goes on the last line, which is the one the trial reports.
     process.stderr.write(`${error.stack}\ncrashed: ${error.message.replaceAll('\n', ' | ')}\n`);
     process.exit(CRASH_EXIT_CODE);
   });
   process.on('disconnect', () => process.exit(0));
-  // Ctrl-C is sent to the whole terminal; when a node ends is for the trial to say.
+  // Ctrl-C reaches every process on the terminal, but only the trial may stop a node.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => {});
   if (!process.connected) process.exit(0);
   process.stdout.on('error', () => process.exit(1));
@@ -89,7 +88,7 @@ export function runNode(config: NodeConfig, create: (host: Host, options: Replic
   try {
     replica = create(host, config.replica);
   } catch (error) {
-    // A file system that can't be read or written names the call that failed; anything else is a bug of the replica.
+    // File system errors carry `syscall`; any other exception is a bug in the replica.
     const problem = error as NodeJS.ErrnoException;
     if (problem.syscall === undefined) throw error;
     diskFailed(problem);

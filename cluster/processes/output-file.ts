@@ -1,4 +1,4 @@
-/** A file for what a process writes, up to a limit: a node that repeats itself must not fill the disk. */
+/** Saves a process's output to a file, up to a limit, so that a noisy node can't fill the disk. */
 
 import { createWriteStream, type WriteStream } from 'node:fs';
 
@@ -8,10 +8,10 @@ export class OutputFile {
   readonly #stream: WriteStream;
   #left = BYTES_MAX;
 
-  /** Adds to the file if it exists. */
+  /** Appends to the file if it exists. */
   constructor(file: string) {
     this.#stream = createWriteStream(file, { flags: 'a' });
-    // A full disk costs this copy; the last lines and the log of the trial are kept elsewhere.
+    // A full disk loses only this copy; the last lines and the trial's log are kept elsewhere.
     this.#stream.on('error', () => {
       this.#left = 0;
     });

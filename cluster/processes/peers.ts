@@ -1,7 +1,7 @@
 /**
- * A node's way to the other nodes: one connection for each of them, to the network process, which passes the frames on. A
- * connection that ends is tried again every RETRY_MS, so that a healed link carries messages within a heartbeat. Frames for
- * a peer that can't be reached are dropped, oldest first: Raft sends again.
+ * A node's outgoing connections: one per peer, each to the network process, which forwards the frames. A broken connection is retried every
+ * RETRY_MS, so that a healed link carries messages within a heartbeat. Frames for an unreachable peer are dropped, oldest first; Raft
+ * retransmits.
  */
 
 import net from 'node:net';
@@ -10,9 +10,9 @@ import type { Hello } from './control.ts';
 import { FrameWriter } from './frames.ts';
 
 export const RETRY_MS = 25;
-/** Frames kept for a peer while there is no connection: what it said last. */
+/** How many of the most recent frames are buffered for a peer while there is no connection. */
 const KEPT_FRAMES_MAX = 64;
-/** A connection that has not taken this much yet gets nothing more. */
+/** Frames are dropped while a connection's backlog is this large. */
 const BACKLOG_BYTES_MAX = 8 * 1024 * 1024;
 
 export class Peer {
@@ -45,7 +45,7 @@ export class Peer {
       this.#kept = [];
       this.#writer = writer;
     });
-    // The network process says nothing; reading is how we learn that it has closed the link.
+    // The network process sends nothing here; we read only to detect that it closed the link.
     socket.resume();
     socket.on('error', () => {});
     socket.on('close', () => {

@@ -1,54 +1,51 @@
 /**
- * A process together with everything it started. A signal to the process alone, or to its group, would miss some of them:
- * PostgreSQL, for one, gives each of its processes a group of its own.
+ * A process together with everything it started. A signal to the process alone, or to its group, would miss some of them: PostgreSQL, for
+ * example, gives each of its processes a group of its own.
  *
- * Linux tells all this in /proc (proc(5)); elsewhere `ps` does.
+ * Reads /proc on Linux (proc(5)) and runs `ps` elsewhere.
  */
 
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 
-/**
- * The state letter of a process ("S" asleep, "R" running, "T" stopped, "Z" ended but not yet collected), or null if there is
- * no such process.
- */
+/** The state letter of a process ("S" asleep, "R" running, "T" stopped, "Z" zombie), or null if there is no such process. */
 export function processState(pid: number): string | null {
   if (process.platform !== 'linux') return ps('-o', 'stat=', '-p', String(pid)).trim().charAt(0) || null;
   try {
     const text = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // The name before it is in parentheses and may contain anything, parentheses included.
+    // The process name before the state is in parentheses and may contain anything, parentheses included.
     return text.charAt(text.lastIndexOf(')') + 2);
   } catch {
     return null;
   }
 }
 
-/** Whether it has ended, though perhaps nobody has collected it yet. */
+/** Whether the process has exited, even if it has not been reaped yet. */
 export function hasEnded(pid: number): boolean {
   return [null, 'Z', 'X'].includes(processState(pid));
 }
 
-/** The process and all that descend from it. */
+/** The process and all its descendants. */
 export function family(root: number, childrenOf: (pid: number) => readonly number[] = childFinder()): number[] {
   const found = [root];
   for (let at = 0; at < found.length; at++) found.push(...childrenOf(found[at] as number));
   return found;
 }
 
-/** Sends a signal to a process that leads a group, to the rest of the group and to all its descendants. */
+/** Signals a process group leader, the rest of its group and all its descendants. */
 export function signalFamily(root: number, signal: NodeJS.Signals, members = family(root)): void {
   for (const pid of [-root, ...members]) {
     try {
       process.kill(pid, signal);
     } catch {
-      // It has ended by itself.
+      // The process has already exited.
     }
   }
 }
 
 /** Kills a process that leads a group, and everything it started. Returns the processes that were killed. */
 export function killFamily(root: number): readonly number[] {
-  // All are stopped before the first is killed: none can start another process unseen, or act on the end of one.
+  // Stop all of them before killing any, so that none can fork unnoticed or react to another's exit.
   const members = new Set<number>();
   for (;;) {
     const fresh = family(root).filter((pid) => !members.has(pid));
@@ -60,10 +57,7 @@ export function killFamily(root: number): readonly number[] {
   return [...members];
 }
 
-/**
- * Processes that were started with this text in their environment, directly or through others: also those that left their
- * family, as a daemon does.
- */
+/** Finds processes with this text in their environment, including those that left their process tree, as daemons do. */
 export function startedWith(marker: string): number[] {
   if (process.platform !== 'linux') {
     return ps('-A', '-E', '-ww', '-o', 'pid=,command=')
@@ -86,7 +80,7 @@ export function childFinder(platform = process.platform): (pid: number) => reado
   return (platform === 'linux' && childrenInProc) || childrenInTable();
 }
 
-/** The kernel lists them by the thread that started them. */
+/** The kernel lists children under the thread that started them. */
 const childrenInProc = hasChildLists() ? listedChildren : null;
 
 function hasChildLists(): boolean {
@@ -122,7 +116,7 @@ function childrenInTable(): (pid: number) => readonly number[] {
   return (pid) => children.get(pid) ?? [];
 }
 
-/** It ends with an error if it has nothing to list. */
+/** Ignores errors, because ps also fails when it has nothing to list. */
 function ps(...options: string[]): string {
   try {
     return execFileSync('ps', options, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });

@@ -12,7 +12,7 @@ export function nodePrograms(node = compiled('node.cjs')): Programs {
   return { node, network: compiled('network.cjs') };
 }
 
-/** The network process between nodes that are programs of any make. */
+/** The network process for nodes that are arbitrary programs. */
 export function commandNetworkProgram(): string {
   return compiled('command-network.cjs');
 }

@@ -1,17 +1,17 @@
 /**
- * Notices when this process stood still: paused, starved of the processor, or busy for too long. An election after that is no
- * fault of the cluster, and nobody could tell without this evidence.
+ * Detects stalls of this process: pauses, CPU starvation or a blocked event loop. An election after a stall is not the cluster's fault, and
+ * only this evidence can show that.
  */
 
 const LOOK_EVERY_MS = 50;
-/** Shorter delays are the daily life of a busy machine. */
+/** Shorter delays are normal on a busy machine. */
 const STALL_MIN_MS = 100;
 
-/** How a stall, and a sync that took as long, is told in a process's log. */
+/** The log messages for a stall and a slow sync. */
 export const stallText = (ms: number): string => `stood still for ${ms} ms`;
 export const slowSyncText = (ms: number): string => `a sync took ${ms} ms`;
 
-/** Milliseconds that a line of the log says were lost in a stall or a slow sync; 0 for any other line. */
+/** The milliseconds that a stall or slow-sync log line reports; 0 for any other line. */
 export function lostMs(text: string): number {
   return Number(/^(?:stood still for|a sync took) (\d+) ms$/.exec(text)?.[1] ?? 0);
 }
@@ -27,7 +27,7 @@ export function watchForStalls(stalled: (ms: number) => void): void {
   }, LOOK_EVERY_MS).unref();
 }
 
-/** Whether a sync that took so long is worth a line. */
+/** Whether a sync was slow enough to log. */
 export function isSlowSync(ms: number): boolean {
   return ms >= STALL_MIN_MS;
 }

@@ -1,6 +1,6 @@
 /**
- * The end of a turn of the event loop: after the callbacks of all sockets that had something to read. What is collected until
- * then (frames to send, bytes to sync) leaves together, which is where the throughput of a node comes from.
+ * Hooks for the end of an event-loop turn, after the callbacks of all readable sockets. Work collected during the turn (frames to send,
+ * bytes to sync) is flushed together; a node's throughput depends on this batching.
  */
 
 export interface TurnEnd {
@@ -20,7 +20,7 @@ function schedule(): void {
 
 function endTurn(): void {
   scheduled = false;
-  // What these callbacks send still belongs to this turn; what they register for later belongs to the next.
+  // Output of these callbacks is flushed in this turn; further `beforeTurnEnd` callbacks they register run in the next.
   const first = early;
   early = [];
   for (const fire of first) fire();
@@ -29,13 +29,13 @@ function endTurn(): void {
   for (const party of parties) party.turnEnded();
 }
 
-/** Registers `party` for the end of this turn. The caller sees to it that it registers once a turn. */
+/** Registers `party` for the end of this turn. The caller must register it at most once per turn. */
 export function atTurnEnd(party: TurnEnd): void {
   waiting.push(party);
   schedule();
 }
 
-/** Calls `fire` when all input of this turn has been handled, before anything collected in it leaves. */
+/** Calls `fire` when all input of this turn has been handled, before its output is flushed. */
 export function beforeTurnEnd(fire: () => void): void {
   early.push(fire);
   schedule();

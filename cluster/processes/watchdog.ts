@@ -1,6 +1,6 @@
 /**
- * What the network process of a trial does besides: it is never paused, and when the trial's process goes, however it goes, it
- * kills every process of the trial (a stopped one could not notice by itself) and ends.
+ * The network process doubles as the trial's watchdog. It is never paused. When the trial process exits for any reason, the watchdog kills
+ * all of the trial's processes (a stopped one could not notice by itself) and exits.
  */
 
 import type { NodeId } from '../world.ts';
@@ -8,12 +8,12 @@ import { killFamily, startedWith } from './process-family.ts';
 import { stallText, watchForStalls } from './stall-watch.ts';
 
 /**
- * Makes this process the watchdog of its parent. Returns the processes to kill, each with its node, for the caller to fill.
- * `marker`: text in the environment of all that the trial starts, if there is such a text.
+ * Makes this process the watchdog of its parent. Returns a map from pid to node, which the caller fills with the processes to kill.
+ * `marker`, if not null, is a text in the environment of every process that the trial starts.
  */
 export function guardTrial(marker: string | null): Map<number, NodeId> {
   const watched = new Map<number, NodeId>();
-  // Ctrl-C is sent to the whole terminal; when the network ends is for the trial to say.
+  // Ctrl-C reaches every process on the terminal, but only the trial may stop the network.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => {});
   process.on('disconnect', () => {
     for (const pid of watched.keys()) killFamily(pid);

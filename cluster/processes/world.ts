@@ -1,6 +1,6 @@
 /**
- * The world of processes: every node a child process on this machine, with real TCP, real files and real time, and one more
- * child process that is the network between them. Needs no privileges and no fixed ports, so trials can run side by side.
+ * The world of processes: every node is a child process on this machine, with real TCP, real files and real time. One more child process
+ * acts as the network between them. Needs no privileges and no fixed ports, so trials can run side by side.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -17,7 +17,7 @@ import { NodeProcess } from './node-process.ts';
 import { nodePrograms } from './programs.ts';
 import { trialClock } from './trial-clock.ts';
 
-/** Whatever a replica is told that is the same for all nodes and all starts. */
+/** The replica options that are the same for all nodes and all starts. */
 export type ReplicaSettings = Omit<ReplicaOptions, 'id' | 'founders' | 'firstStart'>;
 
 export interface ProcessesWorldOptions {
@@ -36,8 +36,8 @@ export interface ProcessesWorldOptions {
 const NODES_DIRECTORY = 'nodes';
 
 /**
- * Starts the network and all nodes; resolves when every node accepts clients (a leader need not have been elected). Rejects with
- * an Error that says what could not be done, with nothing left running. The files of a failed start are left for a look.
+ * Starts the network and all nodes; resolves when every node accepts clients (a leader need not have been elected). On failure, stops all
+ * processes, keeps the files for inspection and rejects with an Error that names the cause.
  */
 export async function startProcessesWorld(
   options: ProcessesWorldOptions,
@@ -150,7 +150,7 @@ export class ProcessesWorld implements ReplicaWorld {
     return [...all, this.#network.pid ?? null].filter((pid) => pid !== null);
   }
 
-  /** Ends everything; what happens from now on is not reported. Files stay unless `removeFiles` is set. */
+  /** Stops all processes and reports no further events. Files are kept unless `removeFiles` is set. */
   async stop(options: { readonly removeFiles?: boolean } = {}): Promise<void> {
     this.#ending.asked = true;
     await Promise.all(

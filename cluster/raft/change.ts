@@ -1,6 +1,6 @@
 /**
- * Changes of members by joint consensus (the paper, section 6), one at a time: new voters first join as learners and catch up; then the
- * joint configuration is appended; once it has committed, the new one is; once that has committed, a leader outside it steps down.
+ * Membership changes by joint consensus (the paper, section 6), one at a time. New voters first catch up as learners. The leader then
+ * appends the joint configuration and, once it commits, the new one. When that commits, a leader that is no longer a voter steps down.
  */
 
 import type { CatchUp, Core } from './core.ts';
@@ -16,10 +16,10 @@ export interface WantedMembership {
   readonly learners: readonly NodeId[];
 }
 
-/** Election timeouts that new voters have to catch up. */
+/** Time allowed for new voters to catch up, in election timeouts. */
 const CATCH_UP_TIMEOUTS = 30;
 
-/** Times a removed node is told, an election timeout apart. */
+/** How many times a removed node is notified, one election timeout apart. */
 const TIMES_TOLD = 5;
 
 export function proposeMembership(core: Core, wanted: WantedMembership): Proposed {
@@ -91,7 +91,7 @@ function hasCaughtUp(core: Core, node: NodeId): boolean {
   return progress.match >= core.configurations.latest.index && lag <= core.options.limits.appendEntriesMax;
 }
 
-/** The committed configuration has no vote for this leader: somebody else is to lead (the paper, section 6). */
+/** Hands over leadership, because this leader is not a voter in the committed configuration (the paper, section 6). */
 function stepAside(core: Core): void {
   core.mark('leader-removed-itself');
   let best: NodeId | null = null;
@@ -102,7 +102,7 @@ function stepAside(core: Core): void {
   }
   tellDeparted(core);
   for (const [node, progress] of core.progress) {
-    // They should learn that the change has committed, for there will be no heartbeat from here.
+    // Tell followers that the change has committed, since this node will send no more heartbeats.
     if (progress.state === 'replicate' && progress.match === core.log.lastIndex) sendCommit(core, node);
   }
   if (best !== null) handOver(core, best);
@@ -122,7 +122,7 @@ function sendCommit(core: Core, node: NodeId): void {
   });
 }
 
-/** Tells the removed nodes; those that were told often enough are forgotten. */
+/** Notifies removed nodes, and forgets each one after its last notification. */
 export function tellDeparted(core: Core): void {
   for (const [node, times] of core.departed) {
     if (!tellRemoved(core, node)) continue;
@@ -131,7 +131,7 @@ export function tellDeparted(core: Core): void {
   }
 }
 
-/** Time passed at a leader: gives up on new voters that do not catch up; they stay learners. */
+/** Leader tick: abandons the change if the new voters do not catch up in time. They remain learners. */
 export function tickChange(core: Core, count: number): void {
   if (core.catchUp === null) return;
   core.catchUp.ticks += count;
@@ -140,12 +140,12 @@ export function tickChange(core: Core, count: number): void {
   core.catchUp = null;
 }
 
-/** Ticks until a change that waits for new voters is given up. */
+/** Ticks until a change that waits for new voters is abandoned. */
 export function ticksUntilChangeDue(core: Core, catchUp: CatchUp): number {
   return CATCH_UP_TIMEOUTS * core.options.electionTicks - catchUp.ticks;
 }
 
-/** Whether a membership is what was wanted, for those who wait for a change to be done. */
+/** Whether the change is complete: the membership equals the requested one and is not joint. */
 export function isDone(membership: Membership, wanted: WantedMembership): boolean {
   return (
     membership.outgoing === null &&

@@ -1,4 +1,4 @@
-/** Commitment: what a quorum has made durable in the leader's term is decided (the paper, sections 5.3 and 5.4). */
+/** An entry of the leader's term commits once a quorum has made it durable (the paper, sections 5.3 and 5.4). */
 
 import { advanceChange, tellDeparted } from './change.ts';
 import type { Core } from './core.ts';

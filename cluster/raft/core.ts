@@ -15,10 +15,10 @@ import type { Entry, Membership, Outgoing, RestoredState, Snapshot, SnapshotMeta
 import type { RaftRules } from './rules.ts';
 import type { NodeId, PeerFrame } from './types.ts';
 
-/** Roles of the algorithm; a learner is a follower that is no voter. */
+/** Roles of the algorithm; a learner is a non-voting follower. */
 export type CoreRole = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
-/** A change of members that waits for new voters to catch up. */
+/** A membership change that waits for new voters to catch up. */
 export interface CatchUp {
   readonly voters: readonly NodeId[];
   readonly learners: readonly NodeId[];
@@ -34,7 +34,7 @@ export interface Incoming {
   text: string;
 }
 
-/** A batch handed out whose durability is not reported yet. */
+/** A batch that was handed to the caller but is not yet reported durable. */
 interface Unsynced {
   readonly batch: number;
   lastIndex: number;
@@ -58,7 +58,7 @@ export class Core {
   commit: number;
   applied: number;
   removed = false;
-  /** What the newest snapshot known here stands for, and the snapshot itself once it was provided. */
+  /** Metadata of this node's newest snapshot, and the snapshot itself once it has been provided. */
   snapshotMeta: SnapshotMeta;
   held: Snapshot | null = null;
   incoming: Incoming | null = null;
@@ -82,7 +82,7 @@ export class Core {
 
   // Candidates.
   votes = new Map<NodeId, boolean>();
-  /** This campaign was asked for by the leader. */
+  /** The leader requested this campaign. */
   campaignIsTransfer = false;
 
   // Leaders.
@@ -94,15 +94,15 @@ export class Core {
   readonly reads = new LeaderReads();
   transferTo: NodeId | null = null;
   transferElapsed = 0;
-  /** A node was told to take over in this term: no lease any more. */
+  /** This leader sent TimeoutNow in this term, which voids its lease. */
   handedOver = false;
   catchUp: CatchUp | null = null;
-  /** Nodes that were removed lately, and how often they are still to be told. */
+  /** Recently removed nodes, each with its number of remaining notifications. */
   departed = new Map<NodeId, number>();
-  /** Proposals that a wrong rule holds back, with the term they were made in. */
+  /** Proposals delayed by a planted bug, with the term they were made in. */
   heldBack: { readonly term: number; readonly data: Json }[] = [];
 
-  // Everybody else.
+  // Non-leaders.
   readonly forwarded = new ForwardedReads();
   readonly life: number;
 
@@ -113,7 +113,7 @@ export class Core {
   readsRefused: { readonly context: number; readonly leader: NodeId | null }[] = [];
   installed: Snapshot | null = null;
   statusChanged = true;
-  /** First entry that was not handed out to be made durable, and the last that was handed out as committed. */
+  /** The first entry not yet handed out for persisting, and the last one handed out as committed. */
   persistFrom: number;
   handedCommitted: number;
   handedTerm: number;
@@ -150,7 +150,7 @@ export class Core {
     this.handedVote = this.durableVote = this.vote;
     this.handedCommit = hardState.commit;
     this.life = options.random('raft.life', 0);
-    // Who promised a leader not to vote and then restarted has forgotten it: where leases rely on that promise, keep it.
+    // A restarted node has forgotten whether it promised a leader not to vote. Leases rely on that promise, so assume it did.
     const fresh = this.term === 0 && this.log.lastIndex === 0;
     this.sinceLeader = this.rules.readMode(options.reads) === 'lease' && !fresh ? 0 : options.electionTicks;
     this.membershipChanged();
@@ -163,7 +163,7 @@ export class Core {
 
   // ── time ──
 
-  /** Starts the election timer anew, with a newly drawn timeout. */
+  /** Restarts the election timer with a new random timeout. */
   restartTimer(): void {
     this.elapsed = 0;
     const drawn = this.options.random('raft.election-timeout', ++this.#timeoutsDrawn);
@@ -181,7 +181,7 @@ export class Core {
     return this.configurations.at(this.commit);
   }
 
-  /** Refreshes what is derived from the latest configuration. */
+  /** Refreshes the caches of the latest configuration. */
   membershipChanged(): void {
     this.membership = this.configurations.latest.membership;
     this.votingSets = this.rules.votingSets(this.membership);
@@ -222,7 +222,7 @@ export class Core {
     for (const unsynced of this.#unsynced) unsynced.lastIndex = Math.min(unsynced.lastIndex, index - 1);
   }
 
-  /** A snapshot replaces everything: the log begins anew behind it. */
+  /** Replaces the whole log with a snapshot; new entries follow it. */
   replaceLog(snapshot: Snapshot): void {
     const { index, term, membership } = snapshot;
     this.log.reset(index, term);
@@ -245,16 +245,16 @@ export class Core {
 
   // ── outbox ──
 
-  /** Sends what promises nothing about this node's disk, unless its very term is not durable yet. */
+  /** Sends a message that promises nothing about this node's disk. It waits for a sync only if its term is not yet durable. */
   tell(to: NodeId, message: Message): void {
     if (message.term > this.durableTerm) this.promises.push({ to, frame: message });
     else this.messages.push({ to, frame: message });
   }
 
-  /** Sends what may only leave once everything up to here is durable. */
+  /** Sends a message once all state up to this point is durable. */
   promise(to: NodeId, message: Message): void {
     const outgoing = { to, frame: message satisfies PeerFrame };
-    // Most batches have one, and a push would make room for many.
+    // Most batches have a single promise, and `push` would over-allocate.
     if (this.promises.length === 0) this.promises = [outgoing];
     else this.promises.push(outgoing);
   }

@@ -1,6 +1,6 @@
 /**
- * Elections: timeouts, sounding out (PreVote), votes, and the leader's own check that it still has a quorum (the paper, section 5.2;
- * the dissertation, sections 4.2.3, 6.2 and 9.6).
+ * Elections: timeouts, PreVote, votes, and the leader's own check that it still has a quorum (the paper, section 5.2; the dissertation,
+ * sections 4.2.3, 6.2 and 9.6).
  */
 
 import type { Core } from './core.ts';
@@ -11,7 +11,7 @@ import { tellRemoved } from './removal.ts';
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from './roles.ts';
 import type { NodeId } from './types.ts';
 
-/** Time passed at a node that does not lead. */
+/** Non-leader tick: starts an election if the timeout has expired. */
 export function tickElection(core: Core): void {
   if (core.elapsed < core.timeout) return;
   if (!mayCampaign(core)) {
@@ -26,8 +26,8 @@ export function tickElection(core: Core): void {
 }
 
 /**
- * Voters may. So may a voter that an uncommitted configuration in its own log leaves out: it may be the only one to hold that entry,
- * and nobody could win without its vote (dissertation, section 4.2.2). Its own vote does not count, then.
+ * Voters may campaign. So may a node that loses its vote in an uncommitted configuration in its own log: it may be the only one with that
+ * entry, and no other node could win without its vote (dissertation, section 4.2.2). In that case its own vote does not count.
  */
 function mayCampaign(core: Core): boolean {
   if (core.removed) return false;
@@ -49,7 +49,7 @@ function soundOut(core: Core): void {
   countPreVotes(core);
 }
 
-/** Asks for votes in a new term. The own vote counts once it is durable (`ownVoteDurable`). */
+/** Asks for votes in a new term. The node's own vote counts once it is durable (`ownVoteDurable`). */
 export function campaign(core: Core, transfer: boolean): void {
   becomeCandidate(core, transfer);
   const request: Vote = {
@@ -89,15 +89,15 @@ function countVotesFor(core: Core): void {
 }
 
 /**
- * Whether a leader is near: this node leads, or heard from a leader within the minimum election timeout. It then ignores requests for
- * votes, so that nobody who merely lost touch deposes a leader that works; leases rest on it too.
+ * Whether this node is leader or has heard from one within the minimum election timeout. If so, it ignores vote requests, so that a node
+ * that merely lost contact can't depose a working leader. Leases also depend on this.
  */
 function leaderIsNear(core: Core): boolean {
   if (!core.rules.ignoresVotesNearLeader) return false;
   return core.role === 'leader' || core.sinceLeader < core.options.electionTicks;
 }
 
-/** A node that belongs to no cluster yet has nothing to say in elections. */
+/** A node that has not joined a cluster yet does not vote. */
 function hasSay(core: Core): boolean {
   return core.membership.voters.length > 0;
 }
@@ -161,12 +161,12 @@ export function handleVoteReply(core: Core, from: NodeId, reply: VoteReply): voi
     core.mark('stale-reply');
     return;
   }
-  // A refusal may answer a request of an earlier term: it takes back no vote given in this one.
+  // A rejection may answer a request from an earlier term, so it must not override a vote granted in this one.
   if (reply.granted || !core.votes.has(from)) core.votes.set(from, reply.granted);
   countVotesFor(core);
 }
 
-/** Once per election timeout: a leader that no quorum answered since the last check steps down. */
+/** Runs once per election timeout: the leader steps down unless a quorum has responded since the last check. */
 export function checkQuorum(core: Core): void {
   const stand = countVotes(
     core.votingSets,

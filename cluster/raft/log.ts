@@ -1,12 +1,12 @@
 /**
- * The replicated log as a node holds it in memory: a contiguous run of entries after a base that stands for all that was
- * compacted (index 0, term 0 while nothing was).
+ * A node's in-memory log: a contiguous run of entries after a base that represents the compacted prefix (index 0 and term 0 before the
+ * first compaction).
  */
 
 import type { Json } from '../../history/operation.ts';
 import type { Entry } from './ready.ts';
 
-/** Roughly the bytes of a value as JSON: exact enough to bound messages and memory, much cheaper than writing it out. */
+/** Estimates a value's size as JSON: accurate enough to bound messages and memory, and much cheaper than serializing it. */
 export function jsonBytes(value: Json): number {
   if (typeof value === 'string') return value.length + 2;
   if (typeof value !== 'object' || value === null) return 8;
@@ -79,8 +79,8 @@ export class RaftLog {
   }
 
   /**
-   * Drops the entry at `index` and all after it. An index at or before the base (only wrong rules ask for that) moves the base
-   * down to just before it.
+   * Drops the entry at `index` and all after it. An index at or before the base (possible only with a planted bug) moves the base down to
+   * just before it.
    */
   truncateFrom(index: number): void {
     const keep = index - this.#baseIndex - 1;
@@ -92,7 +92,7 @@ export class RaftLog {
     this.#bytes.length = this.#entries.length;
   }
 
-  /** Forgets all entries: the log now ends at (index, term), for which a snapshot stands. */
+  /** Discards all entries: the log now ends at a snapshot's (index, term). */
   reset(index: number, term: number): void {
     this.#entries = [];
     this.#bytes = [];
@@ -111,7 +111,7 @@ export class RaftLog {
     this.#baseTerm = term;
   }
 
-  /** Entries from..to, both included, both held. */
+  /** Entries from..to inclusive; the log must hold both. */
   slice(from: number, to: number): readonly Entry[] {
     return this.#entries.slice(from - this.#baseIndex - 1, to - this.#baseIndex);
   }
@@ -143,8 +143,8 @@ export class RaftLog {
   }
 
   /**
-   * The highest index up to `index` whose term is at most `term`, for backtracking over conflicting terms. What was compacted
-   * counts as fitting, for it can't be told: baseIndex - 1 if not even the base fits.
+   * The highest index up to `index` whose term is at most `term`, for backtracking over conflicting terms. Compacted entries count as
+   * matching because their terms are unknown, so the result is baseIndex - 1 if even the base's term is too high.
    */
   lastIndexWithTermAtMost(index: number, term: number): number {
     let candidate = Math.min(index, this.lastIndex);

@@ -1,6 +1,6 @@
 /**
- * Interesting states that a run of the core may reach, reported through `RaftOptions.mark`: how often each was reached tells
- * whether the faults explore anything. A name outside this list does not compile.
+ * Interesting states that a run of the core may reach, reported through `RaftOptions.mark`. Their counts show whether the faults explore
+ * anything. A name outside this list does not compile.
  */
 export const RAFT_MARKS = {
   'pre-vote-refused': 'a node could not win and therefore kept its term',

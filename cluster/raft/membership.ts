@@ -1,6 +1,6 @@
 /**
- * Who belongs to the cluster, as the log tells it: a configuration counts from the moment it is appended, and no longer once
- * its entry is cut off again (the paper, section 6).
+ * Cluster membership, derived from the log: a configuration takes effect when it is appended and is rolled back if its entry is truncated
+ * (the paper, section 6).
  */
 
 import type { Entry, Membership } from './ready.ts';
@@ -35,7 +35,7 @@ export function sameNodes(a: readonly NodeId[], b: readonly NodeId[]): boolean {
   return a.length === b.length && a.every((node) => b.includes(node));
 }
 
-/** Why a wanted membership makes no sense, or null. */
+/** Why a requested membership is invalid, or null. */
 export function objection(voters: readonly NodeId[], learners: readonly NodeId[]): string | null {
   const all = [...voters, ...learners];
   if (voters.length === 0) return 'a cluster needs at least one voter';
@@ -57,7 +57,7 @@ export class ConfigurationHistory {
     return this.#configurations[this.#configurations.length - 1] as Configuration;
   }
 
-  /** The configuration in force at a log index (the oldest known one before all of them). */
+  /** The configuration in effect at a log index; the oldest known one if the index precedes them all. */
   at(index: number): Configuration {
     for (let i = this.#configurations.length - 1; i > 0; i--) {
       const configuration = this.#configurations[i] as Configuration;
@@ -83,7 +83,7 @@ export class ConfigurationHistory {
     return rolledBack;
   }
 
-  /** The log up to `index` is gone: forgets what only those entries needed. */
+  /** Called after compaction through `index`: drops configurations that were superseded by then. */
   compactedThrough(index: number): void {
     while (this.#configurations.length > 1 && (this.#configurations[1] as Configuration).index <= index)
       this.#configurations.shift();

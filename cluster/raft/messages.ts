@@ -1,12 +1,12 @@
 /**
- * What Raft nodes say to each other. Plain data, never changed after it was handed out. `term` is always the sender's current
- * term. Every message may be lost, arrive twice, late or in any order; each says enough for its receiver to tell.
+ * Messages between Raft nodes. Plain data, immutable once handed out. `term` is always the sender's current term. Any message may be lost,
+ * duplicated, delayed or reordered; each carries enough information for the receiver to handle that.
  */
 
 import type { Entry, Membership } from './ready.ts';
 import type { PeerFrame } from './types.ts';
 
-/** "Would you vote for me in forTerm?" Nobody's term changes by it (dissertation, section 9.6). */
+/** "Would you vote for me in forTerm?" Changes no node's term (dissertation, section 9.6). */
 export interface PreVote extends PeerFrame {
   readonly type: 'pre-vote';
   readonly forTerm: number;
@@ -20,7 +20,7 @@ export interface PreVoteReply extends PeerFrame {
   readonly granted: boolean;
 }
 
-/** RequestVote (paper, figure 2). `transfer`: the leader itself asked for this election, so nearness to it is no objection. */
+/** RequestVote (paper, figure 2). `transfer`: the leader requested this election, so recent contact with it does not block the vote. */
 export interface Vote extends PeerFrame {
   readonly type: 'vote';
   readonly lastIndex: number;
@@ -34,8 +34,8 @@ export interface VoteReply extends PeerFrame {
 }
 
 /**
- * AppendEntries (paper, figure 2); a heartbeat when it has no entries. `round` counts up through a leader's term and comes back
- * in the reply: an acknowledged round proves that the sender still led after the round began.
+ * AppendEntries (paper, figure 2); a heartbeat when it has no entries. `round` increases during a leader's term and is echoed in the reply:
+ * an acknowledged round proves that the sender was still leader after the round began.
  */
 export interface Append extends PeerFrame {
   readonly type: 'append';
@@ -52,7 +52,7 @@ export interface AppendReply extends PeerFrame {
   readonly accepted: boolean;
   /** The prevIndex of the request this answers. */
   readonly prevIndex: number;
-  /** Accepted: the log matches the leader's up to here, durably. Rejected: where the leader should look for agreement. */
+  /** Accepted: the log matches the leader's up to here, durably. Rejected: the highest index that may match. */
   readonly index: number;
   /** Rejected: this node's term at `index`; the leader skips all of its own later terms. */
   readonly indexTerm: number;
@@ -88,10 +88,10 @@ export interface TimeoutNow extends PeerFrame {
   readonly type: 'timeout-now';
 }
 
-/** A follower asks its leader for a read index; one batch stands for all reads that came before it was sent. */
+/** A follower asks its leader for a read index; one batch covers all reads that arrived before it was sent. */
 export interface ReadRequest extends PeerFrame {
   readonly type: 'read';
-  /** Drawn at the follower's start, so that an answer to an earlier life is recognised. */
+  /** A random id chosen at each follower start, to recognise replies to requests from before a restart. */
   readonly life: number;
   readonly batch: number;
 }
@@ -104,7 +104,7 @@ export interface ReadReply extends PeerFrame {
   readonly index: number | null;
 }
 
-/** "You are not a member": the committed membership at `index`, which the receiver believes only if it is newer than its own. */
+/** "You are not a member": carries the committed membership at `index`. The receiver ignores it if its own membership is newer. */
 export interface Removed extends PeerFrame {
   readonly type: 'removed';
   readonly index: number;

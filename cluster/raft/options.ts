@@ -1,4 +1,4 @@
-/** What the core is told at its start. */
+/** Startup options of the Raft core. */
 
 import type { RaftMark } from './marks.ts';
 import type { RaftRules } from './rules.ts';
@@ -6,7 +6,7 @@ import type { NodeId } from './types.ts';
 
 export interface RaftOptions {
   readonly id: NodeId;
-  /** A leader sends heartbeats every so many ticks. */
+  /** The heartbeat interval, in ticks. */
   readonly heartbeatTicks: number;
   /** Election timeouts are drawn from electionTicks..2 * electionTicks - 1. */
   readonly electionTicks: number;
@@ -18,14 +18,14 @@ export interface RaftOptions {
   readonly limits: RaftLimits;
   /** An unsigned 32-bit number that depends on nothing but the node, its start, `purpose` and `which` (Host.random). */
   readonly random: (purpose: string, which: number) => number;
-  /** Told of each interesting state reached (marks.ts). */
+  /** Called for each interesting state reached (marks.ts). */
   readonly mark: (name: RaftMark) => void;
   /** CORRECT_RULES, or those with a planted bug merged in (cluster/bugs/catalogue.ts, rulesFor). */
   readonly rules: RaftRules;
 }
 
 export interface RaftLimits {
-  /** Entries in one AppendEntries, and their size together. */
+  /** Maximum number and total size of entries in one AppendEntries. */
   readonly appendEntriesMax: number;
   readonly appendBytesMax: number;
   /** AppendEntries in flight to one follower. */

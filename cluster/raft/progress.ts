@@ -1,10 +1,10 @@
-/** What a leader knows of one other member, and how fast it may send to it (after etcd's tracker package, in idea). */
+/** A leader's replication state and flow control for one peer (modelled on etcd's tracker package). */
 
 import type { Snapshot } from './ready.ts';
 
 /**
- * probe: agreement is being looked for, one message at a time. replicate: the logs agree, entries are pipelined. snapshot: what the
- * follower needs is compacted, chunks of a snapshot go out one at a time.
+ * probe: searching for the last matching entry, one message at a time. replicate: the logs match and entries are pipelined. snapshot: the
+ * entries that the follower needs were compacted, so snapshot chunks are sent one at a time.
  */
 export type ProgressState = 'probe' | 'replicate' | 'snapshot';
 
@@ -12,29 +12,29 @@ export interface SnapshotTransfer {
   /** Held for the whole transfer, so that a newer snapshot does not mix with it. */
   readonly snapshot: Snapshot;
   offset: number;
-  /** A chunk is under way, for so many heartbeats. */
+  /** Whether a chunk is in flight, and for how many heartbeats. */
   outstanding: boolean;
   waited: number;
 }
 
 export class Progress {
   state: ProgressState = 'probe';
-  /** Highest index known to be durable there and equal to ours. Never falls within a term. */
+  /** Highest index known to be durable on the peer and to match our log. Never decreases within a term. */
   match = 0;
   /** Next index to send, always beyond match. */
   next: number;
-  /** Highest round of ours it acknowledged. */
+  /** Highest round the peer has acknowledged. */
   ackedRound = 0;
-  /** Highest commit index it was sent. */
+  /** Highest commit index sent to the peer. */
   sentCommit = 0;
   /** Heard from since the last check of the quorum. */
   active = false;
-  /** Anything was sent at all: after that, entries go only to those who answer. */
+  /** An AppendEntries has been sent. From then on, probes carry entries only if the peer is responding. */
   approached = false;
-  /** A probe is under way. */
+  /** A probe is in flight. */
   paused = false;
   transfer: SnapshotTransfer | null = null;
-  /** Last indexes of the messages under way, oldest first. */
+  /** Last indexes of the messages in flight, oldest first. */
   #inflight: number[] = [];
 
   constructor(next: number) {
@@ -51,7 +51,7 @@ export class Progress {
     this.#inflight.push(last);
   }
 
-  /** Everything up to `index` is acknowledged. True if that was news. */
+  /** Everything up to `index` is acknowledged. Returns true if `match` advanced. */
   acknowledged(index: number): boolean {
     if (index <= this.match) return false;
     this.match = index;

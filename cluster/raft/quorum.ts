@@ -5,9 +5,9 @@ import type { NodeId } from './types.ts';
 type Majority = (n: number) => number;
 
 /**
- * The highest value that a majority of every set has reached, where `reached` says what each voter has reached. For match
- * indexes this is the index a leader may commit; for acknowledged rounds, the round that is confirmed. No sets or an empty
- * set: -Infinity, for nobody can decide.
+ * The highest value that a majority of every set has reached, where `reached` gives each voter's value. For match indexes this is the index
+ * a leader may commit; for acknowledged rounds, the round that is confirmed. Returns -Infinity if there are no sets or one is empty, since
+ * no quorum exists.
  */
 export function reachedByQuorum(
   votingSets: readonly (readonly NodeId[])[],
@@ -22,7 +22,7 @@ export function reachedByQuorum(
 
 function reachedByMajority(voters: readonly NodeId[], reached: (node: NodeId) => number, majority: Majority): number {
   if (voters.length === 0) return Number.NEGATIVE_INFINITY;
-  // In falling order, by insertion: this runs with every acknowledgement, and a handful is sorted faster so.
+  // Insertion sort, descending: this runs on every acknowledgement, and is faster for a handful of values.
   let count = 0;
   for (const voter of voters) {
     const value = reached(voter);
@@ -34,12 +34,12 @@ function reachedByMajority(voters: readonly NodeId[], reached: (node: NodeId) =>
   return last >= 0 && last < count ? (falling[last] as number) : Number.NEGATIVE_INFINITY;
 }
 
-/** Used again with each call. */
+/** Scratch array, reused across calls. */
 const falling: number[] = [];
 
 export type Election = 'won' | 'lost' | 'open';
 
-/** How an election stands: `voteOf` is true, false, or undefined for a voter that has not answered. */
+/** Tallies an election. `voteOf` is true, false, or undefined for a voter that has not answered. */
 export function countVotes(
   votingSets: readonly (readonly NodeId[])[],
   voteOf: (node: NodeId) => boolean | undefined,

@@ -1,6 +1,6 @@
 /**
- * The pure Raft core, in the manner of etcd's raft library: ticks, messages and proposals in, batches of effects out (ready.ts).
- * No clock, no I/O, no promises. This file is its face; core.ts holds the state, the files beside it the algorithm.
+ * The pure Raft core, in the manner of etcd's raft library: ticks, messages and proposals in, batches of effects out (ready.ts). No clock,
+ * no I/O, no promises. This file is its public API; core.ts holds the state, the files beside it the algorithm.
  */
 
 import type { Json } from '../../history/operation.ts';
@@ -56,8 +56,8 @@ export class Raft {
   readonly #view: RaftView;
 
   /**
-   * `founders`: the initial voters, the same on every founding node; empty for a node that joins later. Only counts while
-   * nothing was compacted. Throws RangeError for options that make no sense, and for entries that leave a gap.
+   * `founders`: the initial voters, the same on every founding node; empty for a node that joins later. Ignored once the log has been
+   * compacted. Throws RangeError for invalid options or non-contiguous entries.
    */
   constructor(options: RaftOptions, restored: RestoredState, founders: readonly NodeId[]) {
     checkOptions(options);
@@ -66,19 +66,19 @@ export class Raft {
   }
 
   /**
-   * Time passed, in ticks of the node's own clock. Call it with everything that has passed *before* any other call when a timer
-   * came late (after a pause): with lease reads the safety of reads rests on it.
+   * Advances time by ticks of the node's own clock. When a timer fires late (after a pause), report all elapsed ticks *before* any other
+   * call: the safety of lease reads depends on it.
    */
   tick(count = 1): void {
     passTicks(this.#core, count);
   }
 
-  /** The first of the coming ticks that does more than count, from 1: until then ticks need not be passed on one by one. */
+  /** Ticks until the next timeout (at least 1). Earlier ticks only advance counters, so the caller may batch them. */
   ticksUntilDue(): number {
     return ticksUntilDue(this.#core);
   }
 
-  /** A frame from another node, as this core made it there. Types it does not know are ignored. */
+  /** Handles a frame produced by another node's core. Unknown types are ignored. */
   step(from: NodeId, frame: PeerFrame): void {
     const core = this.#core;
     const message = frame as Message;
@@ -139,10 +139,10 @@ export class Raft {
   }
 
   /**
-   * Leader only. Brings the cluster to the given voters and learners: new voters first join as learners and catch up, then joint
-   * consensus is entered and left by itself. The accepted index is that of the first entry of the change; the change is done
-   * when `committed` holds a membership entry that `isDone` (change.ts) finds equal to what was wanted. Loss of leadership on
-   * the way may leave new voters behind as learners: propose again.
+   * Leader only. Brings the cluster to the given voters and learners: new voters first join as learners and catch up, then joint consensus
+   * is entered and left automatically. The accepted index is that of the first entry of the change; the change is done when `committed`
+   * holds a membership entry that `isDone` (change.ts) finds equal to `wanted`. Losing leadership midway may leave new voters behind as
+   * learners: propose again.
    */
   proposeMembership(wanted: WantedMembership): Proposed {
     return proposeMembership(this.#core, wanted);
@@ -154,8 +154,8 @@ export class Raft {
   }
 
   /**
-   * A linearizable read, at any node. `context` is the caller's and must be unique among reads under way; it comes back exactly
-   * once, in `reads` or in `readsRefused` of some batch.
+   * A linearizable read, at any node. `context` is chosen by the caller and must be unique among pending reads; it comes back exactly once,
+   * in `reads` or in `readsRefused` of some batch.
    */
   readIndex(context: number): void {
     readIndex(this.#core, context);
@@ -190,7 +190,7 @@ export class Raft {
     const hardState = this.#takeHardState(snapshot !== null || entries.length > 0);
     const batch = ++core.batch;
     if (hardState !== null || entries.length > 0 || snapshot !== null) core.handedOut(batch);
-    // A batch is the caller's for good: what is added to the outbox later must not show up in it.
+    // The caller now owns the batch: later additions to the outbox must not appear in it.
     const ready: Ready = {
       batch,
       snapshot,
@@ -232,7 +232,7 @@ export class Raft {
     return from > to ? NO_ENTRIES : core.log.slice(from, to);
   }
 
-  /** Everything to persist in batches up to this one is durable: then `promises` of those batches may leave (after this call). */
+  /** Reports that all batches up to this one are durable. Their `promises` may be sent after this call. */
   synced(batch: number): void {
     const core = this.#core;
     core.becameDurable(batch);
@@ -258,7 +258,7 @@ export class Raft {
     compact(this.#core, meta);
   }
 
-  /** What a snapshot taken at `index` stands for. Throws RangeError for an index that the log does not hold. */
+  /** The metadata for a snapshot taken at `index`. Throws RangeError for an index that the log does not hold. */
   metaAt(index: number): SnapshotMeta {
     const { log, configurations } = this.#core;
     const term = log.termAt(index);
@@ -292,7 +292,7 @@ export class Raft {
 const NOTHING: readonly never[] = [];
 const NO_ENTRIES: readonly Entry[] = NOTHING;
 
-/** The list as a batch may keep it: an empty one stays with the core, which goes on adding to it. */
+/** Returns a list that a batch can keep. An empty one is not shared, because the core goes on appending to it. */
 function taken<T>(list: readonly T[]): readonly T[] {
   return list.length === 0 ? NOTHING : list;
 }

@@ -9,7 +9,7 @@ import { becomeFollower } from './roles.ts';
 import { sendHeartbeat } from './sending.ts';
 import type { NodeId } from './types.ts';
 
-/** A read of this node's own. */
+/** Starts a read that originates at this node. */
 export function readIndex(core: Core, context: number): void {
   if (core.role === 'leader') {
     if (core.reads.size >= core.options.limits.pendingMax) core.refuseRead(context);
@@ -75,15 +75,15 @@ function release(core: Core, read: LeaderRead, index: number): void {
   }
   const { from, life, batch } = read;
   core.tell(from, { type: 'read-reply', term: core.term, life, batch, index });
-  // The follower can answer only when it has applied that far: let it know that it may.
+  // The follower can serve the read only after applying `index`, so send it the commit index now.
   const progress = core.progress.get(from);
   if (progress !== undefined && progress.state === 'replicate' && progress.sentCommit < index)
     sendHeartbeat(core, from, progress);
 }
 
 /**
- * Begins a round if reads wait for one or a heartbeat is due; true if everybody is to hear of it. A second round while one is under
- * way begins only with messages that go out anyway (`broadcasting`), so that many reads share a round.
+ * Starts a round if reads are waiting or a heartbeat is due; returns true if it must be broadcast. While a round is in flight, reads start
+ * another only by piggybacking on messages that are sent anyway (`broadcasting`), so that many reads share a round.
  */
 export function beginRound(core: Core, broadcasting: boolean): boolean {
   const { reads } = core;
@@ -97,7 +97,7 @@ export function beginRound(core: Core, broadcasting: boolean): boolean {
   return true;
 }
 
-/** A round may have been acknowledged by a quorum. */
+/** Releases the reads of all rounds that a quorum has acknowledged. */
 export function confirmReads(core: Core): void {
   if (!core.reads.hasUnconfirmed && core.rules.readMode(core.options.reads) !== 'lease') return;
   core.reads.confirm(confirmedRound(core), (read, index) => release(core, read, index));
@@ -110,7 +110,7 @@ export function forwardReads(core: Core): void {
   core.tell(core.leader, { type: 'read', term: core.term, life: core.life, batch: core.forwarded.ask() });
 }
 
-/** Time passed at a node that does not lead: asks again, and gives up after two election timeouts. */
+/** Non-leader tick: resends read requests, and gives up after two election timeouts. */
 export function tickReads(core: Core, count: number): void {
   const { heartbeatTicks, electionTicks } = core.options;
   const expired = core.forwarded.tick(count, heartbeatTicks, 2 * electionTicks, (batch) => {

@@ -11,7 +11,7 @@ export type LeaderRead =
   | { readonly from: null; readonly context: number }
   | { readonly from: NodeId; readonly life: number; readonly batch: number };
 
-/** Bound on remembered rounds that no quorum has acknowledged. */
+/** Maximum number of unacknowledged rounds to remember. */
 const ROUNDS_KEPT_MAX = 1024;
 
 interface Round {
@@ -42,7 +42,7 @@ export class LeaderReads {
     return this.#unconfirmed.length > 0;
   }
 
-  /** Begins a round; it takes the waiting reads along unless `index`, their read index, is null. */
+  /** Starts a round and attaches the waiting reads to it, unless their read index `index` is null. */
   begin(tick: number, index: number | null): void {
     this.round++;
     this.#startedAt.push(tick);
@@ -89,7 +89,7 @@ interface Asked {
   ticks: number;
 }
 
-/** Reads at a node that does not lead, on their way to the leader. */
+/** Reads that a non-leader forwards to the leader. */
 export class ForwardedReads {
   #waiting: number[] = [];
   #asked = new Map<number, Asked>();
@@ -126,10 +126,7 @@ export class ForwardedReads {
     return asked.contexts;
   }
 
-  /**
-   * Time passed: calls `resend` for batches without an answer each time `resendTicks` are full, and returns the reads that
-   * have waited for `giveUpTicks`.
-   */
+  /** Advances time: calls `resend` for each unanswered batch every `resendTicks`, and returns the reads that have waited `giveUpTicks`. */
   tick(count: number, resendTicks: number, giveUpTicks: number, resend: (batch: number) => void): readonly number[] {
     if (this.#asked.size === 0) return [];
     const expired: number[] = [];
@@ -142,7 +139,7 @@ export class ForwardedReads {
     return expired;
   }
 
-  /** The first of the coming ticks in which `tick` would resend or give up something; Infinity while nothing was asked. */
+  /** Ticks until `tick` next resends or abandons a batch; Infinity if none is outstanding. */
   ticksUntilDue(resendTicks: number, giveUpTicks: number): number {
     let due = Number.POSITIVE_INFINITY;
     if (this.#asked.size === 0) return due;

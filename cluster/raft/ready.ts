@@ -1,12 +1,12 @@
 /**
- * The face of the pure Raft core, in the manner of etcd's raft library: messages and ticks in, a batch of effects out. The
- * core (raft.ts) does no I/O; its caller carries out a `Ready` and reports back with `synced` and `applied`.
+ * The interface of the pure Raft core, in the manner of etcd's raft library: messages and ticks in, a batch of effects out. The core
+ * (raft.ts) does no I/O; its caller carries out a `Ready` and reports back with `synced` and `applied`.
  */
 
 import type { Json } from '../../history/operation.ts';
 import type { NodeId, PeerFrame } from './types.ts';
 
-/** What must survive a crash beside the log (Raft paper, figure 2, plus the commit index as a hint to replay sooner). */
+/** Persistent state other than the log (Raft paper, figure 2, plus the commit index as a hint to replay sooner). */
 export interface HardState {
   readonly term: number;
   readonly vote: NodeId | null;
@@ -28,7 +28,7 @@ export type Entry =
   | { readonly index: number; readonly term: number; readonly kind: 'command'; readonly data: Json }
   | { readonly index: number; readonly term: number; readonly kind: 'membership'; readonly membership: Membership };
 
-/** What a snapshot stands for: everything up to and including `index`. */
+/** Describes a snapshot, which covers everything up to and including `index`. */
 export interface SnapshotMeta {
   readonly index: number;
   readonly term: number;
@@ -43,7 +43,7 @@ export interface Snapshot extends SnapshotMeta {
 /** What a node finds on its disk; all empty (term 0, index 0) on its first start. */
 export interface RestoredState {
   readonly hardState: HardState;
-  /** Log prefix that is gone: index 0 and term 0 if nothing was compacted. Its membership counts unless an entry overrides it. */
+  /** The compacted log prefix (index 0 and term 0 if none). Its membership applies unless an entry overrides it. */
   readonly snapshot: SnapshotMeta;
   /** Contiguous, from snapshot.index + 1. */
   readonly entries: readonly Entry[];
@@ -59,20 +59,17 @@ export interface Outgoing {
  * `promises` only when everything in this and all earlier batches is durable; apply `committed`; serve `reads`.
  */
 export interface Ready {
-  /** Counts up from 1. Say `synced(batch)` when everything to persist in this and all earlier batches is durable. */
+  /** Counts up from 1. Call `synced(batch)` when everything to persist in this and all earlier batches is durable. */
   readonly batch: number;
   /** A complete snapshot from the leader that replaces the machine's state and the log before it. */
   readonly snapshot: Snapshot | null;
-  /**
-   * Null if there is nothing worth a write: the commit index is only a hint, so a batch in which nothing but it changed
-   * carries none.
-   */
+  /** Null if no write is needed. The commit index is only a hint, so a change to it alone does not cause a write. */
   readonly hardState: HardState | null;
-  /** To append to the durable log. The first may lie at or before the old end: it and all after it replace what was there. */
+  /** Entries to append to the durable log. If the first overlaps the existing log, they replace everything from its index on. */
   readonly entries: readonly Entry[];
-  /** Promise nothing about this node's disk: may leave at once (dissertation, section 10.2.1: a leader writes in parallel). */
+  /** May be sent at once, as they promise nothing about this node's disk (dissertation, section 10.2.1: a leader writes in parallel). */
   readonly messages: readonly Outgoing[];
-  /** Votes, acknowledgements, requests for votes: must not leave before what they promise is durable. */
+  /** Votes, acknowledgements and vote requests: must not be sent until the state they promise is durable. */
   readonly promises: readonly Outgoing[];
   /** Newly committed, contiguous, in order. */
   readonly committed: readonly Entry[];
@@ -86,7 +83,7 @@ export interface Ready {
   readonly removed: boolean;
 }
 
-/** Why a proposal was not taken. Nothing was appended. */
+/** Why a proposal was refused. Nothing was appended. */
 export type Refusal =
   | 'not-leader'
   | 'transferring'

@@ -1,4 +1,4 @@
-/** Telling nodes that they are no longer members, so that they stop instead of holding elections nobody wants. */
+/** Notifies removed nodes, so that they stop instead of starting disruptive elections. */
 
 import type { Core } from './core.ts';
 import { isMember } from './membership.ts';
@@ -6,7 +6,7 @@ import type { Removed } from './messages.ts';
 import { becomeFollower } from './roles.ts';
 import type { NodeId } from './types.ts';
 
-/** Tells `node` that it was removed, if neither the committed membership nor the latest in the log has it. True if it was told. */
+/** Sends `node` a removal notice if it is in neither the committed nor the latest membership. Returns true if one was sent. */
 export function tellRemoved(core: Core, node: NodeId): boolean {
   if (!core.rules.tellsRemoved || core.isMember(node)) return false;
   const { index, term, membership } = core.committedConfiguration;
@@ -15,7 +15,7 @@ export function tellRemoved(core: Core, node: NodeId): boolean {
   return true;
 }
 
-/** Believes it only if the membership is at least as new as any in this node's log, by term and index as logs compare. */
+/** Accepts the notice only if its membership is at least as new as any in this node's log, comparing term first, then index. */
 export function handleRemoved(core: Core, message: Removed): void {
   const own = core.configurations.latest;
   const newer = message.indexTerm > own.term || (message.indexTerm === own.term && message.index >= own.index);

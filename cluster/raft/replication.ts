@@ -11,13 +11,13 @@ import { retryLost, type SharedRun, sendTo } from './sending.ts';
 import { handOverIfReady } from './transfer.ts';
 import type { NodeId } from './types.ts';
 
-/** Sends what has become due since the last time: this is where entries are batched. */
+/** Sends all messages that have become due since the last flush. This is where entries are batched. */
 export function flush(core: Core): void {
   if (!core.flushNeeded) return;
   core.flushNeeded = false;
   if (core.role === 'leader') sendAll(core);
   else if (!core.rules.sendsOnlyAsLeader && core.progress.size > 0) {
-    // As if what was not acknowledged were sent again.
+    // Planted bug: resend all unacknowledged entries after stepping down.
     for (const progress of core.progress.values())
       progress.becomeProbe(Math.min(progress.match, core.log.lastIndex) + 1);
     sendAll(core);
@@ -29,7 +29,7 @@ export function flush(core: Core): void {
 function sendAll(core: Core): void {
   const broadcast = beginRound(core, core.reads.waiting.length > 0 && hasNewEntries(core));
   const shared: SharedRun = { from: 0, to: 0, entries: [] };
-  // What reaches every follower does a heartbeat's job, unless a lease needs a new round or a follower a retry.
+  // Appends to every follower double as a heartbeat, unless the lease needs a new round or a follower needs a retry.
   let replacesHeartbeat = broadcast || core.rules.readMode(core.options.reads) !== 'lease';
   for (const [node, progress] of core.progress) {
     if (core.heartbeatDue) retryLost(core, progress);
@@ -65,7 +65,7 @@ export function handleAppend(core: Core, from: NodeId, request: Append): void {
   });
   if (matches) place(core, from, request, request.prevIndex, request.entries);
   else if (request.prevIndex < log.baseIndex) {
-    // What was compacted here had committed, so it matches; only what comes after it is of interest.
+    // Compacted entries were committed, so they match. Only the entries after them matter.
     core.mark('compacted-prefix');
     const known = log.baseIndex - request.prevIndex;
     place(core, from, request, log.baseIndex, request.entries.slice(known));
@@ -103,14 +103,14 @@ function firstConflict(core: Core, entries: readonly Entry[]): number | null {
 }
 
 /**
- * The round that an answer to this request acknowledges: none, if the request is of an earlier term. Its sender may lead again by
- * now, and rounds begin anew in each term: taken for one of this term, an old and high round would confirm every read at once.
+ * The round to acknowledge in a reply; 0 if the request is from an earlier term. Its sender may be leader again by now, and round numbers
+ * restart in each term, so a high round from an old term would wrongly confirm every read at once.
  */
 export function acknowledgedRound(core: Core, request: { readonly term: number; readonly round: number }): number {
   return request.term === core.term ? request.round : 0;
 }
 
-/** Names the last entry that may agree: none of a later term than the leader's at prevIndex, and none before the commit index. */
+/** Rejects with a hint: the last entry up to prevIndex whose term is at most prevTerm, but no earlier than the commit index. */
 function reject(core: Core, from: NodeId, request: Append): void {
   const { log } = core;
   const index = Math.max(log.lastIndexWithTermAtMost(request.prevIndex, request.prevTerm), core.commit);
@@ -140,7 +140,7 @@ export function handleAppendReply(core: Core, from: NodeId, reply: AppendReply):
   else rejected(core, from, reply);
 }
 
-/** A follower answered in this term, whatever it said: it still follows, as of the round it answered. */
+/** Any reply in this term, even a rejection, shows that the sender still followed this leader as of that round. */
 export function heardFrom(core: Core, from: NodeId, round: number): void {
   const progress = core.progress.get(from);
   if (progress === undefined) return;

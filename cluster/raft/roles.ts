@@ -1,4 +1,4 @@
-/** Changes of role (the paper, figure 4), each with everything that ends or begins with it. */
+/** Role transitions (the paper, figure 4), and the state that each one resets. */
 
 import type { Core } from './core.ts';
 import { Progress } from './progress.ts';
@@ -39,7 +39,7 @@ function endLeadership(core: Core): void {
   }
 }
 
-/** The votes of the next term are being sounded out; term and vote stay. */
+/** Starts PreVote for the next term; term and vote are unchanged. */
 export function becomePreCandidate(core: Core): void {
   core.role = 'pre-candidate';
   core.votes.clear();
@@ -59,7 +59,7 @@ export function becomeCandidate(core: Core, transfer: boolean): void {
   core.setLeader(null);
 }
 
-/** Leads the current term, beginning with a no-op, through which everything before it commits (dissertation, section 6.4). */
+/** Becomes leader and appends a no-op, whose commit also commits all earlier entries (dissertation, section 6.4). */
 export function becomeLeader(core: Core): void {
   core.role = 'leader';
   core.vote = core.rules.voteAfterWinning(core.id);
@@ -82,8 +82,8 @@ export function becomeLeader(core: Core): void {
 }
 
 /**
- * Brings a leader's list of followers in line with the membership. New ones are probed from `next`, an entry that is just being
- * appended: most likely they have all that came before it, or at least their answer tells what they have.
+ * Brings a leader's list of followers in line with the membership. New ones are probed from `next`, an entry that is just being appended:
+ * most likely they have all that came before it, or at least their reply shows what they have.
  */
 export function adoptPeers(core: Core, next: number): void {
   for (const node of core.progress.keys()) if (!core.peers.includes(node)) core.progress.delete(node);
@@ -91,8 +91,8 @@ export function adoptPeers(core: Core, next: number): void {
 }
 
 /**
- * Follows the sender of an AppendEntries or InstallSnapshot of `term`. False if it is none to follow: its term is over, or (only
- * under wrong rules) this node thinks otherwise.
+ * Follows the sender of an AppendEntries or InstallSnapshot of `term`. Returns false if that term is stale or, only with a planted bug, if
+ * this node refuses to yield.
  */
 export function followLeader(core: Core, from: NodeId, term: number): boolean {
   if (term < core.term) {

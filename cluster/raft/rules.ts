@@ -1,14 +1,14 @@
 /**
- * The decisions of Raft that people get wrong, each a named rule: a small pure function or a constant that the core reads. A
- * planted bug (cluster/bugs) replaces some of them. The core never asks which bug is on; it asks its rules, and
- * CORRECT_RULES are the algorithm as published: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm"
- * (2014; "the paper"), Ongaro, "Consensus: Bridging Theory and Practice" (2014; "the dissertation").
+ * The decisions of Raft that people get wrong, each a named rule: a small pure function or a constant that the core reads. A planted bug
+ * (cluster/bugs) replaces some of them. The core never checks which bug is on; it only calls its rules, and CORRECT_RULES are the algorithm
+ * as published: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (2014; "the paper"), Ongaro, "Consensus:
+ * Bridging Theory and Practice" (2014; "the dissertation").
  */
 
 import type { Entry, HardState, Membership } from './ready.ts';
 import type { NodeId, Role } from './types.ts';
 
-/** What a leader knows when it asks whether it may commit. */
+/** Inputs to a leader's commit decision. */
 export interface CommitQuestion {
   /** The highest index that a quorum (each majority, while joint) has made durable. */
   readonly quorumIndex: number;
@@ -17,7 +17,7 @@ export interface CommitQuestion {
   readonly termAt: (index: number) => number | null;
 }
 
-/** What a follower knows when an AppendEntries asks whether its log holds the entry before the new ones. */
+/** Inputs to the AppendEntries consistency check: does the follower's log hold the entry before the new ones? */
 export interface LogCheck {
   readonly prevIndex: number;
   /** The leader's term of that entry. */
@@ -42,17 +42,17 @@ export interface RaftRules {
   readonly persistedEntries: (entries: readonly Entry[]) => readonly Entry[];
 
   // ── elections ──
-  /** A node keeps its vote for as long as the term lasts, whichever role it falls back from to follow a leader of that term. */
+  /** The vote after yielding to a leader of the same term. Correct: unchanged, whatever the node's previous role. */
   readonly voteAfterYielding: (vote: NodeId | null, role: Role) => NodeId | null;
   /** The vote of a candidate that has just won: still itself. */
   readonly voteAfterWinning: (self: NodeId) => NodeId | null;
   /** A candidate's log must be at least as up to date as the voter's: first the last term counts, then the length (paper, 5.4.1). */
   readonly logUpToDate: (lastTerm: number, lastIndex: number, ownLastTerm: number, ownLastIndex: number) => boolean;
-  /** The last term of a log of which nothing is left but a snapshot: that of the snapshot. */
+  /** The last term of a fully compacted log. Correct: the snapshot's term. */
   readonly lastTermOfSnapshot: (term: number) => number;
-  /** Whether a request for a vote (`sounding`: a PreVote) starts the election timer anew: only a vote granted does (paper, 5.2). */
+  /** Whether a vote request (`sounding`: a PreVote) resets the election timer. Correct: only if a real vote is granted (paper, 5.2). */
   readonly voteRequestResetsTimer: (granted: boolean, sounding: boolean) => boolean;
-  /** Whether an AppendEntries of an earlier term starts the election timer anew. */
+  /** Whether an AppendEntries of an earlier term resets the election timer. */
   readonly staleAppendResetsTimer: boolean;
   /** Ticks without a leader before an election, from a 32-bit draw: electionTicks..2 * electionTicks - 1. */
   readonly electionTimeout: (electionTicks: number, drawn: number) => number;
@@ -62,18 +62,18 @@ export interface RaftRules {
   readonly checkQuorum: boolean;
   /** A node that heard from a leader within the minimum election timeout ignores requests for votes (dissertation, 4.2.3). */
   readonly ignoresVotesNearLeader: boolean;
-  /** Whether a node in this role follows a leader of its own term that it hears from. */
+  /** Whether a node in this role becomes follower on hearing from a leader of its own term. */
   readonly yieldsToLeader: (role: Role) => boolean;
 
   // ── replication and commit ──
-  /** A leader begins its term with an entry of its own, so that what came before can commit (dissertation, section 6.4). */
+  /** A leader begins its term with an entry of its own, so that earlier entries can commit (dissertation, section 6.4). */
   readonly beginsTermWithNoop: boolean;
-  /** Whether the log holds the entry before the new ones (paper, figure 2, AppendEntries 2). Asked of heartbeats too. */
+  /** Whether the log holds the entry before the new ones (paper, figure 2, AppendEntries 2). Applies to heartbeats too. */
   readonly logMatches: (check: LogCheck) => boolean;
-  /** Entries of an AppendEntries as they are placed into a log that ends at lastIndex: as they came. */
+  /** The entries of an AppendEntries to store in a log that ends at lastIndex. Correct: exactly those received. */
   readonly placedEntries: (entries: readonly Entry[], lastIndex: number) => readonly Entry[];
   /**
-   * Where a follower cuts its log, or null for nowhere: only at the first entry that conflicts, never for a message that is
+   * Where a follower truncates its log, or null to keep it. Correct: only at the first entry that conflicts, never for a message that is
    * merely shorter than the log (paper, figure 2, AppendEntries 3). `lastNew` is the index of the message's last entry.
    */
   readonly truncateAt: (
@@ -86,9 +86,9 @@ export interface RaftRules {
   readonly followerCommit: (leaderCommit: number, lastNew: number, lastIndex: number) => number;
   /** A leader's new commit index: only an entry of its own term commits by counting (paper, section 5.4.2 and figure 8). */
   readonly leaderCommit: (question: CommitQuestion) => number;
-  /** How far an acknowledgement counts: to the index that the follower named. */
+  /** The match index that an acknowledgement establishes. Correct: the index that the follower reported. */
   readonly countedMatch: (acked: number, ackedTerm: number | null, currentTerm: number, leaderLast: number) => number;
-  /** A rejection of what the follower is known to hold is old: dropped. */
+  /** A rejection of an entry that the follower is known to hold is stale and is ignored. */
   readonly rejectionIsStale: (rejectedPrev: number, match: number) => boolean;
   /** The next index to send after a rejection: beyond what is known to match. */
   readonly nextAfterRejection: (hint: number, match: number) => number;
@@ -100,11 +100,11 @@ export interface RaftRules {
   // ── snapshots ──
   /** A snapshot is installed only if it is ahead of everything committed here. */
   readonly installsSnapshot: (index: number, commit: number) => boolean;
-  /** The log already holds what a snapshot stands for: the very entry, by index and term (paper, figure 13, step 6). */
+  /** Whether the log already holds a snapshot's last entry, with the same index and term (paper, figure 13, step 6). */
   readonly logHoldsSnapshot: (index: number, term: number, ownTerm: number | null, lastIndex: number) => boolean;
   /** Entries beyond an installed snapshot that are kept: none, as they conflict with it (paper, figure 13, step 7). */
   readonly keptAfterInstall: (tail: readonly Entry[]) => readonly Entry[];
-  /** How far the answer to an installed snapshot acknowledges: to the snapshot, which is where the log ends then. */
+  /** The index acknowledged after installing a snapshot. Correct: the snapshot's index, where the log now ends. */
   readonly acknowledgedByInstall: (index: number, lastIndex: number) => number;
   /** A local snapshot counts only if it is newer than the one held, which may have come from the leader meanwhile. */
   readonly acceptsLocalSnapshot: (index: number, heldIndex: number) => boolean;
@@ -114,12 +114,12 @@ export interface RaftRules {
   readonly readsAwaitOwnTerm: boolean;
   /** Reads wait until a quorum has confirmed the leader after the read arrived (dissertation, section 6.4, step 3). */
   readonly readsAwaitQuorum: boolean;
-  /** 'lease' only if the cluster was told to. */
+  /** 'lease' only if configured. */
   readonly readMode: (configured: 'read-index' | 'lease') => 'read-index' | 'lease';
   /**
-   * Ticks on the leader's clock for which a quorum's acknowledgement proves that no other leader was elected, counted from
-   * the tick in which the acknowledged message was sent. Followers refuse votes for at least electionTicks - 1 whole ticks;
-   * their clocks may run fast and the leader's slow by the bound; the leader's own start is known to one tick.
+   * Ticks on the leader's clock for which a quorum's acknowledgement proves that no other leader was elected, counted from the tick in
+   * which the acknowledged message was sent. Followers refuse votes for at least electionTicks - 1 whole ticks; their clocks may run fast
+   * and the leader's slow by the bound; the leader knows the send time only to within one tick.
    */
   readonly leaseTicks: (electionTicks: number, maxClockDriftPpm: number) => number;
   /** Once it has told another node to take over, a leader's lease proves nothing for the rest of its term. */
@@ -130,7 +130,7 @@ export interface RaftRules {
   readonly changesAwaitOwnTerm: boolean;
   /** Voters change by joint consensus unless they stay the same. */
   readonly needsJoint: (from: readonly NodeId[], to: readonly NodeId[]) => boolean;
-  /** Nodes that are no longer members are told so. */
+  /** Removed nodes are notified. */
   readonly tellsRemoved: boolean;
 }
 

@@ -7,10 +7,10 @@ import type { NodeId } from './types.ts';
 
 const NO_ENTRIES: readonly Entry[] = [];
 
-/** Heartbeats that a chunk of a snapshot may take to be answered before it is sent again. */
+/** Heartbeats to wait for the reply to a snapshot chunk before resending it. */
 const CHUNK_PATIENCE = 3;
 
-/** The run of entries sent last: followers usually need the same, so it is cut out of the log once. */
+/** Caches the last slice of entries sent, since followers usually need the same one. */
 export interface SharedRun {
   from: number;
   to: number;
@@ -43,13 +43,13 @@ function sendAppend(core: Core, node: NodeId, progress: Progress, prevIndex: num
   });
 }
 
-/** Sends an AppendEntries without entries: heartbeat, probe, and news of the commit index. */
+/** Sends an empty AppendEntries, which serves as heartbeat, probe and commit index update. */
 export function sendHeartbeat(core: Core, node: NodeId, progress: Progress): void {
   const prevIndex = Math.min(Math.max(progress.next - 1, core.log.baseIndex), core.log.lastIndex);
   sendAppend(core, node, progress, prevIndex, NO_ENTRIES);
 }
 
-/** Sends all that a follower needs now and its window allows; at least a heartbeat if `heartbeat`. True if an AppendEntries left. */
+/** Sends as much as the follower needs and its window allows; at least a heartbeat if `heartbeat`. True if it sent an AppendEntries. */
 export function sendTo(core: Core, node: NodeId, progress: Progress, heartbeat: boolean, shared: SharedRun): boolean {
   if (progress.state !== 'snapshot' && progress.next <= core.log.baseIndex) beginSnapshot(core, progress);
   let sent = false;
@@ -113,7 +113,7 @@ function sendChunk(core: Core, node: NodeId, progress: Progress): void {
   });
 }
 
-/** A heartbeat is due: what was under way for long may be lost, so it may be sent again. */
+/** Called when a heartbeat is due: allows overdue probes and chunks to be resent, since they may have been lost. */
 export function retryLost(core: Core, progress: Progress): void {
   progress.paused = false;
   const { transfer } = progress;

@@ -1,4 +1,4 @@
-/** InstallSnapshot (the paper, section 7): receiving chunks, installing, and the leader's side of the answers. */
+/** InstallSnapshot (the paper, section 7): receiving chunks, installing, and handling replies at the leader. */
 
 import { advanceCommit } from './commit.ts';
 import type { Core } from './core.ts';
@@ -8,7 +8,7 @@ import { acknowledged, acknowledgedRound, heardFrom } from './replication.ts';
 import { becomeFollower, followLeader } from './roles.ts';
 import type { NodeId } from './types.ts';
 
-/** Entries kept behind a snapshot, so that a follower which lags a little is not sent the whole state. */
+/** Entries kept although a snapshot covers them, so that a follower which lags a little is not sent the whole state. */
 const TRAILING_ENTRIES_MAX = 1024;
 
 export function handleSnapshotChunk(core: Core, from: NodeId, chunk: SnapshotChunk): void {
@@ -40,7 +40,7 @@ export function handleSnapshotChunk(core: Core, from: NodeId, chunk: SnapshotChu
   core.promise(from, reply(core, chunk, chunk.total, match));
 }
 
-/** Adds a chunk to what has come so far if it is the next one; otherwise the answer tells the leader where to go on. */
+/** Appends the chunk if it is the next one expected; otherwise the reply tells the leader where to resume. */
 function collect(core: Core, from: NodeId, chunk: SnapshotChunk): NonNullable<Core['incoming']> {
   let incoming = core.incoming;
   const continues =
@@ -89,7 +89,7 @@ export function handleSnapshotReply(core: Core, from: NodeId, answer: SnapshotRe
   heardFrom(core, from, answer.round);
   if (answer.match > 0) {
     acknowledged(core, from, answer.match);
-    // Installed, but compaction has moved on beyond it meanwhile: look again from there.
+    // The snapshot is installed, but the log has since been compacted past it: probe again from there.
     const done = progress.transfer !== null && progress.transfer.snapshot.index <= progress.match;
     if (done) progress.becomeProbe(progress.match + 1);
     if (done) core.flushNeeded = true;
@@ -117,7 +117,7 @@ export function provideSnapshot(core: Core, snapshot: Snapshot): void {
   if (core.rules.acceptsLocalSnapshot(snapshot.index, heldIndex)) core.held = snapshot;
 }
 
-/** Drops the log behind a snapshot, but for a few entries that a lagging follower may still want. */
+/** Drops the entries that a snapshot covers, except the last few, which a lagging follower may still need. */
 export function compact(core: Core, meta: SnapshotMeta): void {
   const { log } = core;
   if (!core.rules.acceptsLocalSnapshot(meta.index, core.snapshotMeta.index)) return;

@@ -1,6 +1,6 @@
 /**
- * Time in the core: what passing ticks do, and for how many of them nothing but counting happens. Up to that many ticks may be
- * passed on late and all at once, so whoever drives the core needs no timer for each tick.
+ * Tick handling in the core. Ticks before the next timeout only advance counters, so they may be delivered late and in one call. The caller
+ * therefore needs no timer per tick.
  */
 
 import { tellDeparted, tickChange, ticksUntilChangeDue } from './change.ts';
@@ -23,8 +23,8 @@ export function passTicks(core: Core, count: number): void {
 }
 
 /**
- * The first of the coming ticks that does more than count, from 1, if nothing else happens before. Passing fewer ticks commutes with
- * passing the rest: `passTicks(a)` then `passTicks(b)` is `passTicks(a + b)` for every a below this.
+ * Ticks until the next timeout (at least 1), unless another event comes first. Earlier ticks can be batched: for every `a` below this
+ * value, `passTicks(a)` followed by `passTicks(b)` equals `passTicks(a + b)`.
  */
 export function ticksUntilDue(core: Core): number {
   const { heartbeatTicks, electionTicks } = core.options;
@@ -55,7 +55,7 @@ function passLeaderTicks(core: Core, count: number): void {
   checkQuorum(core);
 }
 
-/** Only wrong rules hold proposals back; by now the term may be another one. */
+/** Only a planted bug delays proposals; the term may have changed since. */
 function appendHeldBack(core: Core): void {
   if (core.heldBack.length === 0) return;
   for (const { term, data } of core.heldBack)

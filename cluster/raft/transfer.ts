@@ -26,7 +26,7 @@ export function handOverIfReady(core: Core, node: NodeId): void {
   handOver(core, node);
 }
 
-/** From here on an election may happen at any time, without regard for this leader: its lease proves nothing any more. */
+/** Sends TimeoutNow. The target may now be elected at any time even though this leader is alive, so the lease is void. */
 export function handOver(core: Core, node: NodeId): void {
   core.handedOver = true;
   core.tell(node, { type: 'timeout-now', term: core.term });

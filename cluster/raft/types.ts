@@ -1,4 +1,4 @@
-/** Names shared by everything in cluster/: nodes, log positions, and what a replica reports of itself. */
+/** Names shared by everything in cluster/: nodes, log positions, and replica status. */
 
 /** "n1", "n2", …: stable for the life of a node's disk. */
 export type NodeId = string;
@@ -6,7 +6,7 @@ export type NodeId = string;
 /** Roles of a Raft server (Ongaro and Ousterhout 2014, section 5.1), with PreVote's extra state (Ongaro 2014, section 9.6). */
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader' | 'learner';
 
-/** What a replica tells about itself, for progress lines, node events and evidence of faults. */
+/** A replica's self-reported status, for progress lines, node events and evidence of faults. */
 export interface ReplicaStatus {
   readonly id: NodeId;
   readonly role: Role;
@@ -20,7 +20,7 @@ export interface ReplicaStatus {
   readonly learners: readonly NodeId[];
 }
 
-/** What travels between nodes: JSON-compatible data with a type and a term, so that worlds can count and describe it. */
+/** A message between nodes: JSON-compatible data with a type and a term, so that worlds can count and describe it. */
 export interface PeerFrame {
   readonly type: string;
   readonly term: number;

@@ -1,4 +1,4 @@
-/** Answers to clients. An error says whether it is definite: whether this copy of the request surely has no effect, ever. */
+/** Responses to clients. An error is definite if this copy of the request has not taken effect and never will. */
 
 import type { Json } from '../../history/operation.ts';
 import type { MachineOutcome } from '../kv/machine.ts';
@@ -7,7 +7,7 @@ import type { NodeId, ReplicaStatus } from '../raft/types.ts';
 import type { ErrorCode } from './client-protocol.ts';
 import type { Host } from './host.ts';
 
-/** Whom to answer, and which of its requests. */
+/** Identifies the connection and request to respond to. */
 export interface Requester {
   readonly connection: number;
   readonly id: number;
@@ -34,7 +34,7 @@ export class Answers {
     this.#host.respond(connection, { id, ok: false, error, definite, message, leader: this.#leader() });
   }
 
-  /** What the machine made of a command. */
+  /** Responds with the state machine's outcome for a command. */
   outcome(to: Requester, outcome: MachineOutcome): void {
     if (outcome.done) this.result(to, outcome.result);
     // An earlier copy of a stale command may well have taken effect.
@@ -42,7 +42,7 @@ export class Answers {
     else this.error(to, outcome.error, true, outcome.message);
   }
 
-  /** Raft did not take it: nothing was done. */
+  /** Responds that Raft refused the request, which therefore had no effect. */
   refusal(to: Requester, refusal: Refusal): void {
     const [code, message] = REFUSALS[refusal];
     this.error(to, code, true, message);

@@ -1,20 +1,20 @@
 /**
- * Writes batches of the log (log-format.ts) into one buffer that is used again and again. The text of an entry is kept for a
- * while: a log that is begun anew, and in one process several nodes of a simulated cluster, write the same entry more than once.
+ * Encodes log batches (log-format.ts) into one reused buffer. Encoded entries are cached, because the same entry is written repeatedly:
+ * when a new segment starts, and by each node of a simulated cluster in one process.
  */
 
 import type { Entry } from '../raft/ready.ts';
 import { entryRecord, HEADER_BYTES, writeHeader } from './log-format.ts';
 
 const BUFFER_BYTES = 1 << 16;
-/** A buffer that one large batch made grow beyond this is given back. */
+/** The buffer is released if a large batch has grown it beyond this size. */
 const BUFFER_KEPT_BYTES = 1 << 22;
 
 const encoder = new TextEncoder();
 let buffer = new Uint8Array(BUFFER_BYTES);
 let end = HEADER_BYTES;
 
-/** Begins a batch without records. What was finished before is no longer valid. */
+/** Starts an empty batch, invalidating the bytes of the previous one. */
 export function beginBatch(): void {
   if (buffer.length > BUFFER_KEPT_BYTES) buffer = new Uint8Array(BUFFER_BYTES);
   end = HEADER_BYTES;
@@ -34,7 +34,7 @@ export function addEntry(entry: Entry): void {
   if (keptEntries[slot] === entry) {
     const from = keptFrom[slot] as number;
     const to = keptTo[slot] as number;
-    // Still there unless the ring has come round.
+    // Still cached unless the ring has wrapped past it.
     if (ringWritten - from <= RING_BYTES) {
       copyFromRing(from & (RING_BYTES - 1), to - from);
       return;
@@ -45,13 +45,13 @@ export function addEntry(entry: Entry): void {
   keep(slot, entry, start);
 }
 
-/** Frames what was added as the batch of this number. The bytes are valid until the next batch is begun. */
+/** Frames the added records as batch `number`. The bytes are valid until the next `beginBatch`. */
 export function finishBatch(number: number): Uint8Array {
   writeHeader(buffer, number, end);
   return buffer.subarray(0, end);
 }
 
-/** Short texts without any character beyond ASCII, which is what most records are: quicker here than in the encoder. */
+/** Fast path for short ASCII text, which covers most records: faster than TextEncoder. */
 function addAscii(text: string): boolean {
   const { length } = text;
   if (length > 1024) return false;
@@ -74,15 +74,15 @@ function room(bytes: number): void {
   buffer = larger;
 }
 
-// ── entries written lately: their bytes in a ring, found by index, known by identity (an entry never changes) ──
+// ── cache of recent entries: bytes in a ring buffer, looked up by index, matched by identity (entries are immutable) ──
 
 const KEPT_ENTRIES = 256;
 const RING_BYTES = 1 << 17;
-/** Larger ones are not worth their place. */
+/** Larger entries are not worth caching. */
 const KEPT_BYTES_MAX = 512;
 
 const ring = new Uint8Array(RING_BYTES);
-/** Bytes ever written to the ring; no entry lies across its end. */
+/** Total bytes written to the ring. No entry wraps around its end. */
 let ringWritten = 0;
 const keptEntries: (Entry | undefined)[] = new Array(KEPT_ENTRIES).fill(undefined);
 const keptFrom = new Float64Array(KEPT_ENTRIES);

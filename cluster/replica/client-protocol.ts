@@ -1,4 +1,4 @@
-/** Requests of clients and answers of nodes, as they travel (JSON). Errors are data, each definite or indefinite. */
+/** The JSON wire format of client requests and responses. Errors are data, each definite or indefinite. */
 
 import type { KvCommand, KvResult } from '../kv/command.ts';
 import type { NodeId, ReplicaStatus } from '../raft/types.ts';
@@ -26,9 +26,8 @@ export type AdminRequest =
   | { readonly admin: 'compact' };
 
 /**
- * not-leader: nothing was done, ask `leader`. lost-leadership: was in this node's log, may or may not commit. overloaded,
- * too-large, bad-request, bad-session, busy, unavailable: nothing was done. Whether an error is definite is said by the flag
- * beside it.
+ * not-leader: nothing was done, ask `leader`. lost-leadership: was in this node's log, may or may not commit. overloaded, too-large,
+ * bad-request, bad-session, busy, unavailable: nothing was done. The response's `definite` flag says whether an error is definite.
  */
 export type ErrorCode =
   | 'not-leader'
@@ -47,9 +46,9 @@ export type ClientResponse =
       readonly id: number;
       readonly ok: false;
       readonly error: ErrorCode;
-      /** True: the request surely has no effect, now or later (as far as this copy of it goes). */
+      /** True if this copy of the request has not taken effect and never will. */
       readonly definite: boolean;
       readonly message: string;
-      /** Who leads, as far as this node knows. */
+      /** The leader, as far as this node knows. */
       readonly leader: NodeId | null;
     };

@@ -1,6 +1,6 @@
 /**
- * Commands of clients on their way through the log: first queued (while the disk is busy, so that they share a batch), then in
- * this leader's log at an index, until the entry there is applied or the leader steps down.
+ * Tracks pending client commands. They are queued while the disk is busy, so that they share a batch. Once in the leader's log, they are
+ * tracked by index until that entry is applied or the leader steps down.
  */
 
 import type { Json } from '../../history/operation.ts';
@@ -45,7 +45,7 @@ export class Commands {
     this.#queued.push({ to, logged });
   }
 
-  /** Hands all that is queued to Raft. */
+  /** Proposes all queued commands to Raft. */
   propose(raft: Raft): void {
     const queued = this.#queued;
     this.#queued = [];
@@ -58,21 +58,21 @@ export class Commands {
     }
   }
 
-  /** The committed entry at (index, term) was applied; `outcome` is null if it was no command. */
+  /** The committed entry at (index, term) was applied; `outcome` is null if it was not a command. */
   applied(index: number, term: number, outcome: MachineOutcome | null): void {
     const waiting = this.#inLog.get(index);
     if (waiting === undefined) return;
     this.#inLog.delete(index);
     if (waiting.term === term && outcome !== null) this.#answers.outcome(waiting.to, outcome);
     else {
-      // Another entry has committed at its index, so its own never can.
+      // A different entry committed at this index, so the client's entry never can.
       this.#answers.error(waiting.to, 'lost-leadership', true, 'another leader committed something else in its place');
     }
   }
 
   /**
-   * This node no longer leads in the term in which it took the commands. They may still commit under the next leader, or not;
-   * their clients ask that one, in the same session.
+   * Called when this node loses leadership of the term in which it accepted the commands. They may or may not commit under the next leader;
+   * clients retry there in the same session.
    */
   leadershipLost(): void {
     const definite = this.#rules.lostLeadershipIsDefinite;

@@ -1,18 +1,17 @@
 /**
- * The one door between a replica and the outside. Both worlds implement it, so the code that is simulated is the code that
- * runs. A replica is a synchronous event handler: it never reads a clock, draws a number, opens a file or socket, starts a
- * timer or awaits a promise except through this interface. Every callback given to a host is called later, never from within
- * the call that registered it, and never after the host has stopped.
+ * A replica's only interface to its environment. Both worlds implement it, so simulated and real nodes run the same code. A replica is a
+ * synchronous event handler: it never reads a clock, draws a random number, opens a file or socket, starts a timer or awaits a promise
+ * except through this interface. Every callback given to a host is called later, never from within the call that registered it, and never
+ * after the host has stopped.
  */
 
 import type { NodeId, PeerFrame, ReplicaStatus } from '../raft/types.ts';
 import type { ClientResponse } from './client-protocol.ts';
 
 /**
- * A flat directory of small files that belongs to one node. Bytes that were appended but not synced are lost (in whole or in
- * part, also torn in the middle) when the node is killed: of each 512-byte sector of them (counted from the start of the file)
- * a crash keeps everything, a prefix, or nothing. What is missing at the end makes the file shorter; what is missing before
- * bytes that were kept reads as zeros. Callbacks arrive in the order of their calls.
+ * A flat directory of small files that belongs to one node. When the node is killed, unsynced appends may be lost in whole or in part, even
+ * in the middle. For each 512-byte sector (counted from the start of the file), a crash keeps all of the unsynced bytes, a prefix, or none.
+ * Bytes lost at the end shorten the file; gaps before surviving bytes read as zeros. Callbacks arrive in call order.
  */
 export interface Disk {
   /** Names of the files present. Only during construction of the replica. */
@@ -27,20 +26,20 @@ export interface Disk {
   sync(name: string, done: () => void): void;
   /** Replaces a file atomically: temporary file, sync, rename, sync of the directory; then calls `done`. */
   replace(name: string, bytes: Uint8Array, done: () => void): void;
-  /** Removes a file, if present. Durable at the latest with the next `replace`, `sync` or `remove` that is. */
+  /** Removes a file, if present. The removal is durable at the latest when a later `replace`, `sync` or `remove` is durable. */
   remove(name: string): void;
 }
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
-/** What every node may use, ours and those that users write (systems/node.ts). */
+/** Services available to every node, built-in or user-written (systems/node.ts). */
 export interface NodeHost {
   /** Nanoseconds on the node's own monotonic clock, an integer. It may drift, and the nemesis may make it jump either way. */
   now(): number;
   /**
-   * Calls `fire` once, after `delayNs` on the node's own clock. If that clock is set before, the wait is over: timers fire just
-   * before it is set, so that the time that has passed can still be told, and those that are waiting then fire at once after it.
-   * There is no cancelling: a stale timer is ignored by its owner.
+   * Calls `fire` once, after `delayNs` on the node's own clock. Setting that clock ends the wait early: pending timers fire just before the
+   * change, so that elapsed time can still be measured, and any timers they start fire right after it. Timers can't be cancelled; the owner
+   * must ignore stale ones.
    */
   after(delayNs: number, fire: () => void): void;
   /** An unsigned 32-bit number, a function of the seed, the node, how often it has started, `purpose` and `which`. */
@@ -56,7 +55,7 @@ export interface NodeHost {
 }
 
 export interface Host extends NodeHost {
-  /** Sends one frame to another node, without any promise that it arrives, arrives once, or in order. */
+  /** Sends one frame to another node. It may be lost, duplicated or reordered. */
   send(to: NodeId, frame: PeerFrame): void;
   /** Answers a client's request. Silently dropped when the connection is gone. */
   respond(connection: number, response: ClientResponse): void;

@@ -1,16 +1,16 @@
 /**
- * How the write-ahead log looks on disk. A segment (a file `log-NNNNNNNN`) is a sequence of batches. A batch is what one sync
- * made durable: a header line, then records, one JSON text a line, each behind a letter.
+ * The write-ahead log's on-disk format. A segment (a file `log-NNNNNNNN`) is a sequence of batches. A batch is what one sync
+ * made durable: a header line, then records, one JSON text per line, each prefixed by a letter.
  *
  *     length of the records in bytes, number of the batch, CRC-32C of the records, CRC-32C of the header so far: 4 x 8 hex digits
  *     S{"format":…,"node":…,"segment":…,"base":{"index":…,"term":…,"membership":…}}    begins each segment
  *     H{"term":…,"vote":…,"commit":…}                                                 hard state
  *     E{"index":…,"term":…,"kind":…,…}       an entry: it replaces the one at its index and all after it
  *
- * A segment stands for itself: it begins with everything that older ones still held, so they can go.
+ * A segment is self-contained: it begins with all live data from older segments, so those can be deleted.
  *
- * A batch counts whole or not at all. It is text without a zero byte anywhere (JSON escapes control characters), which is what
- * tells bytes that a crash lost, and which read as zeros, from bytes that were changed later: see judgeBatch.
+ * A batch is atomic. It contains no zero byte (JSON escapes control characters), so bytes lost in a crash, which read as zeros,
+ * can be distinguished from bytes corrupted later: see judgeBatch.
  */
 
 import type { Entry, HardState, SnapshotMeta } from '../raft/ready.ts';
@@ -20,7 +20,7 @@ import { crc32c } from './crc32c.ts';
 export const LOG_FORMAT = 'ordeal-log-1';
 export const HEADER_BYTES = 33;
 export const BATCH_NUMBER_MAX = 0xffffffff;
-/** A disk writes sectors one by one: what it kept of an unsynced one is a prefix (host.ts, Disk). */
+/** A disk writes sector by sector; a crash keeps a prefix of each unsynced sector (host.ts, Disk). */
 export const SECTOR_BYTES = 512;
 
 /** The first record of a segment. */
@@ -28,7 +28,7 @@ export interface SegmentStart {
   readonly format: typeof LOG_FORMAT;
   readonly node: NodeId;
   readonly segment: number;
-  /** What the entries of this segment continue; index 0 and term 0 while nothing was compacted. */
+  /** The snapshot that this segment's entries follow; index 0 and term 0 before the first compaction. */
   readonly base: SnapshotMeta;
 }
 
@@ -64,7 +64,7 @@ export function entryRecord(entry: Entry): string {
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-/** Frames records as the batch of this number. */
+/** Frames records as batch `number`. */
 export function encodeBatch(number: number, records: string): Uint8Array {
   const batch = encoder.encode(' '.repeat(HEADER_BYTES) + records);
   writeHeader(batch, number, batch.length);
@@ -105,7 +105,7 @@ interface Header {
   readonly crc: number;
 }
 
-/** The header at an offset, or null if it is not whole and correct. */
+/** The header at an offset, or null if it is incomplete or invalid. */
 function readHeader(bytes: Uint8Array, at: number): Header | null {
   if (at + HEADER_BYTES > bytes.length || bytes[at + 32] !== 10) return null;
   const length = readHex(bytes, at);
@@ -116,8 +116,8 @@ function readHeader(bytes: Uint8Array, at: number): Header | null {
 }
 
 /**
- * What stands at an offset of a segment. `torn`: a write that a crash interrupted, so it was never synced, nothing was promised
- * on it, and it may be cut off. `corrupt`: bytes that were durable have changed.
+ * Classifies the bytes at a segment offset. `torn`: a crash interrupted the write, so it was never synced or acknowledged and may be
+ * truncated. `corrupt`: durable bytes have changed.
  */
 export type BatchJudgement =
   | { readonly kind: 'batch'; readonly number: number; readonly records: string; readonly end: number }
@@ -126,15 +126,15 @@ export type BatchJudgement =
   | { readonly kind: 'corrupt'; readonly reason: string };
 
 /**
- * Judges the batch at `at`. A batch is written by one append and synced before the next is appended, so only the last one of a
- * file can be torn, and a torn one shows what is missing: the file ends too early, or a sector ends in zeros, a byte that no
+ * Classifies the batch at `at`. A batch is written by one append and synced before the next is appended, so only the last one of a
+ * file can be torn, and a torn one has visible gaps: the file ends too early, or a sector ends in zeros, a byte that no
  * batch contains. All else is corruption:
  *   - a header without a zero byte whose checksum fails: no prefix of sectors looks like that, and no single flipped bit makes
  *     a hex digit zero;
- *   - records whose checksum fails, with more bytes behind them: the next append came after their sync;
+ *   - records whose checksum fails, with more bytes after them: the next append came after their sync;
  *   - records whose checksum fails although every sector of them was kept to its end;
- *   - anything bad in front of a later batch that is good.
- * What can't be told apart (one byte missing at a sector's end that a flipped bit explains as well) counts as corruption.
+ *   - any damage that is followed by a valid batch.
+ * The ambiguous case (a single zero at a sector's end that a flipped bit could also explain) counts as corruption.
  */
 export function judgeBatch(bytes: Uint8Array, at: number, expected: number | null): BatchJudgement {
   if (at === bytes.length) return { kind: 'end' };
@@ -169,7 +169,7 @@ function judgeBadHeader(bytes: Uint8Array, at: number): BatchJudgement {
   return { kind: 'torn', reason: 'the header of a batch is incomplete' };
 }
 
-/** Offset of the first whole and correct batch at or after `from`, or null. */
+/** Offset of the first complete, valid batch at or after `from`, or null. */
 function findBatchAfter(bytes: Uint8Array, from: number): number | null {
   for (let at = from; at + HEADER_BYTES <= bytes.length; at++) {
     if (bytes[at + 32] !== 10) continue;
@@ -194,7 +194,7 @@ function showsMissingSector(bytes: Uint8Array, from: number, end: number, crc: n
     if (sectorEnd >= end) break;
   }
   if (gaps !== 1 || bytes[gapAt - 1] === 0) return gaps > 0;
-  // One byte is zero. Of the bytes in a batch only a space and an "@" are one bit away from that.
+  // Exactly one byte is zero. Of the bytes a batch can contain, only a space and an "@" are one bit flip away from zero.
   const changed = bytes.slice(from, end);
   return [0x20, 0x40].every((byte) => {
     changed[gapAt - from] = byte;

@@ -1,6 +1,6 @@
 /**
- * What a node finds on its disk when it starts. The newest segment that has a whole first batch counts, up to its last whole
- * batch; a torn batch behind that is cut off; corruption is reported, never cut off.
+ * Recovers a node's state from disk at startup. Uses the newest segment whose first batch is complete, up to its last complete batch. A
+ * torn batch after that is truncated; corruption is reported, never truncated.
  */
 
 import type { Entry, HardState, Snapshot, SnapshotMeta } from '../raft/ready.ts';
@@ -25,15 +25,15 @@ export const EMPTY_BASE: SnapshotMeta = {
   membership: { voters: [], outgoing: null, learners: [] },
 };
 
-/** Where the log on disk stands, for the writer that continues it. */
+/** The position at which the writer resumes the on-disk log. */
 export interface LogPosition {
   /** Number of the segment that is written to; 0 before the first. */
   readonly segment: number;
-  /** Numbers up to here are taken, by whatever was found. */
+  /** The highest segment number found on disk, valid or not. */
   readonly highestSegment: number;
   readonly nextBatch: number;
   readonly segmentBytes: number;
-  /** Segments that have no use any more. */
+  /** Segments that can be deleted. */
   readonly obsolete: readonly number[];
 }
 
@@ -43,12 +43,12 @@ export interface RecoveredLog {
   readonly base: SnapshotMeta;
   /** Contiguous, from base.index + 1. */
   readonly entries: readonly Entry[];
-  /** The machine's text as of base; null while there is none. */
+  /** The serialized state machine at `base`; null if there is no snapshot. */
   readonly snapshotData: string | null;
   readonly position: LogPosition;
-  /** The segment does not say the same as base, entries and snapshot do: a new one has to be begun before anything is added. */
+  /** The segment differs from the recovered base, entries and snapshot, so a new one must be started before any append. */
   readonly needsNewSegment: boolean;
-  /** For the node's log and for coverage: what was found beside the ordinary. */
+  /** Anomalies found during recovery, for the node's log and for coverage. */
   readonly findings: readonly ReplicaMark[];
 }
 
@@ -57,7 +57,7 @@ export type Recovery =
   | { readonly kind: 'empty'; readonly position: LogPosition }
   | { readonly kind: 'unusable'; readonly code: 'corrupt' | 'unsupported'; readonly reason: string };
 
-/** Reads one node's disk, and cuts off what a crash left half-written. Only during construction of a replica. */
+/** Reads one node's disk, and truncates torn writes. Only during construction of a replica. */
 export function recover(disk: Disk, node: NodeId, rules: ReplicaRules): Recovery {
   const segments = disk
     .list()
@@ -71,7 +71,7 @@ export function recover(disk: Disk, node: NodeId, rules: ReplicaRules): Recovery
     const read = readSegment(disk, segment, newerBegun, rules);
     if (read.kind === 'unusable') return read;
     if (read.kind === 'nothing') {
-      // Never synced, so the one before it still holds everything. Emptied at once: a removal may be undone by a crash.
+      // Never synced, so the previous segment still holds everything. Truncate it now, because a crash could undo a removal.
       if (read.length > 0) {
         findings.push('torn-segment');
         newerBegun = true;
@@ -99,7 +99,7 @@ export function recover(disk: Disk, node: NodeId, rules: ReplicaRules): Recovery
   return { kind: 'unusable', code: 'corrupt', reason: `there is a file ${SNAPSHOT_FILE} but no log: the log was lost` };
 }
 
-/** Puts together what the log and the snapshot say. */
+/** Reconciles the log with the snapshot. */
 function combine(
   disk: Disk,
   log: SegmentContent,
@@ -131,14 +131,14 @@ function combine(
   };
 }
 
-/** Whoever holds a snapshot of a term has seen that term. It has not voted in it: a vote is synced before it is given. */
+/** A node with a snapshot from a later term has seen that term, but has not voted in it: votes are synced before they are sent. */
 function atLeastTerm(state: HardState, term: number): HardState {
   return state.term >= term ? state : { ...state, term, vote: null };
 }
 
 /**
- * What a log still holds beyond a snapshot: all behind the snapshot's own last entry if the log has it; otherwise nothing, since
- * the log is behind the snapshot or conflicts with it (Raft paper, figure 13, steps 6 and 7).
+ * The entries after the snapshot's last entry, if the log contains that entry. Otherwise none, since the log is behind the snapshot or
+ * conflicts with it (Raft paper, figure 13, steps 6 and 7).
  */
 function entriesBeyond(entries: readonly Entry[], base: SnapshotMeta): readonly Entry[] {
   const first = entries[0]?.index ?? 0;
@@ -159,18 +159,18 @@ interface SegmentContent {
   readonly entries: readonly Entry[];
   readonly nextBatch: number;
   readonly length: number;
-  /** Content that is not in the file as such was accepted; only a planted bug does that. */
+  /** Records were reconstructed from a damaged batch; only a planted bug does that. */
   readonly patched: boolean;
   readonly findings: readonly ReplicaMark[];
 }
 
 type SegmentRead =
   | SegmentContent
-  /** Not even the first batch is whole. */
+  /** Even the first batch is incomplete. */
   | { readonly kind: 'nothing'; readonly length: number }
   | { readonly kind: 'unusable'; readonly code: 'corrupt' | 'unsupported'; readonly reason: string };
 
-/** `synced`: a newer segment was begun, which is done only when all of this one is synced: then nothing of it can be torn. */
+/** `synced`: a newer segment was started. That happens only after this one is fully synced, so this one can't be torn. */
 function readSegment(disk: Disk, segment: number, synced: boolean, rules: ReplicaRules): SegmentRead {
   const name = segmentName(segment);
   const bytes = disk.read(name) ?? new Uint8Array(0);
@@ -216,7 +216,7 @@ function unusable(code: 'corrupt' | 'unsupported', reason: string): SegmentRead 
   return { kind: 'unusable', code, reason };
 }
 
-/** One clear sentence: which file, where, what, and what to do. */
+/** The corruption message: file, offset, cause and remedy. */
 function corruptText(file: string, offset: number, reason: string): string {
   return (
     `${file} is damaged at offset ${offset}: ${reason}. What it had promised would be lost, so this node stops; ` +
@@ -224,7 +224,7 @@ function corruptText(file: string, offset: number, reason: string): string {
   );
 }
 
-/** Follows the records of a segment in their order. Exported for checkers that read what a node has made durable. */
+/** Replays a segment's records in order. Exported for checkers that read what a node has made durable. */
 export class SegmentReader {
   start: SegmentStart | null = null;
   hardState: HardState = EMPTY_HARD_STATE;

@@ -1,6 +1,6 @@
 /**
- * Operators' requests: changes of members and the transfer of leadership. Each is answered when it is done, so that an answer
- * means something; one of each kind waits at a time.
+ * Operator requests: membership changes and leadership transfer. Each is answered on completion rather than on acceptance. At most one of
+ * each kind is pending.
  */
 
 import { isDone, type WantedMembership } from '../raft/change.ts';
@@ -35,8 +35,8 @@ export class OperatorRequests {
   }
 
   /**
-   * Also where the members are what is wanted: only an entry that commits shows that this is still so. A leader that merely looked
-   * at its log would say "done" while a change by the leader before it lives on at another node, and may be taken up again.
+   * Proposes the change even if the membership already matches, because only a committed entry proves that it is current. A leader that
+   * merely checked its log could report success while its predecessor's change survives on another node and may yet resume.
    */
   changeMembers(to: Requester, raft: Raft, wanted: WantedMembership): void {
     if (this.#change !== null) {
@@ -80,7 +80,7 @@ export class OperatorRequests {
     else this.#answers.error(transfer.to, 'unavailable', false, `${status.leader} was elected instead`);
   }
 
-  /** The first of the coming ticks in which `ticked` would give something up. */
+  /** Ticks until a pending request times out. */
   ticksUntilDue(): number {
     const none = Number.NEGATIVE_INFINITY;
     return this.#ticksMax + 1 - Math.max(this.#change?.ticks ?? none, this.#transfer?.ticks ?? none);

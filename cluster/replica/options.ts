@@ -1,4 +1,4 @@
-/** Everything a replica is told at its start. Plain data: it travels to a child process as JSON. */
+/** A replica's startup options. Plain data: it travels to a child process as JSON. */
 
 import type { RaftLimits } from '../raft/options.ts';
 import type { NodeId } from '../raft/types.ts';
@@ -11,14 +11,14 @@ export interface ReplicaOptions {
    */
   readonly founders: readonly NodeId[];
   /**
-   * False on every start after one in which the replica has reported a status. (It does so, and sends and answers, only after
-   * its disk durably holds its identity; a kill before that leaves an empty disk that is no loss.) A founder that finds an empty
-   * disk although it has run before has lost its disk: it halts rather than vote twice.
+   * False once the replica has reported a status in an earlier run. (It reports, sends and responds only after its identity is durable, so
+   * a kill before that leaves an empty disk but loses nothing.) A founder that has run before and finds an empty disk has lost its data: it
+   * halts rather than risk voting twice.
    */
   readonly firstStart: boolean;
   /** Length of one tick of the core on the node's own clock. */
   readonly tickNs: number;
-  /** A leader sends heartbeats every so many ticks. */
+  /** The heartbeat interval, in ticks. */
   readonly heartbeatTicks: number;
   /** Election timeouts are drawn from electionTicks..2 * electionTicks - 1. */
   readonly electionTicks: number;

@@ -1,6 +1,6 @@
 /**
- * Linearizable reads without the log (ReadIndex; Raft dissertation, section 6.4), at any node. One confirmation is under way at a
- * time; reads that arrive meanwhile share the next. A confirmed read waits until the machine has applied the index it got.
+ * Linearizable reads without the log (ReadIndex; Raft dissertation, section 6.4), at any node. One confirmation is in flight at a time;
+ * reads that arrive meanwhile share the next. A confirmed read waits until the machine has applied its read index.
  */
 
 import type { KvCommand } from '../kv/command.ts';
@@ -29,7 +29,7 @@ interface Confirmed {
 export class ReadRounds {
   readonly #answers: Answers;
   readonly #machine: KvMachine;
-  /** A read that has waited for this many ticks, for its confirmation or for the machine, is given up. */
+  /** A read times out after waiting this many ticks for confirmation or for the state machine. */
   readonly #ticksMax: number;
   #waiting: Read[] = [];
   #round: Round | null = null;
@@ -103,14 +103,14 @@ export class ReadRounds {
     for (const { reads } of late) this.#giveUp(reads, 'this node lags behind and did not catch up in time');
   }
 
-  /** The first of the coming ticks in which `ticked` would give something up. */
+  /** Ticks until a pending read times out. */
   ticksUntilDue(): number {
     let oldest = this.#round === null ? Number.NEGATIVE_INFINITY : this.#round.ticks;
     for (const { ticks } of this.#confirmed) oldest = Math.max(oldest, ticks);
     return this.#ticksMax + 1 - oldest;
   }
 
-  /** Ends the round under way if it has this context: an answer to a round given up is ignored. */
+  /** Ends the current round if it has this context. Replies to abandoned rounds are ignored. */
   #end(context: number): Round | null {
     const round = this.#round;
     if (round?.context !== context) return null;

@@ -1,10 +1,10 @@
 /**
- * One node of the cluster: the Raft core, the key-value machine it replicates, and the disk, put together on a Host. A
- * synchronous event handler: every event (a frame, a request, a timer, a disk operation that is done) is handed to the core, and
- * then the core's effects are carried out in their order (`#drain`).
+ * One node of the cluster: the Raft core, the key-value machine it replicates, and the disk, put together on a Host. A synchronous event
+ * handler: every event (a frame, a request, a timer, a completed disk operation) is handed to the core, and then the core's effects are
+ * carried out in order (`#drain`).
  *
- * Nothing is sent, answered or reported before the disk holds the node's identity; votes and acknowledgements leave only when
- * what they promise has been synced; a client is answered when its command has committed and been applied.
+ * Nothing is sent, answered or reported before the disk holds the node's identity; votes and acknowledgements are sent only when the state
+ * they promise has been synced; a client is answered when its command has committed and been applied.
  */
 
 import type { Json } from '../../history/operation.ts';
@@ -29,9 +29,9 @@ import { SnapshotWriter } from './snapshot-writer.ts';
 import { Ticker } from './ticker.ts';
 import { type DurableLog, Wal } from './wal.ts';
 
-/** Reads and operators' requests that have waited this many election timeouts are given up. */
+/** Timeout for reads and operator requests, in election timeouts. */
 const PATIENCE_ELECTIONS = 10;
-/** A log in which nothing can be dropped is still rewritten when it is this many times the threshold for a snapshot. */
+/** A log that can't be compacted is still rewritten once it reaches this multiple of the snapshot threshold. */
 const RENEWAL_FACTOR = 4;
 
 /** The rules that a replica reads, its own and the core's. */
@@ -43,7 +43,7 @@ export interface NodeRules {
 /** What invariant checkers see of a replica; live references, not copies. */
 export interface ReplicaView {
   readonly raft: RaftView;
-  /** What the log on disk is known to hold. The snapshot on disk may be newer than its base. */
+  /** The log contents known to be durable. The snapshot on disk may be newer than its base. */
   readonly durable: DurableLog;
   /** Index of the durable snapshot; 0 while there is none. */
   readonly durableSnapshotIndex: number;
@@ -60,7 +60,7 @@ interface HeldPromises {
   readonly promises: readonly Outgoing[];
 }
 
-/** Waits to be applied: entries, or a received snapshot (until it is durable, all behind it waits too). */
+/** An item waiting to be applied: entries, or a received snapshot, which blocks later items until it is durable. */
 type Unapplied = { readonly entries: readonly Entry[] } | { readonly snapshot: Snapshot; durable: boolean };
 
 export class Replica {
@@ -81,13 +81,13 @@ export class Replica {
   /** Promises of batches that are not durable yet, oldest first. */
   #held: HeldPromises[] = [];
   #unapplied: Unapplied[] = [];
-  /** Index, term and membership of the last entry applied: what a snapshot taken now stands for. */
+  /** Index, term and membership of the last entry applied: the metadata for a snapshot taken now. */
   #applied: SnapshotMeta;
   #role: Role = 'follower';
-  /** The term in which commands in the log were taken; null while this node does not lead. */
+  /** The term in which the pending commands were accepted; null while this node is not leader. */
   #ledTerm: number | null = null;
 
-  /** Starts the node on what its disk holds; halts it, through the host, if that can't be trusted. */
+  /** Recovers the node from its disk. Halts it through the host if the data can't be trusted. */
   constructor(host: Host, options: ReplicaOptions, rules: NodeRules) {
     this.#host = host;
     this.#options = options;
@@ -244,7 +244,7 @@ export class Replica {
     this.#raft.tick(count);
     this.#reads.ticked(count);
     this.#operators.ticked(count);
-    // Nothing but counting: what is to happen next, of which the ticks were only passed on ahead, finds all as it was.
+    // Ticks before a timeout only advance counters. Skip the drain, so that the event that triggered the catch-up sees no other change.
     if (count >= due) this.#drain();
   }
 
@@ -252,7 +252,7 @@ export class Replica {
     return Math.min(this.#raft.ticksUntilDue(), this.#reads.ticksUntilDue(), this.#operators.ticksUntilDue());
   }
 
-  /** Everything of the core's batches up to this one is durable. */
+  /** Called when all of the core's batches up to this one are durable. */
   #logDurable(upTo: number): void {
     if (this.#state === 'halted') return;
     if (this.#state === 'starting') {
@@ -320,10 +320,10 @@ export class Replica {
 
   // ── effects ──
 
-  /** Carries out all that the core wants done, and hands it what waited for the disk. */
+  /** Carries out all of the core's pending effects, and proposes commands that were waiting for the disk. */
   #drain(): void {
     while (this.#state === 'serving') {
-      // While a sync is under way commands gather, to be one batch on every node; see Wal.
+      // Commands accumulate during a sync, so that they form one batch on every node; see Wal.
       if (this.#commands.queued > 0 && !this.#wal.busy) this.#commands.propose(this.#raft);
       this.#reads.begin(this.#raft);
       if (!this.#raft.hasReady()) {
@@ -353,7 +353,7 @@ export class Replica {
     else this.#compactIfLarge();
   }
 
-  /** Reports to the core what is durable, then sends what had to wait for it. */
+  /** Reports the durable batches to the core, then sends the messages that were waiting for them. */
   #release(upTo: number): void {
     this.#raft.synced(upTo);
     while (this.#held.length > 0 && (this.#held[0] as HeldPromises).batch <= upTo) {
@@ -369,7 +369,7 @@ export class Replica {
     if (ledTerm !== this.#ledTerm) {
       if (this.#ledTerm !== null) this.#commands.leadershipLost();
       this.#ledTerm = ledTerm;
-      // What is still queued is refused by the core now rather than later.
+      // Let the core refuse the queued commands now rather than later.
       if (ledTerm === null) this.#commands.propose(this.#raft);
     }
     this.#operators.statusChanged(status);
@@ -406,7 +406,7 @@ export class Replica {
 
   // ── snapshots ──
 
-  /** A snapshot from the leader: durable first, then the machine's state; the log behind it waits for it. */
+  /** Persists a snapshot from the leader, then restores the state machine from it. Later log writes wait until it is durable. */
   #install(snapshot: Snapshot): void {
     const { data: _, ...meta } = snapshot;
     const item = { snapshot, durable: false };
@@ -425,14 +425,14 @@ export class Replica {
   #compactIfLarge(): void {
     const { snapshotThresholdBytes } = this.#options;
     const { segmentBytes } = this.#wal;
-    // A large state is not written again and again for a little growth of the log.
+    // Avoid rewriting a large state after only a little log growth.
     const enough = Math.max(snapshotThresholdBytes, this.#snapshots.durableBytes);
     if (segmentBytes < enough || this.#snapshots.busy) return;
     if (this.#applied.index > this.#wal.baseIndex) this.#takeSnapshot(() => undefined);
     else if (segmentBytes >= RENEWAL_FACTOR * Math.max(enough, this.#wal.bytesAtStart)) this.#wal.renew();
   }
 
-  /** Replaces the log up to what is applied by a snapshot. `done` gets the index of the newest durable snapshot. */
+  /** Replaces the applied log prefix with a snapshot. `done` gets the index of the newest durable snapshot. */
   #takeSnapshot(done: (index: number) => void): void {
     const meta = this.#applied;
     const durableIndex = this.#snapshots.durable?.index ?? 0;

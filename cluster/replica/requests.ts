@@ -1,6 +1,6 @@
 /**
- * Requests of clients, checked once at the edge. By hand rather than by schema: this runs for every operation, and a wrong request
- * gets one clear sentence.
+ * Validates client requests once, at the edge. Hand-written rather than schema-based, because it runs for every operation and should reject
+ * an invalid request with one clear sentence.
  */
 
 import type { Json } from '../../history/operation.ts';
@@ -17,7 +17,7 @@ export const KEY_LENGTH_MAX = 4096;
 export const NONCE_LENGTH_MAX = 256;
 export const MEMBERS_MAX = 64;
 
-/** `id` is 0 if the request had none that could be read. */
+/** `id` is 0 if the request had no valid id. */
 export type CheckedRequest =
   | { readonly request: ClientRequest }
   | { readonly request: null; readonly id: number; readonly problem: string };

@@ -9,42 +9,42 @@ import type { Role } from '../raft/types.ts';
 
 export interface ReplicaRules extends SessionRules {
   // ── the log on disk ──
-  /** Votes and acknowledgements leave only when what they promise has been synced. */
+  /** Votes and acknowledgements are sent only after the state they promise has been synced. */
   readonly promisesAwaitSync: boolean;
   /**
-   * In how many batches, each synced by itself, new entries are written, and which: in one. `previous` are the entries of the
-   * batch before that the log still holds. (An entry replaces the one at its index and all after it.)
+   * Splits new entries into separately synced batches. Correct: a single batch. `previous` holds the previous batch's entries that are
+   * still in the log. (An entry replaces the one at its index and all after it.)
    */
   readonly entryBatches: (previous: readonly Entry[], entries: readonly Entry[]) => readonly (readonly Entry[])[];
   /**
-   * What of a torn or corrupt batch at the end of the log is accepted, as records: nothing, hence null. `bytes` are what the file
-   * holds from the start of that batch.
+   * The records to accept from a torn or corrupt batch at the end of the log. Correct: none (null). `bytes` is the file's content from the
+   * start of that batch.
    */
   readonly acceptedFromBadTail: (bytes: Uint8Array) => string | null;
-  /** What a node does that finds changed bytes in the part of its log that was durable: it stops rather than forget. */
+  /** The response to corruption in the durable part of the log. Correct: halt rather than lose entries. */
   readonly onCorruptLog: 'halt' | 'shorten';
   /** A node that has lost its disk may not come back under its name: it may have voted, and would vote again. */
   readonly lostDiskMayRejoin: boolean;
 
   // ── snapshots ──
-  /** The log is cut only when the snapshot that replaces its beginning is durable. */
+  /** The log is compacted only after the snapshot that replaces its prefix is durable. */
   readonly logAwaitsSnapshot: boolean;
   /**
-   * What the snapshot on disk stands for: what it says itself, whatever the log's base. Null if the two can't go together: the log
-   * begins after the snapshot (null: there is none, which is as good as one at index 0).
+   * The base to recover from. Correct: the snapshot's own metadata, regardless of the log's base. Returns null if the log begins after the
+   * snapshot, leaving a gap. A null `snapshot` counts as one at index 0.
    */
   readonly restoredBase: (snapshot: SnapshotMeta | null, logBase: SnapshotMeta) => SnapshotMeta | null;
-  /** A snapshot that waited for its turn is written only if it is newer than the durable one (null: none). */
+  /** A queued snapshot is written only if it is newer than the durable one (index 0 if there is none). */
   readonly snapshotStillNeeded: (index: number, durableIndex: number) => boolean;
-  /** Whether the snapshot file is saved anew, with an empty machine, whenever the vote or the term is: of course not. */
+  /** Whether saving the term or vote also overwrites the snapshot file with an empty state. Correct: false. */
   readonly savesEmptySnapshotWith: (state: HardState) => boolean;
 
   // ── clients ──
   /** A command is answered when it has committed and been applied; 'append': as soon as it is in the leader's log. */
   readonly answersAt: 'apply' | 'append';
-  /** Whether a command whose leader stepped down is reported as surely without effect: nobody knows. */
+  /** Whether a command whose leader stepped down is reported as a definite failure. Correct: false, as the outcome is unknown. */
   readonly lostLeadershipIsDefinite: boolean;
-  /** Whether a node in this role answers reads from its own state, unconfirmed: none does. */
+  /** Whether a node in this role serves reads from local state without confirmation. Correct: false for every role. */
   readonly readsUnconfirmed: (role: Role) => boolean;
 }
 

@@ -1,7 +1,6 @@
 /**
- * The snapshot on disk: one file, `snapshot`, replaced atomically (Disk.replace). It is framed like a batch of the log: a header
- * with checksums, one line that says what it stands for, then the machine's text. State and index are in one file, so a
- * crash can't separate them.
+ * The snapshot on disk: one file, `snapshot`, replaced atomically (Disk.replace). It is framed like a batch of the log: a header with
+ * checksums, one line of metadata, then the serialized state machine. State and index are in one file, so a crash can't separate them.
  */
 
 import type { Snapshot, SnapshotMeta } from '../raft/ready.ts';
@@ -14,7 +13,7 @@ export function encodeSnapshot({ index, term, membership, data }: Snapshot): Uin
   return encodeBatch(0, `${JSON.stringify({ format: FORMAT, index, term, membership })}\n${data}\n`);
 }
 
-/** The snapshot in the bytes of its file, or the reason why there is none to trust. */
+/** Decodes a snapshot file, or returns why it is invalid. */
 export function decodeSnapshot(bytes: Uint8Array): Snapshot | { readonly reason: string } {
   const judged = judgeBatch(bytes, 0, 0);
   if (judged.kind !== 'batch') return { reason: judged.kind === 'end' ? 'the file is empty' : judged.reason };

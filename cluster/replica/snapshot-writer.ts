@@ -1,6 +1,6 @@
 /**
- * Writes snapshots, one at a time, in the order in which they come: own ones (compaction) and received ones. An own one that
- * had to wait is dropped if a received one has overtaken it: the snapshot on disk never goes back.
+ * Writes local (compaction) and received snapshots, one at a time, in arrival order. A queued local snapshot is dropped if a received one
+ * has superseded it, so the snapshot on disk never regresses.
  */
 
 import type { Snapshot, SnapshotMeta } from '../raft/ready.ts';
@@ -32,7 +32,7 @@ export class SnapshotWriter {
     return this.#writing;
   }
 
-  /** What the snapshot on disk stands for; null while there is none. */
+  /** Metadata of the snapshot on disk; null while there is none. */
   get durable(): SnapshotMeta | null {
     return this.#durable;
   }

@@ -1,14 +1,14 @@
 /**
- * Turns a node's own clock into ticks of the core. Ticks are counted from the clock, not from timers, so a late timer (a pause, a
- * busy machine) or a clock that jumps forward passes many ticks at once; a clock that jumps backward starts a tick anew.
+ * Turns a node's own clock into ticks of the core. Ticks are counted from the clock, not from timers, so a late timer (a pause, a busy
+ * machine) or a clock that jumps forward delivers many ticks at once; a clock that jumps backward restarts the current tick.
  *
- * There is no timer for each tick: one is set for the next tick in which something is due, and what has passed until then is passed
- * on with whatever happens first. That comes to the same as ticking one by one (cluster/raft/time.ts).
+ * There is no timer per tick. One timer is set for the next timeout, and elapsed ticks are delivered when it fires or before any earlier
+ * event. This is equivalent to ticking one by one (cluster/raft/time.ts).
  */
 
 import type { Host } from './host.ts';
 
-/** A jump of the clock counts for at most this long; beyond it nothing happens that would not happen anyway. */
+/** A clock jump counts as at most this long; a longer one would trigger nothing more. */
 const CATCH_UP_MAX_NS = 10_000_000_000;
 
 export class Ticker {
@@ -20,12 +20,12 @@ export class Ticker {
   #anchor: number;
   /** When the newest timer fires; Infinity while none is armed. */
   #armedFor = Number.POSITIVE_INFINITY;
-  /** Counts the timers armed; only the newest one counts. */
+  /** Id of the newest timer; older timers are ignored when they fire. */
   #timer = 0;
 
   /**
-   * Call `arm` when the first due tick is known, and whenever it may have come nearer. `ticksUntilDue` says, from 1, which of the
-   * coming ticks has to be passed on in time.
+   * `ticksUntilDue` returns the ticks until the next timeout (at least 1). Call `arm` once the first timeout is known, and whenever the
+   * next one may have moved closer.
    */
   constructor(host: Host, tickNs: number, onTicks: (count: number) => void, ticksUntilDue: () => number) {
     this.#host = host;
@@ -35,13 +35,13 @@ export class Ticker {
     this.#anchor = host.now();
   }
 
-  /** Passes on the ticks that are over by now. Called ahead of any other event, so that none is handled in a time long gone. */
+  /** Delivers all elapsed ticks. Called before every other event, so that none is handled with a stale view of time. */
   catchUp(): void {
     const now = this.#host.now();
     const since = now - this.#anchor;
     if (since < this.#tickNs) {
       if (since >= 0) return;
-      // The timer that is armed may be due when the clock is back where it was: too late.
+      // The clock jumped back. The armed timer might not fire until the clock catches up, which is too late.
       this.#anchor = now;
       this.#armedFor = Number.POSITIVE_INFINITY;
       this.arm();
@@ -53,7 +53,7 @@ export class Ticker {
     this.#onTicks(ticks);
   }
 
-  /** Sets the timer for the next due tick, unless one is set that fires no later: it will set the next one. */
+  /** Sets a timer for the next due tick, unless one is already set to fire by then; that one will re-arm. */
   arm(): void {
     // No wait may be so long that it looks like a jump.
     const waitNs = Math.min(this.#ticksUntilDue() * this.#tickNs, Math.max(this.#tickNs, CATCH_UP_MAX_NS / 2));

@@ -1,10 +1,10 @@
 /**
- * The write-ahead log of one node: it makes hard state and entries durable, in the order in which Raft hands them out. Group
- * commit: one sync is under way at a time, and what arrives meanwhile becomes the next batch. So the batch that a crash may
- * tear is always the last one (log-format.ts).
+ * The write-ahead log of one node: it makes hard state and entries durable, in the order in which Raft hands them out. Group commit: one
+ * sync runs at a time, and writes that arrive meanwhile form the next batch. So the batch that a crash may tear is always the last one
+ * (log-format.ts).
  *
- * The log is cut by beginning a new segment that holds all that is still needed: where it starts, hard state, entries. When that
- * is synced, older segments go. A crash at any moment leaves either the old segment or the new one whole.
+ * Compaction starts a new segment with everything still needed: base, hard state and entries. Once it is synced, older segments are
+ * deleted. A crash at any moment leaves either the old segment or the new one intact.
  */
 
 import type { Entry, HardState, SnapshotMeta } from '../raft/ready.ts';
@@ -15,18 +15,18 @@ import { hardStateRecord, LOG_FORMAT, segmentName, startRecord } from './log-for
 import type { LogPosition } from './log-recovery.ts';
 import type { ReplicaRules } from './rules.ts';
 
-/** What the log holds when the writer takes over. */
+/** The log's contents when the writer starts. */
 export interface WalStart {
   readonly node: NodeId;
   readonly hardState: HardState;
   readonly base: SnapshotMeta;
   readonly entries: readonly Entry[];
   readonly position: LogPosition;
-  /** Begin a new segment at once: there is none yet, or it does not say what is given here. */
+  /** Start a new segment at once, because none exists or the current one differs from this state. */
   readonly newSegment: boolean;
 }
 
-/** What survives if the node dies now, as far as the log is concerned. */
+/** The log state that would survive a crash now. */
 export interface DurableLog {
   readonly hardState: HardState;
   readonly baseIndex: number;
@@ -42,7 +42,7 @@ export class Wal {
   readonly #rules: ReplicaRules;
   readonly #onDurable: (upTo: number) => void;
 
-  /** The log as it will be when everything taken has been written: base, then `#entries`; `#unwritten` of them are not yet. */
+  /** The log including pending writes: `#base`, then `#entries`. */
   #base: SnapshotMeta;
   #entries: Entry[];
   #hardState: HardState;
@@ -50,7 +50,7 @@ export class Wal {
   #unwrittenFrom: number;
   #hardStateUnwritten = false;
   #newSegment: boolean;
-  /** Entries of the batch written last, as long as the log holds them. */
+  /** Entries of the last written batch that are still in the log. */
   #lastBatch: readonly Entry[] = [];
   /** Batches of entries that are still to be written one by one (a planted bug splits them; usually empty). */
   #split: (readonly Entry[])[] = [];
@@ -64,13 +64,13 @@ export class Wal {
   #obsolete: number[];
 
   #syncing = false;
-  /** Installed snapshots being written: the log that continues them has to wait. */
+  /** Number of installed snapshots still being written; log writes must wait for them. */
   #held = 0;
-  /** The newest of Raft's batches taken, and that on its way to the disk. */
+  /** Number of the newest Raft batch passed to `save`. */
   #taken = 0;
   #durable: DurableLog;
 
-  /** `onDurable(n)`: everything of Raft's batches up to n is durable. Never called from within `save`. */
+  /** `onDurable(n)`: all Raft batches up to n are durable. Never called from within `save`. */
   constructor(disk: Disk, start: WalStart, rules: ReplicaRules, onDurable: (upTo: number) => void) {
     this.#disk = disk;
     this.#node = start.node;
@@ -96,22 +96,22 @@ export class Wal {
     return this.#base.index + this.#entries.length;
   }
 
-  /** What the log continues. */
+  /** Index of the snapshot that the log follows. */
   get baseIndex(): number {
     return this.#base.index;
   }
 
-  /** Size of the segment in use when it was begun. */
+  /** Initial size of the current segment. */
   get bytesAtStart(): number {
     return this.#bytesAtStart;
   }
 
-  /** Bytes of the segment in use: what the log has grown by since it was last cut, and what was kept then. */
+  /** Size of the current segment: the data kept at the last compaction plus everything appended since. */
   get segmentBytes(): number {
     return this.#segmentBytes;
   }
 
-  /** A sync is under way, or something waits for one. */
+  /** A sync is in progress, or writes are waiting for a snapshot. */
   get busy(): boolean {
     return this.#syncing || this.#held > 0;
   }
@@ -121,8 +121,8 @@ export class Wal {
   }
 
   /**
-   * Takes what one of Raft's batches wants durable. Returns true if there is nothing to wait for: this and all earlier batches
-   * are durable already; otherwise `onDurable` says when.
+   * Persists the hard state and entries of one Raft batch. Returns true if this and all earlier batches are already durable; otherwise
+   * `onDurable` is called once they are.
    */
   save(batch: number, hardState: HardState | null, entries: readonly Entry[]): boolean {
     this.#taken = batch;
@@ -144,7 +144,7 @@ export class Wal {
     return !this.busy;
   }
 
-  /** The log is replaced by a received snapshot. Nothing is written until it is durable: `release`, once per `install`. */
+  /** Replaces the log with a received snapshot. Writes are suspended until it is durable: call `release` once per `install`. */
   install(base: SnapshotMeta): void {
     this.#cutTo(base, []);
     this.#held++;
@@ -156,14 +156,14 @@ export class Wal {
     this.#flush();
   }
 
-  /** Drops the log up to base.index, which a durable snapshot stands for. Ignored if it has been dropped already. */
+  /** Drops the log up to base.index, which a durable snapshot covers. Ignored if it has been dropped already. */
   compact(base: SnapshotMeta): void {
     if (base.index <= this.#base.index) return;
     this.#cutTo(base, this.#entries.slice(base.index - this.#base.index));
     this.#flush();
   }
 
-  /** Begins a new segment although nothing can be dropped: of many hard states only the last one counts. */
+  /** Starts a new segment without dropping entries, to discard superseded hard-state records. */
   renew(): void {
     this.#cutTo(this.#base, this.#entries);
     this.#flush();
@@ -241,8 +241,8 @@ export class Wal {
       }
       if (!more) {
         this.#durable = state;
-        // What this sets free to be proposed joins what waits already: both are one next batch.
-        // Batches taken during the sync that had nothing to write are durable with it: no later sync would report them.
+        // Call back before flushing, so that commands the callback proposes share the next batch with the pending writes. Empty batches
+        // saved during the sync are reported too, because no later sync would report them.
         this.#onDurable(this.#newSegment || this.#hasUnwritten ? upTo : this.#taken);
       }
       this.#flush();

@@ -1,4 +1,4 @@
-/** Carries messages between nodes: asks each link what becomes of a message, schedules its arrivals, and keeps its record. */
+/** Carries messages between nodes: lets the link decide on loss and delay, schedules the arrivals, and records each message. */
 
 import type { Json } from '../../history/operation.ts';
 import { below, chance, type Draw, draws } from '../../seed/draw.ts';
@@ -20,12 +20,12 @@ export interface Message {
   readonly id: number;
 }
 
-/** Replies of one type from one node that are remembered, to arrive once more: the first ones, as a node that restarts counts anew, and the last. */
+/** Replies kept for replay, per sender and type: the earliest ones (a restarted node reuses those numbers) and the latest. */
 const FIRST_REPLIES = 2;
 const OLD_REPLIES_MAX = 5;
-/** A request is followed by an old reply so many times more seldom than a campaign is by each of them. */
+/** A request triggers a replay with probability `oldRepliesPpm` divided by this; a campaign uses the full rate for each reply. */
 const REQUESTS_SPARED = 8;
-/** Old replies are spread over so many latencies, so that some meet the campaign's own. */
+/** Replays are spread over this many network latencies, so that some interleave with the campaign's real replies. */
 const OLD_REPLY_LATENCIES = 4;
 
 export class Carrier {
@@ -80,7 +80,7 @@ export class Carrier {
     if (link.secondArrival >= 0) core.heap.push(link.secondArrival, EVENT.message, target.index, message);
   }
 
-  /** A message reaches the far end of its link; true if there is a node to take it. */
+  /** Handles a message reaching the end of its link. Returns true if the node can receive it. */
   arrive(node: SimulatedNode, message: Message): boolean {
     const { link, frame, sentAt, id } = message;
     const open = link.arrive(message.number, message.connection);
@@ -98,7 +98,7 @@ export class Carrier {
     return arrived;
   }
 
-  /** A node begins a campaign or has won one: some of the replies it got earlier arrive once more. */
+  /** Replays some of a node's earlier replies when it starts or wins a campaign. */
   repeatOldReplies(node: SimulatedNode): void {
     const { core } = this;
     const { oldRepliesPpm, latencyNs } = core.network;
@@ -112,7 +112,7 @@ export class Carrier {
         }
   }
 
-  /** A node sends a request: an earlier reply to one of its type may arrive before that to this one. */
+  /** When a node sends a request, sometimes replays an old reply of the matching type, which may arrive before the real one. */
   private answerWithOldReply(node: SimulatedNode, other: SimulatedNode, request: PeerFrame): void {
     const { oldRepliesPpm, latencyNs } = this.core.network;
     const which = this.repeated++;
@@ -155,7 +155,7 @@ export class Carrier {
     }
   }
 
-  /** The world ends: what is still under way is kept as such. */
+  /** Records the messages still in flight when the world ends. */
   end(): void {
     const { core } = this;
     if (!core.options.recordMessages) return;
@@ -180,7 +180,7 @@ export class Carrier {
   }
 }
 
-/** Scalars of a frame as they are, lists by their length: small enough to keep for every message. */
+/** Summarizes a frame by its scalar fields and list lengths: small enough to keep for every message. */
 function summaryOfFrame(frame: PeerFrame): { readonly [name: string]: Json } {
   const summary: { [name: string]: Json } = {};
   for (const [name, value] of Object.entries(frame)) {

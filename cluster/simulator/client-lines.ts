@@ -1,4 +1,4 @@
-/** Carries clients' requests to nodes and their answers back, and sees to it that each ends in exactly one result. */
+/** Carries client requests to nodes and responses back, and ensures that each request gets exactly one result. */
 
 import { chance, type Draw, draws } from '../../seed/draw.ts';
 import type { ClientRequest, ClientResponse } from '../replica/client-protocol.ts';
@@ -73,7 +73,7 @@ export class ClientLines {
     settle(open, { kind: 'no-answer', reason: 'the time is over' });
   }
 
-  /** The node's end of the connection is gone; a response that has left still arrives. */
+  /** The node's end of the connection is gone; a response already sent still arrives. */
   broken(open: OpenRequest): void {
     if (open.settled || open.response !== null) return;
     const latency = within(this.core.network.clientLatencyNs, this.draw(open.connection, BREAK_LATENCY));
@@ -81,7 +81,7 @@ export class ClientLines {
     this.core.after(latency, () => settle(open, { kind: 'no-answer', reason }));
   }
 
-  /** All connections of a life that has ended. */
+  /** Breaks all connections of a life that has ended. */
   allBroken(life: Life): void {
     for (const open of life.requests.values()) this.broken(open);
     life.requests.clear();

@@ -1,4 +1,4 @@
-/** A node's own clock: an offset and a rate against virtual time, in integers. Setting it ends the waiting of its node's timers (host.ts). */
+/** A node's clock: an integer offset and rate relative to virtual time. Setting it fires the node's pending timers (host.ts). */
 
 const MILLION = 1_000_000;
 
@@ -15,7 +15,7 @@ export class NodeClock {
     return this.rate;
   }
 
-  /** What the clock reads at the virtual time `now`, in nanoseconds. */
+  /** The clock's reading at virtual time `now`, in nanoseconds. */
   read(now: number): number {
     const elapsed = now - this.baseTrue;
     if (this.rate === 0) return this.baseLocal + elapsed;

@@ -1,18 +1,18 @@
 /**
- * What is done to a simulated world at present, and since when. Oracles of liveness need it to judge fairly: a cluster owes
- * progress only to those who leave a majority of it in peace.
+ * Tracks the faults currently applied to a simulated world, and when they began. Liveness oracles need this because a cluster must make
+ * progress only while a majority is undisturbed.
  */
 
 import { CLEAR_LINK, type LinkRule } from '../world.ts';
 
 export class Conditions {
-  /** When anything was last done to anything. */
+  /** Time of the last change to any node or link. */
   changedAt = 0;
-  /** When a paused node last went on: it then handles what had waited for it, however old. */
+  /** When a paused node last resumed. It then handles its queued events, however old. */
   resumedAt = 0;
-  /** Some link was slow at some time: messages may be under way for longer than the world's own latency. */
+  /** A link has been slowed at some point, so messages may be in flight for longer than the base latency. */
   slowed = false;
-  /** By node: when its process, clock or disk were last touched. */
+  /** By node: when its process, clock or disk was last disturbed. */
   readonly nodeSince: number[];
   readonly #nodes: number;
   readonly #linkSince: number[];
@@ -25,7 +25,7 @@ export class Conditions {
     this.#linkClear = new Array<boolean>(nodes * nodes).fill(true);
   }
 
-  /** `until` is now, or when the last effects of what was done are over. */
+  /** `until` is the current time, or the time when the fault's effects end. */
   nodeTouched(node: number, until: number): void {
     this.changedAt = Math.max(this.changedAt, until);
     this.nodeSince[node] = Math.max(this.nodeSince[node] as number, until);
@@ -41,7 +41,7 @@ export class Conditions {
     this.#linkSince[link] = now;
   }
 
-  /** Since when two nodes hear each other undisturbed in both directions; Infinity if they do not. */
+  /** Start of the current period in which both links between two nodes are clear; Infinity if either is faulty. */
   connectedSince(a: number, b: number): number {
     const there = a * this.#nodes + b;
     const back = b * this.#nodes + a;

@@ -1,4 +1,4 @@
-/** What all parts of a simulated world share: virtual time, the event heap, the trace, and who is told what. */
+/** State shared by all parts of a simulated world: virtual time, the event heap, the trace and the observers. */
 
 import type { Json } from '../../history/operation.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
@@ -15,13 +15,13 @@ import { SimulatedNode } from './node.ts';
 import type { DiskOptions, NetworkOptions, ProcessOptions, SimulatorOptions } from './options.ts';
 import { EVENT, nameOfEvent, type TraceEvent, TraceHash } from './trace.ts';
 
-/** What a simulated world reports beyond what every world does. */
+/** Additional callbacks that only a simulated world makes. */
 export interface SimulatedObserver extends WorldObserver {
-  /** An invariant was found broken; called once for each. */
+  /** Called once for each violated invariant. */
   invariantBroken?(violation: InvariantViolation): void;
 }
 
-/** Parts that tests and tools put in. */
+/** Parts that tests and tools inject. */
 export interface SimulatorParts {
   readonly createReplica: (host: Host, options: ReplicaOptions) => SimulatedReplica;
   /** Called for every event of the trace, after it was absorbed into the hash. */
@@ -52,7 +52,7 @@ export class Core {
   readonly nodes: readonly SimulatedNode[];
   readonly violations: InvariantViolation[] = [];
   readonly marks = new Map<string, number>();
-  /** What is done to nodes and links at present. */
+  /** The current faults on nodes and links. */
   readonly conditions: Conditions;
   readonly watch: Watch | null;
   /** Called after the next event in which a node becomes leader. */
@@ -77,7 +77,7 @@ export class Core {
     return this.byId.get(id);
   }
 
-  /** Throws RangeError for a name that is no node's. */
+  /** Throws RangeError for an unknown node. */
   node(id: NodeId): SimulatedNode {
     const node = this.byId.get(id);
     if (node === undefined)
@@ -85,7 +85,7 @@ export class Core {
     return node;
   }
 
-  /** An event of trial, clients or nemesis; the returned function cancels it. */
+  /** Schedules a callback for the trial, a client or the nemesis; the returned function cancels it. */
   after(delayNs: number, fire: () => void): () => void {
     const timer: TrialTimer = { fire, cancelled: false };
     this.heap.push(this.now + Math.max(0, Math.ceil(delayNs)), EVENT.trialTimer, -1, timer);
@@ -94,7 +94,7 @@ export class Core {
     };
   }
 
-  /** Whoever finds an invariant broken reports it here; only the first of each is kept. */
+  /** Reports a violation. Only the first one of each invariant is kept. */
   violated(violation: InvariantViolation): void {
     if (this.violations.some((earlier) => earlier.invariant === violation.invariant)) return;
     this.violations.push(violation);
@@ -105,18 +105,18 @@ export class Core {
     this.marks.set(name, (this.marks.get(name) ?? 0) + 1);
   }
 
-  /** A mark of the world's own. */
+  /** Counts one of the simulator's own coverage marks. */
   reached(name: WorldMark): void {
     this.mark(name);
   }
 
-  /** An event from the heap is handled now. */
+  /** Counts and traces the heap event that is being handled. */
   handling(kind: number, node: number, digest: number, text = '', from = ''): void {
     this.events++;
     this.traced(kind, node, digest, text, from);
   }
 
-  /** Something that belongs into the trace has happened. */
+  /** Adds an event to the trace. */
   traced(kind: number, node: number, digest: number, text = '', from = ''): void {
     const number = this.hash.count;
     this.hash.absorb(this.now, kind, node, digest);

@@ -1,14 +1,14 @@
 /**
- * A node's disk in memory, with the failures of a real one. What was appended but not synced is at a crash's mercy, sector by
- * sector, and a new file that was never synced may vanish whole; removals take effect in order, durably with the next operation that is; `replace` happens entirely or not at all.
- * The file store is here, without time; the world decides when a sync is done (`complete`).
+ * A node's in-memory disk, with realistic failures. A crash may lose or tear each unsynced sector, and may lose a new, never-synced file
+ * entirely. Removals take effect in order and become durable with the next durable operation. `replace` is atomic. This file store has no
+ * notion of time; the world decides when a sync finishes (`complete`).
  */
 
 import { below, chance, type Draw } from '../../seed/draw.ts';
 import type { DiskOptions } from './options.ts';
 
 export const SECTOR_BYTES = 512;
-/** Most bytes one simulated disk holds before it is full. */
+/** Capacity of one simulated disk. */
 export const DISK_BYTES_MAX = 1 << 30;
 
 const NO_BYTES = new Uint8Array(0);
@@ -19,11 +19,11 @@ interface File {
   length: number;
   /** Bytes up to here survive a crash. */
   durable: number;
-  /** Its entry in the directory survives, too; without it a crash may lose the whole file, whatever it holds. */
+  /** Whether the directory entry is durable. If not, a crash may lose the whole file. */
   entered: boolean;
 }
 
-/** Something that becomes durable, in order with all others. */
+/** A sync or replace in progress. They complete in order. */
 interface PendingOperation {
   readonly name: string;
   readonly file: File | null;
@@ -35,7 +35,7 @@ interface PendingOperation {
   readonly removals: number;
 }
 
-/** What a crash left of what was not synced. */
+/** The effect of a crash on unsynced data. */
 export interface CrashDamage {
   /** Syncs and replacements that had not been reported as done. */
   readonly operationsUnderWay: number;
@@ -125,7 +125,7 @@ export class SimulatedFiles {
     this.removals.push({ name, file, number: ++this.removed });
   }
 
-  /** The oldest operation begun is done: what it covers is durable. Returns its file's name. */
+  /** Completes the oldest pending operation, making its data durable. Returns the file's name. */
   complete(): string {
     const operation = this.pending.shift();
     if (operation === undefined) throw new Error('no disk operation is under way');
@@ -134,12 +134,12 @@ export class SimulatedFiles {
   }
 
   /**
-   * The node crashed: operations under way end as `draw` decides, unsynced sectors are kept, torn or lost, the last removals
-   * may be undone. Afterwards all that is left is durable.
+   * Simulates a crash: `draw` decides which pending operations completed, whether unsynced sectors are kept, torn or lost, and which recent
+   * removals are undone. Everything that remains is durable.
    */
   crash(options: DiskOptions, draw: Draw): CrashDamage {
     let which = 0;
-    // The disk works in order: some first operations may have been done, only nobody heard of it.
+    // The disk works in order, so a prefix of the pending operations may have completed without being reported.
     const operationsUnderWay = this.pending.length;
     const done = below(draw(0, which++), operationsUnderWay + 1);
     for (const operation of this.pending.slice(0, done)) this.makeDurable(operation);
@@ -215,7 +215,7 @@ function byName(a: readonly [string, unknown], b: readonly [string, unknown]): n
   return a[0] < b[0] ? -1 : a[0] > b[0] ? 1 : 0;
 }
 
-/** Decides over the unsynced sectors of one file (sectors are counted from the file's start) and cuts it accordingly. */
+/** Keeps, tears or drops each unsynced sector of a file (counted from the file's start), and shortens the file accordingly. */
 function damage(
   file: File,
   options: DiskOptions,
@@ -232,7 +232,7 @@ function damage(
     if (fate < options.keptSectorPpm) keptTo = sectorEnd;
     else if (fate < options.keptSectorPpm + options.tornSectorPpm) keptTo = at + below(draw(sector, 1), sectorEnd - at);
     if (keptTo > at) {
-      // What is missing before bytes that were kept reads as zeros.
+      // Gaps before surviving bytes read as zeros.
       if (end < at) holes++;
       bytes += keptTo - at;
       end = keptTo;

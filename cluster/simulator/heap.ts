@@ -1,10 +1,10 @@
 /**
- * The event heap that drives a simulated world: a 4-ary min-heap over packed arrays (half as deep as a binary one), ordered by (time, sequence number), so
- * that events of one instant fire in the order in which they were scheduled. Nothing is ever taken out of the middle: who
- * cancels an event marks its subject, and the world skips it when it comes up.
+ * The event heap that drives a simulated world: a 4-ary min-heap over packed arrays (half as deep as a binary one), ordered by (time,
+ * sequence number), so that simultaneous events fire in the order in which they were scheduled. Cancellation is lazy: the caller marks the
+ * event's subject, and the world skips the event when it is popped.
  */
 
-/** Most events that may wait at once; a world that exceeds it has a runaway schedule and is stopped with a clear error. */
+/** Maximum number of pending events; a world that exceeds it has a runaway schedule and is stopped with a clear error. */
 export const EVENTS_MAX = 1 << 24;
 
 /**
@@ -23,7 +23,7 @@ export class EventHeap<Subject> {
   private times = new Float64Array(1024);
   private sequences = new Float64Array(1024);
   private slots = new Uint32Array(1024);
-  // What an event carries, by slot; slots are reused through a free list.
+  // Event payloads, by slot; slots are reused through a free list.
   private kinds = new Uint8Array(1024);
   private nodes = new Int32Array(1024);
   private subjects: (Subject | null)[] = [];
@@ -66,7 +66,7 @@ export class EventHeap<Subject> {
     return true;
   }
 
-  /** What the waiting events of a kind carry, in the order in which they were to come. */
+  /** The subjects of all pending events of one kind, in firing order. */
   waiting(kind: number): Subject[] {
     const at = (place: number): number => this.times[place] as number;
     return Array.from({ length: this.size }, (_, place) => place)

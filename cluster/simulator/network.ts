@@ -1,6 +1,6 @@
 /**
- * The network between nodes on virtual time: decides for every message whether it arrives, how often, and when. It schedules
- * nothing itself; the world does. Draws are keyed by (seed, link, number of the message on that link, what is decided).
+ * The network between nodes on virtual time: decides for every message whether it arrives, how often, and when. It schedules nothing
+ * itself; the world does. Draws are keyed by (seed, link, number of the message on that link, kind of decision).
  */
 
 import { chance, type Draw, draws } from '../../seed/draw.ts';
@@ -29,7 +29,7 @@ export const IN_FLIGHT_MAX = 20_000;
 /** Why a message did not arrive. */
 export type Loss = 'dropped' | 'cut' | 'lost' | 'link-full';
 
-/** Maps a draw to a range, both ends included, also where it is wider than 32 bits. */
+/** Maps a draw to an inclusive range, even one wider than 32 bits. */
 export function within(range: Range, drawn: number): number {
   return range.min + Math.floor((drawn / 4294967296) * (range.max - range.min + 1));
 }
@@ -41,7 +41,7 @@ export class SimulatedLink {
   /** Messages sent before the link was last cut carry an older number and are lost with their connection. */
   connection = 0;
 
-  /** Where `decide` leaves its answer: arrival times; -1 for none. */
+  /** The results of `decide`: arrival times, or -1 for none. */
   firstArrival = -1;
   secondArrival = -1;
   loss: Loss | null = null;
@@ -55,7 +55,7 @@ export class SimulatedLink {
   inFlight = 0;
 
   private readonly draw: Draw;
-  /** Arrival of the last message that keeps the order. */
+  /** Arrival time of the last message that was not reordered. */
   private lastArrival = 0;
   /** When the throttled line is free again. */
   private freeAt = 0;
@@ -68,7 +68,7 @@ export class SimulatedLink {
     this.draw = draws(seed, `simulator.link ${from}>${to}`);
   }
 
-  /** Decides over the next message, sent now. */
+  /** Decides whether and when a message sent now arrives. */
   decide(now: number, options: NetworkOptions, frame: PeerFrame): void {
     this.firstArrival = -1;
     this.secondArrival = -1;
@@ -76,7 +76,7 @@ export class SimulatedLink {
     if (this.loss !== null) this.dropped++;
   }
 
-  /** Fills in the arrivals, or says why there is none. */
+  /** Sets the arrival times, or returns why the message is lost. */
   private route(number: number, now: number, options: NetworkOptions, frame: PeerFrame): Loss | null {
     const { rule, draw } = this;
     if (rule.drop || rule.cut) return rule.cut ? 'cut' : 'dropped';
@@ -99,7 +99,7 @@ export class SimulatedLink {
     return null;
   }
 
-  /** Message `number` reaches the far end: may it be handed over? False if the link was closed meanwhile. */
+  /** Called when message `number` reaches the receiver. Returns false if the link was closed meanwhile. */
   arrive(number: number, connection: number): boolean {
     this.inFlight--;
     if (this.rule.drop || connection !== this.connection) {
@@ -117,7 +117,7 @@ export class SimulatedLink {
     this.freeAt = 0;
   }
 
-  /** Dissolves a clog for what is sent from now on. */
+  /** Clears any clog for messages sent from now on. */
   unclog(): void {
     this.cloggedUntil = 0;
   }

@@ -1,4 +1,4 @@
-/** Starts and ends the lives of nodes, hands events to them, and is all that a life needs of its world. */
+/** Starts and stops nodes, delivers their events, and implements the `Surroundings` that each `Life` uses. */
 
 import { chance, type Draw, draws } from '../../seed/draw.ts';
 import type { NodeId, PeerFrame, ReplicaStatus, Role } from '../raft/types.ts';
@@ -25,9 +25,9 @@ import {
 import type { DiskOptions, ProcessOptions } from './options.ts';
 import { digestOfData, digestOfFrame, digestOfName, EVENT } from './trace.ts';
 
-/** Roles in which a reply to an earlier campaign or term could be taken for one to this. */
+/** Roles in which a reply from an earlier campaign or term could be mistaken for a current one. */
 const CAMPAIGNING: ReadonlySet<Role> = new Set(['pre-candidate', 'candidate', 'leader']);
-/** A message this old has missed more than one election, with the usual timeouts. */
+/** With the usual timeouts, this delay spans more than one election. */
 const LATE_NS = 1_000_000_000;
 
 type NodeSubject = Message | OpenRequest | NodeTimer | DiskDone;
@@ -51,7 +51,7 @@ export class NodeLifecycle implements Surroundings {
     this.damageDraws = core.nodes.map(({ id }) => draws(core.seed, `simulator.damage ${id}`));
   }
 
-  // ---- What a life needs ----
+  // ---- Surroundings ----
 
   get now(): number {
     return this.core.now;
@@ -119,7 +119,7 @@ export class NodeLifecycle implements Surroundings {
     this.core.observer.failure(`${node.id} ended by itself: ${code}: ${reason}`, { node: node.id, code, reason });
   }
 
-  /** A self-made crash may not bring more nodes down than the options allow, whatever brought down the others. */
+  /** A spontaneous crash is allowed only while fewer than `downMax` nodes are down, for whatever reason. */
   mayCrash(node: SimulatedNode): boolean {
     if (node.state !== 'running') return false;
     let down = 0;
@@ -136,7 +136,7 @@ export class NodeLifecycle implements Surroundings {
     this.core.heap.push(this.core.now + down, EVENT.crash, node.index, number);
   }
 
-  // ---- Beginning and end ----
+  // ---- Start and stop ----
 
   scheduleStart(node: SimulatedNode): void {
     node.state = 'starting';
@@ -145,7 +145,7 @@ export class NodeLifecycle implements Surroundings {
     this.core.heap.push(this.core.now + takes, EVENT.start, node.index, number);
   }
 
-  /** The time of a node that crashed by itself to come back; void if somebody else has seen to it meanwhile. */
+  /** Restarts a node after a spontaneous crash, unless it was killed or restarted in the meantime. */
   comeBack(node: SimulatedNode, crash: number): void {
     if (node.selfCrashed && node.crashes === crash && node.state === 'killed') this.scheduleStart(node);
   }
@@ -180,7 +180,7 @@ export class NodeLifecycle implements Surroundings {
     this.tellStartWaiters(node, { serving: life.alive, exit: node.lastExit });
   }
 
-  /** Ends the current life, if there is one: what was not synced is at the disk's mercy, its connections break. */
+  /** Ends the current life, if any: unsynced data may be lost, and the node's connections break. */
   end(node: SimulatedNode, state: 'killed' | 'exited'): CrashDamage | Record<string, never> {
     const { life } = node;
     node.state = state;
@@ -209,7 +209,7 @@ export class NodeLifecycle implements Surroundings {
 
   // ---- Events ----
 
-  /** An event for a node's life: handled, kept while it is paused, or void. */
+  /** Delivers an event to a node. Queues it if the node is paused, and drops it if it is stale. */
   deliver(node: SimulatedNode, kind: number, subject: NodeSubject): void {
     const { life } = node;
     if (kind === EVENT.request && (subject as OpenRequest).life !== life) {
@@ -225,7 +225,7 @@ export class NodeLifecycle implements Surroundings {
       return;
     if (node.state === 'paused') {
       if (node.queue.length < PAUSED_QUEUE_MAX || kind !== EVENT.message)
-        // The disk works on while the process is paused: only the callback waits.
+        // The disk keeps working while the process is paused: only the callback waits.
         node.queue.push({ kind: kind === EVENT.diskDone ? EVENT.callback : kind, subject });
       else node.queueDropped++;
       return;
@@ -282,7 +282,7 @@ export class NodeLifecycle implements Surroundings {
     }
   }
 
-  /** A sync or replace is done. False if the disk is full: then the node has ended. */
+  /** Completes a sync or replace. If the disk is full, halts the node and returns false. */
   private completeDisk(node: SimulatedNode, life: Life): boolean {
     if (node.diskFault.disk === 'full') {
       this.halt(life, 'disk-full', 'no space left on device');

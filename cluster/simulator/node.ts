@@ -1,6 +1,6 @@
 /**
- * A node of a simulated world over all its lives, and one life: from a start to its end. A life is the Host of the replica that
- * lives it. When it is over nothing reaches the outside any more, and nothing from outside reaches the replica.
+ * A `SimulatedNode` persists across restarts. A `Life` is one run of that node, from start to exit, and is the Host of that run's replica.
+ * Once a life has ended, its replica can neither send nor receive anything.
  */
 
 import { chance, type Draw, draws } from '../../seed/draw.ts';
@@ -14,7 +14,7 @@ import { DISK_BYTES_MAX, SimulatedFiles } from './disk.ts';
 import { within } from './network.ts';
 import type { DiskOptions, ProcessOptions } from './options.ts';
 
-/** Events that wait for a paused node; more are dropped, as by the full buffers of its sockets. */
+/** Maximum events queued for a paused node; further messages are dropped, as if its socket buffers were full. */
 export const PAUSED_QUEUE_MAX = 50_000;
 
 export class SimulatedNode {
@@ -26,22 +26,22 @@ export class SimulatedNode {
   life: Life | null = null;
   /** When its current life began. */
   startedAt = 0;
-  /** How often it has been started. */
+  /** Number of starts so far. */
   starts = 0;
   /** Its replica has reported a status in some life. */
   hasReported = false;
   lastStatus: ReplicaStatus | null = null;
   diskFault: DiskFault = { disk: 'healthy' };
-  /** A start is scheduled; a kill before it makes the number stale. */
+  /** Identifies the latest scheduled start, so that a start scheduled before a kill is ignored. */
   startNumber = 0;
-  /** Who waits for the node to serve. */
+  /** Callbacks waiting for the node to serve. */
   startWaiters: ((evidence: Evidence) => void)[] = [];
   /** Events that came while it was paused, in order. */
   readonly queue: { readonly kind: number; readonly subject: unknown }[] = [];
   queueDropped = 0;
-  /** Crashed by itself, and will be started again by itself. */
+  /** The node crashed spontaneously and will restart automatically. */
   selfCrashed = false;
-  /** Why it may end by itself without that being a failure: its disk was tampered with. Null: it may not. */
+  /** How the node's disk was tampered with, which excuses it for halting; null if it was not. */
   excused: string | null = null;
   /** Disk operation of the current life before which it crashes; -1: none planned. */
   crashAtDiskOperation = -1;
@@ -57,13 +57,13 @@ export class SimulatedNode {
     this.index = index;
   }
 
-  /** Whether its process exists: the kernel takes connections for it, also while it is paused. */
+  /** Whether its process exists: the kernel accepts connections for it, even while it is paused. */
   get up(): boolean {
     return this.state === 'running' || this.state === 'paused';
   }
 }
 
-/** What the simulator needs of a replica; the real one has it, and so have the stand-ins of tests. */
+/** The replica interface that the simulator needs, implemented by the real replica and by test doubles. */
 export interface SimulatedReplica {
   onFrame(from: NodeId, frame: PeerFrame): void;
   onRequest(connection: number, request: ClientRequest): void;
@@ -98,7 +98,7 @@ export interface OpenRequest {
   committedBefore: number;
 }
 
-/** What a life needs of its world. */
+/** The world's services to a life. */
 export interface Surroundings {
   readonly now: number;
   readonly seed: number;
@@ -112,21 +112,21 @@ export interface Surroundings {
   statusChanged(life: Life, status: ReplicaStatus): void;
   mark(name: string): void;
   halt(life: Life, code: HaltCode, reason: string): void;
-  /** Ends the life here and now, if a crash at this point may be. */
+  /** Whether a spontaneous crash is allowed now. */
   mayCrash(node: SimulatedNode): boolean;
   crash(node: SimulatedNode, at: string): void;
 }
 
 export type HaltCode = Parameters<Host['halt']>[0];
 
-/** Thrown through a replica's handler when its node crashes in the midst of it; nobody but the world catches it. */
+/** Unwinds a replica's handler when its node crashes mid-event. Only the world catches it. */
 export class CrashedHere extends Error {
   override readonly name = 'CrashedHere';
 }
 
 export class Life implements Host {
   readonly node: SimulatedNode;
-  /** How often the node had started before. */
+  /** Number of earlier starts of the node. */
   readonly number: number;
   readonly disk: Disk;
   replica: SimulatedReplica | null = null;
@@ -141,7 +141,7 @@ export class Life implements Host {
   private readonly drawsByPurpose = new Map<string, Draw>();
   private readonly crashDraw: Draw;
   private readonly syncDraw: Draw;
-  /** When the last operation that was asked of the disk will be done. */
+  /** When the last queued disk operation will finish. */
   diskFreeAt = 0;
   private syncs = 0;
 
@@ -206,12 +206,12 @@ export class Life implements Host {
     if (this.alive) this.world.halt(this, code, reason);
   }
 
-  /** The clock was set: what waits fires now. */
+  /** Fires all pending timers after the clock was set. */
   clockSet(): void {
     for (const timer of this.timers) this.world.scheduleTimer(this.node, this.world.now, timer);
   }
 
-  /** A timer fires: false if it is void. */
+  /** Removes a timer that is firing; false if it is stale. */
   takeTimer(timer: NodeTimer): boolean {
     if (timer.position < 0 || !this.alive) return false;
     const last = this.timers.pop() as NodeTimer;
@@ -245,7 +245,7 @@ export class Life implements Host {
     throw new CrashedHere();
   }
 
-  /** Does a write, unless the disk is full: then the node ends, as a process does whose write failed. */
+  /** Checks that a write fits. If the disk is full, halts the node, as a failed write would on a real process. */
   private written(bytes: number): boolean {
     if (this.node.diskFault.disk !== 'full' && this.node.files.totalBytes + bytes <= DISK_BYTES_MAX) return true;
     this.world.halt(this, 'disk-full', 'no space left on device');

@@ -1,5 +1,5 @@
 /**
- * Everything that determines a simulated world beside what is done to it. Times are integer nanoseconds, probabilities parts
+ * Everything that determines a simulated world apart from the nemesis and the workload. Times are integer nanoseconds, probabilities parts
  * per million, all ranges include both ends.
  */
 
@@ -11,7 +11,7 @@ export interface Range {
   readonly max: number;
 }
 
-/** How the network between nodes, and between clients and nodes, behaves when nothing was asked of it. */
+/** Background behaviour of the network between nodes, and between clients and nodes, without any nemesis fault. */
 export interface NetworkOptions {
   readonly latencyNs: Range;
   readonly lossPpm: number;
@@ -23,17 +23,17 @@ export interface NetworkOptions {
   /** Share of messages that arrive very late, in a later term or after a restart. They do not hold up those after them. */
   readonly veryLatePpm: number;
   readonly veryLateNs: Range;
-  /** Share of messages with which their link clogs: it and all that follow are held until the clog dissolves. */
+  /** Share of messages that clog their link: the message and all later ones are held until the clog clears. */
   readonly clogPpm: number;
   readonly clogNs: Range;
   /**
-   * Types of frames that are lost, sent twice, late or reordered; empty: all. One kind of message in trouble while the others
-   * come through leads to states that even-handed trouble hardly ever does.
+   * The frame types subject to loss, duplication, lateness and reordering; empty means all. Disrupting one type while the others get
+   * through reaches states that uniform faults rarely do.
    */
   readonly troubledFrames: readonly string[];
   /**
-   * Share of a node's earlier replies from each other node that reach it once more each time it begins a campaign or wins one, and now
-   * and then as it sends another request: a reply to an earlier campaign, term, request or life must not count for this one.
+   * Share of a node's earlier replies that are redelivered whenever it starts or wins a campaign, and occasionally when it sends a request.
+   * Tests that a reply from an earlier campaign, term, request or life is not taken for a current one.
    */
   readonly oldRepliesPpm: number;
   readonly clientLatencyNs: Range;
@@ -42,39 +42,39 @@ export interface NetworkOptions {
 }
 
 export interface DiskOptions {
-  /** How long a sync or replace takes. One disk does one at a time. */
+  /** How long a sync or replace takes. A disk runs one at a time. */
   readonly syncNs: Range;
   readonly slowSyncPpm: number;
   readonly slowSyncNs: Range;
   /**
-   * What a crash does to each 512-byte sector that was not synced: it is kept in whole with this probability, torn (a prefix
-   * is kept) with that, and else lost.
+   * In a crash, each unsynced 512-byte sector is kept whole with probability `keptSectorPpm`, torn (a prefix is kept) with probability
+   * `tornSectorPpm`, and otherwise lost.
    */
   readonly keptSectorPpm: number;
   readonly tornSectorPpm: number;
 }
 
-/** Crashes that come of themselves, at any point of a node's work. The nemesis' kills come on top. */
+/** Spontaneous crashes at any point in a node's work, in addition to the nemesis's kills. */
 export interface ProcessOptions {
   readonly startNs: Range;
   /** Chance of a crash just before each operation on the disk: between any two writes. */
   readonly crashAtDiskPpm: number;
   /** Chance of a crash at each event of a node. */
   readonly crashAtEventPpm: number;
-  /** How long a node that crashed so stays down. */
+  /** How long a node stays down after such a crash. */
   readonly downNs: Range;
-  /** At most so many nodes are down or paused at a time because of such crashes; others are spared. */
+  /** Such crashes are suppressed while this many nodes are down or paused. */
   readonly downMax: number;
 }
 
 export interface ClockOptions {
-  /** Each node's clock starts up to this far off, in either direction, at a rate up to this far off. */
+  /** Maximum initial offset and rate error of each node's clock, in either direction. */
   readonly offsetMaxNs: number;
   readonly rateMaxPpm: number;
 }
 
 export interface SimulatorOptions {
-  /** Most of these are seen by every replica; id, founders and firstStart are filled in for each. */
+  /** Options shared by all replicas; id, founders and firstStart are filled in for each. */
   readonly replica: Omit<ReplicaOptions, 'id' | 'founders' | 'firstStart'>;
   readonly nodes: readonly NodeId[];
   readonly founders: readonly NodeId[];

@@ -1,9 +1,9 @@
 /**
- * Aimed worlds: small clusters with short timeouts, of two kinds. In the one leaders are chased from one to the next
- * (nemesis/chase.ts), and troubles hit a few types of messages only, but those hard: a trial sees dozens of elections where a
- * broad one sees a few, so what takes several changes of leader in the right order comes about. In the other hardly anything
- * happens: single nodes are cut off, stopped or removed for long and come back, and everybody else has every right to be left
- * in peace. There the oracles of liveness have something to judge. Nothing in here knows of any bug.
+ * Targeted worlds: small clusters with short timeouts. In "chased" worlds and their "lagging" variants, the nemesis attacks each leader in
+ * turn (nemesis/chase.ts), and network faults hit only a few message types, but hard. A trial has dozens of elections instead of a few,
+ * which exposes bugs that need several leader changes in the right order. In "gentle" worlds, single nodes are isolated, stopped or removed
+ * for a long time and then return. This must not disrupt the other nodes, so the liveness oracles apply. Nothing here is specific to any
+ * planted bug.
  */
 
 import { below, between, chance, type Draw, draws, pick, shuffled } from '../../seed/draw.ts';
@@ -31,7 +31,7 @@ const FRAMES = [
 /** A log of this size holds a few dozen entries. */
 const OFTEN_BYTES = 5_000;
 
-/** Faults that leave links and disks as fast as they are. */
+/** Faults that do not slow down links or disks. */
 const GENTLE_FAULTS = ['partition', 'kill', 'pause', 'clock', 'membership', 'transfer', 'compact'];
 
 export function drawGentle(seed: number, faults: readonly string[]): SwarmConfiguration {
@@ -55,9 +55,8 @@ export function drawGentle(seed: number, faults: readonly string[]): SwarmConfig
 }
 
 /**
- * Worlds for states that the others hardly ever reach: nodes that were sent a snapshot of what they hold already, and crashes with much
- * on the way to the disk. Snapshots are made all the time and nothing is kept beside them, while entries and their acknowledgements
- * overtake each other.
+ * Worlds for states that the others rarely reach: a node receives a snapshot that its log already covers, or crashes with a lot of unsynced
+ * data. Snapshots are frequent and leave almost no trailing entries, while appends and their acknowledgements are reordered.
  */
 export function drawLagging(seed: number, faults: readonly string[]): SwarmConfiguration {
   const drawn = drawChased(seed, faults);
@@ -148,7 +147,7 @@ export function drawChased(seed: number, faults: readonly string[]): SwarmConfig
     clientsAfterMs: chance(size(9), 300_000) ? between(size(10), 0, 400) : null,
     founders,
     spares:
-      // Of an even number, one more and one fewer have majorities without a common member: there is always somebody to add.
+      // Even clusters always get a spare: adding one node and removing one give configurations with disjoint majorities.
       founders % 2 === 0 ||
       chance(size(11), 500_000) ||
       others.some((name) => ['membership', 'wipe', 'flip'].includes(name))
@@ -194,12 +193,12 @@ export function drawChased(seed: number, faults: readonly string[]): SwarmConfig
   };
 }
 
-/** `snapshots`: they are made so often that some are always under way, and are then in trouble more often than by their share. */
+/** `snapshots`: snapshots are so frequent that some are always in flight; faults then target them more often. */
 function drawNetwork(draw: Draw, latencyMax: number, electionNs: number, snapshots: boolean): NetworkOptions {
   const drawn = shuffled(draw, 0, FRAMES).slice(0, pick(draw(1), [1, 1, 2, 3]));
   const focused = snapshots && chance(draw(14), 250_000) ? [...new Set([...drawn, 'snapshot'])] : drawn;
   const calm = { ...CALM_NETWORK, latencyNs: { min: below(draw(2), latencyMax), max: latencyMax } };
-  // A third of these worlds has nothing but the chase.
+  // A third of these worlds have no background network faults.
   if (chance(draw(3), 333_000)) return calm;
   return {
     ...calm,

@@ -1,14 +1,14 @@
-/** The world that a seed of the swarm stands for, as plain data. */
+/** The world that a swarm seed generates, as plain data. */
 
 import type { ClockOptions, DiskOptions, NetworkOptions, ProcessOptions } from './options.ts';
 
 export interface SwarmConfiguration {
   readonly seed: number;
-  /** Drawn from the whole breadth of worlds, or from those in which leaders are chased, or hardly anything happens. */
+  /** 'broad' is drawn from the full range of worlds; swarm-aimed.ts describes the others. */
   readonly kind: 'broad' | 'chased' | 'gentle' | 'lagging';
-  /** Share of the usual virtual time that such a trial is worth. */
+  /** The trial's virtual duration, as a fraction of the usual one. */
   readonly timeShare: number;
-  /** Faults begin with the nodes, and clients come so much later; null: faults wait until clients are served. */
+  /** Faults start with the nodes, and clients start after this delay. Null: faults wait until clients are being served. */
   readonly clientsAfterMs: number | null;
   /** Founding members, and nodes beyond them that may be added. */
   readonly founders: number;
@@ -20,7 +20,7 @@ export interface SwarmConfiguration {
   readonly attemptTimeoutMs: number;
   /** Names of the nemesis' faults that are on. */
   readonly faults: readonly string[];
-  /** How many times sooner than usual faults come and go. */
+  /** Speed-up factor for starting and healing faults. */
   readonly pace: number;
   readonly replica: {
     readonly tickNs: number;

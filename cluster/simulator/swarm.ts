@@ -1,6 +1,6 @@
 /**
- * Swarm testing (Groce and others, "Swarm Testing", ISSTA 2012): each seed draws which kinds of trouble are on at all, and how
- * much of each, so that unlike seeds explore unlike worlds. All kinds at once would hide what only shows without some of them.
+ * Swarm testing (Groce and others, "Swarm Testing", ISSTA 2012): each seed selects which fault types are enabled and how intense they are,
+ * so different seeds explore different worlds. Enabling all would hide bugs that need some of them absent.
  *
  * A configuration is a plain record: it can be stored in a trial's spec, edited, and run again.
  */
@@ -31,7 +31,7 @@ import {
 const US = 1_000;
 const MS = 1_000_000;
 
-/** Twenty equally likely draws. The shares were chosen by what each kind finds of the planted bugs, and leave some breadth. */
+/** Twenty equally likely slots, weighted by how many planted bugs each kind finds, while keeping some variety. */
 const KINDS = (
   [
     [drawBroad, 4],
@@ -44,12 +44,12 @@ const KINDS = (
 
 /** Draws the configuration of a seed. `faults`: names of the nemesis' faults to choose from. */
 export function drawSwarm(seed: number, faults: readonly string[]): SwarmConfiguration {
-  // The others are made for replicas, whose leader is there to be chased.
+  // The other kinds need the chase fault, which targets the leader of our own replicas.
   if (!faults.includes('chase')) return drawBroad(seed, faults);
   return pick(draws(seed, 'swarm.kind')(), KINDS)(seed, faults);
 }
 
-/** Limits that no trial would reach at their usual size: each is small in one seed of ten. */
+/** Limits that no trial would reach at their usual size: each is small in one seed in ten. */
 export function drawSmallLimits(seed: number, clients: number): Partial<ReplicaOptions['limits']> {
   const draw = draws(seed, 'swarm.limits');
   const small = { sessionsMax: Math.max(2, clients - 1), pendingMax: 4, uncommittedMax: 4, appendBytesMax: 300 };
@@ -66,8 +66,8 @@ function drawBroad(seed: number, faults: readonly string[]): SwarmConfiguration 
   const size = of('size');
   const electionMs = (replica.tickNs * replica.electionTicks) / MS;
   const clients = pick(size(0), [2, 3, 5, 8, 12]);
-  // Where little fits into a round trip, clients must not retry faster than the cluster can commit: that would only show that
-  // a queue grows.
+  // When few entries fit into a round trip, clients must not retry faster than the cluster can commit: the trial would only show a growing
+  // queue.
   const roundNs = roundTripNs(usualLatencyMaxNs(network), disk.syncNs.max);
   const perRound = replica.appendEntriesMax * replica.inflightMax;
   const patienceMs = Math.max(
@@ -75,7 +75,7 @@ function drawBroad(seed: number, faults: readonly string[]): SwarmConfiguration 
     Math.ceil((4 * clients * roundNs) / perRound / MS),
     leastPatienceMs(roundNs),
   );
-  // A lease trusts clocks only within its bound: more drift than that is for read-index.
+  // Leases are safe only within their drift bound, so larger drift is tested only with read-index.
   const lease = replica.reads === 'lease';
   return {
     seed,
@@ -100,7 +100,7 @@ function drawBroad(seed: number, faults: readonly string[]): SwarmConfiguration 
 }
 
 function drawFaults(draw: Draw, faults: readonly string[]): string[] {
-  // One seed in eight has all of them; the others half, by and large.
+  // One seed in eight enables all faults; the others enable about half.
   if (chance(draw(0), 125_000)) return [...faults];
   return faults.filter((_, at) => chance(draw(1, at), 500_000));
 }
@@ -133,7 +133,7 @@ function drawNetwork(draw: Draw): NetworkOptions {
     lossPpm: on(2, 400_000) ? magnitude(draw(2, 1), 100, 100_000) : 0,
     duplicatePpm: on(3, 400_000) ? magnitude(draw(3, 1), 100, 100_000) : 0,
     reorderPpm,
-    // Where most messages are held back, by so much that elections still work with the timeouts drawn.
+    // If reordering is common, keep its delay small enough for elections to succeed with the chosen timeouts.
     reorderNs: { min: 0, max: latencyMax * between(draw(5), 1, reorderPpm > USUAL_PPM ? 3 : 20) },
     veryLatePpm: on(6, 400_000) ? magnitude(draw(6, 1), 100, 30_000) : 0,
     veryLateNs: { min: 100 * MS, max: between(draw(7), 500, 8_000) * MS },
@@ -165,7 +165,7 @@ function drawProcess(draw: Draw, founders: number): ProcessOptions {
     crashAtDiskPpm: chance(draw(1), 300_000) ? magnitude(draw(2), 50, 3_000) : 0,
     crashAtEventPpm: chance(draw(3), 300_000) ? magnitude(draw(4), 10, 300) : 0,
     downNs: range(draw(5), MS, 2_000 * MS),
-    // Now and then a majority, or everybody.
+    // Sometimes allow a majority, or all nodes, to be down.
     downMax: chance(draw(6), 250_000) ? founders : Math.max(1, majorityLeft),
   };
 }

@@ -1,6 +1,6 @@
 /**
- * The trace of a simulated world: a running hash over all its events, and on request each event by name. Two runs of one seed
- * have one hash; `firstDifference` names the event where two runs part.
+ * The trace of a simulated world: a running hash over all its events, and on request each event by name. Runs with the same seed have the
+ * same hash; `firstDifference` names the event where two runs diverge.
  */
 
 import type { PeerFrame } from '../raft/types.ts';
@@ -47,7 +47,7 @@ export interface TraceEvent {
   readonly kind: string;
   /** Index of the node it belongs to, or -1. */
   readonly node: number;
-  /** Digest of what it carries (message, term, size, …). */
+  /** Digest of the payload (message, term, size, …). */
   readonly digest: number;
   readonly text: string;
 }
@@ -96,7 +96,7 @@ export function digestOfText(text: string): number {
 
 const digests = new Map<string, number>();
 
-/** `digestOfText`, remembered: for the few names that come again and again (types of frames, fields). */
+/** Memoized `digestOfText`, for the few names that recur (frame types, fields). */
 export function digestOfName(name: string): number {
   let digest = digests.get(name);
   if (digest === undefined) {
@@ -107,8 +107,8 @@ export function digestOfName(name: string): number {
 }
 
 /**
- * Digest of plain data two levels deep: scalars by value, lists by length, first and last element. Names of fields are left out,
- * as equal kinds of data have equal names in equal order.
+ * Digest of plain data two levels deep: scalars by value, lists by length, first and last element. Field names are omitted, since values of
+ * the same type have the same fields in the same order.
  */
 export function digestOfData(value: unknown, depth = 2): number {
   switch (typeof value) {
@@ -147,8 +147,7 @@ export function digestOfData(value: unknown, depth = 2): number {
 }
 
 /**
- * Digest of a message between nodes: its type, and where sender and receiver stand by it. What else it says follows from events before
- * it, which are in the trace themselves.
+ * Digest of a peer message: its type, term, round and index. Its other fields follow from earlier events, which are already in the trace.
  */
 export function digestOfFrame(frame: PeerFrame): number {
   const { type, term } = frame;

@@ -102,12 +102,12 @@ export class SimulatedWorld implements ReplicaWorld {
     return this.core.marks;
   }
 
-  /** Handles every event up to and including virtual time `untilNs`, which then is the time. */
+  /** Handles every event up to and including virtual time `untilNs`, then advances the clock to it. */
   run(untilNs: number): void {
     this.runUntil(() => false, untilNs);
   }
 
-  /** Handles events until the predicate holds, looked at after each; false if it did not by virtual time `limitNs`. */
+  /** Handles events until the predicate holds, checking after each one. Returns false if virtual time `limitNs` comes first. */
   runUntil(predicate: () => boolean, limitNs: number): boolean {
     const { heap } = this.core;
     if (predicate()) return true;
@@ -119,7 +119,7 @@ export class SimulatedWorld implements ReplicaWorld {
     return false;
   }
 
-  /** Nothing happens any more. */
+  /** Stops the world and discards all pending events. */
   stop(): void {
     if (!this.stopped) this.carrier.end();
     this.stopped = true;
@@ -132,8 +132,8 @@ export class SimulatedWorld implements ReplicaWorld {
   }
 
   /**
-   * Ends the troubles the world itself makes (loss, duplicates, reordering, clogs, slow syncs, crashes); latencies stay. What
-   * the nemesis asked for stays too, until it heals it.
+   * Turns off background faults (loss, duplicates, reordering, clogs, slow syncs, crashes) but keeps the latencies. Nemesis faults remain
+   * until the nemesis heals them.
    */
   calm(): void {
     const { core } = this;
@@ -185,7 +185,7 @@ export class SimulatedWorld implements ReplicaWorld {
   kill(id: NodeId, done: (evidence: Evidence) => void): void {
     const node = this.node(id);
     const was = node.state;
-    // Whoever kills a node decides when it comes back.
+    // Cancel any automatic restart: the caller decides when the node comes back.
     node.selfCrashed = false;
     const damage = this.lives.end(node, 'killed');
     this.core.report(node, 'exited', { code: 'SIGKILL', was, ...damage });
@@ -223,7 +223,7 @@ export class SimulatedWorld implements ReplicaWorld {
       this.core.conditions.nodeTouched(node.index, this.now);
       this.core.conditions.resumedAt = this.now;
       this.core.traced(EVENT.resumed, node.index, waited, `${waited} events waited`);
-      // A process is stopped where it waits for messages: on waking it handles what has come before it looks at its timers.
+      // A real process is stopped while polling for I/O, so on resuming it handles queued input before its timers.
       const isTimer = ({ kind }: { readonly kind: number }): boolean => kind === EVENT.nodeTimer;
       const queue = node.queue.splice(0);
       for (const { kind, subject } of [...queue.filter((event) => !isTimer(event)), ...queue.filter(isTimer)])
@@ -254,7 +254,7 @@ export class SimulatedWorld implements ReplicaWorld {
   setDisk(id: NodeId, fault: DiskFault, done: (evidence: Evidence) => void): void {
     const node = this.node(id);
     node.diskFault = fault;
-    // What a slow disk has begun ends late, and all that is asked of it later waits for that.
+    // Operations started on a slow disk still finish late, and later ones queue behind them.
     this.core.conditions.nodeTouched(node.index, Math.max(this.now, node.life?.diskFreeAt ?? 0));
     this.core.traced(EVENT.disk, node.index, digestOfData(fault), fault.disk);
     this.core.after(0, () => done({ disk: node.diskFault.disk, bytes: node.files.totalBytes }));
@@ -272,7 +272,7 @@ export class SimulatedWorld implements ReplicaWorld {
     this.core.after(0, () => done(allowed ? { wiped: true, bytes } : { wiped: false, state: node.state }));
   }
 
-  /** The node is from then on excused for halting as corrupt. */
+  /** Afterwards, the node may halt with `corrupt` without failing the trial. */
   flipBit(id: NodeId, choice: BitChoice, done: (evidence: Evidence) => void): void {
     const node = this.node(id);
     const evidence = node.up ? { flipped: false, state: node.state } : this.flip(node, choice);
@@ -280,8 +280,8 @@ export class SimulatedWorld implements ReplicaWorld {
   }
 
   /**
-   * Plans a crash in the node's current or next life: before its k-th operation on the disk or its k-th event, counted from the
-   * start of that life. It stays down until it is restarted.
+   * Plans a crash in the node's current or next life: before its k-th operation on the disk or its k-th event, counted from the start of
+   * that life. The node restarts automatically after `process.downNs`.
    */
   crashBefore(id: NodeId, point: { readonly diskOperation: number } | { readonly event: number }): void {
     const node = this.node(id);
@@ -294,7 +294,7 @@ export class SimulatedWorld implements ReplicaWorld {
     return this.core.node(id);
   }
 
-  /** What the nemesis did to a node is recorded with the node's status at that time. */
+  /** Records a nemesis action together with the node's current status. */
   private report(node: SimulatedNode, kind: NodeEvent['kind'], detail: Json): void {
     this.status(node.id);
     this.core.report(node, kind, detail);

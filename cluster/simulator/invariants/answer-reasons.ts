@@ -1,10 +1,10 @@
 /**
- * What clients and operators are told has its reason, and nobody is forgotten:
+ * Responses to clients and operators must be justified, and no request may be forgotten:
  *
- * - justified answer: a command is answered only after it was applied, a change of members once it has committed: an answer given
- *   earlier may never come true;
- * - stuck change: an operator is told to ask later only while something is under way: changes and transfers end in bounded time;
- * - forgotten requests: a leader that steps down answers all who wait for a command, since it will never learn what becomes of them.
+ * - justified answer: a command is answered only after it is applied, and a membership change only after it commits; before that, either
+ *   may still fail;
+ * - stuck change: an operator gets "busy" only while a change or transfer is in progress, and those end in bounded time;
+ * - forgotten requests: a leader that steps down responds to all pending commands, since it will never learn their outcome.
  */
 
 import type { ClientRequest } from '../../replica/client-protocol.ts';
@@ -14,12 +14,12 @@ import type { CommittedHistory } from './committed-history.ts';
 import type { Invariant, Shared } from './invariant.ts';
 import type { Observed } from './observed.ts';
 
-/** Election timeouts after which a change of members or a transfer is over for sure: new voters have 30 to catch up. */
+/** Election timeouts after which a membership change or transfer must have ended; new voters get 30 to catch up. */
 const OVER_TIMEOUTS = 35;
 
 export function answerReasons(shared: Shared, _history: CommittedHistory, core: Core): Invariant {
   const { tickNs, electionTicks } = core.options.replica;
-  /** By node: when it last became leader, or took a step of a change, or ended an operator's request. */
+  /** By node: when it last changed role, advanced a membership change or answered an operator request. */
   const busyAt = shared.nodes.map(() => 0);
 
   const checkBusy = ({ id, node, view }: Observed, life: Life | null): void => {

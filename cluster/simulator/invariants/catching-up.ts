@@ -1,25 +1,25 @@
 /**
- * Left behind: a leader goes on sending until every member has what it committed (Raft paper, section 5.3). Clients notice nothing of
- * a member that never catches up, until the cluster needs it.
+ * Left behind: a leader keeps sending until every member has its committed entries (Raft paper, section 5.3). Clients do not notice a
+ * member that never catches up until the cluster needs it.
  *
- * Judged for each member that has been connected to one leader, undisturbed, for long: in that time it must have committed more, have
- * got further chunks of a snapshot, or hold all that the leader had committed when it began. Lost messages make that time longer.
+ * Checks each member that has had a long, undisturbed connection to one leader. In that period it must advance its commit index, receive
+ * more snapshot chunks, or reach the leader's commit index from the start of the period. Message loss lengthens the period.
  */
 
 import type { SnapshotChunk } from '../../raft/messages.ts';
 import type { Core } from '../core.ts';
 import type { Observed } from './observed.ts';
 
-/** Election timeouts without any progress; in each of them a leader tries several times. */
+/** Election timeouts allowed without progress; a leader retries several times in each. */
 const TIMEOUTS = 40;
 
 /** A member as it was when it last made progress. */
 interface Standing {
   since: number;
   commit: number;
-  /** What the leader had committed. */
+  /** The leader's commit index at that time. */
   goal: number;
-  /** The furthest chunk it got. */
+  /** The furthest snapshot chunk received. */
   snapshot: number;
   offset: number;
 }
@@ -41,7 +41,7 @@ export class CatchingUp {
     const { replica, network, disk } = core.options;
     this.electionNs = replica.tickNs * replica.electionTicks;
     const arrives = 1 - network.lossPpm / 1_000_000;
-    // Such worlds hold everything up for longer than any timeout.
+    // Clogs and slow syncs can delay progress beyond any timeout.
     const isHeldUp = network.clogPpm > 0 || disk.slowSyncPpm > 0;
     this.boundNs = isHeldUp ? Number.POSITIVE_INFINITY : (TIMEOUTS * this.electionNs) / (arrives * arrives);
   }
@@ -110,7 +110,7 @@ export class CatchingUp {
     });
   }
 
-  /** Since when nothing was done to either node or to what is between them. */
+  /** The last time a fault affected either node or the links between them. */
   private undisturbedSince(a: Observed, b: Observed): number {
     const { conditions } = this.core;
     const [at, bt] = [a.node.index, b.node.index];

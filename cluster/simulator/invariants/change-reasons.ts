@@ -1,7 +1,6 @@
 /**
- * A leader appends a membership only when it may, and only one that follows from the last (Raft paper, section 6, with the
- * correction of 2015): an entry of its own term has committed, so has the membership before, and voters change through a joint
- * configuration.
+ * A leader may append a membership entry only after an entry of its own term and the previous membership have both committed, and voters
+ * must change through a joint configuration (Raft paper, section 6, with the correction of 2015).
  */
 
 import type { Membership } from '../../raft/ready.ts';

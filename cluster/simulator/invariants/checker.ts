@@ -1,6 +1,6 @@
 /**
- * Checks all invariants as a world goes on. After each event it compares the node concerned with what was last seen of it, and
- * calls only those invariants that the difference could break: what did not change costs a few comparisons.
+ * Checks all invariants while a world runs. After each event it compares the affected node with its previous state and calls only the
+ * invariants that the difference could break, so an event that changes nothing costs only a few comparisons.
  */
 
 import type { Json } from '../../../history/operation.ts';
@@ -36,12 +36,12 @@ import { stateMachineSafety } from './state-machine-safety.ts';
 import { voteReasons } from './vote-reasons.ts';
 import type { Watch } from './watch.ts';
 
-/** The hooks of an invariant, each with the invariants that have it. */
+/** For each hook, its implementations across all invariants. */
 type Hooks = { readonly [hook in keyof Omit<Invariant, 'name' | 'frames'>]-?: readonly NonNullable<Invariant[hook]>[] };
 
 type MakeInvariant = (shared: Shared, history: CommittedHistory, core: Core) => Invariant;
 
-/** What must never be, however it came about. */
+/** State invariants: they must hold however the state was reached. */
 export const STATES: readonly MakeInvariant[] = [
   electionSafety,
   logMatching,
@@ -56,7 +56,7 @@ export const STATES: readonly MakeInvariant[] = [
   currentReads,
   logCut,
 ];
-/** What must not be done without a reason, even where it does no harm: these find a mistake before its consequence. */
+/** Action invariants: each step must be justified, even if it happens to be harmless. They catch a bug before it does damage. */
 export const REASONS: readonly MakeInvariant[] = [
   electionReasons,
   voteReasons,
@@ -144,7 +144,7 @@ export class InvariantChecker implements Watch, Shared {
     const seen = this.nodes[node.index] as Observed;
     if (this.handling === node) this.handling = null;
     if (seen.replica === null) return;
-    // A crash may come in the midst of an event, when the mirror still shows what was before it.
+    // A crash may occur mid-event, while the mirror still shows the state before the event.
     seen.noteVote();
     for (const ended of this.hooks.ended) ended(seen);
     seen.replica = null;

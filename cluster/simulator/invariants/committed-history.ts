@@ -1,4 +1,4 @@
-/** What the cluster has ever committed: shared by the invariants that look back at it. */
+/** The cluster's commit history, shared by the invariants that need it. */
 
 import type { NodeId } from '../../raft/types.ts';
 

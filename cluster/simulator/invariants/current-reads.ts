@@ -1,7 +1,7 @@
 /**
- * A read is answered from a state that holds everything that was committed anywhere when the read reached its node. ReadIndex
- * and leases promise that (dissertation, section 6.4), and linearizability follows, since every acknowledged write is committed.
- * Clients see a stale read only if somebody happened to write what it missed; here it shows at once.
+ * A read is answered from a state that holds everything that was committed anywhere when the read reached its node. ReadIndex and leases
+ * promise that (dissertation, section 6.4), and linearizability follows, since every acknowledged write is committed. Clients notice a
+ * stale read only if it happens to miss a write to its key; this check catches it at once.
  */
 
 import type { Json } from '../../../history/operation.ts';
@@ -11,7 +11,7 @@ import type { Invariant, Shared } from './invariant.ts';
 import { missedChanges } from './missed-changes.ts';
 
 export function currentReads(shared: Shared, history: CommittedHistory): Invariant {
-  /** What the answer means for the client: what it was told, what it should have been told, and whose change is missing. */
+  /** The effect on the client: the answer it got, the correct answer, and the last change that the read missed. */
   const told = (command: KvCommand, answer: Json, from: number, to: number): { readonly [name: string]: Json } => {
     if (command.f !== 'get') return {};
     const missed = missedChanges(shared.nodes, command.key, answer, from, to);

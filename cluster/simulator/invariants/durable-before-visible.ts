@@ -1,8 +1,8 @@
 /**
- * Nothing is sent before its term is durable, nor before what it promises is: votes and requests for votes, acknowledged entries and
- * snapshots; a node counts on its disk only for what is there; an entry is committed only when a majority of every voting
- * set holds it on disk; and what was
- * durable is there again after a restart. Judged by the bytes on disk, not by what the replica believes (durable-state.ts).
+ * Checked against the bytes on disk, not the replica's own bookkeeping (durable-state.ts):
+ * - a message is sent only once its term and any state it promises (a vote, acknowledged entries, a snapshot) are durable;
+ * - a node treats only entries on its disk as durable, and durable state survives a restart;
+ * - an entry commits only when a majority of every voting set has it on disk.
  */
 
 import type { Membership } from '../../raft/ready.ts';
@@ -44,26 +44,26 @@ export function durableBeforeVisible(shared: Shared): Invariant {
 
   const holds = (id: NodeId, index: number, term: number): boolean => {
     const node = shared.find(id);
-    // A node whose disk was damaged on purpose did hold it when it said so.
+    // A node whose disk was damaged on purpose did hold the entry when it acknowledged it.
     return node !== undefined && (node.excused || node.durable.holds(index, term));
   };
   const quorumHolds = (membership: Membership, index: number, term: number): boolean =>
     isQuorum(membership, (id) => holds(id, index, term));
 
-  /** By node: up to where it was last seen to count on its disk. */
+  /** By node: the last durable index checked. */
   const counted = shared.nodes.map(() => -1);
 
   return {
     name: NAME,
     sent(node, to, frame: Promising) {
-      // A node that forgets a term may lead it once more, with other entries.
+      // A node that forgets a term could become its leader again and write different entries.
       if (frame.term > node.durable.term) {
         early(node, to, frame, 'the term');
         return;
       }
       switch (frame.type) {
         case 'vote':
-          // A request may leave late, after the candidate took back its vote to follow another.
+          // A request may be sent late, after the candidate withdrew its vote to follow another node.
           if (node.gaveUpIn !== frame.term && !votedDurably(node, frame.term, node.id))
             early(node, to, frame, 'its vote for itself');
           return;
@@ -72,7 +72,7 @@ export function durableBeforeVisible(shared: Shared): Invariant {
           return;
         case 'append-reply': {
           if (frame.accepted !== true) return;
-          // An acknowledgement of an earlier term may leave late; the log may have been cut since, and rightly so.
+          // An acknowledgement from an earlier term may be sent late, after the log was legitimately truncated.
           if (node.view.term !== frame.term) return;
           const index = frame.index ?? 0;
           if (!node.durable.holds(index, node.view.termAt(index))) early(node, to, frame, `entry ${index}`);
@@ -86,7 +86,7 @@ export function durableBeforeVisible(shared: Shared): Invariant {
     changed(node) {
       const { id, view, durable } = node;
       const { durableIndex } = view;
-      // What has committed is held by others; an installed snapshot may still be on its way to the disk.
+      // Committed entries are durable on other nodes, and an installed snapshot may not have reached this disk yet.
       if (durableIndex === counted[node.node.index] || durableIndex <= view.commit) return;
       counted[node.node.index] = durableIndex;
       if (durableIndex <= view.lastIndex && durable.holds(durableIndex, view.termAt(durableIndex))) return;
@@ -103,7 +103,7 @@ export function durableBeforeVisible(shared: Shared): Invariant {
       const index = view.commit;
       const term = view.termAt(index);
       if (term === null || quorumHolds(view.membership, index, term)) return;
-      // A change of members may have been appended in the same event, after the commit.
+      // A membership change may have been appended in the same event, after the commit.
       if (view.membership !== node.membership && quorumHolds(node.membership, index, term)) return;
       const holders = shared.nodes.filter((other) => holds(other.id, index, term)).map((other) => other.id);
       shared.broken(
@@ -123,8 +123,8 @@ export function durableBeforeVisible(shared: Shared): Invariant {
         lost(`its vote for ${durable.vote}`, { term: view.term, durableVote: durable.vote, vote: view.vote });
       const { lastIndex } = durable;
       if (lastIndex > view.baseIndex && view.termAt(lastIndex) !== durable.termAt(lastIndex)) {
-        // A later batch that was not synced may have survived the crash, and may rightly replace entries: by ones of a later leader,
-        // whose own terms may be the lower ones (Raft paper, Figure 7). What ends in the same entry was only cut short.
+        // A later, unsynced batch may have survived the crash and legitimately replaced entries with a later leader's, whose terms may be
+        // lower (Raft paper, Figure 7). But if the shorter log ends in an entry it already had, it simply lost its tail.
         const replaced = durable.termAt(view.lastIndex);
         if (view.lastIndex < lastIndex && (replaced === null || replaced === view.termAt(view.lastIndex)))
           lost(`entry ${lastIndex}`, { durableLastIndex: lastIndex, lastIndex: view.lastIndex });
@@ -134,8 +134,8 @@ export function durableBeforeVisible(shared: Shared): Invariant {
 }
 
 /**
- * The node had taken back its vote before it ended: then the restart did not lose it. Whether that was right is for "one vote per
- * term" to say, once somebody gets the vote a second time.
+ * Whether the node withdrew its vote before it stopped, in which case the restart did not lose it. The "one vote per term" invariant checks
+ * the withdrawal if the node votes again.
  */
 function givenUp({ view, gaveUpIn }: Observed): boolean {
   return view.vote === null && gaveUpIn === view.term;

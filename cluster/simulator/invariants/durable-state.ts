@@ -1,6 +1,6 @@
 /**
- * What a node's disk durably says, read from the bytes themselves as they become durable: independent of what the replica
- * believes. It reads the batches of cluster/replica/log-format.ts without verifying checksums; only whole batches count.
+ * A node's durable state, parsed from the bytes on disk as they become durable, independently of the replica's bookkeeping. It reads the
+ * batches of cluster/replica/log-format.ts without verifying checksums; only whole batches count.
  */
 
 import type { NodeId } from '../../raft/types.ts';
@@ -14,11 +14,11 @@ const QUOTE = 0x22;
 export class DurableState {
   term = 0;
   vote: NodeId | null = null;
-  /** What the log continues, and the terms of its entries from baseIndex + 1. */
+  /** The log's base, and the terms of its entries from baseIndex + 1. */
   baseIndex = 0;
   baseTerm = 0;
   readonly terms: number[] = [];
-  /** What the snapshot file stands for; index 0 if there is none. */
+  /** The last entry that the snapshot file covers; index 0 if there is none. */
   snapshotIndex = 0;
   snapshotTerm = 0;
 
@@ -37,16 +37,16 @@ export class DurableState {
     return this.terms[index - this.baseIndex - 1] ?? null;
   }
 
-  /** Whether the disk holds the entry of this index and term, in the log or within what a snapshot stands for. */
+  /** Whether the disk holds the entry of this index and term, in the log or covered by the snapshot. */
   holds(index: number, term: number | null): boolean {
     if (index <= this.snapshotIndex) return true;
-    // A log that continues a snapshot which is not there is worth nothing.
+    // A log is useless if the snapshot that it follows is missing.
     if (this.baseIndex > this.snapshotIndex) return false;
     const own = this.termAt(index);
     return own !== null && (term === null || own === term);
   }
 
-  /** Reads everything anew: after a start, when recovery has cut off what was torn. */
+  /** Rereads the whole disk. Called after a start, once recovery has truncated torn writes. */
   reload(files: SimulatedFiles): void {
     this.term = 0;
     this.vote = null;
@@ -61,7 +61,7 @@ export class DurableState {
     for (const name of files.list()) this.update(files, name);
   }
 
-  /** Bytes of a file have become durable. Returns whether it was one that counts. */
+  /** Reads a file's newly durable bytes. Returns whether the file is the snapshot or the current segment. */
   update(files: SimulatedFiles, name: string): boolean {
     if (name === SNAPSHOT_FILE) {
       this.readSnapshot(files.bytesOf(name), files.durableLength(name));
@@ -72,7 +72,7 @@ export class DurableState {
     const bytes = files.bytesOf(name);
     const durable = files.durableLength(name);
     if (segment > this.segment) {
-      // Only a whole first batch makes a segment count.
+      // A segment is valid only once its first batch is complete.
       if (endOfBatch(bytes, 0, durable) < 0) return false;
       this.segment = segment;
       this.segmentName = name;
@@ -114,7 +114,7 @@ export class DurableState {
     }
   }
 
-  /** Entries are most of it: two numbers behind names of known length, read without decoding the rest. */
+  /** Most records are entries, so parse only their index and term, without decoding the rest. */
   private readEntry(bytes: Uint8Array, line: number): void {
     const index = numberAt(bytes, line + 'E{"index":'.length);
     const termAt = after(bytes, ':', line + 'E{"index":'.length, bytes.length);
@@ -130,7 +130,7 @@ export class DurableState {
     let at = after(bytes, ':', termAt, bytes.length);
     this.vote = null;
     if (bytes[at] !== QUOTE) return;
-    // Names of nodes are plain text.
+    // Node names contain no JSON escapes.
     let vote = '';
     while (bytes[++at] !== QUOTE && at < bytes.length) vote += String.fromCharCode(bytes[at] as number);
     this.vote = vote;
@@ -158,7 +158,7 @@ function numberAt(bytes: Uint8Array, at: number): number {
   }
 }
 
-/** The offset behind the first occurrence of an ASCII text in from..end; `end` if there is none. */
+/** The offset just past the first occurrence of an ASCII text in from..end; `end` if there is none. */
 function after(bytes: Uint8Array, text: string, from: number, end: number): number {
   const first = text.charCodeAt(0);
   for (let at = from; at + text.length <= end; at++) {

@@ -1,12 +1,12 @@
 /**
- * What a node owes to elections by itself, whatever the network does (Raft paper, figure 2, rules for servers):
+ * Election rules that each node must follow regardless of the network (Raft paper, figure 2, rules for servers):
  *
- * - overdue campaign: a voter that has neither heard the leader of its term nor granted a vote for two election timeouts, the longest
- *   that may be drawn, has campaigned. Only these two start the election timer anew.
- * - leader followed: who hears the leader of its own term follows it.
+ * - overdue campaign: a voter must campaign if it has neither heard from its term's leader nor granted a vote for two election timeouts
+ *   (the longest randomized timeout). Only those two events reset the election timer.
+ * - leader followed: a node that hears from the leader of its own term must follow it.
  *
- * Both are judged by what one node sees and does, so messages may be lost, late or sent twice. What is left to excuse a node is what
- * was done to itself: its process, its clock, its disk, its membership.
+ * Both checks use only one node's inputs and actions, so they hold despite lost, late or duplicated messages. A node is excused only by
+ * changes to its own process, clock, disk or membership.
  */
 
 import type { PeerFrame } from '../../raft/types.ts';
@@ -16,7 +16,7 @@ import type { Observed } from './observed.ts';
 
 const MILLION = 1_000_000;
 const OVERDUE_TIMEOUTS = 2;
-/** A campaign shows when its first message leaves, which may wait for the disk; a timer counts whole ticks. */
+/** Slack: a campaign is visible only when its first message is sent, which may wait for syncs, and timers count whole ticks. */
 const SYNCS = 4;
 const TICKS = 3;
 
@@ -28,7 +28,7 @@ export class ElectionDuties {
   private readonly slackNs: number;
   /** By node: when it last campaigned, heard the leader of its term, voted, or changed its role. */
   private readonly excusedAt: number[];
-  /** By node: told that it is no member, by which it no longer campaigns. */
+  /** By node: whether it received a removal notice, after which it need not campaign. */
   private readonly sentAway: boolean[];
   private nextLookAt = 0;
 
@@ -58,7 +58,7 @@ export class ElectionDuties {
     if (type === 'pre-vote' || type === 'vote') this.excusedAt[node.node.index] = this.core.now;
   }
 
-  /** The node has handled an event; its mirror still shows what was before. */
+  /** The node has handled an event; its mirror still shows the previous state. */
   afterEvent(node: Observed, cause: Heard | null): void {
     const { now } = this.core;
     const { view } = node;
@@ -80,7 +80,7 @@ export class ElectionDuties {
 
   private look(now: number): void {
     this.nextLookAt = now + Math.floor(this.electionNs / 8);
-    // Such disks hold up messages for so long that a campaign may not show.
+    // Slow syncs can delay messages for so long that a campaign goes unseen.
     if (this.core.options.disk.slowSyncPpm > 0) return;
     for (const node of this.nodes) {
       const { index, clock, diskFault, state } = node.node;
@@ -88,7 +88,7 @@ export class ElectionDuties {
       const { view } = node;
       if (view.role === 'leader' || view.role === 'learner' || this.sentAway[index]) continue;
       const since = Math.max(this.excusedAt[index] as number, this.core.conditions.nodeSince[index] as number);
-      // A clock that runs slow makes the timeouts of its node longer.
+      // A slow clock lengthens its node's timeouts.
       const slowness = MILLION / (MILLION + Math.min(0, clock.ratePpm));
       const bound = Math.ceil((OVERDUE_TIMEOUTS * this.electionNs + this.slackNs) * slowness);
       if (now - since <= bound) continue;

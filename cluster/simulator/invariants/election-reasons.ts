@@ -1,15 +1,15 @@
 /**
- * Each step of an election has its reason in the messages that the node got (Raft paper, sections 5.1, 5.2 and 5.4.1; PreVote:
- * dissertation, section 9.6). A step without one is a mistake, even where it happened to do no harm:
+ * Each election step must be justified by messages that the node received (Raft paper, sections 5.1, 5.2 and 5.4.1; PreVote: dissertation,
+ * section 9.6). An unjustified step is a bug, even if it happened to do no harm:
  *
- * - justified term: a term rises to that of a message, or by one with a campaign;
- * - higher term followed: a node that hears of a higher term takes it over; only requests for votes and their like may be ignored;
- * - justified campaign: a node that sounded others out campaigns once a quorum would vote for it in that term; one that was told to take
- *   over does so only if the leader of its own term said it;
- * - justified vote: a node votes for who asks in this term, and whose log is at least as up to date as its own;
- * - justified leader: a quorum voted for it in this very term;
- * - justified hand-over: a leader tells a node to take over that has its whole log (dissertation, section 3.10), or leaves;
- * - election won: a candidate that a quorum voted for, itself included once its own vote is on disk, leads.
+ * - justified term: a term rises only to that of a message, or by one with a campaign;
+ * - higher term followed: a node adopts any higher term it sees; only vote requests and similar messages may be ignored;
+ * - justified campaign: a pre-candidate campaigns only after a quorum granted pre-votes for that term; TimeoutNow starts a campaign only if
+ *   it came from the leader of the node's own term;
+ * - justified vote: a node votes only for a candidate that asked in this term and whose log is at least as up to date as its own;
+ * - justified leader: a leader has the votes of a quorum in its term;
+ * - justified hand-over: a leader hands over only to a node with its whole log (dissertation, section 3.10), unless it is leaving;
+ * - election won: a candidate with a quorum of votes (its own counts once on disk) becomes leader.
  */
 
 import type { Vote } from '../../raft/messages.ts';
@@ -20,13 +20,13 @@ import type { Invariant, Shared } from './invariant.ts';
 import type { Observed } from './observed.ts';
 import { isQuorum } from './quorum.ts';
 
-/** A reply to a request for a vote, or to the question that sounds one out. */
+/** A vote or pre-vote reply. */
 interface Reply extends PeerFrame {
   readonly granted?: boolean;
   readonly forTerm?: number;
 }
 
-/** Frames whose term every receiver takes over if it is higher than its own. */
+/** Frames whose term every receiver must adopt if it is higher than its own. */
 const ANNOUNCING: ReadonlySet<string> = new Set([
   'append',
   'append-reply',
@@ -45,7 +45,7 @@ export function isUpToDate(
   return lastTerm > own.lastTerm || (lastTerm === own.lastTerm && lastIndex >= own.lastIndex);
 }
 
-/** Who granted a vote, in the newest term that was asked for. */
+/** The nodes that granted a vote in the newest term with any grant. */
 class Grants {
   #term = -1;
   readonly #by = new Set<NodeId>();
@@ -73,7 +73,7 @@ export function electionReasons(shared: Shared, _history: CommittedHistory, core
     // The event may have changed the members after it decided the election.
     return isQuorum(view.membership, backs) || isQuorum(membership, backs);
   };
-  /** Its own vote counts once it is on disk. */
+  /** A node's own vote counts once it is on disk. */
   const isElected = (seen: Observed): boolean =>
     backedBy(votes, seen.durable.term === seen.view.term && seen.durable.vote === seen.id, seen);
 
@@ -83,7 +83,7 @@ export function electionReasons(shared: Shared, _history: CommittedHistory, core
     heard(seen, from, frame) {
       const { index } = seen.node;
       const { type, term } = frame;
-      // A node that starts for the first time hears nothing before it has a disk to remember it on.
+      // On its first start, a node ignores messages until its identity is durable.
       if (term > seen.view.term && ANNOUNCING.has(type) && seen.node.hasReported)
         shared.broken(
           'higher term followed',
@@ -98,7 +98,7 @@ export function electionReasons(shared: Shared, _history: CommittedHistory, core
       if (type !== 'vote-reply') return;
       (votes[index] as Grants).add(term, from);
       const { id, view } = seen;
-      // A node that was paused may not know yet what its disk has done.
+      // A node that just resumed may not have handled its completed syncs yet.
       if (view.role !== 'candidate' || view.term !== term || core.conditions.resumedAt === core.now) return;
       if (!isElected(seen)) return;
       shared.broken('election won', `${id} has the votes of a majority in term ${term}, but does not lead`, [id], {

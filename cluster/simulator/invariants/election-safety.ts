@@ -25,7 +25,7 @@ export function electionSafety(shared: Shared): Invariant {
     // Only the leader of a term sends these.
     frames: { sent: ['append', 'snapshot', 'timeout-now'] },
     becameLeader: (node) => claim(node, node.view.term, 'role'),
-    // A leader that steps down within one event never shows as one between events, but what it sends does.
+    // A node that wins and steps down within one event is never observed as leader, but its messages reveal it.
     sent(node, _to, { type, term }) {
       if (lastClaim[node.node.index] !== term) claim(node, term, `sent ${type}`);
     },

@@ -1,4 +1,4 @@
-/** The shape of an invariant, and what all of them share: what the cluster as a whole has done so far. */
+/** The interface of an invariant, and the cluster-wide context that all invariants share. */
 
 import type { Json } from '../../../history/operation.ts';
 import type { Message } from '../../raft/messages.ts';
@@ -16,19 +16,19 @@ export interface Heard {
 export type FrameHook = 'hears' | 'heard' | 'sent';
 
 /**
- * One invariant: hooks that the checker calls after an event that could break it. In all of them the node's `view` is the present
- * and its mirror still the past. `cause`: the message that the event was about; null if it was a timer, a client or the disk.
+ * One invariant: hooks that the checker calls after an event that could break it. In each hook, the node's `view` is its current state and
+ * its mirror the previous one. `cause`: the triggering message; null for a timer, client or disk event.
  */
 export interface Invariant {
-  /** As in the Raft paper, figure 3, where it is listed there. */
+  /** The name from figure 3 of the Raft paper, if the invariant appears there. */
   readonly name: string;
   /** The types of frames that `hears`, `heard` and `sent` are called for; by default all. Most frames concern few invariants. */
   readonly frames?: { readonly [hook in FrameHook]?: readonly Message['type'][] };
-  /** The node has been restored from its disk; its durable state is still what it was before. */
+  /** The node has been restored from its disk; `node.durable` still shows the state before the restart. */
   started?(node: Observed): void;
   /** The node is about to handle a message. */
   hears?(node: Observed, from: Observed, frame: PeerFrame, sentAt: number): void;
-  /** The node has handled a message. Called before the hooks for what changed by it. */
+  /** The node has handled a message. Called before the hooks for the resulting changes. */
   heard?(node: Observed, from: NodeId, frame: PeerFrame): void;
   /** The log differs from the mirror from index `from` on. */
   logChanged?(node: Observed, from: number, cause: Heard | null): void;
@@ -41,12 +41,12 @@ export interface Invariant {
   changed?(node: Observed, cause: Heard | null): void;
   /** Term, vote, role or membership differ from the mirror. */
   statusChanged?(node: Observed, cause: Heard | null): void;
-  /** A leader has handled a message: what it knows of its followers may have changed. */
+  /** A leader has handled a message: its record of follower progress may have changed. */
   leaderHeard?(node: Observed): void;
   /** A frame leaves a node; the view may be in the midst of an event. `cause`: the message that the node is handling, if any. */
   sent?(node: Observed, to: NodeId, frame: PeerFrame, cause: Heard | null): void;
   responded?(node: Observed, request: OpenRequest, response: ClientResponse): void;
-  /** The node's life ends, by whatever; `node.lastExit` tells where it ended by itself. */
+  /** The node is stopping, for any reason. If it exited on its own, `node.lastExit` says why. */
   ended?(node: Observed): void;
 }
 

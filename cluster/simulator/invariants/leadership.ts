@@ -1,16 +1,16 @@
 /**
- * Leadership as a promise of bounded time. Four oracles of liveness, each judged only where the world leaves the cluster what
- * it needs, so that none ever speaks of a correct replica:
+ * Four time-bounded liveness oracles for leadership. Each applies only under conditions in which Raft guarantees progress, so none reports
+ * a correct replica:
  *
- * - needless election: a leader whose heartbeats have reached a majority for an election timeout must stay leader. PreVote and
- *   the refusal to vote near a leader promise that (dissertation, sections 4.2.3 and 9.6).
- * - disrupted leader: the same, where the campaign was that of a node that is no voter (dissertation, section 4.2.3).
- * - cut-off leader: a leader that has heard from no majority for three election timeouts has stepped down (section 6.2).
- * - no leader: where some majority has run and heard each other undisturbed for many election timeouts, and nothing else was
- *   done to the world meanwhile, somebody has led and committed (paper, section 5.6: the timing requirement).
+ * - needless election: a leader whose heartbeats have reached a majority for an election timeout must stay leader. PreVote and refusing
+ *   votes after recent leader contact guarantee this (dissertation, sections 4.2.3 and 9.6).
+ * - disrupted leader: the same, when a non-voter started the election (dissertation, section 4.2.3).
+ * - cut-off leader: a leader that has not heard from a majority for three election timeouts must step down (section 6.2).
+ * - no leader: if a majority has been running and connected for many election timeouts, and no fault began or ended meanwhile, some node
+ *   must have become leader and committed (paper, section 5.6: the timing requirement).
  *
- * All times are virtual. A world of its own troubles (loss, very late messages, slow disks) is no place to judge the first
- * and the last: there an election may fail any number of times.
+ * All times are virtual. In a world with background faults (loss, very late messages, slow disks), elections may fail any number of times,
+ * so only "cut-off leader" is checked.
  */
 
 import type { NodeId } from '../../raft/types.ts';
@@ -19,33 +19,33 @@ import type { SimulatorOptions } from '../options.ts';
 import type { Observed } from './observed.ts';
 
 const MILLION = 1_000_000;
-/** Clocks that differ by more are not judged by. */
+/** A node whose clock drifts more than this does not count as healthy. */
 const RATE_MAX_PPM = 60_000;
-/** Election timeouts without a majority's word after which a leader must be gone; two whole checks fit into three. */
+/** Election timeouts without majority contact before a leader must have stepped down; three always span two full quorum checks. */
 const CUT_OFF_TIMEOUTS = 3;
-/** Election timeouts of peace within which there must be a leader. A round takes at most two, and may fail many times. */
+/** A leader must emerge within this many undisturbed election timeouts. An election takes at most two, and may fail many times. */
 const NO_LEADER_TIMEOUTS = 40;
 
-/** The leader of the highest term there ever was. */
+/** The leader of the highest term so far. */
 interface Reign {
   readonly node: Observed;
   readonly term: number;
-  /** Since then nobody was asked to take over, and its membership is the same. */
+  /** Time of the election, or of the last handover or membership change since. */
   since: number;
   membershipIndex: number;
-  /** When a higher term was first seen anywhere: somebody campaigns against it. */
+  /** When a higher term was first seen on any node, i.e. a campaign against this leader. */
   exceededAt: number | null;
-  /** Who had it. */
+  /** The node with that higher term. */
   exceededBy: NodeId | null;
 }
 
 export class Leadership {
   private readonly core: Core;
   private readonly nodes: readonly Observed[];
-  /** An election timeout at its shortest, in nanoseconds. */
+  /** The minimum election timeout, in nanoseconds. */
   private readonly electionNs: number;
   private readonly timely: boolean;
-  /** By node: when it last handled a message of each other node. */
+  /** By node: when it last handled a message from each other node. */
   private readonly heardAt: number[][];
   private readonly leadsSince: number[];
   private readonly leadsTerm: number[];
@@ -70,7 +70,7 @@ export class Leadership {
     (this.heardAt[node] as number[])[from] = this.core.now;
   }
 
-  /** A leader has told another node to take over: what follows is what was asked for. */
+  /** A leader has sent TimeoutNow, so the election that follows is intended. */
   handedOver(): void {
     if (this.reign !== null) this.reign.since = this.core.now;
   }
@@ -86,7 +86,7 @@ export class Leadership {
     if (term > this.highestTerm) {
       this.highestTerm = term;
       if (reign !== null && reign.exceededAt === null) {
-        // Who campaigns is a candidate. Otherwise the term was on its disk: it campaigned before it went down, nobody saw when.
+        // A non-candidate must have restored the term from disk: it campaigned at an unknown time before it went down.
         reign.exceededAt = view.role === 'candidate' ? now : Number.NEGATIVE_INFINITY;
         reign.exceededBy = node.id;
       }
@@ -118,7 +118,7 @@ export class Leadership {
     if (now >= this.nextLookAt) this.look(now);
   }
 
-  /** A leader has stepped down: was that needed? */
+  /** Checks whether a leader that stepped down had reason to. */
   private ended(reign: Reign, now: number): void {
     this.reign = null;
     const { core, electionNs } = this;
@@ -143,7 +143,7 @@ export class Leadership {
       core.conditions.resumedAt,
       this.soundSince(node),
     );
-    // Whose campaign it was: one begun before the majority had settled on this leader may still succeed.
+    // A campaign that began before the majority settled on this leader may legitimately succeed.
     const causedAt = reign.exceededAt ?? now - CUT_OFF_TIMEOUTS * electionNs;
     if (causedAt < peaceSince + electionNs * 1.1) return;
     const connected = voters.filter((_, at) => (since[at] ?? Number.POSITIVE_INFINITY) <= peaceSince).length;
@@ -166,7 +166,7 @@ export class Leadership {
       if (replica === null || node.node.state !== 'running' || view.role !== 'leader') continue;
       const { index } = node.node;
       if (this.leadsTerm[index] !== view.term) continue;
-      // A clock that runs slow makes every timeout of its node longer.
+      // A slow clock lengthens its node's timeouts.
       const slowest = MILLION / (MILLION + Math.min(0, node.node.clock.ratePpm));
       const bound = Math.ceil(this.electionNs * CUT_OFF_TIMEOUTS * slowest * 1.1);
       const since = Math.max(this.leadsSince[index] as number, this.core.conditions.nodeSince[index] as number);
@@ -184,7 +184,7 @@ export class Leadership {
     else this.lookForLeader(now);
   }
 
-  /** Whether a majority of each set of its voters, itself included, has sent it anything since then. */
+  /** Whether the node has heard from a majority of each voting set, counting itself, since the given time. */
   private hears({ view, id, node }: Observed, since: number): boolean {
     const heardAt = this.heardAt[node.index] as number[];
     const { voters, outgoing } = view.membership;
@@ -219,7 +219,7 @@ export class Leadership {
     );
   }
 
-  /** The voters, if all of them that run agree on who they are and no change is under way. */
+  /** The voters, if all running voters agree on the membership and no change is in progress. */
   private agreedVoters(): Observed[] | null {
     const up = this.nodes.filter(({ replica, node }) => replica !== null && node.state === 'running');
     const newest = up.reduce<Observed | null>(
@@ -230,14 +230,14 @@ export class Leadership {
     const { voters } = newest.view.membership;
     for (const { id, view } of up) {
       const { membership } = view;
-      // Who still has the joint configuration needs a majority of the old voters too.
+      // A node that still has the joint configuration needs a majority of the old voters too.
       if (voters.includes(id) && (membership.outgoing !== null || membership.voters.join() !== voters.join()))
         return null;
     }
     return voters.flatMap((id) => this.byId(id) ?? []);
   }
 
-  /** Running on a sound disk and a fair clock, and was not tampered with. */
+  /** Whether the node is running, with a healthy, untampered disk and a reasonably accurate clock. */
   private sound({ node, replica, excused }: Observed): boolean {
     if (replica === null || node.state !== 'running' || excused) return false;
     return node.diskFault.disk === 'healthy' && Math.abs(node.clock.ratePpm) <= RATE_MAX_PPM;
@@ -263,7 +263,7 @@ export class Leadership {
   }
 }
 
-/** Whether a few round trips and syncs fit into an election timeout for sure, as Raft needs it (paper, section 5.6). */
+/** Whether a few round trips and syncs always fit into an election timeout, as Raft requires (paper, section 5.6). */
 function isTimely({ network, disk, clock, replica }: SimulatorOptions): boolean {
   if (network.lossPpm > 0 || network.veryLatePpm > 0 || network.clogPpm > 0 || disk.slowSyncPpm > 0) return false;
   if (clock.rateMaxPpm > RATE_MAX_PPM) return false;
@@ -272,7 +272,7 @@ function isTimely({ network, disk, clock, replica }: SimulatorOptions): boolean 
   return (heartbeatTicks + 1) * tickNs + 2 * latency + 4 * disk.syncNs.max <= (tickNs * electionTicks * 6) / 10;
 }
 
-/** A largest group in which everybody is connected to everybody else; there are nine nodes at most. */
+/** A largest fully connected group, by brute force, since clusters are small. */
 function largestClique(nodes: readonly Observed[], connected: (a: Observed, b: Observed) => boolean): Observed[] {
   let best: Observed[] = [];
   const grow = (group: Observed[], from: number): void => {

@@ -1,6 +1,6 @@
 /**
- * Log cut: once a node has applied much more than its threshold for snapshots, a snapshot takes the place of what its log holds of that.
- * A log that is never cut fills the disk, which no trial lasts long enough to show.
+ * Log cut: a node must compact its log once the applied entries far exceed the snapshot threshold. A log that is never compacted eventually
+ * fills the disk, but no trial runs long enough to show that.
  */
 
 import { SNAPSHOT_FILE } from '../../replica/snapshot-file.ts';
@@ -8,16 +8,16 @@ import type { Core } from '../core.ts';
 import type { CommittedHistory } from './committed-history.ts';
 import type { Invariant, Shared } from './invariant.ts';
 
-/** A log is cut when it reaches the threshold, or the size of the last snapshot: this many times that is too much, for longer than a disk needs. */
+/** A log may exceed FACTOR times its compaction size (the threshold or last snapshot size) only for LONGEST_NS, ample for a write. */
 const FACTOR = 8;
 const LONGEST_NS = 300_000_000;
-/** Few entries take fewer bytes. */
+/** A low estimate of an entry's size. */
 const ENTRY_BYTES = 60;
 
 export function logCut(shared: Shared, _history: CommittedHistory, core: Core): Invariant {
   const { replica, disk } = core.options;
   const threshold = replica.snapshotThresholdBytes;
-  /** By node: since when its log is too long. */
+  /** By node: when its log became too long. */
   const since = shared.nodes.map(() => Number.POSITIVE_INFINITY);
   /** By node: where its log began when it last applied entries. */
   const bases = shared.nodes.map(() => 0);
@@ -25,7 +25,7 @@ export function logCut(shared: Shared, _history: CommittedHistory, core: Core): 
     name: 'log cut',
     applied({ id, node, view, durable }) {
       const { index, files, diskFault } = node;
-      // A node that catches up twice has a long log both times, although it cut it in between.
+      // Reset on compaction: a node that catches up twice has a long log both times, although it compacted in between.
       if (durable.baseIndex > (bases[index] as number)) since[index] = Number.POSITIVE_INFINITY;
       bases[index] = durable.baseIndex;
       const entries = view.applied - durable.baseIndex;

@@ -1,7 +1,7 @@
 /**
- * If two logs hold an entry of the same index and term, they are identical up to it (Raft paper, figure 3). By induction it is
- * enough that an entry (index, term), wherever it was ever appended, is the same entry after an entry of the same term. Along
- * any log terms never fall, since a term's leader appends only to what earlier terms left.
+ * If two logs hold an entry of the same index and term, they are identical up to it (Raft paper, figure 3). By induction, it suffices to
+ * check that every copy of an entry (index, term) has the same content and a predecessor of the same term. Terms never decrease along a
+ * log, since a leader appends only after entries of its own or earlier terms.
  */
 
 import type { Json } from '../../../history/operation.ts';
@@ -19,7 +19,7 @@ interface Seen {
   readonly other: Seen | undefined;
 }
 
-/** Entries remembered before those that every log has compacted are forgotten. */
+/** After this many new indexes, forget the entries that every log has compacted. */
 const SEEN_MAX = 20_000;
 
 export function logMatching(shared: Shared): Invariant {

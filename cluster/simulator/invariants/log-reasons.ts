@@ -1,12 +1,12 @@
 /**
- * Each change of a log and of a commit index has its reason (Raft paper, figure 2 and section 5.4.2). A step without one is a
- * mistake, even where it happened to do no harm:
+ * Each change to a log or commit index must be justified (Raft paper, figure 2 and section 5.4.2). An unjustified step is a bug, even if it
+ * happened to do no harm:
  *
- * - justified cut: a follower removes entries only where the leader sent another entry for their place, or a snapshot;
- * - justified commit: a leader commits by counting only up to an entry of its own term; a follower only what the leader said was
- *   committed, and no further than the entries that the same message vouches for;
- * - justified acknowledgement: what a follower acknowledges is what the leader's log holds there;
- * - justified match: a leader believes that a follower holds no more than it acknowledged in this term.
+ * - justified cut: a follower truncates its log only when the leader sent a conflicting entry or a snapshot;
+ * - justified commit: a leader commits by counting replicas only up to an entry of its own term; a follower commits no further than the
+ *   leader's commit index and the last entry that the same message covers;
+ * - justified acknowledgement: an entry that a follower acknowledges matches the leader's entry at that index;
+ * - justified match: a follower's match index at the leader never exceeds what it acknowledged in this term.
  */
 
 import type { Append, AppendReply, SnapshotChunk, SnapshotReply } from '../../raft/messages.ts';
@@ -101,7 +101,7 @@ export function logReasons(shared: Shared): Invariant {
   };
 }
 
-/** How far a follower's log matches the leader's by its own words. */
+/** The match index that a follower's reply claims. */
 function acknowledgedBy(frame: PeerFrame): number {
   if (frame.type === 'append-reply') {
     const { accepted, index } = frame as AppendReply;

@@ -1,9 +1,9 @@
 /**
- * Who belongs to the cluster is decided by what has committed (Raft paper, section 6; dissertation, sections 4.2.2 and 5.1):
+ * Committed entries determine membership (Raft paper, section 6; dissertation, sections 4.2.2 and 5.1):
  *
- * - membership of a snapshot: it is that of the last membership entry that committed up to the snapshot's index;
- * - justified removal: a node ends as removed only if a committed membership leaves it out that is at least as new as its own;
- * - leader left out: a leader that has committed a membership without its vote steps down.
+ * - membership of a snapshot: a snapshot holds the last membership committed at or before its index;
+ * - justified removal: a node halts as removed only if it is excluded by a committed membership at least as new as its own;
+ * - leader left out: a leader steps down after committing a membership in which it is not a voter.
  */
 
 import type { Json } from '../../../history/operation.ts';
@@ -77,7 +77,7 @@ export function memberReasons(shared: Shared, history: CommittedHistory, core: C
     },
     ended(seen) {
       const { id, node, view } = seen;
-      // A leader that left itself out ends in the very event in which that committed.
+      // A leader that removes itself halts in the same event in which the removal commits.
       remember(seen, seen.commit);
       if (node.lastExit?.code !== 'removed') return;
       const { membership, membershipIndex, commit } = view;

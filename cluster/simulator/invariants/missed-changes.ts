@@ -1,4 +1,4 @@
-/** What an answer from an old state lacks: which committed changes of its key, and what it would have been with them. */
+/** Finds the committed changes that a stale read missed, and the value it should have returned. */
 
 import type { Json } from '../../../history/operation.ts';
 import type { KvCommand } from '../../kv/command.ts';
@@ -12,15 +12,15 @@ export interface MissedChange {
 }
 
 export interface Missed {
-  /** In order of the log; commands that did not change the key, such as a compare-and-set that did not match, are none. */
+  /** In log order. Excludes commands that did not change the key, such as a failed compare-and-set. */
   readonly changes: readonly MissedChange[];
-  /** The answer from a state with all of them. */
+  /** The read's result had it seen all the changes. */
   readonly wouldBe: Json;
 }
 
 /**
- * The entries after `from` up to `to`, applied to the value that a get of `key` was answered. Null where that cannot be told: an
- * entry that no running node holds any more, or one that looks at other keys as well.
+ * Replays the entries in (from, to] on the value that a get of `key` returned. Returns null if that is impossible, because no running node
+ * still holds one of the entries, or one is a transaction, which may depend on other keys.
  */
 export function missedChanges(
   nodes: readonly Observed[],

@@ -1,7 +1,6 @@
 /**
- * Within one life of a node its term, commit and applied index never fall; a leader's match indexes never fall within its term,
- * and what it sends next lies beyond them;
- * over lives, neither does the snapshot on disk.
+ * Between restarts, a node's term, commit index and applied index never decrease. Within a term, a leader's match indexes never decrease,
+ * and each next index exceeds its match index. The index of the snapshot on disk never decreases, even across restarts.
  */
 
 import type { ProgressView } from '../../raft/raft.ts';
@@ -13,14 +12,14 @@ export function monotonicity(shared: Shared): Invariant {
   const fell = (id: NodeId, what: string, before: number, now: number): void =>
     shared.broken('monotonicity', `the ${what} of ${id} fell from ${before} to ${now}`, [id], { what, before, now });
 
-  /** By node: the term in which it leads, and what it knew of its followers last. */
+  /** By node: the term in which it leads, and its followers' last seen match indexes. */
   interface Matches {
     term: number;
     readonly match: Map<NodeId, number>;
   }
   const matches: Matches[] = shared.nodes.map(() => ({ term: -1, match: new Map() }));
 
-  // What `look` works on: one function for all, as it runs for each follower with each message to a leader.
+  // Shared state for `look`, to avoid a new closure per call: it runs for each follower on every message to a leader.
   let leader = shared.nodes[0] as Observed;
   let match = new Map<NodeId, number>();
   const look = (progress: ProgressView, follower: NodeId): void => {
@@ -48,7 +47,7 @@ export function monotonicity(shared: Shared): Invariant {
     started(node) {
       matches[node.node.index] = { term: -1, match: new Map() };
       if (node.excused || node.view.snapshotIndex >= node.snapshotIndex) return;
-      // The mirror holds what was in memory; only what was durable has to come back.
+      // The mirror holds in-memory state, but only durable state has to survive a restart.
       if (node.view.snapshotIndex < node.durable.snapshotIndex)
         fell(node.id, 'snapshot on disk', node.durable.snapshotIndex, node.view.snapshotIndex);
     },
@@ -59,7 +58,7 @@ export function monotonicity(shared: Shared): Invariant {
       if (view.applied < node.applied) fell(id, 'applied index', node.applied, view.applied);
       if (view.snapshotIndex < node.snapshotIndex) fell(id, 'snapshot index', node.snapshotIndex, view.snapshotIndex);
       if (view.membershipIndex === node.membershipIndex) return;
-      // Who was removed and comes back begins anew. A leader that is left alone hears nothing in between.
+      // A removed follower starts from zero if it rejoins. Forget it here, since a leader left on its own receives no messages.
       const { match: known } = matches[node.node.index] as Matches;
       for (const follower of known.keys()) if (!view.progress.has(follower)) known.delete(follower);
     },

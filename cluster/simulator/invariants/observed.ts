@@ -1,6 +1,6 @@
 /**
- * What was last seen of a node: the mirror against which the next event is compared. Invariants read `view` for the present and
- * the mirror for the past; only the checker changes it.
+ * A node's last observed state (the mirror), against which the next event is compared. Invariants read `view` for the current state and the
+ * mirror for the previous one. Only the checker updates the mirror.
  */
 
 import type { KvMachine } from '../../kv/machine.ts';
@@ -10,7 +10,7 @@ import type { NodeId, Role } from '../../raft/types.ts';
 import type { SimulatedNode, SimulatedReplica } from '../node.ts';
 import { DurableState } from './durable-state.ts';
 
-/** What a replica shows to invariants; the real one has more. */
+/** The part of a replica that invariants inspect. */
 export interface InspectableReplica extends SimulatedReplica {
   inspect(): {
     /** Always the same object for one replica: it reads the live state. */
@@ -26,18 +26,18 @@ export class Observed {
   readonly node: SimulatedNode;
   readonly id: NodeId;
   readonly durable = new DurableState();
-  /** Read from the disk at least once: DurableState means something. */
+  /** The disk has been read at least once, so `durable` is valid. */
   started = false;
   /** Its disk was wiped or damaged on purpose: it may lack what it once promised. */
   get excused(): boolean {
     return this.node.excused !== null;
   }
 
-  /** The present. Only valid while the node is up and has been restored from its disk. */
+  /** The live state. Only valid while the node is up and has been restored from its disk. */
   replica: InspectableReplica | null = null;
   view: RaftView = null as unknown as RaftView;
 
-  /** The last term in which it took back its vote while it lived. */
+  /** The last term in which the running node withdrew its vote. */
   gaveUpIn = -1;
 
   // The mirror.
@@ -84,13 +84,13 @@ export class Observed {
     );
   }
 
-  /** Before the present becomes the past: did it take back its vote? */
+  /** Records whether the node withdrew its vote. Call before updating the mirror. */
   noteVote(): void {
     const { term, vote } = this.view;
     if (this.vote !== null && vote === null && term === this.term) this.gaveUpIn = term;
   }
 
-  /** Takes the present as the past. `from`: first index at which the log changed, or Infinity. */
+  /** Copies the current state into the mirror. `from`: first index at which the log changed, or Infinity. */
   remember(from: number): void {
     const { view } = this;
     if (view.baseIndex !== this.baseIndex) {
@@ -127,14 +127,14 @@ export class Observed {
     const { view } = this;
     const { lastIndex, baseIndex } = view;
     if (baseIndex > this.baseIndex) {
-      // A snapshot may have replaced what the log held there, and left what came after it.
+      // A snapshot may have replaced a conflicting entry at the base but kept the entries after it.
       const replaced = this.entries[baseIndex - this.baseIndex - 1];
       if (replaced !== undefined && replaced.term !== view.baseTerm) return baseIndex + 1;
     }
     if (lastIndex === this.lastIndex && view.lastTerm === this.lastTerm && baseIndex >= this.baseIndex)
       return Number.POSITIVE_INFINITY;
     if (baseIndex > this.lastIndex || baseIndex < this.baseIndex) return baseIndex + 1;
-    // By log matching all before an equal entry is equal; looking from the end finds the first change quickly.
+    // By log matching, everything before a matching entry also matches, so scanning backwards finds the first change quickly.
     let index = Math.min(lastIndex, this.lastIndex);
     const lowest = Math.max(baseIndex, this.baseIndex);
     while (index > lowest && view.termAt(index) !== this.entries[index - this.baseIndex - 1]?.term) index--;

@@ -1,9 +1,9 @@
 /**
- * A node votes for at most one candidate in a term, over restarts too (Raft paper, section 5.2). History variables: for whom each
- * node voted in each term, as its vote left it in a frame or was found on its disk, and who led it.
+ * A node votes for at most one candidate per term, even across restarts (Raft paper, section 5.2). History variables: each node's vote in
+ * each term, as sent in a frame or found on its disk, and the leaders of each term.
  *
- * One vote may be taken back: a candidate's for itself, once another node has led its term. Nobody but the candidate counted it,
- * and that candidate will not win this term any more. Where it did win, the vote is part of its majority.
+ * One exception: a candidate may withdraw its vote for itself once another node has led that term. Only the candidate counted that vote,
+ * and it can no longer win the term. If it did win, the vote is part of its majority and may not be withdrawn.
  */
 
 import type { NodeId } from '../../raft/types.ts';
@@ -43,11 +43,11 @@ export function oneVote(shared: Shared): Invariant {
       if (led === undefined) leaders.set(view.term, new Set([id]));
       else led.add(id);
     },
-    // What it found on its disk it may have given away.
+    // A vote restored from disk may already have been sent.
     started({ id, view }) {
       if (view.vote !== null) vote(id, view.term, view.vote, 'restored');
     },
-    // A vote that is only in memory may be forgotten by a crash, and nobody knows of it; but not changed while the node lives.
+    // A crash may lose an unsynced vote, which no other node has seen. But a running node must not change its vote.
     statusChanged({ id, view, term, vote: before }) {
       if (before === null || view.vote === null || view.vote === before || view.term !== term) return;
       if (mayBeTakenBack(id, term, before)) return;

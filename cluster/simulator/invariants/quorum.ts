@@ -1,9 +1,9 @@
-/** Majorities as invariants count them: by themselves, not by the rules of the replica that they judge. */
+/** Quorum counting for invariants, independent of the (possibly buggy) rules of the replica under test. */
 
 import type { Membership } from '../../raft/ready.ts';
 import type { NodeId } from '../../raft/types.ts';
 
-/** Whether those for whom `holds` is true are a majority of the voters, and while members change of the outgoing ones too. */
+/** Whether `holds` is true for a majority of the voters and, in a joint configuration, for a majority of the outgoing voters. */
 export function isQuorum({ voters, outgoing }: Membership, holds: (node: NodeId) => boolean): boolean {
   return hasMajority(voters, holds) && (outgoing === null || hasMajority(outgoing, holds));
 }

@@ -1,8 +1,7 @@
 /**
- * A read is answered only after a majority has confirmed the leader since the read came (Raft dissertation, section 6.4,
- * step 3), or, under a lease, no longer than an election timeout before that (section 6.4.1); a leader that has told another node to take
- * over has no lease any more. The confirmations are replies of the leader's own term, dated by when they were sent: an old one that
- * arrives late proves nothing.
+ * A read may be answered only if a majority confirmed the leader after the read arrived (Raft dissertation, section 6.4, step 3) or, under
+ * a lease, at most one election timeout before it arrived (section 6.4.1). Sending TimeoutNow ends the lease. Confirmations are replies in
+ * the leader's own term, dated by their send time: an old reply that arrives late proves nothing.
  */
 
 import type { PeerFrame } from '../../raft/types.ts';
@@ -12,14 +11,14 @@ import type { Invariant, Shared } from './invariant.ts';
 import type { Observed } from './observed.ts';
 import { isQuorum } from './quorum.ts';
 
-/** What is known of one leader in one term. */
+/** Confirmation state of one leader in one term. */
 interface LeaderTerm {
   term: number;
   since: number;
   /** By node: when it sent the newest reply of this term that the leader got. */
   readonly repliedAt: number[];
   handedOverAt: number;
-  /** When a majority was last known to follow it, by a membership that has changed since. */
+  /** When a majority of an earlier membership last confirmed this leader. */
   confirmedAt: number;
 }
 
@@ -35,7 +34,7 @@ export function readReasons(shared: Shared, _history: CommittedHistory, core: Co
     handedOverAt: Number.POSITIVE_INFINITY,
     confirmedAt: NEVER,
   }));
-  /** When any leader was last confirmed in a term that is over: a follower may still wait to answer the reads of that time. */
+  /** The last confirmation of any former leader. A follower may still be waiting to serve reads from that time. */
   let confirmedAt = NEVER;
 
   /** Whether a majority is known to have followed this leader at or after `time`. */
@@ -49,7 +48,7 @@ export function readReasons(shared: Shared, _history: CommittedHistory, core: Co
     return isQuorum(view.membership, replied) || isQuorum(membership, replied);
   };
 
-  /** The last time at which a majority is known to have followed it. */
+  /** The last time at which a majority is known to have followed this leader. */
   const lastConfirmed = (leader: Observed, led: LeaderTerm): number =>
     [shared.now, ...led.repliedAt].reduce(
       (latest, time) => (time > latest && confirmed(leader, led, time) ? time : latest),
@@ -93,7 +92,7 @@ export function readReasons(shared: Shared, _history: CommittedHistory, core: Co
       if (request.kind !== 'read' || !response.ok) return;
       const time = reachedAt - lease;
       const own = terms[seen.node.index] as LeaderTerm;
-      // A node that has led since the read came needs confirmations of its own; any other relies on some leader's.
+      // A node that has led since the read arrived must itself be confirmed; other nodes may rely on any leader's confirmation.
       const hasLed = own.term === seen.view.term && seen.view.role === 'leader' && own.since < reachedAt;
       const justified = hasLed
         ? confirmed(seen, own, reachedAt > own.handedOverAt ? reachedAt : time)

@@ -1,12 +1,11 @@
 /**
- * What a node answers to those who ask for its vote follows from what it knows (Raft paper, figure 2, RequestVote; dissertation,
- * sections 4.2.3 and 9.6):
+ * A node's replies to vote requests must follow from its state (Raft paper, figure 2, RequestVote; dissertation, sections 4.2.3 and 9.6):
  *
- * - justified refusal: it refuses a candidate of its own term only if it has voted for another one or has the newer log;
- * - justified pre-vote: it says that it would vote only for a node whose log is at least as up to date as its own;
- * - vote near a leader: where leases rest on it, neither that nor a higher term is accepted of who merely lost touch, while a leader was
- *   heard from within the shortest election timeout. A restart does not end that time. (Without leases it is enough that no leader is
- *   replaced for nothing: leadership.ts.)
+ * - justified refusal: a node refuses a candidate of its own term only if it has voted for another or has the newer log;
+ * - justified pre-vote: a node grants a pre-vote only if the candidate's log is at least as up to date as its own;
+ * - vote near a leader: with lease reads, a node that heard from a leader within the minimum election timeout neither grants a pre-vote nor
+ *   adopts a candidate's higher term, except in a transfer. A restart does not end that period. (Without leases it is enough that no leader
+ *   is replaced needlessly: leadership.ts.)
  */
 
 import type { PreVote, Vote } from '../../raft/messages.ts';
@@ -21,7 +20,7 @@ const NEVER = Number.NEGATIVE_INFINITY;
 
 export function voteReasons(shared: Shared, _history: CommittedHistory, core: Core): Invariant {
   const { reads, tickNs, electionTicks } = core.options.replica;
-  /** One tick may be over just after a message came. */
+  /** One tick less, because a tick may end just after a message arrives. */
   const nearNs = (electionTicks - 1) * tickNs;
   /** By node: when it last heard from the leader of its term. */
   const heardAt = shared.nodes.map(() => NEVER);
@@ -29,10 +28,10 @@ export function voteReasons(shared: Shared, _history: CommittedHistory, core: Co
   const isNear = ({ node, role }: Observed): boolean => {
     if (reads !== 'lease') return false;
     const touchedAt = core.conditions.nodeSince[node.index] as number;
-    // A leader that was paused first sees that its time is over.
+    // A leader that just resumed processes its elapsed ticks first, and may step down.
     if (role === 'leader') return touchedAt < core.now;
     const at = heardAt[node.index] as number;
-    // A clock that was set in between tells nothing.
+    // Elapsed time is unknown if the clock was set in between.
     if (touchedAt > at) return false;
     return node.clock.read(core.now) - node.clock.read(at) < nearNs;
   };

@@ -1,4 +1,4 @@
-/** What an invariant checker gets to see, and what it says when it finds one broken. */
+/** The events that an invariant checker observes, and the violations that it reports. */
 
 import type { Json } from '../../../history/operation.ts';
 import type { NodeId, PeerFrame } from '../../raft/types.ts';
@@ -8,7 +8,7 @@ import type { OpenRequest, SimulatedNode } from '../node.ts';
 /** A broken invariant: which, where and when, with the facts that show it. */
 export interface InvariantViolation {
   readonly invariant: string;
-  /** Safety: something that must never be was. Liveness: something that must come to be within bounded time did not. */
+  /** Safety: something forbidden happened. Liveness: something required did not happen in time. */
   readonly kind: 'safety' | 'liveness';
   /** One sentence for a person. */
   readonly summary: string;
@@ -26,7 +26,7 @@ export interface Watch {
   onStart(node: SimulatedNode): void;
   /** The node's life is about to end. */
   onEnd(node: SimulatedNode): void;
-  /** The node is about to handle a message of another. */
+  /** The node is about to handle a message from another node. */
   onHear(node: SimulatedNode, from: SimulatedNode, frame: PeerFrame, sentAt: number): void;
   /** The node has handled an event; `heard`: it was a message from another node. */
   afterEvent(node: SimulatedNode, heard: boolean): void;
