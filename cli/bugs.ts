@@ -5,9 +5,9 @@ import { BUGS } from '../cluster/bugs/catalogue.ts';
 
 const INDENT = ' '.repeat(33);
 const HOW_TO = `
-To see one found:   ordeal hunt --bug follower-read     in simulated trials, the find is shrunk
+To try one:         ordeal hunt --bug follower-read     in simulated trials; shrinks the failure
                     ordeal run --bug follower-read      on real processes
-Some are planted with an aid: a safeguard that would hide the mistake is switched off, too. --bug aid-of-NAME is the aid alone, as a control.
+Some bugs come with an aid, which disables a safeguard that would mask them. As a control, --bug aid-of-NAME plants only the aid.
 docs/finding.md says how soon each is found.
 `;
 

@@ -50,11 +50,11 @@ Examples:
   ordeal check --model kv histories/ more.txt    whole folders, several files
   ordeal check --json run.ndjson.gz | jq .valid  for scripts; gzip is recognised
   ordeal check --report out/ history.edn         also writes an HTML report per file
-  ssh db1 cat history.edn | ordeal check -       what comes through a pipe
+  ssh db1 cat history.edn | ordeal check -       read standard input
 
 Each file is judged separately. The worst outcome sets the exit code: violation (1), then broken (4: a file that can't be
-read, or a report that can't be written), unknown (2), vacuous (3), pass (0). In a folder, what is no history is skipped and
-named; a file that is called a history, or looks like one, and can't be read is broken.`;
+read, or a report that can't be written), unknown (2), vacuous (3), pass (0). In a folder, other files are listed as
+skipped. An unreadable file counts as broken if its name or content suggests a history.`;
 
 export function checkCommand(finished: (exitCode: number) => void): Command {
   const formats = FORMATS.map(({ name, summary }) => `  ${name.padEnd(15)} ${summary}`).join('\n');
@@ -64,29 +64,29 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
   return new Command('check')
     .description('judge histories that were recorded elsewhere: Jepsen, Knossos, Porcupine, or our own NDJSON')
     .argument('<file...>', 'files or folders; - is standard input')
-    .option('--model <name>', 'what the history is judged by: a name, or a file of your own', 'auto')
+    .option('--model <name>', 'model to check against: a name, or a file of your own', 'auto')
     .option(
       '--initial <json>',
-      'what registers, keys or counters hold at first: one value for all, or {"x":0,"y":10} for each key; for a semaphore: how many can hold it at once',
+      'initial value of registers, keys or counters: one value for all, or {"x":0,"y":10} per key; for a semaphore, its permits',
       jsonFlag,
     )
-    .option('--format <name>', 'how the files are written', 'auto')
+    .option('--format <name>', 'file format', 'auto')
     .option(
       '--columns <names>',
-      'what fields are called in a table or in JSON: process=client,f=op,key=item,value=qty,start=sent,end=received',
+      'field names in a table or in JSON: process=client,f=op,key=item,value=qty,start=sent,end=received',
       columnsFlag,
     )
     .addOption(
       new Option(
         '--nil-reads <meaning>',
-        "what a read that answered nil means: it found nothing (value), or nobody knows what it found (any), as for Knossos' own models (default: value; any only for a vector without times that proves that its register held 0 at first)",
+        "meaning of a read that returned nil: it found nothing (value), or its result is unknown (any), as in Knossos' models (default: value; any for a vector history without times whose register provably started at 0)",
       ).choices(['value', 'any']),
     )
-    .option('--tuples', "values are [key value] tuples of Jepsen's independent tests (default: recognised)")
-    .option('--no-tuples', 'values are never read as such tuples')
+    .option('--tuples', "values are [key value] tuples of Jepsen's independent tests (default: auto-detect)")
+    .option('--no-tuples', 'never read values as [key value] tuples')
     .option(
       '--expect <level>',
-      'the isolation level that transactions were promised, e.g. read-committed, snapshot-isolation, serializable (default: strict-serializable)',
+      'isolation level required to pass, e.g. read-committed, snapshot-isolation, serializable (default: strict-serializable)',
     )
     .addOption(new Option('--consistency-models <levels>', 'like --expect, as in elle-cli: levels separated by commas'))
     .addOption(
@@ -97,12 +97,12 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
         .argParser(positiveDurationFlag)
         .default(CHECK_TIME_MS, `${CHECK_TIME_MS / 1000}s`),
     )
-    .option('--memory <mb>', 'limit for the tables of the search, in MB', positiveFlag, CHECK_MEMORY_MB)
+    .option('--memory <mb>', 'memory limit for the search tables, in MB', positiveFlag, CHECK_MEMORY_MB)
     .option('--report <dir>', 'write an HTML report per file into this directory')
     .option('--json', 'print one JSON object per file')
     .addHelpText(
       'after',
-      `\nFormats (recognised from the content):\n${formats}\n\nModels (with their operations, and → what these answer):\n${models}\n${EXAMPLES}`,
+      `\nFormats (recognised from the content):\n${formats}\n\nModels (operation → result):\n${models}\n${EXAMPLES}`,
     )
     .action(async (files: string[], { initial, ...flags }: CheckFlags & { initial?: { value: Json } }) =>
       finished(await check(files, { ...flags, ...(initial === undefined ? {} : { initial: initial.value }) })),
@@ -149,7 +149,7 @@ async function check(files: readonly string[], flags: CheckFlags): Promise<numbe
   }
   if (skipped.length > 0)
     complain(
-      `${skipped.length} ${skipped.length === 1 ? 'file was' : 'files were'} skipped: no history was recognised there; name a file to have it judged all the same`,
+      `${skipped.length} ${skipped.length === 1 ? 'file was' : 'files were'} skipped: not recognised as a history; pass a file by name to check it anyway`,
     );
   if (outcomes.length === 0) complain('there was no history among these files');
   return exitCodeOf(worstOf(outcomes));
@@ -173,10 +173,10 @@ function describe(checked: CheckedFile, flags: CheckFlags): string {
   const data = outcome === 'pass' ? null : asTrial(checked, flags, {});
   const sentence = data === null ? '' : `\n           ${oneLine(verdictSentence(data))}`;
   const { isolation } = checked.verdict ?? {};
-  // What is unknown is told by the sentence.
+  // For an unknown outcome, the verdict sentence already says what is undecided.
   const levels =
     isolation === undefined || outcome === 'unknown' ? '' : `\n           ${capital(levelsSentence(isolation))}.`;
-  // Of other outcomes the sentence tells the reasons.
+  // Don't repeat reasons that the verdict sentence already includes.
   const isTold = outcome !== 'pass' && (outcome !== 'violation' || checked.verdict?.anomalies.length === 0);
   const reasons = isTold ? [] : (checked.verdict?.reasons ?? []);
   const asides = [...notes, ...reasons].map((note) => `\n           note: ${oneLine(note)}`).join('');
@@ -198,7 +198,7 @@ function asTrial(checked: CheckedFile, flags: CheckFlags, from: Provenance): Tri
   return trialOfHistory(basename(checked.file), checked.operations, checked.verdict, from, repeat, checked.notes);
 }
 
-/** Before anything is judged: a folder that can't be made is a mistake to be told at once. */
+/** Runs before any check, so that a bad report folder fails fast. */
 function makeReportDirectory(directory: string): void {
   try {
     makeDirectory(directory);
@@ -208,7 +208,7 @@ function makeReportDirectory(directory: string): void {
   }
 }
 
-/** False for a page that can't be drawn or written, which is told of. Files of one name in several folders get a page each. */
+/** Prints an error and returns false if the report can't be rendered or written. Duplicate file names get a numeric suffix. */
 function writeFileReport(
   directory: string,
   checked: CheckedFile,

@@ -41,11 +41,11 @@ const TIME_MS = 12_000;
 
 const EXAMPLES = `
 Examples:
-  ordeal compare redis redis:wait=1 etcd raft      a leader is cut off: who keeps what was confirmed?
+  ordeal compare redis redis:wait=1 etcd raft      isolate the leader and count lost writes
   ordeal compare etcd raft --faults partition,kill --time 30s
   ordeal compare ./my-store.js ./my-store.js:sync=true --workload queue
 
-A system is named as in ordeal run --system; behind a colon stand its options, as in --set. The exit code is the worst of
+Name each system as for ordeal run --system, with any --set options after a colon. The exit code is the worst of
 all trials: violation (1), then broken (4), unknown (2), vacuous (3), pass (0).`;
 
 export function compareCommand(finished: (exitCode: number) => void): Command {
@@ -55,10 +55,10 @@ export function compareCommand(finished: (exitCode: number) => void): Command {
     .option('--workload <name>', 'what clients do: a name or a file of your own', 'set')
     .option('--faults <list>', 'kinds of faults, "all" or "none" (default: the leader is cut off once)', listFlag)
     .option('--time <duration>', 'how long clients and faults run (default: 12s)', durationFlag)
-    .option('--nodes <n>', 'size of each cluster (default: as the smallest is by itself)', integerFlag)
-    .option('--clients <n>', 'clients at the same time (default: 15)', integerFlag)
-    .option('--rate <n>', 'operations per second of all clients; 0: as fast as possible (default: 400)', integerFlag)
-    .option('--seed <n>', 'all random draws follow from it (default: drawn, and printed)', integerFlag)
+    .option('--nodes <n>', 'size of each cluster (default: the smallest default among the systems)', integerFlag)
+    .option('--clients <n>', 'concurrent clients (default: 15)', integerFlag)
+    .option('--rate <n>', 'total operations per second; 0: as fast as possible (default: 400)', integerFlag)
+    .option('--seed <n>', 'random seed (default: a new one, which is printed)', integerFlag)
     .option('--store <dir>', 'directory of the store and its reports', DEFAULT_STORE)
     .option('--json', 'print one JSON object instead of text')
     .option('--quiet', 'no progress on standard error')
@@ -132,7 +132,7 @@ async function compare(names: readonly string[], flags: CompareFlags): Promise<n
   }
 }
 
-/** The flags that make the comparison what it is, as words of a command. */
+/** The command-line arguments needed to repeat this comparison. */
 function givenFlags({
   workload,
   faults,
@@ -156,10 +156,10 @@ function givenFlags({
 
 function asText(trials: readonly ComparedTrial[], page: string): string {
   const rows = [
-    ['', 'lost', 'served nobody for', 'typical answer in', 'slowest 1 % over', 'verdict'],
+    ['', 'lost', 'longest outage', 'median latency', 'p99 latency', 'verdict'],
     ...trials.map(({ system, lost, confirmed, silenceNs, latency, outcome }) => [
       systemWords(system),
-      lost === null ? 'not told' : `${count(lost)} of ${count(confirmed)}`,
+      lost === null ? 'unknown' : `${count(lost)} of ${count(confirmed)}`,
       duration(silenceNs),
       latency === null ? '–' : duration(latency.p50),
       latency === null ? '–' : duration(latency.p99),

@@ -21,17 +21,17 @@ interface AddFlags {
 
 export function corpusCommand(finished: (exitCode: number) => void): Command {
   const add = new Command('add')
-    .description('keep a failing simulated trial, shrunk beforehand, as a regression')
+    .description('save a failing simulated trial as a regression (shrink it first)')
     .argument('<trial>', 'name of a trial, "latest", or a bundle')
-    .option('--name <name>', 'of the entry (default: its bug and what it was found by)')
-    .option('--note <text>', 'what there is to know about it', '')
+    .option('--name <name>', 'name of the entry (default: its bug and the check that failed)')
+    .option('--note <text>', 'a note to store with the entry', '')
     .option('--directory <dir>', 'where the corpus is', CORPUS_DIRECTORY)
     .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
     .action((reference: string, flags: AddFlags) => {
       const subject = subjectOf(reference);
       if (subject.kind === 'spec' || subject.kind === 'history')
         throw new InputError(
-          `${reference} is a ${subject.kind}, not a trial: \`ordeal export TRIAL --bundle FILE\` makes a file of one`,
+          `${reference} is a ${subject.kind}, not a trial: \`ordeal export TRIAL --bundle FILE\` writes a trial to a file`,
         );
       const store = openStoreFor(flags.store, subject);
       try {
@@ -56,7 +56,7 @@ export function corpusCommand(finished: (exitCode: number) => void): Command {
       finished(0);
     });
   const run = new Command('run')
-    .description('check every entry: what was mended must not come back, planted bugs must still be found')
+    .description('check every entry: fixed bugs must stay fixed, planted bugs must still be found')
     .option('--directory <dir>', 'where the corpus is', CORPUS_DIRECTORY)
     .action(async (flags: { directory: string }) => {
       const entries = readCorpus(flags.directory);

@@ -34,7 +34,7 @@ const FREE_BYTES_MIN = 500e6;
 export function doctorCommand(finished: (exitCode: number) => void): Command {
   return new Command('doctor')
     .description('check that this machine can run trials: Node, SQLite, sockets, disk, processes')
-    .option('--store <dir>', 'directory of the store whose disk is looked at', DEFAULT_STORE)
+    .option('--store <dir>', 'directory of the store whose disk is checked', DEFAULT_STORE)
     .option('--json', 'print one JSON object')
     .action(async (options: { json?: boolean; store: string }) => {
       const findings = [
@@ -112,7 +112,7 @@ function diskSync(store: string): Finding {
   });
 }
 
-/** The directory, or the nearest one above it that is there: where a store would be made. */
+/** The directory itself, or its nearest existing ancestor. */
 function existing(directory: string): string {
   const path = resolve(directory);
   return existsSync(path) && statSync(path).isDirectory() ? path : existing(dirname(path));
@@ -137,10 +137,10 @@ function childProcesses(): Finding {
   });
 }
 
-/** The evidence of a pause is read from /proc; elsewhere it is missing, and so is the proof. */
+/** Pauses are verified through /proc, which only Linux has. */
 function processStates(): Finding {
   return attempt('pause', () => {
-    if (process.platform !== 'linux') return 'no /proc here: pauses work, with less proof that they did';
+    if (process.platform !== 'linux') return 'no /proc here: pauses work, but cannot be fully verified';
     readFileSync('/proc/self/stat', 'utf8');
     return 'process states are readable in /proc';
   });

@@ -1,15 +1,15 @@
-/** Being told to end: by a signal, or by the end of the shell that should have passed one on. */
+/** Detects a request to shut down: a signal, or the exit of a parent shell that should have forwarded one. */
 
 import { EXIT_INTERRUPTED } from '../history/outcome.ts';
 
 const LOOKED_EVERY_MS = 250;
-/** Ctrl-C in a terminal reaches every process there, and npm passes it on besides: that is one wish, not two. */
+/** Ctrl-C arrives twice, from the terminal and from npm. Signals this close together count as one request. */
 const SAME_WISH_MS = 1000;
 
 /**
- * Calls back when somebody wants this process to end; who says so again has waited enough, and ends it at once. The returned
- * function stops that. npx and `npm run` start a command in a shell and pass SIGTERM on to that alone: the shell ends, and the
- * command, which heard nothing, would go on for ever.
+ * Calls back on the first shutdown request and exits immediately on the second. Returns a function that stops listening. npx and `npm run`
+ * start the command in a shell and send SIGTERM only to that shell. Its exit therefore counts as a request, too; otherwise the command
+ * would run forever.
  */
 export function onEnding(callback: () => void, ...more: readonly NodeJS.Signals[]): () => void {
   const signals: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', ...more];

@@ -19,8 +19,8 @@ const WRITERS = new Map([
 
 export function exportCommand(finished: (exitCode: number) => void): Command {
   return new Command('export')
-    .description("print a trial's history as NDJSON (one operation a line) or as Jepsen's EDN, for Knossos and Elle")
-    .argument('<trial>', 'name of a trial, a part of it that no other has, or "latest"')
+    .description("print a trial's history as NDJSON (one operation per line) or as Jepsen's EDN, for Knossos and Elle")
+    .argument('<trial>', 'name of a trial, a unique part of it, or "latest"')
     .option('--format <name>', `${[...WRITERS.keys()].join(' or ')}`, 'ndjson')
     .option('--bundle <file>', 'write the whole trial (spec, schedule, history, messages, logs) to this file instead')
     .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
@@ -39,7 +39,7 @@ export function exportCommand(finished: (exitCode: number) => void): Command {
           return;
         }
         const operations = [...store.readOperations(trial.id)];
-        // For a program the history as it is; on a terminal its texts must not act.
+        // Escape control characters on a terminal; pipes get the history unchanged.
         const { isTTY } = process.stdout;
         for (const text of write(operations))
           if (!process.stdout.write(isTTY ? visible(text) : text)) await once(process.stdout, 'drain');

@@ -1,17 +1,17 @@
-/** What a command says when it can't go on, and the exit code for it. */
+/** Turns a fatal error into a message and an exit code. */
 
 import { EXIT_USAGE, exitCodeOf } from '../history/outcome.ts';
 import { StoreError } from '../history/store-error.ts';
 import { InputError } from '../trial/input-error.ts';
 import { complain, say } from './print.ts';
 
-/** What the command line got wrong; the others are the machine's doing: a lock, a full disk, a file that can't be read. */
+/** Store errors that count as wrong usage. The rest come from the environment: a lock, a full disk, an unreadable file. */
 const USAGE: readonly StoreError['code'][] = ['missing', 'not-a-store', 'version', 'place', 'no-such-trial'];
 
-/** One clear line for what a person can mend; a stack only for a defect of ours, and if ORDEAL_DEBUG asks for it. */
+/** Prints one line for errors that the user can fix. Prints a stack only for internal errors, and only with ORDEAL_DEBUG set. */
 export function tellFailure(error: unknown): number {
   if (error instanceof InputError || error instanceof StoreError) {
-    // A configuration has a line for each of its problems.
+    // Configuration errors have one line per problem.
     if (error instanceof InputError && error.listsProblems) say(`ordeal: ${error.message}\n`);
     else complain(error.message);
     return error instanceof StoreError && !USAGE.includes(error.code) ? exitCodeOf('broken') : EXIT_USAGE;

@@ -10,31 +10,30 @@ import { givenJson } from '../trial/history-reading.ts';
 export function durationFlag(text: string): number {
   const milliseconds = parseDuration(text);
   if (milliseconds === null)
-    throw new InvalidArgumentError(`"${text}" is no duration; write for example 500ms, 30s, 5m or 1h.`);
+    throw new InvalidArgumentError(`"${text}" is not a duration; write for example 500ms, 30s, 5m or 1h.`);
   return milliseconds;
 }
 
 /** A non-negative integer. */
 export function integerFlag(text: string): number {
-  if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError(`"${text}" is no whole number.`);
+  if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError(`"${text}" is not a whole number.`);
   return Number(text);
 }
 
-/** An integer from 1 on: for limits, of which none would let anything through. */
+/** A positive integer, for limits where 0 makes no sense. */
 export function positiveFlag(text: string): number {
   const number = integerFlag(text);
-  if (number === 0) throw new InvalidArgumentError('a limit of 0 lets nothing through; write 1 or more.');
+  if (number === 0) throw new InvalidArgumentError('the limit cannot be 0; write 1 or more.');
   return number;
 }
 
-/** A duration that is longer than none. */
 export function positiveDurationFlag(text: string): number {
   const milliseconds = durationFlag(text);
-  if (milliseconds <= 0) throw new InvalidArgumentError('a limit of 0 lets nothing through; write for example 500ms.');
+  if (milliseconds <= 0) throw new InvalidArgumentError('the limit cannot be 0; write for example 500ms.');
   return milliseconds;
 }
 
-/** A value as JSON; a bare word is a string. In an object, as commander takes a null for no value. */
+/** Parses JSON, reading a bare word as a string. The result is wrapped because commander treats null as no value. */
 export function jsonFlag(text: string): { readonly value: Json } {
   const value = givenJson(text);
   if (value === undefined)
@@ -42,7 +41,7 @@ export function jsonFlag(text: string): { readonly value: Json } {
   return { value };
 }
 
-/** "process=client,f=op" as it is given, once it is known to name fields. */
+/** Validates a mapping such as "process=client,f=op" and returns it unchanged. */
 export function columnsFlag(text: string): string {
   try {
     parseColumns(text);
@@ -52,27 +51,27 @@ export function columnsFlag(text: string): string {
   return text;
 }
 
-/** "a,b,c" as a list; a flag given twice adds to it. An empty one is an unset variable of a shell, and would change the trial. */
+/** Parses "a,b,c"; repeating the flag appends. Rejects an empty list, so an unset shell variable can't silently change the trial. */
 export function listFlag(text: string, before: readonly string[] = []): string[] {
   const items = text
     .split(',')
     .map((item) => item.trim())
     .filter((item) => item !== '');
-  if (items.length === 0) throw new InvalidArgumentError('it is empty; leave the flag out, or name something.');
+  if (items.length === 0) throw new InvalidArgumentError('the list is empty; give a value or omit the flag.');
   return [...before, ...items];
 }
 
-/** "name=value", each time one more. */
+/** Parses "name=value"; repeating the flag adds settings. */
 export function settingFlag(text: string, before: Record<string, string> = {}): Record<string, string> {
   const [, name, value] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
   if (name === undefined || value === undefined)
-    throw new InvalidArgumentError(`"${text}" sets nothing; write for example isolation=serializable.`);
+    throw new InvalidArgumentError(`"${text}" is not name=value; write for example isolation=serializable.`);
   return { ...before, [name.trim()]: value };
 }
 
 export const DEFAULT_STORE = 'ordeal-data';
 
-/** The words that name a store in a command to be pasted: none for the usual one. */
+/** The --store arguments for a suggested command; empty for the default store. */
 export function storeWords(directory: string): readonly string[] {
   return directory === DEFAULT_STORE ? [] : ['--store', directory];
 }

@@ -1,11 +1,11 @@
-/** Help as wide as the terminal: commander wraps what it knows of, but not the notes, tables and examples below it. */
+/** Wraps help to the terminal width. Commander wraps its own output, but not the notes, tables and examples that we append. */
 
-/** Columns of a terminal that does not say, and of a pipe; as commander has it. */
+/** Width for pipes and terminals of unknown size; the same default as commander's. */
 const COLUMNS = 80;
 /** A second column that begins further right than this share of the width leaves no room to wrap in. */
 const HANGING_MAX = 0.7;
 
-/** Wraps the text for a terminal of so many columns. Unindented lines that follow each other are one paragraph. */
+/** Wraps text to `columns`. Consecutive unindented lines form one paragraph. */
 export function wrappedHelp(text: string, columns = COLUMNS): string {
   const lines: string[] = [];
   let paragraph = false;
@@ -18,7 +18,7 @@ export function wrappedHelp(text: string, columns = COLUMNS): string {
   return lines.map((line) => wrappedLine(line, columns)).join('\n');
 }
 
-/** Continues below the second column of a table, else below where the line begins. */
+/** Aligns continuation lines with a table's second column, or else with the line's own indent. */
 function wrappedLine(line: string, columns: number): string {
   if ([...line].length <= columns) return line;
   const indent = /^\s*/.exec(line)?.[0].length ?? 0;

@@ -1,4 +1,4 @@
-/** What becomes of a hunt's finds: the first few are run once more with all details, and of each kind of failure one is shrunk. */
+/** Stores a hunt's failures: reruns the first few with full recording, and shrinks one of each kind. */
 
 import { accessSync, constants } from 'node:fs';
 import { openStore, type Store } from '../history/store.ts';
@@ -15,7 +15,7 @@ import { type Hunted, swarmSpec } from '../trial/swarm.ts';
 import { trialData } from '../trial/trial-report.ts';
 import { unwritable } from '../trial/write-file.ts';
 
-/** A find, its trial in the store, and what it was shrunk to. */
+/** A failing seed, its stored trial, and the shrunk version. */
 export interface KeptFind {
   readonly find: SeedFinding;
   readonly trial: TrialResult;
@@ -24,7 +24,7 @@ export interface KeptFind {
   readonly small: SmallTrial | null;
 }
 
-/** What could be kept, and what kept the rest from it: the finds themselves are told all the same. */
+/** The stored failures, and any error that prevented storing the rest. All failures are printed either way. */
 export interface Kept {
   readonly kept: readonly KeptFind[];
   readonly error: Error | null;
@@ -38,17 +38,17 @@ export interface SmallTrial {
 export interface KeepOptions {
   readonly store: string;
   readonly hunted: Hunted;
-  /** Virtual milliseconds of a trial, as it was hunted with. */
+  /** The trial length used in the hunt, in virtual milliseconds. */
   readonly time: number;
-  /** Finds that are kept at most. */
+  /** Maximum number of failures to store. */
   readonly max: number;
-  /** Wall time for shrinking each; 0: none is shrunk. */
+  /** Wall time for shrinking each failure; 0 disables shrinking. */
   readonly shrinkMs: number;
-  /** Ends shrinking: what it has come to by then is kept. */
+  /** Stops shrinking and keeps the smallest trial so far. */
   readonly signal: AbortSignal;
 }
 
-/** Makes sure, before any time is spent on a hunt, that its finds can be stored. Throws InputError or StoreError where they can't. */
+/** Checks that the store is writable before the hunt starts. Throws InputError or StoreError. */
 export function checkStore(directory: string): void {
   try {
     const store = openStore(directory, 'write');
@@ -58,18 +58,18 @@ export function checkStore(directory: string): void {
   } catch (error) {
     const told = error instanceof StoreError ? error : unwritable(directory, error, 'give --store another directory');
     const message = `finds could not be stored: ${told.message}`;
-    // Nobody named a wrong place if the store is locked or the disk is full.
+    // A locked store or a full disk is not a usage error.
     if (told instanceof StoreError && ['busy', 'full'].includes(told.code)) throw new StoreError(told.code, message);
     throw new InputError(message);
   }
 }
 
-/** A find ran again to another trace. */
+/** Rerunning a failing seed produced a different trace. */
 export class NotRepeatable extends Error {
   override readonly name = 'NotRepeatable';
 }
 
-/** Stores the first finds, each with its report. What goes wrong meanwhile is returned, with what was kept before. */
+/** Stores the first failures with their reports. On error, returns the error along with the failures stored so far. */
 export async function keepFinds({ finds }: HuntResult, bugs: readonly string[], options: KeepOptions): Promise<Kept> {
   if (finds.length === 0) return { kept: [], error: null };
   const kept: KeptFind[] = [];
@@ -83,8 +83,8 @@ export async function keepFinds({ finds }: HuntResult, bugs: readonly string[], 
         throw new NotRepeatable(
           `seed ${find.seed} did not repeat: trace ${trial.traceHash} instead of ${find.traceHash}; ` +
             (options.hunted.system === undefined
-              ? 'the simulator is not deterministic here, which is a defect of Ordeal'
-              : `perhaps ${options.hunted.system} keeps something outside of "start", where all nodes and trials share it`),
+              ? 'the simulator is not deterministic here, which is a bug in Ordeal'
+              : `perhaps ${options.hunted.system} keeps state outside "start", where all nodes and trials share it`),
         );
       const { oracle } = find;
       const sentence = verdictSentence(trialData(store, trial.id));
@@ -102,7 +102,7 @@ export async function keepFinds({ finds }: HuntResult, bugs: readonly string[], 
   return { kept, error: null };
 }
 
-/** A smaller trial with the same failure, stored as well. Null if the find does not fail so by itself. */
+/** Shrinks the trial and stores the result. Null if the failure does not reproduce. */
 async function shrinkFind(
   store: Store,
   find: SeedFinding,

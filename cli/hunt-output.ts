@@ -1,4 +1,4 @@
-/** What a hunt prints: for people, one line for each bug of the catalogue, and as JSON. */
+/** Formats a hunt's results: as text, as one row per planted bug, or as JSON. */
 
 import { findBug } from '../cluster/bugs/catalogue.ts';
 import { RAFT_MARKS } from '../cluster/raft/marks.ts';
@@ -23,7 +23,7 @@ export interface HuntFlags {
   readonly bug?: string[];
   readonly keepGoing?: boolean;
   readonly learn?: boolean;
-  /** Of --no-shrink. */
+  /** False with --no-shrink. */
   readonly shrink: boolean;
   readonly threads?: number;
   readonly store: string;
@@ -33,7 +33,7 @@ export interface HuntFlags {
 
 const ROW_INDENT = 30;
 
-/** While a hunt goes on: what was found so far, and nothing that could be taken for a verdict. */
+/** The progress line: counts so far, with no wording that could be mistaken for a verdict. */
 export function describeProgress({ seeds, wallMs, outcomes, crashes }: HuntTotals): string {
   const { violation } = outcomes;
   return `${counted(seeds, 'seed')} in ${duration(wallMs / 1000)}, ${counted(violation, 'violation')}, ${counted(crashes, 'crash')}`;
@@ -78,7 +78,7 @@ export function asText(
     (name) => name !== 'corrupt-tail',
   );
   const missing = known.filter((name) => !result.marks.has(name));
-  // After a find the hunt was over: what else it would have reached says nothing.
+  // Coverage is meaningless if the hunt stopped at its first failure.
   if (flags.system === undefined && (result.finds.length === 0 || flags.keepGoing))
     lines.push(
       `  reached  ${known.length - missing.length} of ${known.length} rare states of the cluster${missing.length > 0 ? `; not ${missing.join(', ')}` : ''}`,
@@ -91,7 +91,7 @@ function smallLines({ trial, shrunk }: SmallTrial, flags: HuntFlags): string[] {
   const lines = [
     `  shrunk from ${counted(before.operations, 'operation')} and ${counted(before.faults, 'fault')} to ` +
       `${counted(after.operations, 'operation')} and ${counted(after.faults, 'fault')}` +
-      (shrunk.minimal ? '' : ', until the time for it was over'),
+      (shrunk.minimal ? '' : ' (shrinking ran out of time)'),
     `    trial    ${trial.id}`,
   ];
   if (trial.reportPath !== null) lines.push(`    report   ${trial.reportPath}`);
@@ -112,7 +112,7 @@ function findLines(
   return [...lines, `    again    ${reproCommand(trial.id, flags)}`];
 }
 
-/** The hunt that finds this seed again: for one that was not stored. */
+/** The command that reruns a failing seed whose trial was not stored. */
 function huntAgain({ seed }: SeedFinding, bugs: readonly string[], flags: HuntFlags): string {
   const bug = bugs.length === 0 ? [] : ['--bug', bugs.join()];
   const named = (['system', 'workload', 'model'] as const).flatMap((name) => {
@@ -148,7 +148,7 @@ function describeFinding(find: SeedFinding): string {
   return `${oracle}${find.shape === null || find.oracle?.invariant != null ? '' : ` (${find.shape})`}: ${find.summary}`;
 }
 
-/** One bug of a hunt for all of them. */
+/** One row of the output of `--bug all`. */
 export function asRow(
   result: HuntResult,
   kept: readonly KeptFind[],
@@ -173,8 +173,8 @@ export function asRow(
 }
 
 /**
- * How many of all bugs were found, and which were not; the control is none of them. Of those in `asked` that an interrupt kept
- * from being tried, or from being tried to the end, nothing is known.
+ * Counts the bugs found and lists those missed, excluding the harmless control. Bugs in `asked` whose hunt was skipped or cut short by an
+ * interrupt count as neither.
  */
 export function summaryOfAll(
   hunted: readonly { bugs: readonly string[]; result: HuntResult }[],
@@ -201,7 +201,7 @@ export function summaryOfAll(
     lines.push(
       controls.some(isFound)
         ? `FOUND, although harmless: ${names(controls.filter(isFound))}`
-        : `not found, as it must be: ${names(controls)}`,
+        : `not found, as expected: ${names(controls)}`,
     );
   return `${lines.join('\n')}\n`;
 }

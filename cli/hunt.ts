@@ -16,25 +16,25 @@ import { asJson, asRow, asText, describeProgress, type HuntFlags, summaryOfAll }
 import { complain, print, printJson } from './print.ts';
 
 const DEFAULT_BUDGET_MS = 60_000;
-/** Violations of one hunt that are stored with a report; of the others the seeds are printed. */
+/** Maximum violations stored with a report per hunt. For the rest, only the seeds are printed. */
 const STORED_MAX = 5;
-/** More take memory by the gigabyte, and no machine that hunts has them. */
+/** More threads would take gigabytes of memory and exceed any likely core count. */
 const THREADS_MAX = 64;
 const PLAIN_INTERVAL_MS = 5000;
 const SHRINK_BUDGET_MS = 30_000;
-/** With `--bug all`, where there are fifty to shrink. */
+/** Shorter for `--bug all`, which has about fifty failures to shrink. */
 const SHRINK_BUDGET_ALL_MS = 10_000;
 
 const EXAMPLES = `
 Examples:
-  ordeal hunt --budget 5m                     look for a mistake in the built-in cluster
+  ordeal hunt --budget 5m                     look for bugs in the built-in cluster
   ordeal hunt --bug commit-previous-term      how soon is a planted bug found?
-  ordeal hunt --bug all --budget 20s          each bug of the catalogue, 20 s each; its first find is shrunk and kept
+  ordeal hunt --bug all --budget 20s          20 s per planted bug; shrinks and stores its first failure
   ordeal hunt --system ./my-node.js           a node of your own, written with defineNode
-  ordeal hunt --seeds 10000 --keep-going      the same seeds each time; do not stop at the first find
+  ordeal hunt --seeds 10000 --keep-going      the same seeds each time; do not stop at the first failure
 
-Each seed draws a world of its own: size of the cluster, faults, latencies, timeouts, clients, and how much of the
-virtual time it takes. The same seed gives the same trial, event by event. In some seeds a fault has no effect; that is
+Each seed picks a random configuration: cluster size, faults, latencies, timeouts, clients and
+trial length. The same seed gives the same trial, event by event. In some seeds a fault has no effect; that is
 normal, and the hunt is "vacuous" only if no seed passed.`;
 
 export function huntCommand(finished: (exitCode: number) => void): Command {
@@ -44,15 +44,15 @@ export function huntCommand(finished: (exitCode: number) => void): Command {
     .option('--budget <duration>', 'how long to hunt (default, without --seeds: 60s)', durationFlag)
     .option('--from <seed>', 'the first seed; the next ones count up from it', integerFlag, 1)
     .addOption(
-      new Option('--time <duration>', 'virtual time of a trial, at most').argParser(durationFlag).default(5000, '5s'),
+      new Option('--time <duration>', 'maximum virtual time per trial').argParser(durationFlag).default(5000, '5s'),
     )
     .option('--system <name>', 'a node of your own (./my-node.js), in place of the built-in cluster')
-    .option('--set <name=value>', "an option of the system's file; again for more", settingFlag)
+    .option('--set <name=value>', "set one of the system's options; repeatable", settingFlag)
     .option('--workload <name>', 'what clients do: a name or a file of your own (default: register)')
-    .option('--model <name>', "what judges them: a name or a file of your own (default: the workload's)")
-    .option('--bug <names>', 'switch planted bugs on; "all": a hunt for each of the catalogue', listFlag)
+    .option('--model <name>', "model to check against: a name or a file of your own (default: the workload's)")
+    .option('--bug <names>', 'switch planted bugs on; "all": one hunt per bug', listFlag)
     .option('--keep-going', 'go on after a violation')
-    .option('--learn', 'has no effect; old scripts may still give it')
+    .option('--learn', 'has no effect; accepted for compatibility')
     .option('--no-shrink', 'keep only the trial that was found; do not look for a smaller one that fails the same way')
     .option('--threads <n>', 'how many cores to use (default: all)', integerFlag)
     .option('--store <dir>', 'directory for the trials that show a violation', DEFAULT_STORE)
@@ -67,13 +67,13 @@ async function huntAll(flags: HuntFlags): Promise<number> {
   const all = flags.bug?.length === 1 && flags.bug[0] === 'all';
   const hunts = all ? BUGS.map(({ name }) => [name]) : [flags.bug ?? []];
   if (!all && flags.bug?.includes('all'))
-    throw new InputError('--bug: "all" stands for every bug of the catalogue, so give it alone, or name the bugs');
+    throw new InputError('--bug: "all" means every planted bug, so give it alone, or name the bugs');
   for (const name of hunts.flat()) checkBug(name);
   if (flags.time < 100) throw new InputError('--time: a trial takes at least 100ms');
   if (flags.threads === 0 || (flags.threads ?? 1) > THREADS_MAX)
     throw new InputError(`--threads: give 1 to ${THREADS_MAX}`);
   if (flags.from + (flags.seeds ?? 1) - 1 > SEED_MAX)
-    throw new InputError(`--from: seeds go up to ${SEED_MAX}, and this hunt would go beyond`);
+    throw new InputError(`--from: seeds go up to ${SEED_MAX}, and this hunt would exceed that`);
   await giveFiles(flags);
   const hunted = huntedOf(flags);
   swarmSpec(flags.from, { hunted, bugs: hunts[0] ?? [], timeMs: flags.time });
@@ -112,7 +112,7 @@ async function huntAll(flags: HuntFlags): Promise<number> {
       if (flags.json) printJson(asJson(result, kept, bugs, flags));
       else print(all ? asRow(result, kept, bugs, flags) : asText(result, kept, bugs, flags));
       if (error instanceof NotRepeatable) throw error;
-      if (error !== null) complain(`WHAT WAS FOUND COULD NOT ALL BE STORED: ${error.message}`);
+      if (error !== null) complain(`SOME FAILURES COULD NOT BE STORED: ${error.message}`);
     }
     if (all && !flags.json) print(summaryOfAll(results, hunts));
   } finally {
@@ -123,7 +123,7 @@ async function huntAll(flags: HuntFlags): Promise<number> {
   return interrupt.signal.aborted && worst !== 'violation' ? EXIT_INTERRUPTED : exitCodeOf(worst);
 }
 
-/** What the flags say of the system and of its clients. */
+/** The system and workload settings given as flags. */
 function huntedOf({ system, set, workload, model }: HuntFlags): Hunted {
   return Object.fromEntries(
     Object.entries({ system, options: set, workload, model }).filter(([, value]) => value !== undefined),

@@ -1,4 +1,4 @@
-/** `ordeal import`: take a trial that somebody exported, or a history that was recorded elsewhere, into the store. */
+/** `ordeal import`: add an exported trial or an external history to the store. */
 
 import { closeSync, openSync, readSync } from 'node:fs';
 import { basename } from 'node:path';
@@ -16,14 +16,10 @@ const BUNDLE = 'ordeal-bundle';
 
 export function importCommand(finished: (exitCode: number) => void): Command {
   return new Command('import')
-    .description('take a trial that somebody exported, or a history that was recorded elsewhere, into the store')
-    .argument('<file>', 'a bundle, as `ordeal export TRIAL --bundle FILE` makes one, or whatever `ordeal check` reads')
+    .description('add an exported trial or an external history to the store')
+    .argument('<file>', 'a bundle from `ordeal export TRIAL --bundle FILE`, or any file that `ordeal check` reads')
     .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
-    .option(
-      '--columns <names>',
-      'what fields are called in a table or in JSON: as `ordeal check` takes it',
-      columnsFlag,
-    )
+    .option('--columns <names>', 'field names in a table or in JSON, as for `ordeal check`', columnsFlag)
     .option('--json', 'print one JSON object')
     .action(async (file: string, flags: { store: string; json?: boolean; columns?: string }) => {
       const bundle = { kind: 'bundle', file } as const;
@@ -40,7 +36,7 @@ export function importCommand(finished: (exitCode: number) => void): Command {
     });
 }
 
-/** Also true for what can't be read: a bundle's reader says why. */
+/** Also true for an unreadable file, so that the bundle reader reports the error. */
 function mayBeBundle(file: string): boolean {
   try {
     const head = Buffer.alloc(BUNDLE.length);

@@ -1,4 +1,4 @@
-/** `ordeal init`: the files that a repository needs to have a night every night, or first files to test a store of one's own. */
+/** `ordeal init`: write the files for a nightly CI job, or starter files for testing your own store. */
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -26,7 +26,7 @@ export function initCommand(finished: (exitCode: number) => void): Command {
     .description('write a configuration for `ordeal nightly`, its schema for editors, and a GitHub Actions workflow')
     .option('--directory <dir>', 'where to write them: the root of a repository', '.')
     .option('--system', 'instead, write a first system file, with a toy store that it tests')
-    .option('--force', 'overwrite files that are there')
+    .option('--force', 'overwrite existing files')
     .action((flags: InitFlags) => {
       const files: readonly (readonly [name: string, text: string])[] = flags.system
         ? FIRST_SYSTEM.map((name) => [name, readFileSync(join(ordealDirectory(), 'examples', name), 'utf8')])

@@ -32,7 +32,7 @@ Examples:
   ordeal isolation postgres mariadb     the levels of both, as installed on this machine, side by side
   ordeal isolation ./my-database.js     a database of your own; its option "isolation" lists its levels
 
-Each level is judged by what its name stands for. Exit code 1: one allowed more than that.`;
+Each level is checked against the guarantee that its name implies. The exit code is 1 if any level is weaker.`;
 
 export function isolationCommand(finished: (exitCode: number) => void): Command {
   return new Command('isolation')
@@ -43,8 +43,8 @@ export function isolationCommand(finished: (exitCode: number) => void): Command 
         .argParser(durationFlag)
         .default(5000, '5s'),
     )
-    .option('--trials <n>', 'trials of each level', positiveFlag, 1)
-    .option('--seed <n>', 'all random draws follow from it', integerFlag, 1)
+    .option('--trials <n>', 'trials per level', positiveFlag, 1)
+    .option('--seed <n>', 'random seed', integerFlag, 1)
     .option('--out <dir>', 'directory of the page and its reports', DEFAULT_OUT)
     .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
     .option('--json', 'print one JSON object per system')
@@ -100,7 +100,7 @@ function asTable(system: SurveyedSystem, systems: readonly SurveyedSystem[]): st
   );
   const notes = system.levels.flatMap(({ name, outcome, promised, reasons }) => [
     ...(outcome === 'violation'
-      ? [`${levelWords(name ?? 'it')} is less than ${levelWords(promised)}, which its name stands for`]
+      ? [`${levelWords(name ?? 'it')} is weaker than ${levelWords(promised)}, which its name implies`]
       : []),
     ...reasons.map((reason) => `${levelWords(name ?? 'it')}: ${reason}`),
   ]);

@@ -7,10 +7,10 @@ import { ordealVersion } from '../trial/provenance.ts';
 import { tellFailure } from './failure.ts';
 import { wrappedHelp } from './help-text.ts';
 
-/** A subcommand; `finished` is told its exit code. */
+/** Defines a subcommand, which calls `finished` with its exit code. */
 type Define = (finished: (exitCode: number) => void) => Command;
 
-/** Each is loaded when it is needed: most of what one uses, the others do not. In the order of the help text. */
+/** Loaded lazily, because subcommands share few dependencies. Listed in help order. */
 const COMMANDS: { readonly [name: string]: () => Promise<Define> } = {
   run: async () => (await import('./run.ts')).runCommand,
   compare: async () => (await import('./compare.ts')).compareCommand,
@@ -36,7 +36,7 @@ const EPILOGUE = `
 Exit codes: 0 pass, 1 violation, 2 unknown, 3 vacuous, 4 broken, 64 wrong usage, 130 interrupted.
 Data goes to standard output, progress to standard error; --json prints one JSON object per trial or file.
 
-  ordeal run                                    one trial on five real processes, with all that can go wrong
+  ordeal run                                    one trial on five real processes, with the default faults
   ordeal run --bug follower-read                the same with a planted bug: see what a violation looks like
   ordeal check history.edn                      judge a history recorded by Jepsen or by your own tests
 `;
@@ -48,34 +48,32 @@ export async function main(argv: readonly string[]): Promise<number> {
     code = exitCode;
   };
   const program = new Command('ordeal')
-    .description(
-      'Tests whether a distributed store keeps its promise while its network, processes, clocks and disks fail.',
-    )
+    .description('Tests the consistency of a distributed store while its network, processes, clocks and disks fail.')
     .version(ordealVersion())
-    .showHelpAfterError('(ordeal --help, or ordeal COMMAND --help, lists what there is)')
+    .showHelpAfterError('(ordeal --help, or ordeal COMMAND --help, lists the commands and options)')
     .addHelpText('after', EPILOGUE);
   for (const load of commandsFor(argv)) program.addCommand((await load())(finished));
   const writeOut = (text: string): void => {
     process.stdout.write(wrappedHelp(text, process.stdout.columns));
   };
-  // As all other errors begin.
+  // Use the same prefix as all other errors.
   const outputError = (text: string, write: (text: string) => void): void =>
     write(visible(text.replace(/^error: /, 'ordeal: ')));
   for (const command of program.commands)
-    command.showHelpAfterError(`(ordeal ${command.name()} --help lists what there is)`);
+    command.showHelpAfterError(`(ordeal ${command.name()} --help lists the options)`);
   for (const command of [program, ...program.commands])
     command.exitOverride().configureOutput({ writeOut, outputError });
   try {
     await program.parseAsync([...argv], { from: 'user' });
     return code;
   } catch (error) {
-    // Commander has told what was wrong with the command line.
+    // Commander has already printed the usage error.
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : EXIT_USAGE;
     return tellFailure(error);
   }
 }
 
-/** The one that is called; all of them for a list of what there is, and to guess what a misspelt one meant. */
+/** Only the requested subcommand, or all of them when needed for help or a spelling suggestion. */
 function commandsFor([name = '']: readonly string[]): readonly (() => Promise<Define>)[] {
   if (name === '--version' || name === '-V') return [];
   const called = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined;

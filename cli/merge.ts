@@ -1,4 +1,4 @@
-/** `ordeal merge`: the shards of a night as one. */
+/** `ordeal merge`: combine the shards of a nightly run. */
 
 import { resolve } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
@@ -21,19 +21,19 @@ interface MergeFlags {
 
 const EXAMPLES = `
 Examples:
-  ordeal merge shards/*                    join what the machines left, each its --out directory below shards/
+  ordeal merge shards/*                    merge each machine's --out directory, copied into shards/
   ordeal merge a b c --out night           one index.html, junit.xml, summary.md and result.json; one exit code
 
-Shards belong together if date, plan and commit are the same. One that is missing or damaged, or was
-killed, makes the night broken; the others are joined all the same.`;
+Shards must have the same date, plan and commit. A missing, damaged or
+killed shard makes the night broken, but the others are still merged.`;
 
 export function mergeCommand(finished: (exitCode: number) => void): Command {
   return new Command('merge')
     .description('join the shards of a night: one index, one summary, one exit code')
     .argument('<dir...>', 'directories that `ordeal nightly --shard` wrote')
     .option('--out <dir>', 'directory of the joined results', DEFAULT_OUT)
-    .option('--store <dir>', 'directory of the store: the memory of earlier nights', DEFAULT_STORE)
-    .option('--shards <n>', 'how many shards there are: then a night that left none of them is broken', countFlag)
+    .option('--store <dir>', 'directory of the store, which records earlier nights', DEFAULT_STORE)
+    .option('--shards <n>', 'expected number of shards; reports a broken night even if all are missing', countFlag)
     .option('--json', 'print the result as one JSON object')
     .addHelpText('after', EXAMPLES)
     .action((directories: string[], flags: MergeFlags) => {
@@ -57,6 +57,6 @@ export function mergeCommand(finished: (exitCode: number) => void): Command {
 
 function countFlag(text: string): number {
   const count = /^\d{1,4}$/.test(text) ? Number(text) : 0;
-  if (count < 1 || count > 1000) throw new InvalidArgumentError(`"${text}" is no number of shards from 1 to 1000.`);
+  if (count < 1 || count > 1000) throw new InvalidArgumentError(`"${text}" is not a number of shards from 1 to 1000.`);
   return count;
 }

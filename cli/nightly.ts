@@ -47,32 +47,32 @@ const PROGRESS_EVERY_MS = 5000;
 const EXAMPLES = `
 Examples:
   ordeal nightly                                     30 minutes: regressions, canaries, trials, then hunting
-  ordeal nightly --budget 10m --out results          what ${CONFIG_FILE} says, in 10 minutes
+  ordeal nightly --budget 10m --out results          run ${CONFIG_FILE} in 10 minutes
   ordeal nightly --seed-of 2026-11-20 --dry-run      the plan of that night
   ordeal nightly --budget 8h --shard 3/16            a sixteenth of 8 hours; \`ordeal merge\` joins the sixteen
-  ordeal nightly --bug no-dedupe                     does a night go red for it?
+  ordeal nightly --bug no-dedupe                     check that a planted bug fails the run
 
 The directory gets index.html, junit.xml, summary.md, result.json, the reports of the trials and a bundle of each failure. They
-are written as the night goes on, so an interrupted one leaves them too. The exit code is the worst of all: 1, then 4, 2, 3, 0;
+are updated throughout the run, so they exist even if it is interrupted. The exit code is the worst of all: 1, then 4, 2, 3, 0;
 130 if it was interrupted. A planted bug that is not caught makes the night broken.`;
 
 export function nightlyCommand(finished: (exitCode: number) => void): Command {
   return new Command('nightly')
     .description('the CI job: regressions, canaries, a matrix of trials, and hunting within a budget')
-    .option('--config <file>', `what a night consists of (default: ${CONFIG_FILE} if there is one)`)
+    .option('--config <file>', `configuration file (default: ${CONFIG_FILE} if there is one)`)
     .option('--budget <duration>', 'wall time of the whole night, all shards together (default: 30m)', durationFlag)
     .option('--out <dir>', 'directory of the results', DEFAULT_OUT)
-    .option('--system <file>', 'a night for a system of your own: its trials alone, no canaries, regressions or hunt')
+    .option('--system <file>', 'test your own system: trials only, no canaries, regressions or hunt')
     .option('--workload <name>', 'what its clients do: a name or a file (default: register)')
-    .option('--store <dir>', 'directory of the store: the memory of earlier nights', DEFAULT_STORE)
+    .option('--store <dir>', 'directory of the store, which records earlier nights', DEFAULT_STORE)
     .option('--seed-of <date>', 'the plan of that date, as 2026-11-20 (default: today, UTC)', dateFlag)
     .option('--shard <i/n>', 'the i-th of n parts of the plan, for n machines', shardFlag)
     .option(
       '--bug <names>',
-      'plant bugs in everything, to see the night go red; such a night is not remembered',
+      'plant bugs in every trial, to check that the run fails; it is left out of trends',
       listFlag,
     )
-    .option('--dry-run', 'print the plan and end')
+    .option('--dry-run', 'print the plan and exit')
     .option('--json', 'print the result as one JSON object')
     .option('--quiet', 'no progress on standard error')
     .addHelpText('after', EXAMPLES)
@@ -100,7 +100,7 @@ async function nightly(flags: NightlyFlags): Promise<number> {
   const memory = openNights(flags.store, 'write');
   const interrupt = new AbortController();
   const onSignal = (): void => {
-    say('interrupted: judging what there is; once more ends at once\n');
+    say('interrupted: judging the results so far; interrupt again to exit immediately\n');
     interrupt.abort();
   };
   const stopListening = onEnding(onSignal, 'SIGHUP');
@@ -143,7 +143,7 @@ async function nightly(flags: NightlyFlags): Promise<number> {
   }
 }
 
-/** Prints a night that has ended, and tells GitHub where it runs there. */
+/** Prints a finished night. On GitHub Actions, also writes annotations and the step summary. */
 export function report(page: NightPage, flags: { readonly out: string; readonly json?: boolean }): void {
   const { night } = page;
   const outcome = outcomeOfNight(night);
@@ -189,12 +189,12 @@ function configOf(file: string | null, flags: NightlyFlags): NightlyConfig {
   const whole = {
     ...config,
     budget: flags.budget ?? config.budget,
-    // A path in a file is meant from where the file is.
+    // Paths are relative to the configuration file.
     corpus: corpus === null || corpus === 'default' || isAbsolute(corpus) ? corpus : join(from, corpus),
   };
   const { system, workload } = flags;
   if (workload !== undefined && system === undefined)
-    throw new InputError('--workload: give --system, too; the night of the built-in cluster is planned by ordeal.yaml');
+    throw new InputError('--workload: give --system, too; workloads for the built-in cluster are set in ordeal.yaml');
   return system === undefined ? whole : withSystem(whole, system, workload);
 }
 
@@ -218,7 +218,7 @@ function forget(directory: string, config: NightlyConfig, nights: Parameters<typ
   }
 }
 
-/** The only look at the calendar: which day it is decides the plan, nothing else does. */
+/** The only place where planning reads the clock: the plan depends on the date, not the time. */
 export function today(): string {
   return new Date().toISOString().slice(0, 10);
 }
@@ -234,6 +234,6 @@ function shardFlag(text: string): Shard {
   const [, index, count] = /^(\d{1,4})\/(\d{1,4})$/.exec(text) ?? [];
   const shard = { index: Number(index), count: Number(count) };
   if (!(shard.index >= 1 && shard.index <= shard.count && shard.count <= 1000))
-    throw new InvalidArgumentError(`"${text}" is no shard; write i/n with i from 1 to n, for example 3/16.`);
+    throw new InvalidArgumentError(`"${text}" is not a shard; write i/n with i from 1 to n, for example 3/16.`);
   return shard;
 }

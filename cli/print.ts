@@ -1,8 +1,8 @@
-/** What commands write to the terminal: results to standard output, all else to standard error, nothing that could act on it. */
+/** Terminal output with control characters escaped. Results go to standard output, everything else to standard error. */
 
 import { oneLine, visible } from '../runtime/visible.ts';
 
-/** Text with its line ends. Give names and messages that may hold some of their own through `oneLine` first. */
+/** Keeps newlines. Pass names and messages that may contain their own through `oneLine` first. */
 export function print(text: string): void {
   process.stdout.write(visible(text));
 }

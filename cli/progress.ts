@@ -7,7 +7,7 @@ const PLAIN_INTERVAL_MS = 5000;
 
 export interface ProgressLine {
   update(progress: Progress): void;
-  /** Removes the line, so that what follows stands alone. */
+  /** Erases the line before other output is printed. */
   clear(): void;
 }
 
@@ -44,7 +44,7 @@ function describe(progress: Progress, perSecond: number): string {
   return `${elapsed}  ${perSecond} ops/s  ${counts}  leader ${progress.leader ?? '—'}  ${phase}`;
 }
 
-/** A line for work without a trial of its own: rewritten in place on a terminal, now and then elsewhere, not at all if `quiet`. */
+/** A progress line for work other than a trial: updated in place on a terminal, printed periodically elsewhere, hidden if `quiet`. */
 export interface PassingLine {
   show(text: () => string): void;
   clear(): void;

@@ -1,4 +1,4 @@
-/** `ordeal report`: write a trial's page again; a trial that nobody judged is judged first. */
+/** `ordeal report`: regenerate a trial's report, judging the trial first if it has no verdict. */
 
 import { Command } from 'commander';
 import { exitCodeOf } from '../history/outcome.ts';
@@ -20,17 +20,17 @@ const FORMATS = ['html', 'svg', 'md'];
 
 export function reportCommand(finished: (exitCode: number) => void): Command {
   return new Command('report')
-    .description("write a trial's page again; judges it first if its recording was cut short")
-    .argument('<trial>', 'name of a trial, a part of it that no other has, or "latest"')
+    .description("regenerate a trial's report; judges the trial first if its recording was cut short")
+    .argument('<trial>', 'name of a trial, a unique part of it, or "latest"')
     .option(
       '--format <name>',
-      'html writes the page; svg and md print why it is impossible, for an issue tracker',
+      'html writes the page; svg and md print the proof of the violation, for an issue tracker',
       'html',
     )
     .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
     .action(async (reference: string, flags: ReportFlags) => {
       if (!FORMATS.includes(flags.format)) throw new InputError(unknownName('format', flags.format, FORMATS));
-      // For reading first: a store that is not there must not be made by asking for a report.
+      // Open read-only first, so that a missing store is an error instead of being created.
       openStore(flags.store, 'read').close();
       const store = openStore(flags.store, 'write');
       try {

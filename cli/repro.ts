@@ -34,16 +34,16 @@ interface ReproFlags {
 const EXAMPLES = `
 Examples:
   ordeal repro latest                        in the simulator: the same trial, event by event
-  ordeal repro latest --tries 20             on processes: how often does it fail? kept, and told by the trial's page
+  ordeal repro latest --tries 20             on processes: measure the failure rate and add it to the report
   ordeal repro latest --without each         which kinds of faults does the failure need?
   ordeal repro failure.ordeal                a bundle that somebody sent
   ordeal repro spec.json                     a spec: run once, then compared with that run
   ordeal repro history.edn                   a history: judged again, there is nothing to run
 
-The exit code is that of what was seen now: 1 if it failed again, 0 if it did not; 4 if the record was changed or is judged
-otherwise than it was, or a simulated trial did not repeat on the same commit.`;
+The exit code is 1 if the trial failed again and 0 if it did not. It is 4 if the record was modified, its verdict
+has changed, or a simulated trial did not repeat on the same commit.`;
 
-/** What a trial that shows no violation is compared by. */
+/** The expected result for a trial that had no violation. */
 const NO_FAILURE = 'no failure';
 
 export function reproCommand(finished: (exitCode: number) => void): Command {
@@ -52,11 +52,7 @@ export function reproCommand(finished: (exitCode: number) => void): Command {
       'judge a recorded trial again, then run it again: exactly in the simulator, several times on processes',
     )
     .argument('<trial>', 'name of a trial, "latest", a bundle, a spec file, or a history file')
-    .option(
-      '--tries <n>',
-      `how often to run it (default: 1 in the simulator, ${PROCESS_TRIES} on processes)`,
-      integerFlag,
-    )
+    .option('--tries <n>', `number of runs (default: 1 in the simulator, ${PROCESS_TRIES} on processes)`, integerFlag)
     .option(
       '--without <faults>',
       'run it without these kinds of faults too, one at a time; "each": all of them',
@@ -80,7 +76,7 @@ async function reproSubject(reference: string, flags: ReproFlags): Promise<numbe
       return await repro(store, trial, oracleOf(storedVerdict(trial)), flags);
     }
     // A spec has no record yet: the first run is what all others are compared with.
-    if (!flags.quiet) say('a spec has no record: it is run once, and that run is the record\n');
+    if (!flags.quiet) say('a spec has no record: running it once as the baseline\n');
     const { id, verdict } = await runTrial(subject.spec, { store });
     return await repro(store, store.getTrial(id), subject.oracle ?? oracleOf(verdict), flags);
   } finally {
@@ -88,7 +84,7 @@ async function reproSubject(reference: string, flags: ReproFlags): Promise<numbe
   }
 }
 
-/** A history can be judged again, but nobody can run it again. */
+/** A history file can be judged again, but not rerun. */
 async function rejudgeFile(file: string, flags: ReproFlags): Promise<number> {
   if (flags.tries !== undefined || flags.without !== undefined)
     throw new InputError(`${file} is a history: it can be judged again, not run again (--tries, --without)`);
@@ -103,7 +99,7 @@ async function rejudgeFile(file: string, flags: ReproFlags): Promise<number> {
   return exitCodeOf(checked.outcome);
 }
 
-/** `oracle`: what the trial is known to fail by, or null. */
+/** `oracle` is the check that the trial failed, or null. */
 async function repro(store: Store, trial: TrialRow, oracle: Oracle | null, flags: ReproFlags): Promise<number> {
   const change = changeOf(store, trial);
   if (change !== null) {
@@ -113,8 +109,8 @@ async function repro(store: Store, trial: TrialRow, oracle: Oracle | null, flags
   const judged = await rejudge(store, trial);
   if (!judged.agrees) {
     say(
-      `ordeal: THE RECORD OF ${trial.id} IS JUDGED OTHERWISE THAN IT WAS: ${judged.recorded} then, ${judged.now} now.\n` +
-        '        Either the store was changed or the checker is not what it was. Nothing was run.\n',
+      `ordeal: THE RECORD OF ${trial.id} IS JUDGED DIFFERENTLY: ${judged.recorded} then, ${judged.now} now.\n` +
+        '        Either the store or the checker has changed. Nothing was run.\n',
     );
     return exitCodeOf('broken');
   }
@@ -166,7 +162,7 @@ async function repro(store: Store, trial: TrialRow, oracle: Oracle | null, flags
   else print(asText(trial, wanted, judged.now, rows, page));
   if (interrupt.signal.aborted) return EXIT_INTERRUPTED;
   if (parted && warning === null) {
-    say('ordeal: the same code made another trial of the same spec: the simulator is not repeatable here\n');
+    say('ordeal: the same code produced a different trial from the same spec: the simulator is not repeatable here\n');
     return exitCodeOf('broken');
   }
   const other = first?.sameTrace === true ? differingOperation(store, trial.id, first.trials[0]?.id ?? trial.id) : null;
@@ -181,28 +177,28 @@ async function repro(store: Store, trial: TrialRow, oracle: Oracle | null, flags
     const seen = first.trials.map(({ verdict }) => oracleOf(verdict));
     const now = seen.find((other) => (oracle === null ? other !== null : !sameOracle(other, oracle))) ?? null;
     say(
-      `ordeal: THE SAME TRIAL, EVENT BY EVENT, IS JUDGED OTHERWISE THAN IT WAS: ${wanted} then, ${now === null ? 'no failure' : describeOracle(now)} now.\n` +
-        '        Either the recorded verdict was changed or the oracles are not what they were.\n',
+      `ordeal: THE SAME TRIAL, EVENT BY EVENT, IS JUDGED DIFFERENTLY: ${wanted} then, ${now === null ? 'no failure' : describeOracle(now)} now.\n` +
+        '        Either the recorded verdict or the checks have changed.\n',
     );
     return exitCodeOf('broken');
   }
   return exitCodeOf(seenNow((first?.trials ?? []).map(({ verdict }) => verdict.outcome)));
 }
 
-/** A failure that did not come back is gone, also where so little is left of its trial that a trial of its own would prove nothing. */
+/** Counts a vacuous rerun as a pass: the failure is gone, even if the shrunk trial is too small to prove anything else. */
 function seenNow(outcomes: readonly TrialOutcome[]): TrialOutcome {
   const worst = worstOf(outcomes);
   return worst === 'vacuous' && outcomes.length > 0 ? 'pass' : worst;
 }
 
-/** What came of running the trial as it was recorded. */
+/** Summarises the reruns that used the original spec. */
 function headline({ tries, same, other }: Repetition, wanted: string): string {
   const failed = wanted !== NO_FAILURE;
-  if (tries === 0) return `${wanted}; no run of it was sound`;
+  if (tries === 0) return `${wanted}; no rerun gave a usable result`;
   if (same === tries) return failed ? `violation, the same as before: ${wanted}` : 'no violation, the same as before';
   if (same > 0) return `${failed ? `violation (${wanted})` : 'no violation'} in ${same} of ${tries} runs`;
   if (other > 0)
-    return failed ? `another violation than before, which was ${wanted}` : 'violation, where there was none before';
+    return failed ? `a different violation; the original was ${wanted}` : 'violation, where there was none before';
   return `no violation any more, before: ${wanted}`;
 }
 
@@ -220,22 +216,22 @@ function asText(
   ];
   for (const row of rows) {
     const what = row.without.length === 0 ? 'as it was' : `without ${row.without.join(', ')}`;
-    const other = row.other === 0 ? '' : ` (${row.other} failed otherwise)`;
+    const other = row.other === 0 ? '' : ` (${row.other} failed differently)`;
     const exact = trial.world === 'simulator' && row.tries === 1;
     if (exact && row === asRecorded) continue;
     const result = exact ? (row.same === 1 ? 'again' : 'not again') : describeRate(row.same, row.tries);
-    const broken = row.broken === 0 ? '' : ` (${row.broken} more broke, and tell nothing)`;
+    const broken = row.broken === 0 ? '' : ` (${row.broken} more were broken and are not counted)`;
     lines.push(`  ${what.padEnd(22)} ${wanted}: ${result}${other}${broken}`);
   }
   if (asRecorded !== undefined && asRecorded.sameTrace !== null)
     lines.push(
       asRecorded.sameTrace
         ? `  trace     ${trial.traceHash}: the same trial, event by event`
-        : `  trace     ${asRecorded.trials[0]?.traceHash} instead of ${trial.traceHash}: another trial than the recorded one`,
+        : `  trace     ${asRecorded.trials[0]?.traceHash} instead of ${trial.traceHash}: differs from the recorded trial`,
     );
   const last = rows[0]?.trials.at(-1);
   if (last !== undefined && last.reportPath !== null) lines.push(`  report    ${last.reportPath}, of the last run`);
-  if (page !== null) lines.push(`  kept      the rate is kept with the trial, and told by its page: ${page}`);
+  if (page !== null) lines.push(`  kept      the rate is stored with the trial and shown in its report: ${page}`);
   return `${lines.join('\n')}\n`;
 }
 

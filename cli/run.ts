@@ -62,48 +62,48 @@ Examples:
   ordeal run --faults none --rate 0 --clients 64   no faults, as fast as it goes
   ordeal run --bug follower-read                   a planted bug: see a violation and its report
   ordeal run --spec-of latest                      the last trial once more, from its stored spec
-  ordeal run --system ./my-store.js                a store of your own, as its file says
+  ordeal run --system ./my-store.js                a store of your own, described by a system file
   ordeal run --system etcd --faults partition --set reads=serializable   reads that may be stale, as etcd documents
 
-Every kind of fault is drawn from the seed; the same seed gives the same plan. With 0 operations or without overlap a
-trial is never green: it is "vacuous" (exit code 3).`;
+Faults are generated from the seed, so the same seed gives the same schedule. Without concurrent operations, a
+trial cannot pass: it is "vacuous" (inconclusive, exit code 3).`;
 
 export function runCommand(finished: (exitCode: number) => void): Command {
   return new Command('run')
-    .description('run one trial: start a cluster, drive it, break it, record it, judge it, write its report')
+    .description('run one trial: start a cluster, run clients, inject faults, check the history, write a report')
     .option('--world <kind>', `where it runs: ${WORLD_KINDS.join(' or ')} (default: processes)`)
     .option(
       '--system <name>',
       'what is tested: a name (default: raft, the built-in cluster), or a file of your own (./store.js)',
     )
     .option('--node <program>', 'a node that speaks the Maelstrom protocol (./node.py); implies --system maelstrom')
-    .option('--set <name=value>', "an option of the system's file; again for more", settingFlag)
-    .option('--nodes <n>', 'size of the cluster (default: 5, or as the system says)', integerFlag)
+    .option('--set <name=value>', "set one of the system's options; repeatable", settingFlag)
+    .option('--nodes <n>', 'size of the cluster (default: 5, unless the system sets its own)', integerFlag)
     .option(
       '--spares <n>',
-      'nodes that wait to become members (default: 0; 1 if disks are wiped or damaged)',
+      'spare nodes that can join the cluster (default: 0; 1 if disks are wiped or damaged)',
       integerFlag,
     )
     .addOption(
       new Option(
         '--network <kind>',
-        'what disturbs the network between nodes, in systems other than raft: proxies, or on Linux namespaces and a ' +
-          'firewall, for nodes that cannot be told where to reach each other',
+        'how to inject network faults in systems other than raft: proxies, or Linux namespaces and a ' +
+          'firewall, for nodes whose peer addresses cannot be configured',
       )
         .choices(['proxies', 'namespaces'])
         .default('proxies'),
     )
     .option('--workload <name>', 'what clients do: a name or a file of your own (default: register)')
-    .option('--model <name>', "what judges them: a name or a file of your own (default: the workload's)")
-    .option('--clients <n>', 'clients at the same time (default: 15)', integerFlag)
-    .option('--rate <n>', 'operations per second of all clients; 0: as fast as possible (default: 400)', integerFlag)
+    .option('--model <name>', "model to check against: a name or a file of your own (default: the workload's)")
+    .option('--clients <n>', 'concurrent clients (default: 15)', integerFlag)
+    .option('--rate <n>', 'total operations per second; 0: as fast as possible (default: 400)', integerFlag)
     .option('--keys <n>', 'keys in use at the same time (default: 4)', integerFlag)
     .option('--ops-per-key <n>', 'operations before a key is retired (default: 500)', integerFlag)
     .option('--faults <list>', 'kinds of faults, "all" or "none" (default: partition,kill,pause,clock)', listFlag)
     .option('--time <duration>', 'how long clients and faults run (default: 20s)', durationFlag)
     .option('--op-timeout <duration>', 'when a client gives up on an operation (default: 1s)', durationFlag)
     .option('--reads <how>', 'read-index or lease (default: read-index)')
-    .option('--seed <n>', 'all random draws follow from it (default: drawn, and printed)', integerFlag)
+    .option('--seed <n>', 'random seed (default: a new one, which is printed)', integerFlag)
     .option('--bug <names>', 'switch planted bugs on', listFlag)
     .option('--spec <file>', 'a spec as JSON; flags override its fields')
     .option('--spec-of <trial>', 'the spec of an earlier trial ("latest", or part of its name); flags override')
@@ -114,7 +114,7 @@ export function runCommand(finished: (exitCode: number) => void): Command {
     .action(async (flags: RunFlags) => finished(await run(flags)));
 }
 
-/** What there is to choose from; with `--system` only what fits it. */
+/** Lists systems, faults and workloads. With `--system`, lists only the faults and workloads that it supports. */
 function choicesText(system?: string): string {
   const { faults, workloads } = trialChoices(system);
   const width = Math.max(...[...faults, ...workloads].map(({ name }) => name.length)) + 2;
@@ -122,7 +122,7 @@ function choicesText(system?: string): string {
     `\n${title}:\n${choices.map(({ name, summary }) => `  ${name.padEnd(width)}${summary}\n`).join('')}`;
   const [title, fitting] = SYSTEMS.has(system ?? '')
     ? ['', ` for ${system}`]
-    : [list('Systems (ordeal run --system NAME --help lists only what fits it)', systemChoices()), ''];
+    : [list('Systems (ordeal run --system NAME --help lists only what that system supports)', systemChoices()), ''];
   return `${title}${list(`Faults${fitting}`, faults)}${list(`Workloads${fitting}`, workloads)}`;
 }
 
@@ -181,7 +181,7 @@ const FLAG_OF = {
   bugs: '--bug',
 } as const;
 
-/** Flags over a spec file or an earlier trial's spec over defaults. */
+/** Flags override a spec file or an earlier trial's spec, which override the defaults. */
 function specFromFlags(flags: RunFlags, earlier: Record<string, unknown>): CompleteSpec {
   const base: Record<string, unknown> = {
     ...(flags.spec === undefined ? {} : readSpecFile(flags.spec)),
@@ -207,12 +207,12 @@ function specFromFlags(flags: RunFlags, earlier: Record<string, unknown>): Compl
     bugs: flags.bug,
   };
   const set = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
-  // What the schedule was drawn from has changed: draw it anew.
+  // Regenerate the schedule if a flag changes one of its inputs.
   const changed = ['faults', 'timeMs', 'seed', 'nodes', 'spares', 'system'].filter((field) => field in set);
   const redrawn = changed.length > 0 ? { schedule: null } : {};
   if (changed.length > 0 && (base.schedule ?? null) !== null && !flags.quiet)
     complain(
-      `${changed.map((field) => FLAG_OF[field as keyof typeof FLAG_OF]).join(', ')} replaces the schedule of --spec by one drawn anew`,
+      `${changed.map((field) => FLAG_OF[field as keyof typeof FLAG_OF]).join(', ')} replaces the schedule of --spec with a new one`,
     );
   const spec: Partial<SpecInput> = { seed: freshSeed(), ...base, ...set, ...redrawn };
   const nameOf = (field: string): string => (field in set ? (FLAG_OF[field as keyof typeof FLAG_OF] ?? field) : field);
@@ -238,12 +238,12 @@ function readSpecFile(path: string): Record<string, unknown> {
     const parsed: unknown = JSON.parse(text);
     if (typeof parsed === 'object' && parsed !== null && !Array.isArray(parsed)) return { ...parsed };
   } catch (error) {
-    throw new InputError(`the spec ${path} is no JSON: ${error instanceof Error ? error.message : String(error)}`);
+    throw new InputError(`the spec ${path} is not JSON: ${error instanceof Error ? error.message : String(error)}`);
   }
   throw new InputError(`the spec ${path} must be one JSON object`);
 }
 
-/** The spec that `--spec-of` names, with the files of its trial in place of which the flags name no others. */
+/** The spec named by `--spec-of`. Also loads that trial's user files, except those that flags override. */
 async function earlierSpec(flags: RunFlags): Promise<Record<string, unknown>> {
   if (flags.specOf === undefined) return {};
   const store = openStore(flags.store, 'read');
@@ -257,7 +257,7 @@ async function earlierSpec(flags: RunFlags): Promise<Record<string, unknown>> {
   }
 }
 
-/** Short enough to type. The only draw in Ordeal that is not keyed: it is where a seed comes from. */
+/** A seed short enough to type. This draw can't be keyed, because it creates the seed. */
 export function freshSeed(): number {
   return Math.floor(Math.random() * Math.min(1e9, SEED_MAX));
 }
@@ -274,7 +274,7 @@ function announce(spec: CompleteSpec): string {
   );
 }
 
-/** What clients were told most often, where most of what they asked for did not succeed: the mistake may be in the system's file. */
+/** Names the most common error if most operations failed, which may point to a mistake in the system file. */
 function noteOnErrors({ operations, trial }: TrialData): string | null {
   if (trial.outcome === 'violation') return null;
   const failed = operations.filter(({ outcome }) => outcome !== 'ok').length;
@@ -301,14 +301,14 @@ function asText(result: TrialResult, sentence: string, note: string | null): str
   return `${lines.join('\n')}\n`;
 }
 
-/** A page that could not be drawn changes neither verdict nor exit code, but nobody may look for it in vain. */
+/** A rendering failure changes neither verdict nor exit code, but the user must know that the report is missing. */
 function tellUndrawn(trial: string, why: string, store: string): void {
   complain(`THE REPORT COULD NOT BE DRAWN: ${why}`);
   const command = ordealCommand('report', trial, ...storeWords(store));
-  complain(`the verdict and the record are stored all the same; with that mended: ${command}`);
+  complain(`the verdict and the record are stored; after fixing the problem, run: ${command}`);
 }
 
-/** Some kind of fault showed no effect, and had few chances to. */
+/** Whether some kind of fault had no effect, possibly because the trial was too short. */
 function isForWantOfTime({ verdict, durationNs }: TrialResult): boolean {
   return (
     verdict.outcome === 'vacuous' &&
@@ -347,7 +347,7 @@ function counts({ ok, fail, info }: TrialResult['verdict']['statistics']): objec
   return { ok, fail, info };
 }
 
-/** True for a pass alone: an empty or interrupted record may be linearizable, but that proves nothing. */
+/** True only for a pass: an empty or interrupted record may be linearizable, but that proves nothing. */
 function validityOf(outcome: TrialOutcome): boolean | 'unknown' {
   if (outcome === 'pass') return true;
   return outcome === 'violation' ? false : 'unknown';

@@ -22,18 +22,22 @@ const DEFAULT_PORT = 7070;
 
 const NOTES = `
 The token is read from the environment: ORDEAL_TOKEN=… ordeal serve --host 0.0.0.0. Without one the service listens on
-this machine alone. SIGTERM or Ctrl-C stops it: trials that run conclude with what they have, what waits stays in the queue.`;
+loopback only. SIGTERM or Ctrl-C stops it: running trials end early with partial results, and waiting jobs stay queued.`;
 
 export function serveCommand(finished: (exitCode: number) => void): Command {
   return new Command('serve')
     .description('serve pages and an API over the store: start, watch, judge and compare trials')
     .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
-    .option('--host <address>', 'address to listen on; beyond loopback a token is needed', '127.0.0.1')
+    .option('--host <address>', 'address to listen on; anything but loopback requires a token', '127.0.0.1')
     .option('--port <n>', 'port to listen on; 0: any free one', portFlag, DEFAULT_PORT)
-    .option('--allow-host <names>', 'other names that the service is addressed by', listFlag)
+    .option('--allow-host <names>', 'additional host names to accept in requests', listFlag)
     .option('--public-badge', 'show /api/v1/badge.svg, and nothing else, without the token: for a README elsewhere')
-    .option('--system <files>', 'systems of your own that trials may name, beside the built-in cluster', listFlag)
-    .option('--workload <files>', 'workloads of your own that trials may name', listFlag)
+    .option(
+      '--system <files>',
+      'systems of your own that trials can use, in addition to the built-in cluster',
+      listFlag,
+    )
+    .option('--workload <files>', 'workloads of your own that trials can use', listFlag)
     .option('--trials <n>', 'trials that run at the same time', integerFlag, DEFAULT_SERVICE_LIMITS.trialsAtOnce)
     .addHelpText('after', NOTES)
     .action(async (flags: ServeFlags) => {
@@ -55,9 +59,9 @@ export function serveCommand(finished: (exitCode: number) => void): Command {
         limits: { ...DEFAULT_SERVICE_LIMITS, trialsAtOnce: Math.max(1, Math.min(16, trials)) },
       });
       print(`${service.url}\n`);
-      if (service.readOnly) complain(`${store} can only be read: it is shown, and nothing can be started`);
+      if (service.readOnly) complain(`${store} can only be read: you can view trials, but not start them`);
       await stopped;
-      say('stopping: what runs concludes first\n');
+      say('stopping: waiting for running jobs to end\n');
       await service.stop();
       finished(0);
     });
@@ -65,6 +69,6 @@ export function serveCommand(finished: (exitCode: number) => void): Command {
 
 function portFlag(text: string): number {
   const port = integerFlag(text);
-  if (port > 65_535) throw new InvalidArgumentError(`"${text}" is no port.`);
+  if (port > 65_535) throw new InvalidArgumentError(`"${text}" is not a port.`);
   return port;
 }

@@ -21,10 +21,10 @@ interface ShowFlags {
 export function showCommand(finished: (exitCode: number) => void): Command {
   return new Command('show')
     .description('list the trials of a store, newest first, or print one of them')
-    .argument('[trial]', 'name of a trial, a part of it that no other has, or "latest"')
+    .argument('[trial]', 'name of a trial, a unique part of it, or "latest"')
     .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
     .option('--limit <n>', 'how many trials to list', integerFlag, 30)
-    .option('--operations', "print the trial's operations, one JSON object a line")
+    .option('--operations', "print the trial's operations, one JSON object per line")
     .option('--json', 'one JSON object per trial')
     .action((reference: string | undefined, flags: ShowFlags) => {
       const store = openStore(flags.store, 'read');

@@ -35,11 +35,11 @@ interface ShrinkFlags {
 }
 
 const EXAMPLES = `
-What is shrunk depends on what it is:
-  a simulated trial, or its spec    faults, operations, nodes, clients, keys, troubles, until nothing more can go
-  a trial on processes              its history; and its faults are carried into the simulator, where the same failure is
-                                    searched for over many seeds: found there, it is shrunk like any other, and repeats exactly
-  a history in a file               to the operations that contradict each other, as a file
+The method depends on the input:
+  a simulated trial, or its spec    removes as many faults, operations, nodes, clients and keys as possible
+  a trial on processes              shrinks its history, then replays its faults in the simulator over many seeds;
+                                    if the same failure appears there, shrinks that trial, which repeats exactly
+  a history in a file               writes the operations that contradict each other to a new file
 
 Examples:
   ordeal shrink latest
@@ -51,11 +51,11 @@ export function shrinkCommand(finished: (exitCode: number) => void): Command {
     .description('make a failing trial smaller: its faults and operations if it was simulated, else its history')
     .argument('<trial>', 'name of a trial, "latest", a bundle, a spec file, or a history file')
     .addOption(
-      new Option('--budget <duration>', 'limit for the search, and again for shrinking; the smallest by then is kept')
+      new Option('--budget <duration>', 'time limit for searching, and again for shrinking; keeps the best result')
         .argParser(durationFlag)
         .default(60_000, '60s'),
     )
-    .option('--out <file>', 'where the core of a history file goes (default: its name and .core.ndjson)')
+    .option('--out <file>', 'output file for a shrunk history (default: the input name plus .core.ndjson)')
     .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
     .option('--json', 'print one JSON object')
     .option('--quiet', 'no progress on standard error')
@@ -89,7 +89,7 @@ async function shrinkSpecFile(
   const { spec } = subject;
   if (spec.world !== 'simulator')
     throw new InputError(
-      `${file} is a spec of a trial on processes, which never happens twice: run it (${ordealCommand('run', '--spec', file)}), then shrink that trial`,
+      `${file} is a spec of a trial on processes, which does not repeat exactly: run it (${ordealCommand('run', '--spec', file)}), then shrink that trial`,
     );
   const oracle = subject.oracle ?? oracleOf((await simulateTrial(spec, { details: false })).verdict);
   if (oracle === null) throw new InputError(`${file} shows no violation: there is nothing to shrink`);
@@ -101,7 +101,7 @@ async function shrinkSpecFile(
   }
 }
 
-/** The trial that a history was cut out of, where it is still there: it knows what was done to the system. */
+/** The original trial of a shrunk history, if it still exists. Only the original records the faults. */
 function wholeOf(store: Store, trial: TrialRow): TrialRow {
   const { historyOf } = trial.provenance;
   if (typeof historyOf !== 'string') return trial;
@@ -142,7 +142,7 @@ interface Small {
   readonly kept: TrialResult;
 }
 
-/** Shrinks a spec that fails by the oracle, and stores what is left. Null if it does not fail so. */
+/** Shrinks a spec and stores the result. Null if the spec does not fail the given oracle. */
 async function shrinkAndKeep(
   store: Store,
   spec: CompleteSpec,
@@ -163,14 +163,14 @@ async function shrinkAndKeep(
   return { shrunk, kept };
 }
 
-/** The history by its core, and the faults in the simulator. */
+/** Shrinks the history to its core, then replays the faults in the simulator. */
 async function shrinkOnProcesses(store: Store, trial: TrialRow, oracle: Oracle, flags: ShrinkFlags): Promise<number> {
   const history = await shrinkHistory(store, trial);
   if (!flags.json) print(historyText(trial, oracle, history));
   if (trial.spec === null || historySourceOf(trial) !== null) {
-    // Recorded elsewhere: nobody knows what was done to the system.
+    // An external history has no record of faults.
     if (flags.json) printJson({ from: trial.id, oracle, history });
-    else print('simulator  a history without a spec: there are no faults to carry there\n');
+    else print('simulator  a history without a spec: there are no faults to replay\n');
     return exitCodeOf('violation');
   }
   const spec = storedSpec(trial);
@@ -190,7 +190,7 @@ async function shrinkOnProcesses(store: Store, trial: TrialRow, oracle: Oracle, 
   return exitCodeOf('violation');
 }
 
-/** When clients began: faults are planned from then on. */
+/** When the clients started; the fault schedule is relative to this time. */
 function firstInvocation(store: Store, id: string): number {
   let first = Number.POSITIVE_INFINITY;
   for (const { invokedAt } of store.readOperations(id)) first = Math.min(first, invokedAt);
@@ -199,7 +199,7 @@ function firstInvocation(store: Store, id: string): number {
 
 function historyText(trial: TrialRow, oracle: Oracle, history: ShrunkHistory | null): string {
   const head = `${trial.id}: ${describeOracle(oracle)}, on processes\n`;
-  if (history === null) return `${head}history    its clients saw no contradiction: there is no core of it\n`;
+  if (history === null) return `${head}history    its clients saw no contradiction, so there is nothing to shrink\n`;
   const report = history.reportPath === null ? '' : `  report  ${history.reportPath}\n`;
   return `${head}history    ${history.before} operations, of which ${history.after} contradict each other\n  trial   ${history.id}\n${report}`;
 }
@@ -214,10 +214,10 @@ function searchText(
   if (search.found === null || small === null)
     return (
       `simulator  NOT found there: ${effort(search)} with the same faults, none of which failed by ${describeOracle(oracle)}\n` +
-      `           \`${ordealCommand('repro', trial.id, ...storeWords(flags.store))}\` tells how often it comes back on processes; \`--budget 10m\` searches on\n`
+      `           \`${ordealCommand('repro', trial.id, ...storeWords(flags.store))}\` measures the failure rate on processes; \`--budget 10m\` searches longer\n`
     );
   return (
-    `simulator  found there by the same faults: ${effort(search)}\n  how     ${search.found.how}\n` +
+    `simulator  found there with the same faults: ${effort(search)}\n  how     ${search.found.how}\n` +
     `  shrunk  ${smallText(small.shrunk, small.kept, flags)}`
   );
 }
@@ -228,7 +228,7 @@ function effort({ tried, virtualNs, wallMs }: ReplayProgress): string {
 
 function smallText({ before, after, tried, minimal }: Shrunk, kept: TrialResult, flags: ShrinkFlags): string {
   return (
-    `${minimal ? 'nothing more can be taken away' : 'as small as it got in time'} (${tried} tries)\n` +
+    `${minimal ? 'nothing more can be taken away' : 'shrinking ran out of time'} (${tried} tries)\n` +
     `  before  ${describeSize(before)}\n  after   ${describeSize(after)}\n  trial   ${kept.id}\n` +
     (kept.reportPath === null ? '' : `  report  ${kept.reportPath}\n`) +
     `  again   ${ordealCommand('repro', kept.id, ...storeWords(flags.store))}\n`

@@ -10,8 +10,8 @@ import type { Subject } from '../trial/resolve-input.ts';
 type InStore = Exclude<Subject, { kind: 'history' }>;
 
 /**
- * The store for what a person names: a bundle or a spec may be the first thing in a new store; the name of a trial can only be in
- * one that is there, and none is made for it, or for a bundle that is damaged. Throws StoreError.
+ * Opens the store for a command's argument. Creates a missing store for a spec or a valid bundle, but not for a trial name or a damaged
+ * bundle. Throws StoreError.
  */
 export function openStoreFor(directory: string, subject: InStore): Store {
   const there = existsSync(join(directory, STORE_FILE));
@@ -19,7 +19,7 @@ export function openStoreFor(directory: string, subject: InStore): Store {
   return openStore(directory, there || subject.kind !== 'trial' ? 'write' : 'read');
 }
 
-/** The trial of that name, or of a bundle, which is taken into the store first. Throws StoreError. */
+/** Looks up a trial by name, or imports a bundle and returns its trial. Throws StoreError. */
 export function trialIn(store: Store, subject: Extract<Subject, { kind: 'trial' | 'bundle' }>): TrialRow {
   return store.getTrial(subject.kind === 'bundle' ? readBundle(subject.file, store) : subject.reference);
 }

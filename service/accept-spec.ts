@@ -1,6 +1,6 @@
 /**
- * Which specs a request may have run. A spec from a request must name nothing outside the trial (no path, no program), and must
- * end in good time; what a person may do on the command line of the machine is another matter.
+ * Validates specs that arrive in requests. Unlike a spec on the command line, they must not refer to anything outside the trial (such as a
+ * path or a program), and must finish in reasonable time.
  */
 
 import { randomInt } from 'node:crypto';
@@ -17,7 +17,7 @@ const LIMITS = {
   checkMemoryMb: 2000,
 } as const;
 const { seed, timeMs, recoveryMs } = specSchema.shape;
-/** A spec as a request gives it: every field may be left out, the seed too; times are bounded closer than on the command line. */
+/** A spec in a request. Every field is optional, including the seed; time limits are tighter than on the command line. */
 export const requestedSpecSchema = specSchema
   .extend({
     seed: seed.optional(),
@@ -26,12 +26,12 @@ export const requestedSpecSchema = specSchema
   })
   .meta({ id: 'Spec' });
 
-/** Names of nodes, faults, workloads and bugs, and what a fault asks for; no separators of paths. */
+/** Matches names of nodes, faults, workloads and bugs, and fault parameters. Excludes path separators. */
 const PLAIN_TEXT = /^[\w .,:;+()→-]{0,200}$/;
 
 /** The complete spec. Throws Problem 400 that names the field. */
 export function acceptSpec(input: unknown): CompleteSpec {
-  // The only draw here that is not keyed: it is where a seed comes from.
+  // This draw can't be keyed, because it creates the seed.
   const drawn = { seed: randomInt(Math.min(1e9, SEED_MAX)) };
   let spec: CompleteSpec;
   try {
@@ -47,16 +47,16 @@ export function acceptSpec(input: unknown): CompleteSpec {
     ['check.memoryMb', spec.check.memoryMb, LIMITS.checkMemoryMb],
   ] as const;
   for (const [field, value, max] of tooLong)
-    if (value > max) throw refused(`${field}: the service takes at most ${max}, this is ${value}`);
+    if (value > max) throw refused(`${field}: the service allows at most ${max}, got ${value}`);
   if (systemOf(spec).isElsewhere) throw refused('options.url: a request may not name the address of a cluster');
-  // These are known by now: built in, or files that the service was started with.
+  // Already validated: these are either built in or files given when the service started.
   const { system: _system, workload: _workload, model: _model, ...rest } = spec;
   const odd = oddText(rest, 'spec');
   if (odd !== null) throw refused(`${odd}: a request may not name a path or a program`);
   return spec;
 }
 
-/** The path of the first text in a spec that could name something outside of it, or null. */
+/** The field path of the first string that could refer to something outside the spec, or null. */
 function oddText(value: unknown, path: string): string | null {
   if (typeof value === 'string') return PLAIN_TEXT.test(value) ? null : path;
   if (typeof value !== 'object' || value === null) return null;

@@ -1,4 +1,4 @@
-/** The Express application: the gate before everything, then health, API and pages, and what becomes of errors. */
+/** The Express application: security checks first, then health probes, API, pages and error handling. */
 
 import express, { type ErrorRequestHandler, type Express, type RequestHandler, Router } from 'express';
 import { StoreError } from '../history/store-error.ts';
@@ -24,7 +24,6 @@ const JSON_BYTES_MAX = 1 << 20;
 
 export interface AppParts {
   readonly options: ServiceOptions;
-  /** Whether the store can only be looked at. */
   readonly readOnly: boolean;
   readonly trialService: TrialService;
   readonly streams: Streams;
@@ -39,7 +38,7 @@ export function createApp({ options, readOnly, trialService, streams, metrics, u
   const app = express();
   app.disable('x-powered-by');
   app.set('etag', false);
-  // Pages leave out what can't be done.
+  // Lets pages hide unavailable actions.
   app.locals.readOnly = readOnly;
   app.use(metrics.observe, ...gate(options, token));
   if (readOnly) app.use(onlyLookedAt);
@@ -95,7 +94,7 @@ export function apiRoutes(trialService: TrialService, streams: Streams): AnyRout
   ];
 }
 
-/** Errors as problem+json, or as a page for those who look at pages. */
+/** Sends errors as problem+json, or as an HTML page to browsers. */
 function told(assets: Assets): ErrorRequestHandler {
   return (error: unknown, request, response, _next) => {
     const problem = asProblem(error);
@@ -105,7 +104,7 @@ function told(assets: Assets): ErrorRequestHandler {
     }
     response.status(problem.status);
     if (problem.retryAfter !== null) response.set('Retry-After', String(problem.retryAfter));
-    // A body that was not read to its end would be taken for the next request.
+    // An unread body would be mistaken for the next request.
     if (!request.complete) response.set('Connection', 'close');
     const machine = /^\/(api|health|ready|metrics|assets)(\/|$)/.test(request.path);
     if (machine || request.accepts(['html', 'json']) !== 'html')
@@ -117,7 +116,7 @@ function told(assets: Assets): ErrorRequestHandler {
 function asProblem(error: unknown): Problem {
   if (error instanceof Problem) return error;
   if (error instanceof StoreError) {
-    if (error.code === 'no-such-trial') return new Problem(404, 'no-such-trial', 'that trial is not there any more');
+    if (error.code === 'no-such-trial') return new Problem(404, 'no-such-trial', 'that trial no longer exists');
     if (error.code === 'busy') return new Problem(503, 'store-busy', 'the store is busy: try again', { retryAfter: 2 });
     if (error.code === 'full') return new Problem(503, 'disk-full', 'no room is left on the disk', { retryAfter: 60 });
   }
@@ -134,15 +133,15 @@ function ofExpress(error: unknown): Problem | null {
   return null;
 }
 
-/** A defect that every request meets must not fill the disk with its stack. */
+/** Throttles stack traces, so that a bug hit by every request can't fill the disk. */
 const TOLD_EVERY_MS = 1000;
 let toldAt = Number.NEGATIVE_INFINITY;
 
 function unexpected(error: unknown): Problem {
-  const problem = new Problem(500, 'defect', 'a defect of the service; its log has more');
+  const problem = new Problem(500, 'defect', 'internal error; see the service log');
   if (performance.now() - toldAt < TOLD_EVERY_MS) return problem;
   toldAt = performance.now();
-  // For whoever runs the service; the visitor is not told what it looks like inside.
+  // Log the details for the operator, and don't expose them to the client.
   const told = error instanceof Error ? (error.stack ?? error.message) : String(error);
   process.stderr.write(visible(`ordeal serve: ${told}\n`));
   return problem;

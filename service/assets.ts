@@ -1,4 +1,4 @@
-/** The style sheet and the browser's part of the pages: compiled, and served under names that change with their content. */
+/** Serves the compiled style sheet and browser script under content-hashed names. */
 
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -12,7 +12,7 @@ export interface Assets {
   readonly router: Router;
 }
 
-/** The style of the navigation, which stands above reports, too. */
+/** CSS for the navigation bar, which is also shown above reports. */
 export const barStyle = (): string => readFileSync(compiled('bar.css'), 'utf8');
 
 let bundled: { readonly script: Asset; readonly style: Asset } | null = null;
@@ -34,7 +34,7 @@ export function createAssets(): Assets {
   return { script: `/assets/${script.name}`, style: `/assets/${style.name}`, router };
 }
 
-/** A node between a check and a cross: the mark of the pages. */
+/** The site icon: a check mark and a cross. */
 const ICON =
   '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32"><rect width="32" height="32" rx="7" fill="#3a4350"/><path d="M7 17l5 5 6-11M20 12l6 9M26 12l-6 9" fill="none" stroke="#fff" stroke-width="2.6" stroke-linecap="round" stroke-linejoin="round"/></svg>';
 

@@ -1,4 +1,4 @@
-/** A small picture for a README: how the latest night (or, without nights, the latest trial) ended, and how long ago. */
+/** A README badge: how the latest night (or, without nights, the latest trial) ended, and how long ago. */
 
 import type { TrialOutcome } from '../history/trial-records.ts';
 import { escapeText } from '../reports/escape.ts';
@@ -7,14 +7,14 @@ import type { TrialService } from './trial-service.ts';
 
 export interface Standing {
   readonly what: 'night' | 'trial' | 'nothing';
-  /** Null: it goes on, or there is nothing. */
+  /** Null if there is no result yet. */
   readonly outcome: TrialOutcome | null;
   /** Milliseconds since 1970. */
   readonly at: number | null;
   readonly name: string | null;
 }
 
-/** Of the latest night that has ended; else of the latest judged trial without a planted bug. */
+/** The outcome of the latest finished night, or else of the latest judged trial without a planted bug. */
 export function standingOf(trialService: TrialService): Standing {
   const night = trialService.parts.nights.all().findLast(({ endedAt }) => endedAt !== null);
   if (night !== undefined) {
@@ -33,10 +33,10 @@ const COLOURS: { readonly [outcome in TrialOutcome | 'none']: string } = {
   broken: '#8c3a00',
   none: '#59626f',
 };
-/** Of an eleven-pixel sans-serif letter, roughly. */
+/** Approximate width of an 11 px sans-serif letter. */
 const LETTER_PX = 6.6;
 
-/** The picture. `now` in milliseconds since 1970. */
+/** Renders the SVG. `now` is in milliseconds since 1970. */
 export function badge(standing: Standing, now: number): string {
   const label = 'ordeal';
   const age = standing.at === null ? '' : ` · ${ageOf(now - standing.at)}`;

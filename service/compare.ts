@@ -30,15 +30,15 @@ export interface Measure {
 export interface Comparison {
   readonly a: ComparedTrial;
   readonly b: ComparedTrial;
-  /** Fields of the specs that differ; the schedule is compared by itself. */
+  /** Fields of the specs that differ; the schedule is compared separately. */
   readonly spec: readonly Difference[];
   readonly sameSchedule: boolean;
   readonly measures: readonly Measure[];
-  /** Interesting states that either reached, and how often. */
+  /** How often each trial reached each rare state. */
   readonly marks: readonly Measure[];
 }
 
-/** Throws Problem 404 for a trial that is not there. */
+/** Throws Problem 404 if either trial is missing. */
 export async function compare(trialService: TrialService, a: string, b: string): Promise<Comparison> {
   const [left, right] = [await compared(trialService, a), await compared(trialService, b)];
   return {
@@ -82,7 +82,7 @@ function measures(a: ComparedTrial, b: ComparedTrial): Measure[] {
     measure('longest recovery', 'ns', ({ series }) => series.recoveryNs),
     measure('keys', 'count', statistic('keys')),
     measure('overlapping pairs', 'count', statistic('overlappingPairs')),
-    measure('at once on one key, at most', 'count', statistic('concurrencyMax')),
+    measure('peak concurrency on one key', 'count', statistic('concurrencyMax')),
     measure('faults', 'count', ({ faults }) => faults.length),
     measure('faults that took effect', 'count', ({ faults }) => faults.filter(({ bit }) => bit).length),
     measure('checker time', 'ms', statistic('ms')),
@@ -98,7 +98,7 @@ function marks(a: TrialRow, b: TrialRow): Measure[] {
 const DIFFERENCES_MAX = 200;
 const TEXT_MAX = 200;
 
-/** Every field below two values in which they differ, by its path. */
+/** The nested fields in which two values differ, with their paths. */
 function differences(a: Json, b: Json, path = ''): Difference[] {
   if (JSON.stringify(a) === JSON.stringify(b)) return [];
   if (isRecord(a) && isRecord(b)) {

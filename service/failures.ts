@@ -1,4 +1,4 @@
-/** What goes wrong again and again: the trials that are no pass, grouped by fingerprint. */
+/** Groups trials that did not pass by fingerprint, to show recurring failures. */
 
 import type { Fingerprint } from '../history/night-records.ts';
 import type { Store } from '../history/store.ts';
@@ -21,12 +21,12 @@ export interface FailureGroup {
 
 export interface FailureGroups {
   readonly groups: readonly FailureGroup[];
-  /** False while some were left out, to be grouped by the next request. */
+  /** False if some trials were left for a later request to group. */
   readonly complete: boolean;
 }
 
 const FRESH_MS = 1000;
-/** Failed trials that are looked back on, and fingerprints that one request may work out anew. */
+/** Limits on the recent failed trials considered, and on the new fingerprints computed per request. */
 const LOOKED_BACK = 2000;
 const NEW_MAX = 500;
 const SHOWN = 5;
@@ -43,7 +43,7 @@ export class Failures {
     this.#listing = listing;
   }
 
-  /** Groups of the latest failed trials, the one seen last first; at most a second old. */
+  /** Groups of recent failed trials, most recent first. Cached for up to a second. */
   groups(): FailureGroups {
     const now = performance.now();
     if (this.#last === null || now - this.#lastAt > FRESH_MS) {
@@ -88,7 +88,7 @@ export class Failures {
     return { groups, complete };
   }
 
-  /** The fingerprint of one trial was worked out from a verdict that has changed. */
+  /** Invalidates a trial's cached fingerprint after its verdict changed. */
   changed(trial: string): void {
     this.#last = null;
     for (const key of this.#known.keys()) if (key.startsWith(`${trial} `)) this.#known.delete(key);
@@ -96,7 +96,7 @@ export class Failures {
 
   #fingerprint(line: TrialLine): Fingerprint | null {
     const verdict = asVerdict(this.#store.getTrial(line.id).verdict);
-    // What somebody ended early failed for no reason of its own.
+    // An interrupted trial is not a failure of the system.
     if (verdict === null || (verdict.outcome === 'unknown' && verdict.reasons.includes(INTERRUPTED))) return null;
     const operation = (index: number) => this.#listing.operations(line.id, {}, 1, index - 1).operations[0];
     return fingerprintOf(verdict, { system: line.system, operation });

@@ -1,4 +1,4 @@
-/** Numbers for Prometheus: the queue, the trials, the requests, and the process itself. */
+/** Prometheus metrics: the queue, the trials, the requests, and the process itself. */
 
 import type { RequestHandler } from 'express';
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
@@ -21,7 +21,7 @@ export function createMetrics(parts: {
   const registers = [registry];
   new Gauge({
     name: 'ordeal_queue_jobs',
-    help: 'Jobs of the queue by state.',
+    help: 'Jobs in the queue by state.',
     labelNames: ['state'],
     registers,
     collect() {
@@ -30,7 +30,7 @@ export function createMetrics(parts: {
   });
   new Gauge({
     name: 'ordeal_trials',
-    help: 'Trials of the store by outcome.',
+    help: 'Trials in the store by outcome.',
     labelNames: ['outcome'],
     registers,
     collect() {
@@ -61,7 +61,7 @@ export function createMetrics(parts: {
   });
   const requests = new Histogram({
     name: 'ordeal_http_request_seconds',
-    help: 'Time to answer requests; streams of events count with their whole length.',
+    help: 'Time to answer requests; includes the full duration of event streams.',
     labelNames: ['method', 'route', 'status'],
     buckets: [0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1, 3, 10],
     registers,
@@ -71,7 +71,7 @@ export function createMetrics(parts: {
     observe(request, response, next) {
       const began = performance.now();
       response.once('finish', () => {
-        // The pattern, never the address: an address could be anything, and every value makes a series.
+        // Label by route pattern, not URL: URLs are unbounded, and each label value creates a time series.
         const route = request.route === undefined ? 'none' : `${request.baseUrl}${String(request.route.path)}`;
         const seconds = (performance.now() - began) / 1000;
         requests.observe({ method: request.method, route, status: response.statusCode }, seconds);

@@ -1,11 +1,11 @@
-/** The nights that the store remembers, as the pages and the API ask for them: parsed once, the latest one anew while it goes on. */
+/** Caches stored nights for the pages and the API. The latest night is reread while it is running. */
 
 import type { Night } from '../history/night-records.ts';
 import { type NightLog, openNights } from '../history/nights.ts';
 
-/** Nights that trends look back on. */
+/** Number of nights shown in trends. */
 const NIGHTS_MAX = 60;
-/** Another process writes them: looked at again after this. */
+/** Cache lifetime; another process writes the nights. */
 const FRESH_MS = 2000;
 
 export class NightMemory {

@@ -1,4 +1,4 @@
-/** How a service is set up, and the limits it keeps. */
+/** The service's settings and limits. */
 
 export interface ServiceOptions {
   /** Directory of the store. */
@@ -6,16 +6,16 @@ export interface ServiceOptions {
   readonly host: string;
   /** 0: any free one. */
   readonly port: number;
-  /** Needed to listen beyond loopback; null: nobody is asked for one. */
+  /** Required for non-loopback addresses. Null disables authentication. */
   readonly token: string | null;
-  /** Names, beside this machine's own, by which the service may be addressed. */
+  /** Host names to accept in addition to this machine's own. */
   readonly hostNames: readonly string[];
   /** Whether the badge may be seen without the token, so that a README on another site can show it. */
   readonly publicBadge: boolean;
   readonly limits: ServiceLimits;
 }
 
-/** Limits that a site may want to set otherwise; those that only guard against a hang are beside what they guard. */
+/** Limits that a deployment may want to change. Timeouts that only guard against hangs are defined where they are used. */
 export interface ServiceLimits {
   /** Trials that run at the same time. */
   readonly trialsAtOnce: number;
@@ -23,16 +23,16 @@ export interface ServiceLimits {
   readonly waitingTrialsMax: number;
   /** Uploads, and trials to be judged again, waiting in the queue. */
   readonly waitingChecksMax: number;
-  /** Of one uploaded history or bundle. */
+  /** Size of one uploaded history or bundle. */
   readonly uploadBytesMax: number;
-  /** Of all uploads that wait to be judged. */
+  /** Total size of queued uploads. */
   readonly waitingBytesMax: number;
-  /** Requests of one address in a minute: all, those that change something. */
+  /** Rate limits per client address: for all requests, and for those that change state. */
   readonly requestsPerMinute: number;
   readonly changesPerMinute: number;
   readonly connectionsMax: number;
   readonly streamsMax: number;
-  /** How long children are given to conclude when the service stops or a trial is cancelled. */
+  /** How long child processes get to finish when the service stops or a trial is cancelled. */
   readonly graceMs: number;
 }
 

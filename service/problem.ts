@@ -1,8 +1,8 @@
-/** What goes wrong with a request, as RFC 9457 (problem details) tells it; pages show the same in words. */
+/** Request errors as RFC 9457 problem details. Error pages show the same information. */
 
 import { z } from 'zod';
 
-/** The body of every error. `type` is "about:blank": the status says what kind it is, `code` tells kinds of one status apart. */
+/** The body of every error. `type` is always "about:blank"; `code` distinguishes errors with the same status. */
 export const problemSchema = z
   .strictObject({
     type: z.literal('about:blank'),
@@ -39,7 +39,7 @@ export class Problem extends Error {
   readonly status: ProblemStatus;
   readonly code: string;
   readonly errors: ProblemBody['errors'];
-  /** Seconds after which trying again makes sense; null where it never does. */
+  /** Seconds to wait before retrying; null if a retry won't help. */
   readonly retryAfter: number | null;
 
   constructor(

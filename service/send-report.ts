@@ -1,6 +1,6 @@
 /**
- * Serves a trial's report. It may tell of a history that somebody uploaded, so it gets an origin of its own: with the sandbox
- * it can run its own code, but not act as the service's pages can, whatever should slip through its escaping.
+ * Serves a trial's report in a sandbox with its own origin, because it may contain uploaded data. The report can run scripts, but even if
+ * its escaping fails, they don't get the privileges of the service's pages.
  */
 
 import { createHash } from 'node:crypto';
@@ -13,7 +13,7 @@ import { barStyle } from './assets.ts';
 import { Problem } from './problem.ts';
 import { reportFile } from './work/report-file.ts';
 
-/** Beside the page's own policy, which names its script and style by their hashes. */
+/** Applies in addition to the report's own policy, which allows its script and style by hash. */
 const POLICY = [
   'sandbox allow-scripts allow-downloads',
   "default-src 'none'",
@@ -25,7 +25,7 @@ const POLICY = [
   "frame-ancestors 'self'",
 ].join('; ');
 
-/** With `bar` the service's navigation stands above it. Throws Problem 404 while there is none. */
+/** `bar` adds the service's navigation above the report. Throws Problem 404 if there is no report. */
 export async function sendReport(
   response: Response,
   directory: string,
@@ -48,7 +48,7 @@ export async function sendReport(
   await pipeline(createReadStream(file), response).catch(() => response.destroy());
 }
 
-/** The page's own policy names its style by a hash: that of the navigation is added. */
+/** Inserts the navigation bar and adds its style's hash to the report's content security policy. */
 function withBar(page: string, bar: Markup): string {
   const style = barStyle();
   const digest = createHash('sha256').update(style, 'utf8').digest('base64');

@@ -1,4 +1,4 @@
-/** The store as a service has it: taken for itself alone, or, where nothing can be written, a copy that can only be looked at. */
+/** Locks the store against other services or, if it is not writable, serves a read-only copy. */
 
 import { accessSync, constants, existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,11 +11,11 @@ export interface ServedStore {
   readonly directory: string;
   /** Nothing can be started, judged or deleted. */
   readonly readOnly: boolean;
-  /** May be called again. */
+  /** Idempotent. */
   release(): void;
 }
 
-/** Makes the store where it is missing, brings an older one up to date, and indexes it. Throws StoreError. */
+/** Creates or migrates the store as needed, and indexes it. Throws StoreError. */
 export function takeStore(directory: string): ServedStore {
   if (canOnlyBeRead(directory)) return copyOf(directory);
   prepare(directory);

@@ -28,18 +28,18 @@ export interface Service {
   readonly url: string;
   /** The store can't be written to: it is shown as it was when the service started. */
   readonly readOnly: boolean;
-  /** Takes nothing more, has what runs conclude, and closes the store. */
+  /** Refuses new work, stops running jobs, and closes the store. */
   stop(): Promise<void>;
 }
 
-/** A request's headers, and a whole request, have to arrive within these. */
+/** Timeouts for receiving the headers and the whole request. */
 const HEADERS_MS_MAX = 10_000;
 const REQUEST_MS_MAX = 120_000;
-/** How often connections are looked at for that. */
+/** How often those timeouts are checked. */
 const CHECKED_EVERY_MS = 5_000;
 const KEEP_ALIVE_MS = 5_000;
 const HEADERS_BYTES_MAX = 16_384;
-/** Answers that are being written when the service stops. */
+/** Grace period for responses in flight at shutdown. */
 const LAST_ANSWERS_MS = 2_000;
 
 /** Throws InputError for an address it must not listen on, StoreError for a store that can't be used. */
@@ -101,7 +101,7 @@ async function serve({ directory, readOnly, release }: ServedStore, options: Ser
       jobs.count('waiting');
       return null;
     } catch {
-      return 'the store can not be read';
+      return 'the store cannot be read';
     }
   };
   const app = createApp({ options, readOnly, trialService, streams, metrics, unready });
@@ -142,11 +142,11 @@ async function serve({ directory, readOnly, release }: ServedStore, options: Ser
   };
 }
 
-/** Beyond this machine everybody could start trials, read and delete: only with a token. */
+/** Requires a token on non-loopback addresses, where anyone could otherwise start, read and delete trials. */
 function refuseUnsafe({ host, token }: ServiceOptions): void {
   if (token === null && !isLoopback(host))
     throw new InputError(
-      `"${host}" is not this machine alone: set ORDEAL_TOKEN to a token of ${TOKEN_CHARS_MIN} characters or more, or listen on 127.0.0.1`,
+      `"${host}" is not a loopback address: set ORDEAL_TOKEN to a token of ${TOKEN_CHARS_MIN} characters or more, or listen on 127.0.0.1`,
     );
   if (token !== null && !/^[\x21-\x7e]{16,500}$/.test(token))
     throw new InputError(

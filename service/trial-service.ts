@@ -37,13 +37,13 @@ export class TrialService {
     this.parts = parts;
   }
 
-  /** A trial by its whole name. Throws Problem 404. */
+  /** A trial by its full name. Throws Problem 404. */
   trial(id: string): TrialRow {
     if (this.parts.listing.line(id) !== null) {
       try {
         return this.parts.store.getTrial(id);
       } catch (error) {
-        // Deleted between the two looks.
+        // Deleted between the two lookups.
         if (!(error instanceof StoreError) || error.code !== 'no-such-trial') throw error;
       }
     }
@@ -52,7 +52,7 @@ export class TrialService {
 
   /** A trial's verdict in one sentence; null without one. */
   async sentence(trial: TrialRow): Promise<string | null> {
-    // Only a violation's sentence tells of operations, and those may be many.
+    // Only a violation's sentence needs the operations. There may be many, so load them in the background.
     if (trial.outcome === 'violation') return this.parts.background.sayVerdict(trial.id);
     return sentenceOf(this.parts.store, trial, [], []);
   }
@@ -72,7 +72,7 @@ export class TrialService {
     return this.parts.jobRunner.add({ kind: 'trial', spec: acceptSpec(spec) });
   }
 
-  /** The same spec once more. */
+  /** Queues a new trial with the same spec. */
   startAgain(id: string): Job {
     const trial = this.trial(id);
     if (isUploadedHistory(trial) || trial.spec === null)
@@ -80,7 +80,7 @@ export class TrialService {
     return this.start(trial.spec);
   }
 
-  /** Judges a trial's record, once more or for the first time, and writes its report. */
+  /** Judges or rejudges a trial's record and writes its report. */
   judge(id: string): Job {
     const trial = this.trial(id);
     if (trial.state === 'running') throw new Problem(409, 'running', `trial ${id} is still running: cancel it first`);
@@ -94,7 +94,7 @@ export class TrialService {
     const job = this.parts.jobs.ofTrial(id);
     if (job !== null && this.parts.jobRunner.cancel(job)) return this.job(job.number);
     throw trial.state === 'running'
-      ? new Problem(409, 'not-ours', `trial ${id} was not started by this service: end it where it was`)
+      ? new Problem(409, 'not-ours', `trial ${id} was not started by this service: stop the process that runs it`)
       : new Problem(409, 'not-running', `trial ${id} is not running`);
   }
 
@@ -118,11 +118,11 @@ export class TrialService {
     const trial = this.trial(id);
     const job = this.parts.jobs.ofTrial(id);
     if (trial.state === 'running' || job?.state === 'running' || job?.state === 'waiting')
-      throw new Problem(409, 'running', `trial ${id} is being worked on: cancel that first`);
+      throw new Problem(409, 'running', `trial ${id} is running or has an active job: cancel it first`);
     try {
       await this.parts.background.deleteTrial(id);
     } catch (error) {
-      // Two at once: it is gone, as both wanted.
+      // A concurrent request already deleted the trial.
       if (!(error instanceof StoreError) || error.code !== 'no-such-trial') throw error;
     }
     this.parts.events.append('deleted', null, id, {});

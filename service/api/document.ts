@@ -7,7 +7,7 @@ import type { AnyRoute } from './route.ts';
 
 const API = '/api/v1';
 
-/** `secured`: a token is asked for. */
+/** `secured`: whether the API requires a token. */
 export function openApiDocument(routes: readonly AnyRoute[], secured: boolean): object {
   const paths: Record<string, Record<string, unknown>> = {};
   for (const { method, path, operation } of routes)
@@ -17,7 +17,7 @@ export function openApiDocument(routes: readonly AnyRoute[], secured: boolean): 
     info: {
       title: 'Ordeal',
       version: ordealVersion(),
-      description: 'Trials of a distributed key-value store: started, watched, judged, compared.',
+      description: 'Start, watch, judge and compare trials of a distributed key-value store.',
       license: { name: 'MIT', identifier: 'MIT' },
     },
     servers: [{ url: '/' }],

@@ -1,4 +1,4 @@
-/** /api/v1/events: what happens, as server-sent events. A reader that comes back says what it saw last, and misses nothing. */
+/** /api/v1/events: server-sent events. A client that reconnects with its last event id resumes from there. */
 
 import type { Response } from 'express';
 import { z } from 'zod';
@@ -13,10 +13,10 @@ const MEDIA = 'text/event-stream';
 const HEARTBEAT_MS = 15_000;
 const RETRY_MS = 1000;
 const PAGE = 500;
-/** A reader that is this far behind is let go; it comes back, and goes on where it was. */
+/** A client this far behind is disconnected; it can reconnect and resume. */
 const BACKLOG_BYTES_MAX = 1 << 20;
 
-/** The streams that are open: counted, and ended when the service stops. */
+/** Tracks open streams, to limit their number and close them on shutdown. */
 export class Streams {
   readonly #open = new Set<Response>();
   readonly #max: number;
@@ -59,9 +59,9 @@ export function eventRoutes(trialService: TrialService, streams: Streams): AnyRo
           .int()
           .min(0)
           .optional()
-          .meta({ description: 'Begin after this event; Last-Event-ID outweighs it. Without either: from now on.' }),
+          .meta({ description: 'Begin after this event; Last-Event-ID takes precedence. Default: new events only.' }),
       }),
-      gives: { 200: { description: 'A stream without end.', media: MEDIA } },
+      gives: { 200: { description: 'An endless stream.', media: MEDIA } },
       handle({ query: { after, ...filter }, http, response }) {
         if (http.method === 'HEAD') {
           response.type(MEDIA).end();
@@ -83,12 +83,12 @@ function stream(events: EventLog, after: number | null, filter: EventFilter, res
   response.status(200).set({
     'Content-Type': `${MEDIA}; charset=utf-8`,
     'Cache-Control': 'no-store',
-    // For proxies that would gather the stream.
+    // Stop proxies from buffering the stream.
     'X-Accel-Buffering': 'no',
   });
   const { oldest, newest } = events.range();
   response.write(`retry: ${RETRY_MS}\n\n`);
-  // Numbers beyond the newest are of another store: the reader starts anew.
+  // An id beyond the newest must come from another store, so the client starts over.
   const known = after !== null && after <= newest;
   if (after !== null && (!known || after < oldest - 1)) response.write(`event: gap\ndata: {}\n\n`);
   let seen = known ? after : newest;

@@ -1,4 +1,4 @@
-/** What many trials say together: comparisons, failures by fingerprint, nights, trends, and a badge with its age. */
+/** Routes that aggregate trials: comparisons, failures by fingerprint, nightly trends, and the status badge. */
 
 import { z } from 'zod';
 import { trendsOf } from '../../reports/nightly/trends.ts';
@@ -68,7 +68,7 @@ export function insightRoutes(trialService: TrialService): AnyRoute[] {
       path: '/failures',
       id: 'listFailures',
       tag,
-      summary: 'Trials that are no pass, grouped by fingerprint; the group seen last first.',
+      summary: 'Trials that did not pass, grouped by fingerprint; most recent group first.',
       gives: {
         200: {
           description: 'Groups of failures. `complete` is false while some of the latest are not grouped yet.',
@@ -105,10 +105,10 @@ export function insightRoutes(trialService: TrialService): AnyRoute[] {
       path: '/trends',
       id: 'showTrends',
       tag,
-      summary: 'How the numbers move from night to night, oldest first.',
+      summary: 'Metrics for each night, oldest first.',
       gives: {
         200: {
-          description: 'A line for each number.',
+          description: 'One series per metric.',
           json: z.strictObject({
             trends: z.array(
               z.strictObject({
@@ -127,10 +127,10 @@ export function insightRoutes(trialService: TrialService): AnyRoute[] {
       path: '/standing',
       id: 'showStanding',
       tag,
-      summary: 'How the latest night that has ended (else the latest trial without a planted bug) came out.',
+      summary: 'Outcome of the latest finished night, or else of the latest trial without a planted bug.',
       gives: {
         200: {
-          description: 'The standing.',
+          description: 'The latest outcome.',
           json: z.strictObject({
             what: z.enum(['night', 'trial', 'nothing']),
             outcome: outcomeSchema.nullable(),
@@ -149,10 +149,10 @@ export function insightRoutes(trialService: TrialService): AnyRoute[] {
       path: '/badge.svg',
       id: 'showBadge',
       tag,
-      summary: 'The standing as a small picture, with its age.',
+      summary: 'The latest outcome as a badge, with its age.',
       gives: { 200: { description: 'The picture.', media: 'image/svg+xml' } },
       handle({ response }) {
-        // A picture for other sites' pages: it tells them no more than the picture does.
+        // Other sites may embed the badge; that reveals nothing but the image.
         response.set({ 'Cache-Control': 'no-cache, max-age=0', 'Cross-Origin-Resource-Policy': 'cross-origin' });
         response.type('image/svg+xml');
         response.send(badge(standingOf(trialService), Date.now()));

@@ -1,4 +1,4 @@
-/** /api/v1/queue: what waits, runs and has ended. */
+/** /api/v1/queue: waiting, running and finished jobs. */
 
 import { z } from 'zod';
 import type { TrialService } from '../trial-service.ts';
@@ -18,7 +18,7 @@ export function queueRoutes(trialService: TrialService): AnyRoute[] {
       path: '/queue',
       id: 'showQueue',
       tag,
-      summary: 'What runs, what waits (next first) and what has ended (latest first).',
+      summary: 'Running jobs, waiting jobs (next first) and finished jobs (latest first).',
       query: z.strictObject({ ended: z.coerce.number().int().min(0).max(200).default(20) }),
       gives: {
         200: { description: 'The queue.', json: z.strictObject({ running: list, waiting: list, ended: list }) },
@@ -37,7 +37,7 @@ export function queueRoutes(trialService: TrialService): AnyRoute[] {
       path: '/queue/{job}',
       id: 'showJob',
       tag,
-      summary: 'One job; with `wait`, once it has ended or the seconds are over.',
+      summary: 'One job. `wait` blocks for up to that many seconds until the job ends.',
       params: jobParams,
       query: z.strictObject({ wait: z.coerce.number().min(0).max(WAIT_S_MAX).default(0) }),
       gives: { 200: { description: 'The job.', json: jobSchema } },
@@ -52,9 +52,9 @@ export function queueRoutes(trialService: TrialService): AnyRoute[] {
       path: '/queue/{job}',
       id: 'cancelJob',
       tag,
-      summary: 'Takes a waiting job out of the queue, or has a running one conclude early.',
+      summary: 'Takes a waiting job out of the queue, or stops a running job early.',
       params: jobParams,
-      gives: { 202: { description: 'It is cancelled, or about to conclude.', json: jobSchema } },
+      gives: { 202: { description: 'The job is cancelled or stopping.', json: jobSchema } },
       handle: ({ params }) => jobAnswer(trialService.cancelJob(params.job)),
     }),
     route({
@@ -62,7 +62,7 @@ export function queueRoutes(trialService: TrialService): AnyRoute[] {
       path: '/queue/{job}/again',
       id: 'repeatJob',
       tag,
-      summary: 'Puts the task of a job that has ended, e.g. an interrupted one, into the queue again.',
+      summary: 'Queues a finished or interrupted job again.',
       params: jobParams,
       gives: accepted,
       handle: ({ params }) => jobAnswer(trialService.repeatJob(params.job)),

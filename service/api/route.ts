@@ -1,6 +1,6 @@
 /**
- * A route as data: what it takes, what it gives, and what it does. Requests are validated by the same schemas that the OpenAPI
- * document is generated from, so the document can't say anything else than what happens.
+ * A route as data: its inputs, responses and handler. The same schemas validate requests and generate the OpenAPI document, so the two
+ * can't drift apart.
  */
 
 import type { Request, RequestHandler, Response, Router } from 'express';
@@ -28,9 +28,9 @@ export interface Route<P extends Fields | undefined, Q extends Fields | undefine
   readonly query?: Q;
   /** A JSON body. */
   readonly body?: B;
-  /** Media types of a body that is taken as it comes. */
+  /** Media types accepted for a raw body. */
   readonly upload?: readonly string[];
-  /** What it answers when all is well: a JSON schema, or the media type of something else. */
+  /** Successful responses, each with a JSON schema or another media type. */
   readonly gives: {
     readonly [status: string]: { readonly description: string; readonly json?: z.ZodType; readonly media?: string };
   };
@@ -44,7 +44,7 @@ export interface Route<P extends Fields | undefined, Q extends Fields | undefine
   }): Answer | null | Promise<Answer | null>;
 }
 
-/** A route whose types have been forgotten. */
+/** A route with its type parameters erased. */
 export interface AnyRoute {
   readonly method: 'get' | 'post' | 'delete';
   readonly path: string;
@@ -67,7 +67,7 @@ function handlerOf<P extends Fields | undefined, Q extends Fields | undefined, B
   return async (http, response) => {
     const params = parsed('path', definition.params, http.params) as Parsed<P>;
     const query = parsed('query', definition.query ?? NOTHING, http.query) as Parsed<Q>;
-    // Only this is read as JSON: of anything else nothing would be left but an empty body.
+    // Only application/json is parsed; any other type would look like an empty body.
     if (definition.body !== undefined && http.is('application/json') === false)
       throw new Problem(415, 'media-type', 'send the body as application/json');
     const body = parsed('body', definition.body, definition.body === undefined ? undefined : http.body) as Parsed<B>;
@@ -122,7 +122,7 @@ function operationOf<P extends Fields | undefined, Q extends Fields | undefined,
   } as ZodOpenApiOperationObject;
 }
 
-/** Adds the routes, and a clear answer for other methods on their paths. */
+/** Adds the routes, and a 405 response for other methods on their paths. */
 export function mount(router: Router, routes: readonly AnyRoute[]): void {
   const methods = new Map<string, string[]>();
   for (const { method, path, handler } of routes) {

@@ -1,4 +1,4 @@
-/** What the API gives, as schemas; and how rows of the store and of the queue become it. Lengths say their unit in the name. */
+/** The API's response schemas, and conversions from store and queue rows. Durations carry their unit in the name. */
 
 import { z } from 'zod';
 import type { TrialRow } from '../../history/stored-trial.ts';
@@ -17,10 +17,10 @@ export const trialParams = z.strictObject({
   trial: z
     .string()
     .regex(/^[\w.-]{1,120}$/, 'is not the name of a trial')
-    .meta({ description: 'Name of a trial, whole.' }),
+    .meta({ description: 'Full name of a trial.' }),
 });
 export const jobParams = z.strictObject({
-  job: z.coerce.number().int().min(1).meta({ description: 'Number of a job of the queue.' }),
+  job: z.coerce.number().int().min(1).meta({ description: 'Job number.' }),
 });
 
 export const trialLineSchema = z
@@ -76,13 +76,13 @@ export function faultJson(fault: FaultRecord): z.output<typeof faultSchema> {
   };
 }
 
-/** Faults that are shown with a trial; its report has all. */
+/** Maximum faults returned with a trial; its report has them all. */
 export const FAULTS_MAX = 500;
 
 export const trialSchema = z
   .strictObject({
     ...trialLineSchema.shape,
-    /** Everything that determines it; for an uploaded history, how that came. */
+    /** The trial's full spec, or the source of an uploaded history. */
     spec: z.json(),
     uploaded: z.boolean(),
     nodes: z.array(z.string()),
@@ -95,9 +95,9 @@ export const trialSchema = z
     statistics: statisticsSchema.nullable(),
     operations: z.number().int(),
     faults: z.array(faultSchema),
-    /** Whether there is a report to look at. */
+    /** Whether a report exists. */
     report: z.boolean(),
-    /** The newest job of the queue that worked on it. */
+    /** The latest job for this trial. */
     job: z.number().int().nullable(),
   })
   .meta({ id: 'Trial' });
@@ -186,7 +186,7 @@ export function jobAnswer(job: Job): { status: 202; json: z.output<typeof jobSch
   return { status: 202, json: jobJson(job), location: `/api/v1/queue/${job.number}` };
 }
 
-export const accepted = { 202: { description: 'It waits in the queue, or runs.', json: jobSchema } } as const;
+export const accepted = { 202: { description: 'The job is queued or running.', json: jobSchema } } as const;
 
 export function isoOf(ms: number): string {
   return new Date(ms).toISOString();

@@ -25,10 +25,10 @@ import {
 const name = z.string().min(1).max(120);
 const DAY_MS = 86_400_000;
 const since = z.union([z.iso.date(), moment]).transform((text) => Date.parse(text));
-/** A day counts with all of its hours. */
+/** A date includes that whole day. */
 const until = z.union([z.iso.date().transform((day) => Date.parse(day) + DAY_MS - 1), moment.transform(Date.parse)]);
 
-/** What narrows a list of trials: in the address of the API and of the page alike. */
+/** Query parameters that filter trials, shared by the API and the page. */
 export const filterFields = {
   outcome: outcomeSchema.optional(),
   state: z.enum(['running', 'finished', 'unfinished']).optional(),
@@ -69,11 +69,11 @@ export function trialRoutes(trialService: TrialService): AnyRoute[] {
       path: '/trials',
       id: 'listTrials',
       tag,
-      summary: 'Trials, newest first, narrowed by each field that is given.',
+      summary: 'Trials, newest first, filtered by the given fields.',
       query: z.strictObject({
         ...filterFields,
         limit: z.coerce.number().int().min(1).max(PAGE_MAX).default(50),
-        before: z.coerce.number().int().min(1).optional().meta({ description: 'The `next` of the page before.' }),
+        before: z.coerce.number().int().min(1).optional().meta({ description: 'The `next` of the previous page.' }),
       }),
       gives: {
         200: {
@@ -114,7 +114,7 @@ export function trialRoutes(trialService: TrialService): AnyRoute[] {
         const line = listing.line(row.id);
         if (line === null) throw new Problem(404, 'no-such-trial', `trial "${row.id}" was deleted just now`);
         const more = {
-          // Counting millions takes its time; the verdict knows.
+          // Counting millions of rows is slow, so prefer the verdict's count.
           operations: asVerdict(row.verdict)?.statistics.operations ?? store.countOperations(row.id),
           faults: store.readFaults(row.id),
           sentence,
@@ -129,9 +129,9 @@ export function trialRoutes(trialService: TrialService): AnyRoute[] {
       path: '/trials/{trial}',
       id: 'deleteTrial',
       tag,
-      summary: 'Deletes a trial with all that was recorded of it.',
+      summary: 'Deletes a trial and all its recorded data.',
       params: trialParams,
-      gives: { 204: { description: 'It is gone.' } },
+      gives: { 204: { description: 'Deleted.' } },
       async handle({ params }) {
         await trialService.delete(params.trial);
         return { status: 204 };
@@ -152,7 +152,7 @@ export function trialRoutes(trialService: TrialService): AnyRoute[] {
       path: '/trials/{trial}/judge',
       id: 'judgeTrial',
       tag,
-      summary: "Judges a trial's record, once more or for the first time, and writes its report.",
+      summary: "Judges or rejudges a trial's record and writes its report.",
       params: trialParams,
       gives: accepted,
       handle: ({ params }) => jobAnswer(trialService.judge(params.trial)),
@@ -197,7 +197,7 @@ export function trialRoutes(trialService: TrialService): AnyRoute[] {
         from: ns.optional().meta({ description: 'Invoked at this time or later, in nanoseconds.' }),
         to: ns.optional().meta({ description: 'Invoked at this time or earlier, in nanoseconds.' }),
         limit: z.coerce.number().int().min(1).max(5000).default(1000),
-        after: z.coerce.number().int().min(-1).default(-1).meta({ description: 'The `next` of the page before.' }),
+        after: z.coerce.number().int().min(-1).default(-1).meta({ description: 'The `next` of the previous page.' }),
       }),
       gives: {
         200: {
@@ -215,7 +215,7 @@ export function trialRoutes(trialService: TrialService): AnyRoute[] {
       path: '/trials/{trial}/report',
       id: 'showReport',
       tag,
-      summary: 'The report: one HTML page that needs nothing else.',
+      summary: 'The report: one self-contained HTML page.',
       params: trialParams,
       gives: { 200: { description: 'The page, sandboxed.', media: 'text/html' } },
       async handle({ params, response }) {

@@ -1,4 +1,4 @@
-/** Uploads: a history to be judged, a bundle to be taken in. The body is the file; it goes to the disk as it comes. */
+/** Uploads of histories to judge and bundles to import. The request body is the file, and is streamed to disk. */
 
 import type { Request } from 'express';
 import { z } from 'zod';
@@ -23,32 +23,31 @@ const BUNDLE_MEDIA = [BINARY];
 export const MODEL_NAMES = ['auto', ...OFFERED_MODELS.map(({ name }) => name)] as [string, ...string[]];
 export const FORMAT_NAMES = ['auto', ...FORMATS.map(({ name }) => name)] as [string, ...string[]];
 
-/** Longer ones are no value that a register of a test begins with. */
+/** No realistic initial value is longer than this. */
 export const INITIAL_CHARS_MAX = 1000;
 
-/** What a query says of how a history is read and judged: as the flags of `ordeal check`, and "auto" where nothing is said. */
+/** Query parameters for reading and judging a history. They mirror the flags of `ordeal check` and default to auto-detection. */
 const reading = {
-  model: z.enum(MODEL_NAMES).default('auto').meta({ description: 'What the history is judged by.' }),
-  format: z.enum(FORMAT_NAMES).default('auto').meta({ description: 'How the file is written.' }),
+  model: z.enum(MODEL_NAMES).default('auto').meta({ description: 'The model to check against.' }),
+  format: z.enum(FORMAT_NAMES).default('auto').meta({ description: 'The file format.' }),
   initial: z.string().min(1).max(INITIAL_CHARS_MAX).transform(asInitial).optional().meta({
     description:
-      'What a register, key or counter holds at first; how many can hold a semaphore. JSON: 3, "text", null; or a plain word. By default as the model and the format have it.',
+      'Initial value of a register, key or counter, or the permits of a semaphore. JSON (3, "text", null) or a plain word. The default depends on the model and format.',
   }),
   nilReads: z.enum(['auto', 'value', 'any']).default('auto').meta({
     description:
-      'What a read of nil (null in JSON) says: that nothing was there (value), or nothing at all (any). By default as the file shows.',
+      'Meaning of a read of nil (null in JSON): it found nothing (value), or its result is unknown (any). Detected by default.',
   }),
   tuples: z.enum(['auto', 'yes', 'no']).default('auto').meta({
-    description: "Whether values are [key value] tuples of Jepsen's independent tests. By default that is recognised.",
+    description: "Whether values are [key value] tuples of Jepsen's independent tests. Detected by default.",
   }),
   columns: z.string().max(INITIAL_CHARS_MAX).transform(asColumns).optional().meta({
-    description:
-      'What fields are called in a table or in JSON: process=client,f=op,key=item,value=qty,start=sent,end=received.',
+    description: 'Field names in a table or in JSON: process=client,f=op,key=item,value=qty,start=sent,end=received.',
   }),
 };
 
 function asInitial(text: string, context: z.RefinementCtx<string>): Json {
-  // Numbers that are too large for JSON are none any more once they were kept.
+  // Reject numbers that overflow to Infinity, which can't be stored as JSON.
   const value = z.json().safeParse(givenJson(text));
   if (value.success) return value.data;
   context.addIssue(`${JSON.stringify(text.slice(0, 60))} is not JSON; write for example 0, "text" or null`);
@@ -64,7 +63,7 @@ function asColumns(text: string, context: z.RefinementCtx<string>): string {
   return text;
 }
 
-/** Throws Problem 400 for a value that the named model can't begin with, before the file is sent. */
+/** Throws Problem 400 if the model rejects the initial value. Runs before the file is received. */
 function refuseInitial(name: string, initial: Json | undefined): void {
   const model = MODELS.find((one) => one.name === name);
   if (model === undefined) return;
@@ -78,7 +77,7 @@ function refuseInitial(name: string, initial: Json | undefined): void {
   }
 }
 
-/** What the uploader calls the file. Shown, never used as a path. */
+/** The uploader's name for the file. Displayed only, never used as a path. */
 const fileName = z
   .string()
   .min(1)
@@ -93,8 +92,7 @@ export function uploadRoutes(trialService: TrialService): AnyRoute[] {
       path: '/checks',
       id: 'checkHistory',
       tag,
-      summary:
-        'Judges an uploaded history. The body is the file, gzip allowed; the job tells the trial that it becomes.',
+      summary: 'Judges an uploaded history. The body is the file, gzip allowed; the job names the resulting trial.',
       query: z.strictObject({
         name: fileName.default('uploaded'),
         ...reading,
@@ -117,7 +115,7 @@ export function uploadRoutes(trialService: TrialService): AnyRoute[] {
       path: '/bundles',
       id: 'importBundle',
       tag,
-      summary: 'Takes a trial that was exported as a bundle into the store.',
+      summary: 'Imports a trial bundle into the store.',
       query: z.strictObject({ name: fileName.default('uploaded') }),
       upload: BUNDLE_MEDIA,
       gives: accepted,
@@ -133,9 +131,9 @@ export function uploadRoutes(trialService: TrialService): AnyRoute[] {
       throw new Problem(
         415,
         'media-type',
-        `send the file as ${BINARY}; ${JSON.stringify(type.slice(0, 60))} is not taken`,
+        `send the file as ${BINARY}; ${JSON.stringify(type.slice(0, 60))} is not supported`,
       );
-    // Before the file has been sent, not after.
+    // Check before receiving the file.
     jobRunner.refuseWhenFull('checks');
     const announced = http.headers['content-length'];
     const upload = await receiveUpload(store.directory, http, announced === undefined ? null : Number(announced), {

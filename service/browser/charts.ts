@@ -1,4 +1,4 @@
-/** Charts of the pages: trends over nights, two trials over each other, and the rate of a trial that runs. */
+/** Charts for nightly trends, two overlaid trials, and a running trial's throughput. */
 
 import {
   CategoryScale,
@@ -36,7 +36,7 @@ function dataOf<T>(id: string): T | null {
   return element === null ? null : (JSON.parse(element.textContent ?? 'null') as T | null);
 }
 
-/** Draws now, and again when the reader's scheme changes. */
+/** Draws now, and again when the colour scheme changes. */
 function drawn(draw: (palette: Palette) => Chart[]): void {
   let charts = draw(readPalette());
   onSchemeChange(() => {
@@ -115,7 +115,7 @@ export function drawComparison(): void {
             label: i === 0 ? 'A' : 'B',
             data: points(trial),
             borderColor: colours[i] ?? palette.ink,
-            // Told apart without colour.
+            // Keeps the lines distinguishable without colour.
             borderDash: i === 0 ? [] : [5, 3],
             borderWidth: 1.5,
             pointRadius: 0,
@@ -127,7 +127,7 @@ export function drawComparison(): void {
           plugins: { legend: { labels: { color: palette.ink, boxHeight: 0, boxWidth: 26 } } },
           scales: {
             x: { type: 'linear', ...axis(palette, 's') },
-            y: { ...axis(palette, rate ? 'a second' : 'ms'), beginAtZero: true },
+            y: { ...axis(palette, rate ? 'per second' : 'ms'), beginAtZero: true },
           },
         },
       };
@@ -137,7 +137,7 @@ export function drawComparison(): void {
 }
 
 export interface RateChart {
-  /** A point: seconds since the trial began, operations a second, faults in force. */
+  /** Adds a point: seconds since the trial began, operations per second, active faults. */
   add(second: number, rate: number, faults: number): void;
 }
 
@@ -153,14 +153,14 @@ export function rateChart(canvas: HTMLCanvasElement): RateChart {
       data: {
         datasets: [
           {
-            label: 'operations a second',
+            label: 'operations per second',
             data: points,
             borderColor: palette['ok-edge'],
             borderWidth: 1.5,
             pointRadius: 0,
           },
           {
-            label: 'faults in force',
+            label: 'active faults',
             data: faults,
             yAxisID: 'faults',
             stepped: true,

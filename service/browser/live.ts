@@ -1,4 +1,4 @@
-/** A trial while it runs: server-sent events into the numbers, roles and the chart of the page. */
+/** Updates a running trial's counters, roles and chart from server-sent events. */
 
 import { type RateChart, rateChart } from './charts.ts';
 
@@ -26,7 +26,7 @@ export function watch(panel: HTMLElement): void {
   const canvas = place('chart');
   const chart = canvas instanceof HTMLCanvasElement ? rateChart(canvas) : null;
   let last: Progress | null = null;
-  /** The last event that was heard: a new stream goes on behind it. */
+  /** Id of the last event received; a new stream resumes after it. */
   let heard = panel.dataset.after ?? '0';
 
   const connect = (): void => {
@@ -46,7 +46,7 @@ export function watch(panel: HTMLElement): void {
     on('trial', (data) => {
       const { trial } = JSON.parse(data) as { trial: string };
       if (location.pathname.startsWith('/trials/')) return;
-      // The page of the job becomes the page of its trial; an end that is told at once would load the job's again.
+      // Close the stream before going to the trial's page, or an immediate `ended` event would reload the job's page.
       source.close();
       location.replace(`/trials/${encodeURIComponent(trial)}`);
     });
@@ -57,7 +57,7 @@ export function watch(panel: HTMLElement): void {
     source.addEventListener('open', () => say('state', last === null ? 'waiting' : 'running'));
     source.addEventListener('error', () => {
       say('state', 'connection lost, trying again');
-      // A lost connection the browser opens again by itself; after an answer that is no stream, as a proxy's 502, it gives up.
+      // The browser reconnects after a lost connection, but gives up after a non-stream response such as a proxy's 502.
       if (source.readyState === EventSource.CLOSED) setTimeout(connect, AGAIN_AFTER_MS);
     });
   };
@@ -75,7 +75,7 @@ function show(
   const elapsed = now.elapsedMs - (before?.elapsedMs ?? 0);
   const rate = elapsed <= 0 ? 0 : ((done(now) - (before === null ? 0 : done(before))) * 1000) / elapsed;
   say('state', 'running');
-  // While it runs as it should there is nothing to add to "running".
+  // The main phase needs no label besides "running".
   say('phase', now.phase === 'ordeal' ? '' : now.phase);
   say('elapsed', `${(now.elapsedMs / 1000).toFixed(1)} s`);
   for (const name of ['ok', 'fail', 'info'] as const) say(name, String(now[name]));

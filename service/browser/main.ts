@@ -1,4 +1,4 @@
-/** The browser's part of the pages: everything that is shown works without it, but for live numbers, charts and uploads. */
+/** The browser script. Pages need it only for live numbers, charts and uploads. */
 
 import { drawComparison, drawTrends } from './charts.ts';
 import { watch } from './live.ts';

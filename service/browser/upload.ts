@@ -1,6 +1,6 @@
-/** Sends a file as the body of one request, and goes to the page of the job that it becomes. */
+/** Uploads a file as the request body, then opens the resulting job's page. */
 
-/** What a bundle begins with. */
+/** A bundle's first bytes. */
 const BUNDLE = 'ordeal-bundle ';
 
 export function enableUpload(): void {
@@ -17,7 +17,7 @@ export function enableUpload(): void {
     if (!(file instanceof File)) return;
     const max = Number(form.dataset.max);
     if (file.size > max)
-      say(`The file has ${file.size} bytes; at most ${max} are taken. Compress it with gzip, or cut it.`);
+      say(`The file has ${file.size} bytes; the limit is ${max}. Compress it with gzip, or shorten it.`);
     else void upload(form, file, fields, say);
   });
 }
@@ -34,7 +34,7 @@ async function upload(form: HTMLFormElement, file: File, fields: FormData, say: 
   const progress = form.querySelector('progress');
   if (progress !== null) progress.hidden = false;
   say('Sending …');
-  // XMLHttpRequest tells how far an upload is; fetch does not.
+  // XMLHttpRequest reports upload progress; fetch does not.
   const request = new XMLHttpRequest();
   request.upload.addEventListener('progress', ({ loaded, total }) => {
     if (progress !== null && total > 0) progress.value = loaded / total;
@@ -42,9 +42,9 @@ async function upload(form: HTMLFormElement, file: File, fields: FormData, say: 
   request.addEventListener('load', () => {
     const answer = parsed(request.responseText);
     if (request.status === 202) location.assign(`/queue/${Number(answer.job)}?follow`);
-    else say(`It was not taken: ${String(answer.detail ?? request.status)}`);
+    else say(`Upload rejected: ${String(answer.detail ?? request.status)}`);
   });
-  request.addEventListener('error', () => say('The connection broke off: try again.'));
+  request.addEventListener('error', () => say('The connection was lost: try again.'));
   request.open('POST', `/api/v1/${head === BUNDLE ? 'bundles' : 'checks'}?${query}`);
   request.setRequestHeader('Content-Type', 'application/octet-stream');
   request.send(file);

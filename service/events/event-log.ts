@@ -1,7 +1,4 @@
-/**
- * What happens in the service, in order and numbered: kept in its database, so that a reader who lost the connection, or
- * whose service was restarted, goes on where it stopped.
- */
+/** The service's numbered event log. It is stored in the database, so clients can resume after a disconnect or a restart. */
 
 import type { Database } from 'better-sqlite3';
 import type { Json } from '../../history/operation.ts';
@@ -47,7 +44,7 @@ export class EventLog {
     for (const listener of this.#listeners) listener({ id, at, kind, job, trial, data });
   }
 
-  /** Oldest and newest number there is; both 0 without any event. */
+  /** The oldest and newest stored ids; both 0 if the log is empty. */
   range(): { readonly oldest: number; readonly newest: number } {
     const [oldest, newest] = this.#db
       .prepare('SELECT coalesce(min(id), 0), coalesce(max(id), 0) FROM events')
@@ -76,7 +73,7 @@ export class EventLog {
     });
   }
 
-  /** Calls back for every event from now on; the returned function ends it. */
+  /** Calls back for every event from now on; the returned function unsubscribes. */
   listen(listener: (event: ServiceEvent) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);

@@ -1,4 +1,4 @@
-/** What every page has: head, navigation, and how outcomes, trials, times and addresses are written. */
+/** The shared page layout, and formatting of outcomes, trials, times and links. */
 
 import type { TrialLine } from '../../history/trial-listing.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
@@ -10,7 +10,7 @@ import type { JobState } from '../queue/jobs.ts';
 
 export interface Page {
   readonly title: string;
-  /** Path of the entry of the navigation that it belongs to. */
+  /** Path of the navigation entry to highlight. */
   readonly under: string | null;
   readonly body: Markup;
 }
@@ -24,10 +24,10 @@ const NAVIGATION: readonly (readonly [path: string, name: string])[] = [
   ['/upload', 'Check a history'],
 ];
 
-/** Pages that are there to start something. */
+/** Pages that start jobs. */
 const STARTING = ['/start', '/upload'];
 
-/** The links above every page; `more` stands at their end. */
+/** The navigation bar, with `more` appended. */
 export function navigation(
   under: string | null,
   readOnly: boolean,
@@ -41,7 +41,7 @@ export function navigation(
   )}</ul>${more}</nav></header>`;
 }
 
-/** A whole page as text. `readOnly`: what would change the store is left out. */
+/** Renders a whole page. `readOnly` hides controls that would change the store. */
 export function layout(page: Page, assets: Assets, readOnly: boolean): string {
   return html`<!doctype html>
 <html lang="en">
@@ -66,7 +66,7 @@ ${page.body}
 `.markup;
 }
 
-/** An outcome, or what stands in its place while there is none. */
+/** An outcome badge, or the text `otherwise` if there is no outcome yet. */
 export function outcome(of: TrialOutcome | null, otherwise: string): Markup {
   return of === null
     ? html`<span class="outcome none">${otherwise}</span>`
@@ -77,7 +77,7 @@ export function trialLink(id: string): Markup {
   return html`<a href="/trials/${id}">${id}</a>`;
 }
 
-/** "2026-11-21 04:03" in UTC, with its age for those who hover or listen. */
+/** "2026-11-21 04:03" in UTC, with its age for tooltips and screen readers. */
 export function when(ms: number | null): Markup {
   if (ms === null) return html`–`;
   const iso = new Date(ms).toISOString();
@@ -93,11 +93,11 @@ export function seconds(ns: number | null): string {
 
 export interface Column {
   readonly title: string;
-  /** `head` names the row, `number` never breaks, `bare` has a title for those alone who don't see the table. */
+  /** `head` is the row header, `number` never wraps, and `bare` shows its title only to screen readers. */
   readonly kind?: 'head' | 'number' | 'bare';
 }
 
-/** A table; on a phone each row becomes a few lines, in which every cell has its title with it. */
+/** A table; on a phone each row becomes a few lines, with each cell labelled by its column title. */
 export function table(
   label: string,
   columns: readonly (string | Column)[],

@@ -50,14 +50,14 @@ function standing({ what, outcome: of, at, name }: Standing, nights: readonly Ni
   return html`<header class="verdict ${of ?? 'none'}"><div class="verdict-line">${outcome(of, 'no result')}</div>${told}</header>`;
 }
 
-/** What the latest night that ended leaves to be done: failures, and what did not run and why. */
+/** The latest finished night's failures, and the items that it skipped, with reasons. */
 function attention(trialService: TrialService, nights: readonly Night[]): Markup | null {
   const night = nights.findLast(({ endedAt }) => endedAt !== null);
   if (night === undefined) return null;
   const failures = failuresOf(night, nights);
   const left = night.items.filter(({ state }) => state === 'not-run');
   const gone = goneSince(night, nights);
-  // A night may have had a store of its own.
+  // The night's trials may be in a different store.
   const trialOf = (items: readonly NightItem[]): string | null =>
     items.find(({ trial }) => trial !== null && trialService.parts.listing.line(trial) !== null)?.trial ?? null;
   const rows = failures.map(({ fingerprint, items, memory }) => {
@@ -92,11 +92,11 @@ ${left.length === 0 ? null : html`<section><h2>Not run</h2><ul>${left.slice(0, N
 ${gone.length === 0 ? null : html`<section><h2>No longer failing</h2><ul>${gone.map(({ fingerprint, seenOn, last }) => html`<li>${shortened(failureTitle(fingerprint), 200)}: seen on ${plural(seenOn, 'night')}, last on ${last}</li>`)}</ul></section>`}`;
 }
 
-/** Charts, drawn by the browser from the data beside them; the same numbers as a table. */
+/** Charts that the browser draws from embedded data, plus a table of the same numbers. */
 function trends(all: readonly Trend[]): Markup | null {
   const told = all.filter(({ points }) => points.some(({ value }) => value !== null));
   const nights = told[0]?.points ?? [];
-  // One night has nothing to be compared with.
+  // A trend needs at least two nights.
   if (nights.length < 2) return null;
   return html`<section id="trends"><h2>Trends</h2><div class="charts js-only">${told.map(
     ({ name }, i) =>

@@ -1,4 +1,4 @@
-/** Pages of few words: logging in, and what went wrong. */
+/** The login and error pages. */
 
 import { html } from '../../reports/escape.ts';
 import type { ProblemBody } from '../problem.ts';
@@ -9,7 +9,7 @@ export function loginPage(wrong: boolean, to: string): Page {
   const body = html`<h1>Log in</h1>
 ${wrong ? html`<p class="error" role="alert">That is not the token.</p>` : null}
 <form class="fields" method="post" action="/login"><input type="hidden" name="to" value="${to}"><label>Token<input type="password" name="token" required autocomplete="current-password" maxlength="500"></label><p><button type="submit" class="primary">Log in</button></p></form>
-<p class="note">The token is what the service was started with (<code>ORDEAL_TOKEN</code>). Programs send it as <code>Authorization: Bearer …</code></p>`;
+<p class="note">Enter the token that the service was started with (<code>ORDEAL_TOKEN</code>). Programs send it as <code>Authorization: Bearer …</code></p>`;
   return { title: 'Log in', under: null, body };
 }
 

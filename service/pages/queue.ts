@@ -1,4 +1,4 @@
-/** The queue, and one job of it: an upload is watched here until it has become a trial. */
+/** The queue page and the job page, which shows an upload's progress until its trial exists. */
 
 import { html, type Markup } from '../../reports/escape.ts';
 import { shortened } from '../../reports/wording.ts';
@@ -60,17 +60,17 @@ function whatOf({ task }: Job): string {
     case 'check':
       return `judge the upload ${[shortened(task.name, 60), ...settingsOf(task)].join(', ')}`;
     case 'import':
-      return `take in the bundle ${shortened(task.name, 60)}`;
+      return `import the bundle ${shortened(task.name, 60)}`;
   }
 }
 
-/** How an upload is to be read and judged, where its uploader said so. */
+/** The options that the uploader set explicitly. */
 function settingsOf({ model, format, initial, nilReads, tuples, columns }: HistoryReading): string[] {
   return [
     ...(model === 'auto' ? [] : [`model ${model}`]),
     ...(format === 'auto' ? [] : [`format ${format}`]),
-    ...(initial === undefined ? [] : [`${shortened(JSON.stringify(initial), 60)} at first`]),
-    ...(nilReads === undefined ? [] : [nilReads === 'any' ? 'nil says nothing' : 'nil says that nothing is there']),
+    ...(initial === undefined ? [] : [`initial value ${shortened(JSON.stringify(initial), 60)}`]),
+    ...(nilReads === undefined ? [] : [nilReads === 'any' ? 'nil means unknown' : 'nil means empty']),
     ...(tuples === undefined ? [] : [tuples ? 'tuples' : 'no tuples']),
     ...(columns === undefined ? [] : [`columns ${shortened(columns, 60)}`]),
   ];

@@ -1,4 +1,4 @@
-/** Addresses of the pages, and of the forms on them. A form's answer is always another page: loading that again does nothing. */
+/** Routes for pages and forms. Forms redirect after a POST, so reloading does not repeat the action. */
 
 import express, { type RequestHandler, type Response, Router } from 'express';
 import { z } from 'zod';
@@ -68,7 +68,7 @@ export function pageRouter(trialService: TrialService, assets: Assets, token: To
   );
   const job = page((request) => jobPage(trialService, jobOf(request.params)));
   router.get('/queue/:job', (request, response, next) => {
-    // A quick job may be over before its page is asked for: who follows it is led on to its trial all the same.
+    // A quick job may finish before its page loads; `?follow` must still lead to its trial.
     const { trial } = trialService.job(jobOf(request.params));
     if (trial === null || !('follow' in request.query)) return job(request, response, next);
     response.redirect(302, `/trials/${encodeURIComponent(trial)}`);
@@ -122,7 +122,7 @@ export function pageRouter(trialService: TrialService, assets: Assets, token: To
   return router;
 }
 
-/** Where to after logging in: a page of this service, never an address elsewhere. */
+/** The redirect target after login. Only local paths are allowed. */
 function ownPage(to: unknown): string {
   return typeof to === 'string' && /^\/(?:[\w-][\w\-./?&=%+]*)?$/.test(to) ? to : '/';
 }

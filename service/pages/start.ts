@@ -9,7 +9,7 @@ import type { Page } from './layout.ts';
 
 const DEFAULT_SEED = 0;
 
-/** `given`: the system that was chosen; what does not fit it is not offered. */
+/** `given` is the selected system; the form offers only options that it supports. */
 export function startPage(given: unknown): Page {
   const systems = readySystems();
   const system = systems.find((name) => name === given) ?? DEFAULT_SYSTEM;
@@ -21,7 +21,7 @@ export function startPage(given: unknown): Page {
   const options = (names: readonly string[], chosen: string): Markup =>
     html`${names.map((name) => (name === chosen ? html`<option selected>${name}</option>` : html`<option>${name}</option>`))}`;
   const body = html`<h1>Start a trial</h1>
-<form class="filters" method="get" action="/start"><label>system<select name="system">${options(systems, system)}</select></label><button type="submit">Show what fits it</button></form>
+<form class="filters" method="get" action="/start"><label>system<select name="system">${options(systems, system)}</select></label><button type="submit">Show its options</button></form>
 <form class="fields" method="post" action="/start">
 <input type="hidden" name="system" value="${system}">
 <div class="grid">
@@ -68,7 +68,7 @@ const formSchema = z.strictObject({
   faults: z.union([z.string().transform((name) => [name]), z.array(z.string())]).default([]),
 });
 
-/** The spec that the form's fields mean. Throws Problem 400. */
+/** Builds a spec from the form's fields. Throws Problem 400. */
 export function specOfForm(fields: unknown): object {
   const parsed = formSchema.safeParse(fields ?? {});
   if (!parsed.success) throw invalidRequest('form', parsed.error);
@@ -87,13 +87,13 @@ export function specOfForm(fields: unknown): object {
   };
 }
 
-/** The spec in the form's text. Throws Problem 400. */
+/** Parses the spec in the form's text area. Throws Problem 400. */
 export function specOfText(fields: unknown): unknown {
   const parsed = z.strictObject({ spec: z.string() }).safeParse(fields ?? {});
   if (!parsed.success) throw invalidRequest('form', parsed.error);
   try {
     return JSON.parse(parsed.data.spec) as unknown;
   } catch (error) {
-    throw new Problem(400, 'no-json', `the spec is no JSON: ${error instanceof Error ? error.message : ''}`);
+    throw new Problem(400, 'no-json', `the spec is not JSON: ${error instanceof Error ? error.message : ''}`);
   }
 }

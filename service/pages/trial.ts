@@ -1,4 +1,4 @@
-/** One trial: live while it runs; after that its report is its page, with what can be done with the trial one link away. */
+/** A trial's page: a live view while it runs, then its report with a link to manage the trial. */
 
 import type { TrialRow } from '../../history/stored-trial.ts';
 import { html, type Markup } from '../../reports/escape.ts';
@@ -14,7 +14,7 @@ import { action, navigation, outcome, type Page, seconds, trialLink, when } from
 
 const NOTES_SHOWN = 20;
 
-/** Whether the trial's report is its page: it is finished, and nothing is at work on it. */
+/** Whether to show the report as the trial's page: the trial is finished and has no active job. */
 export function isReported(trialService: TrialService, id: string): boolean {
   const row = trialService.trial(id);
   const job = trialService.parts.jobs.ofTrial(id);
@@ -29,7 +29,7 @@ export function reportBar(id: string, readOnly: boolean): Markup {
   return navigation('/trials', readOnly, null, manage);
 }
 
-/** What can be done with a trial that has a report. */
+/** Actions for a trial that has a report. */
 export function managePage(trialService: TrialService, id: string): Page {
   const row = trialService.trial(id);
   const body = html`<h1>${trialLink(id)}</h1><p>${outcome(row.outcome, row.state)}</p>${actions(row, null, trialService.hasReport(row))}`;
@@ -48,7 +48,7 @@ ${spec(row)}`;
   return { title: id, under: '/trials', body };
 }
 
-/** `failure`: why the last job for this trial, if none is at work on it, came to no good end. */
+/** `failure` is the error of the trial's last job, if no job is active. */
 function head(row: TrialRow, bugs: readonly string[], sentence: string | null, failure: string | null): Markup {
   const source = historySourceOf(row);
   const timeless = source !== null && asRead(source.notes).timeless === true;
@@ -70,7 +70,7 @@ ${source === null || source.notes.length === 0 ? null : html`<ul class="reading"
 <dl class="facts">${item('Trial', row.id)}${source === null ? null : item('File', shortened(source.history, 60))}${what === '' ? null : item('System', what)}${bugs.length === 0 ? null : item(bugs.length === 1 ? 'Planted bug' : 'Planted bugs', bugs.join(', '))}${row.seed === null ? null : item('Seed', String(row.seed))}${item('Started (UTC)', when(row.startedAt))}${timeless ? null : item('Lasted', seconds(row.durationNs))}</dl></header>`;
 }
 
-/** What is known at this moment; the browser's part goes through the job's events from the first one on. */
+/** Renders the job's current state. The browser script then replays its events from the start. */
 export function livePanel(trialService: TrialService, job: Job): Markup {
   const [first] = trialService.parts.events.after(0, { job: job.number }, 1);
   const seen = first === undefined ? trialService.parts.events.range().newest : first.id - 1;
@@ -81,7 +81,7 @@ export function livePanel(trialService: TrialService, job: Job): Markup {
 <ul class="roles" data-live="roles" aria-label="Roles of the nodes">${progress === null ? null : Object.entries(progress.roles).map(([node, role]) => html`<li class="role ${role}"><b>${node}</b> ${role}</li>`)}</ul>
 <p>Faults now: <span data-live="faults">${progress === null || progress.faults.length === 0 ? 'none' : progress.faults.join('; ')}</span></p>
 <div class="chart-box js-only"><canvas data-live="chart" role="img" aria-label="Operations per second while the trial runs"></canvas></div>
-<noscript><p class="note">Without scripts this page shows how things stood when it was loaded.</p></noscript></section>`;
+<noscript><p class="note">Without JavaScript, reload this page to update it.</p></noscript></section>`;
 }
 
 function actions(row: TrialRow, busy: Job | null, report: boolean): Markup {
@@ -91,7 +91,7 @@ function actions(row: TrialRow, busy: Job | null, report: boolean): Markup {
     buttons.push(action(`/queue/${busy.number}/cancel`, busy.state === 'running' ? 'End it now' : 'Cancel'));
   if (row.state !== 'running' && busy === null) {
     buttons.push(action(`${path}/judge`, row.verdict === null || !report ? 'Judge what was recorded' : 'Judge again'));
-    if (!isUploadedHistory(row)) buttons.push(action(`${path}/again`, 'Run the same again'));
+    if (!isUploadedHistory(row)) buttons.push(action(`${path}/again`, 'Run again'));
   }
   const links = [
     ...(row.verdict === null
@@ -106,8 +106,8 @@ function actions(row: TrialRow, busy: Job | null, report: boolean): Markup {
   const remove =
     row.state === 'running' || busy !== null
       ? null
-      : html`<details class="remove"><summary>Delete</summary><p>This also deletes everything that was recorded of the trial.</p>${action(`${path}/delete`, `Delete ${row.id}`, null, 'danger')}</details>`;
-  return html`<section class="actions" aria-label="What to do with it"><div class="buttons">${buttons}</div><p class="links">${links.map((link, i) => html`${i === 0 ? '' : ' · '}${link}`)}</p>${remove}</section>`;
+      : html`<details class="remove"><summary>Delete</summary><p>This also deletes all of the trial’s recorded data.</p>${action(`${path}/delete`, `Delete ${row.id}`, null, 'danger')}</details>`;
+  return html`<section class="actions" aria-label="Actions"><div class="buttons">${buttons}</div><p class="links">${links.map((link, i) => html`${i === 0 ? '' : ' · '}${link}`)}</p>${remove}</section>`;
 }
 
 function spec(row: TrialRow): Markup {

@@ -1,4 +1,4 @@
-/** All trials: filters in the address, a page at a time. */
+/** The paginated trial list, filtered by query parameters. */
 
 import { z } from 'zod';
 import { html, type Markup } from '../../reports/escape.ts';
@@ -28,8 +28,8 @@ export function trialsPage(trialService: TrialService, query: object): Page {
   const body = html`<h1>Trials</h1>
 ${filterForm(given)}
 <form method="get" action="/compare">
-<p class="list-head"><span>${shown}${given.size > 0 ? ' that fit' : ''}, newest first</span><button type="submit">Compare the two chosen</button></p>
-${trials.length === 0 ? html`<p>${given.size > 0 ? 'No trial fits these filters.' : html`No trials yet: <a href="/start">start one</a>, or run <code>npx ordeal run</code>.`}</p>` : trialTable(trials, 'Trials', true)}
+<p class="list-head"><span>${shown}${given.size > 0 ? ' that match' : ''}, newest first</span><button type="submit">Compare the two selected</button></p>
+${trials.length === 0 ? html`<p>${given.size > 0 ? 'No trial matches these filters.' : html`No trials yet: <a href="/start">start one</a>, or run <code>npx ordeal run</code>.`}</p>` : trialTable(trials, 'Trials', true)}
 </form>
 <p class="pages">${newer > 0 ? html`<a href="${address(given, null)}">newest</a>` : null}${next === null ? null : html` <a rel="next" href="${address(given, next)}">older →</a>`}</p>`;
   return { title: 'Trials', under: '/trials', body };

@@ -1,4 +1,4 @@
-/** A child process of the service: one task, limits on both, and no way to outlive either. */
+/** Runs one task in a child process with time and memory limits. The child outlives neither the task nor the service. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { bornOf } from '../../history/writer-identity.ts';
@@ -7,13 +7,13 @@ import { givenFiles } from '../../trial/user-files.ts';
 import type { JobProcess } from './jobs.ts';
 import { type FromChild, laneOf, type Task, type ToChild } from './tasks.ts';
 
-/** A history that needs more than this is one to be judged on the command line of a larger machine. */
+/** Histories that need more memory should be checked with the CLI on a larger machine. */
 const HEAP_MB_MAX = { trials: 3072, checks: 1536 } as const;
 const LAST_WORDS_CHARS = 4000;
 
 export interface ChildObserver {
   message(message: FromChild): void;
-  /** Called once. `words`: the end of what it said on standard error. */
+  /** Called once. `words` is the tail of the child's standard error. */
   gone(code: number | null, signal: string | null, words: string): void;
 }
 
@@ -29,7 +29,7 @@ export class TaskProcess {
       [`--max-old-space-size=${HEAP_MB_MAX[laneOf(task)]}`, '--no-warnings', compiled('service-job.mjs')],
       {
         stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
-        // A group of its own, that can be ended as a whole, and that Ctrl-C in the service's terminal does not reach.
+        // A separate process group can be killed as a whole, and does not receive Ctrl-C from the service's terminal.
         detached: true,
         env: environment(),
       },
@@ -65,7 +65,7 @@ export class TaskProcess {
     return pid === undefined ? null : { pid, born: bornOf(pid) };
   }
 
-  /** Asks it to conclude with what it has, and ends it when it takes longer than that. */
+  /** Asks the child to finish early, and kills it after `graceMs`. */
   stop(graceMs: number): void {
     this.#send({ type: 'stop' });
     setTimeout(() => this.kill(), graceMs).unref();
@@ -81,7 +81,7 @@ export class TaskProcess {
   }
 }
 
-/** Ends what a service before this one has left behind, if it still is the process that it was. */
+/** Kills a process left by an earlier service, unless its pid has been reused. */
 export function killLeftover({ pid, born }: JobProcess): void {
   if (born !== null && bornOf(pid) === born) killGroup(pid);
 }
@@ -95,7 +95,7 @@ function killGroup(pid: number): void {
 }
 
 function environment(): NodeJS.ProcessEnv {
-  // The token is for the service; a debugger's or a coverage tool's options are not for its children.
+  // Children must not inherit the token, or debugger and coverage options.
   const { ORDEAL_TOKEN: _token, NODE_OPTIONS: _options, NODE_V8_COVERAGE: _coverage, ...rest } = process.env;
   return { ...rest, ORDEAL_SERVICE_PID: String(process.pid) };
 }

@@ -1,6 +1,6 @@
 /**
- * One task of the queue, in a process of its own: what goes wrong here (a crash, a lack of memory, a search without end) is
- * the end of this task, not of the service. It does not outlive the service: its nodes end with it, as those of any trial do.
+ * Runs one queued task in its own process, so that a crash, memory exhaustion or an endless search can't take down the service. The process
+ * exits when the service does, and its nodes exit with it.
  */
 
 import { join } from 'node:path';
@@ -17,7 +17,7 @@ import { isUploadedHistory, judgeHistory, keepHistory } from '../work/uploaded-h
 import { UPLOADS } from '../work/uploads.ts';
 import type { FromChild, Task, ToChild } from './tasks.ts';
 
-/** Progress is told this often at most. */
+/** Minimum interval between progress messages. */
 const PROGRESS_EVERY_MS = 1000;
 
 type Done = Omit<Extract<FromChild, { type: 'ended' }>, 'type'>;
@@ -26,7 +26,7 @@ const parent = Number(process.env.ORDEAL_SERVICE_PID);
 if (!process.connected || process.ppid !== parent) process.exit(0);
 endWithParent(parent);
 process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'));
-// Ctrl-C is sent to the whole terminal; when a task ends is for the service to say.
+// Ctrl-C goes to every process in the terminal, but only the service decides when a task ends.
 process.on('SIGINT', () => {});
 const stop = new AbortController();
 process.on('SIGTERM', () => stop.abort());
@@ -91,7 +91,7 @@ function reported(store: Store, trial: string, outcome: TrialOutcome | null): Do
   return { trial, outcome, error: undrawn(reportError), interrupted: stop.signal.aborted };
 }
 
-/** A page that could not be drawn changes no verdict, but the job says so. */
+/** A rendering failure is reported as the job's error and does not change the verdict. */
 function undrawn(reportError: string | null): string | null {
   return reportError === null ? null : `the report could not be drawn: ${reportError}`;
 }
@@ -100,7 +100,7 @@ function tell(message: FromChild): void {
   if (process.connected) process.send?.(message, () => {});
 }
 
-/** Errors that say what a person can do about them. */
+/** Errors whose messages are written for users. */
 function isForPeople(error: unknown): error is Error {
   return error instanceof Error && ['InputError', 'StoreError', 'HistoryError'].includes(error.name);
 }

@@ -1,6 +1,6 @@
 /**
- * Keeps the queue going: starts what waits, listens to what runs, and writes down how it ended. What runs is a child process;
- * this file only ever knows what children say and what the store holds, so that any of them may be killed at any moment.
+ * Runs the queue: starts waiting jobs as child processes, follows their progress, and records their results. It relies only on the
+ * children's messages and the store, so any process can be killed at any time.
  */
 
 import type { Json } from '../../history/operation.ts';
@@ -21,11 +21,11 @@ export interface JobRunnerParts {
   readonly store: Store;
   readonly listing: TrialListing;
   readonly limits: ServiceLimits;
-  /** Told how each job ended. */
+  /** Called when a job ends. */
   readonly onEnded: (job: Job) => void;
 }
 
-/** A task that takes longer is ended: it hangs. A trial's spec says how long it may take. */
+/** A task that exceeds its limit is assumed to hang and is killed. A trial's limit is derived from its spec. */
 const CHECK_MS_MAX = 10 * 60_000;
 const TRIAL_MS_EXTRA = 5 * 60_000;
 const SIMULATED_GRACE_MS = 8000;
@@ -36,7 +36,7 @@ interface Running {
   ended: Extract<FromChild, { type: 'ended' }> | null;
   /** Why it was asked to stop, if it was. */
   stopping: 'cancelled' | 'interrupted' | null;
-  /** How long the service waits for it when it ends itself. */
+  /** How long the service waits for this job on shutdown. */
   readonly graceMs: number;
 }
 
@@ -50,7 +50,7 @@ export class JobRunner {
     this.#parts = parts;
   }
 
-  /** Settles what a service before this one left running, and begins. */
+  /** Cleans up jobs that the previous service left running, then starts the queue. */
   start(): void {
     const { jobs } = this.#parts;
     for (const job of jobs.in('running')) this.#settleLeftover(job);
@@ -59,7 +59,7 @@ export class JobRunner {
     this.#pump();
   }
 
-  /** Throws Problem 503 where the queue is full or the service is about to stop. */
+  /** Throws Problem 503 if the queue is full or the service is about to stop. */
   add(task: Task): Job {
     const { jobs, events } = this.#parts;
     if (this.#stopping)
@@ -75,12 +75,12 @@ export class JobRunner {
     const { jobs, limits } = this.#parts;
     const max = lane === 'trials' ? limits.waitingTrialsMax : limits.waitingChecksMax;
     if (jobs.count('waiting', lane) >= max)
-      throw new Problem(503, 'queue-full', `${max} are waiting already: try again when some have ended`, {
+      throw new Problem(503, 'queue-full', `${max} jobs are waiting already: try again when some have ended`, {
         retryAfter: 60,
       });
   }
 
-  /** Ends a job that waits or runs. One that runs concludes with what it has; false for one that has ended. */
+  /** Cancels a waiting job, or stops a running one with partial results. False if the job has already ended. */
   cancel(job: Job): boolean {
     if (job.state === 'waiting') {
       this.#end(job.number, 'cancelled', null, null);
@@ -93,7 +93,7 @@ export class JobRunner {
     return true;
   }
 
-  /** Takes nothing more, has what runs conclude, and resolves when nothing runs. What waits stays for the next start. */
+  /** Refuses new jobs, stops running ones, and resolves once they have ended. Waiting jobs stay queued for the next start. */
   async stop(): Promise<void> {
     this.#stopping = true;
     if (this.#running.size === 0) return;
@@ -181,11 +181,11 @@ export class JobRunner {
     const trial = job.trial ?? listing.startedFor(markOf(job), job.beganAt ?? job.queuedAt);
     if (trial !== null && job.trial === null) jobs.trialKnown(job.number, trial);
     const outcome = this.#storedOutcome(job.number);
-    const why = 'the service ended while it ran';
+    const why = 'the service stopped while this job was running';
     this.#end(job.number, outcome === null ? 'interrupted' : 'done', outcome, outcome === null ? why : null);
   }
 
-  /** The outcome of a job's trial if it has one, whatever became of the process. What is judged again had one before. */
+  /** The stored outcome of a job's trial, however its process ended. Null for a rejudge job, whose outcome could be the old one. */
   #storedOutcome(number: number): TrialOutcome | null {
     const job = this.#parts.jobs.get(number);
     if (job === null || job.trial === null || job.task.kind === 'judge') return null;
@@ -194,14 +194,14 @@ export class JobRunner {
   }
 }
 
-/** Marks a job's trial in the store, so that it is found even if the service died before it heard the trial's name. */
+/** Marks a job's trial in the store, so that it is found even if the service died before it received the trial's name. */
 function markOf({ number, queuedAt }: Job): string {
   return `${number}@${queuedAt}`;
 }
 
 /**
- * Milliseconds that a task is worth waiting for when the service ends. What a long simulated trial recorded takes as long to judge
- * and to draw as it ran; and started again it is the same trial, event by event.
+ * Milliseconds to wait for a task on shutdown. Simulated trials get less: judging and rendering a long one takes as long as running it, and
+ * it can be rerun exactly.
  */
 function graceOf(task: Task): number {
   return task.kind === 'trial' && task.spec.world === 'simulator' ? SIMULATED_GRACE_MS : Number.POSITIVE_INFINITY;
@@ -214,9 +214,9 @@ function limitOf(task: Task): number {
   return 2 * (timeMs + recoveryMs + check.timeMs) + TRIAL_MS_EXTRA;
 }
 
-/** How a process ended that did not say so itself, with the last that it said. */
+/** Describes a process that exited without a result, quoting its last line of standard error. */
 function deathOf(code: number | null, signal: string | null, words: string): string {
-  if (/heap out of memory|heap limit/.test(words)) return 'it needed more memory than a task of the service is given';
+  if (/heap out of memory|heap limit/.test(words)) return 'it needed more memory than the service allows per job';
   const how = signal === null ? `with code ${code}` : `by ${signal}`;
   return `its process ended ${how}${words === '' ? '' : `: ${words.split('\n').at(-1)}`}`;
 }

@@ -1,4 +1,4 @@
-/** The queue as it is stored: what waits, runs and has ended. Everything a restarted service has to know is in here. */
+/** The persistent job queue. It holds everything that the service needs after a restart. */
 
 import type { Database } from 'better-sqlite3';
 import type { TrialOutcome } from '../../history/trial-records.ts';
@@ -6,8 +6,8 @@ import type { Progress } from '../../trial/driver.ts';
 import { type Lane, laneOf, type Task } from './tasks.ts';
 
 /**
- * `interrupted`: the service died or stopped while it ran; it can be started again. `failed`: its process ended without a
- * result, or there was nothing to be done with what it was given.
+ * `interrupted`: the service died or stopped while the job ran; the job can be restarted. `failed`: its process exited without a result, or
+ * its input was unusable.
  */
 export const JOB_STATES = ['waiting', 'running', 'done', 'failed', 'cancelled', 'interrupted'] as const;
 export type JobState = (typeof JOB_STATES)[number];
@@ -19,7 +19,7 @@ export interface Job {
   /** The trial it began or works on, once known. */
   readonly trial: string | null;
   readonly outcome: TrialOutcome | null;
-  /** Why it failed, for a person. */
+  /** A human-readable reason for the failure. */
   readonly error: string | null;
   readonly progress: Progress | null;
   /** Milliseconds since 1970. */
@@ -34,7 +34,7 @@ export interface JobProcess {
   readonly born: string | null;
 }
 
-/** Ended jobs that are remembered. */
+/** Maximum finished jobs to keep. */
 const KEPT_MAX = 5000;
 
 export class JobTable {
@@ -66,7 +66,7 @@ export class JobTable {
     return row === undefined ? null : jobOf(row);
   }
 
-  /** Those in a state, oldest first. */
+  /** Jobs in a state, oldest first. */
   in(state: 'waiting' | 'running', lane?: Lane): Job[] {
     const rows =
       lane === undefined
@@ -75,7 +75,7 @@ export class JobTable {
     return rows.map(jobOf);
   }
 
-  /** Those that have ended, newest first. */
+  /** Finished jobs, newest first. */
   ended(limit: number): Job[] {
     return this.#db
       .prepare("SELECT * FROM jobs WHERE state NOT IN ('waiting', 'running') ORDER BY number DESC LIMIT ?")

@@ -1,6 +1,6 @@
 /**
- * `service.sqlite` beside the store: the queue and the events of the service. A file of its own, so that the service never
- * waits for a trial that is writing its record, and a store without it is still a whole store.
+ * `service.sqlite` holds the queue and the event log. It is separate from the store, so the service never waits for a trial's writes, and
+ * the store is complete without it.
  */
 
 import { join } from 'node:path';
@@ -26,8 +26,8 @@ CREATE TABLE owner (one INTEGER PRIMARY KEY CHECK (one = 1), host TEXT NOT NULL,
 `;
 
 /**
- * Opens the service's database in a store's directory and takes it for this process. Throws StoreError: another service that
- * lives has it, or it can't be used.
+ * Opens the service's database in the store directory and claims it for this process. Throws StoreError if another running service owns it
+ * or it is unusable.
  */
 export function openServiceDatabase(directory: string): Database {
   const file = join(directory, SERVICE_FILE);
@@ -44,10 +44,7 @@ export function openServiceDatabase(directory: string): Database {
           opened.exec(TABLES);
           opened.pragma(`user_version = ${VERSION}`);
         } else if (version !== VERSION)
-          throw new StoreError(
-            'version',
-            `${file} is of version ${version}, this Ordeal uses ${VERSION}: move it away`,
-          );
+          throw new StoreError('version', `${file} has version ${version}, this Ordeal uses ${VERSION}: move it away`);
         own(opened, file);
       })
       .immediate();
@@ -58,7 +55,7 @@ export function openServiceDatabase(directory: string): Database {
   }
 }
 
-/** Two services on one store would both start what waits. */
+/** Claims the database, because two services on one store would start the same jobs. */
 function own(db: Database, file: string): void {
   const owner = db.prepare('SELECT host, pid, born FROM owner').get() as
     | { host: string; pid: number; born: string | null }

@@ -1,6 +1,6 @@
 /**
- * One service at a time has a store. It holds a lock on a file, which the kernel releases when the process ends, however that
- * happens. Process ids and host names would not do: two containers that share a volume know nothing of each other's.
+ * Limits a store to one service through a file lock, which the kernel releases however the process exits. Process ids and host names are
+ * not enough, because containers that share a volume can't see each other's processes.
  */
 
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ export function lockStore(directory: string): Pick<Database, 'close'> {
   const file = join(directory, LOCK_FILE);
   let lock: Database | null = null;
   try {
-    // An empty database that nothing is ever written to: SQLite knows how each system locks files.
+    // An empty database, used only for SQLite's portable file locking.
     lock = openSqlite(file, { timeout: 0 });
     lock.exec('BEGIN EXCLUSIVE');
     return lock;

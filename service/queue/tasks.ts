@@ -1,4 +1,4 @@
-/** What a child process of the service can be given to do, and what passes between the two over the IPC channel. */
+/** Tasks for the service's child processes, and their IPC messages. */
 
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import type { Progress } from '../../trial/driver.ts';
@@ -13,17 +13,17 @@ export type Task =
   | { readonly kind: 'judge'; readonly trial: string }
   /** Judge an uploaded history and keep it as a trial. */
   | ({ readonly kind: 'check' } & HistoryReading & UploadedFile)
-  /** Take an uploaded bundle into the store. */
+  /** Import an uploaded bundle into the store. */
   | ({ readonly kind: 'import' } & UploadedFile);
 
 interface UploadedFile {
-  /** Name that the service drew for the file; its place follows from it, never from a request. */
+  /** A random name chosen by the service. The file's path is derived from it, never from a request. */
   readonly upload: string;
-  /** What the uploader calls it. */
+  /** The uploader's name for the file. */
   readonly name: string;
 }
 
-/** Trials wait for each other; judging and taking in what was uploaded goes on beside them. */
+/** Checks and imports have their own lane, so they don't wait behind trials. */
 export type Lane = 'trials' | 'checks';
 
 export function laneOf(task: Task): Lane {
@@ -36,10 +36,10 @@ export type ToChild =
       readonly store: string;
       readonly mark: string;
       readonly task: Task;
-      /** Files of the user's that the service was started with. */
+      /** User files that the service was started with. */
       readonly files: readonly GivenFile[];
     }
-  /** Conclude early, with what there is. */
+  /** Finish early with partial results. */
   | { readonly type: 'stop' };
 
 export type FromChild =
@@ -47,7 +47,7 @@ export type FromChild =
   /** The trial is registered in the store. */
   | { readonly type: 'began'; readonly trial: string }
   | { readonly type: 'progress'; readonly progress: Progress }
-  /** The result is in the store. `error`: what a person can mend, e.g. a file that is no history. */
+  /** The result is stored. `error` is a problem that the user can fix, e.g. a file that is not a history. */
   | {
       readonly type: 'ended';
       readonly trial: string | null;

@@ -1,4 +1,4 @@
-/** What every request passes before anything looks at it: headers, host, origin, rates, token. */
+/** Middleware that runs before every route: security headers, then host, origin, rate and token checks. */
 
 import type { Request, RequestHandler } from 'express';
 import { rateLimit } from 'express-rate-limit';
@@ -8,9 +8,9 @@ import { Problem } from '../problem.ts';
 import { isOurHost } from './loopback.ts';
 import type { Token } from './token.ts';
 
-/** Paths that tell nothing and are asked for by machines that have no token, or to get in. */
+/** Paths that need no token: the probes, which reveal nothing, and the login page. */
 const OPEN_PATHS: readonly string[] = ['/health', '/ready', '/login'];
-/** Whoever watches over the service has to hear that it lives, whatever others ask of it at the moment. */
+/** Exempt from rate limits, so that monitoring still works under load. */
 const PROBES: readonly string[] = ['/health', '/ready'];
 const BADGE_PATH = '/api/v1/badge.svg';
 
@@ -31,7 +31,7 @@ export function changes({ method }: Request): boolean {
   return method !== 'GET' && method !== 'HEAD' && method !== 'OPTIONS';
 }
 
-/** Scripts and styles are files of ours; no inline code, nothing from elsewhere, no frame around our pages. */
+/** Allows only our own script and style files: no inline code, no other origins, no framing. */
 function securityHeaders(): RequestHandler {
   return helmet({
     contentSecurityPolicy: {
@@ -49,9 +49,9 @@ function securityHeaders(): RequestHandler {
       },
     },
     crossOriginEmbedderPolicy: false,
-    // Reports are sandboxed, our pages are not: a browser can't key both by one origin, and says so.
+    // Reports are sandboxed and other pages are not. Browsers warn that they can't put both in one origin-keyed agent cluster.
     originAgentCluster: false,
-    // Plain HTTP on a loopback address is what it is made for.
+    // The service is designed for plain HTTP on loopback.
     strictTransportSecurity: false,
     // Not `no-referrer`: a browser would then say `Origin: null` when it sends one of our forms.
     referrerPolicy: { policy: 'same-origin' },
@@ -63,14 +63,14 @@ function ourHost(names: readonly string[]): RequestHandler {
   const known = names.map((name) => name.toLowerCase());
   return (request, _response, next) => {
     if (!isOurHost(request.headers.host, known))
-      throw new Problem(421, 'unknown-host', 'this service is not known by that name: --allow-host NAME allows it');
+      throw new Problem(421, 'unknown-host', 'unknown host name: allow it with --allow-host NAME');
     next();
   };
 }
 
 /**
- * A page of another site may make a browser send us a form or a fetch; it can't hide where it comes from. Browsers say so with
- * every request that changes something: one that has a cookie and says nothing is not believed.
+ * CSRF protection. Another site can make a browser send a form or a fetch, but browsers state the origin of every state-changing request. A
+ * request with a cookie but neither Origin nor Sec-Fetch-Site is therefore rejected, too.
  */
 function sameOrigin(): RequestHandler {
   return (request, _response, next) => {
@@ -83,7 +83,7 @@ function sameOrigin(): RequestHandler {
       throw new Problem(
         403,
         'cross-origin',
-        'requests that change something are taken from our own pages and from programs',
+        'cross-origin requests may not change anything; use these pages or an API client',
       );
     next();
   };
@@ -105,11 +105,11 @@ function limited(what: string, perMinute: number, counts: (request: Request) => 
     standardHeaders: 'draft-8',
     legacyHeaders: false,
     identifier: what,
-    // Addresses are those of connections: what X-Forwarded-For and Forwarded say is not believed, and no reason for a warning.
+    // Limit by socket address. X-Forwarded-For and Forwarded are deliberately ignored, so turn off the warnings about them.
     validate: { xForwardedForHeader: false, forwardedHeader: false },
     skip: (request) => !counts(request),
     handler: () => {
-      throw new Problem(429, 'too-many-requests', `at most ${perMinute} a minute are taken`, { retryAfter: 60 });
+      throw new Problem(429, 'too-many-requests', `the limit is ${perMinute} per minute`, { retryAfter: 60 });
     },
   });
 }

@@ -1,16 +1,16 @@
-/** Which addresses are this machine alone, and which names in a Host header are ours. */
+/** Recognises loopback addresses and allowed Host headers. */
 
 import { isIP } from 'node:net';
 import { hostname } from 'node:os';
 
-/** Whether a service that listens there is reached from this machine only. */
+/** Whether the address is reachable only from this machine. */
 export function isLoopback(host: string): boolean {
   return host === 'localhost' || host === '::1' || /^127(\.\d{1,3}){3}$/.test(host);
 }
 
 /**
- * Whether a Host header names this service. A page of somebody else can make a browser resolve its own name to our address
- * (DNS rebinding), but it can't make the browser send another Host: so names are checked, and addresses need not be.
+ * Whether a Host header names this service. An attacker's site can point its own name at our address (DNS rebinding), but can't change the
+ * Host that the browser sends. So names must be checked, while IP addresses are safe.
  */
 export function isOurHost(header: string | undefined, names: readonly string[]): boolean {
   if (header === undefined || header.length > 300) return false;

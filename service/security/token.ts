@@ -1,4 +1,4 @@
-/** The token: who may use the service at all. Programs send it as a bearer token, browsers get a cookie made from it. */
+/** The access token. Programs send it as a bearer token; browsers get a cookie derived from it. */
 
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 
@@ -12,7 +12,7 @@ export class Token {
 
   constructor(token: string) {
     this.#token = token;
-    // Follows from the token, so it survives a restart, and ends with the token; does not reveal it.
+    // Derived from the token without revealing it, so sessions survive a restart and end when the token changes.
     this.#session = createHmac('sha256', token).update('ordeal session 1').digest('base64url');
   }
 
@@ -29,15 +29,15 @@ export class Token {
   }
 
   /**
-   * For Set-Cookie: not readable by scripts. Other sites can lead here by a link, as mail and pull requests do, and by nothing
-   * else: their forms, frames and scripts send no cookie.
+   * The Set-Cookie value, hidden from scripts. SameSite=Lax keeps links from mail and pull requests working, while other sites' forms,
+   * frames and scripts send no cookie.
    */
   get sessionCookie(): string {
     return `${COOKIE}=${this.#session}; Path=/; HttpOnly; SameSite=Lax; Max-Age=${30 * 86_400}`;
   }
 }
 
-/** Compares digests, so that the time taken tells neither how much is right nor how long it is. */
+/** Compares digests, so that timing reveals neither a matching prefix nor the length. */
 function same(a: string, b: string): boolean {
   const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
   return timingSafeEqual(digest(a), digest(b));

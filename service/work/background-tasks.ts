@@ -1,7 +1,4 @@
-/**
- * Short pieces of work on the store that would keep the service from answering: done on a thread beside it. Each opens the
- * store for itself and closes it again.
- */
+/** Store operations that would block the event loop, run on a worker thread. Each opens and closes its own connection. */
 
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,7 +19,7 @@ export function packBundle({ store, trial, file }: { store: string; trial: strin
   }
 }
 
-/** Deletes a trial with all that was recorded of it: rows, report, files of its nodes. */
+/** Deletes a trial's rows, report and node files. */
 export function deleteTrial({ store, trial }: { store: string; trial: string }): void {
   const opened = openStore(store, 'write');
   try {
@@ -35,18 +32,18 @@ export function deleteTrial({ store, trial }: { store: string; trial: string }):
   if (existsSync(nodes)) rmSync(nodes, { recursive: true, force: true });
 }
 
-/** What a comparison shows of a trial's numbers over time. */
+/** A trial's time series, for comparisons. */
 export interface TrialSeries {
   readonly overall: Series['overall'];
   readonly binNs: number;
   /** Operations answered ok in each bin. */
   readonly ok: readonly number[];
-  /** Milliseconds of the ok answers of each bin, 99th percentile; null for none. */
+  /** p99 latency of ok operations per bin, in milliseconds; null for an empty bin. */
   readonly p99: readonly (number | null)[];
-  /** The longest time from a fault's end until service was back; null where no fault was recovered from. */
+  /** The longest time from a fault's end until service was back; null if there was no recovery. */
   readonly recoveryNs: number | null;
   readonly recoveries: number;
-  /** Operations that were looked at; of a longer record only the first ones are. */
+  /** Number of operations included; only the first OPERATIONS_MAX are read. */
   readonly operations: number;
 }
 
@@ -81,7 +78,7 @@ export function sayVerdict({ store, trial }: { store: string; trial: string }): 
   try {
     const row = opened.getTrial(trial);
     const many = (asVerdict(row.verdict)?.statistics.operations ?? 0) > OPERATIONS_MAX;
-    // Without its operations, a sentence says less, but nothing wrong.
+    // Without the operations, the sentence is less detailed but still correct.
     return sentenceOf(opened, row, many ? [] : [...opened.readOperations(trial)], opened.readNodeEvents(trial));
   } finally {
     opened.close();

@@ -1,4 +1,4 @@
-/** The thread for background tasks: one at a time, a bounded line before it, and a limit on how long one may take. */
+/** Runs background tasks on one thread, with a bounded queue and a timeout. */
 
 import { Piscina } from 'piscina';
 import { StoreError } from '../../history/store-error.ts';
@@ -9,15 +9,15 @@ import type { TrialSeries } from './background-tasks.ts';
 const WAITING_MAX = 16;
 const TASK_MS_MAX = 60_000;
 const HEAP_MB_MAX = 1024;
-/** An idle thread goes after this, and its memory with it. */
+/** An idle thread exits after this long, to free its memory. */
 const IDLE_MS = 60_000;
-/** Answers that are remembered, of each kind. */
+/** Maximum entries per cache. */
 const REMEMBERED_MAX = 300;
 
 export class BackgroundTasks {
   readonly #store: string;
   readonly #pool: Piscina;
-  /** Trials that have ended do not change, unless they are judged again; then their numbers are still the same. */
+  /** Safe to cache: a finished trial's series stay the same, even if it is judged again. */
   readonly #summaries = new Map<string, TrialSeries>();
   readonly #sentences = new Map<string, string | null>();
 
@@ -43,7 +43,7 @@ export class BackgroundTasks {
     this.changed(trial);
   }
 
-  /** Numbers over time of a trial that has finished. */
+  /** The time series of a finished trial. */
   async summarise(trial: string): Promise<TrialSeries> {
     return remembered(this.#summaries, trial, async () => (await this.#run('summarise', { trial })) as TrialSeries);
   }
@@ -53,7 +53,7 @@ export class BackgroundTasks {
     return remembered(this.#sentences, trial, async () => (await this.#run('sayVerdict', { trial })) as string | null);
   }
 
-  /** A trial was judged again, or is gone. */
+  /** Invalidates the caches after a trial was rejudged or deleted. */
   changed(trial: string): void {
     this.#summaries.delete(trial);
     this.#sentences.delete(trial);
@@ -65,21 +65,21 @@ export class BackgroundTasks {
 
   async #run(name: string, what: object): Promise<unknown> {
     if (this.#pool.queueSize >= WAITING_MAX)
-      throw new Problem(503, 'busy', 'too many requests of this kind wait: try again later', { retryAfter: 5 });
+      throw new Problem(503, 'busy', 'too many requests of this kind are waiting: try again later', { retryAfter: 5 });
     const signal = AbortSignal.timeout(TASK_MS_MAX);
     try {
       return await this.#pool.run({ store: this.#store, ...what }, { name, signal });
     } catch (error) {
       if (signal.aborted)
-        throw new Problem(503, 'took-too-long', `this took longer than ${TASK_MS_MAX / 1000} s, and was ended`);
+        throw new Problem(503, 'took-too-long', `this took longer than ${TASK_MS_MAX / 1000} s and was cancelled`);
       if (error instanceof Error && 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY')
-        throw new Problem(503, 'too-large', 'this trial is too large for the service: the command line can do it');
+        throw new Problem(503, 'too-large', 'this trial is too large for the service: use the command line');
       throw asThrown(error);
     }
   }
 }
 
-/** An error that crossed from a thread has lost its class. */
+/** Restores the StoreError class, which is lost between threads. */
 function asThrown(error: unknown): unknown {
   if (!(error instanceof Error) || error.name !== 'StoreError' || !('code' in error)) return error;
   return new StoreError(error.code as StoreError['code'], error.message);

@@ -10,7 +10,7 @@ import { asRead } from '../../reports/trial-data.ts';
 import { historySourceOf } from '../../trial/history-source.ts';
 import { asVerdict } from './verdict-schema.ts';
 
-/** Null without a verdict. Operations and node events are only told of in the sentence of a violation. */
+/** Null without a verdict. Operations and node events are needed only for a violation. */
 export function sentenceOf(
   store: Store,
   trial: TrialRow,

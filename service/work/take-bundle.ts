@@ -1,4 +1,4 @@
-/** Takes an uploaded bundle into the store. Whoever made it may have meant harm: it is verified before anything is copied. */
+/** Imports an uploaded bundle. It is untrusted, so it is verified before anything is copied. */
 
 import { readBundle } from '../../history/bundle.ts';
 import type { Store } from '../../history/store.ts';
@@ -7,7 +7,7 @@ import type { TrialRow } from '../../history/stored-trial.ts';
 import { UPLOADED_OPERATIONS_MAX } from './uploaded-history.ts';
 import { asVerdict } from './verdict-schema.ts';
 
-/** Returns the trial as the store now has it. Throws StoreError, naming the file as its uploader did. */
+/** Returns the stored trial. Throws StoreError, with the uploader's file name in the message. */
 export function takeBundle(path: string, name: string, store: Store): TrialRow {
   try {
     return store.getTrial(readBundle(path, store, refuseOddVerdict));
@@ -20,7 +20,7 @@ export function takeBundle(path: string, name: string, store: Store): TrialRow {
 function refuseOddVerdict(trial: TrialRow): void {
   const verdict = asVerdict(trial.verdict);
   if (verdict === null || verdict.outcome !== trial.outcome)
-    throw new StoreError('not-a-store', `the bundle's trial ${trial.id} has a verdict that is none of Ordeal's`);
+    throw new StoreError('not-a-store', `the bundle's trial ${trial.id} has an invalid verdict`);
   if (verdict.statistics.operations > UPLOADED_OPERATIONS_MAX)
-    throw new StoreError('io', `trial ${trial.id} is too large for the service: \`ordeal import\` takes it in`);
+    throw new StoreError('io', `trial ${trial.id} is too large for the service: use \`ordeal import\``);
 }

@@ -1,4 +1,4 @@
-/** Histories that somebody uploaded: kept as trials without a system, a world or a workload, and judged as `ordeal check` does. */
+/** Stores uploaded histories as trials without a system, world or workload, and judges them like `ordeal check`. */
 
 import { checkHistory, conventions, objectionWithLine } from '../../checker/check-files.ts';
 import { objectionTo } from '../../checker/judge.ts';
@@ -16,7 +16,7 @@ import { provenance } from '../../trial/provenance.ts';
 const CHECK_TIME_MS = 60_000;
 const CHECK_MEMORY_BYTES = 1e9;
 const NODES_MAX = 100;
-/** More would keep the store's other writers waiting while they are written or deleted. */
+/** Writing or deleting more operations would block the store's other writers for too long. */
 export const UPLOADED_OPERATIONS_MAX = 1_000_000;
 
 /** Whether a trial is an uploaded history rather than one that we ran. */
@@ -25,8 +25,8 @@ export function isUploadedHistory(trial: Pick<TrialRow, 'spec' | 'workload'>): b
 }
 
 /**
- * Reads an uploaded file into the store as a trial without a verdict. Throws HistoryError, naming what the uploader called it,
- * for a file that is no history or that makes no sense under its model; nothing of that file is kept.
+ * Stores an uploaded file as a trial without a verdict. If the file is not a history or does not fit its model, stores nothing and throws
+ * HistoryError with the uploader's file name.
  */
 export async function keepHistory(
   store: Store,
@@ -42,8 +42,8 @@ export async function keepHistory(
   });
   if (read.operations.length > UPLOADED_OPERATIONS_MAX)
     throw new HistoryError(
-      `${upload.name}: ${read.operations.length} operations are more than the ${UPLOADED_OPERATIONS_MAX} that the service takes: ` +
-        '`ordeal check` on the command line judges it',
+      `${upload.name}: ${read.operations.length} operations are more than the ${UPLOADED_OPERATIONS_MAX} that the service accepts: ` +
+        'use `ordeal check` on the command line',
     );
   const objection = objectionTo(read.operations, { model, ...said, ...conventions(read, said) });
   if (objection !== null) throw new HistoryError(`${upload.name}: ${objectionWithLine(objection, read)}`);
@@ -72,13 +72,13 @@ export async function keepHistory(
 }
 
 /**
- * Judges a history that was kept, stores the verdict, and marks the trial as finished. Throws HistoryError for one that makes
- * no sense under its model, that was changed in the store, or that was not kept whole: unlike what a recorder wrote, the first
- * operations of a file are no prefix in time, and could be rejected for want of the others.
+ * Judges a stored history, saves the verdict, and marks the trial as finished. Throws HistoryError if the history does not fit its model,
+ * was modified in the store, or is incomplete. Unlike a recorder's output, the start of a file need not be a prefix in time, so judging it
+ * alone could report a false violation.
  */
 export async function judgeHistory(store: Store, trial: TrialRow): Promise<Verdict> {
   const source = historySourceOf(trial);
-  if (source === null) throw new HistoryError(`trial ${trial.id} is no history from elsewhere`);
+  if (source === null) throw new HistoryError(`trial ${trial.id} is not an imported history`);
   const change = changeOf(store, trial);
   if (change !== null) throw new HistoryError(change);
   const operations = [...store.readOperations(trial.id)];

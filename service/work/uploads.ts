@@ -1,4 +1,4 @@
-/** Where uploaded files wait until a child has read them. Their names are drawn here; a request never names a path. */
+/** Holds uploaded files until a child process reads them. Their names are random, so a request never controls a path. */
 
 import { randomBytes } from 'node:crypto';
 import { createWriteStream, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
@@ -12,7 +12,7 @@ export const UPLOADS = 'uploads';
 
 export interface UploadLimits {
   readonly bytesMax: number;
-  /** Of all files that wait. */
+  /** Total size of queued uploads. */
   readonly waitingBytesMax: number;
 }
 
@@ -21,7 +21,7 @@ export interface Upload {
   readonly bytes: number;
 }
 
-/** Streams a request's body to a file of its own. Throws Problem 413 for one that is too large, and leaves nothing of it. */
+/** Streams a request body to a new file. If the body is too large, deletes the file and throws Problem 413. */
 export async function receiveUpload(
   directory: string,
   body: Readable,
@@ -31,7 +31,7 @@ export async function receiveUpload(
   const folder = join(directory, UPLOADS);
   mkdirSync(folder, { recursive: true });
   const room = Math.min(limits.bytesMax, limits.waitingBytesMax - waitingBytes(folder));
-  if (room <= 0) throw new Problem(503, 'uploads-full', 'too many uploads wait to be read', { retryAfter: 30 });
+  if (room <= 0) throw new Problem(503, 'uploads-full', 'too many uploads are waiting to be read', { retryAfter: 30 });
   if (announcedBytes !== null && announcedBytes > room) throw tooLarge(room);
   const name = randomBytes(16).toString('hex');
   const path = join(folder, name);
@@ -51,7 +51,7 @@ export async function receiveUpload(
   } catch (error) {
     rmSync(path, { force: true });
     if (error instanceof Problem) throw error;
-    throw new Problem(400, 'upload-broken-off', 'the upload ended before its end was received: send it again');
+    throw new Problem(400, 'upload-broken-off', 'the upload was incomplete: send it again');
   }
   if (bytes > 0) return { name, bytes };
   rmSync(path, { force: true });
@@ -62,13 +62,17 @@ export function removeUpload(directory: string, name: string): void {
   rmSync(join(directory, UPLOADS, name), { force: true });
 }
 
-/** Removes what no task waits for any more, e.g. uploads that a killed service was receiving. */
+/** Removes files that no task needs, e.g. partial uploads left by a killed service. */
 export function removeOtherUploads(directory: string, keep: ReadonlySet<string>): void {
   for (const name of filesOf(join(directory, UPLOADS))) if (!keep.has(name)) removeUpload(directory, name);
 }
 
 function tooLarge(bytes: number): Problem {
-  return new Problem(413, 'upload-too-large', `at most ${bytes} bytes are taken: compress it with gzip, or cut it`);
+  return new Problem(
+    413,
+    'upload-too-large',
+    `the limit is ${bytes} bytes: compress the file with gzip, or shorten it`,
+  );
 }
 
 function waitingBytes(folder: string): number {

@@ -57,7 +57,7 @@ export const verdictSchema = z
   })
   .meta({ id: 'Verdict' });
 
-/** A stored verdict, or null for what is none. */
+/** Parses a stored verdict; null if it is missing or invalid. */
 export function asVerdict(stored: unknown): Verdict | null {
   const parsed = verdictSchema.safeParse(stored);
   return parsed.success ? (parsed.data as Verdict) : null;

@@ -38,7 +38,7 @@ test('repro of a trial on processes keeps how often it happened again, and draws
   const { out } = await ordeal('repro', id, '--tries', '1', '--store', directory, '--quiet');
   // On a machine so slow that the cluster could not even start, the run broke and tells nothing.
   const broke = out.includes('1 more broke');
-  expect(out.includes('the rate is kept with the trial')).toBe(!broke);
+  expect(out.includes('the rate is stored with the trial')).toBe(!broke);
   expect(readReproCounts(directory, id)).toMatchObject(broke ? [] : [{ tries: 1, oracle: null }]);
   if (!broke) expect(page()).toMatch(/no failure again in [01] of 1 run, /);
 });

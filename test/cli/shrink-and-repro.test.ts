@@ -101,7 +101,7 @@ describe('shrink and repro', () => {
     const { code, err, out } = await ordeal('repro', forged, ...inStore);
     expect(code).toBe(4);
     expect(out).toBe('');
-    expect(err).toMatch(/JUDGED OTHERWISE THAN IT WAS: violation then/);
+    expect(err).toMatch(/JUDGED DIFFERENTLY: violation then/);
   });
 
   it('say loudly that the same simulated trial fails, although its record says that it passed', async () => {
@@ -112,7 +112,7 @@ describe('shrink and repro', () => {
     made.saveVerdict(id, 'pass', { ...verdict, outcome: 'pass', valid: true, anomalies: [] });
     made.close();
     const { code, err } = await ordeal('repro', id, ...inStore);
-    expect(err).toMatch(/THE SAME TRIAL, EVENT BY EVENT, IS JUDGED OTHERWISE THAN IT WAS: no failure then, invariant/);
+    expect(err).toMatch(/THE SAME TRIAL, EVENT BY EVENT, IS JUDGED DIFFERENTLY: no failure then, invariant/);
     expect(code).toBe(4);
   });
 });

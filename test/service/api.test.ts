@@ -121,7 +121,7 @@ describe('the API', () => {
       spec: { history: 'mine.ndjson', model: 'register', nilReads: 'any', tuples: false },
     });
     const page = await (await service.ask(`/queue/${good.job}`)).text();
-    expect(page).toContain('judge the upload mine.ndjson, model register, nil says nothing, no tuples');
+    expect(page).toContain('judge the upload mine.ndjson, model register, nil means unknown, no tuples');
     const refused = await service.ended(bad.job);
     expect(refused).toMatchObject({ state: 'failed', trial: null });
     expect(refused.error).toMatch(/^odd\.txt: no event of any known format/);
@@ -180,7 +180,7 @@ describe('the API', () => {
       const path = `/checks?name=locks.ndjson&model=semaphore&initial=${initial}`;
       const { json: job } = await call<Job>('checkHistory', 'POST', path, file(`${locked.join('\n')}\n`));
       const page = await (await service.ask(`/queue/${job.job}`)).text();
-      expect(page).toContain(`judge the upload locks.ndjson, model semaphore, ${initial} at first`);
+      expect(page).toContain(`judge the upload locks.ndjson, model semaphore, initial value ${initial}`);
       return service.ended(job.job);
     };
     const two = await judged(2);

@@ -137,7 +137,7 @@ describe('the list of trials', () => {
   it('compares the two that are ticked', async () => {
     const { page, troubles } = await open('/trials');
     for (const at of [0, 1]) await page.locator('input[name=t]').nth(at).check();
-    await page.click('text=Compare the two chosen');
+    await page.click('text=Compare the two selected');
     expect(await page.locator('h1').textContent()).toBe('Two trials compared');
     expect(await page.locator('canvas[data-compare]').count()).toBe(2);
     expect(troubles).toEqual([]);

@@ -78,7 +78,7 @@ describe('SIGTERM', () => {
       service.process.stderr?.once('close', () => resolve(text));
     });
     service.process.kill('SIGTERM');
-    expect(await said).toContain('stopping: what runs concludes first');
+    expect(await said).toContain('stopping: waiting for running jobs to end');
     const db = new BetterSqlite(join(directory, 'service.sqlite'), { readonly: true });
     expect(db.prepare('SELECT state, outcome FROM jobs').get()).toEqual({ state: 'interrupted', outcome: 'unknown' });
     db.close();
