@@ -25,7 +25,7 @@ export async function* checkFiles(
     const { path, named } = file;
     const started = performance.now();
     if (!named && NO_HISTORY.test(path)) {
-      options.onSkipped?.(path, `${path}: such files are no histories`);
+      options.onSkipped?.(path, `${path}: this type of file is not a history`);
       continue;
     }
     try {

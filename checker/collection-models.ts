@@ -8,9 +8,9 @@ import { set } from './porcupine-ts/src/models/set.ts';
 
 export const setModel: HistoryModel = {
   name: 'set',
-  summary: 'a set: elements are added and removed, one is looked for, or all are read',
+  summary: 'a set: add, remove or look up an element, or read all elements',
   conventions:
-    'add v, remove v (result true or false: whether it changed anything, if told), contains v → true or false, read → list',
+    'add v, remove v (result true or false: whether it changed anything, if reported), contains v → true or false, read → list',
   functions: ['add', 'remove', 'contains', 'read'],
   recognises(operations) {
     const answers = answersOf(operations);
@@ -57,7 +57,7 @@ const queueLike = (
   return {
     name,
     summary,
-    conventions: `${put} v, ${take} → v, ${peek} → v; null where it found nothing${names.take.includes('dequeue') ? '; drain → [v, …], read as that many dequeues' : ''}`,
+    conventions: `${put} v, ${take} → v, ${peek} → v; null if empty${names.take.includes('dequeue') ? '; drain → [v, …], read as that many dequeues' : ''}`,
     functions: [...names.put, ...names.take, ...names.peek],
     initial: null,
     byKey: true,
@@ -144,7 +144,7 @@ const inAnyOrder: Model<Heap, QueueInput, Value> = {
 
 export const unorderedQueueModel = queueLike(
   'unordered-queue',
-  'a queue that gives its elements in any order, each once',
+  'a queue that returns each element once, in any order',
   () => perKey(inAnyOrder),
   { put: ['enqueue'], take: ['dequeue'], peek: ['peek'] },
 );

@@ -8,7 +8,7 @@ import { mutex, semaphore } from './porcupine-ts/src/models/locks.ts';
 
 export const counterModel: HistoryModel = {
   name: 'counter',
-  summary: 'a counter that is added to and read',
+  summary: 'a counter with adds and reads',
   conventions: 'add n, inc and dec (by n, or 1 without), read → n, add-and-get n → n',
   functions: ['add', 'inc', 'dec', 'add-and-get', 'read'],
   recognises: (operations) =>
@@ -52,8 +52,7 @@ const lockMeaning = (operation: Operation): Meaning => {
 export const mutexModel: HistoryModel = {
   name: 'mutex',
   summary: 'a lock that only its owner can release; not reentrant',
-  conventions:
-    'acquire, release: by the owner given as value, or else by the process; result false where it was refused',
+  conventions: 'acquire, release: by the owner given as value, or else by the process; result false if refused',
   functions: ['acquire', 'release'],
   initial: null,
   byKey: true,
@@ -63,9 +62,9 @@ export const mutexModel: HistoryModel = {
 
 export const semaphoreModel: HistoryModel = {
   name: 'semaphore',
-  summary: 'a lock that several can hold at once: how many is its value at first (--initial)',
+  summary: 'a lock with several permits; --initial sets how many',
   conventions:
-    'acquire, release: of one permit, by whomever (a value can only be a name, or 1); result false where it was refused',
+    'acquire, release: one permit, by any client (the value, if any, is a name or 1); result false if refused',
   functions: ['acquire', 'release'],
   initial: null,
   byKey: true,

@@ -103,7 +103,7 @@ function machineOf(input: KvInput): string | null {
 export const MODELS: readonly HistoryModel[] = [
   registerLike(
     'cas-register',
-    'registers, one a key, with compare-and-set',
+    'registers, one per key, with compare-and-set',
     'read → v, write v, cas [expected, new]; a cas that did not match fails, or answers false',
     ['read', 'write', 'cas'],
   ),

@@ -44,9 +44,8 @@ const fencedLock: Model<Lock, LockInput, number | boolean> = {
 
 export const fencedLockModel: HistoryModel = {
   name: 'fenced-lock',
-  summary: 'a lock that gives each owner a higher number (fencing token) than all before',
-  conventions:
-    'acquire → the token, release; by the owner given as value, or else by the process; false where it was refused',
+  summary: 'a lock that gives each new owner a higher fencing token',
+  conventions: 'acquire → the token, release; by the owner given as value, or else by the process; false if refused',
   functions: ['acquire', 'release'],
   // Some histories echo the argument as the result; that is not a token.
   recognises: (operations) =>

@@ -154,10 +154,10 @@ function verifyRows(db: Database, table: string, schema: z.ZodType, bundle: stri
     const parsed = schema.safeParse(row);
     if (parsed.success) continue;
     const field = parsed.error.issues[0]?.path.join('.') ?? '';
-    throw odd(bundle, `a row of ${table} whose ${field} is not sound`);
+    throw odd(bundle, `a row of ${table} whose ${field} is invalid`);
   }
 }
 
 function odd(bundle: string, what: string): StoreError {
-  return new StoreError('not-a-store', `${bundle} is no sound bundle: it holds ${what}`);
+  return new StoreError('not-a-store', `${bundle} is not a valid bundle: it contains ${what}`);
 }

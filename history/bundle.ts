@@ -84,14 +84,11 @@ function withBundle<T>(file: string, work: (alone: Store, trial: TrialRow) => T)
   if (bytes.subarray(0, MAGIC.length).toString('latin1') !== MAGIC)
     throw new StoreError(
       'not-a-store',
-      `${file} is no bundle of Ordeal: \`ordeal export TRIAL --bundle FILE\` makes one`,
+      `${file} is not an Ordeal bundle: \`ordeal export TRIAL --bundle FILE\` makes one`,
     );
   const packed = bytes.subarray(HEAD_BYTES);
   if (digestOf(packed) !== bytes.subarray(MAGIC.length, HEAD_BYTES - 1).toString('latin1'))
-    throw new StoreError(
-      'not-a-store',
-      `${file} is damaged or cut off: its checksum does not match; copy it once more`,
-    );
+    throw new StoreError('not-a-store', `${file} is damaged or cut off: its checksum does not match; copy it again`);
   return inScratch((directory) => {
     try {
       writeFileSync(join(directory, STORE_FILE), gunzipSync(packed, { maxOutputLength: UNPACKED_BYTES_MAX }));

@@ -29,7 +29,7 @@ export function historyFiles(paths: readonly string[]): HistoryFile[] {
   for (const path of paths) {
     if (path === STANDARD_INPUT) {
       if (files.some((file) => file.path === STANDARD_INPUT))
-        throw new HistoryError('standard input ("-") is named twice: it can be read once');
+        throw new HistoryError('standard input ("-") is named twice: it can be read only once');
       files.push({ path, named: true });
       continue;
     }
@@ -37,7 +37,7 @@ export function historyFiles(paths: readonly string[]): HistoryFile[] {
     if (stats === undefined) throw new HistoryError(`${path}: there is no such file or folder`);
     if (stats.isDirectory()) addFolder(Buffer.from(path), files, 0);
     else if (stats.isFile()) files.push({ path, named: true });
-    else throw new HistoryError(`${path}: neither a file nor a folder; pipe it in, and name it "-"`);
+    else throw new HistoryError(`${path}: neither a file nor a folder; pipe it in and pass "-"`);
   }
   return files;
 }

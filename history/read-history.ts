@@ -77,12 +77,12 @@ function systemMessage(code: string, error: Error): string {
   if (code === 'EISDIR') return 'is a directory, not a history';
   if (code === 'Z_BUF_ERROR') return 'the gzip file is cut off';
   if (code.startsWith('Z_')) return `the gzip file is damaged (${error.message})`;
-  return `can not be read (${code})`;
+  return `cannot be read (${code})`;
 }
 
 function formatNamed(name: string): string | null {
   if (name === 'auto' || FORMATS.some((format) => format.name === name)) return name === 'auto' ? null : name;
-  throw new HistoryError(`no format is called "${name}": there are auto, ${FORMATS.map((f) => f.name).join(', ')}`);
+  throw new HistoryError(`unknown format "${name}"; available: auto, ${FORMATS.map((f) => f.name).join(', ')}`);
 }
 
 /** These formats share a syntax, so a file's content may not distinguish them. */
@@ -127,22 +127,23 @@ export class UnrecognisedError extends HistoryError {
 const HEAD_BYTES = 4096;
 const ARCHIVES: readonly (readonly [name: string, begins: string])[] = [
   ['a zip file (or a spreadsheet)', 'PK\x03\x04'],
-  ['packed by bzip2', 'BZh'],
-  ['packed by xz', '\xfd7zXZ'],
-  ['packed by zstd', '\x28\xb5\x2f\xfd'],
+  ['compressed with bzip2', 'BZh'],
+  ['compressed with xz', '\xfd7zXZ'],
+  ['compressed with zstd', '\x28\xb5\x2f\xfd'],
   ['packed by 7-Zip', '7z\xbc\xaf'],
 ];
 
 function refuseArchive(head: Buffer): void {
   const archive = ARCHIVES.find(([, begins]) => head.toString('latin1', 0, begins.length) === begins);
   if (archive !== undefined)
-    throw new UnrecognisedError(`is ${archive[0]}: unpack it, or save it as CSV, and name that`, 'no text');
+    throw new UnrecognisedError(`is ${archive[0]}: unpack it, or save it as CSV, and pass that file`, 'no text');
 }
 
 function unrecognised(head: Buffer, signs: SignsOfHistory): HistoryError {
   const text = head.toString();
   if (text.trim() === '') return new UnrecognisedError('the file is empty', 'nothing');
-  if (head.includes(0)) return new UnrecognisedError('is no text, so no history in any known format', 'no text');
+  if (head.includes(0))
+    return new UnrecognisedError('is not a text file, so it cannot be read as a history', 'no text');
   const rows = text
     .split(/\r\n|\r|\n/)
     .map((line) => line.split(/[;,\t|]/).map((name) => name.trim().replace(/^"|"$/g, '')));
@@ -155,10 +156,10 @@ function unrecognised(head: Buffer, signs: SignsOfHistory): HistoryError {
     names === undefined || isJson
       ? signs.found
         ? '; expected events like "0 invoke write 1" and "0 ok write 1", or operations like "client=0 op=write value=1 start=100 end=200 result=ok"'
-        : `; there are ${FORMATS.map((f) => f.name).join(', ')}`
-      : `; of the columns ${names.join(', ')} say which is which: --columns process=…,f=…,key=…,value=…,start=…,end=…,result=… (a table without a row of names needs one)`;
+        : `; known formats: ${FORMATS.map((f) => f.name).join(', ')}`
+      : `; map the columns ${names.join(', ')} with --columns process=…,f=…,key=…,value=…,start=…,end=…,result=… (the table needs a header row)`;
   const cure = !isUtf8(head.subarray(0, head.lastIndexOf('\n')))
-    ? '; it is not text in UTF-8: save it as UTF-8'
+    ? '; it is not valid UTF-8: save it as UTF-8'
     : columns === undefined
       ? table
       : `; try: ${columns}`;

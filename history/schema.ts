@@ -83,7 +83,10 @@ export function upgradeSchema(db: Database): void {
 export function verifySchema(db: Database, file: string): void {
   const version = versionOf(db);
   if (!isOurs(db))
-    throw new StoreError('not-a-store', `${file} is a SQLite database, but no store of Ordeal: give another directory`);
+    throw new StoreError(
+      'not-a-store',
+      `${file} is a SQLite database, but not an Ordeal store: give another directory`,
+    );
   if (version > SCHEMA_VERSION)
     throw new StoreError(
       'version',

@@ -16,7 +16,7 @@ export async function readStandardInput(
     const buffer = Buffer.from(chunk);
     bytes += buffer.length;
     if (bytes > bytesMax)
-      throw new HistoryError(`standard input: more than ${bytesMax} bytes; write them to a file, and name that`);
+      throw new HistoryError(`standard input: more than ${bytesMax} bytes; write them to a file and pass its path`);
     chunks.push(buffer);
   }
   return chunks;

@@ -197,7 +197,7 @@ class SqliteStore implements Store {
       'no-such-trial',
       rows.length === 0
         ? `there is no trial "${reference}" in ${this.file}: \`ordeal show\` lists them`
-        : `"${reference}" is part of ${rows.length} trials' names (${names.join(', ')}${rows.length > 5 ? ', …' : ''}): give more of it`,
+        : `"${reference}" is part of ${rows.length} trials' names (${names.join(', ')}${rows.length > 5 ? ', …' : ''}): give more of the name`,
     );
   }
 

@@ -93,6 +93,6 @@ export async function trial(options: TrialOptions): Promise<PassedTrial> {
 function millisecondsOf(time: string | number): number {
   const milliseconds = typeof time === 'number' ? time : parseDuration(time);
   if (milliseconds === null)
-    throw new InputError(`time: "${time}" is no duration; write for example "500ms", "30s" or "5m"`);
+    throw new InputError(`time: "${time}" is not a duration; write for example "500ms", "30s" or "5m"`);
   return milliseconds;
 }

@@ -10,7 +10,8 @@ const draw32 = z.number().int().min(0).max(0xffff_ffff);
 
 export const flip = nodeLoss({
   name: 'flip',
-  summary: "one bit of a node's files flips while it is down; it has to notice, and is replaced as after a wipe",
+  summary:
+    "one bit in a node's files flips while it is down; the node must detect it, and is then replaced as after a wipe",
   needs: 'flip',
   draw: (draw, which) => ({ file: draw(which, 2), bit: draw(which, 3) }),
   parameters: z.object({ file: draw32, bit: draw32 }),

@@ -21,7 +21,7 @@ const HELD_NS = 60_000 * MS;
 export const kill: Fault = {
   name: 'kill',
   summary:
-    'nodes die at once, losing what was not synced, and come back: one, a minority, a majority, all, the leader; mostly while their syncs hang',
+    'nodes crash, lose unsynced data and restart: one, a minority, a majority, all, the leader; usually while their syncs are stalled',
   needs: ['kill'],
   asked: schema,
   draw: (draw: Draw, which, nodes) => ({

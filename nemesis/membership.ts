@@ -18,7 +18,7 @@ const RESTORE_TIMEOUT_NS = 15_000_000_000;
 
 export const membership: Fault = {
   name: 'membership',
-  summary: 'the voters change: members are removed, added, replaced, by joint consensus; afterwards all return',
+  summary: 'members are removed, added or replaced by joint consensus; the membership is restored afterwards',
   needs: ['membership'],
   asked: schema,
   draw: (draw: Draw, which, nodes) => ({

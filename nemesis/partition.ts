@@ -30,7 +30,7 @@ const schema = z.object({
 export const partition: Fault = {
   name: 'partition',
   summary:
-    'groups of nodes that cannot hear each other: one, a minority, halves, a ring, a bridge, one direction, the leader',
+    'groups of nodes that cannot reach each other: one, a minority, halves, a ring, a bridge, one direction, the leader',
   needs: ['links'],
   asked: schema,
   draw: (draw: Draw, which, nodes) => ({

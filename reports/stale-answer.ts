@@ -105,8 +105,9 @@ export function acknowledgedBefore({ read, change }: StaleAnswer): Operation | n
 
 /** The promise that was broken, and whether clients could notice. */
 export function staleAnswerMeaning(stale: StaleAnswer): string {
-  const promise =
-    'A node may answer a read only from a state with everything that was committed when the read came in.';
+  const promise = 'A node may answer a read only after applying every entry that was committed when the read arrived.';
+  if (stale.wouldBe === undefined)
+    return `${promise} The record does not show whether this answer was wrong; it is the same bug as a stale read.`;
   if (!isWrong(stale)) return `${promise} This answer was right by luck; it is the same bug as a stale read.`;
   if (acknowledgedBefore(stale) !== null) return KINDS['stale-read'].meaning;
   return `${promise} No client had seen the newer value yet, so clients could not notice. A moment later they would have: it is the same bug as a stale read.`;

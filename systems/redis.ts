@@ -24,7 +24,7 @@ type RedisNode = Node<typeof options>;
 
 export const redis = defineSystem({
   name: 'redis',
-  summary: 'a key-value store: one server writes, others copy it and can take its place',
+  summary: 'a key-value store: one primary takes writes, and a replica can take over',
   options,
   urlsGiven: ({ url }) => (url === '' ? undefined : url.split(',')),
   ports: ['server', 'sentinel'],

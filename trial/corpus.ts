@@ -61,23 +61,23 @@ function readEntry(file: string): CorpusEntry {
     const entry = entrySchema.parse(JSON.parse(readFileSync(file, 'utf8')));
     return { ...entry, spec: parseSpec(entry.spec) };
   } catch (error) {
-    throw new InputError(`${file} is no entry of the corpus: ${describe(error)}`);
+    throw new InputError(`${file} is not a corpus entry: ${describe(error)}`);
   }
 }
 
 /** Describes an error in one line; zod's own message is a page of JSON. */
 function describe(error: unknown): string {
   if (error instanceof z.ZodError)
-    return error.issues.map(({ path, message }) => `${path.join('.') || 'all of it'}: ${message}`).join('; ');
+    return error.issues.map(({ path, message }) => `${path.join('.') || 'top level'}: ${message}`).join('; ');
   return (error instanceof Error ? error.message : String(error)).replaceAll(/\s*\n\s*/g, ' ');
 }
 
 /** Writes a new entry and returns its file. Throws InputError if the name is invalid or taken. */
 export function addToCorpus(directory: string, entry: CorpusEntry): string {
   if (!/^[a-z0-9][a-z0-9-]{0,60}$/.test(entry.name))
-    throw new InputError(`"${entry.name}" is no name for an entry: use small letters, digits and dashes`);
+    throw new InputError(`"${entry.name}" is not a valid entry name: use lowercase letters, digits and dashes`);
   const file = join(directory, `${entry.name}.json`);
-  if (existsSync(file)) throw new InputError(`${file} exists already and is kept: choose another name with --name`);
+  if (existsSync(file)) throw new InputError(`${file} already exists: choose another name with --name`);
   writeWhole(file, `${JSON.stringify(entry, null, 2)}\n`, 'give --directory another folder');
   return file;
 }

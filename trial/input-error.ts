@@ -10,11 +10,11 @@ export class InputError extends Error {
   }
 }
 
-/** "unknown fault "partion" (did you mean "partition"?); there are: …" */
+/** "unknown fault "partion" (did you mean "partition"?); available: …" */
 export function unknownName(what: string, name: string, all: readonly string[]): string {
   const near = nearest(name, all);
   const hint = near === null ? '' : ` (did you mean "${near}"?)`;
-  return `unknown ${what} "${name}"${hint}; there are: ${all.join(', ')}`;
+  return `unknown ${what} "${name}"${hint}; available: ${all.join(', ')}`;
 }
 
 /** The closest name, if its edit distance is at most 3 and less than half its length; else null. */

@@ -60,7 +60,7 @@ export function ratesOf(counts: readonly ReproCount[]): Rate[] {
 export function describeReproRate({ oracle, tries, same, other }: Rate): string {
   const rate = describeRate(same, tries, 'run');
   if (oracle === null) return `no failure again in ${rate}`;
-  return `failed again in ${rate}${other === 0 ? '' : `; ${other} failed otherwise`}`;
+  return `failed again in ${rate}${other === 0 ? '' : `; ${other} failed differently`}`;
 }
 
 /** Like `describeReproRate`, with the commit and date: "… (at commit 3f9c2ab81d04, 2026-11-21)". */

@@ -31,7 +31,7 @@ export function storedVerdict(trial: TrialRow): Verdict {
   const { error } = verdictSchema.safeParse(trial.verdict);
   if (error !== undefined)
     throw new InputError(
-      `the stored verdict of trial ${trial.id} is none (${error.issues.map(({ path }) => path.join('.') || 'all of it').join(', ')} ` +
+      `the stored verdict of trial ${trial.id} is invalid (${error.issues.map(({ path }) => path.join('.') || 'top level').join(', ')} ` +
         'missing or wrong): somebody changed the store; take the trial from a bundle or a backup',
     );
   return trial.verdict as unknown as Verdict;
@@ -55,8 +55,8 @@ export function otherVersion({ provenance: recorded }: TrialRow): string | null 
   const name = (commit: unknown): string => (typeof commit === 'string' ? commit : 'an unknown commit');
   const { commit } = provenance();
   return commit === recorded.commit
-    ? `the trial was recorded by other code than this, both of ${name(commit)} with changed files`
-    : `the trial was recorded by other code: ${name(recorded.commit)}, this is ${name(commit)}`;
+    ? `the trial was recorded by different code: both are based on ${name(commit)}, but uncommitted changes differ`
+    : `the trial was recorded by different code: ${name(recorded.commit)}, this is ${name(commit)}`;
 }
 
 export interface Repetition {

@@ -64,7 +64,7 @@ export async function shrinkHistory(store: Store, trial: TrialRow): Promise<Shru
     model,
   });
   if (judged.outcome !== 'violation')
-    throw new InputError(`the core of trial ${trial.id} is no violation by itself: its verdict is to be doubted`);
+    throw new InputError(`the core of trial ${trial.id} is not a violation by itself, so the verdict may be wrong`);
   const spec = source === null ? trial.spec : { ...source, operations: operations.length };
   const id = store.createTrial({ ...trial, spec, provenance: { ...trial.provenance, historyOf: trial.id } });
   store.writeOperations(id, operations);
@@ -82,14 +82,14 @@ export async function shrinkHistoryFile(file: string, target: string): Promise<S
   const checked = await checkFile(file);
   if (checked.verdict === null) throw new InputError(checked.error ?? `${file} can't be judged`);
   const core = coreOf(checked.verdict, checked.operations);
-  if (core === null) throw new InputError(`${file} is no violation (${checked.outcome}): there is nothing to shrink`);
+  if (core === null) throw new InputError(`${file} has no violation (${checked.outcome}): there is nothing to shrink`);
   const model = checked.verdict.model;
   writeWhole(target, [...writeNdjson(core)].join(''), 'give --out another file');
   const { outcome } = await judge(core, { model });
   if (outcome !== 'violation')
     throw new InputError(
-      `${core.length} operations contradict each other by the conventions of ${checked.format ?? 'its format'} alone ` +
-        `(what a key holds at first); ${target} holds them, but is no violation by itself`,
+      `${core.length} operations contradict each other only under the conventions of ${checked.format ?? 'its format'} ` +
+        `(the initial value of a key); ${target} contains them, but is not a violation by itself`,
     );
   return { file: target, model, before: checked.operations.length, after: core.length };
 }

@@ -29,7 +29,7 @@ const known = (what: string, names: () => Iterable<string>) =>
     const all = [...names()];
     if (all.includes(name)) return;
     const message = isFileName(name)
-      ? `${name} is a file, and a spec can't have one run: name it on the command line, too (--${what} ${name})`
+      ? `${name} is a file, and a spec alone may not run code: name it on the command line, too (--${what} ${name})`
       : unknownName(what, name, all);
     context.addIssue({ code: 'custom', message });
   });
@@ -109,7 +109,9 @@ export function parseSpec(
     const names = schema instanceof z.ZodObject ? Object.keys(schema.shape) : [];
     const isUnknown = options.error.issues.some(({ code }) => code === 'unrecognized_keys');
     const known = isUnknown ? `; available: ${names.join(', ') || 'none'}` : '';
-    throw new InputError(`the system "${parsed.data.system}" can't be set so: ${problemsOf(options.error)}${known}`);
+    throw new InputError(
+      `the system "${parsed.data.system}" has invalid options: ${problemsOf(options.error)}${known}`,
+    );
   }
   if (Object.keys(options.data).length > 0) parsed.data.options = options.data;
   const system = systemOf(parsed.data);
@@ -133,7 +135,7 @@ export function parseSpec(
   const spec = { ...parsed.data, spares: parsed.data.spares ?? (losing === undefined ? 0 : 1) };
   if (losing !== undefined && spec.nodes <= 3 && spec.spares === 0)
     throw new InputError(
-      `the fault "${losing}" loses a node for good: with ${spec.nodes} nodes it needs a spare one to replace it by (--spares 1)`,
+      `the fault "${losing}" loses a node for good: with ${spec.nodes} nodes it needs a spare node as a replacement (--spares 1)`,
     );
   if (spec.bugs.length > 0 && spec.system !== DEFAULT_SYSTEM)
     throw new InputError(`bugs can be planted in the built-in cluster only, not in the system "${spec.system}"`);
@@ -156,7 +158,7 @@ export function parseSpec(
     if (spec.reads === 'lease' && planned.kind === clock.name && !isWithinDrift(planned.asked, spec.maxClockDriftPpm))
       throw new InputError(
         `the trial's schedule is not valid: schedule.${index} is a clock that jumps, or drifts by more than the ` +
-          `${spec.maxClockDriftPpm} ppm that lease reads rest on (maxClockDriftPpm): no cluster could keep its promise; use read-index`,
+          `${spec.maxClockDriftPpm} ppm that lease reads assume (maxClockDriftPpm): no cluster could stay linearizable; use read-index`,
       );
   }
   const complete = { ...spec, schedule };

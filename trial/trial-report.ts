@@ -124,15 +124,15 @@ function repeatCommands(store: Store, id: string, bundle: string | null): Repeat
   const shrink: RepeatCommand = {
     name: 'shrink',
     command: ordealCommand('shrink', ...what),
-    expect: simulated ? 'a smaller trial with the same failure' : 'the operations that contradict each other, alone',
+    expect: simulated ? 'a smaller trial with the same failure' : 'only the operations that contradict each other',
   };
   return [repro, shrink, ...check];
 }
 
 /** Scheduling on real processes differs between runs, and a single trial cannot show how often that changes the outcome. */
 const PROCESSES_REPRO = [
-  'the same plan, run again; what the machine does in between differs, so the outcome may',
-  `runs the same plan ${PROCESS_TRIES} times and tells how often it fails so; not counted yet. The rate is kept with the trial and told here (--tries 50 for a closer one)`,
+  'the same plan, run again; timing varies, so the outcome may differ',
+  `runs the same plan ${PROCESS_TRIES} times and reports how often this failure recurs; not counted yet. The rate is stored with the trial and shown here (--tries 50 for a better estimate)`,
 ] as const;
 
 /** The command that rechecks the history with the original options and limits. An imported history has no other command. */
@@ -172,9 +172,9 @@ export function expectedOfCheck(verdict: Verdict | null): string {
   const anomalies = verdict?.anomalies ?? [];
   const ofClients = anomalies.filter(({ violation }) => violation === 'linearizability').length;
   if (verdict?.outcome === 'violation' && ofClients === 0)
-    return 'judges what clients saw, and may pass: this anomaly was seen of the nodes, and clients may have seen nothing wrong';
+    return 'judges what clients saw, and may pass: this anomaly was detected inside the nodes, and clients may have seen nothing wrong';
   if (ofClients < anomalies.length)
-    return 'the anomalies that clients saw; what was seen of the nodes is not in a history';
+    return 'the anomalies that clients saw; a history omits those detected inside the nodes';
   if (verdict?.outcome === 'violation') return 'the same verdict on what clients saw';
-  return 'judges what clients saw, alone';
+  return 'judges only what clients saw';
 }

@@ -166,7 +166,7 @@ const SCHEMAS = {
     })
     .refine(({ model, judge }) => (model === undefined) !== (judge === undefined), {
       path: ['model'],
-      message: 'it needs either that or "judge", to say what is right',
+      message: 'exactly one of "model" and "judge" is required',
     }),
   model: modelSchema,
 };
@@ -180,5 +180,5 @@ function problemOf(role: keyof typeof SCHEMAS, value: unknown): string | null {
   const { error } = SCHEMAS[role].safeParse(value);
   const [issue] = error?.issues ?? [];
   if (issue === undefined) return null;
-  return issue.path.length === 0 ? `is no ${role}` : `has no valid "${issue.path.join('.')}": ${issue.message}`;
+  return issue.path.length === 0 ? `is not a ${role}` : `has no valid "${issue.path.join('.')}": ${issue.message}`;
 }

@@ -11,7 +11,7 @@ const AMOUNT_MAX = 5;
 
 export const bank = {
   name: 'bank',
-  summary: 'transfers between eight accounts, and reads of all: the sum stays the same',
+  summary: 'transfers between eight accounts, and reads of all balances: the sum stays the same',
   model: 'bank',
   needs: ['read', 'transfer'],
   next({ draw }) {

@@ -7,7 +7,7 @@ const READ_PERCENT = 5;
 
 export const broadcast = {
   name: 'broadcast',
-  summary: 'messages told to one node; in the end every node knows them all',
+  summary: 'messages sent to one node must eventually reach every node',
   judge: hasAll('broadcast'),
   needs: ['broadcast', 'read'],
   agreesInMs: AGREE_MS,

@@ -5,7 +5,7 @@ import type { Workload } from './workload.ts';
 
 export const echo = {
   name: 'echo',
-  summary: 'nodes that answer what they are told',
+  summary: 'nodes echo each request back',
   needs: ['echo'],
   next: ({ client, count }) => ({ f: 'echo', value: `${client}.${count}` }),
   judge: (history) =>

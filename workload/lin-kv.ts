@@ -6,5 +6,5 @@ import type { Workload } from './workload.ts';
 export const linKv = {
   ...register,
   name: 'lin-kv',
-  summary: 'the same as register, by the name that Maelstrom gives it',
+  summary: 'the Maelstrom name for register',
 } satisfies Workload;

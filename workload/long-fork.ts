@@ -11,7 +11,8 @@ const READS = 3;
 
 export const longFork = {
   name: 'long-fork',
-  summary: 'single writes, and transactions that read several registers: do all see the writes in one order?',
+  summary:
+    'single writes, and transactions that read several registers: do all readers see the writes in the same order?',
   model: 'rw-register',
   needs: ['txn'],
   keys: 5,

@@ -9,19 +9,19 @@ export const ISOLATION_KINDS = {
   'dirty-write': kind({
     title: 'Writes mixed up',
     meaning:
-      'Of two transactions that write the same keys, one comes first everywhere. Here each came first somewhere.',
+      'Two transactions that write the same keys must be ordered the same way on every key. Here the order differs between keys.',
     roles: [],
     sentence,
   }),
   'dirty-update': kind({
     title: 'Update of a failed write',
-    meaning: 'The client was told that its transaction had no effect. Another one built upon what it wrote.',
+    meaning: 'The client was told that its transaction had no effect. Another one built on its write.',
     roles: [],
     sentence,
   }),
   'disordered-appends': kind({
     title: 'Appends of one transaction out of order',
-    meaning: 'What a transaction appends stands in the list in that order, and all of it or nothing.',
+    meaning: 'A transaction’s appends must appear in the list in order, and either all of them or none.',
     roles: [],
     sentence,
   }),

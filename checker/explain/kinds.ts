@@ -15,7 +15,7 @@ export const KINDS = {
   ...SYSTEM_KINDS,
   judged: kind({
     title: 'Broken promise',
-    meaning: 'The workload says itself what must be true of all its operations. This is not.',
+    meaning: 'The workload defines its own correctness check, and this history fails it.',
     roles: ['read'],
     sentence: ({ read }, { summary }) => `${summary}: ${read.call}`,
   }),

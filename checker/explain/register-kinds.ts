@@ -21,7 +21,7 @@ export const REGISTER_KINDS = {
   }),
   'failed-write-read': kind({
     title: 'Failed write was read',
-    meaning: 'The client was told that its write had no effect. The value was read all the same.',
+    meaning: 'The client was told that its write had no effect. The value was read anyway.',
     roles: ['read', 'write'],
     sentence: ({ read, write }, facts) =>
       `${read.answered(part('with', facts))}, although ${write.name} failed${write.error}`,
@@ -72,13 +72,13 @@ export const REGISTER_KINDS = {
   'refused-cas': kind({
     title: 'Compare-and-set wrongly refused',
     meaning:
-      'A compare-and-set may be refused only if the register holds another value than expected. It held the expected one all the time.',
+      'A compare-and-set may be refused only if the register differs from the expected value. Here it held that value throughout.',
     roles: ['read'],
     sentence: ({ read }) => `${read.call} did not match, although the expected value was there all the time`,
   }),
   'never-appended': kind({
     title: 'Text never appended',
-    meaning: 'A text may hold only what somebody wrote or appended. Nobody wrote this part.',
+    meaning: 'A string may contain only text that a client wrote or appended. No client wrote this part.',
     roles: ['read'],
     sentence: ({ read }, facts) => `${read.answered(part('with', facts))}, but nobody ever appended that`,
   }),
@@ -99,7 +99,7 @@ export const REGISTER_KINDS = {
   'contradicting-reads': kind({
     title: 'Contradicting reads',
     meaning:
-      'Nothing was removed between two reads, so one of them must contain all that the other returned. Each lacks something.',
+      'Nothing was removed between these two reads, so one result must contain the other. Here each lacks part of the other.',
     roles: ['read', 'other'],
     sentence: ({ read, other }) => `${read.answered()}, but ${other.answered()}: each lacks what the other has`,
   }),

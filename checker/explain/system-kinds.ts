@@ -33,13 +33,14 @@ export const SYSTEM_KINDS = {
   }),
   'cut-off-leader': kind({
     title: 'Leader without a majority',
-    meaning: 'A leader that no majority answers must step down soon. Until it does, its clients wait for nothing.',
+    meaning: 'A leader that cannot reach a majority must step down promptly. Until it does, its clients wait in vain.',
     roles: [],
     sentence: seen,
   }),
   'no-leader': kind({
     title: 'No leader',
-    meaning: 'Where a majority is running and connected, one of them must soon lead and commit.',
+    meaning:
+      'While a majority of nodes is running and connected, one of them must soon become leader and commit entries.',
     roles: [],
     sentence: seen,
   }),
@@ -53,13 +54,13 @@ export const SYSTEM_KINDS = {
   'left-behind': kind({
     title: 'Member that never caught up',
     meaning:
-      'A leader must bring every member up to date that it can reach. One that stays behind is of no use when another one fails.',
+      'A leader must bring every reachable member up to date. A member that stays behind cannot help when another one fails.',
     roles: [],
     sentence: seen,
   }),
   crash: kind({
     title: 'Crash',
-    meaning: 'A node ended although nobody stopped it.',
+    meaning: 'A node exited unexpectedly.',
     roles: [],
     sentence: seen,
   }),
@@ -70,17 +71,17 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
   'current reads': {
     title: 'Read from an old state',
     meaning:
-      'A node may answer a read only from a state with everything that was committed when the read came in. Older answers can be stale.',
+      'A node may answer a read only after applying every entry that was committed when the read arrived. Otherwise the answer can be stale.',
   },
   'durable before visible': {
     title: 'Promise that was not on disk',
     meaning:
-      'A node may promise something (a vote, a copy of an entry, a commit) only once it is safe on disk. Otherwise a crash takes it back, and acknowledged writes with it.',
+      'A node may confirm a vote, an entry or a commit only once it is on disk. Otherwise a crash can undo it and lose acknowledged writes.',
   },
   'election safety': {
     title: 'Two leaders in one term',
     meaning:
-      'Raft allows one leader in a term. Two of them accept different writes at the same place in the log (split brain), and acknowledged writes vanish.',
+      'Raft allows one leader per term. Two leaders can accept different writes at the same log index (split brain), and acknowledged writes vanish.',
   },
   'election won': {
     title: 'Elected node that did not lead',
@@ -90,16 +91,16 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
   'forgotten requests': {
     title: 'Clients that got no answer',
     meaning:
-      'A leader that steps down must tell its clients that it does not know what became of their commands. Otherwise they wait for nothing.',
+      'A leader that steps down must tell its clients that the outcome of their pending commands is unknown. Otherwise they wait in vain.',
   },
   'higher term followed': {
     title: 'Node that ignored a newer term',
     meaning:
-      'A node that hears of a newer term must take it over. Otherwise an old leader goes on although another one has been elected.',
+      'A node that sees a higher term must adopt it. Otherwise an old leader stays active after a new one has been elected.',
   },
   'log cut': {
     title: 'Log that only grows',
-    meaning: 'A snapshot takes the place of old entries in the log. A log that is never cut fills the disk in the end.',
+    meaning: 'A snapshot must replace old log entries. A log that is never compacted eventually fills the disk.',
   },
   'justified acknowledgement': {
     title: 'Acknowledged entry that the leader does not have',
@@ -109,32 +110,32 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
   'justified answer': {
     title: 'Answer before the command was applied',
     meaning:
-      'A client may be told that its command is done only once it has been applied, an operator that the members have changed once that has committed. An earlier answer may never come true.',
+      'A node may acknowledge a command only after applying it, and a membership change only after it commits. Until then, either can still be lost.',
   },
   'justified campaign': {
     title: 'Campaign without support',
     meaning:
-      'A node asks first whether a majority would vote for it. A campaign without that disturbs a leader that works.',
+      'A node may start an election only after a majority grants its PreVote. Otherwise it can disrupt a healthy leader.',
   },
   'justified change of members': {
     title: 'Change of members that was not allowed',
     meaning:
-      'Members change one committed step at a time, and voters only through a configuration that needs both majorities. Otherwise there can be two leaders.',
+      'Membership must change one committed step at a time, and voters only through joint consensus. Otherwise there can be two leaders.',
   },
   'justified commit': {
     title: 'Commit without a reason',
     meaning:
-      'A leader counts copies only of entries of its own term, and a follower commits only what its leader committed. Anything else can be overwritten later: an acknowledged write vanishes.',
+      'A leader may commit by counting replicas only for entries of its own term, and a follower may commit only entries that its leader committed. Other entries can still be overwritten, which loses acknowledged writes.',
   },
   'justified cut': {
     title: 'Entries removed without a reason',
     meaning:
-      'A node removes entries from its log only where the leader sent others for their place. Otherwise it may lose the copy that an acknowledged write depends on.',
+      'A node may truncate its log only where it conflicts with entries from the leader. Otherwise it may lose the copy that an acknowledged write depends on.',
   },
   'justified hand-over': {
     title: 'Leadership handed to a node that lacks entries',
     meaning:
-      'A leader hands over only to a node that has its whole log. Another one cannot win the election, and clients wait for nothing.',
+      'A leader may transfer leadership only to a node that has its whole log. A lagging node can lose the election, leaving clients waiting.',
   },
   'justified leader': {
     title: 'Leader without a majority of votes',
@@ -149,7 +150,7 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
   'justified pre-vote': {
     title: 'Promise to vote for an outdated node',
     meaning:
-      'A node may promise its vote only to a node whose log is at least as new as its own. Others could not win, and would only disturb the leader.',
+      'A node may grant a PreVote only to a candidate whose log is at least as up to date as its own. Otherwise candidates that cannot win disrupt the leader.',
   },
   'justified read': {
     title: 'Read that nobody confirmed',
@@ -159,17 +160,17 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
   'justified refusal': {
     title: 'Vote refused without a reason',
     meaning:
-      'A node refuses its vote only if it gave it to another one or has the newer log. Otherwise elections fail that should succeed.',
+      'A node may refuse its vote only if it voted for another candidate or has a more up-to-date log. Otherwise elections fail needlessly.',
   },
   'justified removal': {
     title: 'Member that left without being removed',
     meaning:
-      'A node may leave the cluster only after a committed change of members without it. Otherwise the cluster loses a node that it counts on.',
+      'A node may leave the cluster only after its removal has committed. Otherwise the cluster loses a node that it counts on.',
   },
   'justified term': {
     title: 'Term that nobody announced',
     meaning:
-      'A node enters a new term only if it hears of it or campaigns itself. Anything else deposes leaders that work.',
+      'A node may enter a new term only by seeing it in a message or by starting an election. Otherwise it can depose a healthy leader.',
   },
   'justified vote': {
     title: 'Vote without a reason',
@@ -182,7 +183,8 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
   },
   'leader followed': {
     title: 'Leader that a node did not follow',
-    meaning: 'A node that hears the leader of its own term must follow it. Otherwise it disturbs a leader that works.',
+    meaning:
+      'A node that hears from the leader of its own term must become a follower. Otherwise it disrupts a healthy leader.',
   },
   'leader completeness': {
     title: 'Leader without a committed entry',
@@ -191,7 +193,7 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
   },
   'leader left out': {
     title: 'Leader without a vote',
-    meaning: 'A leader must step down once a change of members without it has committed.',
+    meaning: 'A leader must step down once its removal from the voters has committed.',
   },
   'log matching': {
     title: 'Logs that contradict each other',
@@ -206,7 +208,7 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
   'membership of a snapshot': {
     title: 'Snapshot with the wrong members',
     meaning:
-      'A snapshot must name the members as of its place in the log. Otherwise who starts from it counts votes wrongly, and there can be two leaders.',
+      'A snapshot must record the membership as of its last index. Otherwise a node that restores it miscounts votes, and there can be two leaders.',
   },
   monotonicity: {
     title: 'Node that went back',
@@ -215,7 +217,7 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
   },
   'one vote per term': {
     title: 'Two votes of one node',
-    meaning: 'A node has one vote in a term, also after a restart. With two votes there can be two leaders.',
+    meaning: 'A node may vote only once per term, even across a restart. Otherwise there can be two leaders.',
   },
   'snapshot equals replay': {
     title: 'Nodes with different states',
@@ -225,16 +227,15 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
   'state-machine safety': {
     title: 'Committed entry that did not stay',
     meaning:
-      'A committed entry stays in its place in the log, the same on every node. Otherwise nodes apply different commands, and their answers differ.',
+      'A committed entry must never change, and must have the same index on every node. Otherwise nodes apply different commands, and their answers differ.',
   },
   'stuck change': {
     title: 'Change of members or leader that never ends',
     meaning:
-      'A change of members or a transfer is done or given up after some time. A leader that refuses all others after that lets nobody repair the cluster.',
+      'A membership change or leadership transfer must eventually finish or be aborted. Otherwise the leader refuses further changes, and operators cannot repair the cluster.',
   },
   'vote near a leader': {
     title: 'Vote against a leader that works',
-    meaning:
-      'A node that heard from a leader a moment ago must not help to replace it. Reads under a lease rely on that, too.',
+    meaning: 'A node that recently heard from a leader must not vote to replace it. Lease reads also rely on this.',
   },
 };

@@ -16,13 +16,13 @@ export const TRANSACTION_KINDS = {
   'intermediate-read': kind({
     title: 'Intermediate read',
     meaning:
-      'Of several writes of a transaction to one key, others may see only the last. This one saw an earlier one (G1b).',
+      'If a transaction writes a key several times, others may see only the last write. This one saw an earlier write (G1b).',
     roles: ['read', 'other'],
     sentence: ({ read, other }, facts) => `${read.call} read ${found(facts)}, which ${other.name} replaced itself`,
   }),
   'internal-inconsistency': kind({
     title: 'Internal inconsistency',
-    meaning: 'A transaction must find what it wrote or read before. This one found something else.',
+    meaning: 'A transaction’s reads must agree with its own earlier reads and writes. This read does not.',
     roles: ['read'],
     sentence: ({ read }, facts) =>
       typeof facts.of === 'string'
@@ -31,21 +31,22 @@ export const TRANSACTION_KINDS = {
   }),
   'fractured-read': kind({
     title: 'Fractured read',
-    meaning: 'Whoever sees one write of a transaction must see all of them. This one saw a part.',
+    meaning: 'A reader that sees one write of a transaction must see all of them. This one saw only some.',
     roles: ['read', 'other'],
     sentence: ({ read, other }, facts) =>
       `${read.call} saw only a part of ${other.name}: it still read ${found(facts)}`,
   }),
   'cause-unseen': kind({
     title: 'Later write seen without an earlier one',
-    meaning: 'Whoever sees a write must see all that came before it. This one missed something earlier.',
+    meaning: 'A reader that sees a write must see all writes that preceded it. This one missed an earlier write.',
     roles: ['read', 'other'],
     sentence: ({ read, other }, facts) =>
       `${read.call} read ${found(facts)}, although it saw a write that came after ${other.name}`,
   }),
   'write-skew': kind({
     title: 'Write skew',
-    meaning: 'Of two transactions the second must see what the first wrote. Here neither saw the other (G2-item).',
+    meaning:
+      'The later of two transactions must see the writes of the earlier one. Here neither saw the other (G2-item).',
     roles: ['read', 'other'],
     sentence: ({ read, other }) => `${read.call} and ${other.name} each read what the other one replaced`,
   }),
@@ -58,14 +59,14 @@ export const TRANSACTION_KINDS = {
   'circular-reads': kind({
     title: 'Circular information flow',
     meaning:
-      'If a transaction sees what another one wrote, it comes after it. Here each of them would come after the other (G1c).',
+      'A transaction must come after any transaction whose writes it sees. Here each would have to come after the other (G1c).',
     roles: ['read', 'other'],
     sentence: ({ read, other }) => `${read.call} and ${other.name} each saw what the other one wrote`,
   }),
   'circular-dependencies': kind({
     title: 'Circular dependencies',
     meaning:
-      'Transactions take effect one after the other. By what these read, each must come before the next, and the last before the first.',
+      'Transactions must appear to run one at a time. The reads of these transactions imply a cycle: each must come before the next, and the last before the first.',
     roles: ['read'],
     sentence: ({ read }, facts) =>
       `by what was read, ${Array.isArray(facts.circle) ? facts.circle.length : 'several'} transactions must each come before the next, and the last before the first; one of them is ${read.call}`,

@@ -34,7 +34,7 @@ export function findBug(name: string): Bug {
 }
 
 function controlOf(bug: Bug): Bug {
-  if (bug.aid === undefined) throw new RangeError(`the bug "${bug.name}" needs no aid, so there is no control of one`);
+  if (bug.aid === undefined) throw new RangeError(`the bug "${bug.name}" needs no aid, so it has no aid-only control`);
   const { name, aid, ...rest } = bug;
   return { ...rest, name: AID_OF + name, what: `control: ${aid.why}`, breaks: [], raft: aid.raft, replica: {} };
 }
@@ -63,7 +63,7 @@ function merged<T extends object>(rules: T, patch: T, name: string, names: reado
   for (const rule of Object.keys(patch) as (keyof T & string)[])
     if (rule in rules && rules[rule] !== patch[rule])
       throw new RangeError(
-        `${name} changes the rule ${rule}, as another of ${names.join(', ')} does: switch on one of them at a time`,
+        `${name} changes the rule ${rule}, and so does another of ${names.join(', ')}: enable one at a time`,
       );
   return { ...rules, ...patch };
 }

@@ -3,7 +3,7 @@
 import type { Aid, Bug } from './bug.ts';
 
 /** One function for all lease bugs, so that they can be switched on together. */
-const READS_BY_LEASE: Aid = { why: 'reads go by leases', raft: { readMode: () => 'lease' } };
+const READS_BY_LEASE: Aid = { why: 'lease reads are enabled', raft: { readMode: () => 'lease' } };
 
 export const CLIENT_AND_READ_BUGS: readonly Bug[] = [
   {
@@ -14,7 +14,7 @@ export const CLIENT_AND_READ_BUGS: readonly Bug[] = [
     breaks: ['linearizability'],
     source: 'dissertation, section 6.4',
     aid: {
-      why: 'no CheckQuorum, which confirms a leader too, if late: who reads locally does without it',
+      why: 'no CheckQuorum, which would eventually make an isolated leader step down',
       raft: { checkQuorum: false },
     },
     raft: { readsAwaitQuorum: false, readsAwaitOwnTerm: false },
@@ -40,7 +40,7 @@ export const CLIENT_AND_READ_BUGS: readonly Bug[] = [
   {
     name: 'lease-ignores-skew',
     group: 'clients and reads',
-    what: 'lease reads are served for two election timeouts, whatever the clocks do',
+    what: 'lease reads are served for two election timeouts, regardless of clock drift',
     exposedBy: "slow the leader's clock, or pause it, and elect another",
     breaks: ['linearizability'],
     source: 'dissertation, section 6.4.1',
@@ -69,7 +69,7 @@ export const CLIENT_AND_READ_BUGS: readonly Bug[] = [
   {
     name: 'ack-at-append',
     group: 'clients and reads',
-    what: 'the client is answered when its command is in the log of the leader, before it commits',
+    what: 'the leader acknowledges a command after appending it, before it commits',
     exposedBy: 'answer, isolate the leader, elect another',
     breaks: ['durability', 'linearizability'],
     source: 'Raft paper, section 5.3 (apply, then answer)',
@@ -78,7 +78,7 @@ export const CLIENT_AND_READ_BUGS: readonly Bug[] = [
   {
     name: 'timeout-as-failure',
     group: 'clients and reads',
-    what: 'a command whose leader stepped down is reported as surely not done',
+    what: 'a command whose leader stepped down is reported as definitely failed',
     exposedBy: 'the command that "failed" commits under the next leader',
     breaks: ['linearizability'],
     source: 'dissertation, section 6.3 (a client can not know); Jepsen: indeterminate is not failed',

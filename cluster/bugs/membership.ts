@@ -6,12 +6,12 @@ export const MEMBERSHIP_BUGS: readonly Bug[] = [
   {
     name: 'config-before-own-term',
     group: 'membership',
-    what: 'members are changed before an entry of the own term has committed',
+    what: 'a leader changes the membership before committing an entry of its own term',
     exposedBy: '{a,b,c,d}: two leaders add different nodes',
     breaks: ['leader completeness'],
     source: 'Ongaro, "bug in single-server membership changes" (raft-dev, 2015)',
     aid: {
-      why: 'members change one by one without a joint step, where one leader need not know of the change of another',
+      why: 'single-server changes without joint consensus, so a leader can miss the change made by another',
       raft: {
         needsJoint: (from, to) => {
           const added = to.filter((node) => !from.includes(node)).length;
@@ -34,7 +34,7 @@ export const MEMBERSHIP_BUGS: readonly Bug[] = [
   {
     name: 'joint-quorums-pooled',
     group: 'membership',
-    what: 'joint consensus takes one majority of all, old and new together',
+    what: 'joint consensus uses a single majority of the old and new members combined',
     exposedBy: 'shrink and grow at once',
     breaks: ['election safety'],
     source: 'Raft paper, section 6 (separate majorities)',
@@ -50,7 +50,7 @@ export const MEMBERSHIP_BUGS: readonly Bug[] = [
     breaks: ['liveness'],
     source: 'Raft paper, section 6 (disruptive servers)',
     aid: {
-      why: 'no PreVote, and requests for votes are heard near a leader: either keeps a removed node from doing harm',
+      why: 'no PreVote, and nodes handle RequestVote despite a live leader: either safeguard would make a removed node harmless',
       raft: { preVote: false, ignoresVotesNearLeader: false },
     },
     raft: { tellsRemoved: false },

@@ -38,7 +38,7 @@ export const REPLICATION_BUGS: readonly Bug[] = [
   {
     name: 'heartbeat-skips-log-check',
     group: 'replication',
-    what: 'an empty AppendEntries is acknowledged without looking at the entry before it',
+    what: 'an empty AppendEntries is acknowledged without checking the previous entry',
     exposedBy: 'a divergent follower acknowledges',
     breaks: ['leader completeness', 'state-machine safety', 'linearizability'],
     source: "Students' Guide to Raft (Gjengset 2016), incorrect RPC handlers",
@@ -47,7 +47,7 @@ export const REPLICATION_BUGS: readonly Bug[] = [
   {
     name: 'commit-past-new-entries',
     group: 'replication',
-    what: "a follower's commit index goes to its last log index rather than the last entry the message vouches for",
+    what: "a follower's commit index goes to its last log index rather than the last entry the message covers",
     exposedBy: 'a divergent tail, and a heartbeat with a high commit index',
     breaks: ['state-machine safety', 'linearizability'],
     source: "Students' Guide to Raft (Gjengset 2016), incorrect RPC handlers",
@@ -56,7 +56,7 @@ export const REPLICATION_BUGS: readonly Bug[] = [
   {
     name: 'truncate-without-conflict',
     group: 'replication',
-    what: 'AppendEntries always cuts off the log after prevLogIndex',
+    what: 'AppendEntries always truncates the log after prevLogIndex',
     exposedBy: 'a short AppendEntries arrives late, after a longer one',
     breaks: ['leader completeness', 'linearizability'],
     source: "Students' Guide to Raft (Gjengset 2016), incorrect RPC handlers",
@@ -89,7 +89,7 @@ export const REPLICATION_BUGS: readonly Bug[] = [
   {
     name: 'next-not-after-match',
     group: 'replication',
-    what: 'nextIndex may fall to or below matchIndex, because old rejections are believed',
+    what: 'nextIndex may fall to or below matchIndex, because stale rejections are not ignored',
     exposedBy: 'lose an AppendEntries, send two, and let a rejection come late',
     breaks: ['monotonicity'],
     source: 'Raft paper, figure 2 (nextIndex, matchIndex); SandTable (EuroSys 2024) reports the kind in real systems',
@@ -98,8 +98,8 @@ export const REPLICATION_BUGS: readonly Bug[] = [
   {
     name: 'send-after-stepdown',
     group: 'replication',
-    what: 'AppendEntries that were due are still sent after stepping down, with the new term',
-    exposedBy: 'step down with messages due',
+    what: 'pending AppendEntries are still sent after stepping down, with the new term',
+    exposedBy: 'step down with messages pending',
     breaks: ['election safety', 'log matching'],
     source: "Students' Guide to Raft (Gjengset 2016), term confusion",
     raft: { sendsOnlyAsLeader: false },
@@ -116,7 +116,7 @@ export const REPLICATION_BUGS: readonly Bug[] = [
   {
     name: 'first-index-ambiguous',
     group: 'replication',
-    what: 'the index of an empty log and of its first entry are the same',
+    what: 'an empty log and a log with one entry have the same last index',
     exposedBy: 'lose the first AppendEntries',
     breaks: ['log matching'],
     source: 'implementations whose log counts from 0',
@@ -145,7 +145,7 @@ export const REPLICATION_BUGS: readonly Bug[] = [
   {
     name: 'old-leader-commits-on-return',
     group: 'replication',
-    what: 'a node whose log is long enough takes a snapshot for held, whatever the term of its entry there',
+    what: 'a node skips a snapshot if its log reaches that index, without comparing terms',
     exposedBy: 'isolate a leader, commit and compact elsewhere, heal',
     breaks: ['state-machine safety', 'linearizability'],
     source: 'Raft paper, figure 13 (same index and term)',
@@ -166,7 +166,7 @@ export const REPLICATION_BUGS: readonly Bug[] = [
   {
     name: 'ack-before-fsync',
     group: 'replication',
-    what: 'votes and acknowledgements leave before the log is synced',
+    what: 'votes and acknowledgements are sent before the log is synced',
     exposedBy: 'a power loss of a majority',
     breaks: ['durability', 'election safety', 'linearizability'],
     source: 'Raft paper, figure 2 (updated on stable storage before responding to RPCs)',
@@ -175,7 +175,7 @@ export const REPLICATION_BUGS: readonly Bug[] = [
   {
     name: 'torn-tail-accepted',
     group: 'replication',
-    what: 'a half-written batch at the end of the log is taken for data; of an entry cut short only index and term are kept',
+    what: 'a torn batch at the end of the log is accepted as valid; a partial entry keeps only its index and term',
     exposedBy: 'a crash while an entry is written that commits elsewhere',
     breaks: ['log matching', 'state-machine safety', 'linearizability'],
     source:
@@ -185,7 +185,7 @@ export const REPLICATION_BUGS: readonly Bug[] = [
   {
     name: 'corrupt-middle-truncates',
     group: 'replication',
-    what: 'a node that finds a changed byte in its log forgets everything from there on',
+    what: 'a node that finds a corrupt byte in its log discards everything from there on',
     exposedBy: 'flip a bit on a minority, and elect it',
     breaks: ['durability', 'leader completeness', 'linearizability'],
     source: 'Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage" (FAST 2018)',

@@ -15,7 +15,7 @@ export const SNAPSHOT_BUGS: readonly Bug[] = [
   {
     name: 'snapshot-index-regresses',
     group: 'snapshots',
-    what: 'a snapshot taken here before one was installed replaces the installed one',
+    what: 'an older local snapshot overwrites one just installed from the leader',
     exposedBy: 'compact while an install is under way',
     breaks: ['monotonicity', 'state-machine safety'],
     source: 'the race of two snapshot writers',
@@ -39,7 +39,7 @@ export const SNAPSHOT_BUGS: readonly Bug[] = [
   {
     name: 'install-keeps-stale-tail',
     group: 'snapshots',
-    what: 'entries that conflict with an installed snapshot are kept behind it, and acknowledged with it as the end of the log',
+    what: 'entries that conflict with an installed snapshot stay in the log after it, and are acknowledged',
     exposedBy: 'a divergent follower that is behind a snapshot',
     breaks: ['state-machine safety', 'linearizability'],
     source: 'Raft paper, figure 13 (discard the entire log)',
@@ -50,7 +50,7 @@ export const SNAPSHOT_BUGS: readonly Bug[] = [
   {
     name: 'snapshot-and-log-not-atomic',
     group: 'snapshots',
-    what: 'the log is cut before its snapshot is durable, and what a snapshot stands for is read from the log',
+    what: 'the log is compacted before its snapshot is durable, and the position of the snapshot is read from the log',
     exposedBy: 'a crash between the two writes',
     breaks: ['durability', 'state-machine safety', 'linearizability'],
     source: 'Raft paper, section 7; snapshot and index saved apart',
@@ -59,7 +59,7 @@ export const SNAPSHOT_BUGS: readonly Bug[] = [
   {
     name: 'saved-without-snapshot',
     group: 'snapshots',
-    what: 'whenever term or vote are saved, an empty snapshot is saved with them, which erases the one on disk',
+    what: 'saving the term or vote also saves an empty snapshot, which erases the one on disk',
     exposedBy: 'compact, vote, restart',
     breaks: ['durability', 'state-machine safety', 'linearizability'],
     source: 'one call that saves everything, with the snapshot left out (a known trap of course implementations)',

@@ -33,7 +33,7 @@ export function expandDrains(parsed: ParsedHistory): ParsedHistory {
   const fresh = new FreshNumbers(parsed.operations);
   const add = (drain: Operation, isFirst: boolean, told: Partial<Operation>): void => {
     if (operations.length >= READ_LIMITS.operationsMax)
-      throw new HistoryError(`more than ${READ_LIMITS.operationsMax} operations, with what drains took`);
+      throw new HistoryError(`more than ${READ_LIMITS.operationsMax} operations, counting each drained element`);
     operations.push({ ...drain, ...(isFirst ? {} : fresh.next()), f: 'dequeue', value: null, result: null, ...told });
   };
   let taken = 0;
@@ -58,12 +58,12 @@ export function expandDrains(parsed: ParsedHistory): ParsedHistory {
   const answered = drains.filter(({ outcome }) => outcome === 'ok').length;
   if (answered > 0)
     notes.push(
-      `${answered} ${answered === 1 ? 'drain is' : 'drains are'} read as ${taken} ${taken === 1 ? 'dequeue' : 'dequeues'} at some time of the drain, in any order` +
+      `${answered} ${answered === 1 ? 'drain is' : 'drains are'} read as ${taken} ${taken === 1 ? 'dequeue' : 'dequeues'} during the drain, in any order` +
         `${fresh.used ? `, by clients from ${fresh.firstProcess} on` : ''}; only a drain that took nothing, or has nil in its list, says that the queue was empty`,
     );
   if (unknown.length > 0)
     notes.push(
-      `${unknown.length} ${unknown.length === 1 ? 'drain' : 'drains'} of unknown outcome can have taken what nobody else got: ` +
+      `${unknown.length} ${unknown.length === 1 ? 'drain' : 'drains'} of unknown outcome may have taken the remaining elements: ` +
         `read as ${mayHaveTaken} ${mayHaveTaken === 1 ? 'dequeue' : 'dequeues'} of unknown outcome`,
     );
   return { ...parsed, operations, notes };

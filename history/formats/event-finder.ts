@@ -113,7 +113,7 @@ export class EventFinder {
     this.#reader.finish();
     if (this.#reportOn === null) this.#readAll();
     if (this.#builder.count === 0) {
-      if (this.#rows.isTable) this.spoilt ??= new HistoryError('the table has names and no operation below them');
+      if (this.#rows.isTable) this.spoilt ??= new HistoryError('the table has a header row but no operations');
       return null;
     }
     if (this.#closing !== 0)
@@ -143,11 +143,9 @@ export class EventFinder {
   #notes(): string[] {
     const others = this.#names.others(this.#others | this.#rows.others);
     return [
-      ...(others.length === 0 ? [] : [`fields were read by other names: ${others.join(', ')}`]),
+      ...(others.length === 0 ? [] : [`fields were mapped: ${others.join(', ')}`]),
       ...this.#rows.notes(),
-      ...(this.#reportOn === null
-        ? []
-        : [`what follows the report of a checker on line ${this.#reportOn} was passed over`]),
+      ...(this.#reportOn === null ? [] : [`the text after the checker report on line ${this.#reportOn} was ignored`]),
     ];
   }
 
@@ -186,7 +184,7 @@ export class EventFinder {
     let isOpen = this.#rows.isOpen(text);
     for (let lines = 1; isOpen; lines++) {
       if (reader.rest === 0 || lines === CELL_LINES_MAX)
-        throw new HistoryError('a quote begins a cell here, and none ends it', line);
+        throw new HistoryError('a quoted cell starts here and has no closing quote', line);
       const more = reader.restOfLine();
       reader.endLine();
       text += `\n${more}`;
@@ -373,7 +371,8 @@ export class EventFinder {
     const type = eventType(record[F.type]);
     const isNone = type === null && record[F.invokedAt] === undefined && record[F.duration] === undefined;
     const proposed = isNone ? proposedColumns(this.#unknown.pending) : null;
-    if (proposed !== null) throw new HistoryError(`these fields are no event and no operation; try: ${proposed}`, line);
+    if (proposed !== null)
+      throw new HistoryError(`these fields describe neither an event nor an operation; try: ${proposed}`, line);
     const before = this.#builder.count;
     const taken = this.#builder.add(record, line, exact);
     if (taken) this.#unknown.belongTo(this.#builder.lastOperation, this.#builder.count > before, type !== 'invoke');
@@ -394,7 +393,9 @@ export class EventFinder {
     const start = reader.position;
     const name = reader.name(1);
     if (/[“”\u00a0]/.test(name))
-      throw reader.error('a word processor put in quotes or blanks of its own: replace them by " and plain blanks');
+      throw reader.error(
+        'found curly quotes or special spaces from a word processor: replace them with " and plain spaces',
+      );
     this.#layout[field] ??= [];
     const names = this.#layout[field] as Named[];
     // Include the space after a keyword, so that it cannot match the start of a longer one.
@@ -445,7 +446,7 @@ export class EventFinder {
     reader.skip();
     if (this.#exact && unknown !== null)
       throw reader.error(
-        `an unknown field ${JSON.stringify(unknown)}; expected no other than index, process, f, key, value, outcome, result, error, invokedAt, completedAt, node`,
+        `an unknown field ${JSON.stringify(unknown)}; expected only index, process, f, key, value, outcome, result, error, invokedAt, completedAt, node`,
       );
     if (reader.json && inner !== null && record[F.f] === undefined && (this.#nested || this.#builder.count === 0)) {
       this.#nested = true;

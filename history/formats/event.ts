@@ -92,9 +92,7 @@ export const functionNamed = (f: string): string => FUNCTIONS.get(f) ?? FUNCTION
 export function renamingNotes(names: Iterable<readonly [f: string, name: string]>): string[] {
   const renamed = [...names].filter(([f, name]) => f !== name);
   if (renamed.length === 0) return [];
-  return [
-    `functions are read by the names that models know: ${renamed.map(([f, name]) => `${f} as ${name}`).join(', ')}`,
-  ];
+  return [`functions were mapped to standard names: ${renamed.map(([f, name]) => `${f} as ${name}`).join(', ')}`];
 }
 
 /** Unifies function names: read/write if the file has no keys, and get/put if it mixes register and key-value names. */

@@ -17,11 +17,11 @@ export const PAIRS_NOTE =
   'values may be [key value] tuples of an independent test or plain pairs, and were read as pairs: --tuples reads them as tuples';
 export const TRANSACTIONS_NOTE =
   'all values are lists of micro-operations: operations are read as transactions (txn), whatever they are called';
-export const VERSIONS_NOTE = 'values are [version value] pairs, of which the values are judged';
-const ENVELOPE_NOTE = 'reads answer objects, of which the value is judged';
-const ARGUMENTS_NOTE = 'values are lists of arguments: a key if reads have one, and then what was written';
-const SUMS_NOTE = 'increments are answered with the sum: judged as add-and-get';
-const LATE_NOTE = 'what was written is told by completions only';
+export const VERSIONS_NOTE = 'values are [version value] pairs: only the values are judged';
+const ENVELOPE_NOTE = 'reads return objects: only their value field is judged';
+const ARGUMENTS_NOTE = 'values are argument lists: the key (if reads have one), then the written value';
+const SUMS_NOTE = 'increments return the new total: judged as add-and-get';
+const LATE_NOTE = 'written values appear only in completions';
 
 export interface ReadingOf {
   readonly keys: KeyNames;
@@ -61,7 +61,9 @@ export function settleMeaning(operations: GrowingOperation[], reading: ReadingOf
             ...(behindKeys ? nameTransactions(operations) : []),
           );
         } else if (reading.tuples === true)
-          throw new HistoryError('an answer has another key than its question: its values are no [key value] tuples');
+          throw new HistoryError(
+            'a completion has a different key from its invocation, so the values are not [key value] tuples',
+          );
       } else if (isTupled === 'ambiguous') {
         hint = ', unless values are [key value] tuples: --tuples';
         notes.push(PAIRS_NOTE);
@@ -164,7 +166,7 @@ export function splitTuples(operations: readonly GrowingOperation[], keys: KeyNa
     const asked = tupleOf(f, value);
     if (asked === null)
       throw new HistoryError(
-        `operation ${index} (:${f} of process ${process}) has no [key value] tuple as its value, but ${shortJson(value)}`,
+        `operation ${index} (:${f} of process ${process}) needs a [key value] tuple as its value, but has ${shortJson(value)}`,
       );
     const answered = tupleOf(f, result);
     if (answered !== null && !sameJson(answered[0], asked[0])) return false;
@@ -326,7 +328,7 @@ function refuseContradictions(
   if (first === null) return [];
   const were = unused === 1 ? 'operation was' : 'operations were';
   return [
-    `${unused} ${were} answered with another value than was asked: what was asked counts (the first, ${first.f}, on line ${answeredOn(first.index)})`,
+    `${unused} ${were} completed with a different value: the invoked value is used (the first, ${first.f}, on line ${answeredOn(first.index)})`,
   ];
 }
 
@@ -346,7 +348,7 @@ export function contradictionIn({ f, value, result, process }: GrowingOperation,
   const bare = whole ? `null${f === 'write' ? ', true' : ''}, or ` : '';
   const expected =
     f === 'txn'
-      ? 'the same steps again, with what was read in its place'
+      ? 'the same steps again, with the values read filled in'
       : `that value again${f === 'cas' ? ', what it found or wrote, or true or false' : ''}`;
   return whole
     ? `a ${excerpt(f)} that is ok has the "value" ${shortJson(value)} and the "result" ${shortJson(result)}; expected ${bare}${expected}`
@@ -366,7 +368,7 @@ function withoutKey(operations: readonly GrowingOperation[], { answeredOn }: Rea
   const first = bare[0];
   if (first === undefined || operations.every(({ f, key }) => key === null || f === 'txn')) return [];
   return [
-    `${bare.length} ${bare.length === 1 ? 'operation has' : 'operations have'} no "key", unlike others: taken as of one object of its own ` +
+    `${bare.length} ${bare.length === 1 ? 'operation has' : 'operations have'} no "key", unlike others: assigned to one separate object ` +
       `(the first, ${first.f}, on line ${answeredOn(first.index)})`,
   ];
 }

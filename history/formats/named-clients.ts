@@ -46,7 +46,7 @@ export class NamedClients {
     );
     return [
       ...(numbered.length === 0 ? [] : [`clients with names are numbered: ${listed(numbered)}`]),
-      ...(passed.length === 0 ? [] : [`events of what invokes nothing were passed over: ${listed(passed)}`]),
+      ...(passed.length === 0 ? [] : [`events of processes with no invocations were ignored: ${listed(passed)}`]),
     ];
   }
 }

@@ -114,10 +114,7 @@ export class OperationBuilder {
     if (type === null && !whole) {
       if (typeof record[F.f] !== 'string' && record[F.process] === undefined) return false;
       if (record[F.type] !== undefined) throw new HistoryError(`:type is ${shortJson(record[F.type])}; ${EVENT}`, line);
-      throw new HistoryError(
-        `there is neither a :type, as of an event, nor an "invokedAt"; ${EVENT}, or an operation like ${WHOLE}`,
-        line,
-      );
+      throw new HistoryError(`found neither :type nor "invokedAt"; ${EVENT}, or an operation like ${WHOLE}`, line);
     }
     if (this.count > 0 && whole !== this.#whole)
       throw new HistoryError(
@@ -176,7 +173,7 @@ export class OperationBuilder {
     if (ownKey !== undefined) this.#own = true;
     const key = this.#own ? (ownKey ?? null) : (record[F.key] ?? null);
     if (key !== null && !this.#own) this.keyed = true;
-    else if (this.keyed) throw new HistoryError(`there is no :key, unlike before in this file; ${EVENT}`, line);
+    else if (this.keyed) throw new HistoryError(`there is no :key, unlike earlier in this file; ${EVENT}`, line);
     let name = key === null ? null : this.#own ? (key as string) : this.#keys.nameOf(key);
     let value = this.#own
       ? (record[F['ordeal/value']] ?? this.#behind(key, record[F.value], line) ?? null)
@@ -187,7 +184,7 @@ export class OperationBuilder {
       // Split now, because keeping a million tuples would take a lot of memory.
       const tuple = tupleOf(f, value);
       if (tuple === null)
-        throw new HistoryError(`:value is no [key value] tuple, unlike before in this file; ${EVENT}`, line);
+        throw new HistoryError(`:value is not a [key value] tuple, unlike earlier in this file; ${EVENT}`, line);
       name = this.#keys.nameOf(tuple[0]);
       value = isRead(f) ? null : tuple[1];
     }
@@ -285,7 +282,7 @@ export class OperationBuilder {
     const found = tuple === null ? given : tuple[1];
     if (tuple !== null && this.#keys.nameOf(tuple[0]) !== key)
       throw new HistoryError(
-        `:ok of :${f} ${shortJson(given)}, which was asked for the key ${key}; expected that key again`,
+        `:ok of :${f} ${shortJson(given)}, which was invoked with the key ${key}; expected that key again`,
         line,
       );
     return isRead(f) || !sameJson(found, value) ? found : null;
@@ -294,7 +291,7 @@ export class OperationBuilder {
   #behind(key: Json, value: Json | undefined, line: number): Json | undefined {
     if (key === null) return value;
     if (!Array.isArray(value) || value.length !== 2)
-      throw new HistoryError(`:value is no [key value] tuple; ${EVENT}`, line);
+      throw new HistoryError(`:value is not a [key value] tuple; ${EVENT}`, line);
     return value[1] as Json;
   }
 
@@ -356,7 +353,7 @@ export class OperationBuilder {
     if (outcome === 'ok' && result === undefined && findsSomething(f)) {
       if (value !== null && exact)
         throw new HistoryError(
-          `a ${excerpt(f)} that is ok has the "value" ${shortJson(value)} and no "result"; expected what it found as "result"`,
+          `a ${excerpt(f)} that is ok has the "value" ${shortJson(value)} and no "result"; expected the returned value as "result"`,
           line,
         );
       if (value === null) this.#noteUntold(f, line);
@@ -379,7 +376,7 @@ export class OperationBuilder {
     ];
     if (start === null) throw wrong('invokedAt', record[F.invokedAt], expectedTime(null), line);
     if (end !== null && end < start)
-      throw new HistoryError(`completedAt (${end}) lies before invokedAt (${start})`, line);
+      throw new HistoryError(`completedAt (${end}) is before invokedAt (${start})`, line);
     return [start, end];
   }
 
@@ -392,7 +389,7 @@ export class OperationBuilder {
     const [time, duration] = [names.nameOf(F.time), names.nameOf(F.duration)];
     if (start === null && end === null)
       throw new HistoryError(
-        `"${time}" may be when an operation began or when it ended: say it with ${columnsOption([['start', time]])} or ${columnsOption([['end', time]])}`,
+        `"${time}" could be the start or the end of an operation: choose with ${columnsOption([['start', time]])} or ${columnsOption([['end', time]])}`,
         line,
       );
     const place = start === null ? F.completedAt : F.invokedAt;
@@ -404,7 +401,7 @@ export class OperationBuilder {
       unit = unitSince1970(number);
       if (unit === undefined && !Number.isNaN(number))
         throw new HistoryError(
-          `"${duration}" has a unit and "${names.nameOf(place)}" has none; expected a name that tells it, like ${names.nameOf(place)}_ms`,
+          `"${duration}" has a unit and "${names.nameOf(place)}" has none; expected a name with a unit, like ${names.nameOf(place)}_ms`,
           line,
         );
     }
@@ -422,7 +419,7 @@ export class OperationBuilder {
     if (saysFailed(record[F.failed]) && (given === null || given === 'ok')) return 'info';
     if (given === 'ok' && end === null)
       throw new HistoryError(
-        `an operation with outcome "ok" needs its completedAt${exact ? '' : ': say which field tells it with --columns end=…'}`,
+        `an operation with outcome "ok" needs its completedAt${exact ? '' : ': name that field with --columns end=…'}`,
         line,
       );
     if (given === null) {
@@ -458,14 +455,14 @@ export class OperationBuilder {
       const [before, after] = [operations[overlap[0]], operations[overlap[1]]] as [GrowingOperation, GrowingOperation];
       throw new HistoryError(
         `process ${after.process} invokes ${excerpt(after.f)} at ${after.invokedAt} while its ${excerpt(before.f)} of line ` +
-          `${lineOf(before.index)} is open until ${before.completedAt}; expected one operation at a time of each process`,
+          `${lineOf(before.index)} is open until ${before.completedAt}; expected one operation at a time per process`,
         lineOf(after.index),
       );
     }
     notes.push(...reuseNotes(reused), ...this.#clients.notes());
     if (this.#whole || this.#own) this.#inOrderOfIndex(inFile);
     if (this.#untold !== null) notes.push(untoldNote(this.#untold, this.#whole));
-    if (this.#unordered) notes.push('transactions have no clients and no times: nothing is known of their order');
+    if (this.#unordered) notes.push('transactions have no clients and no times: their order is unknown');
     const [whole, own] = [this.#whole, this.#own || this.#whole];
     const reading = {
       keys: this.#keys,
@@ -488,7 +485,7 @@ export class OperationBuilder {
     inFile.forEach(({ index }, at) => {
       const [line, other] = [this.#lines.at(at) as number, lines.get(index)];
       if (other !== undefined)
-        throw new HistoryError(`two operations have the index ${index}, the other stands on line ${other}`, line);
+        throw new HistoryError(`two operations have the index ${index}; the other is on line ${other}`, line);
       lines.set(index, line);
     });
     operations.sort((a, b) => a.index - b.index);

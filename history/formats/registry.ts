@@ -5,13 +5,13 @@ import type { HistoryFormat } from './format.ts';
 export const FORMATS: readonly HistoryFormat[] = [
   {
     name: 'ndjson',
-    summary: 'one operation a line as JSON, as `ordeal export` writes it',
+    summary: 'one operation per line as JSON, as `ordeal export` writes it',
     example:
       '{"index":0,"process":3,"f":"write","key":"k1","value":7,"outcome":"ok","result":null,"error":null,"invokedAt":100,"completedAt":250,"node":"n2"}',
   },
   {
     name: 'jepsen-edn',
-    summary: "Jepsen's history.edn: events as EDN maps or records, one a line or in one vector",
+    summary: "Jepsen's history.edn: events as EDN maps or records, one per line or in one vector",
     example: '{:index 0, :process 3, :type :invoke, :f :cas, :value [1 2], :time 3291485}',
   },
   {
@@ -21,7 +21,7 @@ export const FORMATS: readonly HistoryFormat[] = [
   },
   {
     name: 'jepsen-log',
-    summary: "Jepsen's log: the same lines with a prefix; other lines are passed over",
+    summary: "Jepsen's log: the same lines with a prefix; other lines are ignored",
     example: 'INFO  jepsen.util - 0\t:invoke\t:read\tnil',
   },
   {
@@ -37,12 +37,12 @@ export const FORMATS: readonly HistoryFormat[] = [
   },
   {
     name: 'json-events',
-    summary: "Jepsen's events as JSON: one a line, or in an array",
+    summary: "Jepsen's events as JSON: one per line, or in an array",
     example: '{"process":3,"type":"invoke","f":"write","value":7,"time":100}',
   },
   {
     name: 'table',
-    summary: 'operations or events as CSV or TSV, below a row of names (--columns says what others mean)',
+    summary: 'operations or events as CSV or TSV, with a header row (--columns maps unknown column names)',
     example: 'process,f,key,value,start,end,result\n3,write,k1,7,100,250,',
   },
 ];

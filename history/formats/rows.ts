@@ -70,10 +70,10 @@ export class Rows {
     const columns = this.#columns.filter((name, at) => name !== '' && this.#places?.[at] === UNKNOWN);
     const passed = this.#passed;
     return [
-      ...(columns.length === 0 ? [] : [`columns were passed over: ${columns.join(', ')}`]),
+      ...(columns.length === 0 ? [] : [`columns were ignored: ${columns.join(', ')}`]),
       ...(passed === null
         ? []
-        : [`rows without an operation were passed over: ${passed.rows}, the first on line ${passed.line}`]),
+        : [`rows without an operation were ignored: ${passed.rows}, the first on line ${passed.line}`]),
     ];
   }
 
@@ -139,10 +139,7 @@ export class Rows {
       typeof process === 'number' &&
       (outcome === 'ok' || (outcome === 'invoke' && !isRead(name)))
     )
-      throw new HistoryError(
-        `${excerpt(line)} has no value, which would be nil if there were none; ${EXPECTED}`,
-        number,
-      );
+      throw new HistoryError(`${excerpt(line)} has no value (write nil for none); ${EXPECTED}`, number);
     const [value, after] =
       rest.trim() === '' ? [null, ''] : readValue(rest, number, outcome === 'fail' || outcome === 'info');
     // Any text after the value is the error. Older logs print the error instead of the value: `:info :cas :timed-out`.

@@ -15,7 +15,7 @@ import { Integers } from './integers.ts';
 export const TIMELESS_NOTE = 'the file has no times: the positions of events stand for them';
 
 export const backwardsNote = (line: number): string =>
-  `times run backwards at line ${line}: the order of the file counts`;
+  `times run backwards at line ${line}: events are ordered as in the file`;
 
 const DIGITS_SAFE = 15;
 const DAY = 86_400;
@@ -132,13 +132,12 @@ export function unitSince1970(time: number): number | undefined {
 /** Describes the expected format, for the error about an unparsable time. */
 export function expectedTime(given: Json | undefined): string {
   if (typeof given === 'object' && given !== null)
-    return 'a number, and an object for each operation: pandas writes such with orient="records"';
+    return 'a number, and one object per operation: in pandas, use orient="records"';
   const text = typeof given === 'string' ? given : '';
   if (/^\d(?:[.,]\d+)?E\+\d+$/i.test(text))
     return 'all its digits: a spreadsheet rounded it; format the column as a number, and save the file again';
   if (/^\d+[,.]\d+$/.test(text)) return 'a number without separators: this may be 1000 or 1';
-  if (/^\d\d?\/\d\d?\/\d{4} .*:.*:/.test(text))
-    return 'dates like 2026-03-04: nothing tells whether the day or the month comes first';
+  if (/^\d\d?\/\d\d?\/\d{4} .*:.*:/.test(text)) return 'dates like 2026-03-04: the order of day and month is ambiguous';
   if (/\b\d\d?:\d\d(?:\.\d+)?\s*(?:[AP]M)?$/i.test(text))
     return 'a time with its seconds: format the column as hh:mm:ss.000, and save the file again';
   return 'a number, or a time like 2026-03-04T10:00:01.5Z';
@@ -160,7 +159,7 @@ export class EventOrder {
   add(operation: number, time: number | null, invokes: boolean, line: number): number {
     this.#timed ??= time !== null;
     if (this.#timed !== (time !== null))
-      throw new HistoryError(`:time is ${time === null ? 'missing' : 'given'}, unlike before in this file`, line);
+      throw new HistoryError(`:time is ${time === null ? 'missing' : 'given'}, unlike earlier in this file`, line);
     const position = this.#events.length;
     this.#events.push(operation);
     if (time === null) return position;
@@ -190,7 +189,9 @@ export class EventOrder {
       operations.forEach((operation, at) => {
         operation.index = at;
       });
-      return ['each operation was written down when it ended: its times count, not the order of the file'];
+      return [
+        'operations were logged on completion: they are ordered by their times, not by their position in the file',
+      ];
     }
     let [last, completed, completedAs] = [Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY, Number.NaN];
     this.#each(operations, (time, _, invokes) => {

@@ -100,16 +100,16 @@ export class UnknownFields {
     const names = unread.map(([field, name]) => `:${name} looks like the ${field}`).join(', and ');
     throw new HistoryError(
       `${MISSING[unread[0]?.[0] ?? '']}, and the unknown field ${names}: read it with ${columnsOption(unread)}, ` +
-        `or say that it is none with ${columnsOption(unread.map(([field]) => [field, 'none']))}`,
+        `or ignore it with ${columnsOption(unread.map(([field]) => [field, 'none']))}`,
     );
   }
 }
 
 const MISSING: { readonly [field: string]: string } = {
   key: 'operations have no key',
-  value: 'no operation says what it wrote',
-  result: 'no operation says what it found',
-  outcome: 'no operation says what became of it',
+  value: 'no operation has a written value',
+  result: 'no operation has a result',
+  outcome: 'no operation has an outcome',
 };
 
 function looksLikeKey({ asked, answered }: Sightings, operations: readonly Operation[]): boolean {

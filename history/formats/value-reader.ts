@@ -494,9 +494,9 @@ export class ValueReader {
 }
 
 export const notUtf8 = (text: string): string =>
-  `${excerpt(text)} is not text in UTF-8: save the file as UTF-8, and check it again`;
+  `${excerpt(text)} is not valid UTF-8: save the file as UTF-8, and check it again`;
 
-export const standsTwice = (name: string): string => `${excerpt(name)} stands twice in an object; expected it once`;
+export const standsTwice = (name: string): string => `${excerpt(name)} appears twice in an object; expected it once`;
 
 /** Parses a JSON number; null if it is invalid. A value that a double cannot hold exactly becomes its EDN text. */
 function jsonNumber(token: string): number | string | null {

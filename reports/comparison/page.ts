@@ -71,9 +71,9 @@ ${
     : html`<p class="lost ${lost > 0 ? 'some' : 'none'}"><strong>${count(lost)} lost</strong> of ${plural(confirmed, 'confirmed write')}</p>`
 }
 <dl>
-${item('Served nobody for', silenceNs < 1e8 ? '< 0.1 s' : duration(silenceNs))}
-${item('Typical answer in', latency === null ? '–' : duration(latency.p50))}
-${item('Slowest 1 % over', latency === null ? '–' : duration(latency.p99))}
+${item('Longest outage', silenceNs < 1e8 ? '< 0.1 s' : duration(silenceNs))}
+${item('Median latency', latency === null ? '–' : duration(latency.p50))}
+${item('p99 latency', latency === null ? '–' : duration(latency.p99))}
 ${item('Refused, or no answer', percent(unanswered, operations))}
 </dl>
 <p class="why">${meaningOf(trial)}</p>

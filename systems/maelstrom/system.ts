@@ -37,7 +37,7 @@ const capabilities: ReadonlySet<Capability> = new Set([
 
 const known = z.string('name the program of a node: --node ./node.py').superRefine((name, context) => {
   if (nodeProgram(name) !== undefined) return;
-  const message = `${name} is a program, and a spec can't have one run: name it on the command line, too (--node ${name})`;
+  const message = `${name} is a program, and a spec alone may not run code: name it on the command line, too (--node ${name})`;
   context.addIssue({ code: 'custom', message });
 });
 

@@ -82,9 +82,9 @@ it('names a bad line and what was expected, and tells in a note what it passed o
   const answered5 = file('answered-5', ednHistory(['enqueue', '1', '5'], ['dequeue', 'nil', '1']));
   const { code, out } = await ordeal('check', misspelt, answered5);
   expect(code).toBe(4);
-  expect(out).toMatch(/^broken .*misspelt: line 2: an unknown field "outcom"; expected no other than index, process, /);
+  expect(out).toMatch(/^broken .*misspelt: line 2: an unknown field "outcom"; expected only index, process, /);
   expect(out).toMatch(
-    /\npass .*\n( +note: .*\n)* +note: 1 operation was answered with another value .*, on line 2\)\n$/,
+    /\npass .*\n( +note: .*\n)* +note: 1 operation was completed with a different value: .*, on line 2\)\n$/,
   );
 });
 

@@ -100,7 +100,7 @@ describe('a corpus', () => {
     mkdirSync(wrong);
     for (const text of ['{"name": 3}', '{bad', '[]']) {
       writeFileSync(join(wrong, 'entry.json'), text);
-      expect(() => readCorpus(wrong)).toThrow(/^.*entry\.json is no entry of the corpus: [^\n]+$/);
+      expect(() => readCorpus(wrong)).toThrow(/^.*entry\.json is not a corpus entry: [^\n]+$/);
     }
   });
 });

@@ -19,7 +19,7 @@ describe('the corpus', () => {
     const directory = scratchDirectory();
     const file = addToCorpus(directory, entries[0]!);
     const before = readFileSync(file, 'utf8');
-    expect(() => addToCorpus(directory, { ...entries[1]!, name: entries[0]!.name })).toThrow('exists already');
+    expect(() => addToCorpus(directory, { ...entries[1]!, name: entries[0]!.name })).toThrow('already exists');
     expect(readFileSync(file, 'utf8')).toBe(before);
   });
 });

@@ -39,7 +39,7 @@ describe('a bundle', () => {
     }
     writeFileSync(file, 'something else');
     expect(isBundle(file)).toBe(false);
-    expect(() => readBundle(file, there)).toThrow(/is no bundle/);
+    expect(() => readBundle(file, there)).toThrow(/is not an Ordeal bundle/);
     // A folder that is not there is made, as for any other output; where a folder is, no file can be.
     const far = join(there.directory, 'new', 'folder', 'trial.ordeal');
     writeBundle(here, id, far);

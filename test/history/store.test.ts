@@ -175,7 +175,7 @@ test('what is no store is refused by name', () => {
   const db = new BetterSqlite(join(foreign, STORE_FILE));
   db.exec('CREATE TABLE recipes (name TEXT)');
   db.close();
-  expect(() => openStore(foreign, 'write')).toThrow('no store of Ordeal');
+  expect(() => openStore(foreign, 'write')).toThrow('not an Ordeal store');
   writeFileSync(join(missing, 'file'), '');
   expect(() => openStore(join(missing, 'file', 'below'), 'write')).toThrow('choose another directory');
 });

@@ -35,8 +35,8 @@ describe('the configuration of a night', () => {
   });
 
   it('refuses what is no YAML, no mapping, or a bomb of aliases', () => {
-    expect(said('budget: [1')).toMatch(/^ordeal\.yaml:\d+: no YAML/);
-    expect(said('budget: 1m\nbudget: 2m')).toMatch(/:2: no YAML: .*unique/);
+    expect(said('budget: [1')).toMatch(/^ordeal\.yaml:\d+: invalid YAML/);
+    expect(said('budget: 1m\nbudget: 2m')).toMatch(/:2: invalid YAML: .*unique/);
     expect(said('- 1')).toMatch(/expected object/);
     const bomb = [
       'a: &a [x]',

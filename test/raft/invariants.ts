@@ -99,7 +99,7 @@ export class Invariants {
     if (message.type !== 'vote-reply' || !message.granted) return;
     const key = `${from} in ${message.term}`;
     const before = this.#votes.get(key);
-    if (before !== undefined && before !== to) this.#fail('one vote a term', `${key}: ${before} and ${to}`);
+    if (before !== undefined && before !== to) this.#fail('one vote per term', `${key}: ${before} and ${to}`);
     this.#votes.set(key, to);
   }
 

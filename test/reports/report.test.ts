@@ -109,7 +109,7 @@ describe('a report', () => {
         invariant,
         [
           'Two leaders in one term',
-          'Raft allows one leader in a term.',
+          'Raft allows one leader per term.',
           'What was seen',
           '<svg class="core nodes"',
           'One other anomaly',

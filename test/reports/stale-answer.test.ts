@@ -119,6 +119,16 @@ describe('an answer from an old state, seen inside a node', () => {
     );
   });
 
+  test('calls an answer right by luck only if the up-to-date answer is known', () => {
+    const meaning = (anomaly: Anomaly): string => {
+      const stale = staleAnswerOf(data, anomaly);
+      return stale === null ? '' : staleAnswerMeaning(stale);
+    };
+    expect(meaning(seen({ wouldBe: 12, missed: 0 }))).toContain('right by luck');
+    expect(meaning(seen({}))).not.toContain('right by luck');
+    expect(meaning(seen({}))).toContain('does not show whether this answer was wrong');
+  });
+
   test('is told with less where less is known: no client that waits, no operation that wrote it, an old record', () => {
     const nobody = told(seen(PUT));
     expect(nobody).toContain('a read of k77 (via n2) returned 12, although');

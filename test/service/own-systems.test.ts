@@ -6,5 +6,5 @@ it('a request may name a file that the service was started with, and no other', 
   addSystem('./mine.js', { name: 'mine', command: () => ['mine'], client: () => ({}) }, '.');
   expect(acceptSpec({ system: './mine.js' }).system).toBe('./mine.js');
   expect(() => acceptSpec({ system: './other.js' })).toThrow(/is a file/);
-  expect(() => acceptSpec({ system: './mine.js', options: { program: '/bin/sh' } })).toThrow(/can't be set so/);
+  expect(() => acceptSpec({ system: './mine.js', options: { program: '/bin/sh' } })).toThrow(/has invalid options/);
 });

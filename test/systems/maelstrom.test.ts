@@ -80,7 +80,7 @@ describe('a Maelstrom node', () => {
 
   it('is run for whoever names it on the command line, never for a spec alone', async () => {
     const spec = { seed: 1, system: 'maelstrom', options: { node: 'rm' } };
-    expect(() => parseSpec(spec)).toThrow(/rm is a program, and a spec can't have one run/);
+    expect(() => parseSpec(spec)).toThrow(/rm is a program, and a spec alone may not run code/);
     expect(() => parseSpec({ seed: 1, system: 'maelstrom' })).toThrow(/--node/);
     const node = script('echo.mjs', '');
     chmodSync(node, 0o644);

@@ -26,7 +26,7 @@ export default {
 describe("a user's file", () => {
   it('is a system, a workload or a model that specs can name from then on', async () => {
     const name = file('orders.ts', ORDERS);
-    expect(() => parseSpec({ seed: 1, workload: name })).toThrow(/is a file, and a spec can't have one run/);
+    expect(() => parseSpec({ seed: 1, workload: name })).toThrow(/is a file, and a spec alone may not run code/);
     const { sha256 } = await giveFile('workload', name);
     const spec = parseSpec({ seed: 1, workload: name });
     expect(filesOf(spec)).toEqual([{ role: 'workload', name, path: name, sha256 }]);

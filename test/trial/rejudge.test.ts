@@ -118,7 +118,7 @@ describe('a record', () => {
     );
     const empty = tampered("UPDATE trials SET verdict = '{}'");
     await expect(inStore(empty, (store) => storedVerdict(store.getTrial('latest')))).rejects.toThrow(
-      `the stored verdict of trial ${recorded.id} is none`,
+      `the stored verdict of trial ${recorded.id} is invalid`,
     );
   });
 });

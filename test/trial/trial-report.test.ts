@@ -121,7 +121,7 @@ describe('how often a trial fails again', () => {
     const apart = [count, dirty, dirty, { ...count, commit: null }, { ...count, oracle: null }];
     expect(ratesOf(apart)).toEqual(apart.toReversed());
     expect(apart.map(describeReproRate).at(-1)).toBe('no failure again in 3 of 20 runs, 15 %, 95 % CI 5–36 %');
-    expect(describeReproRate(more)).toContain('; 1 failed otherwise');
+    expect(describeReproRate(more)).toContain('; 1 failed differently');
   });
 
   test('is kept of trials on processes as they were, with the code that ran them', async () => {

@@ -33,7 +33,7 @@ export function parseConfig(text: string, file: string): NightlyConfig {
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, uniqueKeys: true });
   const [broken] = document.errors;
   if (broken !== undefined)
-    throw new InputError(`${file}:${lines.linePos(broken.pos[0]).line}: no YAML: ${broken.message}`);
+    throw new InputError(`${file}:${lines.linePos(broken.pos[0]).line}: invalid YAML: ${broken.message}`);
   let input: unknown;
   try {
     input = document.toJS({ maxAliasCount: 100 }) ?? {};

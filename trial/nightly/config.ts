@@ -16,7 +16,7 @@ import { DURATION_PATTERN, parseDuration } from '../duration.ts';
 const duration = (usual: string) =>
   z
     .string()
-    .regex(DURATION_PATTERN, 'is no duration: write for example 500ms, 30s, 5m or 1h')
+    .regex(DURATION_PATTERN, 'is not a duration: write for example 500ms, 30s, 5m or 1h')
     .transform((text) => parseDuration(text) ?? 0)
     .prefault(usual);
 
@@ -44,13 +44,13 @@ const EACH_ALONE_AND_TOGETHER = [
 const matrixSchema = z.strictObject({
   name: z
     .string()
-    .regex(/^[a-z0-9][a-z0-9-]{0,30}$/, 'use small letters, digits and dashes')
+    .regex(/^[a-z0-9][a-z0-9-]{0,30}$/, 'use lowercase letters, digits and dashes')
     .default('usual')
-    .describe('part of the name of each of its trials'),
+    .describe('used in the names of its trials'),
   system: system
     .optional()
     .describe(
-      'what is tested, if not the built-in cluster; workloads, faults and nodes are by default those that fit it',
+      'the system under test (default: the built-in cluster); workloads, faults and nodes default to values that suit it',
     ),
   set: settings.optional(),
   world: z.enum(WORLD_KINDS).default('processes').describe('where its trials run'),
@@ -60,7 +60,7 @@ const matrixSchema = z.strictObject({
     .min(1)
     .max(200)
     .default(EACH_ALONE_AND_TOGETHER)
-    .describe('each entry is one set of faults; [] is none'),
+    .describe('each entry is one set of faults; [] means no faults'),
   nodes: z.array(z.number().int().min(1).max(9)).min(1).max(9).default([5]),
   reads: z
     .array(z.enum(['read-index', 'lease']))
@@ -75,7 +75,7 @@ const matrixSchema = z.strictObject({
     .min(0)
     .max(1_000_000)
     .default(400)
-    .describe('operations per second of all clients; 0: flat out'),
+    .describe('operations per second across all clients; 0: unlimited'),
   seeds: z
     .number()
     .int()
@@ -83,23 +83,26 @@ const matrixSchema = z.strictObject({
     .max(1000)
     .nullable()
     .default(null)
-    .describe('trials of each cell; null: as many as the budget has room for, all cells in turn'),
+    .describe('trials per combination; null: cycle through all combinations until the budget is used up'),
 });
 
 const oneCanarySchema = z.strictObject({
   bug: bug.optional().describe('the planted bug that must be found'),
   system: system.optional().describe('in place of a bug: a system that is known to fail'),
   set: settings.optional(),
-  workload: workload.default('register').describe('what clients of that system do'),
-  expect: z.literal('violation').default('violation').describe('a night in which it does not fail is broken'),
+  workload: workload.default('register').describe('the workload to run on that system'),
+  expect: z
+    .literal('violation')
+    .default('violation')
+    .describe('the night is reported as broken if this canary is not caught'),
   world: z.enum(WORLD_KINDS).default('simulator'),
   by: z
     .enum(['linearizability', 'invariant', 'liveness', 'crash'])
     .default('linearizability')
     .describe(
-      'the kind of violation it must be found by; in the simulator, linearizability means by the history alone',
+      'the kind of violation that must catch it; in the simulator, linearizability means from the history alone',
     ),
-  faults: z.array(fault).max(FAULTS.size).default([]).describe('on processes: what happens meanwhile'),
+  faults: z.array(fault).max(FAULTS.size).default([]).describe('on processes: the faults to inject'),
   tries: z
     .number()
     .int()
@@ -108,7 +111,7 @@ const oneCanarySchema = z.strictObject({
     .nullable()
     .default(null)
     .describe(
-      'seeds after which it counts as missed; null: 200 in the simulator, 3 on processes, 10 with another system',
+      'seeds to try before it counts as missed; null: 200 in the simulator, 3 on processes, 10 with another system',
     ),
 });
 const canarySchema = oneCanarySchema
@@ -130,12 +133,12 @@ const USUAL_CANARIES: z.input<typeof canarySchema>[] = [
 
 export const nightlyConfigSchema = z.strictObject({
   $schema: z.string().optional(),
-  budget: duration('30m').describe('wall time of the whole night; with shards, of all of them together'),
+  budget: duration('30m').describe('wall time of the whole night; with shards, the total across all shards'),
   corpus: z
     .string()
     .nullable()
     .prefault('default')
-    .describe('directory of regressions, from the file; "default": those that Ordeal comes with; null: none'),
+    .describe('directory of regressions, relative to this file; "default": those shipped with Ordeal; null: none'),
   canaries: z.array(canarySchema).max(100).prefault(USUAL_CANARIES),
   matrices: z.array(matrixSchema).max(50).prefault([{}]),
   hunt: z
@@ -145,21 +148,21 @@ export const nightlyConfigSchema = z.strictObject({
         .min(0)
         .max(1)
         .default(0.25)
-        .describe('share of the budget that trials leave to hunting in the simulator; 0: no hunt'),
+        .describe('share of the budget reserved for hunting in the simulator; 0: no hunt'),
       time: duration('5s').describe('virtual time of each trial'),
-      finds: z.number().int().min(1).max(50).default(3).describe('finds after which it ends'),
+      finds: z.number().int().min(1).max(50).default(3).describe('stop the hunt after this many failures'),
     })
     .prefault({}),
   memory: z
     .strictObject({
-      nights: z.number().int().min(1).max(365).default(MEMORY_NIGHTS).describe('nights that are looked back on'),
+      nights: z.number().int().min(1).max(365).default(MEMORY_NIGHTS).describe('how many past nights to compare with'),
       keepTrials: z
         .number()
         .int()
         .min(0)
         .max(3650)
         .default(MEMORY_NIGHTS)
-        .describe('nights after which the records of trials that passed are deleted from the store'),
+        .describe('how many nights to keep passing trials in the store'),
     })
     .prefault({}),
 });

@@ -54,7 +54,12 @@ async function inSimulator(item: CanaryItem, { hunters, signal, progress }: Item
   const measures = { seeds, operations, virtualNs, detectedMs: null };
   return signal.aborted
     ? stopped(item, measures, `it was looked for in ${seeds} seeds`)
-    : missed(item, measures, `${seeds} seeds`, others === 0 ? null : `it was only caught otherwise, ${others} times`);
+    : missed(
+        item,
+        measures,
+        `${seeds} seeds`,
+        others === 0 ? null : `it was caught only by other checks, ${others} times`,
+      );
 }
 
 function describe(invariant: string | null, by: string): string {
@@ -122,8 +127,8 @@ function missed(item: CanaryItem, measured: Measured, tried: string, note: strin
   const { bug, by, world, system = DEFAULT_SYSTEM } = item.canary;
   const cause =
     bug === undefined
-      ? 'a checker sleeps, or it does not fail any more'
-      : 'a checker sleeps, or a change of the replica hides this bug';
+      ? 'either a checker is broken, or the system no longer fails'
+      : 'either a checker is broken, or a change to the replica hides this bug';
   return {
     ...named(item, measured),
     outcome: 'broken',

@@ -36,7 +36,7 @@ async function doCorpus({ id, title, directory, entry, seed }: CorpusItem): Prom
     id,
     title,
     outcome,
-    sentence: problem ?? (found.spec.bugs.length === 0 ? 'it does not fail any more' : 'it is found as before'),
+    sentence: problem ?? (found.spec.bugs.length === 0 ? 'it no longer fails' : 'it is still caught'),
     fingerprint:
       outcome === 'pass' ? null : fingerprintOfReason(outcome, `corpus ${entry}: ${problem}`, DEFAULT_SYSTEM),
     trial: null,

@@ -47,7 +47,7 @@ export function readShards(directories: readonly string[], count: number | null 
   if (known === null && damaged.length === 0)
     throw new InputError(
       `there is no ${RESULT_FILE} in ${directories.join(', ')}: give the --out directories of \`ordeal nightly --shard\`, ` +
-        'and --shards N for a result where none of them may have arrived',
+        'and add --shards N to get a result even if all shards are missing',
     );
   results.sort((a, b) => (a.night.shard?.index ?? 0) - (b.night.shard?.index ?? 0));
   return { results, damaged, count: known ?? directories.length };
@@ -67,7 +67,7 @@ function refuseStrangers(shards: readonly ShardResult[], count: number | null): 
     for (const field of ['plan', 'date', 'commit'] as const)
       if (night[field] !== first.night[field])
         throw new InputError(
-          `${first.directory} and ${directory} are not of one night: their ${field} is ${first.night[field]} and ${night[field]}`,
+          `${first.directory} and ${directory} are from different nights: their ${field} is ${first.night[field]} and ${night[field]}`,
         );
     if (night.shard.count !== first.night.shard?.count)
       throw new InputError(
@@ -180,7 +180,7 @@ function brokenItem(id: string, index: number | null, sentence: string): NightIt
 /** Returns the night, null if there is no result, or an error message if the result is damaged. */
 function readNight(directory: string): Night | string | null {
   if (existsSync(directory) && !statSync(directory).isDirectory())
-    throw new InputError(`${directory} is no directory: give the --out directories of \`ordeal nightly --shard\``);
+    throw new InputError(`${directory} is not a directory: give the --out directories of \`ordeal nightly --shard\``);
   const file = join(directory, RESULT_FILE);
   if (existsSync(file) && statSync(file).size > RESULT_BYTES_MAX)
     return `${file} is larger than ${RESULT_BYTES_MAX} bytes: is it a night's result?`;

@@ -23,7 +23,7 @@ export function prepareOut(directory: string): void {
     const strange = names.find((name) => !WRITTEN.includes(name) && !name.endsWith('.tmp'));
     if (strange !== undefined && !existsSync(join(directory, RESULT_FILE)))
       throw new InputError(
-        `${directory} holds files that are no night's (${strange}): give --out an empty or a new directory`,
+        `${directory} contains files that are not nightly output (${strange}): give --out an empty or a new directory`,
       );
     for (const name of WRITTEN) rmSync(join(directory, name), { recursive: true, force: true });
   } catch (error) {

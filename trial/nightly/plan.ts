@@ -284,8 +284,8 @@ function trialItems(matrices: readonly Matrix[], day: number, bugs: readonly str
   }
   if (items.length === 0 && cells.length > 0)
     throw new InputError(
-      'the budget has no room for a single trial beside regressions, canaries and hunt: give --budget more, ' +
-        'or the matrices a shorter time',
+      'the budget has no room for a single trial after regressions, canaries and the hunt: raise --budget, ' +
+        'or shorten the time in the matrices',
     );
   return items;
 }
@@ -328,7 +328,7 @@ function withoutTwins<T extends { readonly id: string }>(items: readonly T[], wh
   const seen = new Set<string>();
   for (const { id } of items) {
     if (seen.has(id))
-      throw new InputError(`the configuration has the ${what} ${id} twice: give matrices names of their own`);
+      throw new InputError(`the configuration has the ${what} ${id} twice: give each matrix a unique name`);
     seen.add(id);
   }
   return [...items];

@@ -16,13 +16,13 @@ export function nightlyConfigTemplate(): string {
       `  - { bug: ${bug}${world === 'simulator' ? '' : `, world: ${world}`}${by === 'linearizability' ? '' : `, by: ${by}`} }`,
   );
   return `# yaml-language-server: $schema=./${SCHEMA_FILE}
-# What a night of \`ordeal nightly\` consists of. Everything here is the default: delete what you don't want to change.
+# Configuration for \`ordeal nightly\`. All values are the defaults: delete what you don't want to change.
 
-# Wall time of the whole night; with shards, of all of them together.
+# Wall time of the whole night; with shards, the total across all shards.
 budget: 30m
 
-# Trials: every combination of workload, set of faults, nodes and reads is a cell, and gets seeds of the day in turn until the
-# budget is used up. A second matrix needs a name of its own.
+# Trials: every combination of workload, set of faults, nodes and reads runs in turn, with seeds derived from the date, until the
+# budget is used up. Each matrix needs a unique name.
 matrices:
   - name: usual
     world: processes
@@ -35,7 +35,7 @@ ${faults.join('\n')}
     clients: ${usual?.clients}
     rate: ${usual?.rate}
 
-# Planted bugs that must be caught, or the night is broken: they show that the checkers are awake.
+# Bugs added on purpose to test the checkers. If one is missed, the night is reported as broken.
 canaries:
 ${entries.join('\n')}
 
@@ -45,7 +45,7 @@ hunt:
   time: 5s
   finds: 3
 
-# How many nights are looked back on, and after how many the records of trials that passed are deleted.
+# How many past nights to compare with, and how many nights to keep passing trials.
 memory:
   nights: 14
   keepTrials: 14
@@ -77,7 +77,7 @@ concurrency:
 jobs:
   nightly:
     runs-on: ubuntu-latest
-    # The night holds its budget by itself; this is for what can't be thought of.
+    # Ordeal enforces its own budget; this timeout is only a safety net.
     timeout-minutes: 350
     steps:
       - uses: actions/checkout@v7
@@ -87,7 +87,7 @@ jobs:
           cache: npm
       # Ordeal is one of the project's devDependencies.
       - run: npm ci
-      # The memory across nights: the newest store there is; a first night begins with an empty one.
+      # Restore the latest store to compare with earlier nights. The first night starts with an empty store.
       - uses: actions/cache/restore@v6
         with:
           path: ordeal-data
@@ -97,7 +97,7 @@ jobs:
         env:
           BUDGET: \${{ inputs.budget || '30m' }}
           SEED_OF: \${{ inputs.seed_of }}
-        # In place of the shell, which would keep the signal of a cancelled run to itself.
+        # exec replaces the shell, so that Ordeal receives the signal when the run is cancelled.
         run: exec ./node_modules/.bin/ordeal nightly --budget "$BUDGET" \${SEED_OF:+--seed-of "$SEED_OF"} --out ordeal-nightly --store ordeal-data
       - if: always()
         uses: actions/cache/save@v6

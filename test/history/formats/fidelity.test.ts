@@ -277,7 +277,7 @@ test('clients may have names; what only reports is passed over, and told of unle
   expect(operations.map(({ process }) => process)).toEqual([0, 1]);
   expect(notes).toEqual([
     'clients with names are numbered: :worker-1 is 1',
-    'events of what invokes nothing were passed over: :chaos (1, the first on line 2)',
+    'events of processes with no invocations were ignored: :chaos (1, the first on line 2)',
   ]);
   expect(await outcome(writeThenRead('1', '2').replace(/:process (\d)/g, ':process "$1"'))).toBe('violation');
 });

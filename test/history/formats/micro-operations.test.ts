@@ -102,7 +102,7 @@ test.each([
   ['another value written, behind a key, by another name', 'read', '[7 [[:w 3 1]]]', '[7 [[:w 3 2]]]'],
 ])('a transaction that is ok with %s is refused, by its line', async (_what, f, asked, answered) => {
   await expect(read(ednHistory([f, asked, answered]))).rejects.toThrow(
-    /^line 2: :ok of :\w+ .* expected the same steps again, with what was read in its place$/,
+    /^line 2: :ok of :\w+ .* expected the same steps again, with the values read filled in$/,
   );
 });
 

@@ -15,7 +15,7 @@ test.each([
   [
     'a field by another name',
     '{"process":2,"f":"read","result":99,"outcom":"ok","invokedAt":1,"completedAt":4}',
-    /^line 2: an unknown field "outcom"; expected no other than index, process, f, key, value, outcome, result, error, /,
+    /^line 2: an unknown field "outcom"; expected only index, process, f, key, value, outcome, result, error, /,
   ],
   [
     'an event, which is half an operation,',
@@ -40,7 +40,7 @@ test.each([
   [
     'what was read as a value',
     '{"process":1,"f":"read","value":5,"outcome":"ok","invokedAt":2,"completedAt":3}',
-    /^line 2: a "read" that is ok has the "value" 5 and no "result"; expected what it found as "result"$/,
+    /^line 2: a "read" that is ok has the "value" 5 and no "result"; expected the returned value as "result"$/,
   ],
 ])('NDJSON refuses %s, by its line', async (_what, line, message) => {
   await expect(read(WRITE + line)).rejects.toThrow(message);
@@ -50,8 +50,8 @@ test.each([
   ['{"process":1,"f":"write","value":2,"outcome":"fail","outcome":"ok","invokedAt":2,"completedAt":3}', 'outcome'],
   ['{"process":1,"f":"write","value":[{"a":1},{"a":1,"b:":"\\":","\\u0061":2}],"invokedAt":2}', 'a'],
   ['{"process":1,"f" :"write","value":{"":{"f":1},"f":2, "" : 3},"invokedAt":2}', ''],
-])('NDJSON refuses a name that stands twice: %s', async (line, name) => {
-  await expect(read(WRITE + line)).rejects.toThrow(`line 2: "${name}" stands twice in an object; expected it once`);
+])('NDJSON refuses a name that appears twice: %s', async (line, name) => {
+  await expect(read(WRITE + line)).rejects.toThrow(`line 2: "${name}" appears twice in an object; expected it once`);
 });
 
 test('names may stand in several objects, and in strings', async () => {
@@ -61,11 +61,11 @@ test('names may stand in several objects, and in strings', async () => {
 });
 
 test.each([
-  ['{:type :ok, :process 0, :f :write, :value 1, :type :fail}', '"type" stands twice in an object'],
-  ['{:type :ok, :process 0, :f :write, :value nil, :value 1}', '"value" stands twice in an object'],
-  ['{:type :ok, :process 0, :f :write, :value {:a 1, :b 2, :a 3}}', '":a" stands twice in an object'],
-  ['{:type :ok, :process 0, :f :write, :value {1 1, 1.0 2}}', '"1" stands twice in an object'],
-])('EDN refuses a key that stands twice, as Clojure does: %s', async (event, message) => {
+  ['{:type :ok, :process 0, :f :write, :value 1, :type :fail}', '"type" appears twice in an object'],
+  ['{:type :ok, :process 0, :f :write, :value nil, :value 1}', '"value" appears twice in an object'],
+  ['{:type :ok, :process 0, :f :write, :value {:a 1, :b 2, :a 3}}', '":a" appears twice in an object'],
+  ['{:type :ok, :process 0, :f :write, :value {1 1, 1.0 2}}', '"1" appears twice in an object'],
+])('EDN refuses a key that appears twice, as Clojure does: %s', async (event, message) => {
   await expect(read(`{:type :invoke, :process 0, :f :write, :value 1}\n${event}`)).rejects.toThrow(
     `line 2: ${message}`,
   );
@@ -90,7 +90,7 @@ test('NDJSON refuses two operations of one process at a time, in whatever order 
   const second = '{"process":0,"f":"write","value":2,"outcome":"ok","invokedAt":2,"completedAt":13}\n';
   const other = '{"process":1,"f":"write","value":3,"outcome":"ok","invokedAt":1,"completedAt":30}\n';
   await expect(read(first + other + second)).rejects.toThrow(
-    'line 3: process 0 invokes "write" at 2 while its "write" of line 1 is open until 10; expected one operation at a time of each process',
+    'line 3: process 0 invokes "write" at 2 while its "write" of line 1 is open until 10; expected one operation at a time per process',
   );
   await expect(read(second + other + first)).rejects.toThrow('line 1: process 0 invokes "write" at 2 while');
   expect((await read(first + other)).notes).toEqual([]);
@@ -264,7 +264,7 @@ test.each<[string, Json, Json]>([
 
 test.each(['enqueue', 'put', 'add'])('NDJSON tells of an ok %s that was answered with another value', async (f) => {
   expect((await answered(f, 1, 5)).notes).toEqual([
-    `1 operation was answered with another value than was asked: what was asked counts (the first, ${f}, on line 1)`,
+    `1 operation was completed with a different value: the invoked value is used (the first, ${f}, on line 1)`,
   ]);
 });
 
@@ -273,7 +273,7 @@ test('NDJSON tells of operations without a key beside others with one, but not o
   const bare = operation({ index: 1, process: 1 });
   const notes = async (...operations: Operation[]) => (await read([...writeNdjson(operations)].join(''))).notes;
   expect(await notes(keyed, bare)).toEqual([
-    '1 operation has no "key", unlike others: taken as of one object of its own (the first, read, on line 2)',
+    '1 operation has no "key", unlike others: assigned to one separate object (the first, read, on line 2)',
   ]);
   expect(await notes(bare, operation({ index: 2, process: 2 }))).toEqual([]);
   expect(await notes(keyed, { ...bare, f: 'txn', value: [], result: [] })).toEqual([]);
@@ -287,7 +287,7 @@ test.each(['fail', 'info'])('a write that is %s may carry any value', async (typ
 test('a put that was answered with another value is told of', async () => {
   for (const written of EVENT_FORMATS)
     expect((await read(written('put', '1', '9'))).notes).toContain(
-      '1 operation was answered with another value than was asked: what was asked counts (the first, put, on line 2)',
+      '1 operation was completed with a different value: the invoked value is used (the first, put, on line 2)',
     );
 });
 

@@ -77,7 +77,7 @@ test('tuples of independent tests become keys; pairs of a compare-and-set do not
   const plain = event('invoke', 0, 'cas', '[1 5]', 0) + event('ok', 0, 'cas', '[1 5]', 1);
   expect(await summary(plain)).toMatchObject([[0, 'cas', null, [1, 5], 'ok', null, null, 0, 1]]);
   expect(await summary(plain, { tuples: true })).toMatchObject([[0, 'cas', '1', 5, 'ok', null, null, 0, 1]]);
-  expect(await refused(event('invoke', 0, 'read', 'nil', 0), { tuples: true })).toContain('no [key value] tuple');
+  expect(await refused(event('invoke', 0, 'read', 'nil', 0), { tuples: true })).toContain('needs a [key value] tuple');
 });
 
 test("Jepsen's log lines and history.txt say the same", async () => {
@@ -121,7 +121,7 @@ test('the order of the file counts where times run backwards, and equal times me
       [0, 50, 50],
       [1, 51, null],
     ],
-    ['times run backwards at line 2: the order of the file counts'],
+    ['times run backwards at line 2: events are ordered as in the file'],
   ]);
   // Written as operations ended.
   expect(await times(at('invoke', 0, 50), at('ok', 0, 60), at('invoke', 1, 30), at('ok', 1, 70))).toEqual([
@@ -129,7 +129,7 @@ test('the order of the file counts where times run backwards, and equal times me
       [1, 30, 70],
       [0, 50, 60],
     ],
-    ['each operation was written down when it ended: its times count, not the order of the file'],
+    ['operations were logged on completion: they are ordered by their times, not by their position in the file'],
   ]);
   const [none] = await times(at('invoke', 0, -1), at('ok', 0, -1), at('invoke', 1, -1), at('ok', 1, -1));
   expect(none).toEqual([
@@ -165,13 +165,13 @@ test.each<[string, string | Buffer, RegExp, ReadHistoryOptions?]>([
     'Dear reader,\nthis is no history.',
     /^no event of any known format was found; the file begins with "Dear reader/,
   ],
-  ['binary', Buffer.from([0x7f, 0x45, 0x4c, 0x46, 0xff, 0xfe, 0x00]), /^is no text/],
-  ['NUL characters', '\0\0\0', /^is no text/],
+  ['binary', Buffer.from([0x7f, 0x45, 0x4c, 0x46, 0xff, 0xfe, 0x00]), /^is not a text file/],
+  ['NUL characters', '\0\0\0', /^is not a text file/],
   ['NUL in EDN', `${EDN}{:type :ok :process \0}`, /^line 2: .*/],
   ['a JSON document', '{\n  "name": "x"\n}\n', /^no event of any known format/],
   ['gzip cut off', gzipSync(EDN.repeat(1000)).subarray(0, 60), /^the gzip file is cut off$/],
   ['damaged gzip', Buffer.concat([gzipSync(EDN).subarray(0, 12), Buffer.alloc(40, 7)]), /^the gzip file is damaged/],
-  ['an unknown format', EDN, /^no format is called "csv": there are auto, ndjson, /, { format: 'csv' }],
+  ['an unknown format', EDN, /^unknown format "csv"; available: auto, ndjson, /, { format: 'csv' }],
   ['EDN cut off in a map', `${EDN}{:type :ok, :process 0, :f`, /^line 2: .*cut off$/],
   ['EDN cut off in a string', `${EDN}{:type :ok, :process 0, :f "re`, /^line 2: .*cut off$/],
   ['a vector cut off', `\n[${EDN}`, /^line 3: the file ends inside the vector that began on line 2: it is cut off$/],
@@ -179,7 +179,7 @@ test.each<[string, string | Buffer, RegExp, ReadHistoryOptions?]>([
   [
     'an event without a type',
     '{:process 0, :f :read, :value nil}',
-    /^line 1: there is neither a :type, as of an event, nor an "invokedAt"; expected an event/,
+    /^line 1: found neither :type nor "invokedAt"; expected an event/,
   ],
   ['a process that is none', '{:process 1.5, :type :ok, :f :read}', /^line 1: :process is 1\.5; expected/],
   ['a time that is none', '{:process 1, :type :ok, :f :read, :time "now"}', /^line 1: "time" is /],
@@ -197,7 +197,7 @@ test.each<[string, string | Buffer, RegExp, ReadHistoryOptions?]>([
   [
     'times that are sometimes missing',
     `${EDN}{:type :ok :process 0 :f :read}`,
-    /^line 2: :time is missing, unlike before/,
+    /^line 2: :time is missing, unlike earlier/,
   ],
   [
     'EDN nested too deep',
@@ -213,7 +213,7 @@ test.each<[string, string | Buffer, RegExp, ReadHistoryOptions?]>([
   [
     'a missing key',
     `{:type :invoke :process 0 :f :get :key "a"}\n{:type :invoke :process 1 :f :get}`,
-    /^line 2: there is no :key, unlike before/,
+    /^line 2: there is no :key, unlike earlier/,
   ],
   [
     'NDJSON cut off',
@@ -235,7 +235,7 @@ test.each<[string, string | Buffer, RegExp, ReadHistoryOptions?]>([
   [
     'NDJSON that returns before it is called',
     '{"f":"read","process":0,"outcome":"info","invokedAt":9,"completedAt":3}\n',
-    /^line 1: completedAt \(3\) lies before invokedAt \(9\)$/,
+    /^line 1: completedAt \(3\) is before invokedAt \(9\)$/,
   ],
   [
     'NDJSON that is ok without an end',
@@ -245,12 +245,12 @@ test.each<[string, string | Buffer, RegExp, ReadHistoryOptions?]>([
   [
     'NDJSON with an index twice',
     '{"f":"r","process":0,"invokedAt":9,"index":4}\n{"f":"r","process":0,"invokedAt":9,"index":4}\n',
-    /^line 2: two operations have the index 4, the other stands on line 1$/,
+    /^line 2: two operations have the index 4; the other is on line 1$/,
   ],
   [
     'NDJSON with an index twice, far apart',
     `{"f":"r","process":0,"invokedAt":9,"index":4}\n\n${'{"f":"r","process":0,"invokedAt":9}\n'.repeat(3)}{"f":"r","process":0,"invokedAt":9,"index":5}\n`,
-    /^line 6: two operations have the index 5, the other stands on line 3$/,
+    /^line 6: two operations have the index 5; the other is on line 3$/,
   ],
   [
     'an event whose brace is missing',

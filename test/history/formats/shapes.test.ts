@@ -215,11 +215,11 @@ test.each([
     /--columns start=timestamp or --columns end=timestamp/,
   ],
   ['a duration with a unit and a time without', 'op,value,start,latency_ms\nwrite,1,5,1', /like start_ms/],
-  ['a table without names', '0,write,1,1,2\n0,write,2,3,4', /a table without a row of names needs one/],
-  ['a table without rows', ROWS, /names and no operation below them/],
-  ['a list for each column', '{"op": ["read"], "start": [1], "end": [2]}', /an object for each operation/],
-  ['quotes of a word processor', '{“client”: 0, “op”: “write”}', /replace them by "/],
-  ['blanks of a word processor', EDN.replaceAll(' ', '\u00a0'), /and plain blanks/],
+  ['a table without names', '0,write,1,1,2\n0,write,2,3,4', /the table needs a header row/],
+  ['a table without rows', ROWS, /a header row but no operations/],
+  ['a list for each column', '{"op": ["read"], "start": [1], "end": [2]}', /one object per operation/],
+  ['quotes of a word processor', '{“client”: 0, “op”: “write”}', /replace them with "/],
+  ['blanks of a word processor', EDN.replaceAll(' ', '\u00a0'), /and plain spaces/],
   ['two values without brackets', '0 invoke write x 1\n0 ok write x 1', /"x 1" is more than one value/],
 ])('%s is refused with its cure', async (_what, text, message) => {
   await expect(read(text)).rejects.toThrow(message);
@@ -412,7 +412,7 @@ test('a byte that is not UTF-8 matters within an event only', async () => {
   const bytes = (text: string): Buffer => Buffer.from(text, 'latin1');
   expect((await read(bytes(`INFO café is up\n${LOG}`))).operations).toHaveLength(3);
   await expect(read(bytes(`${TXT}\n2\t:invoke\t:write\t"café"`))).rejects.toThrow(
-    /^line 7: .* is not text in UTF-8: save the file as UTF-8/,
+    /^line 7: .* is not valid UTF-8: save the file as UTF-8/,
   );
 });
 
