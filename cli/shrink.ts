@@ -51,7 +51,7 @@ export function shrinkCommand(finished: (exitCode: number) => void): Command {
     .description('make a failing trial smaller: its faults and operations if it was simulated, else its history')
     .argument('<trial>', 'name of a trial, "latest", a bundle, a spec file, or a history file')
     .addOption(
-      new Option('--budget <duration>', 'time limit for searching, and again for shrinking; keeps the best result')
+      new Option('--budget <duration>', 'time limit for each step: reproducing in the simulator, then shrinking')
         .argParser(durationFlag)
         .default(60_000, '60s'),
     )

@@ -246,7 +246,7 @@ export class Raft {
   }
 
   /**
-   * The newest durable snapshot of this node, from which followers that are too far behind are served. Call it at start (if there
+   * Gives Raft this node's newest durable snapshot, to send to followers that are too far behind. Call it at start (if there
    * is one on disk) and after each new one, before `compact`. A snapshot received in `Ready.snapshot` is known already.
    */
   provideSnapshot(snapshot: Snapshot): void {

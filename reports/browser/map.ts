@@ -24,7 +24,7 @@ export class TrialMap {
     this.element = element('canvas', {
       class: 'map',
       role: 'img',
-      'aria-label': 'Map of the whole trial; the window of the timeline is framed',
+      'aria-label': 'Map of the whole trial; a frame marks the part shown in the timeline',
     });
     let grip: number | null = null;
     const at = (event: PointerEvent): number => {
