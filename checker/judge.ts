@@ -12,7 +12,7 @@ import type { JudgeOptions } from './judge-options.ts';
 import { withLostAppends } from './lost-appends.ts';
 import { constrains, modelFor } from './models.ts';
 import { judgedByOwn } from './own-judge.ts';
-import { check } from './porcupine-ts/src/check.ts';
+import { checkParts } from './porcupine-ts/src/check.ts';
 import type { Model, Value } from './porcupine-ts/src/model.ts';
 import { type CheckOperation, HistoryError } from './porcupine-ts/src/operation.ts';
 import type { CheckOptions, CheckResult, PartitionResult } from './porcupine-ts/src/outcome.ts';
@@ -109,9 +109,7 @@ function judgeReading(
 ): Verdict {
   const model = historyModel.checked(initial);
   const checked = toCheck(operations, historyModel);
-  const result = check(model, checked, checkOptions(options, started));
-  // Partitions are identified by index, because two may have the same name.
-  const parts: readonly Part[] = model.partition?.(checked).map((part) => part.operations) ?? [checked];
+  const { result, parts } = checkParts(model, checked, checkOptions(options, started));
   const { byKey: partsAreKeys } = historyModel;
   const keyName = (key: string): string | null => (partsAreKeys ? keyOfTag(key) : key || null);
 
@@ -124,7 +122,8 @@ function judgeReading(
   const keys: KeyVerdict[] = [];
   for (const [at, part] of result.partitions.entries()) {
     const { key, outcome } = part;
-    const checkedPart = parts[at] ?? [];
+    // Partitions are identified by index, because two may have the same name.
+    const { operations: checkedPart = [], rejection } = parts[at] ?? {};
     const name = keyName(key);
     const shown = name === null ? 'the history' : `key ${JSON.stringify(name)}`;
     let valid: KeyVerdict['valid'] = 'unknown';
@@ -132,7 +131,7 @@ function judgeReading(
       const wrong = certificateError(model, checkedPart, part);
       if (wrong === null) continue;
       broken.push(`the order found for ${shown} does not replay: ${wrong}`);
-    } else if (outcome === 'unknown') {
+    } else if (rejection === undefined) {
       unproved.push(`${shown} is undecided: ${whyUnknown(part, timeMs)}`);
     } else if (options.onlyPass === true) {
       unproved.push(`${shown} was rejected`);
@@ -144,7 +143,7 @@ function judgeReading(
         model,
         initial,
         key: name,
-        checked: checkedPart,
+        rejection,
         operations: parts.length === 1 ? operations : recordedPart(operations, checkedPart),
         timeMs: left,
       });
@@ -197,8 +196,10 @@ function certificateError(model: Model<unknown, unknown, Value>, part: Part, res
 
 export function toCheck(operations: readonly Operation[], model: HistoryModel): CheckOperation<unknown, Value>[] {
   model.refuse?.(operations);
-  const checked: CheckOperation<unknown, Value>[] = [];
-  for (const operation of operations) {
+  const checked = new Array<CheckOperation<unknown, Value>>(operations.length);
+  let count = 0;
+  for (let at = 0; at < operations.length; at++) {
+    const operation = operations[at] as Operation;
     if (!model.functions.includes(operation.f))
       throw new ModelError(
         `operation ${operation.index} is called "${operation.f}"; the model ${model.name} knows ${model.functions.join(', ')}`,
@@ -209,15 +210,10 @@ export function toCheck(operations: readonly Operation[], model: HistoryModel): 
     if (outcome !== 'info' && completedAt === null)
       throw new ModelError(`operation ${index} is ${outcome}, but has no time of completion`, index);
     const { input, output } = model.meaning(operation);
-    checked.push({
-      id: index,
-      process,
-      input,
-      output,
-      call: invokedAt,
-      return: outcome === 'info' ? null : completedAt,
-    });
+    const end = outcome === 'info' ? null : completedAt;
+    checked[count++] = { id: index, process, input, output, call: invokedAt, return: end };
   }
+  checked.length = count;
   return checked;
 }
 

@@ -40,17 +40,11 @@ const registerLike = (
   byKey: true,
   checked: (initial) => perKey(name === 'register' ? register({ initial }) : casRegister({ initial })),
   meaning(operation) {
-    const { f, key, value, result, outcome } = operation;
-    switch (f) {
-      case 'read':
-        return { input: { f, key }, output: outcome === 'ok' ? result : undefined };
-      case 'write':
-        return { input: { f, key, value }, output: outcome === 'ok' ? null : undefined };
-      default: {
-        const [expected, replacement] = pairOf(operation);
-        return { input: { f: 'cas', key, expected, value: replacement }, output: casOutput(operation) };
-      }
-    }
+    const { f, key, result, outcome } = operation;
+    // A read or write is its own input, which saves an object per operation.
+    if (f !== 'cas') return { input: operation, output: outcome !== 'ok' ? undefined : f === 'read' ? result : null };
+    const [expected, value] = pairOf(operation);
+    return { input: { f, key, expected, value }, output: casOutput(operation) };
   },
 });
 

@@ -14,22 +14,19 @@ export interface HistoryCounts {
 
 export function countHistory(operations: readonly Operation[]): HistoryCounts {
   let [ok, fail] = [0, 0];
-  const byKey = new Map<string | null, Times>();
-  for (const { key, outcome, invokedAt, completedAt } of operations) {
-    let times = byKey.get(key);
-    if (times === undefined) {
-      times = { calls: [], returns: [] };
-      byKey.set(key, times);
-    }
+  const byKey = new Map<string | null, Operation[]>();
+  for (let at = 0; at < operations.length; at++) {
+    const operation = operations[at] as Operation;
+    const { key, outcome, completedAt } = operation;
+    const completed = byKey.get(key) ?? [];
+    if (completed.length === 0) byKey.set(key, completed);
     if (outcome === 'fail') fail++;
     if (outcome !== 'ok') continue;
     ok++;
-    if (completedAt === null) continue;
-    times.calls.push(invokedAt);
-    times.returns.push(completedAt);
+    if (completedAt !== null) completed.push(operation);
   }
   let overlappingPairs = 0;
-  for (const times of byKey.values()) overlappingPairs += overlaps(times);
+  for (const completed of byKey.values()) overlappingPairs += overlaps(completed);
   return {
     operations: operations.length,
     ok,
@@ -40,26 +37,21 @@ export function countHistory(operations: readonly Operation[]): HistoryCounts {
   };
 }
 
-interface Times {
-  readonly calls: number[];
-  readonly returns: number[];
-}
-
-/** Each invocation overlaps those invoked before it that were not completed yet. */
-function overlaps(times: Times): number {
-  const [calls, returns] = [sorted(times.calls), sorted(times.returns)];
+/** Each operation overlaps the later ones that were invoked before it completed. An exponential search counts them. */
+function overlaps(operations: Operation[]): number {
+  const invokedAt = (at: number): number => (operations[at] as Operation).invokedAt;
   let pairs = 0;
-  let returned = 0;
-  for (let before = 0; before < calls.length; before++) {
-    while (returned < returns.length && (returns[returned] as number) < (calls[before] as number)) returned++;
-    pairs += before - returned;
+  for (let at = 0; at < operations.length; at++) {
+    // Operations are nearly always in order already.
+    if (at > 0 && invokedAt(at) < invokedAt(at - 1))
+      return overlaps(operations.sort((a, b) => a.invokedAt - b.invokedAt));
+    const end = (operations[at] as Operation).completedAt as number;
+    let last = at;
+    let step = 8;
+    for (; last + step < operations.length && invokedAt(last + step) <= end; step *= 2) last += step;
+    for (step >>= 1; step > 0; step >>= 1)
+      if (last + step < operations.length && invokedAt(last + step) <= end) last += step;
+    pairs += last - at;
   }
   return pairs;
-}
-
-/** Calls are usually in order already. Typed arrays sort a million numbers ten times as fast as plain ones. */
-function sorted(times: readonly number[]): ArrayLike<number> {
-  for (let at = 1; at < times.length; at++)
-    if ((times[at] as number) < (times[at - 1] as number)) return new Float64Array(times).sort();
-  return times;
 }

@@ -5,7 +5,10 @@
  */
 
 import type { Json, Operation } from '../../history/operation.ts';
+import type { Rejection } from '../porcupine-ts/src/explain/violation.ts';
+import type { Value } from '../porcupine-ts/src/model.ts';
 import type { Violation } from '../porcupine-ts/src/outcome.ts';
+import type { Timeline } from '../porcupine-ts/src/timeline.ts';
 import type { Anomaly } from '../verdict.ts';
 import { counterAnomaly } from './counters.ts';
 import { KINDS } from './kinds.ts';
@@ -22,15 +25,17 @@ export interface Rejected {
   readonly model: CheckedModel;
   readonly initial: Json;
   readonly key: string | null;
-  /** The operations as the checker saw them. */
-  readonly checked: readonly unknown[];
+  /** The operations as the checker saw them, and where its search got stuck. */
+  readonly rejection: Rejection<unknown, Value>;
   /** The same operations as recorded, including failed ones. */
   readonly operations: readonly Operation[];
   readonly timeMs: number;
 }
 
 /** Detectors that scan a whole partition and yield anomalies with proofs. They scale no worse than the check itself. */
-const IN_WHOLE: { readonly [model: string]: readonly ((part: Part) => Iterable<Found>)[] } = {
+const IN_WHOLE: {
+  readonly [model: string]: readonly ((part: Part, timeline: Timeline<unknown, Value>) => Iterable<Found>)[];
+} = {
   register: [registerAnomalies],
   'cas-register': [registerAnomalies],
   kv: [registerAnomalies, textAnomalies],
@@ -61,10 +66,10 @@ const CORE_MS = 5000;
  * returns the order (as ids): either the method or the checker then has a bug.
  */
 export function explainAnomaly(rejected: Rejected): Anomaly | readonly number[] | null {
-  const { model, initial, timeMs, operations } = rejected;
+  const { model, initial, timeMs, operations, rejection } = rejected;
   const started = performance.now();
   const until = started + WHOLE_SHARE * timeMs;
-  const calls = rejected.checked as readonly Call[];
+  const calls = rejection.timeline.operations as readonly Call[];
   const part: Part = {
     model: model.name,
     initial,
@@ -73,12 +78,12 @@ export function explainAnomaly(rejected: Rejected): Anomaly | readonly number[] 
     isOver: () => performance.now() > until,
   };
   for (const find of IN_WHOLE[model.name] ?? [])
-    for (const one of find(part)) {
+    for (const one of find(part, rejection.timeline)) {
       const violation = tryEveryOrder(model, one.proof ?? []);
       if (violation !== null) return anomalyOf(rejected, violation, one);
       if (part.isOver()) break;
     }
-  const core = smallCore(model, calls, Math.min(CORE_MS, started + timeMs - performance.now()));
+  const core = smallCore(model, rejection, Math.min(CORE_MS, started + timeMs - performance.now()));
   if (core === null) return null;
   if ('order' in core) return core.order;
   const ids = new Set(core.core);

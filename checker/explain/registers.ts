@@ -5,10 +5,13 @@
 
 import type { Operation } from '../../history/operation.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
-import { type Call, endOf, type Found, found, identity, isBefore, type Part, push } from './part.ts';
+import type { Timeline } from '../porcupine-ts/src/timeline.ts';
+import { type Call, endOf, type Found, found, identity, isBefore, type Part } from './part.ts';
 
 /** Proofs that need more operations than this are left to the search for a small core. */
 const PROOF_MAX = 8;
+/** Suspect reads kept per kind. The first is nearly always confirmed. */
+const SUSPECTS_MAX = 100;
 
 /** The value that an operation read or matched; undefined if it observed none. */
 function seenBy({ input, output }: Call): Value | undefined {
@@ -25,60 +28,124 @@ function writtenBy({ input, output }: Call, initial: Value): Value | undefined {
     : undefined;
 }
 
-interface Register {
-  readonly part: Part;
-  readonly initial: Value;
-  readonly writers: ReadonlyMap<Value, Call[]>;
+/** The operations on one value, up to the current event. */
+interface Uses {
+  writers: number;
+  firstWriter: Call | undefined;
+  /** The writer that returns last. */
+  lastWriter: Call | undefined;
+  /** The reader that returned first. */
+  firstReader: Call | undefined;
+  /** The first two compare-and-sets that replaced the value. */
+  firstCas: Call | undefined;
+  secondCas: Call | undefined;
 }
 
-/** Yields anomalies with their proofs, starting with reads that have no possible writer. */
-export function* registerAnomalies(part: Part): Generator<Found> {
-  if (part.calls.some(({ input }) => input.f === 'append' || input.f === 'txn')) return;
-  const initial = identity(part.initial);
-  yield* valuesFromNowhere(part, initial);
-  const writers = new Map<Value, Call[]>();
-  for (const call of part.calls) {
-    const written = writtenBy(call, part.initial);
-    if (written !== undefined) push(writers, identity(written), call);
+/** `read` saw the value of `source`, which had taken effect when `settled` returned. `newer` came between `settled` and `read`. */
+interface Replaced {
+  readonly read: Call;
+  readonly newer: Call;
+  /** Both undefined for the initial value. */
+  readonly source: Call | undefined;
+  readonly settled: Call | undefined;
+}
+
+type Events = Pick<Timeline<unknown, unknown>, 'events' | 'slots'>;
+
+/**
+ * Yields anomalies with their proofs, starting with reads that have no possible writer.
+ * @param timeline of `part.calls`, which must be in call order
+ */
+export function* registerAnomalies(part: Part, timeline: Events): Generator<Found> {
+  if (part.model === 'kv' && part.calls.some(({ input }) => input.f === 'append' || input.f === 'txn')) return;
+  const { values, unwritten, replaced } = scan(part, timeline);
+  for (const read of unwritten.sort((a, b) => a.id - b.id)) {
+    const seen = seenBy(read) ?? null;
+    yield fromNowhere(part, read, seen, values.get(identity(seen))?.firstWriter);
   }
-  const register: Register = { part, initial, writers };
-  const replacing = new Map<Value, Call>();
-  let twice: Found | null = null;
-  for (const call of part.calls) {
+  for (const [value, { writers, firstWriter, firstCas, secondCas }] of values) {
+    if (!firstCas || !secondCas || writers + Number(value === identity(part.initial)) !== 1) continue;
+    const proof = withWriters(part, [firstWriter, firstCas, secondCas]);
+    yield found('double-cas', { first: firstCas.id, second: secondCas.id }, {}, proof);
+    break;
+  }
+  for (const one of replaced) yield ofReplaced(part, one);
+}
+
+function scan({ calls, initial }: Part, { events, slots }: Events) {
+  const values = new Map<Value, Uses>();
+  const initialUses = usesOf(values, initial);
+  const unwritten: Call[] = [];
+  const replaced: Replaced[] = [];
+  /** Among the operations that have returned, the one that began last: of those that wrote a value, and of those that wrote or saw one. */
+  let lastWrite: Call | undefined;
+  let lastAccess: Call | undefined;
+  /** By slot: the same two when the open operation was called. */
+  const writeBefore: (Call | undefined)[] = [];
+  const accessBefore: (Call | undefined)[] = [];
+
+  const isReplaced = (read: Call, uses: Uses, newer: Call | undefined): boolean => {
+    const { writers, lastWriter: source, firstReader } = uses;
+    // If a value has one possible writer, any read of it proves that the write had taken effect by then.
+    const isProved =
+      writers === 1 && uses !== initialUses && firstReader && source && endOf(firstReader) < endOf(source);
+    const settled = isProved ? firstReader : source;
+    if (newer === undefined || (settled !== undefined && !isBefore(settled, newer))) return false;
+    const written = writtenBy(newer, initial);
+    if (usesOf(values, written === undefined ? (seenBy(newer) ?? null) : written) === uses) return false;
+    if (replaced.length < SUSPECTS_MAX) replaced.push({ read, newer, source, settled });
+    return true;
+  };
+
+  const onCall = (call: Call, slot: number): void => {
+    writeBefore[slot] = lastWrite;
+    accessBefore[slot] = lastAccess;
+    const written = writtenBy(call, initial);
+    if (written === undefined) return;
+    const uses = usesOf(values, written);
+    uses.writers++;
+    uses.firstWriter ??= call;
+    if (uses.lastWriter === undefined || endOf(call) > endOf(uses.lastWriter)) uses.lastWriter = call;
     const seen = seenBy(call);
-    if (seen === undefined || call.return === null) continue;
-    const value = identity(seen);
-    if (twice !== null || call.input.f !== 'cas' || writtenBy(call, initial) === undefined) continue;
-    const sources = writers.get(value) ?? [];
-    const first = replacing.get(value);
-    if (first === undefined) replacing.set(value, call);
-    else if (sources.length + Number(value === initial) === 1)
-      twice = found(
-        'double-cas',
-        { first: first.id, second: call.id },
-        {},
-        withWriters(register, [...sources, first, call]),
-      );
+    if (seen === undefined || call.return === null) return;
+    const matched = usesOf(values, seen);
+    matched[matched.firstCas === undefined ? 'firstCas' : 'secondCas'] ??= call;
+  };
+
+  const onReturn = (call: Call, slot: number): void => {
+    const seen = seenBy(call);
+    const writes = writtenBy(call, initial) !== undefined;
+    if (writes && call.call >= (lastWrite ?? call).call) lastWrite = call;
+    if ((writes || seen !== undefined) && call.call >= (lastAccess ?? call).call) lastAccess = call;
+    if (seen === undefined) return;
+    const uses = usesOf(values, seen);
+    if (uses.writers === 0 && uses !== initialUses && unwritten.length < SUSPECTS_MAX) unwritten.push(call);
+    if (!isReplaced(call, uses, writeBefore[slot])) isReplaced(call, uses, accessBefore[slot]);
+    uses.firstReader ??= call;
+  };
+
+  for (let at = 0; at < events.length; at++) {
+    const event = events[at] as number;
+    if (event >= 0) onCall(calls[event] as Call, slots[event] as number);
+    else onReturn(calls[~event] as Call, slots[~event] as number);
   }
-  if (twice !== null) yield twice;
-  yield* replacedValues(register);
+  return { values, unwritten, replaced };
 }
 
-/** Finds values that were read before any write of them began. */
-function* valuesFromNowhere(part: Part, initial: Value): Generator<Found> {
-  const firstWriters = new Map<Value, Call>();
-  for (const call of part.calls) {
-    const written = writtenBy(call, part.initial);
-    if (written === undefined) continue;
-    const known = firstWriters.get(identity(written));
-    if (known === undefined || call.call < known.call) firstWriters.set(identity(written), call);
+function usesOf(values: Map<Value, Uses>, value: Value): Uses {
+  let uses = values.get(identity(value));
+  if (uses === undefined) {
+    uses = {
+      writers: 0,
+      firstWriter: undefined,
+      lastWriter: undefined,
+      firstReader: undefined,
+      firstCas: undefined,
+      secondCas: undefined,
+    };
+    values.set(identity(value), uses);
   }
-  for (const call of part.calls) {
-    const seen = call.return === null ? undefined : seenBy(call);
-    if (seen === undefined || identity(seen) === initial) continue;
-    const first = firstWriters.get(identity(seen));
-    if (first === undefined || first.call > endOf(call)) yield fromNowhere(part, call, seen, first);
-  }
+  return uses;
 }
 
 function fromNowhere(part: Part, read: Call, value: Value, later: Call | undefined): Found {
@@ -92,102 +159,29 @@ function fromNowhere(part: Part, read: Call, value: Value, later: Call | undefin
 const askedToWrite = ({ f, value }: Operation): Value =>
   f === 'cas' && Array.isArray(value) ? (value[1] ?? null) : value;
 
-/** Given operations sorted by return time, returns for each prefix the operation that began last. */
-function latestBegun(calls: readonly Call[]): readonly Call[] {
-  let latest: Call | null = null;
-  return calls.map((call) => {
-    if (latest === null || call.call >= latest.call) latest = call;
-    return latest;
-  });
-}
-
-/** Writers sorted by call time, and the latest return time in each prefix. */
-function writeTimes(writers: readonly Call[]): {
-  readonly calls: readonly Call[];
-  readonly lastEnds: readonly number[];
-} {
-  const calls = writers.toSorted((a, b) => a.call - b.call);
-  const lastEnds: number[] = [];
-  for (const call of calls) lastEnds.push(Math.max(endOf(call), lastEnds.at(-1) ?? endOf(call)));
-  return { calls, lastEnds };
-}
-
-function* replacedValues(register: Register): Generator<Found> {
-  const { part, initial, writers } = register;
-  const valueAfter = (call: Call): Value | undefined => writtenBy(call, part.initial) ?? seenBy(call);
-  const ended = part.calls.filter((call) => call.return !== null && valueAfter(call) !== undefined);
-  ended.sort((a, b) => endOf(a) - endOf(b));
-  const changes = ended.filter((call) => writtenBy(call, part.initial) !== undefined);
-  const evidence = [changes, ended].map((calls) => ({ calls, latest: latestBegun(calls) }));
-  const firstSeen = new Map<Value, Call>();
-  for (const call of ended) {
-    const seen = seenBy(call);
-    if (seen !== undefined && !firstSeen.has(identity(seen))) firstSeen.set(identity(seen), call);
-  }
-  const timesOf = new Map([...writers].map(([value, calls]) => [value, writeTimes(calls)]));
-  for (const read of ended) {
-    const seen = seenBy(read);
-    if (seen === undefined) continue;
-    const value = identity(seen);
-    const { calls: begun, lastEnds } = timesOf.get(value) ?? { calls: [], lastEnds: [] };
-    for (const { calls, latest } of evidence) {
-      const before = countWhile(calls, (one) => endOf(one) < read.call);
-      const newer = before === 0 ? undefined : latest[before - 1];
-      if (newer === undefined || identity(valueAfter(newer) ?? null) === value) continue;
-      // Fast path: most reads of a frequently written value can be cleared without scanning its writers.
-      const count = countWhile(begun, (one) => one.call <= endOf(read));
-      if (count > 1 && (lastEnds[count - 1] as number) >= newer.call) continue;
-      if (part.isOver()) return;
-      const sources = begun.slice(0, count);
-      // If a value has one possible writer, any read of it proves that the write had taken effect by then.
-      const shownBy = count === 1 && value !== initial ? firstSeen.get(value) : undefined;
-      const settled = (source: Call): Call =>
-        shownBy !== undefined && shownBy !== read && endOf(shownBy) < endOf(source) ? shownBy : source;
-      if (!sources.every((source) => isBefore(settled(source), newer))) continue;
-      const [source] = [...sources].sort((a, b) => endOf(settled(b)) - endOf(settled(a)));
-      const proof = source === undefined ? [newer, read] : [source, settled(source), newer, read];
-      yield replaced(register, read, newer, source, withWriters(register, proof));
-      break;
-    }
-  }
-}
-
-function replaced(
-  { part, initial }: Register,
-  read: Call,
-  newer: Call,
-  source: Call | undefined,
-  proof: readonly Call[],
-): Found {
+function ofReplaced(part: Part, { read, newer, source, settled }: Replaced): Found {
+  const proof = withWriters(part, [source, settled, newer, read]);
   const facts = { ...(source === undefined ? {} : { write: source.id }), staleByNs: read.call - endOf(newer) };
   if (writtenBy(newer, part.initial) === undefined)
     return found('newer-then-older', { read: read.id, newer: newer.id }, facts, proof);
   if (writtenBy(read, part.initial) !== undefined)
     return found('lost-update', { read: read.id, lost: newer.id }, { ...facts, second: read.id }, proof);
-  if (source === undefined && initial === null)
+  if (source === undefined && part.initial === null)
     return found('nil-after-write', { read: read.id, write: newer.id }, { staleByNs: facts.staleByNs }, proof);
   return found('stale-read', { read: read.id, overwrittenBy: newer.id }, facts, proof);
 }
 
-/** The length of the prefix for which `holds` is true, by binary search. */
-function countWhile(calls: readonly Call[], holds: (call: Call) => boolean): number {
-  let [low, high] = [0, calls.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (holds(calls[middle] as Call)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
-
 /** Adds a writer for each value that these operations saw. Otherwise they would be rejected for the wrong reason. */
-function withWriters({ initial, writers, part }: Register, calls: readonly Call[]): readonly Call[] {
-  const proof = new Set(calls);
+function withWriters({ calls, initial }: Part, needed: readonly (Call | undefined)[]): readonly Call[] {
+  const proof = new Set(needed.filter((call) => call !== undefined));
   for (const call of proof) {
-    const seen = identity(seenBy(call) ?? part.initial);
-    const able = (writers.get(seen) ?? []).filter((one) => one !== call && one.call <= endOf(call));
-    if (seen === initial || able.some((one) => proof.has(one)) || proof.size > PROOF_MAX) continue;
-    const [latest] = able.sort((a, b) => b.call - a.call);
+    const seen = identity(seenBy(call) ?? initial);
+    const isWriter = (one: Call): boolean => {
+      const written = one === call || one.call > endOf(call) ? undefined : writtenBy(one, initial);
+      return written !== undefined && identity(written) === seen;
+    };
+    if (seen === identity(initial) || [...proof].some(isWriter) || proof.size > PROOF_MAX) continue;
+    const latest = calls.findLast(isWriter);
     if (latest !== undefined) proof.add(latest);
   }
   return [...proof];

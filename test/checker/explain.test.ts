@@ -6,6 +6,7 @@ import { setAnomalies } from '../../checker/explain/sets.ts';
 import { textAnomalies } from '../../checker/explain/texts.ts';
 import { judge } from '../../checker/judge.ts';
 import { constrains, modelFor } from '../../checker/models.ts';
+import { layOut } from '../../checker/porcupine-ts/src/timeline.ts';
 import type { Operation } from '../../history/operation.ts';
 import { drawnCalls, KINDS, lived } from './object-histories.ts';
 import { carriedOut, drawnOperation, hasOrder } from './random-histories.ts';
@@ -31,7 +32,9 @@ test('nothing is ever found in what a register really did', () => {
   fc.assert(
     fc.property(fc.array(drawnOperation(3), { maxLength: 25 }), (drawn) => {
       const honest = carriedOut(drawn.map((one) => ({ ...one, lie: null })));
-      expect([...registerAnomalies(partOf(honest, 'cas-register'))]).toEqual([]);
+      const part = partOf(honest, 'cas-register');
+      const timeline = layOut(part.calls);
+      expect([...registerAnomalies({ ...part, calls: timeline.operations }, timeline)]).toEqual([]);
     }),
     { numRuns: 3000 },
   );

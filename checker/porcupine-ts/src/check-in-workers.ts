@@ -149,8 +149,7 @@ export const checkInWorkers = async (
     // A worker knows only its share of the limits; the reason refers to those of the whole check.
     const own = result?.unknown?.cause;
     const why = own === 'memory' || !stop.signal.aborted ? (own ?? 'steps') : cause;
-    const { method = 'none', steps = 0, ms = 0 } = result ?? {};
-    return { ...undecidedPart(part, why, options), method, steps, ms };
+    return undecidedPart(part, why, options, result);
   });
   return summary(model.name, all, operations.length, performance.now() - started);
 };

@@ -1,6 +1,6 @@
 /** Checks a history: partitions it by key and searches the keys round-robin for a linearization. */
 
-import { explainViolation, type Found } from './explain/violation.ts';
+import { explainViolation, type Rejection, rejectionBy } from './explain/violation.ts';
 import { EXPLAIN_MAX, Limits } from './limits.ts';
 import type { GivenModel, Model, Partition } from './model.ts';
 import { type CheckOperation, refuseOddOnes, validateOperations } from './operation.ts';
@@ -13,10 +13,10 @@ import {
   validateLimits,
 } from './outcome.ts';
 import { generalSearch } from './search/general.ts';
-import { withRefuter } from './search/refute.ts';
+import { refuterOf } from './search/refute.ts';
 import type { SearchStatus } from './search/search.ts';
-import { layOut, type Timeline } from './timeline.ts';
-import { undecidedPart } from './undecided.ts';
+import { layOut } from './timeline.ts';
+import { NO_EFFORT, undecidedPart } from './undecided.ts';
 import { usableModel } from './usable-model.ts';
 import { refuseMisfits } from './validate-operation.ts';
 
@@ -25,8 +25,8 @@ const FIRST_TURN_STEPS = 20_000;
 const TURN_GROWTH = 8;
 /** Approximate memory for a timeline and the initial search tables. */
 const BYTES_PER_OPERATION = 64;
-/** Steps between memory checks, so that a table can't outgrow the limit unnoticed. */
-const SLICE_STEPS = 10_000;
+/** Maximum steps between memory checks and tries of the shortcuts in refute.ts. */
+const SLICE_STEPS = 3000;
 /** Maximum fraction of the time limit for the first round over all keys. */
 const FIRST_TURNS_SHARE = 0.5;
 const PROGRESS_EVERY_MS = 100;
@@ -37,13 +37,42 @@ const PROGRESS_EVERY_MS = 100;
  * @throws HistoryError for an invalid history; RangeError for an invalid limit; TypeError if the model breaks its contract
  */
 export const check = <S, I, O>(
-  given: GivenModel<S, I, O>,
+  model: GivenModel<S, I, O>,
   operations: readonly CheckOperation<I, O>[],
   options: CheckOptions = {},
-): CheckResult => {
+): CheckResult => checkParts(model, operations, options).result;
+
+/** One key of a history while it is checked. */
+interface Part<I, O> extends Partition<I, O> {
+  result?: PartitionResult;
+  rejection?: Rejection<I, O>;
+  /** Why this key can't be decided; absent if it still might be, or if the cause applies to all keys. */
+  cause?: UnknownReason['cause'];
+  readonly effort: { method: string; steps: number; ms: number };
+}
+
+/** Like `check`, but also returns each partition's operations and rejection, for callers that verify and explain the results themselves. */
+export const checkParts = <S, I, O>(
+  given: GivenModel<S, I, O>,
+  operations: readonly CheckOperation<I, O>[],
+  options: CheckOptions,
+): { readonly result: CheckResult; readonly parts: readonly Part<I, O>[] } => {
   const model = usableModel(given);
+  const started = performance.now();
   try {
-    return checkUsable(model, operations, options);
+    validateLimits(options);
+    validateOperations(operations);
+    const keys = model.partition?.(operations) ?? [{ key: '', operations }];
+    const parts = keys.map(({ key, operations }): Part<I, O> => ({ key, operations, effort: { ...NO_EFFORT } }));
+    const known = () => parts.map(({ result, effort }) => result ?? { outcome: 'unknown' as const, ...effort });
+    const limits = new Limits(options, started, progressReporter(parts.length, known, options, started));
+    if (model.searchRefusesMisfits !== true) for (const part of parts) refuseMisfits(model, part.operations);
+    searchAll(model, parts, limits, options);
+    explain(model, parts, options, started);
+    const results = parts.map(
+      (part) => part.result ?? undecidedPart(part, part.cause ?? limits.exceeded ?? 'time', options, part.effort),
+    );
+    return { result: summary(model.name, results, operations.length, performance.now() - started), parts };
   } catch (error) {
     // If an operation is invalid for the model, report that instead: it is the more useful error.
     refuseOddOnes(operations);
@@ -51,55 +80,6 @@ export const check = <S, I, O>(
     throw error;
   }
 };
-
-const checkUsable = <S, I, O>(
-  model: Model<S, I, O>,
-  operations: readonly CheckOperation<I, O>[],
-  options: CheckOptions,
-): CheckResult => {
-  const started = performance.now();
-  validateLimits(options);
-  validateOperations(operations);
-  const parts = (model.partition?.(operations) ?? [{ key: '', operations }]).map(partOf);
-  const limits = new Limits(options, started);
-  if (options.onProgress !== undefined) {
-    const known = () => parts.map(({ result, steps }) => ({ outcome: result?.outcome ?? 'unknown', steps }) as const);
-    limits.onLook = progressReporter(parts.length, known, options, started);
-  }
-  if (model.searchRefusesMisfits !== true) for (const part of parts) refuseMisfits(model, part.operations);
-  searchAll(model, parts, limits, options);
-  explain(model, parts, options, started);
-  const results = parts.map((part) => {
-    const { result, method, steps, ms } = part;
-    return result ?? { ...undecidedPart(part, part.cause ?? limits.exceeded ?? 'time', options), method, steps, ms };
-  });
-  return summary(model.name, results, operations.length, performance.now() - started);
-};
-
-/** One key of a history while it is checked. */
-interface Part<I, O> extends Partition<I, O> {
-  result: PartitionResult | null;
-  timeline: Timeline<I, O> | null;
-  /** Set only for a violation. */
-  found: Found | null;
-  /** Why this key can't be decided; null if it still might be, or if the cause applies to all keys. */
-  cause: UnknownReason['cause'] | null;
-  method: string;
-  steps: number;
-  ms: number;
-}
-
-const partOf = <I, O>({ key, operations }: Partition<I, O>): Part<I, O> => ({
-  key,
-  operations,
-  result: null,
-  timeline: null,
-  found: null,
-  cause: null,
-  method: 'none',
-  steps: 0,
-  ms: 0,
-});
 
 /**
  * Searches the keys round-robin until all are decided or a limit is reached. A key that exhausts its turn starts over in the next round, so
@@ -123,68 +103,61 @@ const searchAll = <S, I, O>(
       limits.beginTurn(now + Math.max(0, ends - now) / (undecided.length - at));
       if (limits.interrupted()) return;
       search(model, part, isAlone ? Number.POSITIVE_INFINITY : steps, limits);
-      part.ms += performance.now() - now;
+      if (part.result !== undefined) options.onDecided?.(part.result);
       // Another turn would not give this key any more time.
-      if (part.result === null && limits.isTurnOver && !isFirst) part.cause ??= 'time';
-      if (part.result !== null) {
-        part.result = { ...part.result, ms: part.ms };
-        options.onDecided?.(part.result);
-        if (part.result.outcome === 'violation') {
-          limits.keepTimeToExplain();
-          if (options.stopAtViolation === true) limits.exceeded ??= 'not reached';
-        }
+      else if (limits.isTurnOver && !isFirst) part.cause ??= 'time';
+      if (part.rejection !== undefined) {
+        limits.keepTimeToExplain();
+        if (options.stopAtViolation === true) limits.exceeded ??= 'not reached';
       }
-      limits.onLook?.();
+      limits.onClockRead();
       if (limits.exceeded !== null) return;
     }
-    undecided = undecided.filter((part) => part.result === null && part.cause === null);
+    undecided = undecided.filter((part) => part.result === undefined && part.cause === undefined);
   }
 };
 
 const search = <S, I, O>(model: Model<S, I, O>, part: Part<I, O>, turnSteps: number, limits: Limits): void => {
-  const { key, operations } = part;
+  const { key, operations, effort } = part;
   const tables = operations.length * BYTES_PER_OPERATION;
   if (tables > limits.memoryMax) {
     part.cause = 'memory';
     return;
   }
+  const [stepsBefore, began] = [effort.steps, performance.now() - effort.ms];
   const timeline = layOut(operations);
-  const search = withRefuter(model, timeline, model.specialised?.(timeline) ?? generalSearch(model, timeline));
-  const before = part.steps;
+  const search = model.specialised?.(timeline) ?? generalSearch(model, timeline);
+  const refute = refuterOf(model, timeline, search);
   let status: SearchStatus = 'more';
   while (status === 'more' && search.steps < turnSteps && !limits.isOver) {
-    status = search.advance(Math.min(SLICE_STEPS, limits.stepsLeft), limits.interrupted);
-    const isAllowed = limits.spend(before + search.steps - part.steps);
-    part.steps = before + search.steps;
-    part.method = search.method;
+    const slice = Math.max(1, operations.length, search.steps);
+    status = search.advance(Math.min(slice, SLICE_STEPS, limits.stepsLeft), limits.interrupted);
+    const shortcut = status === 'more' && !limits.interrupted() ? refute(limits.interrupted) : null;
+    if (shortcut !== null) status = 'violation';
+    const isAllowed = limits.spend(stepsBefore + search.steps - effort.steps);
+    effort.steps = stepsBefore + search.steps;
+    effort.method = shortcut ?? search.method;
+    effort.ms = performance.now() - began;
     if (tables + search.memoryBytes > limits.memoryMax) part.cause = 'memory';
     // Discard a result found after a limit was exceeded.
-    if (!isAllowed || part.cause !== null) return;
+    if (!isAllowed || part.cause !== undefined) return;
   }
   if (status === 'more') return;
-  const isPass = status === 'pass';
   part.result = {
     key,
     outcome: status,
-    method: search.method,
     operations: operations.length,
-    linearization: isPass ? idsOf(search.linearization(), timeline.operations) : null,
+    linearization: status === 'pass' ? idsOf(search.linearization(), timeline.operations) : null,
     violation: null,
     unknown: null,
     concurrencyMax: timeline.concurrencyMax,
-    steps: part.steps,
-    ms: 0,
+    ...effort,
   };
-  if (isPass) return;
-  part.timeline = timeline;
-  part.found = { furthestEvent: search.furthestEvent, witness: search.witness?.() ?? null };
+  if (status === 'violation') part.rejection = rejectionBy(search, timeline);
 };
 
 /** Uses a loop because `Array.from` is ten times slower on a million elements. */
-const idsOf = (
-  order: ArrayLike<number>,
-  operations: readonly CheckOperation<unknown, unknown>[],
-): readonly number[] => {
+const idsOf = (order: ArrayLike<number>, operations: readonly { readonly id: number }[]): readonly number[] => {
   const ids = new Array<number>(order.length);
   for (let at = 0; at < order.length; at++) ids[at] = operations[order[at]!]!.id;
   return ids;
@@ -199,12 +172,9 @@ const explain = <S, I, O>(
   const violations = parts.filter(({ result }) => result?.outcome === 'violation').slice(0, explainMax);
   for (const [at, part] of violations.entries()) {
     const before = performance.now();
-    const timeLeft = timeMs === undefined ? undefined : Math.max(0, started + timeMs - before);
-    const violation = explainViolation(model, part.timeline!, part.found!, {
-      ...(timeLeft === undefined ? {} : { timeMs: timeLeft / (violations.length - at) }),
-      ...(signal === undefined ? {} : { signal }),
-    });
-    part.result = { ...part.result!, violation, ms: part.ms + performance.now() - before };
+    const share = timeMs === undefined ? undefined : Math.max(0, started + timeMs - before) / (violations.length - at);
+    const violation = explainViolation(model, part.rejection!, share, signal);
+    part.result = { ...part.result!, violation, ms: part.effort.ms + performance.now() - before };
   }
 };
 
@@ -237,16 +207,15 @@ export const progressReporter = (
 ): (() => void) => {
   let last = Number.NEGATIVE_INFINITY;
   return () => {
-    const now = performance.now();
-    if (onProgress === undefined || now - last < PROGRESS_EVERY_MS) return;
-    last = now;
+    if (onProgress === undefined || performance.now() - last < PROGRESS_EVERY_MS) return;
+    last = performance.now();
     const known = results();
     onProgress({
       partitions,
       decided: known.filter(({ outcome }) => outcome !== 'unknown').length,
       violations: known.filter(({ outcome }) => outcome === 'violation').length,
       steps: known.reduce((sum, { steps }) => sum + steps, 0),
-      ms: now - started,
+      ms: last - started,
     });
   };
 };

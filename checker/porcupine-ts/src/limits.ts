@@ -15,7 +15,7 @@ export class Limits {
   /** Whether the current key's turn has ended. */
   isTurnOver = false;
   /** Called on every clock read, including during a search. */
-  onLook: (() => void) | null = null;
+  readonly onClockRead: () => void;
   readonly memoryMax: number;
   /** When time is up: infinite if there is no limit. */
   deadline: number;
@@ -29,7 +29,8 @@ export class Limits {
   private lastLook: number;
   stepsLeft: number;
 
-  constructor(options: CheckOptions, started: number) {
+  constructor(options: CheckOptions, started: number, onClockRead: () => void) {
+    this.onClockRead = onClockRead;
     const timeMs = options.timeMs ?? Number.POSITIVE_INFINITY;
     const explainMs = options.explainMs ?? ((options.explainMax ?? EXPLAIN_MAX) > 0 ? timeMs * EXPLAIN_SHARE : 0);
     this.deadline = started + timeMs;
@@ -78,6 +79,6 @@ export class Limits {
     this.pollsPerLook = isSlow ? 1 : Math.min(CLOCK_EVERY_POLLS, 2 * this.pollsPerLook);
     this.untilClock = this.pollsPerLook;
     this.lastLook = now;
-    this.onLook?.();
+    this.onClockRead();
   }
 }

@@ -15,28 +15,24 @@ const CAUSES: { readonly [cause in UnknownReason['cause']]: (options: CheckOptio
 
 /** "1.02 GB", "512 MB", "2 kB": three digits, in the units of the option that sets it (1 MB is 10^6 bytes). */
 const memorySize = (bytes: number): string => {
-  const [unit, size] = (
-    [
-      ['GB', 1e9],
-      ['MB', 1e6],
-      ['kB', 1e3],
-    ] as const
-  ).find(([, size]) => bytes >= size) ?? ['bytes', 1];
-  return `${Number((bytes / size).toPrecision(3))} ${unit}`;
+  const power = [1e3, 1e6, 1e9].filter((size) => bytes >= size).length;
+  return `${Number((bytes / 1000 ** power).toPrecision(3))} ${['bytes', 'kB', 'MB', 'GB'][power]}`;
 };
 
 const OPEN_SHOWN_MAX = 100;
+export const NO_EFFORT = { method: 'none', steps: 0, ms: 0 };
 
 export const undecidedPart = <I, O>(
   { key, operations }: Partition<I, O>,
   cause: UnknownReason['cause'],
   options: CheckOptions,
-  timeline: Timeline<I, O> = layOut(operations),
+  { method, steps, ms } = NO_EFFORT,
 ): PartitionResult => {
-  const widest = openAt(timeline, timeline.concurrencyMaxAt);
+  const timeline = layOut(operations);
+  const widest = openAtPeak(timeline);
   const unreturned = timeline.operations.filter((operation) => operation.return === null);
   const unanswered = timeline.operations.filter((one) => one.return !== null && one.output === undefined);
-  const open = [...unreturned, ...unanswered];
+  const open = [...unreturned, ...unanswered].slice(0, OPEN_SHOWN_MAX).map(({ id }) => id);
   const hardship =
     `at the widest moment ${widest.length} operations were open, ` +
     `${unreturned.length} operations never returned` +
@@ -44,28 +40,16 @@ export const undecidedPart = <I, O>(
   return {
     key,
     outcome: 'unknown',
-    method: 'none',
+    method,
     operations: operations.length,
     linearization: null,
     violation: null,
-    unknown: {
-      cause,
-      text: `${CAUSES[cause](options)}; ${hardship}`,
-      hardship,
-      widest,
-      open: open.slice(0, OPEN_SHOWN_MAX).map(({ id }) => id),
-    },
+    unknown: { cause, text: `${CAUSES[cause](options)}; ${hardship}`, hardship, widest, open },
     concurrencyMax: timeline.concurrencyMax,
-    steps: 0,
-    ms: 0,
+    steps,
+    ms,
   };
 };
 
-const openAt = (timeline: Timeline<unknown, unknown>, position: number): number[] => {
-  const open = new Set<number>();
-  for (const event of timeline.events.subarray(0, position + 1)) {
-    if (event >= 0) open.add(event);
-    else open.delete(~event);
-  }
-  return Array.from(open, (index) => timeline.operations[index]!.id);
-};
+const openAtPeak = ({ operations, events, returns, concurrencyMaxAt: peak }: Timeline<unknown, unknown>): number[] =>
+  operations.filter((_, index) => index <= events[peak]! && returns[index]! > peak).map(({ id }) => id);

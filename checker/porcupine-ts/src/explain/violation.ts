@@ -3,6 +3,7 @@
 import { describeState, type Focus, type Model } from '../model.ts';
 import type { Violation } from '../outcome.ts';
 import { calledBefore, type Operations } from '../search/relaxed.ts';
+import type { Search } from '../search/search.ts';
 import { layOut, type Timeline } from '../timeline.ts';
 import { findCore } from './core.ts';
 import { confirm } from './proof.ts';
@@ -15,36 +16,37 @@ const CORE_BY = 0.8;
 const WITNESS_STEPS = 20_000;
 
 /** A search's findings about a violation. */
-export interface Found {
+export interface Rejection<I, O> {
+  readonly timeline: Timeline<I, O>;
   /** The return that no order gets past. */
   readonly furthestEvent: number;
   /** A few operations that no order explains, whatever the others did; null if unknown. */
-  readonly witness: readonly number[] | null;
+  readonly witness: Operations<I, O> | null;
 }
 
-export interface ExplainLimits {
-  readonly timeMs?: number;
-  readonly signal?: AbortSignal;
-}
+export const rejectionBy = <I, O>(search: Search, timeline: Timeline<I, O>): Rejection<I, O> => ({
+  timeline,
+  furthestEvent: search.furthestEvent,
+  witness: search.witness?.()?.map((index) => timeline.operations[index]!) ?? null,
+});
 
 export const explainViolation = <S, I, O>(
   model: Model<S, I, O>,
-  timeline: Timeline<I, O>,
-  found: Found,
-  limits: ExplainLimits,
+  rejection: Rejection<I, O>,
+  timeMs = EXPLAIN_MS,
+  signal?: AbortSignal,
 ): Violation => {
   const started = performance.now();
-  const timeMs = limits.timeMs ?? EXPLAIN_MS;
   const timeLeft = (share = 1): number =>
-    limits.signal?.aborted === true ? 0 : Math.max(0, started + share * timeMs - performance.now());
+    signal?.aborted === true ? 0 : Math.max(0, started + share * timeMs - performance.now());
   const isOver = (): boolean => timeLeft(CORE_BY) <= 0;
-  const { operations, events } = timeline;
-  const stuck = ~events[found.furthestEvent]!;
-  const blamed = found.witness?.map((index) => operations[index]!) ?? null;
-  const focus = model.focus?.(operations, stuck, isOver, blamed) ?? null;
-  const { history, suspects } =
-    focus === null ? narrowed(timeline, found) : narrowed(...searched(model, focus, isOver));
-  const core = findCore(model, history, suspects, isOver);
+  const { operations, events } = rejection.timeline;
+  const stuck = ~events[rejection.furthestEvent]!;
+  const focus = model.focus?.(operations, stuck, isOver, rejection.witness) ?? null;
+  const { timeline, furthestEvent, witness } = focus === null ? rejection : searched(model, focus, isOver);
+  const history = calledBefore(timeline, furthestEvent);
+  const suspects = new Set(witness);
+  const core = findCore(model, history, witness && history.filter((one) => suspects.has(one)), isOver);
   const { start } = core;
   const from = start === null ? model : { ...model, init: () => start.state };
   const ids = core.operations.map(({ id }) => id);
@@ -58,25 +60,10 @@ export const explainViolation = <S, I, O>(
   };
 };
 
-/** Lays out a projected history and runs the model's specialised search on it. */
-const searched = <S, I, O>(
-  model: Model<S, I, O>,
-  focus: Focus<I, O>,
-  isOver: () => boolean,
-): [Timeline<I, O>, Found | null] => {
+/** Runs the model's specialised search on a projected history. If it finds no violation in time, the whole projection is suspect. */
+const searched = <S, I, O>(model: Model<S, I, O>, focus: Focus<I, O>, isOver: () => boolean): Rejection<I, O> => {
   const timeline = layOut(focus.operations);
   const search = model.specialised?.(timeline) ?? null;
-  if (search?.advance(WITNESS_STEPS, isOver) !== 'violation') return [timeline, null];
-  return [timeline, { furthestEvent: search.furthestEvent, witness: search.witness?.() ?? null }];
-};
-
-/** The operations called before the event that no order gets past, and the witness operations among them. */
-const narrowed = <I, O>(
-  timeline: Timeline<I, O>,
-  found: Found | null,
-): { readonly history: Operations<I, O>; readonly suspects: Operations<I, O> | null } => {
-  if (found === null) return { history: timeline.operations, suspects: null };
-  const witness = found.witness && new Set(found.witness.map((index) => timeline.operations[index]!));
-  const history = calledBefore(timeline, found.furthestEvent);
-  return { history, suspects: witness && history.filter((one) => witness.has(one)) };
+  if (search?.advance(WITNESS_STEPS, isOver) === 'violation') return rejectionBy(search, timeline);
+  return { timeline, furthestEvent: timeline.events.length, witness: null };
 };

@@ -61,17 +61,19 @@ export const searchScope = <S, I, O>(
 /**
  * The operations called before an event that no order gets past; later calls can't help. An operation that returns after the event need not
  * have taken effect, but if it did, it must match its recorded output.
+ * @param last keeps only this many of the latest calls, and the operations that overlap them
  */
-export const calledBefore = <I, O>(
-  { operations, events, returns }: Timeline<I, O>,
-  event: number,
-): Operations<I, O> => {
-  const called: CheckOperation<I, O>[] = [];
-  for (let at = 0; at < event; at++) {
-    const index = events[at]!;
-    if (index >= 0)
-      called.push(returns[index]! <= event ? operations[index]! : { ...operations[index]!, return: null });
+export const calledBefore = <I, O>(timeline: Timeline<I, O>, event: number, last = Infinity): Operations<I, O> => {
+  const { operations, events, returns } = timeline;
+  let [begin, count] = [event, 0];
+  for (let calls = 0; begin > 0 && calls < last; ) {
+    count = Math.max(count, events[--begin]! + 1);
+    if (events[begin]! >= 0) calls++;
   }
+  const called: CheckOperation<I, O>[] = [];
+  for (let index = 0; index < count; index++)
+    if (returns[index]! > begin)
+      called.push(returns[index]! <= event ? operations[index]! : { ...operations[index]!, return: null });
   return called;
 };
 
