@@ -16,7 +16,7 @@ import { checkParts } from './porcupine-ts/src/check.ts';
 import type { Model, Value } from './porcupine-ts/src/model.ts';
 import { type CheckOperation, HistoryError } from './porcupine-ts/src/operation.ts';
 import type { CheckOptions, CheckResult, PartitionResult } from './porcupine-ts/src/outcome.ts';
-import { refuseMisfits } from './porcupine-ts/src/validate-operation.ts';
+import { validateForModel } from './porcupine-ts/src/validate-operation.ts';
 import { verify } from './porcupine-ts/src/verify.ts';
 import { countHistory, type HistoryCounts } from './statistics.ts';
 import { judgeAsTransactions } from './transactions.ts';
@@ -90,7 +90,7 @@ export function objectionTo(operations: readonly Operation[], options: JudgeOpti
     if (judgeAsTransactions(operations, options) !== null) return null;
     const model = modelFor(options.model ?? 'auto', operations);
     const judged = options.nilReads === 'any' ? operations.filter(tellsSomething) : operations;
-    refuseMisfits(model.checked(initialFor(model, operations, options.initial).initial), toCheck(judged, model));
+    validateForModel(model.checked(initialFor(model, operations, options.initial).initial), toCheck(judged, model));
     return null;
   } catch (error) {
     if (error instanceof ModelError || error instanceof HistoryError)

@@ -3,7 +3,7 @@
 import { explainViolation, type Rejection, rejectionBy } from './explain/violation.ts';
 import { EXPLAIN_MAX, Limits } from './limits.ts';
 import type { GivenModel, Model, Partition } from './model.ts';
-import { type CheckOperation, refuseOddOnes, validateOperations } from './operation.ts';
+import { type CheckOperation, requireObjects, validateOperations } from './operation.ts';
 import {
   type CheckOptions,
   type CheckResult,
@@ -13,19 +13,19 @@ import {
   validateLimits,
 } from './outcome.ts';
 import { generalSearch } from './search/general.ts';
-import { refuterOf } from './search/refute.ts';
-import type { SearchStatus } from './search/search.ts';
-import { layOut } from './timeline.ts';
+import type { Search, SearchStatus } from './search/search.ts';
+import { type Shortcut, shortcutsOf } from './search/shortcuts.ts';
+import { layOut, type Timeline } from './timeline.ts';
 import { NO_EFFORT, undecidedPart } from './undecided.ts';
 import { usableModel } from './usable-model.ts';
-import { refuseMisfits } from './validate-operation.ts';
+import { validateForModel } from './validate-operation.ts';
 
 /** Steps of a key's first turn. Turns grow, so that easy keys do not wait for hard ones. */
 const FIRST_TURN_STEPS = 20_000;
 const TURN_GROWTH = 8;
 /** Approximate memory for a timeline and the initial search tables. */
 const BYTES_PER_OPERATION = 64;
-/** Maximum steps between memory checks and tries of the shortcuts in refute.ts. */
+/** Maximum steps between memory checks and tries of the shortcuts in shortcuts.ts. */
 const SLICE_STEPS = 3000;
 /** Maximum fraction of the time limit for the first round over all keys. */
 const FIRST_TURNS_SHARE = 0.5;
@@ -66,7 +66,7 @@ export const checkParts = <S, I, O>(
     const parts = keys.map(({ key, operations }): Part<I, O> => ({ key, operations, effort: { ...NO_EFFORT } }));
     const known = () => parts.map(({ result, effort }) => result ?? { outcome: 'unknown' as const, ...effort });
     const limits = new Limits(options, started, progressReporter(parts.length, known, options, started));
-    if (model.searchRefusesMisfits !== true) for (const part of parts) refuseMisfits(model, part.operations);
+    if (model.searchRefusesMisfits !== true) for (const part of parts) validateForModel(model, part.operations);
     searchAll(model, parts, limits, options);
     explain(model, parts, options, started);
     const results = parts.map(
@@ -75,8 +75,8 @@ export const checkParts = <S, I, O>(
     return { result: summary(model.name, results, operations.length, performance.now() - started), parts };
   } catch (error) {
     // If an operation is invalid for the model, report that instead: it is the more useful error.
-    refuseOddOnes(operations);
-    refuseMisfits(model, operations);
+    requireObjects(operations);
+    validateForModel(model, operations);
     throw error;
   }
 };
@@ -127,16 +127,17 @@ const search = <S, I, O>(model: Model<S, I, O>, part: Part<I, O>, turnSteps: num
   const [stepsBefore, began] = [effort.steps, performance.now() - effort.ms];
   const timeline = layOut(operations);
   const search = model.specialised?.(timeline) ?? generalSearch(model, timeline);
-  const refute = refuterOf(model, timeline, search);
+  const tryShortcuts = shortcutsOf(model, timeline, search);
+  let shortcut: Shortcut | null = null;
   let status: SearchStatus = 'more';
   while (status === 'more' && search.steps < turnSteps && !limits.isOver) {
     const slice = Math.max(1, operations.length, search.steps);
     status = search.advance(Math.min(slice, SLICE_STEPS, limits.stepsLeft), limits.interrupted);
-    const shortcut = status === 'more' && !limits.interrupted() ? refute(limits.interrupted) : null;
-    if (shortcut !== null) status = 'violation';
+    if (status === 'more' && !limits.interrupted()) shortcut = tryShortcuts(limits);
+    if (shortcut !== null) status = shortcut.linearization === null ? 'violation' : 'pass';
     const isAllowed = limits.spend(stepsBefore + search.steps - effort.steps);
     effort.steps = stepsBefore + search.steps;
-    effort.method = shortcut ?? search.method;
+    effort.method = shortcut?.method ?? search.method;
     effort.ms = performance.now() - began;
     if (tables + search.memoryBytes > limits.memoryMax) part.cause = 'memory';
     // Discard a result found after a limit was exceeded.
@@ -147,7 +148,7 @@ const search = <S, I, O>(model: Model<S, I, O>, part: Part<I, O>, turnSteps: num
     key,
     outcome: status,
     operations: operations.length,
-    linearization: status === 'pass' ? idsOf(search.linearization(), timeline.operations) : null,
+    linearization: status === 'pass' ? (shortcut?.linearization ?? idsOf(search, timeline)) : null,
     violation: null,
     unknown: null,
     concurrencyMax: timeline.concurrencyMax,
@@ -156,12 +157,8 @@ const search = <S, I, O>(model: Model<S, I, O>, part: Part<I, O>, turnSteps: num
   if (status === 'violation') part.rejection = rejectionBy(search, timeline);
 };
 
-/** Uses a loop because `Array.from` is ten times slower on a million elements. */
-const idsOf = (order: ArrayLike<number>, operations: readonly { readonly id: number }[]): readonly number[] => {
-  const ids = new Array<number>(order.length);
-  for (let at = 0; at < order.length; at++) ids[at] = operations[order[at]!]!.id;
-  return ids;
-};
+const idsOf = (search: Search, { operations }: Timeline<unknown, unknown>): readonly number[] =>
+  search.linearization().map((index) => operations[index]!.id);
 
 const explain = <S, I, O>(
   model: Model<S, I, O>,

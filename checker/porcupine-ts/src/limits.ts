@@ -29,7 +29,7 @@ export class Limits {
   private lastLook: number;
   stepsLeft: number;
 
-  constructor(options: CheckOptions, started: number, onClockRead: () => void) {
+  constructor(options: CheckOptions, started: number, onClockRead = (): void => {}) {
     this.onClockRead = onClockRead;
     const timeMs = options.timeMs ?? Number.POSITIVE_INFINITY;
     const explainMs = options.explainMs ?? ((options.explainMax ?? EXPLAIN_MAX) > 0 ? timeMs * EXPLAIN_SHARE : 0);

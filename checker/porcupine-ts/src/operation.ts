@@ -61,7 +61,7 @@ export const operationsFromEvents = <Input, Output>(
 
 /** @throws HistoryError on a duplicate id, a time that is not a number, and a return before its call. */
 export const validateOperations = (operations: readonly CheckOperation<unknown, unknown>[]): void => {
-  if (!Array.isArray(operations)) refuseOddOnes(operations);
+  if (!Array.isArray(operations)) requireObjects(operations);
   let ascending = true;
   let previous = Number.NEGATIVE_INFINITY;
   for (let at = 0; at < operations.length; at++) {
@@ -83,7 +83,7 @@ const wrongTime = ({ id, call, return: end }: CheckOperation<unknown, unknown>):
 };
 
 /** @throws HistoryError unless `operations` is an array of objects */
-export const refuseOddOnes = (operations: readonly unknown[]): void => {
+export const requireObjects = (operations: readonly unknown[]): void => {
   if (!Array.isArray(operations)) throw new HistoryError(`the operations are ${operations}; expected a list`);
   for (let at = 0; at < operations.length; at++)
     if (typeof operations[at] !== 'object' || operations[at] === null)

@@ -96,17 +96,11 @@ export interface CheckLimits {
 
 /** @throws RangeError if a limit is negative or not a number */
 export const validateLimits = (options: CheckOptions): void => {
-  const { timeMs, memoryBytes, stepsMax, explainMax, explainMs } = options;
-  validateLimit('timeMs', timeMs);
-  validateLimit('memoryBytes', memoryBytes);
-  validateLimit('stepsMax', stepsMax);
-  validateLimit('explainMax', explainMax);
-  validateLimit('explainMs', explainMs);
-};
-
-const validateLimit = (name: keyof CheckOptions, value: number | undefined): void => {
-  if (value !== undefined && !(typeof value === 'number' && value >= 0))
-    throw new RangeError(`the limit ${name} is ${value}; expected a number from 0 on, or none`);
+  for (const name of ['timeMs', 'memoryBytes', 'stepsMax', 'explainMax', 'explainMs'] as const) {
+    const value = options[name];
+    if (value !== undefined && !(typeof value === 'number' && value >= 0))
+      throw new RangeError(`the limit ${name} is ${value}; expected a number from 0 on, or none`);
+  }
 };
 
 export interface CheckOptions extends CheckLimits {

@@ -2,14 +2,15 @@
  * The unmodified textbook search: Wing and Gong's algorithm with Lowe's memoization, as in Porcupine. It uses a doubly linked list of calls
  * and returns (an operation is lifted out when linearized and put back on backtracking), a bit set over the whole history, and a cache of
  * (bit set, state). It serves as the reference for testing the fast searches, as a second opinion on violations, and as the benchmark
- * baseline. It deliberately shares no code with the fast searches.
+ * baseline. It deliberately shares no search code with the fast searches.
  */
 
+import { Limits } from './limits.ts';
 import type { GivenModel } from './model.ts';
 import type { CheckOperation } from './operation.ts';
 import { usableModel } from './usable-model.ts';
 
-type Cache = Map<number, { readonly linearized: Int32Array; readonly key: string | number }[]>;
+type Cache = Map<number, { readonly linearized: Int32Array; readonly keys: Set<string | number> }[]>;
 
 interface Entry {
   readonly index: number;
@@ -34,16 +35,14 @@ export interface TextbookResult {
 
 export interface TextbookLimits {
   readonly timeMs?: number;
+  /** Replaces `timeMs`: called before each step, returns true to stop. */
+  readonly interrupted?: () => boolean;
   readonly stepsMax?: number;
-  /** Limits the cache, which stores one bit per operation per step. */
+  /** Limits the cache, which stores a state's key and one bit per operation for each step. */
   readonly memoryBytes?: number;
 }
 
-const BYTES_PER_STEP = 150;
-
-/** Maximum steps between clock reads. The clock is read on every step if reads are more than LOOK_MS apart. */
-const STEPS_PER_LOOK = 256;
-const LOOK_MS = 2;
+const BYTES_PER_STEP = 300;
 
 /** Decides one partition. Time O(n · 2^c · states) at best, memory likewise; `unknown` beyond the limits. */
 export const textbookSearch = <S, I, O>(
@@ -52,9 +51,9 @@ export const textbookSearch = <S, I, O>(
   limits: TextbookLimits = {},
 ): TextbookResult => {
   const model = usableModel(given);
-  const affordable = (limits.memoryBytes ?? Number.POSITIVE_INFINITY) / (BYTES_PER_STEP + operations.length / 8);
-  const stepsMax = Math.min(limits.stepsMax ?? Number.POSITIVE_INFINITY, affordable);
-  const isLate = clock(limits.timeMs);
+  const stepsMax = limits.stepsMax ?? Number.POSITIVE_INFINITY;
+  let bytesLeft = limits.memoryBytes ?? Number.POSITIVE_INFINITY;
+  const isLate = limits.interrupted ?? new Limits(limits, performance.now()).interrupted;
   const { head, completed } = linkedList(operations);
   const linearized = new Int32Array((operations.length + 31) >>> 5);
   const cache: Cache = new Map();
@@ -69,14 +68,16 @@ export const textbookSearch = <S, I, O>(
 
   while (remaining > 0) {
     if (entry?.match) {
-      if (++steps > stepsMax || isLate())
+      if (++steps > stepsMax || bytesLeft <= 0 || isLate())
         return { outcome: 'unknown', linearization: null, longest, stuckAt: null, steps };
       const operation = operations[entry.index]!;
       const next = model.step(state, operation.input, operation.output);
       if (next !== undefined) {
         const bits = linearized.slice();
         bits[entry.index >>> 5]! |= 1 << (entry.index & 31);
-        if (isNew(cache, bits, model.key(next))) {
+        const key = model.key(next);
+        if (isNew(cache, bits, key)) {
+          bytesLeft -= BYTES_PER_STEP + bits.byteLength + 2 * String(key).length;
           calls.push({ entry, state });
           state = next;
           linearized.set(bits);
@@ -106,23 +107,6 @@ export const textbookSearch = <S, I, O>(
   }
   const ids = idsOf();
   return { outcome: 'pass', linearization: ids, longest: ids, stuckAt: null, steps };
-};
-
-/** @returns a function, called before each step, that reports whether time is up */
-const clock = (timeMs: number | undefined): (() => boolean) => {
-  if (timeMs === undefined) return () => false;
-  let last = performance.now();
-  const deadline = last + timeMs;
-  let pace = 1;
-  let untilLook = 1;
-  return () => {
-    if (--untilLook > 0) return false;
-    const now = performance.now();
-    pace = now - last > LOOK_MS ? 1 : Math.min(STEPS_PER_LOOK, 2 * pace);
-    untilLook = pace;
-    last = now;
-    return now > deadline;
-  };
 };
 
 const linkedList = (operations: readonly CheckOperation<unknown, unknown>[]): { head: Entry; completed: number } => {
@@ -164,13 +148,10 @@ const unlift = (entry: Entry): void => {
 const isNew = (cache: Cache, linearized: Int32Array, key: string | number): boolean => {
   let hash = 0;
   for (const word of linearized) hash = Math.imul(hash ^ word, 0x9e3779b1) ^ (hash >>> 15);
-  const entries = cache.get(hash);
-  if (entries === undefined) {
-    cache.set(hash, [{ linearized, key }]);
-    return true;
-  }
-  for (const other of entries)
-    if (other.key === key && other.linearized.every((word, at) => word === linearized[at])) return false;
-  entries.push({ linearized, key });
+  const entries = cache.get(hash) ?? [];
+  const known = entries.find((other) => other.linearized.every((word, at) => word === linearized[at]));
+  if (known?.keys.has(key)) return false;
+  if (known === undefined) cache.set(hash, [...entries, { linearized, keys: new Set([key]) }]);
+  else known.keys.add(key);
   return true;
 };

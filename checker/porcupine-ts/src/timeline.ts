@@ -22,113 +22,53 @@ export interface Timeline<Input, Output> {
   readonly concurrencyMaxAt: number;
 }
 
-/** O(n log c), for c operations open at once; O(n log n) if they are not in order of call. */
+/** Linear if the operations are in call order and few are open at once; otherwise O(n log n). */
 export const layOut = <Input, Output>(given: readonly CheckOperation<Input, Output>[]): Timeline<Input, Output> => {
   const operations = inOrderOfCall(given);
-  const n = operations.length;
-  const events = new Int32Array(2 * n);
+  const returning = inOrderOfReturn(operations);
+  const [n, completed] = [operations.length, returning.length];
+  const events = new Int32Array(n + completed);
   const slots = new Int32Array(n);
-  const returns = new Int32Array(n);
-  const open = new OpenReturns(operations);
-  let length = 0;
-  let completed = 0;
+  const returns = new Int32Array(n).fill(events.length);
   const freeSlots: number[] = [];
-  let slotCount = 0;
-  let concurrencyMax = 0;
-  let concurrencyMaxAt = 0;
-  const returnFirst = (): void => {
-    const returning = open.takeFirst();
-    returns[returning] = length;
-    events[length++] = ~returning;
-    freeSlots.push(slots[returning]!);
-  };
-  for (let index = 0; index < n; index++) {
-    const { call, return: end } = operations[index]!;
-    while (open.due < call) returnFirst();
-    events[length++] = index;
-    if (end === null) slots[index] = -1;
-    else {
-      completed++;
-      slots[index] = freeSlots.pop() ?? slotCount++;
-      open.add(index);
+  let [slotCount, concurrencyMax, concurrencyMaxAt] = [0, 0, 0];
+  for (let at = 0, called = 0, returned = 0; at < events.length; at++) {
+    if (
+      called === n ||
+      (returned < completed && operations[returning[returned]!]!.return! < operations[called]!.call)
+    ) {
+      const index = returning[returned++]!;
+      events[at] = ~index;
+      returns[index] = at;
+      freeSlots.push(slots[index]!);
+      continue;
     }
-    const openNow = open.size + index + 1 - completed;
-    if (openNow > concurrencyMax) {
-      concurrencyMax = openNow;
-      concurrencyMaxAt = length - 1;
-    }
+    events[at] = called;
+    if (operations[called]!.return !== null) slots[called] = freeSlots.pop() ?? slotCount++;
+    if (++called - returned > concurrencyMax) [concurrencyMax, concurrencyMaxAt] = [called - returned, at];
   }
-  while (open.size > 0) returnFirst();
   const returningSlots = slotCount;
-  for (let index = 0; index < n && completed < n; index++) {
-    if (slots[index]! >= 0) continue;
-    returns[index] = length;
-    slots[index] = slotCount++;
-  }
-  return {
-    operations,
-    events: events.subarray(0, length),
-    slots,
-    slotCount,
-    returningSlots,
-    returns,
-    completed,
-    concurrencyMax,
-    concurrencyMaxAt,
-  };
+  for (let index = 0; index < n && completed < n; index++)
+    if (returns[index] === events.length) slots[index] = slotCount++;
+  return { operations, events, slots, slotCount, returningSlots, returns, completed, concurrencyMax, concurrencyMaxAt };
 };
 
-/** A binary heap of open operations that will return, ordered by return time and then by call order. */
-class OpenReturns {
-  /** When the first of them returns. */
-  due = Number.POSITIVE_INFINITY;
-  private readonly heap: number[] = [];
-  private readonly operations: readonly CheckOperation<unknown, unknown>[];
+const MOVES_PER_OPERATION = 32;
 
-  constructor(operations: readonly CheckOperation<unknown, unknown>[]) {
-    this.operations = operations;
+/** Indexes of the operations that return. They are nearly in order already, so insertion sort goes first, with a budget of moves. */
+const inOrderOfReturn = (operations: readonly CheckOperation<unknown, unknown>[]): Int32Array => {
+  const order = new Int32Array(operations.length);
+  let [count, movesLeft] = [0, MOVES_PER_OPERATION * operations.length];
+  for (let index = 0; index < operations.length; index++) {
+    const end = operations[index]!.return;
+    if (end === null) continue;
+    let at = count++;
+    for (; at > 0 && operations[order[at - 1]!]!.return! > end && movesLeft-- > 0; at--) order[at] = order[at - 1]!;
+    order[at] = index;
   }
-
-  get size(): number {
-    return this.heap.length;
-  }
-
-  add(index: number): void {
-    const { heap } = this;
-    let at = heap.length;
-    for (let parent = (at - 1) >> 1; at > 0 && this.isBefore(index, heap[parent]!); parent = (at - 1) >> 1) {
-      heap[at] = heap[parent]!;
-      at = parent;
-    }
-    heap[at] = index;
-    this.due = this.operations[heap[0]!]!.return!;
-  }
-
-  /** The heap must not be empty. */
-  takeFirst(): number {
-    const { heap } = this;
-    const first = heap[0]!;
-    const moved = heap.pop()!;
-    const { length } = heap;
-    if (length > 0) {
-      let at = 0;
-      for (let child = 1; child < length; child = 2 * at + 1) {
-        if (child + 1 < length && this.isBefore(heap[child + 1]!, heap[child]!)) child++;
-        if (!this.isBefore(heap[child]!, moved)) break;
-        heap[at] = heap[child]!;
-        at = child;
-      }
-      heap[at] = moved;
-    }
-    this.due = length > 0 ? this.operations[heap[0]!]!.return! : Number.POSITIVE_INFINITY;
-    return first;
-  }
-
-  private isBefore(a: number, b: number): boolean {
-    const difference = this.operations[a]!.return! - this.operations[b]!.return!;
-    return difference < 0 || (difference === 0 && a < b);
-  }
-}
+  const used = order.subarray(0, count);
+  return movesLeft >= 0 ? used : used.sort((a, b) => operations[a]!.return! - operations[b]!.return! || a - b);
+};
 
 const inOrderOfCall = <I, O>(operations: readonly CheckOperation<I, O>[]): readonly CheckOperation<I, O>[] => {
   for (let at = 1; at < operations.length; at++)

@@ -5,7 +5,7 @@
 
 import type { Model } from './model.ts';
 import { type CheckOperation, HistoryError } from './operation.ts';
-import { isPlain, JSON_VALUES, oddityOf } from './value.ts';
+import { isPlain, JSON_VALUES, nonJsonIn } from './value.ts';
 
 /** The allowed type of an input field or an output. */
 export interface Kind {
@@ -13,9 +13,9 @@ export interface Kind {
   readonly expected: string;
 }
 
-export const VALUE: Kind = { accepts: (value) => oddityOf(value) === null, expected: JSON_VALUES };
+export const VALUE: Kind = { accepts: (value) => nonJsonIn(value) === null, expected: JSON_VALUES };
 export const ELEMENT: Kind = {
-  accepts: (value) => value !== null && oddityOf(value) === null,
+  accepts: (value) => value !== null && nonJsonIn(value) === null,
   expected: `a value other than null, which stands for nothing: ${JSON_VALUES.replace('null, ', '')}`,
 };
 export const TEXT: Kind = { accepts: (value) => typeof value === 'string', expected: 'a string' };
@@ -38,7 +38,7 @@ export interface Fields {
 }
 
 /** Builds a model's `misfit` from a table of its operations, keyed by `f`. */
-export const misfitOf = (
+export const validatorOf = (
   known: Readonly<Record<string, Fields>>,
 ): ((input: unknown, output: unknown) => string | undefined) => {
   const byName = new Map(
@@ -48,40 +48,36 @@ export const misfitOf = (
     }),
   );
   return (input, output) => {
-    if (typeof input !== 'object' || input === null) return `its input is ${told(input)}; expected an object`;
+    if (typeof input !== 'object' || input === null) return `its input is ${describeValue(input)}; expected an object`;
     const given = input as { readonly f?: unknown; readonly [name: string]: unknown };
     const own = byName.get(given.f as string);
-    if (own === undefined) return `its f is ${told(given.f)}; expected ${[...byName.keys()].join(', ')}`;
+    if (own === undefined) return `its f is ${describeValue(given.f)}; expected ${[...byName.keys()].join(', ')}`;
     for (const { name, kind } of own.fields)
-      if (!kind.accepts(given[name])) return `its ${name} is ${told(given[name])}; expected ${kind.expected}`;
-    return own.output === undefined ? undefined : misfitOutput(own.output, output);
+      if (!kind.accepts(given[name])) return `its ${name} is ${describeValue(given[name])}; expected ${kind.expected}`;
+    return own.output === undefined ? undefined : validateOutput(own.output, output);
   };
 };
 
 /** @param output undefined (unknown) is always accepted */
-export const misfitOutput = (kind: Kind, output: unknown): string | undefined =>
+export const validateOutput = (kind: Kind, output: unknown): string | undefined =>
   output === undefined || kind.accepts(output)
     ? undefined
-    : `its output is ${told(output)}; expected ${kind.expected} (or undefined, if nobody knows it)`;
+    : `its output is ${describeValue(output)}; expected ${kind.expected} (or undefined, if nobody knows it)`;
 
-const TOLD_MAX = 80;
+const SHOWN_MAX = 80;
 
-export const told = (value: unknown): string => {
-  const oddity = oddityOf(value);
-  if (oddity !== null) {
-    if (typeof value !== 'object' || value === null) return oddity;
-    return Array.isArray(value)
-      ? `a list with ${oddity} in it`
-      : isPlain(value)
-        ? `an object with ${oddity} in it`
-        : oddity;
+export const describeValue = (value: unknown): string => {
+  const nonJson = nonJsonIn(value);
+  if (nonJson !== null) {
+    if (Array.isArray(value)) return `a list with ${nonJson} in it`;
+    return typeof value === 'object' && value !== null && isPlain(value) ? `an object with ${nonJson} in it` : nonJson;
   }
   const text = JSON.stringify(value);
-  return text.length > TOLD_MAX ? `${text.slice(0, TOLD_MAX)}…` : text;
+  return text.length > SHOWN_MAX ? `${text.slice(0, SHOWN_MAX)}…` : text;
 };
 
 /** @throws HistoryError for the first operation that is invalid for the model */
-export const refuseMisfits = <S, I, O>(model: Model<S, I, O>, operations: readonly CheckOperation<I, O>[]): void => {
+export const validateForModel = <S, I, O>(model: Model<S, I, O>, operations: readonly CheckOperation<I, O>[]): void => {
   if (model.misfit === undefined) return;
   for (let at = 0; at < operations.length; at++) {
     const { id, input, output } = operations[at]!;
@@ -93,11 +89,11 @@ export const refuseMisfits = <S, I, O>(model: Model<S, I, O>, operations: readon
 
 /** Called by a step that receives an unknown operation. `check` catches the error and identifies the operation. */
 export const refuseInput = (input: { readonly f: unknown } | undefined): never => {
-  throw new HistoryError(`no operation of the model is called ${told(input?.f)}`);
+  throw new HistoryError(`no operation of the model is called ${describeValue(input?.f)}`);
 };
 
 /** True, false, or undefined if unknown. */
 export const flagOf = (output: unknown): boolean | undefined => {
   if (typeof output === 'boolean' || output === undefined) return output;
-  throw new HistoryError(`an output is ${told(output)}; expected true or false`);
+  throw new HistoryError(`an output is ${describeValue(output)}; expected true or false`);
 };

@@ -13,70 +13,46 @@ export const isPlain = (value: object): boolean => {
 };
 
 /** Describes why a value is not JSON data; null if it is. Non-JSON values have no unique JSON text, so they could not be compared. */
-export const oddityOf = (value: unknown, depth = 0): string | null => {
-  switch (typeof value) {
-    case 'string':
-    case 'boolean':
-      return null;
-    case 'number':
-      return Number.isFinite(value) ? null : String(value);
-    case 'undefined':
-      return 'undefined';
-    case 'object':
-      break;
-    default:
-      return `a ${typeof value}`;
-  }
-  if (value === null) return null;
+export const nonJsonIn = (value: unknown, depth = 0): string | null => {
+  if (value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)) return null;
+  if (value === undefined || typeof value === 'number') return String(value);
+  if (typeof value !== 'object') return `a ${typeof value}`;
   if (depth > DEPTH_MAX) return `something in itself, or more than ${DEPTH_MAX} deep`;
-  if (!Array.isArray(value)) {
-    if (!isPlain(value)) return `a ${value.constructor?.name || 'thing of some class'}`;
-    return oddityIn(Object.values(value), depth);
-  }
-  return oddityIn(value, depth);
-};
-
-const oddityIn = (values: readonly unknown[], depth: number): string | null => {
-  for (let at = 0; at < values.length; at++) {
-    const oddity = oddityOf(values[at], depth + 1);
-    if (oddity !== null) return oddity;
+  if (!Array.isArray(value) && !isPlain(value)) return `a ${value.constructor?.name || 'class instance'}`;
+  for (const item of Array.isArray(value) ? value : Object.values(value)) {
+    const why = nonJsonIn(item, depth + 1);
+    if (why !== null) return why;
   }
   return null;
 };
-
-export const isValue = (value: unknown): value is Value => oddityOf(value) === null;
 
 /**
  * A string that is the same for two values exactly when they are equal, ignoring the order of object keys.
  * @throws HistoryError if the value is not JSON data
  */
-export const canonical = (value: Value): string => textOf(value, 0);
+export const canonical = (value: Value): string => {
+  requireJson(value);
+  return textOf(value);
+};
 
-const textOf = (value: Value, depth: number): string => {
-  if (typeof value !== 'object' || value === null) {
-    if (!isValue(value)) throw notAValue(value);
-    return JSON.stringify(value);
-  }
-  if (depth > DEPTH_MAX) throw notAValue(value);
-  if (Array.isArray(value)) {
-    const texts: string[] = [];
-    for (let at = 0; at < value.length; at++) texts.push(textOf(value[at], depth + 1));
-    return `[${texts.join(',')}]`;
-  }
-  if (!isPlain(value)) throw notAValue(value);
+const isFlat = (value: Value): boolean => typeof value !== 'object' || value === null;
+
+const textOf = (value: Value): string => {
+  if (isFlat(value) || (Array.isArray(value) && value.every(isFlat))) return JSON.stringify(value);
+  if (Array.isArray(value)) return `[${value.map(textOf).join(',')}]`;
   const fields = value as { readonly [name: string]: Value };
   const names = Object.keys(fields).sort();
-  return `{${names.map((name) => `${JSON.stringify(name)}:${textOf(fields[name]!, depth + 1)}`).join(',')}}`;
+  return `{${names.map((name) => `${JSON.stringify(name)}:${textOf(fields[name]!)}`).join(',')}}`;
 };
 
 export const JSON_VALUES = 'null, a boolean, a finite number, a string, or an array or plain object of such values';
 
-const notAValue = (value: unknown): HistoryError =>
-  new HistoryError(`a value is ${oddityOf(value) ?? `more than ${DEPTH_MAX} deep`}; expected ${JSON_VALUES}`);
+const requireJson = (value: unknown): void => {
+  if (nonJsonIn(value) !== null) throw new HistoryError(`a value is ${nonJsonIn(value)}; expected ${JSON_VALUES}`);
+};
 
 export const sameValue = (a: Value, b: Value): boolean =>
-  a === b ||
-  (typeof a === 'object' && typeof b === 'object' && a !== null && b !== null && canonical(a) === canonical(b));
+  a === b || (!isFlat(a) && !isFlat(b) && canonical(a) === canonical(b));
 
 /** Equivalent to `text.startsWith(piece, place)`, which compares character by character and is twenty times slower. */
 export const isAt = (text: string, piece: string, place: number): boolean =>
@@ -106,7 +82,7 @@ export class Interner {
   private numberIn<K>(numbers: Map<K, number>, value: K): number {
     let id = numbers.get(value);
     if (id === undefined) {
-      if (!isValue(value)) throw notAValue(value);
+      requireJson(value);
       id = this.size++;
       numbers.set(value, id);
     }

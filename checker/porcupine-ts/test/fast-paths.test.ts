@@ -4,7 +4,7 @@ import { ENUMERATION_MAX, enumerate } from '../src/enumerate.ts';
 import type { Value } from '../src/model.ts';
 import { precedes, type QueueInput, type QueueOutput } from '../src/models/queues.ts';
 import type { CheckOperation } from '../src/operation.ts';
-import { decideUnambiguous, type OrderOf } from '../src/queues/intervals.ts';
+import type { OrderOf } from '../src/queues/intervals.ts';
 import { priorityQueueOrder } from '../src/queues/priority-queue-order.ts';
 import { repeatedQueueSearch } from '../src/queues/queue.ts';
 import { queueOrder } from '../src/queues/queue-order.ts';
@@ -18,6 +18,7 @@ import { layOut, type Timeline } from '../src/timeline.ts';
 import { verify } from '../src/verify.ts';
 import { drawnHistory } from './drawn-histories.ts';
 import type { Subject } from './histories.ts';
+import { decideUnambiguous } from './judges.ts';
 import * as subjects from './subjects.ts';
 
 /** More, and others, in the long run. */

@@ -2,7 +2,7 @@
 
 import { check } from '../src/check.ts';
 import { precedes } from '../src/models/queues.ts';
-import { decideUnambiguous, type OrderOf } from '../src/queues/intervals.ts';
+import { type OrderOf, unambiguousDecider } from '../src/queues/intervals.ts';
 import { priorityQueueOrder } from '../src/queues/priority-queue-order.ts';
 import { repeatedQueueSearch } from '../src/queues/queue.ts';
 import { queueOrder } from '../src/queues/queue-order.ts';
@@ -11,8 +11,8 @@ import { encodeRegister, type RegisterHistory } from '../src/register/history.ts
 import { registerSearch } from '../src/register/search.ts';
 import type { Decision } from '../src/search/decide.ts';
 import { generalSearch } from '../src/search/general.ts';
-import { isRefuted } from '../src/search/refute.ts';
 import type { Search, SearchStatus } from '../src/search/search.ts';
+import { isRefuted } from '../src/search/shortcuts.ts';
 import { decideGrowingSet } from '../src/sets/whole-reads.ts';
 import { textbookSearch } from '../src/textbook-search.ts';
 import { layOut, type Timeline } from '../src/timeline.ts';
@@ -69,6 +69,15 @@ const ofSearch = (
   if (status === 'pass')
     return { ...PASS, order: Array.from(search.linearization(), (index) => operations[index]!.id) };
   return { ...VIOLATION, witness: search.witness?.()?.map((index) => operations[index]!) ?? null };
+};
+
+/** Decides without a fallback search: null if the history is ambiguous or the method gives up. */
+export const decideUnambiguous = (...given: Parameters<typeof unambiguousDecider>): Decision | null => {
+  const decide = unambiguousDecider(...given);
+  for (;;) {
+    const decision = decide?.() ?? null;
+    if (decision !== 'more') return decision;
+  }
 };
 
 const ofDecision = (decision: Decision | null, { operations }: Timeline<unknown, unknown>): Verdict | null => {

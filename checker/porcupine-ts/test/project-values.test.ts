@@ -4,7 +4,7 @@ import type { Value } from '../src/model.ts';
 import { priorityQueue, type QueueInput, type QueueModel, queue, stack } from '../src/models/queues.ts';
 import type { CheckOperation } from '../src/operation.ts';
 import { UNKNOWN_CONTENTS } from '../src/queues/unknown-contents.ts';
-import { isRefuted } from '../src/search/refute.ts';
+import { isRefuted } from '../src/search/shortcuts.ts';
 import { textbookSearch } from '../src/textbook-search.ts';
 import { layOut } from '../src/timeline.ts';
 import { randomHistory, type Subject } from './histories.ts';

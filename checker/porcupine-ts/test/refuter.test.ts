@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { casRegister, type RegisterModel } from '../src/models/register.ts';
-import { isRefuted } from '../src/search/refute.ts';
+import { isRefuted } from '../src/search/shortcuts.ts';
 import { textbookSearch } from '../src/textbook-search.ts';
 import { layOut } from '../src/timeline.ts';
 import { randomHistory } from './histories.ts';

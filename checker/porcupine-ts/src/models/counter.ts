@@ -4,7 +4,7 @@ import { type Model, VETTED } from '../model.ts';
 import { type Decision, decideFirst } from '../search/decide.ts';
 import { generalSearch } from '../search/general.ts';
 import type { Timeline } from '../timeline.ts';
-import { misfitOf, NUMBER, refuseInput } from '../validate-operation.ts';
+import { NUMBER, refuseInput, validatorOf } from '../validate-operation.ts';
 
 export type CounterInput =
   | { readonly f: 'add'; readonly amount: number }
@@ -29,7 +29,7 @@ export const counter = (options: CounterOptions = {}): Model<number, CounterInpu
     return output === undefined || output === next ? next : undefined;
   },
   key: (state) => state,
-  misfit: misfitOf({
+  misfit: validatorOf({
     add: { input: { amount: NUMBER } },
     read: { output: NUMBER },
     'add-and-get': { input: { amount: NUMBER }, output: NUMBER },

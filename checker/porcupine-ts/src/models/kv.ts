@@ -6,7 +6,7 @@ import { registerPath } from '../register/register.ts';
 import type { Relaxation, Search } from '../search/search.ts';
 import { appendPath, type GrowthOf } from '../strings/appends.ts';
 import type { Timeline } from '../timeline.ts';
-import { FLAG, flagOf, misfitOf, orNull, refuseInput, TEXT, told, VALUE } from '../validate-operation.ts';
+import { describeValue, FLAG, flagOf, orNull, refuseInput, TEXT, VALUE, validatorOf } from '../validate-operation.ts';
 import { canonical, sameValue, show } from '../value.ts';
 
 export type KvStep =
@@ -26,7 +26,7 @@ export type KvOutput = Value;
 
 export const ABORTED = 'aborted';
 
-const NOTHING: KvState = new Map();
+type Writes = readonly (readonly [key: string, value: Value])[];
 
 /** Keys with their values; keys whose value is `initial` are omitted. */
 export type KvState = ReadonlyMap<string, Value>;
@@ -70,26 +70,20 @@ export const kv = (options: KvOptions = {}): KvModel => {
     }
   };
 
-  const put = (state: Map<string, Value>, key: string, value: Value): void => {
-    if (sameValue(value, initial)) state.delete(key);
-    else state.set(key, value);
+  const store = (state: Map<string, Value>, written: Writes): KvState => {
+    for (const [key, value] of written)
+      if (sameValue(value, initial)) state.delete(key);
+      else state.set(key, value);
+    return state;
   };
 
-  const change = (state: KvState, key: string, before: Value, value: Value): KvState => {
-    if (before === value) return state;
-    const changed = new Map(state);
-    put(changed, key, value);
-    return changed;
-  };
-
-  const apply = (state: KvState, step: KvStep, output: Value | undefined): KvState | undefined => {
-    const before = valueIn(state, step.key);
-    const value = after(before, step, output);
-    return value === undefined ? undefined : change(state, step.key, before, value);
-  };
-
-  /** A transaction's writes; empty if a cas does not match. Undefined if the transaction can't have given this output. */
-  const writtenBy = (state: KvState, steps: readonly KvStep[], output: Value | undefined): KvState | undefined => {
+  /** An operation's writes; none if a cas does not match. Undefined if the operation can't have given this output. */
+  const writtenBy = (state: KvState, input: KvInput, output: Value | undefined): Writes | undefined => {
+    if (input.f !== 'txn') {
+      const value = after(valueIn(state, input.key), input, output);
+      return value === undefined ? undefined : input.f === 'get' ? [] : [[input.key, value]];
+    }
+    const { steps } = input;
     const outputs = Array.isArray(output) ? (output as readonly Value[]) : null;
     if (outputs !== null && outputs.length !== steps.length) return undefined;
     const written = new Map<string, Value>();
@@ -97,34 +91,12 @@ export const kv = (options: KvOptions = {}): KvModel => {
       const own = written.get(step.key);
       const before = own === undefined ? valueIn(state, step.key) : own;
       if (step.f === 'cas' && !sameValue(before, step.expected))
-        return output === undefined || output === ABORTED ? NOTHING : undefined;
+        return output === undefined || output === ABORTED ? [] : undefined;
       const value = after(before, step, outputs?.[at]);
       if (value === undefined) return undefined;
       if (value !== before) written.set(step.key, value);
     }
-    return output === ABORTED ? undefined : written;
-  };
-
-  const transact = (state: KvState, steps: readonly KvStep[], output: Value | undefined): KvState | undefined => {
-    const written = writtenBy(state, steps, output);
-    if (written === undefined || written.size === 0) return written && state;
-    const changed = new Map(state);
-    for (const [key, value] of written) put(changed, key, value);
-    return changed;
-  };
-
-  const replay = (): ((input: KvInput, output: Value | undefined) => boolean) => {
-    const state = new Map<string, Value>();
-    return (input, output) => {
-      if (input.f === 'txn') {
-        const written = writtenBy(state, input.steps, output);
-        for (const [key, value] of written ?? []) put(state, key, value);
-        return written !== undefined;
-      }
-      const value = after(valueIn(state, input.key), input, output);
-      if (value !== undefined) put(state, input.key, value);
-      return value !== undefined;
-    };
+    return output === ABORTED ? undefined : [...written];
   };
 
   /** One key alone: its value is the state. */
@@ -154,18 +126,25 @@ export const kv = (options: KvOptions = {}): KvModel => {
     const single = timeline as Timeline<KvStep, KvOutput>;
     const { initial: start, ...rest } = relaxation ?? {};
     const relaxed = start === undefined ? rest : { ...rest, initial: valueIn(start, first.key) };
-    if (operations.every(({ input }) => input.f !== 'append'))
-      return asRegister.search(single, relaxation === undefined ? undefined : relaxed);
-    return asString(single, relaxed);
+    return (operations.some(({ input }) => input.f === 'append') ? asString : asRegister.search)(single, relaxed);
   };
 
-  const model: KvModel = {
+  return {
     name: 'kv',
     [VETTED]: true,
     init: () => new Map(),
-    step: (state, input, output) =>
-      input.f === 'txn' ? transact(state, input.steps, output) : apply(state, input, output),
-    replay,
+    step(state, input, output) {
+      const written = writtenBy(state, input, output);
+      return written && (written.length === 0 ? state : store(new Map(state), written));
+    },
+    replay() {
+      const state = new Map<string, Value>();
+      return (input, output) => {
+        const written = writtenBy(state, input, output);
+        store(state, written ?? []);
+        return written !== undefined;
+      };
+    },
     key: (state) =>
       Array.from(state, ([key, value]) => `${JSON.stringify(key)}:${canonical(value)}`)
         .sort()
@@ -182,17 +161,16 @@ export const kv = (options: KvOptions = {}): KvModel => {
         return undefined;
       return asRegister
         .cutStates(operations as readonly CheckOperation<KvStep, KvOutput>[])
-        .map((value) => change(new Map(), key, initial, value));
+        .map((value) => store(new Map(), [[key, value]]));
     },
     provides,
     describe,
     describeState: (state) =>
       state.size === 0 ? 'empty' : Array.from(state, ([key, value]) => `${show(key)} = ${show(value)}`).join(', '),
   };
-  return model;
 };
 
-const misfitOfStep = misfitOf({
+const validateStep = validatorOf({
   get: { input: { key: TEXT }, output: VALUE },
   put: { input: { key: TEXT, value: VALUE } },
   cas: { input: { key: TEXT, expected: VALUE, value: VALUE }, output: FLAG },
@@ -202,13 +180,13 @@ const misfitOfStep = misfitOf({
 
 const misfit = (input: unknown, output: unknown): string | undefined => {
   const { f, steps } = (input ?? {}) as { readonly f?: unknown; readonly steps?: unknown };
-  if (f !== 'txn') return misfitOfStep(input, output);
-  if (!Array.isArray(steps)) return `its steps are ${told(steps)}; expected a list`;
+  if (f !== 'txn') return validateStep(input, output);
+  if (!Array.isArray(steps)) return `its steps are ${describeValue(steps)}; expected a list`;
   const isKnown = output !== undefined && output !== ABORTED;
   if (isKnown && !(Array.isArray(output) && output.length === steps.length))
-    return `its output is ${told(output)}; expected a list with one for each of its ${steps.length} steps, or "${ABORTED}"`;
+    return `its output is ${describeValue(output)}; expected a list with one for each of its ${steps.length} steps, or "${ABORTED}"`;
   for (const [at, step] of steps.entries()) {
-    const wrong = misfitOfStep(step, isKnown ? output[at] : undefined);
+    const wrong = validateStep(step, isKnown ? output[at] : undefined);
     if (wrong !== undefined) return `of step ${at}, ${wrong}`;
   }
   return undefined;
@@ -228,8 +206,8 @@ const effect = (input: KvInput, output: Value | undefined): string | undefined =
     case 'delete':
       return `delete ${input.key}`;
     case 'append': {
-      const told = output === undefined ? UNKNOWN : keyOfText(output);
-      return `append ${input.key.length} ${input.key} ${input.value.length} ${input.value} ${told}`;
+      const result = output === undefined ? UNKNOWN : keyOfText(output);
+      return `append ${input.key.length} ${input.key} ${input.value.length} ${input.value} ${result}`;
     }
     case 'cas':
       if (output === false) return undefined;
@@ -269,29 +247,15 @@ const byConnectedKeys = partitionByConnected<KvInput, KvOutput>((input) =>
 const provides: NonNullable<KvModel['provides']> = (writer, reader) => {
   const written = stepsOf(writer.input, writer.output);
   for (const { step, output } of stepsOf(reader.input, reader.output)) {
-    const wanted =
-      step.f === 'cas'
-        ? output === true
-          ? step.expected
-          : undefined
-        : step.f === 'get' || step.f === 'append'
-          ? output
-          : undefined;
-    if (wanted === undefined) continue;
+    const isMatch = step.f === 'cas' && output === true;
+    const seen = isMatch ? step.expected : step.f === 'get' || step.f === 'append' ? output : undefined;
+    if (seen === undefined) continue;
     for (const { step: write, output: answer } of written) {
-      if (write.key !== step.key || write.f === 'get' || answer === false) continue;
-      if (write.f === 'append') {
-        if (typeof wanted === 'string' && wanted.includes(write.value)) return `${write.key} ${canonical(write.value)}`;
-      } else if (write.f !== 'delete') {
-        if (
-          sameValue(write.value, wanted) ||
-          (typeof wanted === 'string' &&
-            typeof write.value === 'string' &&
-            write.value !== '' &&
-            wanted.startsWith(write.value))
-        )
-          return `${write.key} ${canonical(write.value)}`;
-      }
+      if (write.key !== step.key || write.f === 'get' || write.f === 'delete' || answer === false) continue;
+      const { f, key, value } = write;
+      const at = typeof seen === 'string' && typeof value === 'string' ? seen.indexOf(value) : -1;
+      const isSource = f === 'append' ? at >= 0 : sameValue(value, seen) || (at === 0 && value !== '');
+      if (isSource) return `${key} ${canonical(value)}`;
     }
   }
   return undefined;

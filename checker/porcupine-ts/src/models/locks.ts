@@ -2,7 +2,7 @@
 
 import { type Model, VETTED } from '../model.ts';
 import { registerPath } from '../register/register.ts';
-import { FLAG, flagOf, type Kind, misfitOf, refuseInput } from '../validate-operation.ts';
+import { FLAG, flagOf, type Kind, refuseInput, validatorOf } from '../validate-operation.ts';
 
 export interface LockInput {
   readonly f: 'acquire' | 'release';
@@ -47,7 +47,7 @@ export const mutex = (): Model<string | number | null, LockInput, LockOutput> =>
   },
   key: (state) => (typeof state === 'string' ? `"${state}` : (state ?? 'free')),
   specialised: ownerRegister.search,
-  misfit: misfitOf({
+  misfit: validatorOf({
     acquire: { input: { owner: OWNER }, output: FLAG },
     release: { input: { owner: OWNER }, output: FLAG },
   }),
@@ -99,7 +99,7 @@ const permitsModel = (permits: number): Model<number, SemaphoreInput, LockOutput
     return output === undefined ? state : undefined;
   },
   key: (state) => state,
-  misfit: misfitOf({ acquire: { output: FLAG }, release: { output: FLAG } }),
+  misfit: validatorOf({ acquire: { output: FLAG }, release: { output: FLAG } }),
   observes: (_, output) => output === false,
   effect: ({ f }, output) => `${f} ${output ?? '?'}`,
   cutStates: () => Array.from({ length: permits + 1 }, (_, left) => permits - left),

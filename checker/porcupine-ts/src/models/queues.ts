@@ -1,17 +1,18 @@
 /** FIFO queue, stack and priority queue. */
 
 import { type Model, type Value, VETTED } from '../model.ts';
-import { type OrderOf, unambiguousSearch } from '../queues/intervals.ts';
+import { type OrderOf, unambiguousDecider } from '../queues/intervals.ts';
 import { priorityQueueOrder } from '../queues/priority-queue-order.ts';
 import { projectValues } from '../queues/project-values.ts';
 import { repeatedQueueSearch } from '../queues/queue.ts';
 import { queueOrder } from '../queues/queue-order.ts';
 import { stackOrder } from '../queues/stack-order.ts';
 import { countKnown, sawUnknown, UNKNOWN_CONTENTS } from '../queues/unknown-contents.ts';
+import { decideFirst } from '../search/decide.ts';
 import { generalSearch } from '../search/general.ts';
 import type { Search } from '../search/search.ts';
 import type { Timeline } from '../timeline.ts';
-import { ELEMENT, misfitOf, refuseInput, VALUE } from '../validate-operation.ts';
+import { ELEMENT, refuseInput, VALUE, validatorOf } from '../validate-operation.ts';
 import { canonical, sameValue, show } from '../value.ts';
 
 /**
@@ -73,13 +74,14 @@ const ordered = (
       };
     },
     key: canonical,
-    misfit: misfitOf({ put: { input: { value: ELEMENT } }, take: { output: VALUE }, peek: { output: VALUE } }),
+    misfit: validatorOf({ put: { input: { value: ELEMENT } }, take: { output: VALUE }, peek: { output: VALUE } }),
     focus: (operations, stuck, isOver, blamed) => projectValues(operations, stuck, blamed, otherwise, isOver),
     specialised(timeline, relaxation) {
       if (relaxation !== undefined)
         return (relaxation.initial ?? []).length === 0 ? searchRepeated(timeline, relaxation.optional) : null;
       const instead = (): Search => otherwise(timeline);
-      return unambiguousSearch(`intervals of values (${name})`, timeline, orderOf, instead) ?? instead();
+      const decide = unambiguousDecider(timeline, orderOf);
+      return decide === null ? instead() : decideFirst(`intervals of values (${name})`, timeline, decide, instead);
     },
     observes: (input, output) => input.f === 'peek' || (input.f === 'take' && output === null),
     ...(hides === null ? {} : { cutStates: () => [UNKNOWN_CONTENTS] }),

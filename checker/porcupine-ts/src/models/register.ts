@@ -2,7 +2,7 @@
 
 import { type Model, type Value, VETTED } from '../model.ts';
 import { registerPath } from '../register/register.ts';
-import { FLAG, flagOf, misfitOf, refuseInput, VALUE } from '../validate-operation.ts';
+import { FLAG, flagOf, refuseInput, VALUE, validatorOf } from '../validate-operation.ts';
 import { canonical, sameValue, show } from '../value.ts';
 
 export type RegisterInput =
@@ -49,7 +49,7 @@ const named = (name: string, options: RegisterOptions): RegisterModel => {
           return refuseInput(input);
       }
     },
-    key: keyOfValue,
+    key: (state) => (typeof state === 'number' ? state : canonical(state)),
     misfit,
     observes: (input, output) =>
       input.f === 'read' ||
@@ -62,15 +62,10 @@ const named = (name: string, options: RegisterOptions): RegisterModel => {
     specialised: path.search,
     searchRefusesMisfits: true,
     cutStates: path.cutStates,
-    provides(writer, reader) {
+    provides(writer, { input, output }) {
       if (writer.input.f === 'read' || writer.output === false) return undefined;
-      const wanted =
-        reader.input.f === 'read'
-          ? reader.output
-          : reader.input.f === 'cas' && reader.output === true
-            ? reader.input.expected
-            : undefined;
-      return wanted !== undefined && sameValue(writer.input.value, wanted) ? canonical(wanted) : undefined;
+      const seen = input.f === 'read' ? output : input.f === 'cas' && output === true ? input.expected : undefined;
+      return seen !== undefined && sameValue(writer.input.value, seen) ? canonical(seen) : undefined;
     },
     describe(input, output) {
       if (input.f === 'read') return `read → ${show(output)}`;
@@ -82,14 +77,11 @@ const named = (name: string, options: RegisterOptions): RegisterModel => {
   };
 };
 
-const misfit = misfitOf({
+const misfit = validatorOf({
   read: { output: VALUE },
   write: { input: { value: VALUE } },
   cas: { input: { expected: VALUE, value: VALUE }, output: FLAG },
 });
-
-/** Numbers are their own keys. Other values use canonical JSON, so a string can't collide with an array or object. */
-export const keyOfValue = (state: Value): string | number => (typeof state === 'number' ? state : canonical(state));
 
 export const register = (options: RegisterOptions = {}): RegisterModel => named('register', options);
 

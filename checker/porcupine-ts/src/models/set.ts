@@ -9,7 +9,7 @@ import { generalSearch } from '../search/general.ts';
 import { projectElements } from '../sets/project-elements.ts';
 import { decideGrowingSet, type SetStep } from '../sets/whole-reads.ts';
 import { layOut, type Timeline } from '../timeline.ts';
-import { FLAG, flagOf, LIST_OF_VALUES, misfitOf, orNull, refuseInput, VALUE } from '../validate-operation.ts';
+import { FLAG, flagOf, LIST_OF_VALUES, orNull, refuseInput, VALUE, validatorOf } from '../validate-operation.ts';
 import { canonical, sameValue, show } from '../value.ts';
 
 export type SetInput =
@@ -71,7 +71,6 @@ export const set = (): SetModel => ({
       return decideFirst('reads in order of size', timeline, decide, () => generalSearch(set(), timeline));
     }
     const { initial, ...rest } = relaxation ?? {};
-    if (relaxation === undefined) return asRegister.search(timeline);
     return asRegister.search(timeline, initial === undefined ? rest : { ...rest, initial: initial.has(element) });
   },
   focus: (operations, _, isOver) => elementOnly(operations, isOver),
@@ -93,7 +92,7 @@ export const set = (): SetModel => ({
   describeState: (state) => `{${[...state].slice(0, SHOWN_MAX).join(', ')}${state.size > SHOWN_MAX ? ', …' : ''}}`,
 });
 
-const misfit = misfitOf({
+const misfit = validatorOf({
   add: { input: { value: VALUE }, output: orNull(FLAG) },
   remove: { input: { value: VALUE }, output: orNull(FLAG) },
   contains: { input: { value: VALUE }, output: FLAG },

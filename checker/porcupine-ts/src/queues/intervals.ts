@@ -10,8 +10,7 @@
  */
 
 import type { Value } from '../model.ts';
-import { type Decision, decideFirst } from '../search/decide.ts';
-import type { Search } from '../search/search.ts';
+import type { Decision } from '../search/decide.ts';
 import type { Timeline } from '../timeline.ts';
 import {
   type Contradiction,
@@ -35,32 +34,11 @@ export type OrderOf = (
 const GUESSES_MIN = 40;
 const GUESSED_OPERATIONS = 400_000;
 
-/** Null if the history is ambiguous. */
-export const unambiguousSearch = (
-  method: string,
-  timeline: Timeline<Step, Value>,
-  orderOf: OrderOf,
-  otherwise: () => Search,
-): Search | null => {
+/** Null if the history is ambiguous. Otherwise a function for `decideFirst`, which returns null if the method gives up. */
+export const unambiguousDecider = (timeline: Timeline<Step, Value>, orderOf: OrderOf) => {
   const read = readSpans(timeline);
-  if (read === null) return null;
-  const run = decide(read, orderOf);
-  const goOn = (): Decision | null | 'more' => {
-    const { done, value } = run.next();
-    return done ? value : 'more';
-  };
-  return decideFirst(method, timeline, goOn, otherwise);
-};
-
-/** Decides without a fallback search: null if the history is ambiguous or the method gives up. */
-export const decideUnambiguous = (timeline: Timeline<Step, Value>, orderOf: OrderOf): Decision | null => {
-  const read = readSpans(timeline);
-  if (read === null) return null;
-  const run = decide(read, orderOf);
-  for (;;) {
-    const { done, value } = run.next();
-    if (done) return value;
-  }
+  const run = read && decide(read, orderOf);
+  return run && (() => run.next().value);
 };
 
 /** Pauses before each guess. */

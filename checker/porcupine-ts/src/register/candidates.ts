@@ -25,7 +25,7 @@ export class RegisterCandidates {
   private readonly from: Int32Array;
   private readonly to: Int32Array;
   private readonly returns: Int32Array;
-  private readonly reach: RegisterReach;
+  readonly reach: RegisterReach;
   /** By value: visit marks for the traversal of open cas operations. */
   private readonly visited: Int32Array;
   private visit = 0;
@@ -56,11 +56,6 @@ export class RegisterCandidates {
     }
   }
 
-  /** As in RegisterReach, for an operation whose value is out of reach. */
-  lastChance(returning: number): { readonly trail: number; readonly event: number } {
-    return this.reach.lastChance(this.from[returning]!);
-  }
-
   /**
    * The candidate to try first, if it is cheap to find; otherwise NONE, or OUT_OF_REACH if no candidate can help. Most choices are never
    * revisited, so the other candidates are generated lazily.
@@ -85,7 +80,7 @@ export class RegisterCandidates {
         return NONE;
     }
     // A cas that could match now goes before the value is overwritten: as in preferCas.
-    const matching = this.firstMatchingCas();
+    const matching = this.firstToReturn(at.finders, at.state);
     return matching < 0 ? best : matching;
   }
 
@@ -136,11 +131,9 @@ export class RegisterCandidates {
         for (let id = classes.firstCas[state]! - 1; id >= 0; id = classes.nextCas[id]! - 1) this.pushOpen(id);
       }
     for (let word = 0; word < words; word++) {
-      let rest = (at.writes[word]! | (at.finders[state * words + word]! & ~at.observers[word]!)) & ~at.done[word]!;
-      while (rest !== 0) {
-        const bit = rest & -rest;
-        rest ^= bit;
-        const index = at.occupants[(word << 5) | (31 - Math.clz32(bit))]!;
+      const able = at.writes[word]! | (at.finders[state * words + word]! & ~at.observers[word]!);
+      for (let rest = able & ~at.done[word]!; rest !== 0; rest &= rest - 1) {
+        const index = this.at.lowestOf(word, rest);
         if (index === returning || (kinds[index] === WRITE && !this.isWorthWriting(to[index]!))) continue;
         if (this.isBestOfItsEffect(index)) this.push(index);
       }
@@ -225,18 +218,18 @@ export class RegisterCandidates {
 
   /** The open write of the value that returns first, or -1. */
   private firstWriteOf(value: number): number {
-    const { words, writers, done, occupants } = this.at;
-    const { returns } = this;
+    return this.firstToReturn(this.at.writers, value);
+  }
+
+  /** Of the open operations that write the value (`writers`) or are a cas that expects it (`finders`), the first to return; or -1. */
+  private firstToReturn(byValue: Int32Array, value: number): number {
+    const { words, observers, done } = this.at;
     let first = -1;
-    for (let word = 0; word < words; word++) {
-      let rest = writers[value * words + word]! & ~done[word]!;
-      while (rest !== 0) {
-        const bit = rest & -rest;
-        rest ^= bit;
-        const index = occupants[(word << 5) | (31 - Math.clz32(bit))]!;
-        if (first < 0 || returns[index]! < returns[first]!) first = index;
+    for (let word = 0; word < words; word++)
+      for (let rest = byValue[value * words + word]! & ~observers[word]! & ~done[word]!; rest !== 0; rest &= rest - 1) {
+        const index = this.at.lowestOf(word, rest);
+        if (first < 0 || this.returns[index]! < this.returns[first]!) first = index;
       }
-    }
     return first;
   }
 
@@ -251,34 +244,14 @@ export class RegisterCandidates {
     const { at, kinds, from, to, returns } = this;
     const base = from[index]! * at.words;
     for (let word = 0; word < at.words; word++) {
-      let rest = at.finders[base + word]! & ~at.observers[word]! & ~at.done[word]!;
-      while (rest !== 0) {
-        const bit = rest & -rest;
-        rest ^= bit;
-        const other = at.occupants[(word << 5) | (31 - Math.clz32(bit))]!;
+      for (let rest = at.finders[base + word]! & ~at.observers[word]! & ~at.done[word]!; rest !== 0; rest &= rest - 1) {
+        const other = this.at.lowestOf(word, rest);
         if (to[other] !== to[index] || kinds[other] !== kinds[index] || returns[other]! >= returns[index]!) continue;
         // For cas operations with unknown outcomes, an owed one and a free one are not interchangeable.
         if (kinds[index] === CAS || at.isFree(other) === at.isFree(index)) return true;
       }
     }
     return false;
-  }
-
-  /** The earliest-returning open cas that would match now, or -1. Ignores those that never return. */
-  private firstMatchingCas(): number {
-    const { words, state, finders, observers, done, occupants } = this.at;
-    const { returns } = this;
-    let first = -1;
-    for (let word = 0; word < words; word++) {
-      let rest = finders[state * words + word]! & ~observers[word]! & ~done[word]!;
-      while (rest !== 0) {
-        const bit = rest & -rest;
-        rest ^= bit;
-        const index = occupants[(word << 5) | (31 - Math.clz32(bit))]!;
-        if (first < 0 || returns[index]! < returns[first]!) first = index;
-      }
-    }
-    return first;
   }
 
   /** The state is about to be overwritten and may never recur, so first try the cas operations that match it, earliest return first. */

@@ -89,7 +89,7 @@ export class RegisterReach {
   /** Marks the values that open cas operations can turn into the goal. */
   private markLeading(goal: number): void {
     const { leading, walk, at, to } = this;
-    const { words, cas, done, occupants, classes, used, called } = at;
+    const { words, cas, done, classes, used, called } = at;
     const { from, kinds } = at.history;
     leading[goal] = walk;
     const marks = (index: number): boolean => {
@@ -105,7 +105,7 @@ export class RegisterReach {
       }
       for (let word = 0; word < words; word++)
         for (let rest = cas[word]! & ~done[word]!; rest !== 0; rest &= rest - 1)
-          if (marks(occupants[(word << 5) | (31 - Math.clz32(rest & -rest))]!)) isMore = true;
+          if (marks(this.at.lowestOf(word, rest))) isMore = true;
     }
   }
 
@@ -124,9 +124,9 @@ export class RegisterReach {
   }
 
   private reachAll(word: number, slots: number, beginning: number): void {
-    const { done, occupants } = this.at;
+    const { done } = this.at;
     for (let rest = slots & ~done[word]!; rest !== 0; rest &= rest - 1) {
-      const index = occupants[(word << 5) | (31 - Math.clz32(rest & -rest))]!;
+      const index = this.at.lowestOf(word, rest);
       this.reach(this.to[index]!, beginning < 0 ? index : beginning);
     }
   }

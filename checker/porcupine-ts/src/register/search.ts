@@ -49,7 +49,7 @@ const TRAIL = 2;
 /** Height of the candidate stack below this choice point's candidates. */
 const CANDIDATES = 3;
 /** The candidate that was tried before the others were generated; NONE once all have been generated. */
-const TOLD = 4;
+const TRIED = 4;
 const HEADER = 5;
 
 /**
@@ -122,7 +122,7 @@ class RegisterSearch implements Search {
     const below = candidates.count;
     const best = candidates.best(returning);
     if (best === OUT_OF_REACH) {
-      this.jumpBack(candidates.lastChance(returning));
+      this.jumpBack(candidates.reach.lastChance(this.history.from[returning]!));
       return false;
     }
     const wasThere = at.position <= this.failedUpTo;
@@ -192,7 +192,7 @@ class RegisterSearch implements Search {
     if (this.at.position > this.failedUpTo) this.failedUpTo = this.at.position;
   }
 
-  private pushFrame(below: number, told: number): void {
+  private pushFrame(below: number, tried: number): void {
     const { at, frameWords } = this;
     // With repeatable operations, the search can loop back to a configuration that it is still exploring.
     if (this.history.unlimited) this.remember();
@@ -203,7 +203,7 @@ class RegisterSearch implements Search {
     frames[end++] = at.state;
     frames[end++] = at.trail.length;
     frames[end++] = below;
-    frames[end++] = told;
+    frames[end++] = tried;
     for (let word = 0; word < at.words; word++) {
       frames[end++] = at.done[word]!;
       frames[end++] = at.free[word]!;
@@ -242,11 +242,11 @@ class RegisterSearch implements Search {
       this.restoreTopFrame();
       const offset = this.framesEnd - this.frameWords;
       const below = this.frames[offset + CANDIDATES]!;
-      const told = this.frames[offset + TOLD]!;
-      if (told !== NONE) {
-        this.frames[offset + TOLD] = NONE;
+      const tried = this.frames[offset + TRIED]!;
+      if (tried !== NONE) {
+        this.frames[offset + TRIED] = NONE;
         candidates.pushAll(at.returning);
-        candidates.remove(told, below);
+        candidates.remove(tried, below);
       }
       if (candidates.count > below) {
         this.apply(candidates.pop());

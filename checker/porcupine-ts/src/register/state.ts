@@ -5,7 +5,7 @@
  */
 
 import { grown } from '../memory.ts';
-import { CAS, CAS_UNKNOWN, MISMATCH, READ, type RegisterHistory, SILENT, WRITE } from './history.ts';
+import { CAS_UNKNOWN, MISMATCH, READ, type RegisterHistory, SILENT, WRITE } from './history.ts';
 import type { OpenClasses } from './unreturned.ts';
 
 /** The order so far, with each entry's event: i if operation i took effect, ~i if it was left out at its return. */
@@ -97,6 +97,11 @@ export class RegisterConfiguration {
     return (this.free[slot >>> 5]! & (1 << (slot & 31))) !== 0;
   }
 
+  /** The operation in the lowest of these slots. */
+  lowestOf(word: number, slots: number): number {
+    return this.occupants[(word << 5) | (31 - Math.clz32(slots & -slots))]!;
+  }
+
   /** The operation whose return is the present event. */
   get returning(): number {
     return ~this.events[this.position]!;
@@ -185,64 +190,29 @@ export class RegisterConfiguration {
     const kind = this.kinds[index]!;
     const slot = this.slots[index]!;
     const bit = 1 << (slot & 31);
-    if (kind === SILENT) {
-      if (timeline.returns[index]! === timeline.events.length) return;
+    if (kind !== SILENT) this.toggleOpen(index);
+    else if (timeline.returns[index] === timeline.events.length) return;
+    const matches = (kind === WRITE ? this.to : from)[index] === state;
+    if (kind === SILENT || kind === (matches ? READ : MISMATCH)) {
       done[slot >>> 5]! |= bit;
       this.trail.push(index, this.position);
-      return;
-    }
-    this.toggleOpen(index);
-    if (optional !== null && optional[index] === 1) {
-      free[slot >>> 5]! |= bit;
-      return;
-    }
-    switch (kind) {
-      case READ:
-        if (from[index] !== state) return;
-        done[slot >>> 5]! |= bit;
-        this.trail.push(index, this.position);
-        return;
-      case MISMATCH:
-        if (from[index] === state) return;
-        done[slot >>> 5]! |= bit;
-        this.trail.push(index, this.position);
-        return;
-      case WRITE:
-        if (this.to[index] === state) free[slot >>> 5]! |= bit;
-        return;
-      case CAS_UNKNOWN:
-        if (from[index] !== state) free[slot >>> 5]! |= bit;
-    }
+    } else if (kind === (matches ? WRITE : CAS_UNKNOWN) || optional?.[index] === 1) free[slot >>> 5]! |= bit;
   }
 
   /** Adds the operation to the open sets, or removes it from them. */
   private toggleOpen(index: number): void {
-    const { words } = this;
+    const kind = this.kinds[index];
     const slot = this.slots[index]!;
     const word = slot >>> 5;
     const bit = 1 << (slot & 31);
     this.occupants[slot] = index;
-    switch (this.kinds[index]) {
-      case READ:
-        this.observers[word]! ^= bit;
-        this.finders[this.from[index]! * words + word]! ^= bit;
-        return;
-      case WRITE:
-        this.writes[word]! ^= bit;
-        this.writers[this.to[index]! * words + word]! ^= bit;
-        return;
-      case CAS:
-        this.cas[word]! ^= bit;
-        this.finders[this.from[index]! * words + word]! ^= bit;
-        return;
-      case MISMATCH:
-        this.observers[word]! ^= bit;
-        this.avoiders[word]! ^= bit;
-        return;
-      case CAS_UNKNOWN:
-        this.cas[word]! ^= bit;
-        this.finders[this.from[index]! * words + word]! ^= bit;
-        this.avoiders[word]! ^= bit;
+    if (kind === WRITE) {
+      this.writes[word]! ^= bit;
+      this.writers[this.to[index]! * this.words + word]! ^= bit;
+    } else if (kind !== SILENT) {
+      (kind === READ || kind === MISMATCH ? this.observers : this.cas)[word]! ^= bit;
+      if (kind !== MISMATCH) this.finders[this.from[index]! * this.words + word]! ^= bit;
+      if (kind === MISMATCH || kind === CAS_UNKNOWN) this.avoiders[word]! ^= bit;
     }
   }
 
@@ -251,7 +221,7 @@ export class RegisterConfiguration {
    * the previous state, so it is now satisfied.
    */
   private settleOpen(): void {
-    const { words, done, free, occupants } = this;
+    const { words, done, free } = this;
     const base = this.state * words;
     for (let word = 0; word < words; word++) {
       free[word]! |= this.writers[base + word]! & ~done[word]!;
@@ -260,11 +230,7 @@ export class RegisterConfiguration {
       free[word]! |= owedAvoiders & ~mismatches;
       let agreeing = (this.finders[base + word]! & this.observers[word]! & ~done[word]!) | mismatches;
       done[word]! |= agreeing;
-      while (agreeing !== 0) {
-        const bit = agreeing & -agreeing;
-        agreeing ^= bit;
-        this.trail.push(occupants[(word << 5) | (31 - Math.clz32(bit))]!, this.position);
-      }
+      for (; agreeing !== 0; agreeing &= agreeing - 1) this.trail.push(this.lowestOf(word, agreeing), this.position);
     }
   }
 }

@@ -4,7 +4,7 @@ import { type RegisterHistory, SILENT, WRITE } from './history.ts';
 
 export interface OpenClasses {
   readonly count: number;
-  /** The class of each operation, -1 for none; empty if there are no classes. */
+  /** The class of each operation, -1 for none; empty if every operation returns. */
   readonly classOf: Int32Array;
   /** Operations of each class, in order of call. */
   readonly members: readonly (readonly number[])[];
@@ -15,50 +15,27 @@ export interface OpenClasses {
   readonly nextCas: Int32Array;
 }
 
-const NOTHING = new Int32Array(0);
-
-const NO_CLASSES: OpenClasses = {
-  count: 0,
-  classOf: NOTHING,
-  members: [],
-  writes: [],
-  firstCas: NOTHING,
-  nextCas: NOTHING,
-};
-
 export const openClasses = ({ timeline, kinds, from, to, valueCount }: RegisterHistory): OpenClasses => {
-  if (timeline.completed === kinds.length) return NO_CLASSES;
-  const { returns, events } = timeline;
-  const classOf = new Int32Array(kinds.length).fill(-1);
+  const { returns, events, completed } = timeline;
+  const classOf = new Int32Array(completed < kinds.length ? kinds.length : 0).fill(-1);
   const firstCas = new Int32Array(valueCount);
-  const nextCas = new Int32Array(kinds.length - timeline.completed);
+  const nextCas = new Int32Array(kinds.length - completed);
   const members: number[][] = [];
   const writes: number[] = [];
-  const writeOf = new Map<number, number>();
-  /** Keyed by expected value and new value. */
-  const casOf = new Map<number, number>();
-  for (let index = 0; index < kinds.length; index++) {
+  const idOfEffect = new Map<number, number>();
+  for (let index = 0; index < classOf.length; index++) {
     if (kinds[index] === SILENT || returns[index]! < events.length) continue;
-    let id: number;
-    if (kinds[index] === WRITE) {
-      id = writeOf.get(to[index]!) ?? members.length;
-      if (id === members.length) {
-        writeOf.set(to[index]!, id);
-        writes.push(id);
-      }
-    } else {
-      const found = from[index]!;
-      const effect = found * valueCount + to[index]!;
-      id = casOf.get(effect) ?? members.length;
-      if (id === members.length) {
-        casOf.set(effect, id);
-        nextCas[id] = firstCas[found]!;
-        firstCas[found] = id + 1;
-      }
+    const expected = kinds[index] === WRITE ? -1 : from[index]!;
+    const effect = expected * valueCount + to[index]!;
+    const id = idOfEffect.get(effect) ?? members.length;
+    if (id === members.length) {
+      idOfEffect.set(effect, id);
+      members.push([]);
+      if (expected < 0) writes.push(id);
+      else [nextCas[id], firstCas[expected]] = [firstCas[expected]!, id + 1];
     }
-    if (id === members.length) members.push([]);
     members[id]!.push(index);
     classOf[index] = id;
   }
-  return members.length === 0 ? NO_CLASSES : { count: members.length, classOf, members, writes, firstCas, nextCas };
+  return { count: members.length, classOf, members, writes, firstCas, nextCas };
 };

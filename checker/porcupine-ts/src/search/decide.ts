@@ -9,7 +9,7 @@ import type { Search, SearchStatus } from './search.ts';
 
 /** Operations are positions in the timeline. */
 export type Decision =
-  | { readonly outcome: 'pass'; readonly order: Int32Array | readonly number[] }
+  | { readonly outcome: 'pass'; readonly order: readonly number[] }
   | {
       readonly outcome: 'violation';
       /** Operations that no order explains, whatever the others did, plus the writers of the values they read. Null if unknown. */
@@ -20,16 +20,16 @@ export type Decision =
 
 /**
  * A search that tries a direct method first and falls back to `otherwise` if the method can't decide.
- * @param decide returns null if it can't decide, or `more` to be called again
- * @param stepsPerAsk steps charged per call of `decide`; one per operation by default
+ * @param decide returns null if it can't decide, or `more` to be called again. Each call is charged one step per operation.
  */
 export const decideFirst = (
   method: string,
   timeline: Timeline<unknown, unknown>,
   decide: (interrupted: () => boolean) => Decision | null | 'more',
   otherwise: () => Search,
-  stepsPerAsk = timeline.operations.length,
 ): Search => {
+  const { operations, returns, events } = timeline;
+  const stepsPerAsk = operations.length;
   let decision: Decision | null = null;
   let search: Search | null = null;
   let asked = 0;
@@ -49,13 +49,8 @@ export const decideFirst = (
     return decision.outcome;
   };
   /** No order of the witness gets past the last return in it. */
-  const lastReturn = (witness: readonly number[]): number => {
-    const { returns, events } = timeline;
-    return witness.reduce(
-      (last, index) => (returns[index]! < events.length ? Math.max(last, returns[index]!) : last),
-      0,
-    );
-  };
+  const lastReturn = (witness: readonly number[]): number =>
+    witness.reduce((last, index) => (returns[index]! < events.length ? Math.max(last, returns[index]!) : last), 0);
   return {
     get method() {
       return search?.method ?? method;
@@ -71,7 +66,7 @@ export const decideFirst = (
     },
     get furthestEvent() {
       return decision?.outcome === 'violation'
-        ? lastReturn(decision.witness ?? [...timeline.operations.keys()])
+        ? lastReturn(decision.witness ?? [...operations.keys()])
         : (search?.furthestEvent ?? 0);
     },
   };

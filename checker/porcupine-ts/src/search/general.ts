@@ -26,9 +26,9 @@ import {
   type SearchStatus,
 } from './search.ts';
 import { ConfigurationSet } from './seen.ts';
-import { StepTable } from './steps.ts';
+import { ILLEGAL, StepTable } from './steps.ts';
 
-const ILLEGAL = -1;
+export const GENERAL_METHOD = 'just-in-time search';
 
 /** Layout of a choice point in `frames`: these words, then the saved `done`. */
 const POSITION = 0;
@@ -50,7 +50,7 @@ export const generalSearch = <S, I, O>(
   timeline: Timeline<I, O>,
   relaxation: Relaxation<S> = {},
   deadEnds: DeadEndCheck<S> | null = null,
-  method = 'just-in-time search',
+  method = GENERAL_METHOD,
 ): Search => new GeneralSearch(model, timeline, relaxation, deadEnds, method);
 
 class GeneralSearch<S, I, O> implements Search, OpenSlots {
@@ -64,7 +64,7 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
   private readonly deadEnds: DeadEndCheck<S> | null;
   private readonly optional: Uint8Array | null;
   private readonly table: StepTable<S, I, O>;
-  private readonly observer: Int32Array;
+  private readonly isObserver: readonly (boolean | undefined)[];
   /** Each operation's effect id; UNKNOWN until first needed. */
   private readonly effects: Int32Array;
   private readonly effectIds = new Map<string, number>();
@@ -75,14 +75,13 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
   private readonly done: Int32Array;
   private readonly words: number;
   private readonly trail: number[] = [];
-  private trailLength = 0;
 
   /** Choice points: configurations on the way here whose other candidates are still to be tried. */
   private readonly frames: number[] = [];
   private frameCount = 0;
   private readonly frameWords: number;
   /** Configurations that failed, as records of a position, a state and the words of `done`. */
-  private failed: ConfigurationSet | null = null;
+  private readonly failed: ConfigurationSet;
   private readonly record: Int32Array;
   private status: SearchStatus = 'more';
   /** Whether the search was interrupted partway through the latest choice point. */
@@ -103,7 +102,7 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
     this.deadEnds = deadEnds;
     this.optional = relaxation.optional ?? null;
     this.table = new StepTable(model, timeline);
-    this.observer = new Int32Array(operations.length);
+    this.isObserver = operations.map(({ input, output }) => model.observes?.(input, output));
     this.effects = new Int32Array(model.effect === undefined ? 0 : operations.length);
     this.words = (slotCount + 31) >>> 5;
     this.state = this.table.numberOf(relaxation.initial === undefined ? model.init() : relaxation.initial);
@@ -111,41 +110,29 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
     this.occupants = new Int32Array(slotCount).fill(-1);
     this.frameWords = HEADER + this.words;
     this.record = new Int32Array(2 + this.words);
-    for (let index = 0; index < operations.length; index++) {
-      const { input, output } = operations[index]!;
-      if (model.observes?.(input, output)) this.observer[index] = 1;
-    }
+    this.failed = new ConfigurationSet(this.record.length);
   }
 
   advance(budget: number, interrupted: () => boolean): SearchStatus {
     this.table.begin(interrupted);
     for (let spent = 0; this.status === 'more' && spent < budget && !this.table.mustStop; spent++) {
       this.steps++;
-      if (this.isPaused) {
+      if (!this.isPaused && !this.moveToForcedReturn()) this.status = 'pass';
+      else {
+        if (this.position > this.furthestEvent) this.furthestEvent = this.position;
+        if (!this.isPaused && !this.failed.has(this.currentRecord())) this.pushFrame();
         if (!this.backtrack()) this.status = 'violation';
-        continue;
       }
-      if (!this.moveToForcedReturn()) {
-        this.status = 'pass';
-        break;
-      }
-      if (this.position > this.furthestEvent) this.furthestEvent = this.position;
-      if (!this.hasFailed()) {
-        this.pushFrame();
-        if (this.tryNextCandidate() || this.isPaused) continue;
-        this.popFailed();
-      }
-      if (!this.backtrack()) this.status = 'violation';
     }
     return this.status;
   }
 
   linearization(): readonly number[] {
-    return this.trail.slice(0, this.trailLength);
+    return this.trail;
   }
 
   get memoryBytes(): number {
-    return (this.failed?.memoryBytes ?? 0) + this.table.memoryBytes + 8 * (this.frames.length + this.trail.length);
+    return this.failed.memoryBytes + this.table.memoryBytes + 8 * (this.frames.length + this.trail.length);
   }
 
   isOwed(slot: number): boolean {
@@ -155,11 +142,11 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
   private linearize(index: number): void {
     const slot = this.timeline.slots[index]!;
     this.done[slot >>> 5]! |= 1 << (slot & 31);
-    this.trail[this.trailLength++] = index;
+    this.trail.push(index);
   }
 
   private observeIfAllowed(index: number): void {
-    if (this.observer[index] === 1 && this.table.step(this.state, index) !== ILLEGAL) this.linearize(index);
+    if (this.isObserver[index] && this.table.step(this.state, index) !== ILLEGAL) this.linearize(index);
   }
 
   /** Moves on to the next return that forces a decision; false at the end of the history. */
@@ -188,7 +175,7 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
     const forced = ~this.timeline.events[this.position]!;
     frames[offset + POSITION] = this.position;
     frames[offset + STATE] = this.state;
-    frames[offset + TRAIL] = this.trailLength;
+    frames[offset + TRAIL] = this.trail.length;
     frames[offset + CURSOR] = this.optional !== null && this.optional[forced] === 1 ? SKIP : 0;
     offset += HEADER;
     for (let word = 0; word < words; word++) frames[offset++] = done[word]!;
@@ -200,7 +187,8 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
       this.restoreTopFrame();
       this.isPaused = false;
       if (this.tryNextCandidate() || this.isPaused) return true;
-      this.popFailed();
+      this.failed.add(this.currentRecord());
+      this.frameCount--;
     }
     return false;
   }
@@ -216,30 +204,17 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
       else occupants[slots[~event]!] = ~event;
     }
     this.state = frames[offset + STATE]!;
-    this.trailLength = frames[offset + TRAIL]!;
+    this.trail.length = frames[offset + TRAIL]!;
     offset += HEADER;
     for (let word = 0; word < words; word++) done[word] = frames[offset++]!;
   }
 
-  /** Records the latest choice point, which has no candidates left, as failed and pops it. */
-  private popFailed(): void {
-    this.failed ??= new ConfigurationSet(this.record.length);
-    this.fillRecord();
-    this.failed.add(this.record);
-    this.frameCount--;
-  }
-
-  private hasFailed(): boolean {
-    if (this.failed === null) return false;
-    this.fillRecord();
-    return this.failed.has(this.record);
-  }
-
-  private fillRecord(): void {
+  private currentRecord(): Int32Array {
     const { record, done, words } = this;
     record[0] = this.position;
     record[1] = this.state;
     for (let word = 0; word < words; word++) record[2 + word] = done[word]!;
+    return record;
   }
 
   /** True if another open operation does the same and returns earlier (or, never returning, was called earlier). */
@@ -303,7 +278,7 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
       const index = occupants[slot]!;
       if (index < 0 || !this.isOwed(slot) || (index === forced && turn > 0)) continue;
       // An observer that is not linearized yet is not allowed in this state.
-      if (this.observer[index] === 1) continue;
+      if (this.isObserver[index]) continue;
       const next = this.table.step(this.state, index);
       if (next !== ILLEGAL && this.take(index, slot, next, isLastRound)) return true;
     }
@@ -318,7 +293,7 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
     const loses = obstacle < FINE && deadEnds?.lost !== undefined;
     if (obstacle > FINE || loses !== isLastRound || this.hasBetterTwin(index)) {
       if (obstacle > this.furthestEvent) this.furthestEvent = obstacle;
-      this.trailLength--;
+      this.trail.pop();
       this.done[slot >>> 5]! &= ~(1 << (slot & 31));
       return false;
     }

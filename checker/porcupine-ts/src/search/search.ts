@@ -8,7 +8,7 @@ export interface Search {
   /** Runs for about this many steps (configurations), or until `interrupted` returns true. */
   advance(steps: number, interrupted: () => boolean): SearchStatus;
   /** After a pass: positions of operations in the timeline, in an order that explains the history. */
-  linearization(): Int32Array | readonly number[];
+  linearization(): readonly number[];
   /** After a violation: a few operations that no order explains, whatever the others did; null if unknown. */
   witness?(): readonly number[] | null;
   /** Configurations tried so far. */

@@ -7,7 +7,7 @@ import type { Model } from '../model.ts';
 import type { CheckOperation } from '../operation.ts';
 import type { Timeline } from '../timeline.ts';
 
-const ILLEGAL = -1;
+export const ILLEGAL = -1;
 const STATE_BYTES = 100;
 const ROWS_MIN = 128;
 const ROWS_MAX = 1 << 16;
