@@ -148,7 +148,8 @@ function placeOf(index: number): string {
 function moved(item: NightItem, index: number): NightItem {
   const place = (file: string | null): string | null => (file === null ? null : `${placeOf(index)}/${file}`);
   const bundle = place(item.bundle);
-  const again = bundle === null ? item.again : ordealCommand('repro', bundle);
+  const again =
+    bundle !== null && item.again?.startsWith(ordealCommand('repro')) ? ordealCommand('repro', bundle) : item.again;
   return { ...item, shard: index, report: place(item.report), bundle, again };
 }
 

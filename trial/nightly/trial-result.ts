@@ -14,6 +14,7 @@ import { DEFAULT_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
 import type { TrialResult } from '../run.ts';
 import type { CompleteSpec } from '../spec.ts';
 import { trialData } from '../trial-report.ts';
+import { givenFiles } from '../user-files.ts';
 import { fingerprintOf } from './fingerprint.ts';
 import type { ItemResult, Places } from './worker-messages.ts';
 
@@ -35,7 +36,9 @@ export function resultOfTrial(
   const file = fileNameOf(names.id);
   const failed = trial.verdict.outcome !== 'pass';
   const bundle = failed ? bundleOf(store, trial.id, places, file) : null;
-  const data = trialData(store, trial.id, bundle);
+  // A bundle may not load a user's files, so a trial that needs them is repeated by the command that names them.
+  const runnable = givenFiles().length === 0 ? bundle : null;
+  const data = trialData(store, trial.id, runnable);
   const byIndex = new Map(data.operations.map((operation) => [operation.index, operation]));
   return {
     ...names,
@@ -47,9 +50,12 @@ export function resultOfTrial(
     }),
     trial: trial.id,
     seed: data.trial.seed,
-    report: trial.reportPath === null ? null : reportOf(failed ? data : withoutStore(data, names.again), places, file),
+    report:
+      trial.reportPath === null
+        ? null
+        : reportOf(runnable === null ? withoutStore(data, names.again) : data, places, file),
     bundle,
-    again: bundle === null ? names.again : ordealCommand('repro', bundle),
+    again: runnable === null ? names.again : ordealCommand('repro', runnable),
     measures: measuresOf(data),
   };
 }
@@ -65,7 +71,7 @@ function bundleOf(store: Store, id: string, places: Places, file: string): strin
   return `bundles/${file}.ordeal`;
 }
 
-/** A downloaded night has no store, and passing trials have no bundle, so show a command that runs the trial from scratch. */
+/** A downloaded night has no store, so without a usable bundle, show a command that runs the trial from scratch. */
 function withoutStore(data: TrialData, command: string | null): TrialData {
   const repeat = command === null ? [] : [{ name: 'repro', command, expect: null } as const];
   return { ...data, repeat, repeatIn: 'the project in which the night ran' };
