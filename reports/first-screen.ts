@@ -129,10 +129,10 @@ const OUTCOME_LEGEND =
   'ok: it happened, and was answered; fail: it did not happen; info: no answer came, so it may or may not have happened';
 
 /** The repro command, shown at the top where it is easy to find. The other commands are further down. */
-function firstCommand({ repeat: commands, repeatIn, trial }: TrialData): Markup | null {
+function firstCommand({ repeat: commands, repeatIn, repeatNote, trial }: TrialData): Markup | null {
   const repro = commands.find((command) => command.name === 'repro');
   if (repro === undefined || trial.outcome !== 'violation') return null;
-  return html`<p class="first-command"><span class="then">To run it again${repeatIn === undefined ? null : `, go to ${repeatIn} and type`}:</span> <code>${unbroken(repro.command)}</code>${repro.rate === undefined ? null : html` <span class="rate">${repro.rate}</span>`} <a href="#repeat-title">more</a></p>`;
+  return html`<p class="first-command"><span class="then">To run it again${repeatIn === undefined ? null : `, go to ${repeatIn} and type`}:</span> <code>${unbroken(repro.command)}</code>${repro.rate === undefined ? null : html` <span class="rate">${repro.rate}</span>`} <a href="#repeat-title">more</a>${repeatNote === undefined ? null : html`<br>${repeatNote}`}</p>`;
 }
 
 function violation(context: Context): Markup | null {
@@ -310,9 +310,9 @@ const REPEAT_TITLES: { readonly [name in RepeatCommand['name']]: string } = {
   check: 'Check the history again',
 };
 
-function repeat({ repeat: commands, repeatIn }: TrialData): Markup | null {
+function repeat({ repeat: commands, repeatIn, repeatNote }: TrialData): Markup | null {
   if (commands.length === 0) return null;
-  return html`<section class="repeat" aria-labelledby="repeat-title"><h2 id="repeat-title">Repeat it</h2>${repeatIn === undefined ? null : html`<p class="where">Go to ${repeatIn} and type:</p>`}<ul>${commands.map(
+  return html`<section class="repeat" aria-labelledby="repeat-title"><h2 id="repeat-title">Repeat it</h2>${repeatNote === undefined ? null : html`<p class="where">${repeatNote}</p>`}${repeatIn === undefined ? null : html`<p class="where">Go to ${repeatIn} and type:</p>`}<ul>${commands.map(
     (command) =>
       html`<li><span class="repeat-name">${REPEAT_TITLES[command.name]}</span><code>${unbroken(command.command)}</code><button type="button" class="copy" data-copy="${command.command}" aria-label="Copy: ${REPEAT_TITLES[command.name].toLowerCase()}">Copy</button>${command.expect === null ? null : html`<span class="expect">${command.expect}</span>`}</li>`,
   )}</ul></section>`;

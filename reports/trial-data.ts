@@ -61,6 +61,8 @@ export interface TrialData {
   readonly repeat: readonly RepeatCommand[];
   /** Describes the folder in which to run the commands; absent if unknown. */
   readonly repeatIn?: string;
+  /** A sentence shown with the commands. */
+  readonly repeatNote?: string;
   /** Notes on how an imported file was interpreted, where that is not obvious. */
   readonly notes?: readonly string[];
   /** Whether the file has no times. If so, time fields hold event positions instead of nanoseconds. */

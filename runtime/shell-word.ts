@@ -21,3 +21,7 @@ function plainly(character: string): string {
 export function ordealCommand(...words: readonly (string | number)[]): string {
   return ['npx', 'ordeal', ...words.map((word) => shellWord(String(word)))].join(' ');
 }
+
+/** For pages that people download. Outside a project, npx would look for Ordeal in the registry. */
+export const WITHOUT_NPX =
+  'Outside a project that has Ordeal, replace “npx ordeal” with “node DIR/bin/ordeal.mjs”; DIR is your checkout of Ordeal or a project’s node_modules/ordeal.';

@@ -11,7 +11,7 @@ import type { TrialRow } from '../history/stored-trial.ts';
 import { renderReport } from '../reports/report.ts';
 import { MESSAGES_MAX, momentsOf } from '../reports/selection.ts';
 import { asRead, type RepeatCommand, type TrialData } from '../reports/trial-data.ts';
-import { ordealCommand } from '../runtime/shell-word.ts';
+import { ordealCommand, WITHOUT_NPX } from '../runtime/shell-word.ts';
 import { checkCommandLine } from './check-command-line.ts';
 import { saidOf } from './history-reading.ts';
 import { historySourceOf } from './history-source.ts';
@@ -62,7 +62,8 @@ export function trialData(store: Store, id: string, bundle: string | null = null
     marks: trial.marks,
     repeat: repeatCommands(store, id, bundle),
     ...(source === null ? {} : asRead(source.notes)),
-    repeatIn: `the folder that contains ${bundle === null ? `${storeName(store)}/` : `${bundle} (put it inside a project that has Ordeal installed)`}`,
+    repeatIn: `the folder that contains ${bundle === null ? `${storeName(store)}/` : 'reports/ and bundles/'}`,
+    ...(bundle === null ? {} : { repeatNote: WITHOUT_NPX }),
   };
 }
 

@@ -9,7 +9,14 @@ import { staticPage } from '../static-page.ts';
 import { duration } from '../times.ts';
 import { capital, count, plural, shortened } from '../wording.ts';
 import type { NightPage } from './night-page.ts';
-import { exitCodeOfNight, outcomeOfItem, outcomeOfNight, repeatOfNight, sentenceOfNight } from './outcome.ts';
+import {
+  exitCodeOfNight,
+  outcomeOfItem,
+  outcomeOfNight,
+  repeatOfNight,
+  sentenceOfNight,
+  WHERE_TO_REPEAT,
+} from './outcome.ts';
 import { trendPicture } from './trend-picture.ts';
 import { describeMemory, failureTitle } from './trends.ts';
 
@@ -54,7 +61,7 @@ function head(night: Night, sentence: string): Markup {
 
 function failures({ failures: all }: NightPage): Markup | null {
   if (all.length === 0) return null;
-  return html`<section id="failures" aria-labelledby="failures-title"><h2 id="failures-title">What failed</h2><p class="note">To run a failure again, put the folder of this page inside a project that has Ordeal installed, go to that folder and type the failure’s command. It needs the <code>bundles</code> folder beside this page.</p>${all.map(
+  return html`<section id="failures" aria-labelledby="failures-title"><h2 id="failures-title">What failed</h2><p class="note">${WHERE_TO_REPEAT}</p>${all.map(
     ({ fingerprint, items: having, memory }) =>
       html`<article class="failure ${fingerprint.outcome}"><h3>${capital(failureTitle(fingerprint))}${memory.seenOn === 0 ? html` <span class="fresh">new</span>` : null}</h3>
 <p class="note">${outcomeBadge(fingerprint.outcome)} <span>${describeMemory(memory)}</span> <code>${fingerprint.id}</code></p>

@@ -3,7 +3,7 @@
 import type { Night, NightItem } from '../../history/night-records.ts';
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../../history/outcome.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import { ordealCommand } from '../../runtime/shell-word.ts';
+import { ordealCommand, WITHOUT_NPX } from '../../runtime/shell-word.ts';
 import { count, listed, plural, shortened } from '../wording.ts';
 
 /** An item that did not run counts as unknown. A canary that did not run counts as broken, since the night then proves nothing. */
@@ -58,6 +58,9 @@ export function sentenceOfNight(night: Night): string {
   const ran = `${count(items.length - left.length)} of ${plural(items.length, 'check')} ran`;
   return `${which}: ${result}.${state} ${ran}; not run: ${listed(names)}.`;
 }
+
+/** Introduces the commands that repeat a night's failures. */
+export const WHERE_TO_REPEAT = `Run “repro” commands in the folder that contains this night’s index.html, and other commands in the project where the night ran. ${WITHOUT_NPX}`;
 
 /** The command that repeats the night, with every flag that affects the plan. The configuration must be unchanged. */
 export function repeatOfNight({ date, shard, budgetMs, bugs, config, system, workload }: Night): string {

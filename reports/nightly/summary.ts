@@ -6,7 +6,15 @@ import { escapeMarkdown } from '../escape.ts';
 import { duration } from '../times.ts';
 import { count, percent, shortened } from '../wording.ts';
 import type { NightPage } from './night-page.ts';
-import { exitCodeOfNight, outcomeOfItem, outcomeOfNight, repeatOfNight, sentenceOfNight, tallyOf } from './outcome.ts';
+import {
+  exitCodeOfNight,
+  outcomeOfItem,
+  outcomeOfNight,
+  repeatOfNight,
+  sentenceOfNight,
+  tallyOf,
+  WHERE_TO_REPEAT,
+} from './outcome.ts';
 import { describeMemory, type Trend } from './trends.ts';
 
 /** GitHub rejects summaries over 1 MiB; even this much is more than anyone reads. */
@@ -56,7 +64,7 @@ function tallyTable({ night }: NightPage): string {
 
 function failures({ failures: all }: NightPage): string {
   if (all.length === 0) return '';
-  const lines = ['### What failed'];
+  const lines = ['### What failed', '', WHERE_TO_REPEAT];
   for (const { fingerprint, items, memory } of all.slice(0, FAILURES_MAX)) {
     lines.push(
       '',
