@@ -154,6 +154,8 @@ async function repro(store: Store, trial: TrialRow, oracle: Oracle | null, flags
   stopListening();
 
   const [first] = rows;
+  if (first?.nearby && without.length > 0)
+    complain('--without used the recorded trial, which no longer fails, so it does not show which faults are needed');
   const kept = first === undefined ? null : keepRate(store, trial, oracle, first);
   const page = kept === null ? null : writeReport(store, trial.id).reportPath;
   const parted = first?.sameTrace === false;
@@ -191,10 +193,15 @@ function seenNow(outcomes: readonly TrialOutcome[]): TrialOutcome {
   return worst === 'vacuous' && outcomes.length > 0 ? 'pass' : worst;
 }
 
-/** Summarises the reruns that used the original spec. */
-function headline({ tries, same, other }: Repetition, wanted: string): string {
+/** Summarises the reruns that kept all faults. */
+function headline({ tries, same, other, nearby }: Repetition, wanted: string): string {
   const failed = wanted !== NO_FAILURE;
   if (tries === 0) return `${wanted}; no rerun gave a usable result`;
+  if (nearby !== null) {
+    const variant = `seed ${nearby.seed}${nearby.operationsRestored ? ' with all its operations' : ''}`;
+    const found = same > 0 ? `the same violation, ${wanted}` : `a different violation; the original was ${wanted}`;
+    return `no longer fails as recorded, but ${variant} does: ${found}`;
+  }
   if (same === tries) return failed ? `violation, the same as before: ${wanted}` : 'no violation, the same as before';
   if (same > 0) return `${failed ? `violation (${wanted})` : 'no violation'} in ${same} of ${tries} runs`;
   if (other > 0)
@@ -215,7 +222,8 @@ function asText(
     `  history   judged again: ${judged === 'pass' ? 'no client saw a wrong answer' : judged}, the same as before`,
   ];
   for (const row of rows) {
-    const what = row.without.length === 0 ? 'as it was' : `without ${row.without.join(', ')}`;
+    const withAll = row.nearby === null ? 'as it was' : `seed ${row.nearby.seed}`;
+    const what = row.without.length === 0 ? withAll : `without ${row.without.join(', ')}`;
     const other = row.other === 0 ? '' : ` (${row.other} failed differently)`;
     const exact = trial.world === 'simulator' && row.tries === 1;
     if (exact && row === asRecorded) continue;
@@ -255,6 +263,7 @@ function asJson(
       broken: row.broken,
       interval: wilsonInterval(row.same, row.tries),
       sameTrace: row.sameTrace,
+      nearby: row.nearby,
       trials: row.trials.map(({ id }) => id),
     })),
   };

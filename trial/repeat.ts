@@ -71,6 +71,8 @@ export interface Repetition {
   readonly other: number;
   /** For an unmodified simulated trial, whether every event was the same; otherwise null. */
   readonly sameTrace: boolean | null;
+  /** The variant that was run because the recorded spec no longer fails; otherwise null. Shrinking may have removed operations it needs. */
+  readonly nearby: { readonly seed: number; readonly operationsRestored: boolean } | null;
   readonly trials: readonly TrialResult[];
 }
 
@@ -102,6 +104,7 @@ export async function repeat(
   const trials: TrialResult[] = [];
   let [same, other, broken] = [0, 0, 0];
   let sameTrace: boolean | null = null;
+  let nearby: Repetition['nearby'] = null;
   for (let attempt = 0; attempt < options.tries && !signal?.aborted; attempt++) {
     const origin = { repeatOf: options.of };
     const run = (one: CompleteSpec) => runTrial(one, { store, origin, ...(signal && { signal }) });
@@ -109,8 +112,11 @@ export async function repeat(
     const isShifted = spec.world === 'simulator' && without.length === 0 && trial.traceHash !== options.traceHash;
     if (isShifted && oracle !== null && ['pass', 'vacuous'].includes(trial.verdict.outcome)) {
       const until = performance.now() + NEARBY_MS;
-      const nearby = await nearbyFailure(spec, oracle, () => signal?.aborted || performance.now() > until);
-      if (nearby !== null) trial = await run(nearby);
+      const variant = await nearbyFailure(spec, oracle, () => signal?.aborted || performance.now() > until);
+      if (variant !== null) {
+        trial = await run(variant);
+        nearby = { seed: variant.seed, operationsRestored: variant.operations !== spec.operations };
+      }
     }
     // An interrupted run is no evidence either way.
     if (trial.interrupted) break;
@@ -124,7 +130,7 @@ export async function repeat(
     if (spec.world === 'simulator' && without.length === 0)
       sameTrace = (sameTrace ?? true) && trial.traceHash === options.traceHash;
   }
-  return { without, tries: trials.length - broken, broken, same, other, sameTrace, trials };
+  return { without, tries: trials.length - broken, broken, same, other, sameTrace, nearby, trials };
 }
 
 /**
@@ -135,7 +141,7 @@ export function keepRate(
   store: Store,
   trial: TrialRow,
   oracle: Oracle | null,
-  { without, tries, same, other, trials }: Repetition,
+  { without, tries, same, other, trials }: Omit<Repetition, 'nearby'>,
 ): ReproCount | null {
   const [first] = trials;
   if (trial.world === 'simulator' || without.length > 0 || first === undefined || tries === 0) return null;
