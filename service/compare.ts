@@ -55,7 +55,7 @@ async function compared(trialService: TrialService, id: string): Promise<Compare
   const { store, background } = trialService.parts;
   const trial = trialService.trial(id);
   const sentence = await trialService.sentence(trial);
-  return { trial, sentence, faults: store.readFaults(id), series: await background.summarise(id) };
+  return { trial, sentence, faults: store.readFaults(id), series: await background.summarise(trial) };
 }
 
 function measures(a: ComparedTrial, b: ComparedTrial): Measure[] {

@@ -2,6 +2,7 @@
 
 import { Piscina } from 'piscina';
 import { StoreError } from '../../history/store-error.ts';
+import type { TrialRow } from '../../history/stored-trial.ts';
 import { compiled } from '../../runtime/compiled.ts';
 import { Problem } from '../problem.ts';
 import type { TrialSeries } from './background-tasks.ts';
@@ -43,9 +44,10 @@ export class BackgroundTasks {
     this.changed(trial);
   }
 
-  /** The time series of a finished trial. */
-  async summarise(trial: string): Promise<TrialSeries> {
-    return remembered(this.#summaries, trial, async () => (await this.#run('summarise', { trial })) as TrialSeries);
+  /** The time series of a trial, as far as it has run. */
+  summarise({ id, state }: TrialRow): Promise<TrialSeries> {
+    const find = async () => (await this.#run('summarise', { trial: id })) as TrialSeries;
+    return state === 'finished' ? remembered(this.#summaries, id, find) : find();
   }
 
   /** A trial's verdict in one sentence; null without one. */
