@@ -7,6 +7,7 @@ import type { Json } from '../../history/operation.ts';
 import type { KvCommand } from '../kv/command.ts';
 import { isJson } from '../kv/json-value.ts';
 import type { KvStep } from '../kv/store.ts';
+import { objection } from '../raft/membership.ts';
 import type { NodeId } from '../raft/types.ts';
 import type { AdminRequest, ClientRequest } from './client-protocol.ts';
 
@@ -15,7 +16,6 @@ export const VALUE_DEPTH_MAX = 64;
 export const TXN_STEPS_MAX = 1024;
 export const KEY_LENGTH_MAX = 4096;
 export const NONCE_LENGTH_MAX = 256;
-export const MEMBERS_MAX = 64;
 
 /** `id` is 0 if the request had no valid id. */
 export type CheckedRequest =
@@ -125,11 +125,7 @@ function adminProblem(input: unknown): string | null {
 
 function membersProblem(voters: unknown, learners: unknown): string | null {
   if (!isNodeList(voters) || !isNodeList(learners)) return 'voters and learners must be lists of names of nodes';
-  if (voters.length === 0) return 'a cluster needs at least one voter';
-  const all = [...voters, ...learners];
-  if (all.length > MEMBERS_MAX) return `a cluster has at most ${MEMBERS_MAX} members, not ${all.length}`;
-  if (new Set(all).size !== all.length) return 'a node is named twice among voters and learners';
-  return null;
+  return objection(voters, learners);
 }
 
 function isNodeList(value: unknown): value is readonly NodeId[] {
