@@ -20,7 +20,6 @@ export class DurableState {
   readonly terms: number[] = [];
   /** The last entry that the snapshot file covers; index 0 if there is none. */
   snapshotIndex = 0;
-  snapshotTerm = 0;
 
   private segment = 0;
   private segmentName = '';
@@ -54,7 +53,6 @@ export class DurableState {
     this.baseTerm = 0;
     this.terms.length = 0;
     this.snapshotIndex = 0;
-    this.snapshotTerm = 0;
     this.segment = 0;
     this.segmentName = '';
     this.readTo = 0;
@@ -89,7 +87,6 @@ export class DurableState {
   private readSnapshot(bytes: Uint8Array, end: number): void {
     const index = after(bytes, '"index":', HEADER_BYTES, end);
     this.snapshotIndex = numberAt(bytes, index);
-    this.snapshotTerm = numberAt(bytes, after(bytes, '"term":', index, end));
   }
 
   private readRecords(bytes: Uint8Array, from: number, end: number): void {
