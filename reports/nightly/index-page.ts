@@ -35,7 +35,7 @@ ${head(night, sentence)}
 ${failures(page)}
 ${notRun(night)}
 ${gone(page)}
-${items(night, 'canary', 'Checks that must fail (canaries)', 'Planted bugs, and systems that must fail: they test the checker. If one is missed, don’t trust a green night.')}
+${items(night, 'canary', 'Checks that must fail (canaries)', 'These test the checker with planted bugs and faulty systems. If it misses one, don’t trust this night’s passes.')}
 ${items(night, 'trial', 'Trials', 'Each links to its report.')}
 ${items(night, 'hunt', 'Hunt', 'Random simulated trials, run in the remaining time.')}
 ${items(night, 'corpus', 'Regressions', 'Failures found earlier. Fixed bugs must stay fixed, and planted bugs must still be caught.')}
@@ -68,7 +68,7 @@ function failures({ failures: all }: NightPage): Markup | null {
 <ul>${having.slice(0, FIRST_ITEMS).map(failedItem)}</ul>${
         having.length <= FIRST_ITEMS
           ? null
-          : html`<details><summary>${having.length - FIRST_ITEMS} more of the same</summary><ul>${having.slice(FIRST_ITEMS, ITEMS_MAX).map(failedItem)}</ul></details>`
+          : html`<details><summary>${having.length - FIRST_ITEMS} more with this failure</summary><ul>${having.slice(FIRST_ITEMS, ITEMS_MAX).map(failedItem)}</ul></details>`
       }</article>`,
   )}</section>`;
 }
@@ -94,7 +94,7 @@ function gone({ gone: all }: NightPage): Markup | null {
   if (all.length === 0) return null;
   return html`<section aria-labelledby="gone-title"><h2 id="gone-title">No longer failing</h2><ul>${all.map(
     ({ fingerprint, last, seenOn }) =>
-      html`<li>${failureTitle(fingerprint)}: last seen on ${last}, on ${plural(seenOn, 'night')} <code>${fingerprint.id}</code></li>`,
+      html`<li>${failureTitle(fingerprint)}: seen on ${plural(seenOn, 'night')}, most recently on ${last} <code>${fingerprint.id}</code></li>`,
   )}</ul></section>`;
 }
 
@@ -174,5 +174,5 @@ function trends({ trends: all }: NightPage): Markup | null {
 }
 
 function again(night: Night): Markup {
-  return html`<section aria-labelledby="again-title"><h2 id="again-title">Run this night again</h2><p><code>${repeatOfNight(night)}</code></p><p>${night.commit === null ? 'Type this in the project in which the night ran.' : 'Type this in the project in which the night ran, at the commit above.'} Simulated trials repeat exactly. Trials on real processes get the same faults at the same times but can end differently.</p></section>`;
+  return html`<section aria-labelledby="again-title"><h2 id="again-title">Run this night again</h2><p><code>${repeatOfNight(night)}</code></p><p>Run this in the project where the night ran${night.commit === null ? '' : ', with Ordeal at the commit above'}. Simulated trials repeat exactly. Trials on real processes get the same faults at the same times but can end differently.</p></section>`;
 }

@@ -4,7 +4,7 @@ import type { NightItem } from '../../history/night-records.ts';
 import { visible } from '../../runtime/visible.ts';
 import { escapeMarkdown } from '../escape.ts';
 import { duration } from '../times.ts';
-import { count, percent, shortened } from '../wording.ts';
+import { count, percent, plural, shortened } from '../wording.ts';
 import type { NightPage } from './night-page.ts';
 import {
   exitCodeOfNight,
@@ -91,7 +91,8 @@ function gone({ gone: all }: NightPage): string {
   const lines = all
     .slice(-FAILURES_MAX)
     .map(
-      ({ fingerprint, last, seenOn }) => `* ${escapeMarkdown(fingerprint.title)}: last seen on ${last} (${seenOn} ×)`,
+      ({ fingerprint, last, seenOn }) =>
+        `* ${escapeMarkdown(fingerprint.title)}: last seen on ${last} (failed on ${plural(seenOn, 'night')})`,
     );
   return ['### No longer failing', '', ...lines].join('\n');
 }
@@ -115,7 +116,13 @@ function canaries({ night }: NightPage): string {
     const shard = item.shard === null ? '' : ` (shard ${item.shard})`;
     return `| ${escapeMarkdown(item.id.replace(/^canary\//, ''))}${shard} | ${mark} | ${item.measures.detectedMs === null ? '–' : duration(item.measures.detectedMs * 1e6)} |`;
   });
-  return ['### Checks that must fail (canaries)', '', '| canary | | after |', '|---|---|---:|', ...lines].join('\n');
+  return [
+    '### Checks that must fail (canaries)',
+    '',
+    '| canary | result | caught after |',
+    '|---|---|---:|',
+    ...lines,
+  ].join('\n');
 }
 
 function trends({ trends: all }: NightPage): string {
@@ -150,10 +157,10 @@ export function trendValue(unit: Trend['unit'], value: number | null): string {
 }
 
 function foot({ night }: NightPage): string {
-  const took = night.endedAt === null ? 'not ended' : duration((night.endedAt - night.startedAt) * 1e6);
-  const bugs = night.bugs.length === 0 ? '' : `, with the bug ${night.bugs.join(' and ')} planted everywhere`;
+  const took = night.endedAt === null ? 'not ended' : `took ${duration((night.endedAt - night.startedAt) * 1e6)}`;
+  const bugs = night.bugs.length === 0 ? '' : `, with the bug ${night.bugs.join(' and ')} planted in every trial`;
   const text =
-    `Plan ${night.plan} of ${night.date}${bugs}; commit ${night.commit ?? 'unknown'}; took ${took} of ` +
-    `${duration(night.budgetMs * 1e6)}; exit code ${exitCodeOfNight(night)}. To repeat this plan, run this in the same project:`;
+    `Plan ${night.plan} of ${night.date}${bugs}; commit ${night.commit ?? 'unknown'}; ${took}, budget ` +
+    `${duration(night.budgetMs * 1e6)}; exit code ${exitCodeOfNight(night)}. To repeat this plan, run this in the project where the night ran:`;
   return `${escapeMarkdown(text)} \`${repeatOfNight(night)}\``;
 }

@@ -85,7 +85,8 @@ export function failureTitle({ title, outcome }: Fingerprint): string {
 export function describeMemory({ nights, seenOn, first }: Memory): string {
   if (nights === 0) return 'new: there is no earlier night to compare with';
   if (seenOn === 0) return `new: not seen on the last ${nights === 1 ? 'night' : `${nights} nights`}`;
-  return `seen on ${seenOn} of the last ${nights === 1 ? 'night' : `${nights} nights`}, first on ${first}`;
+  if (nights === 1) return `also seen on the previous night, ${first}`;
+  return `seen on ${seenOn} of the last ${nights} nights, first on ${first}`;
 }
 
 export function isComplete(night: Night): boolean {
