@@ -27,8 +27,8 @@ export function bugsCommand(finished: (exitCode: number) => void): Command {
           for (const bug of BUGS.filter((candidate) => candidate.group === group))
             process.stdout.write(
               `  ${bug.name.padEnd(30)} ${bug.what}\n` +
-                `${INDENT}breaks ${bug.breaks.join(', ') || 'nothing'}; shows when: ${bug.exposedBy}\n` +
-                `${INDENT}known from: ${bug.source}\n` +
+                `${INDENT}breaks ${bug.breaks.join(', ') || 'nothing'}; triggered by: ${bug.exposedBy}\n` +
+                `${INDENT}source: ${bug.source}\n` +
                 (bug.aid === undefined ? '' : `${INDENT}planted with an aid: ${bug.aid.why}\n`),
             );
         }

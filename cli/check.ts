@@ -46,7 +46,7 @@ interface CheckFlags {
 
 const EXAMPLES = `
 Examples:
-  ordeal check store/latest/history.edn          what Jepsen recorded
+  ordeal check store/latest/history.edn          a history recorded by Jepsen
   ordeal check --model kv histories/ more.txt    whole folders, several files
   ordeal check --json run.ndjson.gz | jq .valid  for scripts; gzip is recognised
   ordeal check --report out/ history.edn         also writes an HTML report per file
@@ -193,7 +193,8 @@ function asTrial(checked: CheckedFile, flags: CheckFlags, from: Provenance): Tri
     ...saidOf(flags),
     ...(checked.verdict.isolation && { expect: checked.verdict.isolation.expected }),
   });
-  const expect = checked.outcome === 'unknown' ? 'with more --time or --memory, perhaps a verdict' : 'the same verdict';
+  const expect =
+    checked.outcome === 'unknown' ? 'may reach a verdict with more --time or --memory' : 'the same verdict';
   const repeat = [{ name: 'check' as const, command, expect }];
   return trialOfHistory(basename(checked.file), checked.operations, checked.verdict, from, repeat, checked.notes);
 }
@@ -229,7 +230,7 @@ function writeFileReport(
     return true;
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    complain(`the report ${path} could not be drawn or written: ${why}`);
+    complain(`the report ${path} could not be rendered or written: ${why}`);
     return false;
   }
 }

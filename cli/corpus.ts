@@ -69,7 +69,7 @@ export function corpusCommand(finished: (exitCode: number) => void): Command {
       for (const entry of entries) {
         const problem = await checkEntry(entry);
         if (problem !== null) wrong++;
-        print(`${problem === null ? 'as it should be' : 'WRONG'}  ${oneLine(problem ?? entry.name)}\n`);
+        print(`${problem === null ? 'as expected' : 'WRONG'}  ${oneLine(problem ?? entry.name)}\n`);
       }
       finished(exitCodeOf(wrong === 0 ? 'pass' : 'violation'));
     });

@@ -30,7 +30,7 @@ Examples:
   ordeal hunt --budget 5m                     look for bugs in the built-in cluster
   ordeal hunt --bug commit-previous-term      how soon is a planted bug found?
   ordeal hunt --bug all --budget 20s          20 s per planted bug; shrinks and stores its first failure
-  ordeal hunt --system ./my-node.js           a node of your own, written with defineNode
+  ordeal hunt --system ./my-node.js           your own node, written with defineNode
   ordeal hunt --seeds 10000 --keep-going      the same seeds each time; do not stop at the first failure
 
 Each seed picks a random configuration: cluster size, faults, latencies, timeouts, clients and
@@ -51,7 +51,7 @@ export function huntCommand(finished: (exitCode: number) => void): Command {
     .option('--workload <name>', 'what clients do: a name or a file of your own (default: register)')
     .option('--model <name>', "model to check against: a name or a file of your own (default: the workload's)")
     .option('--bug <names>', 'switch planted bugs on; "all": one hunt per bug', listFlag)
-    .option('--keep-going', 'go on after a violation')
+    .option('--keep-going', 'continue after a violation')
     .option('--learn', 'has no effect; accepted for compatibility')
     .option('--no-shrink', 'keep only the trial that was found; do not look for a smaller one that fails the same way')
     .option('--threads <n>', 'how many cores to use (default: all)', integerFlag)

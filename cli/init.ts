@@ -25,7 +25,7 @@ export function initCommand(finished: (exitCode: number) => void): Command {
   return new Command('init')
     .description('write a configuration for `ordeal nightly`, its schema for editors, and a GitHub Actions workflow')
     .option('--directory <dir>', 'where to write them: the root of a repository', '.')
-    .option('--system', 'instead, write a first system file, with a toy store that it tests')
+    .option('--system', 'instead, write a starter system file and a toy store for it to test')
     .option('--force', 'overwrite existing files')
     .action((flags: InitFlags) => {
       const files: readonly (readonly [name: string, text: string])[] = flags.system

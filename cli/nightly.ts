@@ -226,7 +226,7 @@ export function today(): string {
 function dateFlag(text: string): string {
   const date = /^\d{4}-\d{2}-\d{2}$/.test(text) ? new Date(`${text}T00:00:00Z`) : null;
   if (date === null || Number.isNaN(date.getTime()) || date.toISOString().slice(0, 10) !== text)
-    throw new InvalidArgumentError(`"${text}" is no date; write for example 2026-11-20.`);
+    throw new InvalidArgumentError(`"${text}" is not a date; write for example 2026-11-20.`);
   return text;
 }
 

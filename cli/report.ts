@@ -47,7 +47,7 @@ export function reportCommand(finished: (exitCode: number) => void): Command {
         }
         const { reportPath, reportError } = writeReport(store, trial.id);
         if (reportPath === null) {
-          complain(`the report could not be drawn: ${reportError}`);
+          complain(`the report could not be rendered: ${reportError}`);
           finished(exitCodeOf('broken'));
           return;
         }

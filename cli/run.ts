@@ -74,7 +74,7 @@ export function runCommand(finished: (exitCode: number) => void): Command {
     .option('--world <kind>', `where it runs: ${WORLD_KINDS.join(' or ')} (default: processes)`)
     .option(
       '--system <name>',
-      'what is tested: a name (default: raft, the built-in cluster), or a file of your own (./store.js)',
+      'system under test: a name (default: raft, the built-in cluster), or a file of your own (./store.js)',
     )
     .option('--node <program>', 'a node that speaks the Maelstrom protocol (./node.py); implies --system maelstrom')
     .option('--set <name=value>', "set one of the system's options; repeatable", settingFlag)
@@ -101,7 +101,7 @@ export function runCommand(finished: (exitCode: number) => void): Command {
     .option('--ops-per-key <n>', 'operations before a key is retired (default: 500)', integerFlag)
     .option('--faults <list>', 'kinds of faults, "all" or "none" (default: partition,kill,pause,clock)', listFlag)
     .option('--time <duration>', 'how long clients and faults run (default: 20s)', durationFlag)
-    .option('--op-timeout <duration>', 'when a client gives up on an operation (default: 1s)', durationFlag)
+    .option('--op-timeout <duration>', 'client timeout per operation (default: 1s)', durationFlag)
     .option('--reads <how>', 'read-index or lease (default: read-index)')
     .option('--seed <n>', 'random seed (default: a new one, which is printed)', integerFlag)
     .option('--bug <names>', 'switch planted bugs on', listFlag)
@@ -294,7 +294,7 @@ function asText(result: TrialResult, sentence: string, note: string | null): str
     `  trial   ${result.id}`,
     `  judged  ${ok} ok, ${fail} fail, ${info} info${on} in ${(ms / 1000).toFixed(2)} s`,
     ...(result.traceHash === null ? [] : [`  trace   ${result.traceHash}`]),
-    `  report  ${result.reportPath ?? 'NONE: it could not be drawn'}`,
+    `  report  ${result.reportPath ?? 'NONE: it could not be rendered'}`,
     ...(note === null ? [] : [`  note    ${note}`]),
     ...(isForWantOfTime(result) ? ['  hint    a longer trial gives each kind of fault more chances: --time 30s'] : []),
   ];

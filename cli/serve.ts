@@ -31,7 +31,10 @@ export function serveCommand(finished: (exitCode: number) => void): Command {
     .option('--host <address>', 'address to listen on; anything but loopback requires a token', '127.0.0.1')
     .option('--port <n>', 'port to listen on; 0: any free one', portFlag, DEFAULT_PORT)
     .option('--allow-host <names>', 'additional host names to accept in requests', listFlag)
-    .option('--public-badge', 'show /api/v1/badge.svg, and nothing else, without the token: for a README elsewhere')
+    .option(
+      '--public-badge',
+      'serve /api/v1/badge.svg (and nothing else) without the token, so that a README can embed it',
+    )
     .option(
       '--system <files>',
       'systems of your own that trials can use, in addition to the built-in cluster',
@@ -59,7 +62,7 @@ export function serveCommand(finished: (exitCode: number) => void): Command {
         limits: { ...DEFAULT_SERVICE_LIMITS, trialsAtOnce: Math.max(1, Math.min(16, trials)) },
       });
       print(`${service.url}\n`);
-      if (service.readOnly) complain(`${store} can only be read: you can view trials, but not start them`);
+      if (service.readOnly) complain(`${store} is read-only: you can view trials, but not start them`);
       await stopped;
       say('stopping: waiting for running jobs to end\n');
       await service.stop();

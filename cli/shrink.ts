@@ -128,7 +128,7 @@ async function shrinkSimulated(
 ): Promise<number> {
   const small = await shrinkAndKeep(store, spec, oracle, flags);
   if (small === null) {
-    complain(`${name} does not fail by ${describeOracle(oracle)} any more: \`ordeal repro\` says why`);
+    complain(`${name} no longer shows the same failure (${describeOracle(oracle)}): \`ordeal repro\` says why`);
     return exitCodeOf('broken');
   }
   const { shrunk, kept } = small;
@@ -213,7 +213,7 @@ function searchText(
 ): string {
   if (search.found === null || small === null)
     return (
-      `simulator  NOT found there: ${effort(search)} with the same faults, none of which failed by ${describeOracle(oracle)}\n` +
+      `simulator  NOT found there: ${effort(search)} with the same faults, none of which showed the same failure (${describeOracle(oracle)})\n` +
       `           \`${ordealCommand('repro', trial.id, ...storeWords(flags.store))}\` measures the failure rate on processes; \`--budget 10m\` searches longer\n`
     );
   return (
@@ -228,7 +228,7 @@ function effort({ tried, virtualNs, wallMs }: ReplayProgress): string {
 
 function smallText({ before, after, tried, minimal }: Shrunk, kept: TrialResult, flags: ShrinkFlags): string {
   return (
-    `${minimal ? 'nothing more can be taken away' : 'shrinking ran out of time'} (${tried} tries)\n` +
+    `${minimal ? 'nothing more can be removed' : 'shrinking ran out of time'} (${tried} tries)\n` +
     `  before  ${describeSize(before)}\n  after   ${describeSize(after)}\n  trial   ${kept.id}\n` +
     (kept.reportPath === null ? '' : `  report  ${kept.reportPath}\n`) +
     `  again   ${ordealCommand('repro', kept.id, ...storeWords(flags.store))}\n`

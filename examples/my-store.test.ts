@@ -2,7 +2,7 @@
 import { check, NotDone, OrdealError, record, trial } from 'ordeal';
 import { expect, test } from 'vitest';
 
-test('the store keeps its promise while nodes are cut off, killed and paused', async () => {
+test('the store stays linearizable while nodes are partitioned, killed and paused', async () => {
   const { verdict } = await trial({
     system: './examples/my-store.js',
     faults: ['kill', 'pause'],
@@ -12,18 +12,18 @@ test('the store keeps its promise while nodes are cut off, killed and paused', a
   expect(verdict.valid).toBe(true);
 }, 120_000);
 
-test('a copy that answers reads is found', async () => {
+test('stale reads from a replica are detected', async () => {
   const system = './examples/my-store.js';
   const mistaken = trial({ system, options: { reads: 'copy' }, faults: 'none', time: '4s', rate: 0, clients: 12 });
   await expect(mistaken).rejects.toMatchObject({ outcome: 'violation' });
 }, 120_000);
 
-test('a workload of your own is judged by its own model', async () => {
+test('a custom workload is checked against its own model', async () => {
   const counters = { system: './examples/my-store.js', workload: './examples/counters.ts', time: '4s', rate: 0 };
   expect((await trial({ ...counters, faults: 'none', clients: 8 })).verdict.valid).toBe(true);
 }, 120_000);
 
-test('calls that a test makes anyway are judged, too', async () => {
+test('calls made by an existing test can be recorded and checked', async () => {
   const data = new Map<string, unknown>();
   const store = record({
     read: async (key: string) => data.get(key) ?? null,
@@ -44,7 +44,7 @@ test('calls that a test makes anyway are judged, too', async () => {
   expect(String(failure)).toMatch(/1.*\nReport: .*\.html$/s);
 });
 
-test('so is a list of operations', async () => {
+test('a plain list of operations can be checked', async () => {
   const write = { process: 0, f: 'write', value: 1, invokedAt: 0, completedAt: 10, outcome: 'ok' } as const;
   const read = { process: 1, f: 'read', invokedAt: 20, completedAt: 30, outcome: 'ok' } as const;
   await check([write, { ...read, result: 1 }]);

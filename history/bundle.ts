@@ -50,7 +50,7 @@ export function writeBundle(store: Store, id: string, file: string): number {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (existsSync(`${file}.tmp`)) rmSync(`${file}.tmp`);
-    throw new StoreError(code === 'ENOSPC' ? 'full' : 'place', `cannot write ${file} (${code}): choose another place`);
+    throw new StoreError(code === 'ENOSPC' ? 'full' : 'place', `cannot write ${file} (${code}): choose another path`);
   }
   return bytes.length;
 }
@@ -88,7 +88,7 @@ function withBundle<T>(file: string, work: (alone: Store, trial: TrialRow) => T)
     );
   const packed = bytes.subarray(HEAD_BYTES);
   if (digestOf(packed) !== bytes.subarray(MAGIC.length, HEAD_BYTES - 1).toString('latin1'))
-    throw new StoreError('not-a-store', `${file} is damaged or cut off: its checksum does not match; copy it again`);
+    throw new StoreError('not-a-store', `${file} is damaged or truncated: its checksum does not match; copy it again`);
   return inScratch((directory) => {
     try {
       writeFileSync(join(directory, STORE_FILE), gunzipSync(packed, { maxOutputLength: UNPACKED_BYTES_MAX }));

@@ -75,7 +75,7 @@ async function* atOnce(path: string): Chunks {
 function systemMessage(code: string, error: Error): string {
   if (code === 'ENOENT') return 'there is no such file';
   if (code === 'EISDIR') return 'is a directory, not a history';
-  if (code === 'Z_BUF_ERROR') return 'the gzip file is cut off';
+  if (code === 'Z_BUF_ERROR') return 'the gzip file is truncated';
   if (code.startsWith('Z_')) return `the gzip file is damaged (${error.message})`;
   return `cannot be read (${code})`;
 }

@@ -112,7 +112,7 @@ function parsedColumn(text: unknown, id: string): Json {
     throw new StoreError(
       'not-a-store',
       `the row of trial ${id} holds "${String(text).slice(0, 40)}" where JSON is expected: somebody changed the store; ` +
-        'take the trial from a bundle or a backup',
+        'restore the trial from a bundle or a backup',
     );
   }
 }

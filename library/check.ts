@@ -46,7 +46,7 @@ export async function check(
   const operations = Array.isArray(history)
     ? (history as readonly ListedOperation[]).map((one, index): Operation => ({ ...LEFT_OUT, index, ...one }))
     : await recordedOperations(history);
-  if (operations === null) throw new TypeError('check takes what record() returned, or a list of operations');
+  if (operations === null) throw new TypeError('check expects the result of record(), or a list of operations');
   const verdict = await judge(operations, { model: modelName(model), timeMs });
   const vacuous = verdict.outcome === 'pass' ? vacuousHistoryReasons(operations, verdict.model) : [];
   const outcome = vacuous.length > 0 ? 'vacuous' : verdict.outcome;

@@ -73,7 +73,7 @@ export function startNemesis(
       if (fault === null && triedNs < Math.max(PATIENCE_NS, planned.durationNs) && stopping === null) {
         cancels.push(world.clock.after(RETRY_NS, () => begin(planned, index, firstTriedAt)));
       } else if (fault === null) {
-        const effect = { atBegin: 'there was no node to do it to' };
+        const effect = { atBegin: 'no suitable target node' };
         observer.fault({
           ...base,
           startedAt: firstTriedAt,

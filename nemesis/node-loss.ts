@@ -80,7 +80,7 @@ function replace(context: NemesisContext, node: NodeId, done: (evidence: Evidenc
     return;
   }
   if (voters.length > 0 && !voters.includes(node)) {
-    done({ replaced: false, settled: true, note: 'it is no voter any more' });
+    done({ replaced: false, settled: true, note: 'it is no longer a voter' });
     return;
   }
   // With no known leader the voters are unknown, so ask the next leader for the expected membership.

@@ -249,7 +249,7 @@ function unproved(context: Context): Markup {
 
 function whatHolds({ verdict: { model, isolation } }: TrialData): string {
   if (isolation === undefined)
-    return `Every answer fits one order of all operations. The order was replayed to confirm it (model ${model}).`;
+    return `A single order of all operations explains every result. The order was replayed to confirm it (model ${model}).`;
   if (isolation.proved === null)
     return `No transaction saw anything that ${isolation.expected.map(levelWords).join(' and ')} forbids.`;
   return `One order of all transactions explains what they read. It was replayed to confirm ${levelWords(isolation.proved)}.`;

@@ -47,7 +47,7 @@ export function reference(): string {
   const models = OFFERED_MODELS.map(({ name, summary, conventions }) => [code(name), summary, conventions]);
   return `# Reference
 
-What flags can name. \`ordeal COMMAND --help\` lists the flags themselves. This page is written from the code by
+The values that flags accept. \`ordeal COMMAND --help\` lists the flags themselves. This page is generated from the code by
 \`npx tsx scripts/write-reference.ts\`; a test fails when it is out of date.
 
 ## Systems (\`--system\`)
@@ -60,8 +60,8 @@ ${table(['name', 'what it is', 'nodes', 'runs on (`--world`)'], systems)}
 
 ${table(['name', 'what happens', 'possible for'], faults)}
 
-A store of your own can have \`partition\`, \`kill\`, \`pause\` and \`slow\`; with \`status\` and \`admin\` in its file also \`membership\`, \`wipe\`,
-\`transfer\`, \`compact\` and \`chase\`. A server that runs already (\`--set url=…\`) gets no faults.
+Your own store supports \`partition\`, \`kill\`, \`pause\` and \`slow\`; with \`status\` and \`admin\` in its file, it also supports \`membership\`, \`wipe\`,
+\`transfer\`, \`compact\` and \`chase\`. A server that is already running (\`--set url=…\`) gets no faults.
 
 ## Workloads (\`--workload\`)
 
@@ -69,14 +69,14 @@ ${table(['name', 'what clients do', 'judged by', 'possible for'], workloads)}
 
 ## Models (\`ordeal check --model\`)
 
-${table(['name', 'what it describes', 'its operations, and → what they answer'], models)}
+${table(['name', 'what it describes', 'operation → result'], models)}
 
-[histories.md](histories.md) has the formats of histories, and says how values and times are read.
+[histories.md](histories.md) describes the history formats and how values and times are read.
 
 ## Planted bugs (\`--bug\`)
 
-\`ordeal bugs\` lists ${BUGS.length} mistakes that can be switched on in the built-in cluster: what the wrong code does, when that shows, what it breaks, and
-where it is known from. [finding.md](finding.md#planted-bugs) says how soon each is found.
+\`ordeal bugs\` lists ${BUGS.length} bugs that can be switched on in the built-in cluster: what the wrong code does, what triggers it, what it breaks, and
+its source. [finding.md](finding.md#planted-bugs) says how soon each is found.
 `;
 }
 

@@ -40,7 +40,7 @@ export function createMetrics(parts: {
   });
   new Gauge({
     name: 'ordeal_event_streams',
-    help: 'Open streams of events.',
+    help: 'Open event streams.',
     registers,
     collect() {
       this.set(parts.streams());

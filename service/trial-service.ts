@@ -76,7 +76,7 @@ export class TrialService {
   startAgain(id: string): Job {
     const trial = this.trial(id);
     if (isUploadedHistory(trial) || trial.spec === null)
-      throw new Problem(409, 'not-ours', `trial ${id} is a history from elsewhere: it can be judged, not run again`);
+      throw new Problem(409, 'not-ours', `trial ${id} is an imported history: it can be judged, but not rerun`);
     return this.start(trial.spec);
   }
 

@@ -152,7 +152,7 @@ class NodeCluster implements RunningSystem {
   constructor(world: ReplicaWorld, { operations }: NodeDefinition) {
     this.world = world;
     this.operations = new Set(operations);
-    const refused = { accepted: false, message: 'such nodes take no orders', leader: null };
+    const refused = { accepted: false, message: 'these nodes do not support admin requests', leader: null };
     this.operator = {
       status: (node) => world.status(node),
       ask: (_node, _order, _timeoutNs, done) => void world.clock.after(0, () => done(refused)),

@@ -74,7 +74,10 @@ export class OnlyHost implements Guard {
       const result = call();
       if (!(result instanceof Promise)) return result;
       result.catch(() => {});
-      this.#refuse('a handler must not wait for a promise; ask the host, with a callback', placeOf(source, this.#file));
+      this.#refuse(
+        "a handler must not wait for a promise; use the host's callbacks instead",
+        placeOf(source, this.#file),
+      );
     } catch (error) {
       if (!(error instanceof NotRepeatableError)) throw withPlace(error, path.dirname(this.#file));
       return undefined;
@@ -86,7 +89,7 @@ export class OnlyHost implements Guard {
   /** Only a running handler may use the host. Does not throw, because an error in a promise continuation would crash the process. */
   mayUse(): boolean {
     if (!this.#handling)
-      this.#report('the host was used after the handler had returned: what was waited for differs from run to run');
+      this.#report('the host was used after the handler had returned: asynchronous code is not deterministic');
     return this.#handling;
   }
 

@@ -135,7 +135,9 @@ async function resultOf(f: string, answer: unknown): Promise<Json> {
 export function checkedResult(f: string, answer: unknown): Json {
   const result = jsonOf(answer, `client.${f}`);
   if (f === 'cas' && typeof result !== 'boolean')
-    throw new NonsenseError(`client.cas answered ${shown(result)}: it has to answer true, or false for another value`);
+    throw new NonsenseError(
+      `client.cas answered ${shown(result)}: it must return true, or false if the value did not match`,
+    );
   return result;
 }
 
@@ -186,7 +188,7 @@ function jsonOf(value: unknown, source: string): Json {
         return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, jsonOf(item, source)]));
     }
   }
-  throw new NonsenseError(`${source} answered ${shown(value)}, which is no JSON`);
+  throw new NonsenseError(`${source} answered ${shown(value)}, which is not a JSON value`);
 }
 
 function shown(value: unknown): string {

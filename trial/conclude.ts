@@ -132,7 +132,7 @@ function noProgress(drive: DriveResult, recoveryMs: number): Anomaly {
     argument: [
       { text: 'Every fault was healed, every node was running, and all links were open.', operations: [] },
       {
-        text: `For ${waited} after that, no client got anything done.`,
+        text: `For ${waited} after that, no client operation succeeded.`,
         operations: [],
       },
     ],

@@ -31,7 +31,11 @@ const UNHURRIED_MS = 1500;
 export async function rejudge(store: Store, trial: TrialRow, exact?: boolean): Promise<Rejudged> {
   const stored = storedVerdict(trial);
   if (trial.outcome !== stored.outcome)
-    return { agrees: false, recorded: `${stored.outcome} by its verdict`, now: `${trial.outcome} by its row` };
+    return {
+      agrees: false,
+      recorded: `${stored.outcome} according to its verdict`,
+      now: `${trial.outcome} according to its row in the store`,
+    };
   if (stored.anomalies.length > 0 && stored.outcome !== 'violation')
     return { agrees: false, recorded: stored.outcome, now: `${counted(stored.anomalies.length, 'anomaly')} recorded` };
   const recorded = stored.anomalies.some(({ violation }) => violation === 'linearizability')
@@ -119,7 +123,7 @@ export function differingOperation(store: Store, recorded: string, again: string
     was !== undefined && ends.has(was.invokedAt) && isDeepStrictEqual({ ...was, invokedAt: was.invokedAt + 1 }, is);
   for (let at = 0; at < Math.max(first.length, second.length); at++) {
     if (!isDeepStrictEqual(first[at], second[at]) && !isAsOf010(first[at], second[at]))
-      return `operation ${at} is recorded as ${shown(first[at])}, and was ${shown(second[at])}`;
+      return `operation ${at} is recorded as ${shown(first[at])}, but the rerun produced ${shown(second[at])}`;
   }
   return null;
 }

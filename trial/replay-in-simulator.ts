@@ -97,7 +97,7 @@ export function replayCandidate(plan: ReplayPlan, which: number): Candidate {
     check: { ...plan.spec.check, invariants: plan.oracle.violation === 'invariant' },
   });
   const part = windowNs === null ? 'all its faults' : `the faults of the ${windowNs / SECOND} s before the anomaly`;
-  const when = shifted ? `, each shifted by up to ${SHIFT_MAX_MS} ms` : ' as they were';
+  const when = shifted ? `, each shifted by up to ${SHIFT_MAX_MS} ms` : ' at their original times';
   return {
     which,
     spec,

@@ -21,16 +21,16 @@ const MS = 1_000_000;
 
 export const simplerSpecs: readonly Pass[] = [
   { name: 'an earlier end', begin: earlierEnd },
-  { name: 'no troubles of the world at all', begin: calmWorld },
+  { name: 'no background faults', begin: calmWorld },
   { name: 'fewer faults', begin: fewerFaults },
-  { name: 'fewer steps of a chase', begin: fewerHops },
+  { name: 'fewer attacks on the leader', begin: fewerHops },
   { name: 'fewer operations', begin: fewerOperations },
   { name: 'fewer nodes', begin: fewerNodes },
   { name: 'fewer clients', begin: fewerClients },
   { name: 'fewer keys', begin: fewerKeys },
-  { name: 'fewer troubles of the world', begin: calmer },
+  { name: 'fewer background faults', begin: calmer },
   { name: 'smaller numbers', begin: smallerNumbers },
-  { name: 'fewer operations, with other dice', begin: otherDice },
+  { name: 'fewer operations, with different random choices', begin: otherDice },
 ];
 
 /** Tries ending the trial earlier, for example right after the anomaly. */

@@ -194,7 +194,7 @@ function capabilitiesOf(system: TrialSystem, world: WorldKind): ReadonlySet<Capa
   const capabilities = system.worlds[world];
   if (capabilities !== undefined) return capabilities;
   throw new InputError(
-    `the system "${system.name}" runs on ${Object.keys(system.worlds).join(' and ')} only, not in the ${world}`,
+    `the system "${system.name}" runs on ${Object.keys(system.worlds).join(' and ')} only, not with --world ${world}`,
   );
 }
 
@@ -254,7 +254,7 @@ export function refuseImpossibleFaults(
     const missing = missingFor(kind, capabilities);
     if (missing.length > 0)
       throw new InputError(
-        `the fault "${kind}" needs ${missing.join(', ')}, which can't be done to the system "${spec.system}" (${spec.world})`,
+        `the fault "${kind}" needs ${missing.join(', ')}, which the system "${spec.system}" (${spec.world}) does not support`,
       );
   }
 }

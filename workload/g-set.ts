@@ -8,7 +8,7 @@ const READ_PERCENT = 5;
 
 export const gSet = {
   name: 'g-set',
-  summary: 'a set that only grows; in the end every node has every element',
+  summary: 'a grow-only set; every node must eventually have every element',
   judge: hasAll('add'),
   needs: ['add', 'read'],
   agreesInMs: AGREE_MS,

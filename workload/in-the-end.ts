@@ -6,7 +6,7 @@ import type { Operation } from '../history/operation.ts';
 
 /** How long nodes may take to converge. */
 export const AGREE_MS = 10_000;
-const NO_READS = 'no node was read after the last change: what they agree on is not known';
+const NO_READS = 'no node was read after the last change: convergence could not be checked';
 
 /** The last read of each node, if nothing was changed after it began. */
 function finalReads(history: readonly Operation[]): readonly Operation[] {
@@ -37,7 +37,7 @@ export function hasAll(add: string): Judge {
         const element = shown(first.value);
         const facts = { element, ...(lost.length > 1 ? { more: lost.length - 1 } : {}) };
         findings.push({
-          text: `${read.node} lacks ${element} in the end, which was acknowledged.`,
+          text: `${element} was acknowledged, but the final read of ${read.node} lacks it.`,
           operations: [first, read],
           found: found('lost-element', { read: read.index, other: first.index }, facts),
         });
@@ -64,7 +64,7 @@ export const hasSum: Judge = (history) => {
   return reads.flatMap((read): Finding[] => {
     const sum = Number(read.result ?? 0);
     if (sums.has(sum)) return [];
-    const text = `${read.node} has ${sum} in the end; ${least === most ? `the sum is ${least}` : `sums from ${least} to ${most} are possible`}.`;
+    const text = `${read.node} has ${sum} in its final read; ${least === most ? `the sum is ${least}` : `sums from ${least} to ${most} are possible`}.`;
     const roles = { read: read.index };
     if (sum < least) return [{ text, operations: [read], found: found('lost-increment', roles, { least }) }];
     if (sum > most) return [{ text, operations: [read], found: found('count-too-high', roles, { most }) }];

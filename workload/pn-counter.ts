@@ -8,7 +8,7 @@ const AMOUNT_MAX = 5;
 
 export const pnCounter = {
   name: 'pn-counter',
-  summary: 'a counter that goes up and down; in the end every node has the sum',
+  summary: 'a counter that goes up and down; every node must eventually have the sum',
   judge: hasSum,
   needs: ['inc', 'read'],
   agreesInMs: AGREE_MS,

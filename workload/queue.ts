@@ -9,7 +9,7 @@ const LEFT_MAX = 40;
 
 export const queue = {
   name: 'queue',
-  summary: 'unique elements through short-lived first-in-first-out queues',
+  summary: 'enqueues and dequeues of unique elements on short-lived FIFO queues',
   model: 'queue',
   needs: ['enqueue', 'dequeue'],
   next({ draw, key: drawKey, unique }) {

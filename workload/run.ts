@@ -34,7 +34,7 @@ export class WorkloadRun {
       const step = this.#workload.next(turn);
       if (this.#operations?.has(step.f) ?? true) return invocationOf(step);
     }
-    throw new Error(`the workload "${this.#workload.name}" asks for nothing that the system's client can do`);
+    throw new Error(`the workload "${this.#workload.name}" uses no operation that the system's client supports`);
   }
 
   /** Converts an answer to its recorded form, and saves it for later turns (`previous` and `seen`). */

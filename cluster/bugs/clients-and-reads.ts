@@ -9,7 +9,7 @@ export const CLIENT_AND_READ_BUGS: readonly Bug[] = [
   {
     name: 'leader-local-read',
     group: 'clients and reads',
-    what: 'a leader answers reads without confirming that it still leads',
+    what: 'a leader serves reads without confirming that it is still the leader',
     exposedBy: 'partition the leader, write elsewhere',
     breaks: ['linearizability'],
     source: 'dissertation, section 6.4',
@@ -60,7 +60,7 @@ export const CLIENT_AND_READ_BUGS: readonly Bug[] = [
   {
     name: 'no-dedupe',
     group: 'clients and reads',
-    what: 'a command that is sent again is applied again',
+    what: 'a retried command is applied twice',
     exposedBy: 'commit, lose the reply, retry at the new leader',
     breaks: ['linearizability'],
     source: 'dissertation, section 6.3',
@@ -81,7 +81,7 @@ export const CLIENT_AND_READ_BUGS: readonly Bug[] = [
     what: 'a command whose leader stepped down is reported as definitely failed',
     exposedBy: 'the command that "failed" commits under the next leader',
     breaks: ['linearizability'],
-    source: 'dissertation, section 6.3 (a client can not know); Jepsen: indeterminate is not failed',
+    source: 'dissertation, section 6.3 (a client cannot know the outcome); Jepsen: indeterminate is not failed',
     replica: { lostLeadershipIsDefinite: true },
   },
   {

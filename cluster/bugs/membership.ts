@@ -26,7 +26,7 @@ export const MEMBERSHIP_BUGS: readonly Bug[] = [
     name: 'direct-swap',
     group: 'membership',
     what: 'the configuration is replaced in one step, without joint consensus',
-    exposedBy: 'from 3 to 5 nodes with a partition between',
+    exposedBy: 'grow from 3 to 5 nodes during a partition',
     breaks: ['election safety'],
     source: 'Raft paper, section 6 and figure 10',
     raft: { needsJoint: () => false },
@@ -45,7 +45,7 @@ export const MEMBERSHIP_BUGS: readonly Bug[] = [
   {
     name: 'removed-server-disrupts',
     group: 'membership',
-    what: 'a removed node is not told, and its elections depose the leader',
+    what: 'a removed node is not notified, and its elections depose the leader',
     exposedBy: 'remove a node, leave it running',
     breaks: ['liveness'],
     source: 'Raft paper, section 6 (disruptive servers)',

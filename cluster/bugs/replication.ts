@@ -30,7 +30,7 @@ export const REPLICATION_BUGS: readonly Bug[] = [
     name: 'log-volatile',
     group: 'replication',
     what: 'log entries are not persisted before they are acknowledged',
-    exposedBy: 'commit on two of three, restart both, the third leads',
+    exposedBy: 'commit on two of three nodes, restart both, elect the third',
     breaks: ['durability', 'leader completeness', 'linearizability'],
     source: 'Raft paper, figure 2 (persistent state)',
     raft: { persistedEntries: () => [] },
@@ -90,9 +90,9 @@ export const REPLICATION_BUGS: readonly Bug[] = [
     name: 'next-not-after-match',
     group: 'replication',
     what: 'nextIndex may fall to or below matchIndex, because stale rejections are not ignored',
-    exposedBy: 'lose an AppendEntries, send two, and let a rejection come late',
+    exposedBy: 'lose an AppendEntries, send two more, and delay a rejection',
     breaks: ['monotonicity'],
-    source: 'Raft paper, figure 2 (nextIndex, matchIndex); SandTable (EuroSys 2024) reports the kind in real systems',
+    source: 'Raft paper, figure 2 (nextIndex, matchIndex); SandTable (EuroSys 2024) reports such bugs in real systems',
     raft: { rejectionIsStale: () => false, nextAfterRejection: (hint) => Math.max(1, hint) },
   },
   {
@@ -110,7 +110,7 @@ export const REPLICATION_BUGS: readonly Bug[] = [
     what: 'the term of a proposal is read, control yields, and the entry is appended with the stale term',
     exposedBy: 'heal a partition during a proposal',
     breaks: ['log matching', 'leader completeness', 'state-machine safety'],
-    source: 'check and act in one step: typical of implementations on coroutines',
+    source: 'a check-then-act race, typical of implementations that use coroutines',
     raft: { appendsAtOnce: false },
   },
   {
@@ -119,7 +119,7 @@ export const REPLICATION_BUGS: readonly Bug[] = [
     what: 'an empty log and a log with one entry have the same last index',
     exposedBy: 'lose the first AppendEntries',
     breaks: ['log matching'],
-    source: 'implementations whose log counts from 0',
+    source: 'implementations with zero-based log indexes',
     raft: {
       logMatches: (check) =>
         (check.ownTerm !== null && check.ownTerm === check.prevTerm) ||
@@ -134,9 +134,9 @@ export const REPLICATION_BUGS: readonly Bug[] = [
     name: 'catch-up-acks-commit',
     group: 'replication',
     what: 'acknowledgements of entries from earlier terms count as acknowledgements of the whole log',
-    exposedBy: 'several changes of leader with a laggard',
+    exposedBy: 'several leader changes while a follower lags',
     breaks: ['leader completeness'],
-    source: 'Raft paper, section 5.3 (an entry commits when it is on a majority itself)',
+    source: 'Raft paper, section 5.3 (an entry commits only when a majority stores that entry)',
     raft: {
       countedMatch: (acked, ackedTerm, currentTerm, leaderLast) =>
         acked > 0 && ackedTerm !== currentTerm ? leaderLast : acked,
@@ -154,7 +154,7 @@ export const REPLICATION_BUGS: readonly Bug[] = [
   {
     name: 'truncate-append-not-atomic',
     group: 'replication',
-    what: 'the last batch of the log is cut off and written again with the next entries, in two steps',
+    what: 'the last batch of the log is truncated and then rewritten with the next entries, non-atomically',
     exposedBy: 'acknowledge a batch of several entries, append another, crash between the two writes',
     breaks: ['durability', 'leader completeness'],
     source: 'logs that rewrite their last, partly filled page in place',
@@ -167,7 +167,7 @@ export const REPLICATION_BUGS: readonly Bug[] = [
     name: 'ack-before-fsync',
     group: 'replication',
     what: 'votes and acknowledgements are sent before the log is synced',
-    exposedBy: 'a power loss of a majority',
+    exposedBy: 'a majority loses power',
     breaks: ['durability', 'election safety', 'linearizability'],
     source: 'Raft paper, figure 2 (updated on stable storage before responding to RPCs)',
     replica: { promisesAwaitSync: false },
@@ -176,7 +176,7 @@ export const REPLICATION_BUGS: readonly Bug[] = [
     name: 'torn-tail-accepted',
     group: 'replication',
     what: 'a torn batch at the end of the log is accepted as valid; a partial entry keeps only its index and term',
-    exposedBy: 'a crash while an entry is written that commits elsewhere',
+    exposedBy: 'a node crashes while writing an entry that the others commit',
     breaks: ['log matching', 'state-machine safety', 'linearizability'],
     source:
       'logs without checksums; Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage" (FAST 2018)',
@@ -186,7 +186,7 @@ export const REPLICATION_BUGS: readonly Bug[] = [
     name: 'corrupt-middle-truncates',
     group: 'replication',
     what: 'a node that finds a corrupt byte in its log discards everything from there on',
-    exposedBy: 'flip a bit on a minority, and elect it',
+    exposedBy: 'flip a bit on a minority of nodes, then elect one of them',
     breaks: ['durability', 'leader completeness', 'linearizability'],
     source: 'Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage" (FAST 2018)',
     replica: { onCorruptLog: 'shorten' },

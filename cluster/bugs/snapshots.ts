@@ -18,7 +18,7 @@ export const SNAPSHOT_BUGS: readonly Bug[] = [
     what: 'an older local snapshot overwrites one just installed from the leader',
     exposedBy: 'compact while an install is under way',
     breaks: ['monotonicity', 'state-machine safety'],
-    source: 'the race of two snapshot writers',
+    source: 'a race between two snapshot writers',
     raft: { acceptsLocalSnapshot: () => true },
     replica: {
       snapshotStillNeeded: () => true,
@@ -29,7 +29,7 @@ export const SNAPSHOT_BUGS: readonly Bug[] = [
     name: 'prev-zero-after-compaction',
     group: 'snapshots',
     what: 'prevLogIndex 0 is accepted although the beginning of the log was compacted',
-    exposedBy: 'the very first AppendEntries arrives once more',
+    exposedBy: 'a duplicate of the very first AppendEntries arrives',
     breaks: ['log matching', 'state-machine safety'],
     source: 'Raft paper, section 7 (the consistency check after compaction)',
     raft: {
@@ -53,7 +53,7 @@ export const SNAPSHOT_BUGS: readonly Bug[] = [
     what: 'the log is compacted before its snapshot is durable, and the position of the snapshot is read from the log',
     exposedBy: 'a crash between the two writes',
     breaks: ['durability', 'state-machine safety', 'linearizability'],
-    source: 'Raft paper, section 7; snapshot and index saved apart',
+    source: 'Raft paper, section 7; snapshot and index saved separately',
     replica: { logAwaitsSnapshot: false, restoredBase: (_snapshot, logBase) => logBase },
   },
   {
@@ -62,7 +62,7 @@ export const SNAPSHOT_BUGS: readonly Bug[] = [
     what: 'saving the term or vote also saves an empty snapshot, which erases the one on disk',
     exposedBy: 'compact, vote, restart',
     breaks: ['durability', 'state-machine safety', 'linearizability'],
-    source: 'one call that saves everything, with the snapshot left out (a known trap of course implementations)',
+    source: 'a single save call that omits the snapshot (a common mistake in student implementations)',
     replica: {
       savesEmptySnapshotWith: () => true,
       snapshotStillNeeded: (index, durableIndex) => index >= durableIndex,

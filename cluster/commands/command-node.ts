@@ -121,7 +121,7 @@ export class CommandNode {
       return acceptsConnections(host, port);
     }
     try {
-      life.notReady = 'its "ready" does not say yes';
+      life.notReady = 'its "ready" check has not returned true';
       return await ready.call(this.#around.system, this.place);
     } catch (error) {
       life.notReady = `its "ready" says: ${error instanceof Error ? error.message : error}`;
@@ -243,7 +243,7 @@ export class CommandNode {
     // A stack trace may have pushed the error message out of the last lines.
     const told = output.includes(why) ? output : [why, '…', ...output];
     const words = output.length === 0 ? 'it wrote nothing' : `its last lines: ${told.join(' | ')}`;
-    this.#failed(life, `ended unasked (${file}: ${how}); ${words}`, { ...end });
+    this.#failed(life, `exited unexpectedly (${file}: ${how}); ${words}`, { ...end });
   }
 
   #serves(life: Life): void {

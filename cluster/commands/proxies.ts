@@ -165,8 +165,8 @@ export class Proxies {
       if (pair === null || from === node || !(pair.there.blocked || pair.back.blocked)) continue;
       const how = from === null ? 'at its own port' : `at the address that was given to ${from} alone`;
       return (
-        `${node} stayed connected to ${to} while their link was cut: it reached it ${how}, past Ordeal's network. ` +
-        'Where nodes tell each other their addresses, each has to announce its shared address.'
+        `${node} stayed connected to ${to} while their link was cut: it reached it ${how}, bypassing Ordeal's network. ` +
+        'If nodes exchange addresses, each must advertise its shared address.'
       );
     }
     return null;

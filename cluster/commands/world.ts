@@ -171,5 +171,5 @@ export class CommandsWorld implements World {
 }
 
 function refuse(capability: Capability): never {
-  throw new Error(`"${capability}" is not possible with nodes that are programs of any make`);
+  throw new Error(`"${capability}" is not possible with nodes that run as external programs`);
 }

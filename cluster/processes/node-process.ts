@@ -332,7 +332,7 @@ export class NodeProcess {
     if (expected || this.#dismissed) return;
     const how = end.signal === null ? `exit code ${end.code}` : `signal ${end.signal}`;
     const why = life.halt === null ? lastWords(end.output) : life.halt.reason;
-    this.#around.observer.failure(`node ${this.id} ended unasked (${how}): ${why}`, { node: this.id, ...detail });
+    this.#around.observer.failure(`node ${this.id} exited unexpectedly (${how}): ${why}`, { node: this.id, ...detail });
   }
 
   /** Whether the exit is an expected result of the trial's faults. */

@@ -219,7 +219,7 @@ function unusable(code: 'corrupt' | 'unsupported', reason: string): SegmentRead 
 /** The corruption message: file, offset, cause and remedy. */
 function corruptText(file: string, offset: number, reason: string): string {
   return (
-    `${file} is damaged at offset ${offset}: ${reason}. What it had promised would be lost, so this node stops; ` +
+    `${file} is damaged at offset ${offset}: ${reason}. Acknowledged data would be lost, so this node stops; ` +
     'remove it from the cluster and add a new one in its place'
   );
 }

@@ -181,14 +181,14 @@ function describeFault(model: Model, index: number): Described | null {
       ['from', moment(fault.startedAt, model.scale)],
       ...(hungAt === null || deadBy === null
         ? []
-        : [['its nodes', `disks hung at first; dead by ${moment(deadBy, model.scale)}`] as const]),
+        : [['its nodes', `disks hung first; dead by ${moment(deadBy, model.scale)}`] as const]),
       ['to', fault.endedAt === null ? 'the end' : moment(fault.endedAt, model.scale)],
       [
         'took effect',
         fault.bit
           ? '✓ yes, see its evidence'
           : showsNoEffect(fault)
-            ? '✗ the evidence shows nothing'
+            ? '✗ no evidence of an effect'
             : 'still active when the record ended',
       ],
     ],

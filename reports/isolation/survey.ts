@@ -59,12 +59,12 @@ export const PHENOMENA: readonly Phenomenon[] = [
   },
   {
     title: 'Lost update',
-    meaning: 'Two transactions read the same value and both change it: neither knows of the other’s change.',
+    meaning: 'Two transactions read the same value and both change it: neither sees the other’s change.',
     kinds: ['lost-update'],
   },
   {
     title: 'Read skew',
-    meaning: 'A transaction sees one part of what another wrote, and misses the rest.',
+    meaning: 'A transaction sees some of another’s writes but misses the rest.',
     kinds: ['read-skew'],
   },
   {

@@ -133,6 +133,6 @@ export function mount(router: Router, routes: readonly AnyRoute[]): void {
   for (const [at, allowed] of methods)
     router.all(at, (_request, response) => {
       response.set('Allow', [...allowed, ...(allowed.includes('GET') ? ['HEAD'] : [])].join(', '));
-      throw new Problem(405, 'method-not-allowed', `this path takes ${allowed.join(', ')}`);
+      throw new Problem(405, 'method-not-allowed', `this path accepts ${allowed.join(', ')}`);
     });
 }

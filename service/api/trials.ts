@@ -172,7 +172,7 @@ export function trialRoutes(trialService: TrialService): AnyRoute[] {
       path: '/trials/{trial}/verdict',
       id: 'showVerdict',
       tag,
-      summary: 'The verdict with its anomalies and their cores.',
+      summary: 'The verdict, with its anomalies and the operations that prove them.',
       params: trialParams,
       gives: { 200: { description: 'The verdict.', json: verdictSchema } },
       handle({ params }) {

@@ -82,7 +82,7 @@ const fileName = z
   .string()
   .min(1)
   .max(120)
-  .regex(/^[^/\\\p{Cc}]*$/u, 'may not hold slashes or control characters');
+  .regex(/^[^/\\\p{Cc}]*$/u, 'must not contain slashes or control characters');
 
 export function uploadRoutes(trialService: TrialService): AnyRoute[] {
   const tag = 'uploads';

@@ -19,7 +19,7 @@ const FAULTS_SHOWN = 60;
 const querySchema = z.strictObject({
   t: z
     .union([z.string().transform((name) => [name]), z.array(z.string())])
-    .pipe(z.array(trialParams.shape.trial).min(1).max(2, 'two trials at most can be compared'))
+    .pipe(z.array(trialParams.shape.trial).min(1).max(2, 'at most two trials can be compared'))
     .optional(),
 });
 
@@ -53,7 +53,7 @@ async function compared(trialService: TrialService, left: string, right: string)
     spec.length === 0
       ? html`<p>Both trials have the same spec.</p>`
       : table(
-          'Differences of the specs',
+          'Differences between the specs',
           [{ title: 'field', kind: 'head' }, 'A', 'B'],
           spec.map(({ field, a: x, b: y }) => [html`<code>${field}</code>`, x, y]),
         )

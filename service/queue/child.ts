@@ -93,7 +93,7 @@ function reported(store: Store, trial: string, outcome: TrialOutcome | null): Do
 
 /** A rendering failure is reported as the job's error and does not change the verdict. */
 function undrawn(reportError: string | null): string | null {
-  return reportError === null ? null : `the report could not be drawn: ${reportError}`;
+  return reportError === null ? null : `the report could not be rendered: ${reportError}`;
 }
 
 function tell(message: FromChild): void {

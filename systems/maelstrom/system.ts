@@ -165,7 +165,7 @@ class MaelstromNodes implements RunningSystem {
   constructor(world: World, network: MessageNetwork) {
     this.world = world;
     this.#network = network;
-    const refused = { accepted: false, message: 'such nodes take no orders', leader: null };
+    const refused = { accepted: false, message: 'these nodes do not support admin requests', leader: null };
     this.operator = {
       status: () => null,
       ask: (_node, _order, _timeoutNs, done) => void world.clock.after(0, () => done(refused)),

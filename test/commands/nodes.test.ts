@@ -79,7 +79,7 @@ describe('a node that is a program of any make', () => {
       );
     });
     const { reason, detail } = await failed;
-    expect(reason).toMatch(/^node n2 ended unasked \(.*node: exit code 3\); its last lines: /);
+    expect(reason).toMatch(/^node n2 exited unexpectedly \(.*node: exit code 3\); its last lines: /);
     expect(reason).toContain('all is well');
     expect(reason).toContain('the disk is on fire');
     expect(detail).toMatchObject({ node: 'n2', code: 3 });
@@ -111,7 +111,7 @@ describe('a node that is a program of any make', () => {
     [
       'one that ends at once',
       instead('sh', '-c', 'echo no licence; exit 7'),
-      'node n2 ended unasked (sh: exit code 7); its last lines: no licence',
+      'node n2 exited unexpectedly (sh: exit code 7); its last lines: no licence',
     ],
     [
       'one that never serves',

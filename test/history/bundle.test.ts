@@ -35,7 +35,7 @@ describe('a bundle', () => {
       flipped(whole, 900),
     ]) {
       writeFileSync(file, damaged);
-      expect(() => readBundle(file, there)).toThrow(/damaged or cut off/);
+      expect(() => readBundle(file, there)).toThrow(/damaged or truncated/);
     }
     writeFileSync(file, 'something else');
     expect(isBundle(file)).toBe(false);
@@ -46,7 +46,7 @@ describe('a bundle', () => {
     expect(readBundle(far, there)).toBe(copy);
     mkdirSync(join(there.directory, 'taken', 'folder'), { recursive: true });
     expect(() => writeBundle(here, id, join(there.directory, 'taken', 'folder'))).toThrow(
-      expect.objectContaining({ code: 'place', message: expect.stringContaining('choose another place') }),
+      expect.objectContaining({ code: 'place', message: expect.stringContaining('choose another path') }),
     );
     expect(readdirSync(join(there.directory, 'taken'))).toEqual(['folder']);
     here.close();

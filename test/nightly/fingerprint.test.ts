@@ -107,6 +107,15 @@ describe('the fingerprint of a failure', () => {
     expect(of([1, 2])?.id).not.toBe(of([0, 1])?.id);
   });
 
+  it.each(['ended unasked', 'exited unexpectedly'])('survives the rewording of a long reason: %s', (phrase) => {
+    const reason = `node n1 ${phrase} (exit code 7): ${'out of memory '.repeat(20)}`;
+    expect(idOf({ violation: 'crash', shape: 'crash', facts: { reason } })).toBe('781c792a4f68');
+    expect(fingerprintOfReason('broken', reason, 'raft')).toMatchObject({
+      id: '695e375623b7',
+      title: expect.stringContaining(phrase),
+    });
+  });
+
   it('of an error is made of its words, without numbers, nodes and paths', () => {
     const of = (reason: string) => fingerprintOf(verdict('broken', null, [reason]), raft);
     expect(of('node n1 did not start: /tmp/a/b.mjs, exit code 1')).toEqual(

@@ -198,7 +198,7 @@ describe('a night', () => {
     expect(readdirSync(mine)).toEqual(['thesis.txt']);
     for (const [flag, value, says] of [
       ['--shard', '3/2', 'i from 1 to n'],
-      ['--seed-of', '2026-02-30', 'is no date'],
+      ['--seed-of', '2026-02-30', 'is not a date'],
       ['--bug', 'no-dedup', 'did you mean no-dedupe'],
     ] as const) {
       const { code, err } = await place.nightly('out', flag, value);

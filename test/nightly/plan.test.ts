@@ -80,7 +80,7 @@ describe('the plan of a night', () => {
   });
 
   it('refuses a budget without room for a trial, and two cells of one name', () => {
-    expect(() => plan('2026-11-21', 30_000)).toThrow(/no room for a single trial/);
+    expect(() => plan('2026-11-21', 30_000)).toThrow(/no time for a single trial/);
     const twins = parseConfig('matrices: [{ faults: [[kill], [kill]] }]', 'x');
     expect(() => planNight(twins, { date: '2026-11-21', bugs: [] })).toThrow(/twice: give each matrix a unique name/);
   });

@@ -179,7 +179,7 @@ describe('a world of five processes', () => {
     );
     expect(answer.kind).toBe('no-answer');
     while (seen.length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
-    expect(seen).toEqual(['node n1 ended unasked (exit code 19): crashed: never seen before']);
+    expect(seen).toEqual(['node n1 exited unexpectedly (exit code 19): crashed: never seen before']);
     await other.stop();
     fs.rmSync(beside, { recursive: true, force: true });
   });
@@ -245,7 +245,7 @@ describe('a world of five processes', () => {
     }
     expect(await act((done) => world.restart('n3', done))).toMatchObject({ served: false });
     expect(failures).toHaveLength(1);
-    expect(failures[0]?.reason).toContain('node n3 ended unasked (exit code 20)');
+    expect(failures[0]?.reason).toContain('node n3 exited unexpectedly (exit code 20)');
     expect(failures[0]?.detail).toMatchObject({ node: 'n3', code: 20, halt: { code: 'corrupt' } });
     expect(failures[0]?.detail).toMatchObject({ output: [expect.stringContaining('is damaged')] });
     expect(processState(pid)).toBeNull();
@@ -255,7 +255,7 @@ describe('a world of five processes', () => {
     failures.length = 0;
     process.kill(pidOf('n1'), 'SIGKILL');
     while (failures.length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
-    expect(failures[0]?.reason).toContain('node n1 ended unasked (signal SIGKILL)');
+    expect(failures[0]?.reason).toContain('node n1 exited unexpectedly (signal SIGKILL)');
     expect(world.view('n1').state).toBe('exited');
   });
 });

@@ -36,7 +36,7 @@ test('a run whose page cannot be drawn says so loudly, with its usual outcome an
   ];
   const { code, out, err } = await ordeal('run', ...args);
   expect(code).toBe(0);
-  expect(out).toMatch(/^PASS .*NONE: it could not be drawn/s);
+  expect(out).toMatch(/^PASS .*NONE: it could not be rendered/s);
   expect(err).toMatch(/THE REPORT COULD NOT BE DRAWN: .*\n.*npx ordeal report \S+ --store /);
 });
 
@@ -63,5 +63,5 @@ test('a history from elsewhere gets a page each, also of the same name, and none
   const { code, err, out } = await ordeal('check', '--report', blocked, files[0] as string);
   expect(code).toBe(1);
   expect(out).toContain('Value never written');
-  expect(err).toContain('could not be drawn');
+  expect(err).toContain('could not be rendered');
 });

@@ -74,8 +74,8 @@ describe('shapes without operations, and what facts leave out', () => {
   });
 
   test('a crash gives its reason', () => {
-    expect(one('crash', { reason: 'node n4 ended unasked (exit code 7): out of disk', detail: null })).toBe(
-      'Crash: node n4 ended unasked (exit code 7): out of disk, at 7.000 s, 1 s after the partition {n1,n2} | {n3,n4,n5} ended.',
+    expect(one('crash', { reason: 'node n4 exited unexpectedly (exit code 7): out of disk', detail: null })).toBe(
+      'Crash: node n4 exited unexpectedly (exit code 7): out of disk, at 7.000 s, 1 s after the partition {n1,n2} | {n3,n4,n5} ended.',
     );
   });
 

@@ -136,7 +136,7 @@ describe('the line of facts', () => {
     };
     const leads = status('n3', 0.9e9, 'leader', 2);
     expect(await elected(before, leads)).toEqual([
-      'n3 became leader of term 2 at 0.900 s with at most 1 of 3 voters in reach; 2 are needed (split brain). It acknowledged 1 change in the next 1.1 s.',
+      'n3 became leader of term 2 at 0.900 s with at most 1 of 3 voters reachable; 2 are needed (split brain). It acknowledged 1 change in the next 1.1 s.',
     ]);
     expect(await elected(leads)).toEqual([]);
     expect(await elected(before, status('n3', 0.55e9, 'leader', 2))).toEqual([]);

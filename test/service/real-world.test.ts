@@ -44,7 +44,7 @@ describe('a store that can only be read', () => {
     const may = process.getuid?.() === 0 ? ['setpriv', '--bounding-set', '-dac_override'] : [];
     const service = await serve(directory, may);
     const page = await (await fetch(`${service.url}/trials/${trial}`)).text();
-    expect(page).toContain('This store can only be read');
+    expect(page).toContain('This store is read-only');
     expect(await (await fetch(`${service.url}/`)).text()).toContain(trial);
     const refused = await fetch(`${service.url}/api/v1/trials/${trial}`, { method: 'DELETE' });
     expect([refused.status, await refused.json()]).toMatchObject([403, { code: 'read-only' }]);

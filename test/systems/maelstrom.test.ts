@@ -75,7 +75,7 @@ describe('a Maelstrom node', () => {
     const chatty = script('chatty.mjs', 'console.log("starting"); setInterval(() => {}, 1000);');
     expect((await verdictOn(chatty)).reasons[0]).toMatch(/wrote "starting" to its standard output, .* logs go to/);
     const dead = script('dead.mjs', 'throw new Error("no config");');
-    expect((await verdictOn(dead)).reasons[0]).toMatch(/node n\d ended unasked .*no config/);
+    expect((await verdictOn(dead)).reasons[0]).toMatch(/node n\d exited unexpectedly .*no config/);
   });
 
   it('is run for whoever names it on the command line, never for a spec alone', async () => {

@@ -46,7 +46,7 @@ describe("what a user's client answers", () => {
   ])('is refused by name if it is %s', async (_what, value) => {
     const { outcome, nonsense } = await write(() => value);
     expect([outcome, nonsense.length]).toEqual(['info', 1]);
-    expect(nonsense[0]).toMatch(/^client\.write answered .*, which is no JSON$/);
+    expect(nonsense[0]).toMatch(/^client\.write answered .*, which is not a JSON value$/);
   });
 
   it('has to be true or false for a compare-and-set, which gets both values', async () => {
@@ -57,7 +57,7 @@ describe("what a user's client answers", () => {
     };
     const operation = { f: 'cas', value: [1, 2] };
     expect(await answer({ cas: cas(false) }, operation)).toMatchObject({ outcome: 'ok', result: false });
-    expect((await answer({ cas: cas('OK') }, operation)).nonsense[0]).toMatch(/has to answer true, or false/);
+    expect((await answer({ cas: cas('OK') }, operation)).nonsense[0]).toMatch(/must return true, or false/);
     expect(given[0]).toEqual(['k', 1, 2]);
   });
 });

@@ -53,7 +53,7 @@ function outcomeOf(change: Partial<Evidence>, bugs: string[] = []): Verdict {
   return conclude({ ...base, ...change });
 }
 
-const nodeDied = { at: 5, reason: 'node n1 ended unasked', detail: { node: 'n1' } };
+const nodeDied = { at: 5, reason: 'node n1 exited unexpectedly', detail: { node: 'n1' } };
 const harnessDied = { at: 5, reason: 'the record could not be written', detail: null };
 
 describe('the outcome of a trial', () => {

@@ -28,7 +28,7 @@ const system = oneOf(SYSTEMS.keys());
 /** As `--set` on the command line. */
 const settings = z
   .record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
-  .describe("the system's options, as --set gives them");
+  .describe("the system's options, as with --set");
 
 const EACH_ALONE_AND_TOGETHER = [
   ['partition'],

@@ -133,7 +133,7 @@ function missed(item: CanaryItem, measured: Measured, tried: string, note: strin
     ...named(item, measured),
     outcome: 'broken',
     sentence:
-      `${whatIs(item)} was NOT caught by ${by} in ${tried}, so a pass of this night proves nothing: ` +
+      `${whatIs(item)} was NOT caught by ${by} in ${tried}, so this night's passes cannot be trusted: ` +
       `${note ?? cause}`,
     fingerprint: fingerprintOfReason(
       'broken',

@@ -11,6 +11,7 @@ import type { Anomaly, Verdict } from '../../checker/verdict.ts';
 import type { Fingerprint } from '../../history/night-records.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
+import { originalWording } from './original-wording.ts';
 
 export interface FingerprintContext {
   /** "raft", …; null for an imported history. */
@@ -30,7 +31,7 @@ export function fingerprintOf(verdict: Verdict, context: FingerprintContext): Fi
 /** The fingerprint of an outcome described only by text, such as a harness failure or a missed canary. */
 export function fingerprintOfReason(outcome: TrialOutcome, reason: string, system: string | null): Fingerprint {
   const words = withoutParticulars(reason);
-  return made(outcome, system, [words], words === '' ? outcome : `${outcome}: ${words}`);
+  return made(outcome, system, [hashedWords(reason)], words === '' ? outcome : `${outcome}: ${words}`);
 }
 
 function ofAnomaly(anomaly: Anomaly, { system, operation }: FingerprintContext): Fingerprint {
@@ -41,8 +42,8 @@ function ofAnomaly(anomaly: Anomaly, { system, operation }: FingerprintContext):
     case 'invariant':
       return made('violation', system, [violation, String(facts.invariant)], `${title}: ${String(facts.invariant)}`);
     case 'crash': {
-      const words = withoutParticulars(String(facts.reason ?? ''));
-      return made('violation', system, [violation, words], `${title}: ${words}`);
+      const reason = String(facts.reason ?? '');
+      return made('violation', system, [violation, hashedWords(reason)], `${title}: ${withoutParticulars(reason)}`);
     }
     case 'no-order': {
       const kinds = kindsOf(anomaly.core, operation);
@@ -72,6 +73,8 @@ function made(outcome: TrialOutcome, system: string | null, parts: readonly stri
   const suffix = system === null ? '' : ` (${system})`;
   return { id: digest.digest('hex').slice(0, 12), outcome, title: `${title}${suffix}` };
 }
+
+const hashedWords = (reason: string): string => withoutParticulars(originalWording(reason));
 
 const WORDS_CHARS_MAX = 160;
 

@@ -73,7 +73,7 @@ export async function runNight(plan: Plan, options: NightOptions): Promise<Night
   try {
     for (const planned of plan.items) {
       const left = deadline - performance.now();
-      const reason = signal.aborted ? 'the night was interrupted before it' : noTimeFor(planned, left);
+      const reason = signal.aborted ? 'the night was interrupted before this item started' : noTimeFor(planned, left);
       if (reason !== null) {
         set(planned.id, { state: 'not-run', sentence: `not run: ${reason}` });
         continue;
@@ -130,7 +130,7 @@ function noTimeFor(item: PlanItem, leftMs: number): string | null {
   const needed =
     item.kind === 'hunt' ? HUNT_MS_MIN : item.kind === 'canary' ? Number.NEGATIVE_INFINITY : item.estimateMs;
   if (leftMs >= needed) return null;
-  return `no time was left: ${Math.max(0, Math.floor(leftMs / 1000))} s, and it takes about ${Math.ceil(needed / 1000)} s`;
+  return `not enough time: ${Math.max(0, Math.floor(leftMs / 1000))} s left, about ${Math.ceil(needed / 1000)} s needed`;
 }
 
 /** A canary that ran out of time counts as missed, unless the night was interrupted. */

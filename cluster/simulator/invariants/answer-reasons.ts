@@ -31,11 +31,16 @@ export function answerReasons(shared: Shared, _history: CommittedHistory, core: 
       [...(life?.requests.values() ?? [])].some(({ request }) => request.kind === 'admin');
     const waitedNs = core.now - Math.max(busyAt[node.index] as number, core.conditions.nodeSince[node.index] as number);
     if (isUnderWay || waitedNs <= OVER_TIMEOUTS * tickNs * electionTicks) return;
-    shared.broken('stuck change', `${id} refuses operators because of a change that should be over for long`, [id], {
-      term: view.term,
-      membershipIndex: view.membershipIndex,
-      waitedNs,
-    });
+    shared.broken(
+      'stuck change',
+      `${id} still rejects admin requests because of a change that should have finished long ago`,
+      [id],
+      {
+        term: view.term,
+        membershipIndex: view.membershipIndex,
+        waitedNs,
+      },
+    );
   };
 
   return {
@@ -62,7 +67,7 @@ export function answerReasons(shared: Shared, _history: CommittedHistory, core: 
       if (!response.ok || seen.replica === null || isDone(seen, request)) return;
       const { id, view } = seen;
       const what =
-        request.kind === 'command' ? 'a command that it had not applied' : 'a change of members that had not committed';
+        request.kind === 'command' ? 'a command that it had not applied' : 'a membership change that had not committed';
       shared.broken('justified answer', `${id} answered ${what}`, [id], {
         ...(request.kind === 'command' ? { session: request.session, sequence: request.sequence } : {}),
         request: request.id,

@@ -18,12 +18,12 @@ export function changeReasons(shared: Shared): Invariant {
         view.termAt(view.commit) !== null && view.termAt(view.commit) !== view.term
           ? 'before an entry of its own term had committed'
           : membershipIndex > view.commit
-            ? 'before the one before it had committed'
+            ? 'before the previous change had committed'
             : follows(membership, view.membership)
               ? null
-              : 'in one step, without a configuration that needs both majorities';
+              : 'in one step, without joint consensus';
       if (problem === null) return;
-      shared.broken('justified change of members', `${id} changed the members ${problem}`, [id], {
+      shared.broken('justified change of members', `${id} changed the membership ${problem}`, [id], {
         term: view.term,
         commit: view.commit,
         before: [...membership.voters],

@@ -35,7 +35,7 @@ export function currentReads(shared: Shared, history: CommittedHistory): Invaria
       if (appliedIndex >= committedBefore) return;
       shared.broken(
         'current reads',
-        `${id} answered a read from its state at index ${appliedIndex}, but ${committedBefore} was committed before it was asked`,
+        `${id} answered a read from its state at index ${appliedIndex}, but index ${committedBefore} was committed before the read arrived`,
         [id],
         {
           appliedIndex,

@@ -90,7 +90,7 @@ export function durableBeforeVisible(shared: Shared): Invariant {
       if (durableIndex === counted[node.node.index] || durableIndex <= view.commit) return;
       counted[node.node.index] = durableIndex;
       if (durableIndex <= view.lastIndex && durable.holds(durableIndex, view.termAt(durableIndex))) return;
-      shared.broken(NAME, `${id} counts on its disk to hold entry ${durableIndex}, but it does not`, [id], {
+      shared.broken(NAME, `${id} treats entry ${durableIndex} as durable, but it is not on disk`, [id], {
         index: durableIndex,
         lastIndex: view.lastIndex,
         durableLastIndex: durable.lastIndex,

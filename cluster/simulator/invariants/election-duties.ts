@@ -70,7 +70,7 @@ export class ElectionDuties {
       if ((view.role === 'candidate' || view.role === 'pre-candidate') && isOfLeader(frame.type))
         this.shared.broken(
           'leader followed',
-          `${node.id} has heard from ${from}, the leader of its term ${view.term}, and still is a ${view.role}`,
+          `${node.id} has heard from ${from}, the leader of its term ${view.term}, and is still a ${view.role}`,
           [node.id, from],
           { term: view.term, role: view.role, frame: frame.type },
         );
@@ -97,7 +97,7 @@ export class ElectionDuties {
         invariant: 'overdue campaign',
         kind: 'liveness',
         summary:
-          `${node.id} has not campaigned, although it neither heard a leader of its term ${view.term} nor voted for ` +
+          `${node.id} has not started an election, although it has neither voted nor heard from a leader of term ${view.term} for ` +
           `${((now - since) / 1e9).toFixed(3)} s`,
         nodes: [node.id],
         event: events,

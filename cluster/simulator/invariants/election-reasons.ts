@@ -87,7 +87,7 @@ export function electionReasons(shared: Shared, _history: CommittedHistory, core
       if (term > seen.view.term && ANNOUNCING.has(type) && seen.node.hasReported)
         shared.broken(
           'higher term followed',
-          `${seen.id} heard of term ${term} from ${from} and stayed in term ${seen.view.term}`,
+          `${seen.id} received term ${term} from ${from} but stayed in term ${seen.view.term}`,
           [seen.id, from],
           { frame: type, term, ownTerm: seen.view.term, role: seen.view.role },
         );
@@ -101,27 +101,37 @@ export function electionReasons(shared: Shared, _history: CommittedHistory, core
       // A node that just resumed may not have handled its completed syncs yet.
       if (view.role !== 'candidate' || view.term !== term || core.conditions.resumedAt === core.now) return;
       if (!isElected(seen)) return;
-      shared.broken('election won', `${id} has the votes of a majority in term ${term}, but does not lead`, [id], {
-        term,
-        voters: [...view.membership.voters],
-        outgoing: view.membership.outgoing === null ? null : [...view.membership.outgoing],
-      });
+      shared.broken(
+        'election won',
+        `${id} has the votes of a majority in term ${term}, but has not become leader`,
+        [id],
+        {
+          term,
+          voters: [...view.membership.voters],
+          outgoing: view.membership.outgoing === null ? null : [...view.membership.outgoing],
+        },
+      );
     },
     statusChanged(seen, cause) {
       const { id, view, term } = seen;
       if (view.term > term + 1 && cause?.frame.term !== view.term)
-        shared.broken('justified term', `${id} went from term ${term} to ${view.term} without hearing of it`, [id], {
-          before: term,
-          term: view.term,
-          cause: cause?.frame.type ?? null,
-        });
+        shared.broken(
+          'justified term',
+          `${id} went from term ${term} to ${view.term} without receiving that term from any node`,
+          [id],
+          {
+            before: term,
+            term: view.term,
+            cause: cause?.frame.type ?? null,
+          },
+        );
       const campaigns = view.term === term + 1 && (view.role === 'candidate' || view.role === 'leader');
       const told = cause?.frame.type === 'timeout-now';
       const needsBacking = told ? cause.frame.term !== term : seen.role === 'pre-candidate';
       if (campaigns && needsBacking && !backedBy(preVotes, true, seen))
         shared.broken(
           'justified campaign',
-          `${id} campaigned in term ${view.term}, although no majority had said that it would vote for it`,
+          `${id} started an election in term ${view.term} without a majority of pre-votes`,
           [id],
           { term: view.term, voters: [...view.membership.voters], cause: cause?.frame.type ?? null },
         );
@@ -132,7 +142,7 @@ export function electionReasons(shared: Shared, _history: CommittedHistory, core
       shared.broken(
         'justified vote',
         asked
-          ? `${id} voted for ${view.vote} in term ${view.term}, whose log is behind its own`
+          ? `${id} voted for ${view.vote} in term ${view.term}, although the candidate's log is behind its own`
           : `${id} voted for ${view.vote} in term ${view.term} without being asked`,
         [id, view.vote],
         {
@@ -152,7 +162,7 @@ export function electionReasons(shared: Shared, _history: CommittedHistory, core
       if (heir === undefined || heir.excused || holds(view.lastIndex) || holds(lastIndex)) return;
       shared.broken(
         'justified hand-over',
-        `${id} told ${to} to take over, which does not have its whole log`,
+        `${id} started a leadership transfer to ${to}, which does not have its whole log`,
         [id, to],
         {
           term: view.term,

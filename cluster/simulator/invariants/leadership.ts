@@ -175,7 +175,7 @@ export class Leadership {
       } else if (now - since > bound)
         this.report(
           'cut-off leader',
-          `${node.id} still acted as leader of term ${view.term} after ${(bound / 1e9).toFixed(2)} s without contact to a majority`,
+          `${node.id} still acted as leader of term ${view.term} after ${(bound / 1e9).toFixed(2)} s without contact with a majority`,
           [node.id],
           { term: view.term, boundNs: bound, electionNs: this.electionNs },
         );

@@ -38,7 +38,7 @@ export function logCut(shared: Shared, _history: CommittedHistory, core: Core): 
       since[index] = Math.min(since[index] as number, core.now);
       const begun = Math.max(since[index] as number, core.conditions.nodeSince[index] as number);
       if (core.now - begun <= LONGEST_NS) return;
-      shared.broken('log cut', `${id} still has ${entries} entries in its log that it has applied`, [id], {
+      shared.broken('log cut', `${id} has not compacted its log, which still holds ${entries} applied entries`, [id], {
         applied: view.applied,
         baseIndex: durable.baseIndex,
         snapshotThresholdBytes: threshold,

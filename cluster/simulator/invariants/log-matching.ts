@@ -61,7 +61,7 @@ export function logMatching(shared: Shared): Invariant {
       else if (first.entry !== entry && !sameEntry(first.entry, entry))
         shared.broken(
           'log matching',
-          `entry ${index} of term ${entry.term} at ${node.id} is not the one at ${first.node}`,
+          `entry ${index} of term ${entry.term} at ${node.id} differs from the one at ${first.node}`,
           [first.node, node.id],
           { index, term: entry.term, entry: entry as unknown as Json, other: first.entry as unknown as Json },
         );

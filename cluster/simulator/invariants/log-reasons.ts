@@ -40,7 +40,7 @@ export function logReasons(shared: Shared): Invariant {
       if (match > most)
         shared.broken(
           'justified match',
-          `${id} counts on ${from} to hold its log up to ${match}, but it acknowledged only ${most} in term ${view.term}`,
+          `${id} has match index ${match} for ${from}, which acknowledged only ${most} in term ${view.term}`,
           [id, from],
           { term: view.term, match, acknowledged: most },
         );
@@ -56,7 +56,7 @@ export function logReasons(shared: Shared): Invariant {
       if (index <= leader.view.lastIndex && (own === null || theirs === null || own === theirs)) return;
       shared.broken(
         'justified acknowledgement',
-        `${id} acknowledged entry ${index} to ${to}, whose log ${theirs === null ? 'does not reach so far' : 'holds another entry there'}`,
+        `${id} acknowledged entry ${index} to ${to}, whose log ${theirs === null ? 'ends before that index' : 'holds another entry there'}`,
         [id, to],
         { term: frame.term, index, ownTerm: own, leaderTerm: theirs, leaderLastIndex: leader.view.lastIndex },
       );
@@ -71,7 +71,7 @@ export function logReasons(shared: Shared): Invariant {
       if (sent !== undefined && sent.term !== before) return;
       shared.broken(
         'justified cut',
-        `${id} removed entries ${from} to ${lastIndex}, although no leader had sent others for their place`,
+        `${id} removed entries ${from} to ${lastIndex}, although no leader had sent conflicting entries`,
         [id],
         { from, lastIndexBefore: lastIndex, lastIndex: view.lastIndex, term: view.term },
       );
@@ -83,7 +83,7 @@ export function logReasons(shared: Shared): Invariant {
         if (view.role !== 'leader' || node.term !== term || view.termAt(commit) === term) return;
         shared.broken(
           'justified commit',
-          `${id} committed entry ${commit} of term ${view.termAt(commit)} by counting, although it leads term ${term}`,
+          `${id} committed entry ${commit} of term ${view.termAt(commit)} by counting replicas, although it is leader of term ${term}`,
           [id],
           { commit, entryTerm: view.termAt(commit), term },
         );
@@ -93,7 +93,7 @@ export function logReasons(shared: Shared): Invariant {
       if (view.role === 'leader' || commit <= allowed) return;
       shared.broken(
         'justified commit',
-        `${id} went from commit index ${from} to ${commit}, although no leader had said that more than ${Math.max(from, allowed)} was committed and in its log`,
+        `${id} advanced its commit index from ${from} to ${commit}, although messages from leaders justified at most ${Math.max(from, allowed)}`,
         [id],
         { before: from, commit, allowed, cause: cause?.frame.type ?? null },
       );

@@ -45,7 +45,7 @@ export function memberReasons(shared: Shared, history: CommittedHistory, core: C
     if (last === undefined || sameMembership(last.membership, membership)) return;
     shared.broken(
       'membership of a snapshot',
-      `${id} ${how} a snapshot at ${index} with other members than those that entry ${last.index} had committed`,
+      `${id} ${how} a snapshot at ${index} whose membership differs from the one committed in entry ${last.index}`,
       [id],
       { index, members: membership as unknown as Json, committed: last.membership as unknown as Json },
     );
@@ -70,7 +70,7 @@ export function memberReasons(shared: Shared, history: CommittedHistory, core: C
       if (membership.outgoing !== null || membership.voters.includes(id)) return;
       shared.broken(
         'leader left out',
-        `${id} still leads term ${term}, although it has committed a membership in which it has no vote`,
+        `${id} is still leader of term ${term}, although it has committed a membership in which it has no vote`,
         [id],
         { term, membershipIndex, commit, voters: [...membership.voters] },
       );
@@ -93,7 +93,7 @@ export function memberReasons(shared: Shared, history: CommittedHistory, core: C
         return;
       shared.broken(
         'justified removal',
-        `${id} ended as if it had been removed, although no membership without it has committed since it joined`,
+        `${id} shut down as if removed, although every membership committed since it joined includes it`,
         [id],
         { membershipIndex, commit, voters: [...membership.voters], learners: [...membership.learners] },
       );

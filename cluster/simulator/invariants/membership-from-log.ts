@@ -12,7 +12,7 @@ export function membershipFromLog(shared: Shared): Invariant {
   const wrong = ({ id, view }: Observed, why: string): void =>
     shared.broken(
       'membership from the log',
-      `the membership that ${id} uses is not the latest of its log: ${why}`,
+      `the membership that ${id} uses is not the latest in its log: ${why}`,
       [id],
       {
         uses: view.membership as unknown as Json,
@@ -25,13 +25,13 @@ export function membershipFromLog(shared: Shared): Invariant {
   const check = (node: Observed, from: number): void => {
     const { view } = node;
     if (view.membershipIndex > view.lastIndex)
-      wrong(node, `it is that of entry ${view.membershipIndex}, which the log does not hold`);
+      wrong(node, `it comes from entry ${view.membershipIndex}, which the log does not hold`);
     if (view.membershipIndex > view.baseIndex) {
       const entry = view.entryAt(view.membershipIndex);
       if (entry === null || entry.kind !== 'membership')
-        wrong(node, `entry ${view.membershipIndex} is none of membership`);
+        wrong(node, `entry ${view.membershipIndex} is not a membership entry`);
       else if (!sameMembership(entry.membership, view.membership))
-        wrong(node, `entry ${view.membershipIndex} says otherwise`);
+        wrong(node, `entry ${view.membershipIndex} holds a different membership`);
     }
     for (let index = Math.max(from, view.membershipIndex + 1); index <= view.lastIndex; index++)
       if (view.entryAt(index)?.kind === 'membership')

@@ -27,7 +27,7 @@ export function snapshotEqualsReplay(shared: Shared): Invariant {
       } else if (first.hash !== hash)
         shared.broken(
           'snapshot equals replay',
-          `at applied index ${index} the state of ${id} is not that of ${first.node}`,
+          `at applied index ${index} the state of ${id} differs from that of ${first.node}`,
           [first.node, id],
           {
             index,

@@ -89,7 +89,7 @@ export function voteReasons(shared: Shared, _history: CommittedHistory, core: Co
         if (isUpToDate(request, node)) return;
         shared.broken(
           'justified pre-vote',
-          `${node.id} said that it would vote for ${to}, whose log is behind its own`,
+          `${node.id} granted a pre-vote to ${to}, whose log is behind its own`,
           [node.id, to],
           {
             term: node.view.term,

@@ -169,7 +169,7 @@ test.each<[string, string | Buffer, RegExp, ReadHistoryOptions?]>([
   ['NUL characters', '\0\0\0', /^is not a text file/],
   ['NUL in EDN', `${EDN}{:type :ok :process \0}`, /^line 2: .*/],
   ['a JSON document', '{\n  "name": "x"\n}\n', /^no event of any known format/],
-  ['gzip cut off', gzipSync(EDN.repeat(1000)).subarray(0, 60), /^the gzip file is cut off$/],
+  ['gzip cut off', gzipSync(EDN.repeat(1000)).subarray(0, 60), /^the gzip file is truncated$/],
   ['damaged gzip', Buffer.concat([gzipSync(EDN).subarray(0, 12), Buffer.alloc(40, 7)]), /^the gzip file is damaged/],
   ['an unknown format', EDN, /^unknown format "csv"; available: auto, ndjson, /, { format: 'csv' }],
   ['EDN cut off in a map', `${EDN}{:type :ok, :process 0, :f`, /^line 2: .*cut off$/],
