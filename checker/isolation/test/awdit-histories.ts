@@ -1,8 +1,8 @@
-/** Reads AWDIT's histories: sessions parted by =, transactions by -, a line is r or w, key, value. */
+/** Reads AWDIT's histories: = separates sessions, - separates transactions, and each line is r or w, a key and a value. */
 
 import { HistoryBuilder, type TransactionHistory } from '../src/history.ts';
 
-/** The sessions run side by side: nothing is known of their times. */
+/** The files have no times, so all sessions are concurrent. */
 export const awditHistory = (text: string): TransactionHistory => {
   const builder = new HistoryBuilder('rw-register');
   const sessions = text.split(/^=+$/m).map((session) => session.split(/^-+$/m));

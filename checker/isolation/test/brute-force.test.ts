@@ -11,7 +11,7 @@ const SEED = Number(process.env.ISOLATION_SEED ?? 1);
 
 describe('random histories', () => {
   for (const kind of ['list-append', 'rw-register'] as const)
-    it(`keep the levels that a judge by definition finds: ${kind}`, () => {
+    it(`satisfy the same levels as by brute force: ${kind}`, () => {
       for (let seed = SEED; seed < SEED + HISTORIES; seed++) {
         const operations = randomHistory(kind, drawsFrom(seed), 4);
         const history = historyOf(kind, operations);

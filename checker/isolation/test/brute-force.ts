@@ -1,7 +1,7 @@
 /**
- * Judges tiny histories by the definitions alone, without a graph: every order of the transactions is tried, every choice of the
- * unknown ones that committed, and for each the least that transactions must see of each other. Levels from read atomic up after Cerone,
- * Bernardi and Gotsman (CONCUR 2015), the two below after Adya.
+ * Checks tiny histories straight from the definitions, without a graph. Tries every order of the transactions and every choice of which
+ * indeterminate ones committed, each with the smallest possible visibility relation. Read atomic and stronger levels follow Cerone,
+ * Bernardi and Gotsman (CONCUR 2015); the two weaker ones follow Adya.
  */
 
 import type { HistoryKind, Value } from '../src/history.ts';
@@ -40,7 +40,7 @@ function* ordersOf(left: readonly number[]): Generator<readonly number[]> {
 /** What a transaction did to a key. */
 interface Access {
   readonly key: Value;
-  /** What it found before it wrote; undefined if it did not look. */
+  /** The value it read before writing; undefined if it did not read. */
   readonly found: readonly Value[] | undefined;
   readonly written: readonly Value[];
 }
@@ -82,7 +82,7 @@ class Judge {
     return this.isRepeatable && this.allowsReads(order, isBefore, false) && this.sees(level, order, isBefore, ties);
   }
 
-  /** Null if the transaction does not find its own writes, or finds something else the second time. */
+  /** Null if the transaction misses its own writes, or a repeated read returns a different value. */
   private accessesOf({ value, result, outcome }: Transaction): readonly Access[] | null {
     const states = new Map<Value, { found: readonly Value[] | undefined; written: Value[] }>();
     for (const [f, key, what] of outcome === 'ok' ? (result ?? value) : value) {
@@ -112,7 +112,7 @@ class Judge {
     return this.accesses[transaction]!.find((access) => access.key === key)?.written ?? [];
   }
 
-  /** From read atomic up: the least that must be seen, closed under the level's rules, shows nothing that was not found. */
+  /** Read atomic and stronger: the smallest visibility relation closed under the level's rules must agree with every read. */
   private sees(
     level: Level,
     order: readonly number[],
@@ -156,7 +156,7 @@ class Judge {
     });
   }
 
-  /** Read committed and uncommitted: single reads, each by itself. */
+  /** Read committed and read uncommitted: each read is checked separately. */
   private allowsReads(
     order: readonly number[],
     isBefore: (a: number, b: number) => boolean,

@@ -1,4 +1,4 @@
-/** Reads histories written as Ordeal's operations: one object a transaction, with the times of its beginning and end. */
+/** Reads histories in Ordeal's format: one object per transaction, with its start and end times. */
 
 import { HistoryBuilder, type HistoryKind, type Outcome, type TransactionHistory, type Value } from '../src/history.ts';
 
@@ -28,7 +28,7 @@ export const historyOf = (kind: HistoryKind, operations: readonly Transaction[])
   const ends = operations.flatMap(({ completedAt, outcome }, at) =>
     outcome === 'info' || completedAt == null ? [] : [{ at, time: completedAt, isEnd: true }],
   );
-  // Of one instant, beginnings come first: what touches is concurrent.
+  // At equal times, starts sort first, so transactions that touch are concurrent.
   const events = [...invocations, ...ends].sort((a, b) => a.time - b.time || Number(a.isEnd) - Number(b.isEnd));
   const numbers = new Map<number, number>();
   const complete = (at: number): void => {

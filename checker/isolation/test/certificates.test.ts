@@ -5,7 +5,7 @@ import { verify } from '../src/verify.ts';
 import { historyOf } from './cases.ts';
 import { givenCases } from './data.ts';
 
-describe('what holds', () => {
+describe('a level that holds', () => {
   for (const kind of ['list-append', 'rw-register'] as const)
     it(`is proved by an order that replays: ${kind}`, () => {
       let proved = 0;
@@ -17,7 +17,7 @@ describe('what holds', () => {
         if (certificate === null) continue;
         expect({ case: name ?? at, wrong: verify(history, certificate) }).toEqual({ case: name ?? at, wrong: null });
         proved++;
-        // The same order can't prove what is broken.
+        // The same order must not prove a violated level.
         const claim = { ...certificate, level: 'serializable', strength: STRONG } as const;
         if (broken.length > 0)
           expect({ case: name ?? at, wrong: verify(history, claim) }).not.toMatchObject({ wrong: null });

@@ -1,4 +1,4 @@
-/** Reads the transactions of Elle's histories, one event a map, in EDN or JSON. Only what these files need. */
+/** Reads Elle's histories in EDN or JSON, one map per event. Supports only the syntax that these files use. */
 
 import { HistoryBuilder, type HistoryKind, type TransactionHistory, type Value } from '../src/history.ts';
 
@@ -8,7 +8,7 @@ interface Event {
   readonly value: readonly (readonly [f: string, key: Value, value: Value | readonly Value[]])[];
 }
 
-/** Maps become objects, keywords texts, nil null. */
+/** Maps become objects, keywords become strings, and nil becomes null. */
 const jsonOf = (edn: string): string =>
   edn
     .replace(/,/g, ' ')

@@ -5,10 +5,10 @@ import { givenCases } from './data.ts';
 
 describe('histories with proved verdicts', () => {
   for (const kind of ['list-append', 'rw-register'] as const)
-    it(`are judged so: ${kind}`, () => {
+    it(`get those verdicts: ${kind}`, () => {
       for (const [at, { operations, name, ...expected }] of givenCases(kind).entries()) {
         const { strongest, holds, broken, anomalies } = checkIsolation(historyOf(kind, operations));
-        // Of registers the order of versions is not known, so which circles there are depends on the order that one looks at.
+        // The version order of a register is unknown, so the cycles depend on which order is assumed.
         const names =
           kind === 'rw-register' && name === undefined ? expected.anomalies : anomalies.map(({ name }) => name);
         expect({

@@ -7,9 +7,9 @@ interface Shape {
   readonly clients: number;
   readonly keys: number;
   readonly size: number;
-  /** So many different ones are written; endless if left out. */
+  /** The number of distinct values written; unlimited if omitted. */
   readonly values?: number;
-  /** In the middle somebody reads a register as nobody has left it for long. */
+  /** Adds a very stale read in the middle of the history. */
   readonly isWrong?: boolean;
 }
 
@@ -55,25 +55,22 @@ it.each([
   [20, 12, 1000],
   [30, 8, 5000],
   [20, 100, 20_000],
-])(
-  'finds an order for %i clients and %i registers, where the first guess at it leads in circles',
-  (clients, keys, size) => {
-    for (const seed of [1, 2]) expect(checkIsolation(serialHistory(seed, { clients, keys, size })).valid).toBe(true);
-  },
-);
+])('finds an order for %i clients and %i registers, even if the first guess has cycles', (clients, keys, size) => {
+  for (const seed of [1, 2]) expect(checkIsolation(serialHistory(seed, { clients, keys, size })).valid).toBe(true);
+});
 
-it.each([3, 50])('finds an order for 20 clients that write %i values again and again', (values) => {
+it.each([3, 50])('finds an order for 20 clients that reuse %i values', (values) => {
   const history = serialHistory(1, { clients: 20, keys: 12, size: 5000, values });
   const { valid, certificate } = checkIsolation(history);
   expect(valid).toBe(true);
   expect(verify(history, certificate!)).toBeNull();
 });
 
-it.each([3, 50])('shows a stale read by a few transactions, where %i values are written again and again', (values) => {
+it.each([3, 50])('proves a stale read with a few transactions when %i values are reused', (values) => {
   const history = serialHistory(1, { clients: 20, keys: 12, size: 2000, values, isWrong: true });
   const { valid, anomalies } = checkIsolation(history);
   expect(valid).toBe(false);
   expect(new Set(anomalies[0]!.steps.map(({ transaction }) => transaction)).size).toBeLessThanOrEqual(5);
-  // Only what was done to the registers that show it.
+  // Only steps on the registers involved are included.
   expect(anomalies[0]!.steps.length).toBeLessThanOrEqual(12);
 });

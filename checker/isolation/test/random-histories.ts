@@ -3,7 +3,7 @@
 import type { HistoryKind, Outcome, Value } from '../src/history.ts';
 import type { Step, Transaction } from './cases.ts';
 
-/** Seeded: the same numbers for the same seed. Draws from 0 up to, not including, the limit. */
+/** A seeded generator of integers from 0 up to, but not including, the limit. */
 export const drawsFrom = (seed: number): ((limit: number) => number) => {
   let state = seed | 0;
   return (limit) => {
@@ -22,7 +22,7 @@ export const randomHistory = (kind: HistoryKind, draw: (limit: number) => number
   const freeAt = new Array<number>(clients).fill(0);
   let value = 0;
   const transactions: Transaction[] = [];
-  /** What is seen of each: nearly all before it, or any. */
+  /** Whether each transaction sees nearly all earlier ones, or an arbitrary subset. */
   const isOrderly = draw(3) > 0;
   const sees: boolean[][] = [];
   for (let at = 0; at < size; at++) {
@@ -30,7 +30,7 @@ export const randomHistory = (kind: HistoryKind, draw: (limit: number) => number
     const invokedAt = freeAt[process]! + draw(4);
     const completedAt = invokedAt + 1 + draw(6);
     const outcome: Outcome = draw(8) === 0 ? (draw(2) === 0 ? 'fail' : 'info') : 'ok';
-    // Nobody follows a client of which an answer is missing.
+    // A client issues nothing more after a missing response.
     freeAt[process] = outcome === 'info' ? 1000 * (at + 1) : completedAt + draw(2);
     const steps = Array.from({ length: 1 + draw(4) }, (): Step => {
       const key = keys[draw(keys.length)]!;

@@ -10,7 +10,7 @@ import { elleHistory } from './elle-histories.ts';
 describe("Elle's histories", () => {
   const judged = (kind: HistoryKind, name: string) => checkIsolation(elleHistory(kind, textOf(name)));
 
-  it("decides every level of Elle's test with a huge component, and shows the shortest circle", () => {
+  it("decides every level of Elle's test with a huge component, and shows the shortest cycle", () => {
     const { strongest, holds, undecided, anomalies } = judged('list-append', 'elle/huge-scc.edn.gz');
     expect(strongest).toBe('strong-session-serializable');
     expect(holds).toEqual(['strong-read-committed', 'strong-session-serializable']);
@@ -41,7 +41,7 @@ describe("Elle's histories", () => {
 
 describe("AWDIT's histories", () => {
   const LEVELS = ['read-committed', 'read-atomic', 'causal'] as const;
-  /** By the first part of the name: so many of these hold. */
+  /** How many of these levels hold, by file name prefix. */
   const HELD = { none: 0, 'read-committed': 1, 'read-atomic': 2, causal: 3 };
 
   for (const name of readdirSync(new URL('./data/awdit', import.meta.url)))

@@ -7,7 +7,7 @@ import { drawsFrom, randomHistory } from './random-histories.ts';
 
 const HISTORIES = Number(process.env.ISOLATION_HISTORIES ?? 1000);
 
-/** Tries every order; who failed is left out, and who is unknown may be. */
+/** Tries every order. Failed transactions are omitted, and indeterminate ones are optional. */
 const hasOrder = (operations: readonly Transaction[], state: ReadonlyMap<Value, Value> = new Map()): boolean => {
   if (operations.every(({ outcome }) => outcome !== 'ok')) return true;
   const isFree = ({ invokedAt }: Transaction): boolean =>
@@ -30,7 +30,7 @@ const writesOf = (one: Transaction): Transaction => {
   return { ...one, value: writes, result: writes };
 };
 
-it('registers to which values are written again and again have an order exactly if trying all finds one', () => {
+it('agrees with brute force on registers with repeated values', () => {
   const found = { holds: 0, broken: 0, unknown: 0 };
   for (let seed = 1; seed <= HISTORIES; seed++) {
     const few = ([f, key, value]: Step): Step => [f, key, typeof value === 'number' ? value % 3 || null : value];
@@ -49,7 +49,7 @@ it('registers to which values are written again and again have an order exactly 
     const inOrder = [...operations].sort((a, b) => a.invokedAt - b.invokedAt);
     const core = inOrder.filter((_, at) => search.core.includes(at));
     const others = inOrder.filter((one, at) => !search.core.includes(at) && one.outcome !== 'fail');
-    // The others may have happened or not, and nobody knows what they read.
+    // The others may or may not have happened, and their reads are unknown.
     for (let choice = 0; choice < 2 ** others.length; choice++) {
       const happened = others.filter((_, at) => (choice >> at) % 2 === 1).map(writesOf);
       expect({ seed, choice, hasOrder: hasOrder([...core, ...happened]) }).toEqual({ seed, choice, hasOrder: false });

@@ -11,7 +11,7 @@ type Step<I, O> = readonly [input: I, output: O, call: number, end: number];
 const history = <I, O>(steps: readonly Step<I, O>[]): CheckOperation<I, O>[] =>
   steps.map(([input, output, call, end], id) => ({ id, process: id, input, output, call, return: end }));
 
-/** One after another, each right. */
+/** Sequential operations, all with correct results. */
 const COUNTED = Array.from({ length: 40 }, (_, at): Step<CounterInput, CounterOutput> => {
   return [{ f: 'add-and-get', amount: 2 }, 2 * at + 2, 10 * at, 10 * at + 5];
 });
@@ -26,8 +26,8 @@ const violationOf = (model: unknown, operations: unknown) => {
     : expect.fail('nothing but who tells the state');
 };
 
-describe('a core that begins where an answer tells the state', () => {
-  it('says so, and is judged and told from there', () => {
+describe('a core that starts from an observed state', () => {
+  it('reports that state, and is checked and explained from it', () => {
     const operations = history([...COUNTED, [add, null, 410, 415], [read, 80, 420, 425]]);
     const violation = violationOf(counter(), operations);
     expect(violation).toMatchObject({
@@ -41,8 +41,8 @@ describe('a core that begins where an answer tells the state', () => {
     ]);
   });
 
-  it('shows with it what its answers need', () => {
-    // The last read lacks an add; the one before it is right, but only with the add that nobody contradicts.
+  it('includes the operations that its results depend on', () => {
+    // The last read misses an add. The read before it is correct, but only if the core includes the undisputed add.
     const operations = history([
       ...COUNTED,
       [{ f: 'add', amount: 3 }, null, 410, 412],
@@ -57,10 +57,10 @@ describe('a core that begins where an answer tells the state', () => {
     for (const one of violation.longest[0]!.blocked) expect(one.why).not.toContain('when the state is 0');
   });
 
-  it('takes what ran with that operation as what may have come before it', () => {
+  it('allows concurrent operations to have preceded the observation', () => {
     const running: Step<CounterInput, CounterOutput> = [add, null, 400, 408];
     const teller: Step<CounterInput, CounterOutput> = [read, 80, 401, 407];
-    // 85 where the add came after the read, 80 where it came before: never 90.
+    // 85 if the add came after the read, 80 if it came before, but never 90.
     const right = history([...COUNTED, running, teller, [read, 85, 420, 425]]);
     expect(check(counter(), right).outcome).toBe('pass');
     const wrong = history([...COUNTED, running, teller, [read, 85, 420, 425], [read, 80, 430, 435]]);
@@ -70,7 +70,7 @@ describe('a core that begins where an answer tells the state', () => {
     expect(violation.startsFrom).toEqual({ operation: 42, state: '85' });
   });
 
-  it('is not said to start anywhere where the told state is the initial one', () => {
+  it('reports no starting state if the observed state is the initial one', () => {
     const acquire: SemaphoreInput = { f: 'acquire' };
     const release: SemaphoreInput = { f: 'release' };
     const pairs = Array.from({ length: 60 }, (_, at): Step<SemaphoreInput, boolean> => {
@@ -81,7 +81,7 @@ describe('a core that begins where an answer tells the state', () => {
     expect(violation).toMatchObject({ startsFrom: null, confirmedBy: 'enumeration' });
   });
 
-  it('holds from the told state in every history in which one is found', () => {
+  it('is always a violation when checked from the observed state', () => {
     let begun = 0;
     for (let lost = 5; lost < 35; lost++) {
       const operations = overlapping(lost);
@@ -98,7 +98,7 @@ describe('a core that begins where an answer tells the state', () => {
   });
 });
 
-/** Adds and answers by turns, each running with its neighbours, in which one add is lost. */
+/** Adds alternate with reads, each overlapping its neighbours. One add is lost. */
 const overlapping = (lost: number): CheckOperation<CounterInput, CounterOutput>[] => {
   let count = 0;
   return history(

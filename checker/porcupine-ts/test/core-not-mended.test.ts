@@ -19,9 +19,9 @@ const step = (input: QueueInput, output: Value | undefined, call: number, end: n
   return: end,
 });
 
-it('A take of unknown answer, which was left out, cannot mend the core', () => {
-  // 6 was put before 8, seen at 21 and taken at the end; 8 was taken before that. But for the last take, those that never
-  // returned might have taken 6: then what is left is no proof.
+it('an omitted take with an unknown result cannot make the core linearizable', () => {
+  // 6 was put before 8, seen at 21 and taken at the end; 8 was taken before that. Without the last take, the takes that never returned
+  // might have removed 6, and the core would prove nothing.
   const operations = [
     take(null, 0, 3),
     put(1, 1, 14),

@@ -1,4 +1,4 @@
-/** What a core must be, by trying: for small cores, and without any search. */
+/** Brute-force checks of the properties of a small core, independent of the searches. */
 
 import type { Model } from '../src/model.ts';
 import type { CheckOperation } from '../src/operation.ts';
@@ -12,7 +12,7 @@ export type Operations = readonly AnyOperation[];
 export const isLegal = (model: AnyModel, operations: Operations): boolean =>
   textbookSearch(model, operations).outcome === 'pass';
 
-/** Whether the strict operations have an order in which the others take effect in their time, or not at all: by trying all. */
+/** Whether the strict operations have an order when each of the others may take effect within its interval, or not at all. */
 export const isLegalWith = (model: AnyModel, strict: Operations, others: Operations): boolean => {
   const all = [...strict, ...others];
   const seen = new Set<string>();
@@ -32,7 +32,7 @@ export const isLegalWith = (model: AnyModel, strict: Operations, others: Operati
   return extend(model.init(), Number.NEGATIVE_INFINITY, 0);
 };
 
-/** What a core is to be judged by: the model from where the core starts, its operations but for who told that, and the rest. */
+/** Inputs for checking a core: the model at its starting state, its operations minus the one that observed that state, and the rest. */
 export interface Judged {
   readonly model: AnyModel;
   readonly core: Operations;
@@ -40,8 +40,8 @@ export interface Judged {
 }
 
 /**
- * A core of a partition as it must be judged. Where an answer told the state it starts from there, with what was called after that; what
- * ran with it may have come before: of the core it may or may not take effect, and of the rest, too.
+ * Prepares a partition's core for checking. If it starts from an observed state, only operations called after the observation are required.
+ * Concurrent ones may have preceded it, so they are optional, whether or not they belong to the core.
  */
 export const judgedFrom = (model: AnyModel, part: Operations, { core, startsFrom }: Violation): Judged => {
   const all = part.filter(({ id }) => core.includes(id));
@@ -59,8 +59,8 @@ export const judgedFrom = (model: AnyModel, part: Operations, { core, startsFrom
 };
 
 /**
- * Ids of the core's operations that could be left out: the others would prove as much. Not of those that may have written what another
- * of the core found: they are shown for the reader's sake.
+ * IDs of core operations that the proof does not need. Excludes possible writers of values read in the core, which are included to help the
+ * reader.
  */
 export const needlessIn = ({ model, core, rest }: Judged): readonly number[] => {
   const able = rest.filter((one) => !model.observes?.(one.input, one.output));

@@ -25,7 +25,7 @@ const coresOf = (subject: AnySubject, histories: number): Found[] => {
       if (violation === null) continue;
       expect(violation, `seed ${seed}`).toMatchObject({ minimal: true, confirmedBy: expect.any(String) });
       const whole = parts.get(key)!;
-      // Where only a part of the answers counts, the core proves what is said of that.
+      // If the core is about only part of each result, check that part.
       const part = violation.about === null ? whole : model.focus!(whole, 0, () => false, null)!.operations;
       found.push({ ...judgedFrom(model, part, violation), name: `seed ${seed}`, violation });
     }
@@ -36,7 +36,7 @@ const coresOf = (subject: AnySubject, histories: number): Found[] => {
 type AnySubject = Subject<unknown, unknown, unknown>;
 
 const minimalCores = (name: string, made: Subject<never, never, never>): void =>
-  it(`leaves out what can be left out (${name})`, () => {
+  it(`omits redundant operations (${name})`, () => {
     const subject = made as unknown as AnySubject;
     const found = coresOf(subject, 150);
     expect(found.length).toBeGreaterThan(15);
@@ -48,7 +48,7 @@ const minimalCores = (name: string, made: Subject<never, never, never>): void =>
       expect(isLegalWith(model, core, canAct), `${name}: the rest of the history can mend the core`).toBe(false);
       needless += needlessIn(judged).length;
     }
-    // What returned after the moment that no order gets past is taken for what never returned: now and then another proves that it happened.
+    // Operations that return after the point of failure are treated as open, so a core sometimes has an extra one to prove they happened.
     expect(needless).toBeLessThan(0.05 * found.length);
   });
 
@@ -73,7 +73,7 @@ describe('a core', () => {
   minimalCores('mutex', subjects.mutexSubject() as never);
   minimalCores('semaphore', subjects.semaphoreSubject() as never);
 
-  it('would be found out with an operation too many', () => {
+  it('with a redundant operation fails the minimality check', () => {
     for (const made of [subjects.casSubject(3), subjects.queueSubject(), subjects.mutexSubject()]) {
       const subject = made as unknown as AnySubject;
       let [added, foundOut] = [0, 0];
@@ -112,13 +112,13 @@ describe('a core', () => {
         }
       }
       expect(sizes.length).toBeGreaterThan(3);
-      // Not always all of what others rest on is found; then it is not said to be minimal.
+      // The checker does not always find every dependency, and then does not claim that the core is minimal.
       expect(minimal).toBeGreaterThan(0.4 * sizes.length);
-      // Of a hundred: what counts permits needs some of them, and who took and gave back those that they were counted from.
+      // Out of 100 operations. A semaphore's core also needs the acquires and releases that determine the permit count.
       expect(sizes.reduce((sum, size) => sum + size, 0) / sizes.length).toBeLessThan(16);
     });
 
-  it('has two to six operations, mostly, where a compare-and-set register was tested as Jepsen does', () => {
+  it('usually has two to six operations for a Jepsen-style compare-and-set register', () => {
     const subject = subjects.casSubject(5);
     const sizes: number[] = [];
     for (let seed = 0; seed < 120; seed++) {
@@ -136,10 +136,10 @@ describe('a core', () => {
     expect(sizes.at(-1)).toBeLessThanOrEqual(12);
   });
 
-  it('has the few operations to blame, however many came before, where a value is taken twice', () => {
+  it('stays small when a value is taken twice, however long the history', () => {
     const operations = Array.from({ length: 600 }, (_, at) => {
       const input = at % 2 === 0 ? { f: 'put', value: at } : { f: 'take' };
-      // The last one takes what the one before it has taken.
+      // The last two operations take the same value.
       const output = at % 2 === 0 ? null : at === 599 ? 596 : at - 1;
       return { id: at, process: 0, input, output, call: 2 * at, return: 2 * at + 1 };
     });

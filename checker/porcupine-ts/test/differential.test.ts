@@ -10,12 +10,14 @@ import { verify } from '../src/verify.ts';
 import { randomHistory, type Shape, type Subject } from './histories.ts';
 import * as subjects from './subjects.ts';
 
-/** Histories per subject and shape. The long run, 100,000 per subject, tells how far it is: `PORCUPINE_HISTORIES=50000 npx vitest run …`. */
+/**
+ * Histories per subject and shape. The long run, 100,000 per subject, prints its progress: `PORCUPINE_HISTORIES=50000 npx vitest run …`.
+ */
 const LONG_RUN = process.env.PORCUPINE_HISTORIES !== undefined;
 const HISTORIES = Number(process.env.PORCUPINE_HISTORIES ?? 200);
-/** In the long run so many violations go without a core for each that has one. */
+/** The long run computes a core only for every n-th seed. */
 const EXPLAIN_EVERY = 5;
-/** Of the whole run, against a hang; milliseconds. */
+/** Timeout for the whole run, in milliseconds. */
 const PATIENCE_MS = LONG_RUN ? 24 * 3_600_000 : 600_000;
 
 const SHAPES: readonly Shape[] = [
@@ -23,7 +25,7 @@ const SHAPES: readonly Shape[] = [
   { operations: 25, processes: 6, openPercent: 10, wrongPercent: 60 },
 ];
 
-/** For the models whose orders matter, so that the textbook search takes long. */
+/** For order-sensitive models, on which the textbook search is slow. */
 const SMALLER_SHAPES: readonly Shape[] = [
   SHAPES[0]!,
   { operations: 14, processes: 5, openPercent: 10, wrongPercent: 60 },
@@ -32,7 +34,7 @@ const SMALLER_SHAPES: readonly Shape[] = [
 const agrees = <S, I, O>(subject: Subject<S, I, O>, shape: Shape, seed: number): void => {
   const { model } = subject;
   const operations = randomHistory(subject, shape, seed);
-  // Most of the long run's time would go into cores, which are made small and confirmed in the same way each time.
+  // Otherwise the long run would spend most of its time shrinking and confirming cores.
   const result = check(model, operations, { explainMax: LONG_RUN && seed % EXPLAIN_EVERY !== 0 ? 0 : 10 });
   for (const partition of result.partitions) {
     const part = (model.partition?.(operations) ?? [{ key: '', operations }]).find(({ key }) => key === partition.key)!;
@@ -51,7 +53,7 @@ const agrees = <S, I, O>(subject: Subject<S, I, O>, shape: Shape, seed: number):
   }
 };
 
-/** The search by itself: where an answer is impossible, the check does not need it. */
+/** Run the search directly, because the check skips it when a result is impossible. */
 const searchAgrees = <S, I, O>(
   model: Model<S, I, O>,
   operations: readonly CheckOperation<I, O>[],

@@ -1,4 +1,4 @@
-/** Small random histories for fast-check, so that a failing one is made smaller. */
+/** Small random histories as fast-check arbitraries, so that failures shrink. */
 
 import fc from 'fast-check';
 import type { CheckOperation } from '../src/operation.ts';
@@ -9,14 +9,14 @@ interface Drawn {
   /** From the call to the effect, and from there to the return. */
   readonly before: number;
   readonly after: number;
-  /** What the operation is. */
+  /** Selects the operation. */
   readonly seed: number;
-  /** open: it never returned; unknown: it returned, but nobody knows with which answer. */
+  /** open: it never returned; unknown: it returned, but its result is unknown. */
   readonly fate: 'ok' | 'open' | 'unknown';
   readonly lies: boolean;
 }
 
-/** Operations of a correct system, some of them open, some answers changed; times are few, so that they tie. */
+/** Operations of a correct system, with some left open and some results changed. The time range is small, to produce ties. */
 export const drawnHistory = <S, I, O>(
   subject: Subject<S, I, O>,
   maxLength: number,

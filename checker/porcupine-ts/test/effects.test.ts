@@ -1,6 +1,6 @@
 /**
- * Where two open operations have the same effect, searches try one of them only. So the text of an effect must tell apart
- * whatever a model tells apart, whichever awkward values there are.
+ * If two open operations have the same effect, searches try only one. An effect's key must therefore distinguish everything that the model
+ * distinguishes, even for awkward values.
  */
 
 import { describe, expect, it } from 'vitest';
@@ -21,7 +21,7 @@ const KEYS = ['', 'k', 'k 1', '1 k', '1'];
 
 const each = <T, R>(values: readonly T[], make: (value: T) => readonly R[]): readonly R[] => values.flatMap(make);
 
-/** For each model, inputs, and outputs that it may be given. */
+/** Sample inputs and outputs for each model. */
 const KNOWN: readonly (readonly [model: unknown, inputs: readonly unknown[], outputs: readonly unknown[]])[] = [
   [
     casRegister(),
@@ -87,7 +87,7 @@ const statesOf = (model: AnyModel, inputs: readonly unknown[], outputs: readonly
   return [...states.values()];
 };
 
-describe('operations that a model says to have the same effect', () => {
+describe('operations that a model declares to have the same effect', () => {
   for (const [given, inputs, outputs] of KNOWN) {
     const model = given as AnyModel;
     it(`lead to the same states: ${model.name}, ${JSON.stringify(inputs[0])}`, () => {

@@ -21,11 +21,11 @@ import type { Subject } from './histories.ts';
 import { decideUnambiguous } from './judges.ts';
 import * as subjects from './subjects.ts';
 
-/** More, and others, in the long run. */
+/** The long run uses more histories, and different ones. */
 const HISTORIES = Number(process.env.PORCUPINE_HISTORIES ?? 300);
 const SEED = process.env.PORCUPINE_HISTORIES === undefined ? { seed: 1997 } : {};
 const LENGTH_MAX = 12;
-/** So many decided for each path at least, of each outcome, per hundred histories. */
+/** Each path must reach each outcome at least this often per 100 histories. */
 const DECIDED_MIN = 3;
 
 type Decide<I, O> = (timeline: Timeline<I, O>) => Decision | null;
@@ -50,7 +50,7 @@ const objection = <S, I, O>(
   const witness = new Set(decision.witness);
   const alone = operations.filter((_, index) => witness.has(index));
   if (textbookSearch(model, alone).outcome !== 'violation') return 'the witness has an order by itself';
-  // Others may take effect or not: leaving a write out never makes the violation.
+  // The other operations are optional, so omitting a write cannot be what causes the violation.
   const optional = Uint8Array.from(operations, (_, index) => (witness.has(index) ? 0 : 1));
   const search = generalSearch(model, layOut(operations), { optional });
   for (let status = search.advance(10_000, () => false); ; status = search.advance(10_000, () => false))
@@ -87,7 +87,7 @@ const path = <S, I, O>(
       expect(Math.min(decided.pass, decided.violation)).toBeGreaterThan((HISTORIES / 100) * DECIDED_MIN);
     });
     for (const [what, variant] of Object.entries(unsound))
-      it(`would not be believed with ${what}`, () => expect(isCaught(subject, variant)).toBe(true));
+      it(`fails this comparison with ${what}`, () => expect(isCaught(subject, variant)).toBe(true));
   });
 };
 
@@ -113,7 +113,7 @@ const takenOnly =
     const rest = ids.filter((id) => spans.take[id] === NONE).map((id) => spans.put[id]!);
     return 'order' in result ? { order: [...result.order, ...rest] } : result;
   };
-/** As if a value's put were known to be over only when it returns. */
+/** Wrongly assumes that a put is known to be complete only once it returns. */
 const unhurried =
   (orderOf: OrderOf): OrderOf =>
   (spans, ids, empties) => {
@@ -130,7 +130,7 @@ for (const [name, subject, orderOf, other] of [
   path(`intervals of values (${name})`, subject, by(orderOf) as never, {
     'empty answers left out': by(withoutEmpties(orderOf)) as never,
     'values left out that nobody took': by(takenOnly(orderOf)) as never,
-    'puts that may come after what saw their value': by(unhurried(orderOf)) as never,
+    'puts allowed after the operation that saw their value': by(unhurried(orderOf)) as never,
     'the order of another collection': by(other) as never,
   });
 
@@ -147,7 +147,7 @@ path('reads in order of size', subjects.wholeSetSubject(true), decideGrowingSet 
 
 type QueueStep = CheckOperation<QueueInput, QueueOutput>;
 
-/** In the order of the queue; it is told another answer, or another time, where the history is changed for it. */
+/** The queue-order search. `change` lets a test feed it altered results or times. */
 const inQueueOrder =
   (change: (operation: QueueStep) => QueueStep = (operation) => operation): Decide<QueueInput, QueueOutput> =>
   ({ operations }) => {
@@ -161,7 +161,7 @@ const inQueueOrder =
 
 path('a queue whose values repeat', subjects.queueSubject(), inQueueOrder(), {
   'returns that come too late': inQueueOrder((one) => (one.return === null ? one : { ...one, return: one.return + 3 })),
-  'takes from an empty queue that say nothing': inQueueOrder((one) =>
+  'takes from an empty queue ignored': inQueueOrder((one) =>
     one.output === null && one.input.f === 'take' ? { ...one, output: undefined } : one,
   ),
   'takes that never returned, and so took nothing': inQueueOrder((one) =>

@@ -1,4 +1,4 @@
-/** Random histories for the tests: right ones, ones that were tampered with, and unknown outcomes. */
+/** Random histories for the tests: correct or tampered with, and with some unknown outcomes. */
 
 import type { Model } from '../src/model.ts';
 import type { CheckOperation } from '../src/operation.ts';
@@ -21,11 +21,11 @@ export const createDice = (seed: number): Dice => {
   };
 };
 
-/** How a model's inputs are drawn and answered; one record per model under test. */
+/** How to generate a model's inputs and results; one record per model under test. */
 export interface Subject<S, I, O> {
   readonly model: Model<S, I, O>;
   input(dice: Dice, index: number): I;
-  /** What a correct system answers, and its next state; undefined where the operation has to wait. */
+  /** The result and next state of a correct system; undefined if the operation would block. */
   answer(state: S, input: I): { state: S; output: O } | undefined;
   /** A wrong answer, plausible where possible. */
   wrong(dice: Dice, input: I, output: O): O;
@@ -34,7 +34,7 @@ export interface Subject<S, I, O> {
 export interface Shape {
   readonly operations: number;
   readonly processes: number;
-  /** Of a hundred operations: how many have an unknown outcome; how many of the histories are tampered with. */
+  /** Percentages: operations with an unknown outcome, and histories that are tampered with. */
   readonly openPercent: number;
   readonly wrongPercent: number;
 }

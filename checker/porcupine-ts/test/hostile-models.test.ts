@@ -12,12 +12,12 @@ import type { CheckOperation } from '../src/operation.ts';
 type AnyModel = Model<unknown, unknown, unknown>;
 type AnyOperation = CheckOperation<unknown, unknown>;
 
-/** What changes the state by a value, and what finds that it has. */
+/** An operation that writes a value, and one that observes it. */
 interface Ways {
   readonly model: AnyModel;
   change(value: string): unknown;
   readonly look: unknown;
-  /** The answer of the look after one change by the value, and one that is wrong after any. */
+  /** The correct result after writing the value once, and a result that is always wrong. */
   right(value: string): unknown;
   readonly wrong: unknown;
 }
@@ -81,7 +81,7 @@ const operation = (id: number, input: unknown, output: unknown, call: number, en
   return: end,
 });
 
-/** Where a search is at a loss, it has to say so. How far it gets until then depends on the machine: any honest answer will do. */
+/** A search that cannot finish must report unknown. Progress depends on the machine, so accept that or the correct verdict. */
 const LIMITS = { timeMs: 700 };
 
 for (const { model, change, look, right, wrong } of MODELS)
@@ -103,7 +103,7 @@ for (const { model, change, look, right, wrong } of MODELS)
       expect(['pass', 'unknown']).toContain(answered.outcome);
     });
 
-    it('may have values of a megabyte, and __proto__ for a value', () => {
+    it('may have megabyte values, and __proto__ as a value', () => {
       const long = 'x'.repeat(2 ** 20);
       for (const value of [long, '__proto__']) {
         const history = (answer: unknown) => [

@@ -33,14 +33,14 @@ describe('hostile histories', () => {
     expect(() => operationsFromEvents([end])).toThrow('event 0: operation 7 returns, but was never called');
   });
 
-  it('refuses times that run backwards, and times that are none', () => {
+  it('rejects times that run backwards or are invalid', () => {
     expect(() => check(register(), [write(3, 1, 10, 9)])).toThrow('operation 3 returns at 9, before its call at 10');
     expect(() => check(register(), [write(3, 1, Number.NaN, 9)])).toThrow('operation 3: its call time is NaN');
     expect(() => check(register(), [write(3, 1, 1, Number.POSITIVE_INFINITY)])).toThrow('write null');
     expect(() => check(register(), [write(3, 1, 1, 2), write(3, 1, 3, 4)])).toThrow('two operations have the id 3');
   });
 
-  it('refuses what is no list of operations, and what is no operation, by its position', () => {
+  it('rejects input that is not a list, and names the position of an invalid operation', () => {
     const given = (operations: unknown) => (): unknown => check(register(), operations as RegisterOperation[]);
     expect(given(null)).toThrow('the operations are null; expected a list');
     expect(given(new Set([write(0, 1, 0, 1)]))).toThrow('expected a list');
@@ -51,12 +51,12 @@ describe('hostile histories', () => {
     expect(() => check(null as never, [])).toThrow('a model is a record of functions, not null');
   });
 
-  it('takes an empty history, and one of open operations only', () => {
+  it('accepts an empty history, and one with only open operations', () => {
     expect(check(register(), []).outcome).toBe('pass');
     expect(check(casRegister(), [write(0, 1, 0, null), write(1, 2, 0, null)]).outcome).toBe('pass');
   });
 
-  it('takes touching operations as concurrent', () => {
+  it('treats touching operations as concurrent', () => {
     expect(check(register(), [write(0, 1, 0, 5), read(1, null, 5, 6)]).outcome).toBe('pass');
     expect(check(register(), [write(0, 1, 0, 5), read(1, null, 6, 7)]).outcome).toBe('violation');
   });
@@ -81,7 +81,7 @@ describe('hostile histories', () => {
     expect(check(register(), [...writes, ...reads]).outcome).toBe('pass');
   });
 
-  it('takes values of a megabyte, and tells them apart by their last character', () => {
+  it('distinguishes megabyte values that differ only in their last character', () => {
     const long = 'x'.repeat(2 ** 20);
     expect(check(register(), [write(0, `${long}a`, 0, 1), read(1, `${long}a`, 2, 3)]).outcome).toBe('pass');
     const result = check(register(), [write(0, `${long}a`, 0, 1), read(1, `${long}b`, 2, 3)]);
@@ -89,7 +89,7 @@ describe('hostile histories', () => {
     expect(JSON.stringify(result).length).toBeLessThan(10_000);
   });
 
-  it('takes __proto__ for a key like any other', () => {
+  it('treats __proto__ as an ordinary key', () => {
     const operation = (id: number, input: KvInput, output: null | number): CheckOperation<KvInput, null | number> => ({
       id,
       process: 0,

@@ -16,7 +16,7 @@ const HISTORIES = 400;
 
 type Counts = readonly CheckOperation<CounterInput, CounterOutput>[];
 
-/** Of random histories of a counter, in how many a count is said to be impossible; and in how many of these wrongly. */
+/** Counts the random counter histories in which a result is declared impossible, and how many of those claims are wrong. */
 const told = (change: (operations: Counts) => Counts): { told: number; wrongly: number } => {
   const subject = counterSubject();
   const counts = { told: 0, wrongly: 0 };
@@ -30,7 +30,7 @@ const told = (change: (operations: Counts) => Counts): { told: number; wrongly: 
   return counts;
 };
 
-/** An operation after the one before it, unless it says otherwise. */
+/** By default, each operation follows the previous one. */
 const inARow = <I, O>(...operations: readonly { input: I; output?: O; open?: true }[]): CheckOperation<I, O>[] =>
   operations.map(({ input, output, open }, id) => ({
     id,
@@ -41,31 +41,31 @@ const inARow = <I, O>(...operations: readonly { input: I; output?: O; open?: tru
     return: open ? null : 2 * id + 1,
   }));
 
-describe('an answer that nothing accounts for', () => {
-  it('is never claimed of a counter whose history has an order', () => {
+describe('an impossible result', () => {
+  it('is never reported for a linearizable counter history', () => {
     const { told: count, wrongly } = told((operations) => operations);
     expect(wrongly).toBe(0);
     expect(count).toBeGreaterThan(10);
   });
 
-  it('would be claimed wrongly if operations that never returned did not count', () => {
+  it('would be reported wrongly if open operations were ignored', () => {
     const returned = (operations: Counts): Counts => operations.filter((one) => one.return !== null);
     expect(told(returned).wrongly).toBeGreaterThan(0);
   });
 
-  it('of a counter is one beyond all that may have been added and taken away', () => {
+  it('for a counter lies outside the range of all possible increments and decrements', () => {
     const add = (amount: number) => ({ input: { f: 'add', amount } as const, output: null });
     const read = (output: number) => ({ input: { f: 'read' } as const, output });
     const told = (amounts: readonly number[], count: number): number =>
       impossibleCount(layOut(inARow<CounterInput, number | null>(...amounts.map(add), read(count))), 10);
     expect([12, 13, 5, 4].map((count) => told([2, -5], count))).toEqual([-1, 2, -1, 2]);
-    // Fractions are not exact in whatever order they are added.
+    // Floating-point sums depend on the order of addition.
     expect(told([0.1, 0.2], 11)).toBe(-1);
     expect(told([Number.MAX_SAFE_INTEGER, 1], -3)).toBe(-1);
   });
 
-  it('decides what no search could, and is a core of its own', () => {
-    // Forty open takes and puts of few values: too many orders for any search, and one take of what nobody put there.
+  it('decides a history too hard to search, and forms a core on its own', () => {
+    // Forty open takes and puts of few values: too many orders for any search, and one take of a value that was never put.
     const crowd = Array.from({ length: 1500 }, (_, id) => ({
       id,
       process: id,
@@ -92,7 +92,7 @@ describe('an answer that nothing accounts for', () => {
     expect(part!.violation).toMatchObject({ confirmedBy: 'enumeration' });
   });
 
-  it('of a set that is read as a whole is a core of its own, however many were adding what else it found', () => {
+  it('from a whole-set read forms a core on its own, without the adds of the other elements', () => {
     const adds = Array.from({ length: 60 }, (_, value) => ({
       id: value,
       process: value,
@@ -107,7 +107,7 @@ describe('an answer that nothing accounts for', () => {
     expect(part!.violation).toMatchObject({ core: [60], minimal: true, confirmedBy: 'enumeration' });
   });
 
-  it('needs no writers beside it whose amounts do not make it up', () => {
+  it('has a core without the writers whose amounts cannot add up to it', () => {
     const adds = Array.from({ length: 5 }, (_, at) => ({ input: { f: 'add', amount: at + 1 } as const, output: null }));
     const history = inARow<CounterInput, number | null>(...adds, { input: { f: 'read' }, output: 5000 });
     expect(check(counter(), history).partitions[0]!.violation).toMatchObject({ core: [5], minimal: true });

@@ -1,4 +1,4 @@
-/** All that can judge a history of some model, each by itself: searches, fast paths, and looks that find violations only. */
+/** Every method that can check a history, exposed separately: searches, fast paths, and scans that only find violations. */
 
 import { check } from '../src/check.ts';
 import { precedes } from '../src/models/queues.ts';
@@ -21,15 +21,15 @@ import { encodeRegisterOperation } from './subjects.ts';
 
 export interface Verdict {
   readonly outcome: 'pass' | 'violation';
-  /** Of a pass: ids. Null of whoever gives none. */
+  /** For a pass: operation IDs in order. Null if the method provides none. */
   readonly order: readonly number[] | null;
-  /** Of a violation: operations that have no order, whatever the others did. Null of whoever blames nobody. */
+  /** For a violation: operations that have no valid order, whatever the others did. Null if the method provides none. */
   readonly witness: Operations | null;
 }
 
 /**
- * Null if it can't tell.
- * @param operations of one partition, in order of call
+ * Returns null if undecided.
+ * @param operations one partition, in call order
  */
 export type Judge = (model: AnyModel, operations: Operations, stepsMax: number) => Verdict | null;
 export type Judges = { readonly [name: string]: Judge };
@@ -38,10 +38,10 @@ const never = (): boolean => false;
 const VIOLATION: Verdict = { outcome: 'violation', order: null, witness: null };
 const PASS: Verdict = { outcome: 'pass', order: null, witness: null };
 
-/** Plain searches remember much of each step. */
+/** Plain searches use a lot of memory per step. */
 const TEXTBOOK_SHARE = 1 / 10;
 
-/** How the steps of a search are dealt out, and how often it is interrupted in the middle of them. */
+/** How a search's step budget is sliced, and how often it is interrupted within a slice. */
 interface Dealing {
   readonly slice: number;
   readonly interrupted: () => boolean;
@@ -83,7 +83,7 @@ export const decideUnambiguous = (...given: Parameters<typeof unambiguousDecider
 const ofDecision = (decision: Decision | null, { operations }: Timeline<unknown, unknown>): Verdict | null => {
   if (decision === null) return null;
   if (decision.outcome === 'pass') return { ...PASS, order: Array.from(decision.order, (at) => operations[at]!.id) };
-  // What a part of the answers shows is a violation by these alone, too, but not without the adds of all that was read.
+  // A violation found in a projection also holds for the full operations, but only together with the adds of every element read.
   return { ...VIOLATION, witness: decision.witness?.map((index) => operations[index]!) ?? null };
 };
 
@@ -97,7 +97,7 @@ const checked =
 
 const withoutHints = ({ name, init, step, key }: AnyModel): AnyModel => ({ name, init, step, key });
 
-/** Each of the whole history, and of each of its partitions. */
+/** Each method runs on the whole history and on each partition. */
 export const CHECKS: Judges = {
   check: checked((model) => model),
   'check of all keys at once': checked(({ partition: _, ...model }) => model),
@@ -172,7 +172,7 @@ export const REGISTER_JUDGES: Judges = {
   },
 };
 
-/** Whether the operations have an order if the others may take effect or not: null if that can't be told. */
+/** Whether the operations have an order when all others are optional; null if undecided. */
 export const isContradiction = (
   model: AnyModel,
   operations: Operations,

@@ -1,4 +1,4 @@
-/** What the register search leaves out, because nobody need see it, has its place in the order that it finds all the same. */
+/** The register search skips operations that no read needs to see. They must still appear in the order that it returns. */
 
 import { describe, expect, it } from 'vitest';
 import { casRegister, type RegisterInput, type RegisterOutput } from '../src/models/register.ts';
@@ -23,7 +23,7 @@ const orderOf = (operations: Operations): readonly number[] | null => {
   return Array.from(search.linearization(), (at) => timeline.operations[at]!.id);
 };
 
-/** Mostly writes, and every other answer of a cas is unknown though it came. */
+/** Mostly writes; every second cas returns with an unknown result. */
 const seldomSeen = (values: number): Subject<RegisterOutput, RegisterInput, RegisterOutput> => {
   const subject = casSubject(values);
   return {
@@ -35,8 +35,8 @@ const seldomSeen = (values: number): Subject<RegisterOutput, RegisterInput, Regi
 const withoutSomeAnswers = (operations: Operations): Operations =>
   operations.map((one) => (one.input.f !== 'write' && one.id % 2 === 0 ? { ...one, output: undefined } : one));
 
-describe('what the register search leaves out', () => {
-  it('has a place', () => {
+describe('operations that the register search skips', () => {
+  it('still appear in the order', () => {
     let orders = 0;
     for (let seed = 0; seed < 400; seed++) {
       const shape = { operations: 20 + (seed % 60), processes: 2 + (seed % 9), openPercent: 5, wrongPercent: 0 };
@@ -49,7 +49,7 @@ describe('what the register search leaves out', () => {
     expect(orders).toBeGreaterThan(300);
   });
 
-  it('may be all that there is, one after the other', () => {
+  it('may make up an entire sequential history', () => {
     const operations = Array.from({ length: 200 }, (_, at) => {
       const input = { f: 'write', value: null } as const;
       return { id: 500 - at, process: 0, input, output: null, call: 2 * at, return: 2 * at + 1 };
@@ -57,7 +57,7 @@ describe('what the register search leaves out', () => {
     expect(orderOf(operations)).toEqual(operations.map(({ id }) => id));
   });
 
-  it('is no reason to go back no further, if the value was there afterwards', () => {
+  it('do not cut backtracking short if the value was present afterwards', () => {
     const operation = (call: number, end: number, input: RegisterInput, output?: RegisterOutput) => ({
       id: call,
       process: call,

@@ -13,7 +13,7 @@ import { endless as endlessModel, slow } from './slow-model.ts';
 
 const slowModel = { module: new URL('./slow-model.ts', import.meta.url).href, export: 'slow' };
 
-/** So many operations of each input, all at once. */
+/** The given number of operations for each input, all concurrent. */
 const concurrently = (count: number, ...inputs: readonly string[]): CheckOperation<string, unknown>[] =>
   inputs.flatMap((input, group) =>
     Array.from({ length: count }, (_, at) => ({
@@ -26,7 +26,7 @@ const concurrently = (count: number, ...inputs: readonly string[]): CheckOperati
     })),
   );
 
-/** Counts the steps that are made, none of which is ever allowed to be the last. */
+/** Counts the model's steps, and never lets an order complete. */
 const endless = (): { model: Model<number, string, unknown>; steps: () => number } => {
   let steps = 0;
   const step = (state: number, input: string): number | undefined => {
@@ -37,7 +37,7 @@ const endless = (): { model: Model<number, string, unknown>; steps: () => number
 };
 
 describe('limits', () => {
-  it('look at the clock after every step where steps are slow', () => {
+  it('check the clock after every step if steps are slow', () => {
     const history = concurrently(40, 'crawl');
     for (const steps of [
       check(slow, history, { timeMs: 50 }).statistics.steps,
@@ -47,8 +47,8 @@ describe('limits', () => {
     }
   });
 
-  it('stop a step that takes memory without end, and keep what was decided before', async () => {
-    // More keys than there are tasks: the greedy one travels with another.
+  it('stop a step that allocates without bound, and keep earlier verdicts', async () => {
+    // There are more keys than tasks, so the memory-hungry key shares a task.
     const history = concurrently(1, 'a', 'b', 'c', 'd', 'e', 'hoard');
     const result = await checkInWorkers(slowModel, history, { workers: 1, memoryBytes: 2 ** 20 });
     const undecided = result.partitions.filter(({ outcome }) => outcome !== 'pass');
@@ -56,7 +56,7 @@ describe('limits', () => {
     expect(undecided[0]!.unknown?.widest).toEqual([5]);
   });
 
-  it('give keys their budgets in turns: one that never ends does not keep the others waiting', () => {
+  it('share the budget round-robin, so that an endless key does not starve the others', () => {
     const { model } = endless();
     const hard = concurrently(14, 'x').map((operation, at) => ({ ...operation, input: `x${'y'.repeat(at)}` }));
     const history = [
@@ -80,7 +80,7 @@ describe('limits', () => {
     expect(result.statistics.decided).toBe(1);
   });
 
-  it('give each key its first turn in time, where steps are slow', () => {
+  it('give each key a first turn before the deadline, even if steps are slow', () => {
     const { model } = endless();
     const stepMs = 1;
     let clock = 0;
@@ -115,8 +115,8 @@ describe('limits', () => {
     }
   });
 
-  it('of memory are no reason to leave another key undecided: who holds most gives it back, and starts over later', () => {
-    /** A row of so many operations; then many orders of others, in each of which a last one is not allowed. */
+  it('on memory restart the largest search later, rather than leave another key undecided', () => {
+    /** A sequential prefix, then concurrent operations with many orders, all of which fail at the last operation. */
     const key = (name: string, row: number, width: number, id: number): CheckOperation<string, unknown>[] => [
       ...concurrently(row, name).map((one, at) => ({ ...one, id: id + at, call: 2 * at, return: 2 * at + 1 })),
       ...concurrently(width, name).map((one, at) => ({
@@ -137,7 +137,7 @@ describe('limits', () => {
       const { partitions } = check(several, keys.flat(), { memoryBytes, explainMax: 0 });
       return partitions.map((part) => part.unknown?.cause ?? part.outcome);
     };
-    // Two short keys, which need more than there is, come before two that need half of it.
+    // Two short keys that exceed the memory limit come before two that need half of it.
     expect(outcomes(4e6)).toEqual(['memory', 'memory', 'violation', 'violation']);
     expect(outcomes(4e5)).toEqual(['memory', 'memory', 'memory', 'memory']);
     const told = (memoryBytes: number): string | undefined =>
@@ -146,7 +146,7 @@ describe('limits', () => {
     expect(told(123_456)).toMatch(/^the search needs more memory than 123 kB; /);
   });
 
-  it('hold where they are smaller than what a quick attempt takes', async () => {
+  it('apply even if they are below the cost of a quick attempt', async () => {
     const kvModel = { module: new URL('../src/models/kv.ts', import.meta.url).href, export: 'kv' };
     const history = Array.from({ length: 10 }, (_, id) => ({
       id,
@@ -164,7 +164,7 @@ describe('limits', () => {
     expect(check(kv(), history, { stepsMax: 100, memoryBytes: 10_000 }).outcome).toBe('pass');
   });
 
-  it('hold for explanations, too: a core that there is no time for is left as it is, soon', () => {
+  it('apply to explanations: shrinking a core stops promptly when time runs out', () => {
     const model = counter();
     const stop = new AbortController();
     let stepsAfter = 0;
@@ -188,12 +188,12 @@ describe('limits', () => {
     const { violation } = result.partitions[0]!;
     expect(violation).toMatchObject({ minimal: false, confirmedBy: null });
     expect(violation!.core).toHaveLength(count + 1);
-    // To make it small would take some ten million.
+    // Shrinking it would take about ten million steps.
     expect(stepsAfter).toBeLessThan(5 * count);
   });
 
-  it('hold for explanations where each step takes its time', () => {
-    // Thirty operations in a row, of which the last is not allowed: found in thirty steps or so, and explained in thousands.
+  it('apply to explanations when every step is slow', () => {
+    // Thirty sequential operations, the last one illegal. Finding that takes about thirty steps; explaining it takes thousands.
     const history = Array.from({ length: 30 }, (_, id) => ({
       ...concurrently(1, id === 29 ? 'wrong' : 'a')[0]!,
       id,
@@ -218,7 +218,7 @@ describe('limits', () => {
     }
   });
 
-  it('hold for the textbook search, whose cache grows with the length of the history', () => {
+  it('apply to the textbook search, whose cache grows with the length of the history', () => {
     const [short, long] = [8, 8000].map((count) => concurrently(1, ...new Array<string>(count).fill('a')));
     const sequential = long!.map((operation, id) => ({ ...operation, id, call: 2 * id, return: 2 * id + 1 }));
     const memoryBytes = 2 ** 20;
@@ -229,7 +229,7 @@ describe('limits', () => {
     expect(textbookSearch(slow, sequential, {}).outcome).toBe('pass');
   });
 
-  it('hold for enumeration', () => {
+  it('apply to enumeration', () => {
     const history = concurrently(8, 'x');
     let asked = 0;
     expect(enumerate(slow, history, () => ++asked > 5).outcome).toBe('unknown');
@@ -238,7 +238,7 @@ describe('limits', () => {
     expect(enumerate(slow, history, () => ++asked > 5000).outcome).toBe('pass');
   });
 
-  it('are told of on the way, while one key is searched, and where they are reached', () => {
+  it('come with progress reports during the search of a key, and are reported when reached', () => {
     const { model } = endless();
     const hard = concurrently(14, 'x').map((operation, at) => ({ ...operation, input: `x${'y'.repeat(at)}` }));
     const never = { ...hard[0]!, id: 90, input: 'never', output: undefined, call: 100, return: 101 };
@@ -264,7 +264,7 @@ describe('limits', () => {
     expect([...told].sort((a, b) => a - b)).toEqual(told);
   });
 
-  it('hold in the middle of a choice among many open operations, and the choice goes on from there', () => {
+  it('can interrupt a choice among many open operations, which resumes later', () => {
     const append = (id: number): CheckOperation<KvInput, KvOutput> => ({
       id,
       process: id,
@@ -296,7 +296,7 @@ describe('limits', () => {
     }
   });
 
-  it('are refused where they would limit nothing', async () => {
+  it('are rejected if they would limit nothing', async () => {
     for (const limits of [{ timeMs: Number.NaN }, { memoryBytes: -1 }, { stepsMax: '9' as never }]) {
       const [[name, value]] = Object.entries(limits) as [[string, unknown]];
       const message = `the limit ${name} is ${value}; expected a number from 0 on, or none`;

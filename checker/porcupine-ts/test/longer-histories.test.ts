@@ -1,9 +1,9 @@
 /**
- * Longer histories, of 20 to 3000 operations, which no enumeration judges: all that can judge them is compared. What goes wrong only
- * where many orders were given up, or where a queue is deep, shows here. A history that is right by construction is never a
- * violation; every order replays; who is blamed is a contradiction by himself.
+ * Compares all methods on histories of 20 to 3000 operations, too long to enumerate. This exposes bugs that need heavy backtracking or a
+ * deep queue. A history that is correct by construction must never be a violation, every order must replay, and every core must be a
+ * violation on its own.
  *
- * The long run: `PORCUPINE_HISTORIES=2000 npx vitest run …`, so many of each model; it tells how far it is.
+ * For a long run with progress output, set the number of histories per model: `PORCUPINE_HISTORIES=2000 npx vitest run …`.
  */
 
 import { describe, expect, it } from 'vitest';
@@ -21,14 +21,14 @@ const HISTORIES = Number(process.env.PORCUPINE_HISTORIES ?? 8);
 const FIRST_SEED = Number(process.env.PORCUPINE_SEED ?? 1);
 const PATIENCE_MS = LONG_RUN ? 24 * 3_600_000 : 600_000;
 const STEPS_MAX = LONG_RUN ? 30_000 : 1000;
-/** Of the histories, one in so many that is a violation is explained, if it has no more operations: that may take long. */
+/** Explaining can be slow, so it is limited to every n-th history and to a maximum length. */
 const EXPLAIN_EVERY = LONG_RUN ? 10 : 1;
 const EXPLAINED_MAX = LONG_RUN ? 1000 : 30;
-/** The longest of each model are for the long run. */
+/** Only the long run uses each model's longest histories. */
 const LENGTHS = LONG_RUN ? 4 : 2;
-/** Larger cores are not gone through part by part. */
+/** Larger cores are not checked piece by piece. */
 const TRIED_MAX = 8;
-/** Whether something can be left out is looked at in histories of so many operations, for all ways are tried. */
+/** Minimality is checked by brute force, so only in histories up to this length. */
 const NEEDLESS_MAX = 14;
 
 interface Told {
@@ -36,7 +36,7 @@ interface Told {
   readonly verdict: Verdict;
 }
 
-/** What each of the judges says that can tell; whatever proof it gives is looked at. */
+/** Collects the verdict of each method that decides, and verifies any proof it gives. */
 const askAll = (judges: Judges, model: AnyModel, operations: Operations, name: string): Told[] => {
   const told: Told[] = [];
   for (const [search, judge] of Object.entries(judges)) {
@@ -61,7 +61,7 @@ const outcomeOf = (told: readonly Told[], name: string): Verdict['outcome'] | un
   return [...outcomes][0];
 };
 
-/** Agreement on the whole and on each key. Undefined if nobody can tell. */
+/** Asserts that the methods agree on the whole history and on each key. Returns undefined if none decides. */
 const judged = ({ subject: { model }, judges }: LongerCase, operations: Operations, name: string) => {
   const outcome = outcomeOf(askAll(CHECKS, model, operations, name), name);
   const inOrder = [...operations].sort((a, b) => a.call - b.call);
@@ -77,7 +77,7 @@ const judged = ({ subject: { model }, judges }: LongerCase, operations: Operatio
 
 const inOrderOfCall = (operations: Operations): Operations => [...operations].sort((a, b) => a.call - b.call);
 
-/** What is shown of a violation is one, whatever the others did, and nothing of it can be left out where that is said. */
+/** A core must be a violation whatever the other operations did, and must be minimal if it claims to be. */
 const explained = ({ model: given }: LongerCase['subject'], operations: Operations, name: string): void => {
   const inOrder = inOrderOfCall(operations);
   const parts = given.partition?.(inOrder) ?? [{ key: '', operations: inOrder }];
@@ -115,7 +115,7 @@ const saysLess = (model: AnyModel, operations: Operations, about: string): Opera
 
 const total = { pass: 0, violation: 0 };
 
-describe('longer histories are judged alike by all that can judge them', () => {
+describe('all applicable methods agree on longer histories', () => {
   for (const [name, one] of Object.entries(LONGER_CASES))
     it(
       name,
@@ -143,7 +143,7 @@ describe('longer histories are judged alike by all that can judge them', () => {
       PATIENCE_MS,
     );
 
-  it('of which there are many of each kind', () => {
+  it('with many histories of each kind', () => {
     const histories = total.pass + total.violation;
     expect(Math.min(total.pass, total.violation), JSON.stringify(total)).toBeGreaterThan(histories / 6);
   });

@@ -1,4 +1,4 @@
-/** Longer histories than enumeration can judge: of busy clients of a right system, then loosened, and maybe spoiled. */
+/** Histories too long to enumerate: generated from busy clients of a correct system, then loosened, and sometimes corrupted. */
 
 import { busyHistory } from '../bench/histories.ts';
 import type { CheckOperation } from '../src/operation.ts';
@@ -6,9 +6,9 @@ import { createDice, type Dice, type Subject } from './histories.ts';
 
 export interface LongerHistory<I, O> {
   readonly operations: readonly CheckOperation<I, O>[];
-  /** What was done to it, for people. */
+  /** A readable description of the changes made. */
   readonly made: string;
-  /** True if it has an order for certain: it was loosened at most. */
+  /** True if it was at most loosened, and so is certainly linearizable. */
   readonly isRight: boolean;
 }
 
@@ -17,7 +17,7 @@ export interface LongerShape {
   readonly clients: number;
 }
 
-/** By its seed: right but, more often than not, for one thing or a few. */
+/** Generates a correct history from the seed, and usually corrupts it in a few places. */
 export const longerHistory = <S, I, O>(
   subject: Subject<S, I, O>,
   { operations, clients }: LongerShape,
@@ -58,10 +58,10 @@ type Change = <I, O>(
   subject: Subject<unknown, I, O>,
 ) => readonly CheckOperation<I, O>[];
 
-/** Of some models it takes several before one shows. */
+/** Some models need several corruptions before one is visible. */
 const SPOILS_MAX = 4;
 
-/** So many of a hundred operations are loosened: a few, or many. */
+/** The percentage of operations to loosen: either a few or many. */
 const LOOSENED_PERCENTS = [3, 6, 25];
 
 const some =
@@ -78,7 +78,7 @@ const widened = (by: number): Change =>
     return: one.return === null ? null : one.return + dice.roll(by),
   }));
 
-/** An order of what it was is an order of what comes of it. */
+/** Any valid order of the original remains valid after these changes. */
 export const LOOSENINGS: { readonly [name: string]: Change } = {
   'answers unknown': some((one) => ({ ...one, output: undefined })),
   'answers never came': some((one) => ({ ...one, output: undefined, return: null })),
@@ -96,7 +96,7 @@ export const LOOSENINGS: { readonly [name: string]: Change } = {
   },
 };
 
-/** How far apart two operations are, at most, of which one is given the answer of the other because they are close. */
+/** The maximum distance between two nearby operations when one is given the other's result. */
 const CLOSE = [2, 5, 15];
 
 const MOVED_MAX = 300;
@@ -110,7 +110,7 @@ const drawnOf = (dice: Dice, positions: readonly number[]): number | undefined =
 const replaced = <T>(all: readonly T[], at: number, by: (one: T) => T): readonly T[] =>
   all.map((one, index) => (index === at ? by(one) : one));
 
-/** Two that might have answered each other's answer, and did not; fewer where there are none. */
+/** Two operations whose results differ but could be swapped; fewer if there is no such pair. */
 const alike = (operations: readonly CheckOperation<unknown, unknown>[], dice: Dice, distance: number): number[] => {
   const known = answered(operations);
   const one = drawnOf(dice, known);
@@ -138,13 +138,13 @@ const exchanged =
     );
   };
 
-/** Inputs of one kind are answered alike. */
+/** Inputs of the same kind have the same type of result. */
 const kindOf = (input: unknown): string => {
   const { f, key, steps } = input as { f?: string; key?: string; steps?: readonly unknown[] };
   return `${f} ${key} ${steps?.map(kindOf)}`;
 };
 
-/** After these it may have no order. */
+/** These changes may make a history non-linearizable. */
 const SPOILS: { readonly [name: string]: Change } = {
   'a wrong answer': (operations, dice, subject) => {
     const at = drawnOf(dice, answered(operations));

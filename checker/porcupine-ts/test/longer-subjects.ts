@@ -1,4 +1,4 @@
-/** The models under test as longer histories need them: values that do not run out, queues that grow deep, sets that stay small. */
+/** The models under test, adapted for longer histories: unlimited values, deep queues and small sets. */
 
 import { counter } from '../src/models/counter.ts';
 import { casRegister, register } from '../src/models/register.ts';
@@ -9,21 +9,21 @@ import * as subjects from './subjects.ts';
 
 export interface LongerCase {
   readonly subject: Subject<unknown, unknown, unknown>;
-  /** What can judge its histories beside what judges any. */
+  /** Methods specific to this model, in addition to the general ones. */
   readonly judges: Judges;
-  /** A history has one of these four numbers of operations: larger ones where the methods are made for them. */
+  /** The four history lengths to use; larger for models whose methods scale. */
   readonly lengths: readonly number[];
   readonly clientsMax: number;
-  /** So many times as many histories as of others. */
+  /** Multiplies the number of histories for this model. */
   readonly times: number;
-  /** Whether its values may go by other names: any; only such as keep sums and the order; or none, for one is there at first. */
+  /** Which renamings of values are safe: any, only those that preserve sums and order, or none (because there is an initial value). */
   readonly names: 'any' | 'in order' | 'none';
 }
 
 const SHORT = [20, 40, 100, 200];
 const LONG = [25, 60, 300, 1000];
 
-/** Inputs of a put are drawn more often than others for a while, and then less often: it fills, and empties. */
+/** Alternates phases of many and few puts, so that the container fills and empties. */
 const inWaves = <S, I extends { readonly f: string }, O>(subject: Subject<S, I, O>): Subject<S, I, O> => ({
   ...subject,
   input(dice, index) {
@@ -42,7 +42,7 @@ const putOnce = <S, I extends { readonly f: string }, O>(subject: Subject<S, I, 
   },
 });
 
-/** Single steps on the keys: each key can be judged by itself. */
+/** Single-key operations, so each key can be checked separately. */
 const withoutTransactions = (): ReturnType<typeof subjects.kvSubject> => {
   const subject = subjects.kvSubject();
   return {
@@ -71,7 +71,7 @@ const elementsInTurn = (): Subject<ReadonlySet<string>, never, never> => {
   } as never;
 };
 
-/** One key whose texts are appended once. */
+/** One key, to which each string is appended once. */
 const textsOnce = (...how: Parameters<typeof subjects.appendSubject>): ReturnType<typeof subjects.appendSubject> => {
   const subject = subjects.appendSubject(...how);
   return {
@@ -97,7 +97,7 @@ const one = (
   names: COUNTED.includes((subject as { model: { name: string } }).model.name) ? 'in order' : 'any',
 });
 
-/** More of its histories, and longer ones: what goes wrong shows only where many orders were given up. */
+/** Uses more and longer histories, because bugs appear only after heavy backtracking. */
 const searchedLong = (own: LongerCase): LongerCase => ({ ...own, lengths: [100, 300, 1000, 3000], times: 4 });
 
 const named = (own: LongerCase): LongerCase => ({ ...own, names: 'none' });

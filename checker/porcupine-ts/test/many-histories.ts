@@ -1,13 +1,13 @@
-/** Many histories in one, so that a check in workers need be begun but once: each is a partition, or several, of its own. */
+/** Combines many histories into one, each in its own partitions, so that the workers start only once. */
 
 import type { Model } from '../src/model.ts';
 import type { CheckOperation } from '../src/operation.ts';
 import { LONGER_CASES } from './longer-subjects.ts';
 
-/** Ids of history i begin here: none is as long. */
+/** The spacing between the ID ranges of histories; larger than any history. */
 export const idsFrom = (history: number): number => history * 100_000;
 
-/** @param name of one of the longer cases, whose model it is */
+/** @param name the longer case whose model to use */
 export const manyHistories = (name: string): Model<unknown, unknown, unknown> => {
   const { model } = LONGER_CASES[name]!.subject;
   return {

@@ -1,7 +1,6 @@
 /**
- * The same history told otherwise: its operations in another order, its times on another clock, its values by other names; in worker
- * threads; with more before and after it that says nothing. The verdict is the same. And where less is said than in a history that has an
- * order, or more than in one that has none, it stays so.
+ * The verdict must survive reordering the list, changing the clock, renaming values, using worker threads, and padding the history with
+ * neutral operations. A pass must also survive removing information, and a violation must survive adding it.
  */
 
 import { describe, expect, it } from 'vitest';
@@ -20,7 +19,7 @@ const HISTORIES = Number(process.env.PORCUPINE_HISTORIES ?? 2);
 const FIRST_SEED = Number(process.env.PORCUPINE_SEED ?? 1);
 const PATIENCE_MS = LONG_RUN ? 24 * 3_600_000 : 600_000;
 const STEPS_MAX = LONG_RUN ? 100_000 : 3000;
-/** Of many histories in one check: what is hard would take all there are. */
+/** The step budget per history in a combined check; hard histories would use up any budget. */
 const STEPS_EACH = 3000;
 
 type Outcome = 'pass' | 'violation' | 'unknown';
@@ -38,7 +37,7 @@ const outcomeOf = (model: AnyModel, operations: Operations, name: string): Outco
 
 interface Retelling {
   tell(operations: Operations, dice: Dice, one: LongerCase): Operations | null;
-  /** What may become of a verdict; by default nothing else. */
+  /** The verdict changes that are allowed; by default, none. */
   readonly allows?: readonly (readonly [before: Outcome, after: Outcome])[];
 }
 
@@ -58,7 +57,7 @@ const shuffled = <T>(all: readonly T[], dice: Dice): T[] => {
   return mixed;
 };
 
-/** Every value, in inputs and outputs alike; what names an operation, or is an answer of its own, stays. */
+/** Renames every value in inputs and outputs, except operation names and special results. */
 const renamed = (operations: Operations, name: (value: number | string) => unknown): Operations => {
   const told = (value: unknown): unknown => {
     if (typeof value === 'number' || (typeof value === 'string' && value !== 'aborted')) return name(value);
@@ -69,7 +68,7 @@ const renamed = (operations: Operations, name: (value: number | string) => unkno
   return operations.map((one) => ({ ...one, input: told(one.input), output: told(one.output) }));
 };
 
-/** Keeps the order of texts and of numbers, sums, and what one text has of another. */
+/** Preserves the order of strings and numbers, sums, and substring relations. */
 const scaled = (value: number | string): unknown =>
   typeof value === 'number'
     ? 3 * value
@@ -78,7 +77,7 @@ const scaled = (value: number | string): unknown =>
 const endOf = (operations: Operations): number =>
   operations.reduce((last, { call, return: end }) => Math.max(last, end ?? call), Number.NEGATIVE_INFINITY);
 
-/** One after the other, from a time on. */
+/** Sequential operations, starting at the given time. */
 const inTurn = (
   steps: readonly { readonly input: unknown; readonly output: unknown }[],
   from: number,
@@ -92,7 +91,7 @@ const inTurn = (
     return: from + 2 * at + 1,
   }));
 
-/** Operations that lead a system from its first state back to that. */
+/** Operations that take a system from its initial state back to that state. */
 const roundTrip = ({ model, ...subject }: LongerCase['subject'], dice: Dice) => {
   const steps: { input: unknown; output: unknown }[] = [];
   let state = model.init();
@@ -108,7 +107,7 @@ const roundTrip = ({ model, ...subject }: LongerCase['subject'], dice: Dice) => 
   return steps.slice(0, back);
 };
 
-/** What was called and what returned up to then. */
+/** The calls and returns up to that time. */
 const until = (operations: Operations, time: number): Operations =>
   operations
     .filter(({ call }) => call <= time)
@@ -189,7 +188,7 @@ const historiesOf = (one: LongerCase, count = HISTORIES): Operations[] =>
     return longerHistory(one.subject, shape, seed).operations;
   });
 
-describe('the verdict is the same of a history told otherwise', () => {
+describe('the verdict is unchanged for an equivalent history', () => {
   for (const [name, one] of Object.entries(LONGER_CASES))
     it(
       name,
@@ -217,7 +216,7 @@ describe('the verdict is the same of a history told otherwise', () => {
 
   for (const limits of [{ stepsMax: 300 }, { memoryBytes: 40_000 }, { memoryBytes: 400_000, stepsMax: STEPS_MAX }])
     it(
-      `or nobody can tell, within ${JSON.stringify(limits)}`,
+      `or becomes unknown, within ${JSON.stringify(limits)}`,
       () => {
         for (const [name, one] of Object.entries(LONGER_CASES)) {
           const histories = historiesOf(one).map((history, at) =>
@@ -263,6 +262,6 @@ describe('the verdict is the same of a history told otherwise', () => {
   );
 });
 
-/** A pool takes a while to begin, but then it is quick. */
+/** A pool is slow to start, but then fast. */
 const IN_WORKERS = ['kv'];
 const IN_WORKERS_EACH = Math.max(HISTORIES, 12);

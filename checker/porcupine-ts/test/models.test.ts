@@ -12,7 +12,7 @@ import { verify } from '../src/verify.ts';
 
 type AnyOperation = CheckOperation<never, never>;
 
-/** Inputs with outputs, one after the other. */
+/** Builds a sequential history from input/output pairs. */
 const sequential = (...told: readonly (readonly [input: unknown, output: unknown])[]): AnyOperation[] =>
   told.map(([input, output], at) => ({
     id: at,
@@ -41,7 +41,7 @@ describe('a null that was written', () => {
   const inTransaction = ([step, output]: readonly [unknown, unknown]) =>
     [{ f: 'txn', steps: [step] }, [output]] as const;
 
-  it('is found in a key-value store, whatever a key holds at first', () => {
+  it('can be read from a key-value store, whatever the initial value', () => {
     for (const wrap of [(one: readonly [unknown, unknown]) => one, inTransaction])
       for (const first of [0, '', 'x', false, null]) {
         const judged = (...told: (readonly [unknown, unknown])[]) =>
@@ -55,7 +55,7 @@ describe('a null that was written', () => {
       }
   });
 
-  it('is found in a register', () => {
+  it('can be read from a register', () => {
     const write = [{ f: 'write', value: null }, null] as const;
     const read = (value: Value) => [{ f: 'read' }, value] as const;
     expect(outcomeOf(register({ initial }), sequential(read(0), write, read(null)))).toBe('pass');
@@ -63,7 +63,7 @@ describe('a null that was written', () => {
     expect(outcomeOf(counter(), sequential([{ f: 'read' }, 0]))).toBe('pass');
   });
 
-  it('is what a search of a part may begin with', () => {
+  it('can be the starting state of a partial search', () => {
     const read = (value: Value) => sequential([{ f: 'read' }, value]);
     const search = (value: Value) => {
       const model = register({ initial }) as unknown as Model<Value, never, never>;
@@ -78,7 +78,7 @@ describe('a priority queue', () => {
   const put = (value: Value) => [{ f: 'put', value }, null] as const;
   const take = (value: Value) => [{ f: 'take' }, value] as const;
 
-  it('orders texts by their characters, and not by what JSON writes around them', () => {
+  it('orders strings by their characters, not by their JSON encoding', () => {
     const taken = (...values: string[]) =>
       outcomeOf(priorityQueue(), sequential(put('a'), put('a b'), ...values.map(take)));
     expect(taken('a', 'a b')).toBe('pass');
@@ -95,7 +95,7 @@ describe('a priority queue', () => {
     }
   });
 
-  it('has an order that is total', () => {
+  it('has a total order', () => {
     const value = fc.oneof(
       fc.integer(),
       fc.double({ noNaN: true }),

@@ -10,7 +10,7 @@ import { layOut } from '../src/timeline.ts';
 import { randomHistory, type Subject } from './histories.ts';
 import { priorityQueueSubject, queueSubject, stackSubject } from './subjects.ts';
 
-/** More, and others, in the long run. */
+/** The long run uses more histories, and different ones. */
 const HISTORIES = Number(process.env.PORCUPINE_HISTORIES ?? 500);
 
 type Operation = CheckOperation<QueueInput, Value>;
@@ -28,7 +28,7 @@ const drawn = (subject: Container, seed: number, operations = 14): readonly Oper
 const isLegal = (model: QueueModel, operations: readonly Operation[]): boolean =>
   textbookSearch(model, operations).outcome === 'pass';
 
-/** How often something is said to be illegal, and how often wrongly, of histories as they are told. */
+/** Counts how often the transformed histories are declared illegal, and how often wrongly. */
 const count = (
   subject: Container,
   isRefuted: (operations: readonly Operation[]) => boolean,
@@ -52,22 +52,22 @@ const hasFocus =
     return model.focus!(told, told.length >> 1, () => false, null) !== null;
   };
 
-describe('a few values of a container', () => {
+describe('projections of a container onto a few values', () => {
   for (const [name, subject] of Object.entries(SUBJECTS))
-    it(`are never said to be a violation that is none, and mostly tell one that is (${name})`, () => {
+    it(`never report a false violation, and find most real ones (${name})`, () => {
       const { told, wrongly, illegal } = count(subject, hasFocus(subject));
       expect(wrongly).toBe(0);
       expect(told).toBeGreaterThan(0.5 * illegal);
     });
 
-  it('are illegal operations of the history, by themselves', () => {
+  it('consist of operations from the history that are illegal on their own', () => {
     for (const subject of Object.values(SUBJECTS))
       for (let seed = 0; seed < HISTORIES / 5; seed++) {
         const operations = drawn(subject, seed);
         const focus = subject.model.focus!(operations, 0, () => false, null);
         if (focus === null) continue;
         const isUnknown = operations.some(({ input, output }) => input.f === 'take' && output === undefined);
-        // A value found before its put says all by itself.
+        // Seeing a value before its put is sufficient proof.
         const isAlone = focus.operations.length === 1;
         expect(focus.about === null, `seed ${seed}`).toBe(!isUnknown || isAlone);
         expect(isLegal(subject.model, focus.operations), `seed ${seed}`).toBe(false);
@@ -76,20 +76,20 @@ describe('a few values of a container', () => {
       }
   });
 
-  it('would be found out if takes of unknown answer took none of them', () => {
+  it('would fail this test if takes with unknown results were assumed to take none of the values', () => {
     const subject = SUBJECTS.queue;
     const unsound = hasFocus(subject, (one) => (one.input.f === 'take' && one.output === undefined ? null : one));
     expect(count(subject, unsound).wrongly).toBeGreaterThan(0);
   });
 
-  it('would be found out if puts that never returned had not put anything', () => {
+  it('would fail this test if open puts were assumed to have no effect', () => {
     const subject = SUBJECTS.stack;
     const unsound = hasFocus(subject, (one) => (one.input.f === 'put' && one.return === null ? null : one));
     expect(count(subject, unsound).wrongly).toBeGreaterThan(0);
   });
 });
 
-describe('contents that nobody knows', () => {
+describe('unknown contents', () => {
   const isEverRefuted =
     (model: QueueModel, initial = UNKNOWN_CONTENTS) =>
     (operations: readonly Operation[]): boolean => {
@@ -101,27 +101,27 @@ describe('contents that nobody knows', () => {
     };
 
   for (const name of ['stack', 'priority queue'] as const)
-    it(`allow all that some contents allow (${name})`, () => {
+    it(`allow everything that any concrete contents allow (${name})`, () => {
       const subject = SUBJECTS[name];
       const { told, wrongly } = count(subject, isEverRefuted(subject.model));
       expect(wrongly).toBe(0);
       expect(told).toBeGreaterThan(HISTORIES / 25);
     });
 
-  it('would be found out if there were none', () => {
+  it('would fail this test if treated as empty', () => {
     for (const name of ['stack', 'priority queue'] as const) {
       const subject = SUBJECTS[name];
       expect(count(subject, isEverRefuted(subject.model, [])).wrongly, name).toBeGreaterThan(0);
     }
   });
 
-  it('would be found out if what is put in a queue hid them', () => {
+  it('would fail this test if an enqueue hid them', () => {
     expect(count(SUBJECTS.queue, isEverRefuted(SUBJECTS.stack.model)).wrongly).toBeGreaterThan(0);
   });
 });
 
 describe('a container in which values repeat', () => {
-  /** A client at a time: so many puts and takes of five values, and then a take of what can't come next. */
+  /** A sequential history of puts and takes of five values, ending with an impossible take. */
   const long = (model: QueueModel, length: number): Operation[] => {
     const operations: Operation[] = [];
     let state = model.init();
@@ -141,13 +141,13 @@ describe('a container in which values repeat', () => {
   };
 
   for (const model of [stack(), priorityQueue()])
-    it(`has the last few operations to blame, however many came before (${model.name})`, () => {
+    it(`has a core of the last few operations, however long the history (${model.name})`, () => {
       const [part] = check(model, long(model, 1000)).partitions;
       expect(part!.violation).toMatchObject({ minimal: true, confirmedBy: expect.any(String) });
       expect(part!.violation!.core.length).toBeLessThanOrEqual(20);
     });
 
-  it('has operations of two values to blame where it is a queue', () => {
+  it('has a core with two values if it is a queue', () => {
     const operations = long(queue(), 60);
     const { violation } = check(queue(), operations).partitions[0]!;
     const core = new Set(violation!.core);

@@ -26,7 +26,7 @@ const read = (output: readonly number[], call: number, end: number): Operation =
 
 const violationIn = (operations: readonly Operation[]): Violation => check(model, operations).partitions[0]!.violation!;
 
-/** What is found is a violation by itself, and of a history that is none, nothing is. */
+/** Every finding must be a violation on its own, and a legal history must yield none. */
 const neverWrong = ({ model, ...rest }: Subject<unknown, unknown, unknown>, least: number): void => {
   const count = { pass: 0, told: 0 };
   for (let seed = 0; seed < 500; seed++) {
@@ -46,7 +46,7 @@ const neverWrong = ({ model, ...rest }: Subject<unknown, unknown, unknown>, leas
 };
 
 describe('a set that is read as a whole', () => {
-  it('has lost an element if a read lacks it: that and its add are the core, however many others there are', () => {
+  it('has lost an element if a read lacks it: the core is just that read and the add', () => {
     const adds = Array.from({ length: 3000 }, (_, value) => add(value, 2 * value, 2 * value + 1));
     const found = adds.map(({ process }) => process).filter((value) => value !== 1234);
     const violation = violationIn([...adds, read(found, 6000, 6001)]);
@@ -54,14 +54,14 @@ describe('a set that is read as a whole', () => {
     expect(violation.confirmedBy).not.toBeNull();
   });
 
-  it('has no order where each of two reads lacks what the other has', () => {
+  it('is a violation if each of two reads lacks an element that the other has', () => {
     const adds = [add(1, 0, 50), add(2, 1, 51), ...Array.from({ length: 40 }, (_, at) => add(10 + at, 2 + at, 45))];
     const others = adds.slice(2).map(({ process }) => process);
     const violation = violationIn([...adds, read([1, ...others], 43, 60), read([...others, 2], 44, 61)]);
     expect(violation).toMatchObject({ core: [0, 1, 43, 44], minimal: true, about: 'whether it has 1 and 2' });
   });
 
-  it('has no order where an element is there that was added after one that is not', () => {
+  it('is a violation if a read sees a later add but misses an earlier one', () => {
     const violation = violationIn([add(1, 10, 20), add(2, 30, 40), add(3, 0, 1), read([2, 3], 5, 60)]);
     expect(violation).toMatchObject({ core: [5, 10, 30], about: 'whether it has 1 and 2' });
   });
@@ -71,7 +71,7 @@ describe('a set that is read as a whole', () => {
     expect(violation).toMatchObject({ core: [2, 4], about: 'whether it has 2' });
   });
 
-  it('is never said to be a violation for an element, or two, of which it has an order', () => {
+  it('never gets a false violation from a projection onto one or two elements', () => {
     for (const grows of [false, true]) neverWrong(wholeSetSubject(grows) as never, 25);
   });
 });

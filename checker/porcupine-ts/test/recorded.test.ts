@@ -19,7 +19,7 @@ const recorded = JSON.parse(
   gunzipSync(readFileSync(new URL('./data/recorded.json.gz', import.meta.url))).toString(),
 ) as readonly Recorded[];
 
-/** Cores are made small, and confirmed, within the time of the check: so much that no machine is too busy for it. */
+/** The time limit includes shrinking and confirming cores, so it is generous enough for a busy machine. */
 const PATIENCE_MS = 1_000_000;
 
 const models = { 'cas-register': casRegister(), kv: kv({ initial: '' }) };

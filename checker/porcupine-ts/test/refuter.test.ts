@@ -42,7 +42,7 @@ describe('the refuter', () => {
     }
     return false;
   };
-  it('would be found out without one of the states that the window may begin in', () => {
+  it("would fail this test if it omitted one of the window's possible starting states", () => {
     expect(refutesLegal(model)).toBe(false);
     expect(refutesLegal({ ...model, cutStates: (operations) => model.cutStates!(operations)!.slice(0, -1) })).toBe(
       true,

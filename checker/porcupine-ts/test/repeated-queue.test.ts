@@ -9,7 +9,7 @@ import { verify } from '../src/verify.ts';
 import { createDice, randomHistory } from './histories.ts';
 import { queueSubject } from './subjects.ts';
 
-/** More, and others, in the long run. */
+/** The long run uses more histories, and different ones. */
 const HISTORIES = Number(process.env.PORCUPINE_HISTORIES ?? 1500);
 
 const subject = queueSubject();
@@ -19,7 +19,7 @@ interface Drawn {
   readonly optional: Uint8Array;
 }
 
-/** Of some, the answer is known though they never returned: they may have taken effect, but if so, with that answer. */
+/** Some open operations have a known result: if they took effect, they did so with that result. */
 const drawn = (seed: number): Drawn => {
   const dice = createDice(~seed);
   const shape = { operations: 8 + dice.roll(10), processes: 4, openPercent: 10, wrongPercent: 80 };
@@ -49,14 +49,14 @@ const countWrong = (variant: (drawn: Drawn) => string): { wrong: number; violati
   return count;
 };
 
-describe('the search in the order of the queue, where operations may be left out', () => {
-  it('decides as the general search does', () => {
+describe('the queue-order search with optional operations', () => {
+  it('agrees with the general search', () => {
     const { wrong, violations, passes } = countWrong(inQueueOrder);
     expect(wrong).toBe(0);
     expect(Math.min(violations, passes)).toBeGreaterThan(HISTORIES / 10);
   });
 
-  it('gives an order of a pass, in which all that must take effect does', () => {
+  it('returns, for a pass, an order that includes every required operation', () => {
     let passes = 0;
     for (let seed = 0; seed < HISTORIES; seed++) {
       const { operations, optional } = drawn(seed);
@@ -77,7 +77,7 @@ describe('the search in the order of the queue, where operations may be left out
     expect(passes).toBeGreaterThan(HISTORIES / 10);
   });
 
-  it('would be found out if those that may be left out could take effect at any later time', () => {
+  it('would fail this test if optional operations could take effect at any later time', () => {
     const late = ({ operations, optional }: Drawn): string =>
       inQueueOrder({
         operations: operations.map((one, at) => (optional[at] === 1 ? { ...one, return: null } : one)),
@@ -86,7 +86,7 @@ describe('the search in the order of the queue, where operations may be left out
     expect(countWrong(late).wrong).toBeGreaterThan(0);
   });
 
-  it('would be found out if they had to take effect, or could not', () => {
+  it('would fail this test if optional operations were required or forbidden', () => {
     const bound = (history: Drawn): string => inQueueOrder({ ...history, optional: history.optional.map(() => 0) });
     const gone = ({ operations, optional }: Drawn): string => {
       const kept = operations.filter((_, at) => optional[at] === 0);

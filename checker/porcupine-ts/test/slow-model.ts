@@ -7,7 +7,7 @@ const busyFor = (ms: number): void => {
   while (performance.now() < until);
 };
 
-/** "hang": the step never ends. "hoard": it takes memory without end. "crawl": it takes its time. "wrong" is never allowed. */
+/** "hang" never returns, "hoard" allocates without bound, "crawl" is slow, and "wrong" is always illegal. */
 export const slow: Model<number, string, unknown> = {
   name: 'slow',
   init: () => 0,
@@ -21,13 +21,13 @@ export const slow: Model<number, string, unknown> = {
   partition: partitionBy((input) => input),
 };
 
-/** Parts that have one name. */
+/** Gives all partitions the same name. */
 export const twins: typeof slow = {
   ...slow,
   partition: (operations) => operations.map((operation) => ({ key: 'twin', operations: [operation] })),
 };
 
-/** Each order leads to a state of its own, and "never" is never allowed. By what stands before the colon. */
+/** Each order leads to a different state, and "never" is always illegal. Partitions by the text before the colon. */
 export const endless: typeof slow = {
   ...slow,
   step: (state, input) => (input.endsWith('never') ? undefined : (state * 31 + input.length) % 1_000_003),

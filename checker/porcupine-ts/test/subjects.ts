@@ -1,4 +1,4 @@
-/** The models under test, with how their operations are drawn. */
+/** The models under test, with generators for their operations. */
 
 import type { Model, Value } from '../src/model.ts';
 import { type CounterInput, type CounterOutput, counter } from '../src/models/counter.ts';
@@ -18,7 +18,7 @@ import type { CheckOperation } from '../src/operation.ts';
 import type { RegisterEncoder } from '../src/register/history.ts';
 import type { Dice, Subject } from './histories.ts';
 
-/** Answers by asking the model which of the candidate outputs it allows. */
+/** Picks a result by asking the model which of the candidate outputs it allows. */
 const answerBy =
   <S, I, O>(model: Model<S, I, O>, outputs: (state: S, input: I) => readonly O[]) =>
   (state: S, input: I): { state: S; output: O } | undefined => {
@@ -81,7 +81,7 @@ export const uniqueSubject = (withCas: boolean): Subject<Value, RegisterInput, R
   };
 };
 
-/** Every written value is written once, and most cas find their value: chains of them. */
+/** Written values are unique, and most cas operations succeed, forming chains. */
 export const chainSubject = (): Subject<Value, RegisterInput, RegisterOutput> => ({
   ...uniqueSubject(true),
   input(dice, index) {
@@ -143,7 +143,7 @@ export const appendSubject = (puts: boolean, initial: Value = null): Subject<KvS
   const outputs = (state: KvState, input: KvInput): readonly KvOutput[] => {
     const value = state.get('k') ?? initial;
     if (input.f === 'get') return [value];
-    // Half of the systems tell the new value.
+    // Half of the systems return the new value.
     return input.f === 'append' && input.value < 'c' ? [`${value ?? ''}${input.value}`] : [null];
   };
   return {
@@ -175,7 +175,7 @@ const collectionSubject = (model: QueueModel): Subject<readonly Value[], QueueIn
   wrong: (dice, input, output) => (input.f === 'put' ? output : [null, 0, 1, 2, 3][dice.roll(5)]!),
 });
 
-/** Every value is put once: what the log-linear algorithms take. */
+/** Every value is put once, as the log-linear algorithms require. */
 const unambiguousSubject = (model: QueueModel): Subject<readonly Value[], QueueInput, QueueOutput> => ({
   ...collectionSubject(model),
   input(dice, index) {

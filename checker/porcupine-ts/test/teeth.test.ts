@@ -34,7 +34,7 @@ const outcomeOf = (search: Search): string => {
   }
 };
 
-/** Whether some random history is judged otherwise than by the textbook search. */
+/** Whether the verdict on some random history differs from that of the textbook search. */
 const isCaught = (variant: (timeline: RegisterTimeline) => Search): boolean => {
   for (let seed = 0; seed < HISTORIES; seed++) {
     const shape = { operations: 14, processes: 5, openPercent: 15, wrongPercent: 50 };
@@ -46,7 +46,7 @@ const isCaught = (variant: (timeline: RegisterTimeline) => Search): boolean => {
 
 const encode = (timeline: RegisterTimeline): RegisterHistory => encodeRegister(timeline, null, encodeOperation);
 
-/** The register search, with the history's kinds changed as an unsound rule would. */
+/** The register search, with operation kinds altered to mimic an unsound rule. */
 const withKinds =
   (change: (kind: number, returned: boolean) => number) =>
   (timeline: RegisterTimeline): Search => {
@@ -74,7 +74,7 @@ const oneKey: Model<Value, KvStep, KvOutput> = {
   effect: store.effect!,
 };
 
-/** Whether the search for growing strings, with what operations are to it changed, is found out. */
+/** Whether the search for growing strings gives a wrong verdict when operations are misclassified. */
 const isGrowthCaught = (change: Partial<GrowthOf<KvStep, KvOutput>>, model = oneKey): boolean => {
   const search = appendPath(model, { ...growth, ...change });
   const strings = appendSubject(true);
@@ -89,7 +89,7 @@ const isGrowthCaught = (change: Partial<GrowthOf<KvStep, KvOutput>>, model = one
 describe('unsound variants of the search for growing strings are caught', () => {
   it('finds nothing wrong with the sound one', () => expect(isGrowthCaught({})).toBe(false));
 
-  it('lets a get of unknown answer see a string that nobody else will see', () => {
+  it('lets a get with an unknown result see a string that no other get sees', () => {
     const step = (id: number, input: KvStep, output: KvOutput | undefined, call: number, end: number) => ({
       id,
       process: id,
@@ -99,7 +99,7 @@ describe('unsound variants of the search for growing strings are caught', () => 
       return: end,
     });
     const key = 'k';
-    // What the put makes of the string is no prefix of what the last get finds, and is put right before.
+    // The string after the put is not a prefix of the last get's result, which is written just before that get.
     const operations: CheckOperation<KvStep, KvOutput>[] = [
       step(0, { f: 'append', key, value: 'd' }, null, 7, 9),
       step(1, { f: 'put', key, value: 'b' }, null, 7, 11),
@@ -111,17 +111,17 @@ describe('unsound variants of the search for growing strings are caught', () => 
   });
 
   const variants: { readonly [name: string]: Partial<GrowthOf<KvStep, KvOutput>> } = {
-    'a put that is forgotten to set the string back': { resets: () => false },
-    'a get that is given less than it was': {
+    'a put not treated as resetting the string': { resets: () => false },
+    'a get with a shortened result': {
       target: (input, output) => growth.target(input, output)?.slice(0, -1),
     },
-    'an append that is taken for a get of what it adds': {
+    'an append treated as a get of its argument': {
       target: (input, output) => (input.f === 'append' ? input.value : growth.target(input, output)),
     },
   };
   for (const [name, change] of Object.entries(variants)) it(name, () => expect(isGrowthCaught(change)).toBe(true));
 
-  it('gets taken for writers, which may be left for later', () =>
+  it('treating gets as writes that can be postponed', () =>
     expect(isGrowthCaught({}, { ...oneKey, observes: ({ f }) => f === 'append' })).toBe(true));
 });
 
@@ -133,16 +133,19 @@ describe('unsound variants are caught', () => {
 
   const variants: readonly (readonly [string, (timeline: RegisterTimeline) => Search])[] = [
     ['a cas that may be written off', withKinds((kind, returned) => (kind === CAS && returned ? CAS_UNKNOWN : kind))],
-    ['a cas taken for a blind write', withKinds((kind) => (kind === CAS ? WRITE : kind))],
-    ['a mismatch that says nothing', withKinds((kind) => (kind === MISMATCH ? SILENT : kind))],
+    ['a cas treated as a blind write', withKinds((kind) => (kind === CAS ? WRITE : kind))],
+    ['a mismatch that is ignored', withKinds((kind) => (kind === MISMATCH ? SILENT : kind))],
     ['a cas of unknown outcome that surely matched', withKinds((kind) => (kind === CAS_UNKNOWN ? CAS : kind))],
     ['a cas of unknown outcome that never matched', withKinds((kind) => (kind === CAS_UNKNOWN ? SILENT : kind))],
     ['open operations that never took effect', withKinds((kind, returned) => (returned ? kind : SILENT))],
-    ['writes taken for observers', withHints({ observes: ({ f }) => f !== 'cas' })],
-    ['a cas taken for an observer', withHints({ observes: ({ f }) => f !== 'write' })],
-    ['unlike writes taken for one effect', withHints({ effect: ({ f }) => (f === 'write' ? 'write' : undefined) })],
+    ['writes treated as observers', withHints({ observes: ({ f }) => f !== 'cas' })],
+    ['a cas treated as an observer', withHints({ observes: ({ f }) => f !== 'write' })],
     [
-      'cas of one value taken for one effect, whatever they expect',
+      'different writes treated as having the same effect',
+      withHints({ effect: ({ f }) => (f === 'write' ? 'write' : undefined) }),
+    ],
+    [
+      'cas operations with the same new value treated as equal, whatever they expect',
       withHints({ effect: (input) => (input.f === 'cas' ? `cas ${input.value}` : undefined) }),
     ],
     ['states that are not told apart', withHints({ key: (state) => (state === 2 ? '1' : `${state}`) })],
@@ -161,9 +164,9 @@ describe('unsound variants are caught', () => {
       (timeline) => registerSearch({ ...encode(timeline), unlimited: true }),
     ],
   ];
-  /** The register search, told something else about an operation than what it did. */
+  /** Variants of the register search that encode an operation incorrectly. */
   const told: { readonly [name: string]: typeof encodeOperation } = {
-    'a read taken for a write of what it found': (operation, encoder) => {
+    'a read treated as a write of its result': (operation, encoder) => {
       const { input, output } = operation;
       if (input.f === 'read' && output !== undefined) encoder.write(output);
       else encodeOperation(operation, encoder);

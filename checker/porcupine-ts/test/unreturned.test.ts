@@ -1,4 +1,4 @@
-/** Registers with many operations that never returned, and long histories: what the small ones of the differential test never come to. */
+/** Register histories that are long or have many open operations. The small histories of the differential test never reach these cases. */
 
 import { describe, expect, it } from 'vitest';
 import { registerHistory } from '../bench/histories.ts';
@@ -17,7 +17,7 @@ const model = casRegister();
 describe('a register with many operations that never returned', () => {
   const shape = { operations: 45, processes: 5, openPercent: 45, wrongPercent: 100 };
 
-  it('is judged as by the textbook search, whether they are spent sparingly or not', () => {
+  it('gets the textbook verdict, whether or not the search uses them sparingly', () => {
     let [violations, many] = [0, 0];
     for (let seed = 0; seed < 150; seed++) {
       const operations = randomHistory(casSubject(6), shape, seed);
@@ -49,7 +49,7 @@ describe('a register with many operations that never returned', () => {
 describe('a long history of a register', () => {
   const operations = registerHistory({ operations: 60_000, clients: 6, values: 5, cas: true });
 
-  it('has an order, though choice points long past are forgotten', () => {
+  it('passes even though old choice points are discarded', () => {
     const { partitions } = check(model, operations);
     expect(partitions[0]).toMatchObject({ outcome: 'pass', method: 'register search' });
     expect(verify(model, operations, partitions[0]!.linearization!)).toBeNull();

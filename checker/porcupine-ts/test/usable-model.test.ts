@@ -27,13 +27,13 @@ const sequential = (...told: readonly (readonly [Input, number])[]): Operation[]
 const LEGAL = sequential(['read', 0], ['add', 0], ['read', 1]);
 const ILLEGAL = sequential(['read', 0], ['add', 0], ['read', 0]);
 
-/** The same with another step, which its type would not allow. */
+/** The same model with a different step function, bypassing the type check. */
 const withStep = (change: (next: number | undefined) => unknown): Counting => ({
   ...counting,
   step: (state, input, output) => change(counting.step(state, input, output)) as number | undefined,
 });
 
-describe('a step that answers what can be no state', () => {
+describe('a step that returns an invalid state', () => {
   const wrong: readonly (readonly [string, Counting])[] = [
     ['a promise', withStep(async (next) => next)],
     ['null', withStep((next) => next ?? null)],
@@ -41,7 +41,7 @@ describe('a step that answers what can be no state', () => {
     ['a pair that begins with a boolean', withStep((next) => [next !== undefined, next])],
   ];
   for (const [answer, model] of wrong)
-    it(`is told of it: ${answer}`, () => {
+    it(`is reported: ${answer}`, () => {
       const complaint = `step of the model counting answers ${answer}`;
       expect(() => check(model, ILLEGAL)).toThrow(complaint);
       expect(() => check(model, ILLEGAL)).toThrow(TypeError);
@@ -50,7 +50,7 @@ describe('a step that answers what can be no state', () => {
       expect(() => verify(model, ILLEGAL, [0, 1, 2])).toThrow(complaint);
     });
 
-  it('is told of it far into a history, too', () => {
+  it('is reported even late in a history', () => {
     const operations = sequential(
       ...Array.from({ length: 3000 }, (_, at): [Input, number] => (at % 2 === 0 ? ['add', 0] : ['read', (at + 1) / 2])),
       ['read', 7],
@@ -63,7 +63,7 @@ describe('a step that answers what can be no state', () => {
     ).toThrow('answers null');
   });
 
-  it('is believed where the initial state is of that kind', () => {
+  it('is accepted if the initial state is of the same kind', () => {
     const nullable: Model<number | null, Input, number> = {
       name: 'nullable',
       init: () => null,
@@ -83,8 +83,8 @@ describe('a step that answers what can be no state', () => {
   });
 });
 
-describe('a model that lacks something', () => {
-  it('is told of it', () => {
+describe('an incomplete model', () => {
+  it('is reported', () => {
     const { init, step, key } = counting;
     const checked = (model: object) => () => check(model as Counting, LEGAL);
     expect(checked({ name: 'm', step, key })).toThrow('the model m has no function init');
@@ -93,7 +93,7 @@ describe('a model that lacks something', () => {
     expect(checked({ name: 'm', init: () => undefined, step, key })).toThrow('init of the model m answers undefined');
   });
 
-  it('is told of keys that are none, when one is asked for', () => {
+  it('is reported for an invalid key when a key is first needed', () => {
     for (const key of [undefined, {}, Number.NaN]) {
       const model = { ...counting, key: () => key as number };
       expect(() => textbookSearch(model, LEGAL)).toThrow(`key of the model counting answers ${key}`);
@@ -138,7 +138,7 @@ describe('a model that compares states', () => {
   };
   const hashed: typeof compared = { ...compared, hash: ({ count }) => count % 2 };
 
-  it('is judged as one that names them is', () => {
+  it('gives the same verdicts as one that provides state keys', () => {
     const operation = fc.record({
       isAdd: fc.boolean(),
       output: fc.nat(3),
@@ -175,7 +175,7 @@ describe('a model that compares states', () => {
     expect(violations).toBeGreaterThan(50);
   });
 
-  it('is asked of equality for states of one hash only', () => {
+  it('is asked to compare only states with the same hash', () => {
     const told: [number, number][] = [];
     const model: GivenModel<State, Input, number> = {
       ...hashed,
@@ -184,7 +184,7 @@ describe('a model that compares states', () => {
         return hashed.equal(a, b);
       },
     };
-    // Concurrent, so that something must be remembered.
+    // Concurrent operations force the search to cache states.
     const adds = Array.from(
       { length: 7 },
       (_, id): Operation => ({ id, process: id, input: 'add', output: 0, call: 0, return: 9 }),

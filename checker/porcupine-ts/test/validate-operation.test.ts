@@ -15,14 +15,14 @@ type AnyModel = Model<unknown, unknown, unknown>;
 type AnyOperation = CheckOperation<unknown, unknown>;
 const any = (model: unknown): AnyModel => model as AnyModel;
 
-/** Inputs with outputs, one after the other. */
+/** Builds a sequential history from input/output pairs. */
 const history = (...told: readonly (readonly [input: unknown, output: unknown])[]): AnyOperation[] =>
   told.map(([input, output], at) => ({ id: at, process: 0, input, output, call: 2 * at, return: 2 * at + 1 }));
 
 const itself: unknown[] = [];
 itself.push(itself);
 
-/** What is no data, and how it is told. */
+/** Values that are not plain data, and how errors describe them. */
 const ODDITIES: readonly (readonly [what: string, value: unknown])[] = [
   ['NaN', Number.NaN],
   ['Infinity', Number.POSITIVE_INFINITY],
@@ -39,7 +39,7 @@ const ODDITIES: readonly (readonly [what: string, value: unknown])[] = [
   ['something in itself', itself],
 ];
 
-/** For each model: an operation that brings a value, and one that finds it. */
+/** For each model: an operation that writes a value, and one that reads it. */
 const BRINGING: { readonly [name: string]: readonly [AnyModel, (value: unknown) => readonly [unknown, unknown][]] } = {
   register: [
     any(register()),
@@ -97,16 +97,16 @@ const BRINGING: { readonly [name: string]: readonly [AnyModel, (value: unknown) 
   ),
 };
 
-describe('values that are no data', () => {
+describe('values that are not plain data', () => {
   for (const [name, [model, bring]] of Object.entries(BRINGING))
-    it(`are refused by ${name}, with the operation that has them`, () => {
+    it(`are rejected by ${name}, which names the operation`, () => {
       const sound = bring('x');
       expect(check(model, history(...sound)).outcome).toBe('pass');
       for (const [what, value] of ODDITIES) {
         expect(() => check(model, history(...sound, ...bring(value).slice(0, 1))), what).toThrow(
           new RegExp(`^operation 2 makes no sense to the model ${model.name}: .*${what}.*; expected`),
         );
-        // An output of undefined says that nobody knows it.
+        // An undefined output means that the result is unknown.
         if (value === undefined || model.name === 'set') continue;
         expect(() => check(model, history(...sound, ...bring(value).slice(1))), what).toThrow(
           new RegExp(`^operation 2 makes no sense to the model ${model.name}: .*${what}.*; expected`),
@@ -120,7 +120,7 @@ describe('values that are no data', () => {
     expect(() => textbookSearch(any(register()), operations)).toThrow('a value is a Date');
   });
 
-  it('may be anywhere in a history, and in no order of call', () => {
+  it('are detected anywhere in a history, even an unsorted one', () => {
     const [write, read] = history([{ f: 'write', value: 5n }, null], [{ f: 'read' }, 1]) as [
       AnyOperation,
       AnyOperation,
@@ -153,7 +153,7 @@ describe('values that are no data', () => {
     }
   });
 
-  it('are not those that JSON has, of whatever shape', () => {
+  it('never include JSON values, of any shape', () => {
     const values = [0, -0, 1e300, '', '__proto__', false, [], [[]], {}, { a: { b: [null] } }, Object.create(null)];
     for (const value of values) {
       const legal = history([{ f: 'write', value }, null], [{ f: 'read' }, value]);
@@ -164,7 +164,7 @@ describe('values that are no data', () => {
   });
 });
 
-/** For each model, what it does not know, and what it says of that. */
+/** For each model: unsupported operations, and the expected errors. */
 const UNKNOWN: readonly (readonly [AnyModel, unknown, unknown, string])[] = [
   [any(register()), { f: 'wrote', value: 1 }, null, 'its f is "wrote"; expected read, write, cas'],
   [any(register()), undefined, null, 'its input is undefined; expected an object'],
@@ -196,7 +196,7 @@ describe('operations that a model does not know', () => {
       );
     });
 
-  it('are no part of a verdict of the other methods', () => {
+  it('get no verdict from the other methods either', () => {
     for (const [model, input, , wrong] of UNKNOWN) {
       if (!wrong.startsWith('its f is')) continue;
       expect(() => verify(model, history([input, undefined]), [0])).toThrow('no operation of the model is called');

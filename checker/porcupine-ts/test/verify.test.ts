@@ -11,7 +11,7 @@ import * as subjects from './subjects.ts';
 
 type Operations<I, O> = readonly CheckOperation<I, O>[];
 
-/** The definition of a linearization, word by word: quadratic, and no code of the verifier's. */
+/** A literal, quadratic implementation of the definition of a linearization. Shares no code with the verifier. */
 const isLinearization = <S, I, O>(model: Model<S, I, O>, operations: Operations<I, O>, order: readonly number[]) => {
   if (new Set(order).size !== order.length) return false;
   const placed = order.map((id) => operations.find((operation) => operation.id === id));
@@ -41,7 +41,7 @@ const SUBJECTS: { readonly [name: string]: Subject<unknown, unknown, unknown> } 
 
 describe('the verifier', () => {
   for (const [name, subject] of Object.entries(SUBJECTS))
-    it(`accepts what the definition of a linearization does, and nothing else (${name})`, () => {
+    it(`accepts exactly the orders that the definition accepts (${name})`, () => {
       const told = { accepted: 0, rejected: 0 };
       for (let seed = 0; seed < 150; seed++) {
         const shape = { operations: 8, processes: 3, openPercent: 20, wrongPercent: 0 };
@@ -64,7 +64,7 @@ describe('the verifier', () => {
 
   for (const [name, { model, input, answer, wrong }] of Object.entries(SUBJECTS))
     if (model.replay !== undefined)
-      it(`replays in place as step by step (${name})`, () => {
+      it(`gives the same result in place as step by step (${name})`, () => {
         let refused = 0;
         for (let seed = 0; seed < 300; seed++) {
           const dice = createDice(seed);
@@ -86,7 +86,7 @@ describe('the verifier', () => {
         expect(refused).toBeGreaterThan(20);
       });
 
-  // With a copy of the state in each step these would take minutes; and a model that may not step can't.
+  // Copying the state at each step would take minutes. Disabling the model's step function rules that out.
   const DEEP = 50_000;
   const inOrder = (inputs: readonly (readonly [unknown, unknown])[]): Operations<unknown, unknown> =>
     inputs.map(([input, output], id) => ({ id, process: 0, input, output, call: 2 * id, return: 2 * id + 1 }));
@@ -104,7 +104,7 @@ describe('the verifier', () => {
   ];
   for (const [model, operations] of deep) {
     const { name } = model as Model<unknown, unknown, unknown>;
-    it(`replays ${operations.length} operations on a large state of ${name}, and sees one that is out of place`, () => {
+    it(`replays ${operations.length} operations on a large state of ${name}, and detects one that is out of place`, () => {
       const noSteps = { ...(model as Model<unknown, unknown, unknown>), step: () => undefined };
       const order = operations.map(({ id }) => id);
       expect(verify(noSteps, operations, order)).toBeNull();

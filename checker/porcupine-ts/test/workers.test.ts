@@ -6,7 +6,7 @@ import type { CheckOperation, HistoryError } from '../src/operation.ts';
 const kvModel = { module: new URL('../src/models/kv.ts', import.meta.url).href, export: 'kv' };
 const slowModel = { module: new URL('./slow-model.ts', import.meta.url).href, export: 'slow' };
 
-/** Keys 0…9 with a put and a get each; on the keys that are named, the get does not find it. */
+/** Keys 0…9 with a put and a get each; on the given keys, the get misses the put. */
 const keysWith = (wrong: readonly number[]): CheckOperation<KvInput, unknown>[] =>
   Array.from({ length: 10 }, (_, key): CheckOperation<KvInput, unknown>[] => [
     { id: 2 * key, process: 0, input: { f: 'put', key: `${key}`, value: 1 }, output: null, call: 0, return: 1 },
@@ -37,7 +37,7 @@ describe('checkInWorkers', () => {
     expect(result.partitions[0]!.unknown!.cause).toBe('time');
   });
 
-  it('keeps the keys that were decided when it is stopped, in the task that hangs too', async () => {
+  it('keeps decided keys when stopped, including those of the hung task', async () => {
     const inputs = ['a', 'b', 'hang', 'hang', 'c', 'c', 'c', 'c', 'c', 'c'];
     const operations = keysWith([]).map((operation, at) => ({ ...operation, input: inputs[at % inputs.length]! }));
     const stop = new AbortController();
@@ -54,7 +54,7 @@ describe('checkInWorkers', () => {
     ]);
   });
 
-  it('begins with short keys: one that takes all the time does not keep them waiting', async () => {
+  it('starts with short keys, so that a slow one does not delay them', async () => {
     const operations = keysWith([])
       .slice(0, 4)
       .map((operation, at) => ({ ...operation, input: at < 3 ? 'hang' : 'b' }));
@@ -80,7 +80,7 @@ describe('checkInWorkers', () => {
     expect(byKey.get('hang')!.unknown!.cause).toBe('not reached');
   });
 
-  it('tells of each key once it is decided, and of its progress now and then', async () => {
+  it('reports each key once it is decided, and reports progress periodically', async () => {
     const decided: string[] = [];
     const told: number[] = [];
     const result = await checkInWorkers(kvModel, keysWith([3]), {
@@ -114,7 +114,7 @@ describe('checkInWorkers', () => {
     expect(result.statistics.steps).toBeLessThan(150_000);
   });
 
-  it('keeps parts apart that the model gives one name', async () => {
+  it('keeps partitions with the same name separate', async () => {
     const twins = { ...slowModel, export: 'twins' };
     const operations = ['a', 'b', 'wrong'].map((input, id) => ({ ...keysWith([])[id]!, input }));
     const result = await checkInWorkers(twins, operations, { workers: 1 });
@@ -131,18 +131,18 @@ describe('checkInWorkers', () => {
     expect(result.partitions[0]!.unknown!.cause).toBe('aborted');
   });
 
-  it('refuses a number of threads that is none', async () => {
+  it('rejects an invalid thread count', async () => {
     for (const workers of [0, 1.5, Number.NaN])
       await expect(checkInWorkers(kvModel, [], { workers })).rejects.toThrow(`the number of workers is ${workers}`);
   });
 
-  it('names the reference at which there is no model', async () => {
+  it('names a reference that does not resolve to a model', async () => {
     await expect(checkInWorkers({ ...kvModel, export: 'nothing' }, keysWith([]))).rejects.toThrow(
       'no model named "nothing"',
     );
   });
 
-  it('refuses a history that makes no sense', async () => {
+  it('rejects a malformed history', async () => {
     const [first] = keysWith([]);
     await expect(checkInWorkers(kvModel, [first!, first!])).rejects.toMatchObject({
       name: 'HistoryError',
