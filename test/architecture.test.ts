@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** Which rooms a room may import, as docs/architecture.md draws it. Longer prefixes win. */
+/** The folders that each folder may import, as shown in docs/architecture.md. Longer prefixes win. */
 const MAY_IMPORT: readonly (readonly [room: string, may: readonly string[]])[] = [
   ['runtime', []],
   ['seed', []],
@@ -74,7 +74,7 @@ const files = rooms.flatMap((room) => {
   }
 });
 
-describe('the house', () => {
+describe('the architecture', () => {
   it('imports run downwards only', () => {
     const wrong = files.flatMap((path) => {
       const room = roomOf(path);
@@ -88,7 +88,7 @@ describe('the house', () => {
     expect(wrong).toEqual([]);
   });
 
-  it('no file imports one that needs it, not even through others', () => {
+  it('has no import cycles', () => {
     const sourceFiles = files.filter((path) => !path.includes('/test/') && !path.includes('/bench/'));
     const needs = new Map(sourceFiles.map((path) => [path, importsOf(path)]));
     const done = new Set<string>();
@@ -102,7 +102,7 @@ describe('the house', () => {
     expect(circles).toEqual([]);
   });
 
-  it('a replica reaches clock, chance, timers and files through its host alone', () => {
+  it('a replica accesses the clock, randomness, timers and files only through its host', () => {
     const forbidden =
       /\bMath\.random\b|\bnew Date\b|\bDate\.now\b|\bsetTimeout\b|\bsetInterval\b|\bawait\b|\bprocess\.|from 'node:/;
     const wrong = files

@@ -1,7 +1,4 @@
-/**
- * Properties draw the same cases in each run, so that a suite that was green stays green until something changes. To look at other
- * cases: ORDEAL_TEST_SEED=7 npx vitest run test/raft
- */
+/** Property tests use a fixed seed, so that results are repeatable. To try other cases: ORDEAL_TEST_SEED=7 npx vitest run test/raft */
 
 import fc from 'fast-check';
 

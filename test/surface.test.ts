@@ -1,4 +1,4 @@
-/** What version 0.1.0 offered to programs: its commands, flags, names and routes work in every later version. */
+/** The commands, flags, names and routes of version 0.1.0 must work in every later version. */
 
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { OFFERED_MODELS } from '../checker/models.ts';
@@ -59,7 +59,7 @@ const FAULTS = 'partition kill pause clock slow lossy disk membership transfer c
 const JUDGED_BY =
   'cas-register register kv multi-register set counter queue stack priority-queue mutex semaphore'.split(' ');
 
-describe('what version 0.1.0 offered', () => {
+describe('the public interface of version 0.1.0', () => {
   it.each(Object.entries(COMMANDS))('ordeal %s has its flags', async (command, flags) => {
     const { code, out } = await ordeal(...command.split(' '), '--help');
     expect(code).toBe(0);
@@ -81,7 +81,7 @@ describe('what version 0.1.0 offered', () => {
     expect(missing).toEqual([]);
   });
 
-  it('specs take its names', () => {
+  it('specs accept its names', () => {
     const taken = { system: 'raft', bugs: ['no-dedupe'], faults: FAULTS };
     for (const world of ['processes', 'simulator'])
       for (const workload of ['register', 'kv'])

@@ -8,8 +8,8 @@ import { verdictSentence } from '../../reports/sentence.ts';
 import { trialOfHistory } from '../../reports/trial-data.ts';
 
 /**
- * Each block of the file is a small history, `client f value → answer @from-to outcome error` a line, in milliseconds, and after it what
- * a report says of it. `npx vitest run test/checker/anomalies.test.ts -u` writes the file anew: then read what has changed.
+ * Each block of the file is a small history followed by its report text. A line is `client f value → answer @from-to outcome error`, with
+ * times in milliseconds. Regenerate the file with `npx vitest run test/checker/anomalies.test.ts -u`, then review the diff.
  */
 const FILE = fileURLToPath(new URL('./anomalies.txt', import.meta.url));
 

@@ -6,7 +6,7 @@ import type { Operation } from '../../history/operation.ts';
 const OPERATIONS = 40;
 const CLIENTS = 5;
 
-/** Overlapping adds and reads of a counter, each right but for one acknowledged add that is lost. */
+/** Overlapping adds and reads of a counter, all correct except that one acknowledged add is lost. */
 function counted(seed: number): Operation[] {
   let dice = seed;
   const roll = (sides: number): number => {
@@ -52,7 +52,7 @@ const startOf = ({ facts }: Anomaly): number | null => {
   return startsFrom?.operation ?? null;
 };
 
-test('where an answer tells the state that others do not fit, this state is told, and who told it is not to blame', async () => {
+test('an explanation gives the observed state that later results contradict, and does not blame the observer', async () => {
   let begun = 0;
   for (let seed = 0; seed < 60; seed++) {
     const operations = counted(seed);

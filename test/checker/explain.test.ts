@@ -28,7 +28,7 @@ function partOf(operations: readonly Operation[], name: string): Part {
   return { model: name, initial: null, calls, recorded: operations, isOver: () => false };
 }
 
-test('nothing is ever found in what a register really did', () => {
+test('a correct register never yields an anomaly', () => {
   fc.assert(
     fc.property(fc.array(drawnOperation(3), { maxLength: 25 }), (drawn) => {
       const honest = carriedOut(drawn.map((one) => ({ ...one, lie: null })));
@@ -45,7 +45,7 @@ const WHOLE: { readonly [name: string]: (part: Part) => Iterable<Found> } = {
   'kv, of texts that grow': textAnomalies,
 };
 
-test.each(Object.entries(WHOLE))('nor in what this object really did: %s', (name, find) => {
+test.each(Object.entries(WHOLE))('a correct object never yields an anomaly: %s', (name, find) => {
   const kind = KINDS.find((one) => (one.name ?? one.model) === name) as (typeof KINDS)[number];
   fc.assert(
     fc.property(drawnCalls(24), (drawn) => {
@@ -73,7 +73,7 @@ test.each(KINDS.map((kind) => [kind.name ?? kind.model, kind] as const))(
   },
 );
 
-test('every explanation stands by itself: its core has no order, and its steps name operations of the history', async () => {
+test('every explanation is self-contained: its core has no order, and its steps name operations of the history', async () => {
   const shapes = new Map<string, number>();
   await fc.assert(
     fc.asyncProperty(fc.array(drawnOperation(4), { minLength: 2, maxLength: 12 }), async (drawn) => {

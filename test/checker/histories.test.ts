@@ -9,7 +9,7 @@ const VERDICTS = JSON.parse(readFileSync(join(FOLDER, 'verdicts.json'), 'utf8'))
   readonly [file: string]: { readonly model: string; readonly valid: boolean };
 };
 
-test('all 95 histories that others recorded get the verdict that others gave them, by content alone', async () => {
+test('all 95 third-party histories get their published verdicts, from their content alone', async () => {
   const found: { [file: string]: { model: string | null; valid: true | false | 'unknown' } } = {};
   const skipped: string[] = [];
   for await (const checked of checkFiles([FOLDER], {

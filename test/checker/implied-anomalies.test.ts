@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { judge } from '../../checker/judge.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 
-/** Transactions that all overlap, and reads of what is left after them. */
+/** Concurrent transactions, followed by reads of the final state. */
 function history(...transactions: Json[][]): Operation[] {
   const last = [
     ['r', 'x', [1, 2]],
@@ -63,7 +63,7 @@ describe('anomalies that a milder one implies', () => {
   it.each([
     ['write-skew', WRITE_SKEW],
     ['long-fork', LONG_FORK],
-  ] as const)('%s is told beside read skew where every kind is asked for', async (kind, steps) => {
+  ] as const)('%s is reported alongside read skew when all kinds are requested', async (kind, steps) => {
     const operations = history(...READ_SKEW, ...steps);
     expect(await kinds(operations, false)).toEqual(['read-skew']);
     expect(await kinds(operations, true)).toEqual([kind, 'read-skew'].sort());
@@ -72,7 +72,7 @@ describe('anomalies that a milder one implies', () => {
   it.each([
     ['write-skew', WRITE_SKEW],
     ['long-fork', LONG_FORK],
-  ] as const)('%s is no other than the checker finds where nothing milder occurred', async (kind, steps) => {
+  ] as const)("%s matches the checker's own finding when no milder anomaly occurred", async (kind, steps) => {
     const first = [
       ['append', 'x', 1],
       ['append', 'y', 1],
@@ -80,7 +80,7 @@ describe('anomalies that a milder one implies', () => {
     expect(await kinds(history(first, ...steps), false)).toEqual([kind]);
   });
 
-  it('are not made up for transactions in order', async () => {
+  it('are not reported for serial transactions', async () => {
     const inOrder = [
       [
         ['append', 'x', 1],

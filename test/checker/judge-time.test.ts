@@ -2,11 +2,11 @@ import { expect, test, vi } from 'vitest';
 import { judge } from '../../checker/judge.ts';
 import type { Operation } from '../../history/operation.ts';
 
-/** What a look at the clock takes. */
+/** The time that passes with each clock read. */
 const LOOK_MS = 0.5;
 const SLOW_LOOK_MS = 100;
 
-/** Values are put there and taken, one after the other; the last take answers the one before the last. */
+/** Sequential puts and takes; the last take returns the second-to-last value. */
 function row(key: string, length: number): Operation[] {
   return Array.from({ length }, (_, at) => {
     const f = at % 2 === 0 ? 'enqueue' : 'dequeue';
@@ -35,7 +35,7 @@ function numbered(...keys: readonly Operation[][]): Operation[] {
     .map((operation, index) => ({ ...operation, index }));
 }
 
-/** What judging takes by a clock that goes on with what is done. */
+/** Measures a check on a fake clock that advances with the work done. */
 async function timed(operations: readonly Operation[], timeMs: number, lookMs = LOOK_MS) {
   let looks = 0;
   const clock = (): number => lookMs * looks;
@@ -50,7 +50,7 @@ async function timed(operations: readonly Operation[], timeMs: number, lookMs = 
   }
 }
 
-test('the time given is for all: for explanations that find no small core, too', async () => {
+test('the time limit also covers explanations that find no small core', async () => {
   for (const timeMs of [400, 2000]) {
     const { verdict, ms } = await timed(numbered(row('k', 1200)), timeMs);
     expect(['violation', 'unknown']).toContain(verdict.outcome);
@@ -58,7 +58,7 @@ test('the time given is for all: for explanations that find no small core, too',
   }
 });
 
-test('keys that are rejected share what is left of the time', async () => {
+test('failing keys share the remaining time', async () => {
   const easy: Operation[] = row('easy', 2);
   const { verdict, ms } = await timed(numbered(row('a', 600), row('b', 600), easy), 1500);
   expect(verdict.outcome).toBe('violation');
@@ -66,14 +66,14 @@ test('keys that are rejected share what is left of the time', async () => {
   expect(ms).toBeLessThan(1.2 * 1500);
 });
 
-test('where time runs out the limit is named as it was given', async () => {
-  // The second look at the clock finds that it is up, before anything is decided.
+test('a timeout message quotes the original limit', async () => {
+  // The time is up at the second clock read, before anything is decided.
   const { verdict } = await timed(numbered(row('k', 200)), 1.2 * SLOW_LOOK_MS, SLOW_LOOK_MS);
   expect(verdict.reasons[0]).toContain(`out of time after ${1.2 * SLOW_LOOK_MS} ms; at the widest moment`);
   expect(verdict.keys[0]?.reason).toContain(`out of time after ${1.2 * SLOW_LOOK_MS} ms`);
 });
 
-test('a stale read among values that are written again and again is named within the time', async () => {
+test('a stale read among repeated values is identified within the time limit', async () => {
   const operations = row('x', 20_000).map((one) => ({ ...one, f: one.f === 'enqueue' ? 'write' : 'read' }));
   const { verdict } = await timed(numbered(operations), 2000);
   expect(verdict.anomalies).toMatchObject([{ shape: 'stale-read', culprit: 19_999 }]);

@@ -26,7 +26,7 @@ function operation(index: number, f: string, over: Partial<Operation> = {}): Ope
   };
 }
 
-test('a verdict is that of trying every order', async () => {
+test('verdicts agree with brute force', async () => {
   const violations = { found: 0, passed: 0 };
   await fc.assert(
     fc.asyncProperty(fc.array(drawnOperation(3), { maxLength: 6 }), async (drawn) => {
@@ -45,7 +45,7 @@ test('a verdict is that of trying every order', async () => {
   expect(violations.passed).toBeGreaterThan(100);
 });
 
-test('a history that a register really produced passes, whatever failed or never answered', async () => {
+test('a history from a correct register passes, despite failed and open operations', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(drawnOperation(4), { maxLength: 40 }), async (drawn) => {
       const honest = carriedOut(drawn.map((one) => ({ ...one, lie: null })));
@@ -55,7 +55,7 @@ test('a history that a register really produced passes, whatever failed or never
   );
 });
 
-test('so does a long one with values that are all different, by the first search that tries', async () => {
+test('a long correct history with unique values passes on the first search', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(drawnOperation(9), { minLength: 10, maxLength: 120 }), async (drawn) => {
       const verdict = await judge(uniquelyCarriedOut(drawn));
@@ -76,7 +76,7 @@ test('an open compare-and-set may take effect on a value that is overwritten lat
   expect(verdict).toMatchObject({ outcome: 'pass', reasons: [] });
 });
 
-test('keys are judged apart, and only those that fail are named', async () => {
+test('keys are judged separately, and only those that fail are named', async () => {
   const history = ['a', 'b', '__proto__', null].flatMap((key, i) => [
     operation(i * 2, 'write', { key, value: 1 }),
     operation(i * 2 + 1, 'read', { key, result: key === '__proto__' ? null : 1 }),
@@ -87,7 +87,7 @@ test('keys are judged apart, and only those that fail are named', async () => {
   expect(verdict.anomalies).toMatchObject([{ key: '__proto__', core: [4, 5], shape: 'nil-after-write' }]);
 });
 
-test('a compare-and-set that we saw not match is evidence; one that failed for any reason is not', async () => {
+test('a compare-and-set that reported a mismatch is evidence; one that merely failed is not', async () => {
   const write = operation(0, 'write', { value: 1 });
   const cas = (error: string): Operation => operation(1, 'cas', { value: [1, 2], outcome: 'fail', error });
   expect((await judge([write, cas('mismatch')])).outcome).toBe('violation');
@@ -109,7 +109,7 @@ test('a pass whose order does not replay is broken, not a pass', async () => {
   expect(verdict.reasons[0]).toContain('does not replay: it was made up');
 });
 
-test('a part that one search rejects and another finds an order for is broken, whoever is right', async () => {
+test('the verdict is broken if two searches disagree on a partition', async () => {
   const history = [operation(0, 'write', { value: 1 }), operation(1, 'read', { result: 2 })];
   for (const order of [[0, 1], [1]]) {
     vi.spyOn(explainer, 'explainAnomaly').mockReturnValueOnce(order);
@@ -120,7 +120,7 @@ test('a part that one search rejects and another finds an order for is broken, w
   expect((await judge(history)).outcome).toBe('violation');
 });
 
-/** Parts that are not the same, and look the same by name. */
+/** Distinct partitions whose names look the same. */
 const NAMESAKES: {
   readonly [what: string]: (first: Json, second: Json) => readonly Operation[];
 } = {
@@ -158,7 +158,7 @@ const NAMESAKES: {
 };
 
 for (const [what, history] of Object.entries(NAMESAKES))
-  test(`parts with one name are told apart: ${what}`, async () => {
+  test(`partitions with the same name stay separate: ${what}`, async () => {
     expect(await judge(history(1, 1))).toMatchObject({ outcome: 'pass', reasons: [] });
     expect(await judge(history(77, 1))).toMatchObject({
       outcome: 'violation',
@@ -176,7 +176,7 @@ test('a check that is stopped is unknown, and says for which keys and why', asyn
   expect(verdict.reasons[0]).toMatch(/^key "k" is undecided: aborted; .*1 operations were open/);
 });
 
-/** What a transaction that writes and one that reads look like, to each model that has them. */
+/** A writing and a reading transaction for each model that supports transactions. */
 const TRANSACTIONS: {
   readonly [model: string]: { readonly write: Partial<Operation>; readonly read: (found: Json) => Partial<Operation> };
 } = {
@@ -191,7 +191,7 @@ const TRANSACTIONS: {
 };
 
 for (const [model, { write, read }] of Object.entries(TRANSACTIONS))
-  test(`transactions of different keys have nothing to do with each other: ${model}`, async () => {
+  test(`transactions on different keys are independent: ${model}`, async () => {
     const history = (writer: string | null, reader: string | null, found: Json): Operation[] => [
       operation(0, 'txn', { key: writer, ...write }),
       operation(1, 'txn', { key: reader, ...read(found) }),
@@ -212,7 +212,7 @@ for (const [model, { write, read }] of Object.entries(TRANSACTIONS))
     }
   });
 
-test('a key of a transaction beside keys of other operations is refused: it may name a machine or nothing', async () => {
+test('a keyed transaction among other keyed operations is rejected, because its key is ambiguous', async () => {
   const history = [
     operation(0, 'put', { key: 'x', value: 1 }),
     operation(1, 'txn', { key: '1', value: [['get', 'x']], result: [1] }),
@@ -222,7 +222,7 @@ test('a key of a transaction beside keys of other operations is refused: it may 
   expect((await judge(history.map((o) => (o.f === 'txn' ? { ...o, key: null } : o)))).outcome).toBe('pass');
 });
 
-test('an answer that no model of these operations knows is named, with what each of them expected', async () => {
+test("a result that fits no candidate model is reported with each model's expectation", async () => {
   const add = operation(0, 'add', { value: 1 });
   const history = [add, operation(1, 'read', { result: [1] }), operation(2, 'read', { result: 3 })];
   expect((await judge(history)).reasons).toEqual([
@@ -236,7 +236,7 @@ test('an answer that no model of these operations knows is named, with what each
   );
 });
 
-test('the key-value model knows append, delete and transactions', async () => {
+test('the key-value model supports append, delete and transactions', async () => {
   const history = [
     operation(0, 'put', { value: 'a' }),
     operation(1, 'append', { value: 'b' }),
@@ -258,7 +258,7 @@ test('the key-value model knows append, delete and transactions', async () => {
   expect(await judge(wrong)).toMatchObject({ outcome: 'violation' });
 });
 
-test('a history that makes no sense is broken, with the reason', async () => {
+test('a malformed history is broken, with the reason', async () => {
   const reason = async (...operations: Operation[]): Promise<string | undefined> => {
     const verdict = await judge(operations);
     expect(verdict.outcome).toBe('broken');
@@ -275,7 +275,7 @@ test('a history that makes no sense is broken, with the reason', async () => {
   expect((await judge([], { model: 'nonsense' })).reasons[0]).toContain('no model is called "nonsense"');
 });
 
-test('what makes a history nonsense is told to whoever wrote it; a sound one has no objection', () => {
+test('validation explains why a history is malformed, and accepts a well-formed one', () => {
   expect(objectionTo([operation(0, 'dance')], { model: 'kv' })?.text).toContain('the model kv knows get, put');
   expect(objectionTo([operation(0, 'cas', { value: 3 })])).toMatchObject({ operation: 0 });
   expect(objectionTo([operation(0, 'write', { value: 3 })])).toBeNull();

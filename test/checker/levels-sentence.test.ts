@@ -5,19 +5,19 @@ import type { LevelName } from '../../checker/isolation/src/index.ts';
 const sentence = (strongest: LevelName, holds: LevelName, ...expected: LevelName[]): string =>
   levelsSentence({ strongest, holds: [holds], broken: ['serializable'], undecided: [], expected });
 
-it('a level that must also show what was acknowledged before is as expected where it holds', () => {
+it('a real-time level that holds is reported as expected', () => {
   expect(sentence('read-committed', 'strong-read-committed', 'strong-read-committed')).toBe(
     'read committed is the strongest level that holds, as expected',
   );
 });
 
-it('and is named where only the plain level holds', () => {
+it('a real-time level is named if only its plain variant holds', () => {
   expect(sentence('read-committed', 'read-committed', 'strong-read-committed')).toBe(
     'read committed is the strongest level that holds; strong read committed was expected',
   );
 });
 
-it('of values that were written more than once, only what one order can tell is told', () => {
+it('with repeated values, the sentence claims only what a single order can prove', () => {
   const undecided: LevelName[] = ['read-uncommitted'];
   const expected: LevelName[] = ['strict-serializable'];
   expect(levelsSentence({ strongest: 'none', holds: [], broken: expected, undecided, expected })).toMatch(

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { judge } from '../../checker/judge.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 
-/** One transaction after the other, each of a client of its own. */
+/** Sequential transactions, each from a different client. */
 const inTurn = (...transactions: (readonly Json[])[]): Operation[] =>
   transactions.map((steps, index) => ({
     index,
@@ -26,7 +26,7 @@ const LOST = inTurn(
   [['r', 'x', [1, 3]]],
 );
 
-it('an acknowledged append that nobody finds later is lost, whatever else the level allows', async () => {
+it('an acknowledged append that no later read sees is lost, whatever else the level allows', async () => {
   const {
     outcome,
     anomalies: [first],
@@ -36,7 +36,7 @@ it('an acknowledged append that nobody finds later is lost, whatever else the le
   expect((await judge(LOST)).anomalies[0]).toMatchObject({ shape: 'lost-element' });
 });
 
-it('no append is lost where old answers are allowed, or where it turns up again', async () => {
+it('an append is not lost if stale reads are allowed, or if it reappears', async () => {
   expect(await judge(LOST, { expect: ['snapshot-isolation'] })).toMatchObject({ outcome: 'pass', anomalies: [] });
   const late = inTurn([['append', 'x', 1]], [['r', 'x', null]], [['r', 'x', [1]]]);
   expect(await judge(late, { expect: ['strong-read-committed'] })).toMatchObject({ outcome: 'pass', anomalies: [] });

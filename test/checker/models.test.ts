@@ -166,22 +166,22 @@ const judged = async (text: string, options: { model?: string; format?: string; 
 describe('models of recorded histories', () => {
   for (const told of HISTORIES)
     for (const [format, write] of Object.entries(FORMATS))
-      it(`judges a ${told.model} as ${format} has it`, async () => {
+      it(`judges a ${told.model} history in ${format}`, async () => {
         const options = { model: told.model, format, ...(told.initial === undefined ? {} : { initial: told.initial }) };
         expect(await judged(write(told, false), options)).toMatchObject({ outcome: 'pass', error: null });
         const wrong = await judged(write(told, true), options);
         expect(wrong).toMatchObject({ outcome: 'violation', error: null });
         const [anomaly] = wrong.verdict!.anomalies;
-        // Of transactions the edges are the proof, or a step by itself.
+        // For transactions, the proof is the dependency edges or a single step.
         if (wrong.verdict!.isolation !== undefined) return;
         expect(anomaly!.confirmedBy).not.toBeNull();
         expect(anomaly!.argument.length).toBeGreaterThan(0);
       });
 
-  it('recognises the model by the operations, and by what they answer', async () => {
+  it('detects the model from the operations and their results', async () => {
     for (const told of HISTORIES) {
       const { model } = await judged(FORMATS['jepsen-edn']!(told, false), {});
-      // What has the same operations is taken for the commoner one.
+      // If two models have the same operations, the more common one is chosen.
       const expected =
         { register: 'cas-register', 'multi-register': 'rw-register', semaphore: 'mutex', 'unordered-queue': 'queue' }[
           told.model
@@ -195,7 +195,7 @@ describe('models of recorded histories', () => {
     expect(MODELS.map(({ name }) => name).filter((name) => !names.has(name))).toEqual([]);
   });
 
-  it('takes the steps of a transaction by keyword, and their answers in place, as Jepsen writes them', async () => {
+  it('accepts Jepsen-style transaction steps, with keywords and inline results', async () => {
     const transaction = (asked: string, answered: string, at: number): string =>
       `{:process 0, :type :invoke, :f :txn, :value ${asked}, :time ${2 * at}}
        {:process 0, :type :ok, :f :txn, :value ${answered}, :time ${2 * at + 1}}`;
@@ -212,14 +212,14 @@ describe('models of recorded histories', () => {
     const plain = (answers: string): string => transaction('[[:put "a" 1] [:get "a" nil]]', answers, 0);
     expect(await judged(plain('[nil 1]'), {})).toMatchObject({ outcome: 'pass', error: null });
     expect(await judged(plain('[nil 2]'), {})).toMatchObject({ outcome: 'violation', error: null });
-    // Not told is not nil, unless there was a place for it.
+    // A missing result is unknown; only an explicit nil counts as nil.
     const untold = transaction('[[:put "a" 1] [:get "a"]]', '[[:put "a" 1] [:get "a"]]', 0);
     expect(await judged(untold, {})).toMatchObject({ outcome: 'pass', error: null });
     const nil = transaction('[[:put "a" 1] [:get "a" nil]]', '[[:put "a" 1] [:get "a" nil]]', 0);
     expect(await judged(nil, {})).toMatchObject({ outcome: 'violation', error: null });
   });
 
-  it('orders texts in a priority queue, and finds a nil that was put where a key holds something else at first', async () => {
+  it('orders strings in a priority queue, and reads a written nil when the initial value is not nil', async () => {
     const line = (rest: string, at: number): string =>
       `{"process":0,"outcome":"ok","invokedAt":${2 * at},"completedAt":${2 * at + 1},${rest}}`;
     const history = (...lines: string[]): string => lines.map(line).join('\n');
@@ -233,7 +233,7 @@ describe('models of recorded histories', () => {
     expect(await judged(history(...puts, get('0')), { initial: 0 })).toMatchObject({ outcome: 'violation' });
   });
 
-  it('says which operation makes no sense, and what was expected', async () => {
+  it('names the invalid operation and what was expected', async () => {
     const error = async (line: string, model: string): Promise<string | null> =>
       (await judged(`{"process":0,"outcome":"ok","invokedAt":0,"completedAt":1,${line}}`, { model })).error;
     expect(await error('"f":"requeue"', 'queue')).toContain(
@@ -245,7 +245,7 @@ describe('models of recorded histories', () => {
     expect(await error('"f":"read","result":3', 'set')).toContain('answered 3; expected a list');
     expect(await error('"f":"contains","result":true', 'set')).toContain('operation 0 (contains) has no value');
     expect(await error('"f":"contains","value":3,"result":3', 'set')).toContain('answered 3; expected true or false');
-    // What contradicts what was asked is refused by who reads it.
+    // The parser rejects a result that contradicts the request.
     await expect(error('"f":"txn","value":[["r","x",null]],"result":[]', 'multi-register')).rejects.toThrow(
       'line 1: a "txn" that is ok has the "value" [["r","x",null]] and the "result" []',
     );
@@ -273,7 +273,7 @@ describe('models of recorded histories', () => {
       );
   });
 
-  it("names the model of Elle's list-append to whoever gives it to another one, whichever step comes first", async () => {
+  it('suggests list-append when such a history is given to another model, whichever step comes first', async () => {
     const read =
       '{:process 0, :type :invoke, :f :txn, :value [[:r 1 nil]]}\n{:process 0, :type :ok, :f :txn, :value [[:r 1 []]]}';
     for (const element of ['1', '"text"']) {
@@ -287,7 +287,7 @@ describe('models of recorded histories', () => {
     }
   });
 
-  it('names the nearest model and what it lacks where none knows all functions, in a sentence', async () => {
+  it('names the closest model and what it lacks, if no model supports all functions', async () => {
     const line = (f: string): string =>
       `{"process":0,"outcome":"ok","invokedAt":0,"completedAt":1,"f":"${f}","value":1}`;
     const { error } = await judged(

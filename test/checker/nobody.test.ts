@@ -10,7 +10,7 @@ import { drawnCalls, KINDS, lived } from './object-histories.ts';
 const PUTS = new Set(['enqueue', 'push', 'insert', 'add']);
 const TAKES = new Set(['dequeue', 'pop', 'delete-min']);
 
-/** What a sentence says that nobody did, and which operations of the history would make that false, whatever became of them. */
+/** Claims of the form "nobody did X", each with the operations that would refute it, whatever their outcome. */
 interface Claim {
   readonly says: RegExp;
   readonly against: (one: Operation, match: RegExpExecArray, told: Told) => boolean;
@@ -45,7 +45,7 @@ const CLAIMS: readonly Claim[] = [
         (one.f === 'read' && Array.isArray(one.result) && one.result.includes(other?.value ?? null))),
   },
   {
-    // Of a set: nobody can have removed what is said to be missing.
+    // For a set: no operation may have removed the element reported as missing.
     says: /(?:did not find it|without \S+|found nothing), although .* had been acknowledged/,
     against: (one, _, { seen, other, facts }) =>
       one.f === 'remove' &&
@@ -73,7 +73,7 @@ const CLAIMS: readonly Claim[] = [
   },
 ];
 
-/** The put that a sentence counts is not against it; a second one is. */
+/** The sentence already accounts for one put; only a second put refutes it. */
 const counted = new Map<Operation, Operation>();
 function again(one: Operation, seen: Operation): boolean {
   const first = counted.get(seen);
@@ -81,7 +81,7 @@ function again(one: Operation, seen: Operation): boolean {
   return first !== undefined && first !== one;
 }
 
-/** The least and the most that a counter can have held while it was read. */
+/** The minimum and maximum possible values of a counter during a read. */
 function boundsOf(operations: readonly Operation[], seen: Operation, initial: number): readonly [number, number] {
   let [least, most] = [initial, initial];
   for (const one of operations) {
@@ -101,7 +101,7 @@ function toldOf(operations: readonly Operation[], { facts }: Anomaly): Told | nu
 }
 
 describe.each(KINDS.map((kind) => [kind.model, kind] as const))('%s', (_, kind) => {
-  test('what a report says that nobody did, no operation of the history did', async () => {
+  test('when a report says that nobody did something, the history agrees', async () => {
     await fc.assert(
       fc.asyncProperty(drawnCalls(14), async (drawn) => {
         const operations = lived(kind, drawn, true);
@@ -121,7 +121,7 @@ describe.each(KINDS.map((kind) => [kind.model, kind] as const))('%s', (_, kind) 
         const [least, most] = boundsOf(operations, told.seen, Number(kind.initial));
         const onlyUp = operations.every(({ f }) => f !== 'dec');
         if (anomaly?.shape === 'count-too-high') expect(told.facts.most, sentence).toBeGreaterThanOrEqual(most);
-        // What somebody read before may show more than what was acknowledged.
+        // An earlier read may prove a higher count than the acknowledged increments do.
         if (anomaly?.shape === 'lost-increment' && !onlyUp)
           expect(told.facts.least, sentence).toBeLessThanOrEqual(least);
       }),

@@ -1,4 +1,4 @@
-/** Random small histories of queues, sets, counters, locks and transactions: carried out by a real object, or by one that errs. */
+/** Random small histories of queues, sets, counters, locks and transactions, produced by a correct or a faulty object. */
 
 import fc from 'fast-check';
 import type { Json, Operation } from '../../history/operation.ts';
@@ -12,12 +12,12 @@ export interface Call {
 /** A real object, and how its clients use it. */
 export interface Kind {
   readonly model: string;
-  /** Where a model has several. */
+  /** Set if a model has several objects. */
   readonly name?: string;
   readonly initial: Json;
-  /** What the n-th operation asks for; `choice` and `value` were drawn. */
+  /** The n-th request; `choice` and `value` are random. */
   readonly call: (choice: number, value: number, n: number, process: number) => Call;
-  /** Carries calls out, one after the other, and answers them. A number that was drawn: it errs, in one way or another. */
+  /** Executes calls sequentially and returns their results. A random number, if given, selects a way to misbehave. */
   readonly object: () => (call: Call, process: number, error: number | null) => Json;
 }
 
@@ -48,7 +48,7 @@ export const drawnCalls = (most: number): fc.Arbitrary<DrawnCall[]> =>
     { minLength: 2, maxLength: most },
   );
 
-/** What clients see: one process does one thing at a time. If the object does not err it has an order by construction. */
+/** The clients' history, with one operation per process at a time. Linearizable by construction unless the object misbehaves. */
 export function lived(kind: Kind, drawn: readonly DrawnCall[], errs: boolean): Operation[] {
   const free = [0, 0, 0, 0];
   const names = [0, 1, 2, 3];
@@ -56,7 +56,7 @@ export function lived(kind: Kind, drawn: readonly DrawnCall[], errs: boolean): O
     const start = (free[one.process] ?? 0) + one.wait;
     free[one.process] = start + one.length + 1;
     const process = names[one.process] ?? 0;
-    // An unknown outcome retires the name.
+    // A process ID is retired after an unknown outcome.
     if (one.fate === 'info') names[one.process] = 4 + n;
     return { ...one, n, start, name: process, call: kind.call(one.choice, one.value, n, process) };
   });
@@ -119,7 +119,7 @@ const least = (held: readonly Json[]): number =>
 const lock = (model: string, permits: number): Kind => ({
   model,
   initial: model === 'semaphore' ? permits : null,
-  // An owner that several clients go by may be releasing while another of them acquires.
+  // Clients may share an owner name, so one may be releasing while another acquires.
   call: (choice, value) => ({
     f: choice < 5 ? 'acquire' : 'release',
     value: model === 'mutex' && value % 3 > 0 ? `owner ${value % 2}` : null,
@@ -141,7 +141,7 @@ const lock = (model: string, permits: number): Kind => ({
 const KEYS = ['x', 'y', 'z'];
 type Step = readonly ['r' | 'w', string, Json];
 
-/** Steps of a store, asked for one by one or several at once. */
+/** Store operations, issued singly or as a transaction. */
 function storeCall(choice: number, drawn: number, n: number): Call {
   const step = (k: number): readonly [string, string, ...Json[]] => {
     const key = KEYS[(drawn + k) % 3] ?? 'x';
@@ -175,14 +175,14 @@ const store = (): ReturnType<Kind['object']> => {
       if (error === null || (error + i) % 3 > 0) next.set(at, name === 'put' ? given : null);
       return null;
     });
-    // A transaction that did not match in all its steps does nothing.
+    // A transaction has no effect unless all its steps match.
     const isAborted = f === 'txn' && answers.includes(false);
     if (!isAborted) versions.push(next);
     return f !== 'txn' ? (answers[0] ?? null) : isAborted ? 'aborted' : answers;
   };
 };
 
-/** A text that is put, appended to and compared; pieces are mostly unlike, and no piece begins another. */
+/** Puts, appends and compares on a string. Pieces are mostly distinct, and none is a prefix of another. */
 const growing: Kind = {
   model: 'kv',
   name: 'kv, of texts that grow',
@@ -219,7 +219,7 @@ const growing: Kind = {
   },
 };
 
-/** Reads and writes of three registers, mostly of unlike values; some read what they write. */
+/** Reads and writes of three registers, mostly of distinct values; some read what they write. */
 function transaction(choice: number, drawn: number, n: number): Step[] {
   const steps: Step[] = [];
   for (const [i, key] of KEYS.entries()) {
@@ -292,7 +292,7 @@ export const KINDS: readonly Kind[] = [
       const versions: Map<string, Json>[] = [new Map()];
       return ({ value }, _, error) => {
         const now = versions.at(-1) ?? new Map<string, Json>();
-        // What errs reads some registers, or all, as they were before, and may leave out what it should write.
+        // The faulty version reads stale values from some or all registers, and may drop writes.
         const old = versions[Math.max(0, versions.length - 1 - ((error ?? 0) % 4))] ?? now;
         const next = new Map(now);
         const own = new Set<string>();

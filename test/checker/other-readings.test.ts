@@ -1,4 +1,4 @@
-/** A violation that may be none, by what nobody said of the file, comes with what would explain it. */
+/** If a violation may be due to a wrong assumption about the file, the verdict names that assumption. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -48,7 +48,7 @@ test.each<[string, string, string, unknown]>([
     { x: 0, y: 10 },
   ],
   ['a counter', TIMED(ednHistory(['read', 'nil', '5'], ['inc', '1', '1'], ['read', 'nil', '6'])), '--initial 5', 5],
-])('what %s may have held at first is named, with the flag that says so', async (_what, text, flag, initial) => {
+])('suggests a possible initial value for %s, and the flag that sets it', async (_what, text, flag, initial) => {
   const { outcome, reasons } = await checked(text);
   expect(outcome).toBe('violation');
   expect(reasons[0]).toMatch(/^a violation only if /);
@@ -56,12 +56,12 @@ test.each<[string, string, string, unknown]>([
   expect((await checked(text, { initial: initial as never })).outcome).toBe('pass');
 });
 
-test('what is wrong whatever was there at first is told without an if', async () => {
+test('a violation that holds for any initial value is reported without a caveat', async () => {
   const stale = ednHistory(['write', '1', '1'], ['write', '2', '2'], ['read', 'nil', '1']);
   expect(await checked(TIMED(stale))).toMatchObject({ outcome: 'violation', reasons: [] });
 });
 
-test('elements that nobody added may be left from the test before', async () => {
+test('elements that were never added may be left over from an earlier test', async () => {
   const set = ednHistory(['add', '1', '1'], ['read', 'nil', '[1 2]']);
   expect((await checked(set)).reasons[0]).toBe(
     'a violation only if the set did not hold 2 before the test: was the store emptied?',
@@ -70,7 +70,7 @@ test('elements that nobody added may be left from the test before', async () => 
   expect((await checked(queue)).reasons[0]).toContain('the queue did not hold 7 before the test');
 });
 
-test('a number that is read as a text, and a queue without an order, are told of', async () => {
+test('points out a number read as a string, and an unordered queue', async () => {
   const text = await checked(TIMED(ednHistory(['write', '41', '41'], ['read', 'nil', '"41"'])));
   expect(text.reasons[0]).toContain('it was written as a number and read as a text');
   const queue = ednHistory(

@@ -1,11 +1,11 @@
-/** Random small histories of one register, and the plainest possible judge of them, to compare with. */
+/** Small random histories of one register, and a brute-force checker to compare against. */
 
 import fc from 'fast-check';
 import type { Json, Operation } from '../../history/operation.ts';
 
 export interface Drawn {
   readonly kind: 'read' | 'write' | 'cas';
-  /** Written value, or expected and new of a cas, among few. */
+  /** The written value, or the expected and new values of a cas, from a small range. */
   readonly a: number;
   readonly b: number;
   readonly start: number;
@@ -13,7 +13,7 @@ export interface Drawn {
   /** Where in the interval it takes effect, in thousandths. */
   readonly when: number;
   readonly fate: 'ok' | 'info' | 'fail';
-  /** Replaces what was answered by this value, to make violations. */
+  /** Replaces the result with this value, to create violations. */
   readonly lie: number | null;
 }
 
@@ -29,10 +29,7 @@ export const drawnOperation = (values: number): fc.Arbitrary<Drawn> =>
     lie: fc.option(fc.nat(values), { freq: 8 }),
   });
 
-/**
- * Lets a real register carry out the operations at their moments, and writes down what a client sees. Without lies the history
- * is linearizable by construction.
- */
+/** Runs the operations on a real register and records what clients see. The history is linearizable unless results are falsified. */
 export function carriedOut(drawn: readonly Drawn[], initial: Json = null): Operation[] {
   const moments = drawn.map(({ start, length, when }, i) => ({ i, at: start + (length * when) / 1000 }));
   moments.sort((x, y) => x.at - y.at || x.i - y.i);
@@ -77,8 +74,8 @@ function recorded({ kind, a, b, start, length, fate }: Drawn, index: number, ans
 }
 
 /**
- * The same with written values that are all different, as our workloads write them, and with compare-and-sets that often
- * expect what is there. More than 40 moments, so that long histories are not all at once.
+ * The same with unique written values, as in our workloads, and compare-and-sets that often match. Uses more than 40 time points, so that
+ * long histories are not entirely concurrent.
  */
 export function uniquelyCarriedOut(drawn: readonly Drawn[]): Operation[] {
   const spread = drawn.map((one, i) => ({ ...one, start: one.start + 4 * i, lie: null }));

@@ -1,4 +1,4 @@
-/** Large files of transactions are read by a scanner of their own: its verdict is that of the general reader. */
+/** A dedicated scanner reads large transaction files. It must lead to the same verdict as the general reader. */
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -74,7 +74,7 @@ it.each([
   expect(told(scanned as CheckedFile)).toEqual(read);
 });
 
-test("Elle's histories are judged alike, or left to the general reader", async () => {
+test("Elle's histories get the same verdict, or fall back to the general reader", async () => {
   const data = fileURLToPath(new URL('../../checker/isolation/test/data/', import.meta.url));
   let scannedFiles = 0;
   for (const folder of ['elle', 'elle-cli'])

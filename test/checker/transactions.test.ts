@@ -27,36 +27,39 @@ const told = async (file: string, options: CheckFilesOptions = {}): Promise<Told
   throw new Error(`${file} is no history`);
 };
 
-it.each(['list-append', 'rw-register'] as const)('tells the levels that proved histories keep: %s', async (kind) => {
-  const named = givenCases(kind).filter(({ name }) => name !== undefined);
-  for (const { operations, name, ...expected } of named) {
-    const recorded = operations.map((operation, index) => ({
-      ...{ index, key: null, error: null, node: null, result: null, completedAt: null },
-      ...operation,
-      f: 'txn',
-    }));
-    const history = { format: 'ndjson', initialUnknown: false, notes: [], lineOf: () => null };
-    const at = recorded as unknown as Operation[];
-    const checked = await checkHistory('a file', { ...history, operations: at }, { model: kind });
-    const { strongest, holds, broken, anomalies } = checkedFileJson(checked) as Told;
-    const sorted = (names: readonly string[]): readonly string[] => [...names].sort();
-    expect({ name, strongest, holds: sorted(holds), broken: sorted(broken), anomalies: sorted(anomalies) }).toEqual({
-      name,
-      strongest: expected.strongest,
-      holds: sorted(expected.holds),
-      broken: sorted(expected.broken),
-      anomalies: sorted(expected.anomalies),
-    });
-    // Each example stands by itself.
-    const verdict = checked.verdict as Verdict;
-    for (const example of verdict.isolation?.anomalies ?? [])
-      expect({ name, anomaly: example.name, size: smallHistory(example, at, verdict)?.length }).toEqual({
+it.each(['list-append', 'rw-register'] as const)(
+  'reports the right levels for histories with proved verdicts: %s',
+  async (kind) => {
+    const named = givenCases(kind).filter(({ name }) => name !== undefined);
+    for (const { operations, name, ...expected } of named) {
+      const recorded = operations.map((operation, index) => ({
+        ...{ index, key: null, error: null, node: null, result: null, completedAt: null },
+        ...operation,
+        f: 'txn',
+      }));
+      const history = { format: 'ndjson', initialUnknown: false, notes: [], lineOf: () => null };
+      const at = recorded as unknown as Operation[];
+      const checked = await checkHistory('a file', { ...history, operations: at }, { model: kind });
+      const { strongest, holds, broken, anomalies } = checkedFileJson(checked) as Told;
+      const sorted = (names: readonly string[]): readonly string[] => [...names].sort();
+      expect({ name, strongest, holds: sorted(holds), broken: sorted(broken), anomalies: sorted(anomalies) }).toEqual({
         name,
-        anomaly: example.name,
-        size: expect.any(Number),
+        strongest: expected.strongest,
+        holds: sorted(expected.holds),
+        broken: sorted(expected.broken),
+        anomalies: sorted(expected.anomalies),
       });
-  }
-});
+      // Each example is self-contained.
+      const verdict = checked.verdict as Verdict;
+      for (const example of verdict.isolation?.anomalies ?? [])
+        expect({ name, anomaly: example.name, size: smallHistory(example, at, verdict)?.length }).toEqual({
+          name,
+          anomaly: example.name,
+          size: expect.any(Number),
+        });
+    }
+  },
+);
 
 test("Elle's files are recognised, in EDN and JSON", async () => {
   for (const file of readdirSync(`${DATA}elle-cli`).filter((name) => name.startsWith('elle--paper')))
@@ -74,7 +77,7 @@ test("Elle's files are recognised, in EDN and JSON", async () => {
     });
 });
 
-test('a history passes where it keeps what was promised', async () => {
+test('a history passes if it satisfies the promised level', async () => {
   const file = 'elle/paper-example.edn';
   expect(await told(file, { expect: ['prefix'] })).toMatchObject({ outcome: 'pass', strongest: 'prefix' });
   expect(await told(file, { expect: ['prefix', 'snapshot-isolation'] })).toMatchObject({
@@ -84,7 +87,7 @@ test('a history passes where it keeps what was promised', async () => {
   });
 });
 
-test('money that appears or is missing breaks a bank, and so do debts', async () => {
+test('a bank fails if money appears or disappears, or a balance is negative', async () => {
   expect(await told('elle-cli/jepsen--bank-neg.edn')).toMatchObject({ outcome: 'pass', model: 'bank' });
   expect(await told('elle-cli/jepsen--bank-negative-balances.json')).toMatchObject({
     outcome: 'violation',
@@ -92,7 +95,7 @@ test('money that appears or is missing breaks a bank, and so do debts', async ()
   });
 });
 
-test("levels have Elle's names, too", () => {
+test("Elle's names for levels are accepted", () => {
   expect(['strong-serializable', ':snapshot-isolation', 'Repeatable read', 'toString'].map(levelNamed)).toEqual([
     'strict-serializable',
     'snapshot-isolation',

@@ -57,7 +57,7 @@ test.each<[string, readonly Partial<Operation>[], string | null]>([
   ['a read of nothing beside a write', [{ f: 'write', value: 1, outcome: 'info' }, { f: 'read' }], null],
   ['a compare-and-set', [{ f: 'cas', value: [null, 1] }], null],
   ['an addition that says whether it was new', [{ f: 'add', value: 1, result: true }], null],
-])('a history of %s proves that much', (_what, operations, reason) => {
+])('decides whether a history of %s is vacuous', (_what, operations, reason) => {
   const reasons = vacuousHistoryReasons(operations.map((one, index) => operation({ index, ...one })));
   expect(reasons).toEqual(reason === null ? [] : [expect.stringContaining(reason)]);
 });

@@ -13,14 +13,14 @@ const directory = mkdtempSync(join(tmpdir(), 'ordeal-check-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const WROTE_1_READ_NIL = ednHistory(['write', '1', '1'], ['read', 'nil', 'nil']);
-/** Nobody wrote the 0: it was there at first, so that nil can't have been. */
+/** Nobody wrote 0, so it must be the initial value, and the register never held nil. */
 const READ_0_AND_NIL = ednHistory(['read', 'nil', '0'], ['write', '1', '1'], ['read', 'nil', 'nil']);
-/** Surely tuples, as a plain read asks nothing. The keys as one register would have lost what was written last. */
+/** Clearly tuples, because a plain read has no argument. Read as a single register, the last write would look lost. */
 const BY_KEY = ednHistory(['write', '[:x 1]', '[:x 1]'], ['write', '[:y 2]', '[:y 2]'], ['read', '[:x nil]', '[:x 1]']);
-/** A key and what was expected and written there, or a pair that was expected and one that was written: then it was not there. */
+/** Ambiguous: either [key [expected new]], which passes, or a cas from one pair to another, which cannot have matched. */
 const TUPLES_OR_PAIRS = ednHistory(['cas', '[[1 2] [nil 4]]', '[[1 2] [nil 4]]']);
 const NOTHING_SUCCEEDED = '{"process":0,"f":"write","value":1,"outcome":"fail","invokedAt":0,"completedAt":1}';
-/** Which of thirty additions happened? Their sums are too many for the memory, and each may be the one that was read. */
+/** Any subset of thirty adds may have happened. The possible sums exceed the memory limit, and none can be ruled out. */
 const TOO_HARD = [
   ...Array.from({ length: 30 }, (_, at) => ({ f: 'add', value: 1_000_003 + ((at * 7919) % 10_007) * 31, at })),
   { f: 'read', result: 15_000_001, outcome: 'ok', at: 30, completedAt: 40 },
@@ -41,23 +41,23 @@ function file(name: string, text: string): string {
   return path;
 }
 
-/** How each file came out, and how the command did. */
+/** The outcome of each file, and the command's exit code. */
 function outcomes({ code, out }: Ended): { readonly code: number | null; readonly files: readonly string[] } {
   const rows = out.trim() === '' ? [] : out.trim().split('\n');
   return { code, files: rows.map((row) => (JSON.parse(row) as { outcome: string }).outcome) };
 }
 
-it('ends with the code of the worst file: violation, then broken, unknown, vacuous, pass', async () => {
+it('exits with the code of the worst file: violation, then broken, unknown, vacuous, pass', async () => {
   const folder = join(directory, 'folder');
   mkdirSync(folder);
   writeFileSync(join(folder, 'README.md'), 'nothing to judge');
   const [one, four, two, three, zero] = await Promise.all([
-    // Each flag turns one file round: without it 0 at first would be taken to explain the nil …
+    // Each flag flips one file's verdict. Without it, an initial 0 would be assumed to explain the nil …
     ordeal('check', '--json', '--memory', '1', '--nil-reads', 'value', pass, broken, zeroAtFirst, unknown, vacuous),
     ordealFed(gzipSync(BY_KEY), 'check', '--json', '--memory', '1', '-', unknown, broken, vacuous, folder),
-    // … without it the nil would be what was read …
+    // … without it, nil would count as the value read …
     ordeal('check', '--json', '--memory', '1', '--nil-reads', 'any', vacuous, unknown, nilAfterWrite),
-    // … and without it the pair would be compared with what was there.
+    // … and without it, the pair would be compared with the stored value.
     ordealFed(TUPLES_OR_PAIRS, 'check', '--json', '--tuples', vacuous, '-'),
     ordeal('check', '--json', pass),
   ]);
@@ -69,7 +69,7 @@ it('ends with the code of the worst file: violation, then broken, unknown, vacuo
   expect(outcomes(zero)).toEqual({ code: 0, files: ['pass'] });
 });
 
-it('reads pairs as pairs where it is told that they are no tuples, and its page tells the same', async () => {
+it('reads pairs as plain values with --no-tuples, in the report too', async () => {
   const { code, out } = await ordealFed(BY_KEY, 'check', '--no-tuples', '--report', join(directory, 'new', 'dir'), '-');
   expect(code).toBe(1);
   expect(out).toMatch(/^violation {2}- {2}\(3 operations, /);
@@ -77,7 +77,7 @@ it('reads pairs as pairs where it is told that they are no tuples, and its page 
   expect(page).toContain('npx ordeal check --model cas-register --no-tuples -');
 });
 
-it('names a bad line and what was expected, and tells in a note what it passed over', async () => {
+it('names a bad line and what was expected, and notes what it skipped', async () => {
   const misspelt = file('misspelt', `${NOTHING_SUCCEEDED}\n${NOTHING_SUCCEEDED.replace('outcome', 'outcom')}`);
   const answered5 = file('answered-5', ednHistory(['enqueue', '1', '5'], ['dequeue', 'nil', '1']));
   const { code, out } = await ordeal('check', misspelt, answered5);
@@ -88,13 +88,13 @@ it('names a bad line and what was expected, and tells in a note what it passed o
   );
 });
 
-it('names the meanings that a read of nil can have, for any other', async () => {
+it('lists the valid values of --nil-reads when given an invalid one', async () => {
   const { code, out, err } = await ordeal('check', '--nil-reads', 'zero', pass);
   expect({ code, out }).toEqual({ code: 64, out: '' });
   expect(err).toMatch(/--nil-reads .*Allowed choices are value, any/);
 });
 
-it('ends quietly where nobody reads what it says', async () => {
+it('exits quietly when its output pipe is closed', async () => {
   const child = spawn(process.execPath, [COMMAND, 'check', pass], { stdio: ['ignore', 'pipe', 'pipe'] });
   let err = '';
   child.stderr.on('data', (text) => {

@@ -49,7 +49,7 @@ describe('the ordeal command', () => {
     expect(readFileSync(result.report, 'utf8')).toContain('Why this is impossible');
   });
 
-  it('lists trials, prints one, exports its history, and judges the export the same', async () => {
+  it('lists trials, prints one, exports its history, and gives the export the same verdict', async () => {
     const { trial } = JSON.parse((await redTrial()).out) as { trial: string };
     expect((await ordeal('show', '--store', store)).out).toContain(trial);
     expect((await ordeal('show', trial, '--store', store)).out).toContain('partition');
@@ -78,7 +78,7 @@ describe('the ordeal command', () => {
     [['check', '/no/such/file'], /there is no such file/],
     [['show', '--store', '/no/such/store'], /there is no store/],
     [['frobnicate'], /unknown command 'frobnicate'/],
-  ])('answers %j with one clear line and exit code 64', async (args, message) => {
+  ])('rejects %j with one clear line and exit code 64', async (args, message) => {
     const { code, out, err } = await ordeal(...args);
     expect(code).toBe(64);
     expect(out).toBe('');
@@ -86,7 +86,7 @@ describe('the ordeal command', () => {
     expect(err).not.toMatch(/\n\s+at /);
   });
 
-  it('calls a truncated history broken, with the line at fault, and judges the other files all the same', async () => {
+  it('reports a truncated history as broken, names the line, and still checks the other files', async () => {
     const { trial } = JSON.parse((await redTrial()).out) as { trial: string };
     const good = join(directory, 'good.ndjson');
     writeFileSync(good, (await ordeal('export', trial, '--store', store)).out);
@@ -129,7 +129,7 @@ describe('the ordeal command', () => {
     expect(JSON.parse(out)).toMatchObject({ outcome: 'vacuous' });
   });
 
-  it('teaches: every command explains itself', async () => {
+  it('has help for every command', async () => {
     const commands = ['run', 'check', 'report', 'show', 'export', 'bugs', 'doctor'];
     for (const { code, out } of await Promise.all(commands.map((command) => ordeal(command, '--help')))) {
       expect(code).toBe(0);

@@ -15,12 +15,12 @@ export function ordeal(...args: readonly string[]): Promise<Ended> {
   return start(process.cwd(), '', args);
 }
 
-/** In a folder of its own choice. */
+/** Runs it in the given folder. */
 export function ordealIn(folder: string, ...args: readonly string[]): Promise<Ended> {
   return start(folder, '', args);
 }
 
-/** With something on its standard input. */
+/** Runs it with the given standard input. */
 export function ordealFed(input: string | Buffer, ...args: readonly string[]): Promise<Ended> {
   return start(process.cwd(), input, args);
 }
@@ -28,7 +28,7 @@ export function ordealFed(input: string | Buffer, ...args: readonly string[]): P
 function start(cwd: string, input: string | Buffer, args: readonly string[]): Promise<Ended> {
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, [COMMAND, ...args], { cwd, stdio: ['pipe', 'pipe', 'pipe'] });
-    // One that does not read it closes the pipe.
+    // A command that ignores its input closes the pipe.
     child.stdin.on('error', () => {});
     child.stdin.end(input);
     let out = '';

@@ -8,7 +8,7 @@ const store = fs.mkdtempSync(path.join(os.tmpdir(), 'ordeal-compare-'));
 afterAll(() => fs.rmSync(store, { recursive: true, force: true }));
 
 describe('ordeal compare', () => {
-  it('runs the same on each system and writes one page, with a link to each report', async () => {
+  it('runs the same trial on each system and writes one page, with a link to each report', async () => {
     const args = ['--time', '1s', '--clients', '3', '--faults', 'none', '--store', store, '--quiet', '--json'];
     const { code, out, err } = await ordeal('compare', 'raft', 'raft', ...args);
     expect([code, err]).toEqual([0, '']);
@@ -25,7 +25,7 @@ describe('ordeal compare', () => {
     }
   });
 
-  it('wants two systems, and says so', async () => {
+  it('requires at least two systems', async () => {
     const { code, err } = await ordeal('compare', 'raft', '--store', store);
     expect([code, err]).toEqual([64, expect.stringContaining('name at least two systems')]);
   });

@@ -18,7 +18,7 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 const TIME_MS = 2000;
 const flags: HuntFlags = { from: 1, time: TIME_MS, shrink: false, store: join(directory, 'store') };
 
-/** What a hunt of a few seeds ends with, found in this thread. */
+/** The result of a hunt over a few seeds, run in this thread. */
 async function resultOf(bugs: readonly string[]): Promise<HuntResult> {
   const batch = await huntBatch({ from: 1, count: 30, bugs, timeMs: TIME_MS, invariants: true, stopAtFind: true });
   const { seeds, operations, virtualNs, outcomes, findings } = batch;
@@ -31,13 +31,13 @@ async function resultOf(bugs: readonly string[]): Promise<HuntResult> {
 const keeping = { hunted: {}, time: TIME_MS, max: 1, shrinkMs: 0, signal: new AbortController().signal };
 
 describe('a hunt', () => {
-  it('does not begin where its finds could not be stored', async () => {
+  it('does not start if the store is not writable', async () => {
     const { code, out, err } = await ordeal('hunt', '--store', join(file, 'store'), '--threads', '1');
     expect({ code, out }).toEqual({ code: 64, out: '' });
     expect(err).toMatch(/^ordeal: finds could not be stored: .*\n$/);
   });
 
-  it('tells seed, oracle and the command that repeats it of a find that could not be stored', async () => {
+  it('prints the seed, oracle and repro command of a failure that could not be stored', async () => {
     const bugs = ['ack-at-append'];
     const result = await resultOf(bugs);
     const { kept, error } = await keepFinds(result, bugs, { ...keeping, store: join(file, 'store') });
@@ -50,7 +50,7 @@ describe('a hunt', () => {
       expect(told).toContain(again);
   });
 
-  it('tells a find by the sentence of its trial', async () => {
+  it("describes a failure with its trial's summary sentence", async () => {
     const result = await resultOf(['ack-at-append']);
     const { kept, error } = await keepFinds(result, ['ack-at-append'], { ...keeping, store: flags.store });
     expect(error).toBeNull();
@@ -59,7 +59,7 @@ describe('a hunt', () => {
     expect(asText(result, kept, [], flags)).toContain(`  seed ${first?.find.seed}: ${first?.sentence}\n`);
   });
 
-  it('for all bugs that was interrupted says so, and which of them were not tried', async () => {
+  it('for all bugs reports an interruption, and lists the bugs not tried', async () => {
     const found = await resultOf(['ack-at-append']);
     const none = { ...found, interrupted: true, finds: [] };
     const hunted = [
@@ -92,7 +92,7 @@ describe('a corpus', () => {
     expect({ code, out }).toEqual({ code: 3, out: `VACUOUS  there is no entry in ${empty}: nothing was checked\n` });
   });
 
-  it('that is missing, or holds what is no entry, is an error in one line', () => {
+  it('that is missing or has an invalid entry gives a one-line error', () => {
     expect(() => readCorpus(join(directory, 'missing'))).toThrow(
       /^cannot read the corpus in .*missing \(ENOENT\): .*$/,
     );
@@ -105,7 +105,7 @@ describe('a corpus', () => {
   });
 });
 
-it('a trial is not looked for in a store that would have to be made first', async () => {
+it('looking up a trial does not create a store', async () => {
   const store = join(directory, 'none');
   const { code, err } = await ordeal('repro', 'latest', '--store', store);
   expect(code).toBe(64);
@@ -113,7 +113,7 @@ it('a trial is not looked for in a store that would have to be made first', asyn
   expect(existsSync(store)).toBe(false);
 });
 
-it('no store is made for a file that is none of its trials: a history, a spec that is wrong, a bundle that is damaged', async () => {
+it('no store is created for a history file, an invalid spec or a damaged bundle', async () => {
   const store = join(directory, 'none');
   const files = {
     'history.ndjson':

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { wrappedHelp } from '../../cli/help-text.ts';
 
-test('a line that is too long goes on below its second column, or below where it begins', () => {
+test('a long line wraps to its second column, or to its own indentation', () => {
   const table = '  kill   nodes die at once, and come back\n  pause  nodes freeze';
   expect(wrappedHelp(table, 28)).toBe(
     ['  kill   nodes die at once,', '         and come back', '  pause  nodes freeze'].join('\n'),
@@ -14,7 +14,7 @@ test('a line that is too long goes on below its second column, or below where it
   expect(wrappedHelp(example, 44)).toBe(['  ordeal check --report out/ history.edn   a', '      page'].join('\n'));
 });
 
-test('a paragraph is filled, and headings, empty lines and what is indented stay lines of their own', () => {
+test('paragraphs are reflowed; headings, blank lines and indented lines are preserved', () => {
   const text = 'Examples:\n  one\n\nEach file is\njudged for itself.\nSo it is.\n';
   expect(wrappedHelp(text, 24)).toBe('Examples:\n  one\n\nEach file is judged for\nitself. So it is.\n');
 });

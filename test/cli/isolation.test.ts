@@ -10,7 +10,7 @@ const directory = mkdtempSync(join(tmpdir(), 'ordeal-isolation-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 describe.skipIf(!hasPostgres())(`ordeal isolation${hasPostgres() ? '' : ' (PostgreSQL is not installed)'}`, () => {
-  it('runs transactions at each level of a database, and writes a page that leads to examples', async () => {
+  it('runs transactions at each level of a database, and writes a page that links to examples', async () => {
     const places = ['--store', join(directory, 'store'), '--out', join(directory, 'out')];
     const { code, out } = await ordeal('isolation', 'postgres', '--time', '2s', '--json', ...places);
     const { title, levels } = JSON.parse(out) as SurveyedSystem;
@@ -25,6 +25,6 @@ describe.skipIf(!hasPostgres())(`ordeal isolation${hasPostgres() ? '' : ' (Postg
   });
 });
 
-it('a system that does not exist is named with those that do', async () => {
+it('the error for an unknown system lists the available ones', async () => {
   expect(await ordeal('isolation', 'postgras')).toMatchObject({ code: 64, err: expect.stringContaining('postgres') });
 });

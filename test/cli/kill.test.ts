@@ -9,7 +9,7 @@ import { COMMAND, ordeal } from './command.ts';
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-kill-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-/** Processes of this machine whose command line names the directory: nodes and network of a trial there. */
+/** Processes whose command line contains the directory: a trial's nodes and its network process. */
 function processesOf(place: string): string[] {
   return readdirSync('/proc').filter((pid) => {
     try {

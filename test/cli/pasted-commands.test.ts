@@ -16,7 +16,7 @@ import { COMMAND, type Ended } from './command.ts';
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-pasted-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-/** The command in this process: what it writes is all that is looked at. */
+/** Runs the command in this process, because only its output matters. */
 async function ordeal(...args: readonly string[]): Promise<Ended> {
   const written = { stdout: '', stderr: '' };
   const spies = (['stdout', 'stderr'] as const).map((name) =>
@@ -32,7 +32,7 @@ async function ordeal(...args: readonly string[]): Promise<Ended> {
   }
 }
 
-/** The words that a shell makes of a command line. */
+/** Splits a command line into words with a shell. */
 function wordsOf(command: string): string[] {
   const printed = execFileSync('bash', ['--norc', '-c', `printf '%s\\0' ${command}`], {
     encoding: 'utf8',
@@ -50,7 +50,7 @@ const VIOLATION = [
   .join('');
 
 describe('a command that is printed to be pasted', () => {
-  it('comes out of a shell as the words that it was made of, and shows no control character', () => {
+  it('is split by a shell into its original words, and contains no control characters', () => {
     const nasty = fc.string({
       unit: fc.constantFrom(...'a$`\'"\\ \n\t;&|<>*?[]{}()~!#=%\u001b\u007f\u009b\u202eé→'),
       minLength: 1,
@@ -62,7 +62,7 @@ describe('a command that is printed to be pasted', () => {
     expect(ordealCommand('repro', '', 'a b', 7)).toBe("npx ordeal repro '' 'a b' 7");
   });
 
-  it('names the store of a hunt so that nothing in its name is run', () => {
+  it("quotes a hunt's store, so that nothing in its name is executed", () => {
     const store = "my store $(touch X) `touch X` it's";
     const find = { seed: 5, changes: [], outcome: 'violation', oracle: null, shape: null, summary: 'x' };
     const result = { finds: [find], spoiled: [], marks: new Map(), outcomes: {}, seeds: 1, wallMs: 1, virtualNs: 1 };
@@ -73,7 +73,7 @@ describe('a command that is printed to be pasted', () => {
     expect(readdirSync(directory)).toEqual([]);
   });
 
-  it('does what it says when it is pasted, for a history in a folder with a space', async () => {
+  it('works for a history in a folder whose name has a space', async () => {
     const file = join(directory, 'a history $(touch X).ndjson');
     writeFileSync(file, VIOLATION);
     const core = join(directory, "the core's.ndjson");
@@ -124,8 +124,8 @@ describe('text from files', () => {
   });
 });
 
-describe('what the machine is to blame for', () => {
-  it('is no wrong usage: a locked store and a full disk are broken, a store that is missing is not', () => {
+describe('an environment failure', () => {
+  it('is not a usage error: a locked store or a full disk counts as broken, but a missing store does not', () => {
     expect(tellFailure(new StoreError('busy', 'locked'))).toBe(4);
     expect(tellFailure(new StoreError('full', 'no room'))).toBe(4);
     expect(tellFailure(new StoreError('io', 'cannot read'))).toBe(4);
@@ -133,8 +133,8 @@ describe('what the machine is to blame for', () => {
     expect(tellFailure(new InputError('wrong'))).toBe(64);
   });
 
-  // /dev/full answers as a disk without room does.
-  it.skipIf(!existsSync('/dev/full'))('leaves no part of a report where the disk is full', async () => {
+  // /dev/full behaves like a full disk.
+  it.skipIf(!existsSync('/dev/full'))('leaves no partial report if the disk is full', async () => {
     const file = join(directory, 'h.ndjson');
     writeFileSync(file, VIOLATION);
     const out = join(directory, 'reports');

@@ -10,11 +10,11 @@ import { nodeNames, parseSpec } from '../../trial/spec.ts';
 import { writeReport } from '../../trial/trial-report.ts';
 import { ordeal } from './command.ts';
 
-test('repro of a trial on processes keeps how often it happened again, and draws its page anew', async () => {
+test('repro of a trial on processes stores the failure rate and regenerates the report', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'ordeal-rate-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const fields = { seed: 1, nodes: 3, timeMs: 1000, faults: [], check: { invariants: false } };
-  // The record of a trial on processes, made quickly: by the simulator.
+  // Uses the simulator to fake the record of a trial on processes quickly.
   const { verdict, batch, virtualNs } = await simulateTrial(parseSpec({ ...fields, world: 'simulator' }));
   const store = openStore(directory, 'write');
   const id = store.createTrial({
@@ -36,7 +36,7 @@ test('repro of a trial on processes keeps how often it happened again, and draws
   expect(page()).not.toContain('in 1 of 1 run');
 
   const { out } = await ordeal('repro', id, '--tries', '1', '--store', directory, '--quiet');
-  // On a machine so slow that the cluster could not even start, the run broke and tells nothing.
+  // On a very slow machine the cluster may fail to start, and the run then yields no rate.
   const broke = out.includes('1 more broke');
   expect(out.includes('the rate is stored with the trial')).toBe(!broke);
   expect(readReproCounts(directory, id)).toMatchObject(broke ? [] : [{ tries: 1, oracle: null }]);

@@ -20,7 +20,7 @@ function json<T>({ out }: Ended): T {
 }
 
 beforeAll(async () => {
-  // The record of a trial on processes, made quickly: by the simulator.
+  // Uses the simulator to fake the record of a trial on processes quickly.
   const { verdict, batch, virtualNs } = await simulateTrial(parseSpec({ ...fields, world: 'simulator' }));
   const spec = parseSpec({ ...fields, world: 'processes' });
   const made = openStore(store, 'write');
@@ -42,7 +42,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 describe('shrink and repro', () => {
-  it('make of a trial on processes a small history, and a small simulated trial that repeats exactly', async () => {
+  it('reduce a trial on processes to a small history and a small, deterministic simulated trial', async () => {
     const shrunk = await ordeal('shrink', recorded, '--budget', '150s', ...inStore);
     expect(shrunk.err).toBe('');
     expect(shrunk.code).toBe(1);
@@ -64,7 +64,7 @@ describe('shrink and repro', () => {
     });
   });
 
-  it('take a history: judge it again, and write its core as a file that is judged the same', async () => {
+  it('accept a history: recheck it, and write its core to a file that gets the same verdict', async () => {
     const file = join(directory, 'history.ndjson');
     writeFileSync(file, (await ordeal('export', recorded, '--store', store)).out);
     const core = join(directory, 'new', 'core.ndjson');
@@ -76,7 +76,7 @@ describe('shrink and repro', () => {
     expect(json(again)).toMatchObject({ valid: false });
   });
 
-  it('take a spec: run it, and run it once more to compare', async () => {
+  it('accept a spec: run it, and run it once more to compare', async () => {
     const file = join(directory, 'spec.json');
     writeFileSync(file, JSON.stringify({ ...fields, world: 'simulator', timeMs: 3_000 }));
     const { code, out } = await ordeal('repro', file, '--without', 'each', ...inStore);
@@ -90,7 +90,7 @@ describe('shrink and repro', () => {
     expect(wrong.err).toContain('spec.json: the trial');
   });
 
-  it('say loudly that a record is judged otherwise than it was, and run nothing', async () => {
+  it('warn if a record now gets a different verdict, and run nothing', async () => {
     const made = openStore(store, 'write');
     const { spec, verdict, ...trial } = made.getTrial(recorded);
     const forged = made.createTrial({ ...trial, spec });
@@ -104,7 +104,7 @@ describe('shrink and repro', () => {
     expect(err).toMatch(/JUDGED DIFFERENTLY: violation then/);
   });
 
-  it('say loudly that the same simulated trial fails, although its record says that it passed', async () => {
+  it('warn if a simulated trial that was recorded as a pass now fails', async () => {
     const made = openStore(store, 'write');
     const spec = parseSpec({ seed: 1, world: 'simulator', bugs: ['term-volatile'], timeMs: 500, nodes: 3 });
     const { id, verdict } = await runTrial(spec, { store: made });

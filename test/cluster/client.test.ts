@@ -83,21 +83,21 @@ describe('a client of the cluster', () => {
     expect(new Set(commands.map(({ session, sequence }) => `${session}:${sequence}`)).size).toBe(1);
   });
 
-  it('calls a write unknown as soon as one attempt may have arrived, even if later ones are refused', () => {
+  it('reports a write as unknown as soon as one attempt may have arrived, even if later ones are refused', () => {
     const { outcome } = outcomeOf((_node, request, call) =>
       request.kind === 'open-session' ? ok(4) : call === 1 ? silence : error('not-leader', true),
     );
     expect(outcome.outcome).toBe('info');
   });
 
-  it('calls a write failed only if every attempt was surely refused', () => {
+  it('reports a write as failed only if every attempt was definitely rejected', () => {
     const { outcome } = outcomeOf((_node, request) =>
       request.kind === 'open-session' ? ok(4) : error('not-leader', true),
     );
     expect(outcome.outcome).toBe('fail');
   });
 
-  it('calls a write failed when no session could be opened: it was never sent', () => {
+  it('reports a write as failed when no session could be opened: it was never sent', () => {
     expect(outcomeOf(() => silence).outcome.outcome).toBe('fail');
   });
 
@@ -108,13 +108,13 @@ describe('a client of the cluster', () => {
     expect(outcome.outcome).toBe('info');
   });
 
-  it('asks less often the longer no node serves', () => {
+  it('backs off while no node is serving', () => {
     const { asked } = outcomeOf(() => error('unavailable', true), { f: 'get', key: 'k' });
     const pauses = asked.slice(1).map(({ at }, before) => at - asked[before]!.at);
     expect(pauses.slice(0, 5).map((ns) => ns / 1_000_000)).toEqual([11, 11, 21, 21, 31]);
   });
 
-  it('reads without a session, at its home first', () => {
+  it('reads without a session, trying its home node first', () => {
     const { outcome, asked } = outcomeOf(() => ok(5), { f: 'get', key: 'k' });
     expect(outcome).toMatchObject({ outcome: 'ok', result: 5, node: 'n1' });
     expect(asked.map(({ request }) => request.kind)).toEqual(['read']);

@@ -5,7 +5,7 @@ import { CLEAR_LINK } from '../../cluster/world.ts';
 
 const SECOND = 1_000_000_000;
 
-test('bytes arrive after the delay and at most the jitter', () => {
+test('bytes arrive after the delay plus at most the jitter', () => {
   fc.assert(
     fc.property(fc.nat(SECOND), fc.nat(SECOND), fc.nat(SECOND), (now, delayNs, jitterNs) => {
       const link = new ByteLink('n1', 'n2', 1);
@@ -17,7 +17,7 @@ test('bytes arrive after the delay and at most the jitter', () => {
   );
 });
 
-test('a narrow link carries no more bytes than it may, whatever the connections they come from', () => {
+test('a bandwidth limit applies across all connections of a link', () => {
   fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: 5000 }), { minLength: 1 }), (pieces) => {
       const link = new ByteLink('n1', 'n2', 1);

@@ -1,6 +1,5 @@
 /**
- * A trial that is killed in the middle: starts a cluster in the directory it is given, has a node start a process of its own and
- * pauses another one, then says the ids of all processes.
+ * A trial for a test to kill. Starts a cluster in the given directory, makes one node spawn a child, pauses another, and prints all PIDs.
  */
 
 import { startToys } from './toy-cluster.ts';

@@ -24,7 +24,7 @@ afterEach(async () => {
 const write = async (node: string): Promise<string> =>
   (await fetch(`http://127.0.0.1:${world.place(node).port}`, { method: 'PUT', body: 'x' })).text();
 
-it('a partition, a kill and a pause of any programs are proved and healed', async () => {
+it('partitions, kills and pauses of external programs leave evidence and are healed', async () => {
   const records = new Map<number, FaultRecord>();
   let changed = (): void => {};
   const until = async (holds: () => boolean): Promise<void> => {

@@ -28,7 +28,7 @@ const read = async (node: string): Promise<string> => (await fetch(at(node))).te
 const write = async (node: string, text: string): Promise<string> =>
   (await fetch(at(node), { method: 'PUT', body: text })).text();
 
-/** Again and again, for a machine may be slow; the test's own time limit is the only one. */
+/** Retries until the test times out, because the machine may be slow. */
 async function until(look: () => Promise<string>, wanted: string): Promise<void> {
   while ((await look()) !== wanted);
 }
@@ -63,7 +63,7 @@ describe.each([
   ['addresses for each pair', TOY],
   ['one address for each node', SHARED],
 ])('nodes that reach each other at %s', (_what, system) => {
-  it.each(['drop', 'cut'])('are parted and healed: %s', async (how) => {
+  it.each(['drop', 'cut'])('are partitioned and healed: %s', async (how) => {
     const failures: string[] = [];
     await start(system, (reason) => failures.push(reason));
     await until(() => write('n1', 'before'), 'everywhere');
@@ -80,7 +80,7 @@ describe.each([
     expect(failures).toEqual([]);
   });
 
-  it('hear each other in one direction if only the other one is cut', async () => {
+  it('still communicate in one direction if only the other is cut', async () => {
     await start(system);
     await until(() => write('n2', 'before'), 'everywhere');
     await setLinks(['n1>n2'], { drop: true });
@@ -93,7 +93,7 @@ describe.each([
 });
 
 describe('links between nodes', () => {
-  it('delay what they carry, and lose none of it', async () => {
+  it('delay traffic without losing any', async () => {
     await start();
     await setLinks(['n1>n2'], { delayNs: 20_000_000, jitterNs: 20_000_000, bytesPerSecond: 100_000 });
     await until(() => write('n1', 'x'.repeat(2000)), 'everywhere');
@@ -104,9 +104,9 @@ describe('links between nodes', () => {
 
   it.each([
     ['at its own port', ({ port }: NodePlace) => `127.0.0.1:${port}`],
-    // As if n2 had told n3 where it finds n1.
+    // As if n2 had given n3 its own address for n1.
     ['at the address that was given to n2 alone', (_n1: NodePlace, n2: NodePlace) => n2.addressOf('n1')],
-  ])('are a failure if a node reaches another one %s', async (how, address) => {
+  ])('report a failure if a node reaches another one %s', async (how, address) => {
     const places: NodePlace[] = [];
     const system = reaching((place) => {
       const [n1, n2] = places;
@@ -122,14 +122,17 @@ describe('links between nodes', () => {
     expect(await failed).toMatch(`n3 stayed connected to n1 while their link was cut: it reached it ${how}, past`);
   });
 
-  it.skipIf(spawnSync('lsof', ['-v']).error !== undefined)('are found with lsof as in /proc', async () => {
-    await start();
-    await until(() => write('n1', 'x'), 'everywhere');
-    const ports = new Set(world.place('n1').peers.map((peer) => Number(peer.split(':')[1])));
-    const [n1 = 0] = world.pids();
-    const processes = new Map([[n1, 'n1']]);
-    const found = await connectionsTo(ports, processes, 'linux');
-    expect(found.length).toBeGreaterThanOrEqual(2);
-    expect(await connectionsTo(ports, processes, 'darwin')).toEqual(found);
-  });
+  it.skipIf(spawnSync('lsof', ['-v']).error !== undefined)(
+    'are detected equally by lsof and through /proc',
+    async () => {
+      await start();
+      await until(() => write('n1', 'x'), 'everywhere');
+      const ports = new Set(world.place('n1').peers.map((peer) => Number(peer.split(':')[1])));
+      const [n1 = 0] = world.pids();
+      const processes = new Map([[n1, 'n1']]);
+      const found = await connectionsTo(ports, processes, 'linux');
+      expect(found.length).toBeGreaterThanOrEqual(2);
+      expect(await connectionsTo(ports, processes, 'darwin')).toEqual(found);
+    },
+  );
 });

@@ -16,7 +16,7 @@ afterEach(() => {
 });
 
 describe('nodes in network namespaces', () => {
-  it.skipIf(refusalOfPrivateNetwork() !== null)('are parted in one direction and healed', () => {
+  it.skipIf(refusalOfPrivateNetwork() !== null)('are partitioned in one direction and healed', () => {
     const program = fileURLToPath(new URL('private-trial.ts', import.meta.url));
     const { stdout, status } = spawnSync(process.execPath, ['--import', 'tsx', program, directory], {
       encoding: 'utf8',
@@ -31,7 +31,7 @@ describe('nodes in network namespaces', () => {
     expect(status).toBe(0);
   });
 
-  it('are refused with what is missing', () => {
+  it('are rejected with a message that names the missing prerequisite', () => {
     vi.stubEnv('PATH', directory);
     expect(refusalOfPrivateNetwork()).toMatch(/Linux only|need unshare and nsenter and ip and nft: on Debian, apt-get/);
   });

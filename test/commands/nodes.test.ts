@@ -44,7 +44,7 @@ const instead = (...command: string[]): NodeCommands => ({
   start: (place) => (place.id === 'n2' ? [{ command }] : TOY.start(place)),
 });
 
-describe('a node that is a program of any make', () => {
+describe('a node that runs as an external program', () => {
   it('finds its files again after it was killed, unless they were wiped', async () => {
     const { kill, restart, wipe, view } = await start();
     await ask('n1', '/', 'kept');
@@ -72,7 +72,7 @@ describe('a node that is a program of any make', () => {
     expect(hasEnded(forked)).toBe(true);
   });
 
-  it('is reported with its last lines if it ends unasked, and can be started again', async () => {
+  it('is reported with its last lines if it exits unexpectedly, and can be started again', async () => {
     const failed = new Promise<{ reason: string; detail: Json }>((resolve) => {
       void start({ failure: (reason, detail) => resolve({ reason, detail }) }).then(() =>
         ask('n2', '/crash').catch(() => {}),
@@ -90,7 +90,7 @@ describe('a node that is a program of any make', () => {
     expect(await act((done) => restart('n2', done))).toMatchObject({ served: true });
   });
 
-  it('is reported if it does not become ready after a restart, but not as long as another node is down', async () => {
+  it('is reported if it does not become ready after a restart, unless another node is down', async () => {
     let sound = true;
     const failures: string[] = [];
     const system: NodeCommands = { ...TOY, readyTimeoutMs: 400, ready: async ({ id }) => id !== 'n3' || sound };
@@ -128,7 +128,7 @@ describe('a node that is a program of any make', () => {
       },
       'node n1 could not be started: no idea',
     ],
-  ])('ends a first start with a message and nothing left running: %s', async (_what, system, message) => {
+  ])('that fails its first start gives a message and leaves nothing running: %s', async (_what, system, message) => {
     const failures: string[] = [];
     const marked: NodeCommands = {
       ...system,
@@ -156,7 +156,7 @@ describe('a trial that is killed with SIGKILL', () => {
     expect(pids).toHaveLength(5);
     expect(pids.some(hasEnded)).toBe(false);
     trial.kill('SIGKILL');
-    // A process that stays is told by the test's own time limit.
+    // A surviving process makes the test time out.
     while (!pids.every(hasEnded)) await new Promise((resolve) => setTimeout(resolve, 10));
   });
 });

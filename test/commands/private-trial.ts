@@ -1,6 +1,4 @@
-/**
- * Runs itself again in a private network and parts a node from the others there. Says what each node answered, and what was counted.
- */
+/** Re-executes itself in a private network and isolates one node. Prints each node's response and the traffic counts. */
 
 import type { NodeCommands } from '../../cluster/commands/node-place.ts';
 import { CLEAR_LINK, type LinkCounts } from '../../cluster/world.ts';

@@ -1,8 +1,9 @@
-// A replicated register in one file, as a person's first store might be. Test data.
-// node toy-store.mjs ID PORT DIRECTORY [PEER_HOST:PORT ...]
+// A naive replicated register, used as a test fixture.
 //
-// PUT / with a text: kept in a file, then sent to every peer. Answers "everywhere" once all have it, else how many peers have not.
-// GET / the text. GET /crash ends the process. GET /fork starts another process and tells its id.
+//   node toy-store.mjs ID PORT DIRECTORY [PEER_HOST:PORT ...]
+//
+// PUT / saves the body to a file and sends it to every peer. It returns "everywhere", or the number of peers that missed it.
+// GET / returns the value. GET /crash exits. GET /fork spawns a process and returns its PID.
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
 import http from 'node:http';

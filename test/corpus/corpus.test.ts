@@ -11,7 +11,7 @@ describe('the corpus', () => {
     expect(entries.length).toBeGreaterThan(0);
   });
 
-  it.each(entries.map((entry) => [entry.name, entry] as const))('%s is as it should be', async (_name, entry) => {
+  it.each(entries.map((entry) => [entry.name, entry] as const))("%s behaves as expected", async (_name, entry) => {
     expect(await checkEntry(entry)).toBeNull();
   });
 

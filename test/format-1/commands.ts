@@ -1,4 +1,4 @@
-/** What is asked of data that version 0.1.0 wrote, and which part of each answer every later version must give again. */
+/** Commands to run on data written by version 0.1.0, and the part of each output that later versions must reproduce. */
 
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, statSync } from 'node:fs';
@@ -24,9 +24,9 @@ const TRIALS = [
 export interface Asked {
   readonly name: string;
   readonly args: readonly string[];
-  /** The part of the standard output that must stay. `folder` is the copy of the data that the command ran in. */
+  /** The part of the standard output that must not change. `folder` is the copy of the data that the command ran in. */
   readonly keep: (out: string, folder: string) => unknown;
-  /** The command runs replicas again, and a changed replica may rightly change its answer: only that it works is asked. */
+  /** The command reruns replicas, whose behaviour may legitimately change, so the test checks only that it works. */
   readonly runsReplicas?: true;
 }
 
@@ -81,7 +81,7 @@ const taken = (out: string): string => (first<{ trial?: string }>(out).trial ? '
 const outcome = (out: string): unknown => first<{ outcome: string }>(out).outcome;
 const repeated = (out: string): unknown => ({ record: first<{ record: unknown }>(out).record });
 
-/** In the order in which they run: some build on what earlier ones wrote. */
+/** Order matters: some commands use the output of earlier ones. */
 export function commandsFor(data: string): readonly Asked[] {
   return [
     {
@@ -221,7 +221,7 @@ function checked(out: string): unknown {
   );
 }
 
-/** What a service over that store is asked; the status always counts, and a part of some answers. */
+/** Requests to a service over that store. The status is always compared; for some routes, part of the body is too. */
 export const ROUTES: readonly (readonly [path: string, keep?: (body: string) => unknown])[] = [
   ['/'],
   ['/trials'],

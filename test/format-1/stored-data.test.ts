@@ -1,6 +1,6 @@
 /**
- * The promise to users: what version 0.1.0 stored (`data/`: a store, bundles, a corpus, histories, nights, a configuration, a spec)
- * opens in this version, and each command answers as it did then (`expected.json`).
+ * Backward compatibility: everything that version 0.1.0 stored (`data/`: a store, bundles, a corpus, histories, nights, a configuration, a
+ * spec) must still open, and each command must give the same result (`expected.json`).
  */
 
 import { spawn } from 'node:child_process';
@@ -14,7 +14,7 @@ import { COMMAND, ordealIn } from '../cli/command.ts';
 import { commandsFor, ROUTES } from './commands.ts';
 
 interface Answer {
-  /** Exit code of a command, status of a route. */
+  /** A command's exit code, or a route's HTTP status. */
   readonly exit: number;
   readonly answer: unknown;
 }
@@ -40,7 +40,7 @@ describe('data that version 0.1.0 wrote', () => {
     else expect({ exit: code, answer: keep(out, folder) ?? null }, err).toEqual(pick(expected[name]));
   });
 
-  it('is served: every page and route answers as it did', async () => {
+  it('is served: every page and route responds as before', async () => {
     const service = spawn(process.execPath, [COMMAND, 'serve', '--store', 'served', '--port', '0'], { cwd: folder });
     const ended = once(service, 'close');
     try {
@@ -57,7 +57,7 @@ describe('data that version 0.1.0 wrote', () => {
     expect(await ended).toEqual([0, null]);
   });
 
-  it('leaves no answer of then unasked', () => {
+  it('has every recorded expectation checked', () => {
     const asked = [
       ...commands.map(({ name }) => name),
       ...ROUTES.map(([path]) => `serve: GET ${path}`),

@@ -8,7 +8,7 @@ import { parseSpec } from '../../trial/spec.ts';
 import { scratchDirectory } from './scratch.ts';
 
 describe('a bundle', () => {
-  it('carries a trial whole to another store, once, and notices every kind of damage', async () => {
+  it('copies a complete trial to another store only once, and detects every kind of damage', async () => {
     const here = openStore(scratchDirectory(), 'write');
     const there = openStore(scratchDirectory(), 'write');
     const file = join(here.directory, 'trial.ordeal');
@@ -40,7 +40,7 @@ describe('a bundle', () => {
     writeFileSync(file, 'something else');
     expect(isBundle(file)).toBe(false);
     expect(() => readBundle(file, there)).toThrow(/is not an Ordeal bundle/);
-    // A folder that is not there is made, as for any other output; where a folder is, no file can be.
+    // A missing folder is created, as for any other output, but an existing folder cannot be overwritten with a file.
     const far = join(there.directory, 'new', 'folder', 'trial.ordeal');
     writeBundle(here, id, far);
     expect(readBundle(far, there)).toBe(copy);

@@ -1,4 +1,4 @@
-/** A history as an EDN vector without times: what was asked and what was answered, one operation after the other. */
+/** Builds a sequential history from requests and results, as an EDN vector without times. */
 export function ednHistory(...operations: readonly [f: string, asked: string, answered: string][]): string {
   const events = operations.flatMap(([f, asked, answered], process) => [
     `{:type :invoke, :f :${f}, :value ${asked}, :process ${process}}`,

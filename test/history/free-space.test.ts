@@ -33,7 +33,7 @@ function finish(store: Store, id: string): string {
   return id;
 }
 
-/** Size of the store's file once its log is in it. */
+/** The size of the store's file after a WAL checkpoint. */
 function sizeOf(store: Store): number {
   const db = new BetterSqlite(store.file);
   db.pragma('wal_checkpoint(TRUNCATE)');
@@ -42,7 +42,7 @@ function sizeOf(store: Store): number {
 }
 
 describe('a trial that is deleted', () => {
-  it('gives its room back to the disk, also while another one is recorded, and leaves the others whole', () => {
+  it('frees its disk space, even while another trial is recording, and leaves the others intact', () => {
     const store = openStore(scratchDirectory(), 'write');
     const kept = trialOf(store, 100);
     const large = finish(store, trialOf(store, MANY));
@@ -53,7 +53,7 @@ describe('a trial that is deleted', () => {
     store.close();
   });
 
-  it('does so in a store of an earlier version too, as soon as no trial is recorded there', () => {
+  it('frees its space in an older store too, once no trial is recording', () => {
     const store = openStore(scratchDirectory(), 'write');
     const old = new BetterSqlite(store.file);
     old.pragma('auto_vacuum = NONE');

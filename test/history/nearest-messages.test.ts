@@ -5,7 +5,7 @@ import { openStore } from '../../history/store.ts';
 import type { MessageRecord } from '../../history/trial-records.ts';
 import { scratchDirectory } from './scratch.ts';
 
-/** The plain way: all of them, sorted. */
+/** The naive version: sorts all messages. */
 function naive(all: readonly MessageRecord[], moments: readonly number[], max: number): MessageRecord[] {
   const far = ({ sentAt }: MessageRecord): number => Math.min(...moments.map((moment) => Math.abs(sentAt - moment)));
   return all
@@ -16,7 +16,7 @@ function naive(all: readonly MessageRecord[], moments: readonly number[], max: n
     .map(({ message }) => message);
 }
 
-test('the messages nearest to some moments are those that sorting all of them finds', () => {
+test('the query for the messages nearest to given times agrees with a full sort', () => {
   const store = openStore(scratchDirectory(), 'write');
   const time = fc.nat({ max: 60 });
   fc.assert(

@@ -6,7 +6,7 @@ import { openStore, STORE_FILE } from '../../history/store.ts';
 import { failing, item, night } from '../nightly/nights.ts';
 import { scratchDirectory } from './scratch.ts';
 
-test('a night is written over itself, listed oldest first, and found by name', () => {
+test('a night is updated in place, listed oldest first, and found by name', () => {
   const log = openNights(scratchDirectory(), 'write');
   const running = night(3, [item({ state: 'running', outcome: null })], { endedAt: null });
   const ended = night(3, [failing('violation', 'stale read')]);
@@ -20,7 +20,7 @@ test('a night is written over itself, listed oldest first, and found by name', (
   log.close();
 });
 
-test('a night with planted bugs is not remembered, and one that an earlier version remembered is not listed', () => {
+test('a night with planted bugs is not stored, and is not listed if an earlier version stored it', () => {
   const directory = scratchDirectory();
   const log = openNights(directory, 'write');
   const planted = night(4, [failing('violation', 'stale read')], { bugs: ['no-dedupe'] });
@@ -54,7 +54,7 @@ test('a store of version 1 is read without nights, and upgraded in place when it
   writing.close();
 });
 
-test('a night that another version wrote in another form is left out, and keeps its name', () => {
+test("a night stored in another version's format is skipped, but keeps its name", () => {
   const directory = scratchDirectory();
   const log = openNights(directory, 'write');
   log.save(night(3, []));

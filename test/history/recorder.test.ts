@@ -41,7 +41,7 @@ function expectRealTimePrefix(operations: readonly Operation[]): void {
   expect(operations.map((o) => o.index)).toEqual(operations.map((_, i) => i));
 }
 
-/** Recorded when every second one is killed, or more. */
+/** Every second child is killed only after recording at least this many operations. */
 const OPERATIONS_MIN = 100;
 
 test('a recorder that is killed at any moment leaves an unfinished trial whose record is a prefix in real time', async () => {
@@ -75,7 +75,7 @@ test('a recorder that is killed at any moment leaves an unfinished trial whose r
   expect(cutOff).toBeGreaterThan(0);
 });
 
-test('while its process lives a trial is running', async () => {
+test('a trial counts as running while its process is alive', async () => {
   const directory = scratchDirectory();
   openStore(directory, 'write').close();
   const running = child(directory);
@@ -138,7 +138,7 @@ test('operations that end in a later batch than they began in are stored whole',
   store.close();
 });
 
-test('with no room left recording ends with a clear error, and what was written before is kept', async () => {
+test('a full disk stops recording with a clear error, and earlier data is kept', async () => {
   const store = openStore(scratchDirectory(), 'write');
   const id = store.createTrial(newTrial());
   const errors: Error[] = [];
@@ -158,7 +158,7 @@ test('with no room left recording ends with a clear error, and what was written 
   store.close();
 });
 
-test('a store that can not be opened is reported, and the backlog says when to slow down', async () => {
+test('a store that cannot be opened is reported, and the backlog signals when to slow down', async () => {
   const store = openStore(scratchDirectory(), 'write');
   const id = store.createTrial(newTrial());
   const gone = startRecorder(`${store.file}/nowhere/ordeal.sqlite`, id);

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import type { Operation } from '../../history/operation.ts';
 import { anyJson, signedZero } from './sample.ts';
 
-/** JSON in which every integer is exact: others are refused, as two of them might read as one. */
+/** JSON with safe integers only. Larger ones are rejected, because two of them might round to the same value. */
 const exactJson = fc.oneof(
   { arbitrary: anyJson.filter((value) => !/(?<![.\d])\d{16,}(?![.\deE])/.test(JSON.stringify(value))), weight: 15 },
   { arbitrary: signedZero, weight: 1 },
@@ -39,7 +39,7 @@ export const saneOperations: fc.Arbitrary<Operation[]> = fc
       now += gap;
       index += 1 + skipped;
       const open = rest.outcome === 'info' && !answered;
-      // A read asks for nothing.
+      // A read has no argument.
       const value = f === 'read' || f === 'get' ? null : rest.value;
       const operation: Operation = {
         index,
@@ -50,7 +50,7 @@ export const saneOperations: fc.Arbitrary<Operation[]> = fc
         invokedAt: now,
         completedAt: open ? null : now + length,
         ...(open ? { error: null, result: null } : {}),
-        // What is written is answered with nothing else.
+        // A write never returns a different value.
         ...(rest.outcome === 'ok' && f === 'write' ? { result: null } : {}),
         ...(rest.outcome === 'ok' && f === 'cas' ? { result: skipped === 0 } : {}),
       };

@@ -13,7 +13,7 @@ import { openStore, STORE_FILE } from '../../history/store.ts';
 import { anyOperations, newTrial, signedZero } from './sample.ts';
 import { scratchDirectory } from './scratch.ts';
 
-test('whatever operations are written are read back as they were', () => {
+test('arbitrary operations survive a round trip', () => {
   const store = openStore(scratchDirectory(), 'write');
   fc.assert(
     fc.property(anyOperations, signedZero, (drawn, zero) => {
@@ -101,7 +101,7 @@ test('ids are made of the time, the workload and the seed, and stay unique; any 
   store.close();
 });
 
-test('a history has a digest that tells any other history from it', () => {
+test('different histories have different digests', () => {
   fc.assert(
     fc.property(anyOperations, anyOperations, (one, other) => {
       expect(historyDigest(structuredClone(one))).toBe(historyDigest(one));
@@ -123,7 +123,7 @@ test.each([
   'completed_at = 9',
   "node = 'n2'",
   'position = 7',
-])('a history that was changed after its recording had ended (%s) is told, also in a copy', (change) => {
+])('a history changed after recording (%s) is detected, even in a copy', (change) => {
   const store = openStore(scratchDirectory(), 'write');
   const copies = openStore(scratchDirectory(), 'write');
   const id = store.createTrial(newTrial());
@@ -137,12 +137,12 @@ test.each([
   expect(changeOf(store, store.getTrial(id))).toBeNull();
   const db = new BetterSqlite(store.file);
   expect(db.prepare(`UPDATE operations SET ${change}`).run().changes).toBe(1);
-  // Judging it again seals nothing anew.
+  // Judging it again does not update the digest.
   store.finishTrial(id, { durationNs: 9, outcome: 'pass' });
   expect(changeOf(store, store.getTrial(id))).toMatch(`the history of ${id} is not the one that was recorded`);
   const copy = copyTrial(store, store.getTrial(id), copies);
   expect(changeOf(copies, copies.getTrial(copy))).not.toBeNull();
-  // A trial of an older version has no digest, and gets none when it is judged again or copied: nobody knows what it was.
+  // A trial of an older version has no digest, and gets none when it is judged again or copied: its original content is unknown.
   db.exec('UPDATE trials SET history_digest = NULL');
   db.close();
   store.finishTrial(id, { durationNs: 9, outcome: 'pass' });
@@ -153,7 +153,7 @@ test.each([
   copies.close();
 });
 
-test('a store of another version is refused with both versions and what to do', () => {
+test('a store of another version is rejected, with both version numbers and advice', () => {
   const directory = scratchDirectory();
   openStore(directory, 'write').close();
   const db = new BetterSqlite(join(directory, STORE_FILE));
@@ -165,7 +165,7 @@ test('a store of another version is refused with both versions and what to do', 
     );
 });
 
-test('what is no store is refused by name', () => {
+test('a file that is not a store is rejected by name', () => {
   const missing = scratchDirectory();
   expect(() => openStore(missing, 'read')).toThrow(/there is no store at .*--store/);
   const text = scratchDirectory();

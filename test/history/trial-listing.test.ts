@@ -8,7 +8,7 @@ import { scratchDirectory } from './scratch.ts';
 const OUTCOMES = ['pass', 'violation', 'broken'] as const;
 const BUGS = ['no-dedupe', 'no-dedupe-at-all'] as const;
 
-/** A trial as it is drawn; `alive`: null for one that has ended, else whether its writer still is. */
+/** A generated trial. `alive` is null if it has ended, and otherwise says whether its writer is running. */
 const drawn = fc.record({
   outcome: fc.constantFrom(...OUTCOMES, null),
   world: fc.constantFrom('simulator', 'processes'),
@@ -33,7 +33,7 @@ const anyFilter: fc.Arbitrary<TrialFilter> = fc.record(
 );
 
 describe('the listing of trials', () => {
-  it('has on its pages, together and in order, exactly those that a plain look at all of them finds', () => {
+  it('returns, across its pages, the same trials in the same order as a full scan', () => {
     fc.assert(
       fc.property(
         fc.array(drawn, { maxLength: 25 }),

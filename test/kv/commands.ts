@@ -1,4 +1,4 @@
-/** Arbitrary commands for the key-value machine: few keys and values, so that they meet; awkward ones among them. */
+/** Arbitrary commands for the key-value machine. Keys and values are few, so that they collide, and include awkward ones. */
 
 import fc from 'fast-check';
 import type { KvCommand } from '../../cluster/kv/command.ts';
@@ -53,7 +53,7 @@ export const commands: fc.Arbitrary<KvCommand> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ f: fc.constant('txn' as const), steps: fc.array(steps, { maxLength: 4 }) }) },
 );
 
-/** Sessions are log indexes; small numbers often hit one that a short log opened. */
+/** Session IDs are log indexes, so small numbers often match an open session. */
 export const loggedCommands: fc.Arbitrary<LoggedCommand> = fc.oneof(
   {
     weight: 1,
@@ -74,7 +74,7 @@ export const loggedCommands: fc.Arbitrary<LoggedCommand> = fc.oneof(
   },
 );
 
-/** A log: it begins by opening a session, so that something happens. */
+/** A log that starts by opening a session, so that some commands apply. */
 export const logs: fc.Arbitrary<LoggedCommand[]> = fc
   .array(loggedCommands, { maxLength: 60 })
   .map((log) => [{ op: 'open', nonce: 'n1', sessionsMax: 3 }, { op: 'open', nonce: 'n2', sessionsMax: 3 }, ...log]);

@@ -4,7 +4,7 @@ import { hashJson, isJson, jsonEqual } from '../../cluster/kv/json-value.ts';
 import type { Json } from '../../history/operation.ts';
 import { values } from './commands.ts';
 
-/** The naive twin of equality: one text for equal values. */
+/** Naive equality: equal values have the same canonical text. */
 function canonical(value: Json): string {
   if (Array.isArray(value)) return `[${value.map((element) => canonical(element as Json)).join()}]`;
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
@@ -12,7 +12,7 @@ function canonical(value: Json): string {
   return `{${fields.map(([name, field]) => `${JSON.stringify(name)}:${canonical(field)}`).join()}}`;
 }
 
-test('values are equal exactly when their canonical texts are, and then hash alike', () => {
+test('values are equal exactly when their canonical texts are, and then have the same hash', () => {
   fc.assert(
     fc.property(values, values, (a, b) => {
       const equal = canonical(a) === canonical(b);

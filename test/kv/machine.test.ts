@@ -18,7 +18,7 @@ function run(session: number, sequence: number, command: KvCommand): LoggedComma
   return { op: 'run', session, sequence, command };
 }
 
-test('answers every command as the naive machine does, and holds the same values', () => {
+test('returns the same results and holds the same values as the naive machine', () => {
   fc.assert(
     fc.property(logs, (log) => {
       const machine = new KvMachine();
@@ -34,7 +34,7 @@ test('answers every command as the naive machine does, and holds the same values
   );
 });
 
-test('a machine restored from a snapshot has the same text and hash and goes on alike', () => {
+test('a machine restored from a snapshot has the same serialization, hash and later behaviour', () => {
   fc.assert(
     fc.property(logs, fc.array(loggedCommands, { maxLength: 20 }), (log, more) => {
       const machine = applied(log);
@@ -45,7 +45,7 @@ test('a machine restored from a snapshot has the same text and hash and goes on 
       expect(restored.hash()).toBe(machine.hash());
       for (const [at, command] of more.entries()) {
         const index = log.length + 1 + at;
-        // As text: JSON does not tell -0 from 0.
+        // Compare as text, because JSON does not distinguish -0 from 0.
         expect(JSON.stringify(restored.apply(index, command))).toBe(JSON.stringify(machine.apply(index, command)));
         expect(restored.hash()).toBe(machine.hash());
       }
@@ -53,7 +53,7 @@ test('a machine restored from a snapshot has the same text and hash and goes on 
   );
 });
 
-test('a command that is sent again in the same session applies once and gets the first answer', () => {
+test('a command retried in the same session applies once and gets the original response', () => {
   fc.assert(
     fc.property(fc.array(commands, { minLength: 1, maxLength: 20 }), fc.array(fc.nat(3)), (list, repeats) => {
       const open: LoggedCommand = { op: 'open', nonce: 'n', sessionsMax: 2 };
@@ -100,18 +100,18 @@ test('the hash depends on the state, not on how it came about', () => {
   expect(differs.hash()).not.toBe(other.hash());
 });
 
-test('unlike states have unlike hashes', () => {
+test('different states have different hashes', () => {
   fc.assert(
     fc.property(logs, logs, (one, other) => {
       const a = applied(one);
       const b = applied(other);
-      // Texts may differ in the order of an object's keys only; that the other way round is covered above.
+      // Equal hashes imply equal states, up to the order of object keys. The converse is tested above.
       if (a.hash() === b.hash()) expect(JSON.parse(a.serialize())).toEqual(JSON.parse(b.serialize()));
     }),
   );
 });
 
-test('a preview answers what the command would be answered, and changes nothing', () => {
+test("a preview returns the command's result without changing the state", () => {
   fc.assert(
     fc.property(logs, commands, (log, command) => {
       const machine = applied([...log, { op: 'open', nonce: 'last', sessionsMax: 3 }]);
@@ -125,7 +125,7 @@ test('a preview answers what the command would be answered, and changes nothing'
   );
 });
 
-test('a transaction with a cas that does not match does nothing, even to what its earlier steps changed', () => {
+test('a cas mismatch rolls back the whole transaction, including earlier steps', () => {
   const machine = applied([{ op: 'open', nonce: 'n', sessionsMax: 2 }, run(1, 1, { f: 'put', key: 'a', value: 1 })]);
   const hash = machine.read({
     f: 'txn',
@@ -178,7 +178,7 @@ test('a small state makes a small snapshot', () => {
   expect(machine.serialize().length).toBeLessThan(500);
 });
 
-test('a text that is no snapshot is refused and leaves the state as it was', () => {
+test('an invalid snapshot is rejected and leaves the state unchanged', () => {
   const machine = applied([{ op: 'open', nonce: 'n', sessionsMax: 2 }, run(1, 1, { f: 'put', key: 'a', value: 1 })]);
   const hash = machine.hash();
   for (const text of ['', 'null', '{}', '[]', '{"format":"ordeal-kv-2","values":[],"sessions":[]}']) {
@@ -187,7 +187,7 @@ test('a text that is no snapshot is refused and leaves the state as it was', () 
   }
 });
 
-test('an append that would grow beyond the limit is refused, the same in a transaction', () => {
+test('an append beyond the size limit is rejected, in a transaction too', () => {
   const half = 'x'.repeat(1 << 19);
   const machine = applied([
     { op: 'open', nonce: 'n', sessionsMax: 2 },

@@ -1,4 +1,4 @@
-/** The naive twin of the key-value machine: lists searched from the front, whole copies, no hash kept. Written from the protocol's text. */
+/** A naive key-value machine, written from the protocol description: linear searches, full copies, and no incremental hash. */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { LoggedCommand } from '../../cluster/kv/machine.ts';

@@ -1,9 +1,9 @@
 /**
- * A cluster in the simulator with the few moves that the lab's rows are told in: propose and agree, cut and rejoin, kill and
- * start, wait for a leader. All invariants are checked after every event; a story that breaks one fails, whatever it asserts.
+ * A simulated cluster with the actions that lab tests need: propose and agree, disconnect and rejoin, kill and start, wait for a leader.
+ * All invariants are checked after every event, and any violation fails the test.
  *
- * A *proposal* is the opening of a session named after a value: a command of the replicated machine that depends on no other,
- * that may be repeated without harm, and whose answer is the index at which it was applied.
+ * A *proposal* opens a session named after a value. That command is independent of all others, is idempotent, and returns the index at
+ * which it was applied.
  */
 
 import { expect } from 'vitest';
@@ -23,11 +23,11 @@ import { type LabOptions, labWorld } from './lab-world.ts';
 import { AGREEMENT_MS, ATTEMPT_MS, clientWithin, groupRules, MS } from './moves.ts';
 
 const RETRY_MS = 20;
-/** A single proposal is waited for no longer than this. */
+/** Timeout for a single proposal. */
 const PATIENCE_MS = 20_000;
-/** A client gives a call up after this time. */
+/** Timeout for a client call. */
 const CALL_MS = 600_000;
-/** The longest that followers wait before they campaign. */
+/** The maximum election timeout. */
 export const ELECTION_MS = (2 * DEFAULT_TIMING.electionTicks * DEFAULT_TIMING.tickNs) / MS;
 
 /** A value on its way into the log. */
@@ -35,11 +35,11 @@ export interface Proposal {
   readonly value: string;
   /** Where it was applied, once that is known. */
   index: number | null;
-  /** No answer will come any more. */
+  /** No response is expected any more. */
   over: boolean;
 }
 
-/** What a client was asked to do. */
+/** A client call. */
 export interface Call {
   /** Null until it is answered. */
   outcome: CommandOutcome | null;
@@ -51,7 +51,7 @@ export class LabCluster {
   readonly nodes: readonly NodeId[];
   readonly world: SimulatedWorld;
   readonly failures: string[] = [];
-  /** Everything that was answered: the index of each value. */
+  /** The index of each acknowledged value. */
   readonly agreed = new Map<string, number>();
   readonly #checker: CountingChecker;
   readonly #cutOff = new Set<NodeId>();
@@ -82,23 +82,23 @@ export class LabCluster {
     this.world.run(this.world.now + Math.round(ms * MS));
   }
 
-  /** Lets time pass until something is so; fails if that takes longer than it may. */
+  /** Advances time until the condition holds; fails on timeout. */
   until(what: string, holds: () => boolean, withinMs = AGREEMENT_MS): void {
     if (!this.world.runUntil(holds, this.world.now + withinMs * MS))
       throw new Error(`not within ${withinMs} ms: ${what} (at ${this.now} ms)`);
   }
 
-  /** A draw of this story, 0..count-1. */
+  /** A seeded random integer in 0..count-1. */
   drawn(count: number): number {
     return below(this.#draw(this.#drawn++), count);
   }
 
-  /** A value that was not used before, of a length if that matters. */
+  /** A fresh value, optionally of a given length. */
   value(length = 0): string {
     return `v${++this.#values}`.padEnd(length, '.');
   }
 
-  // ── looking ──
+  // ── inspection ──
 
   get connected(): readonly NodeId[] {
     return this.nodes.filter((id) => this.isUp(id) && !this.#cutOff.has(id));
@@ -112,7 +112,7 @@ export class LabCluster {
     return this.connected.includes(id);
   }
 
-  /** What a node that is up holds; live. */
+  /** A live view of a running node's state. */
   replica(id: NodeId): ReplicaView {
     const replica = this.world.node(id).life?.replica;
     if (!(replica instanceof Replica)) throw new Error(`${id} is not up`);
@@ -131,7 +131,7 @@ export class LabCluster {
     return this.isUp(id) && this.raft(id).role === 'leader';
   }
 
-  /** All who think they lead among the nodes that are connected, or among those named. */
+  /** The connected nodes (or the given ones) that consider themselves leader. */
   leaders(among: readonly NodeId[] = this.connected): readonly NodeId[] {
     return among.filter((id) => this.leads(id));
   }
@@ -161,7 +161,7 @@ export class LabCluster {
     return nonce ?? null;
   }
 
-  /** Where a node's log holds a value; null if nowhere. */
+  /** The index of a value in a node's log; null if absent. */
   indexOf(id: NodeId, value: string): number | null {
     const { baseIndex, lastIndex } = this.raft(id);
     for (let index = lastIndex; index > baseIndex; index--) if (this.valueAt(id, index) === value) return index;
@@ -183,12 +183,12 @@ export class LabCluster {
     return this.#checker.requests;
   }
 
-  /** Entries among them that a follower refused because its log does not hold what comes before. */
+  /** The number of appends that followers rejected because of a log mismatch. */
   get rejections(): number {
     return this.#checker.rejections;
   }
 
-  /** Runs a story and tells how many bytes the nodes sent each other meanwhile. */
+  /** Runs a scenario and returns the number of bytes that the nodes sent each other. */
   bytesSent(story: () => void): number {
     const checker = this.#checker;
     checker.measuresBytes = true;
@@ -197,7 +197,7 @@ export class LabCluster {
     return checker.bytes - before;
   }
 
-  /** The largest that any node's log on disk ever was. */
+  /** The peak size of any node's log on disk. */
   get logBytesMax(): number {
     return this.#checker.logBytesMax;
   }
@@ -214,7 +214,7 @@ export class LabCluster {
 
   // ── proposing ──
 
-  /** Hands a value to a node; whether and where it was applied shows in the proposal. */
+  /** Proposes a value to a node. The proposal records whether and where it was applied. */
   propose(id: NodeId, value: string = this.value()): Proposal {
     const proposal: Proposal = { value, index: null, over: false };
     this.#ask(id, proposal, PATIENCE_MS, () => {
@@ -223,7 +223,7 @@ export class LabCluster {
     return proposal;
   }
 
-  /** Proposes a value to whoever leads, again and again, until it was applied. */
+  /** Proposes a value to the current leader, retrying until it is applied. */
   insist(value: string = this.value()): Proposal {
     const proposal: Proposal = { value, index: null, over: false };
     let turn = 0;
@@ -254,7 +254,7 @@ export class LabCluster {
     });
   }
 
-  /** Insists on a value until so many nodes have applied it (all that are connected, if nothing is said). Returns its index. */
+  /** Retries a value until enough nodes have applied it (by default, all connected ones). Returns its index. */
   agree(options: { readonly value?: string; readonly by?: number; readonly withinMs?: number } = {}): number {
     const proposal = this.insist(options.value);
     const by = options.by ?? this.connected.length;
@@ -268,7 +268,7 @@ export class LabCluster {
     return index;
   }
 
-  /** Everything that was ever answered is at its index in each log that holds this index and has committed it. */
+  /** Asserts that every acknowledged value is at its index in each log that holds and has committed that index. */
   expectAgreedInLogs(): void {
     const lost: string[] = [];
     for (const id of this.nodes.filter((node) => this.isUp(node))) {
@@ -283,7 +283,7 @@ export class LabCluster {
 
   // ── links ──
 
-  /** Nothing passes between these nodes and all others any more. */
+  /** Disconnects these nodes from all others. */
   cut(...ids: readonly NodeId[]): void {
     for (const id of ids) this.#cutOff.add(id);
     this.#applyLinks();
@@ -294,7 +294,7 @@ export class LabCluster {
     this.#applyLinks();
   }
 
-  /** Messages pass within each group only. No groups: within the whole cluster. */
+  /** Partitions the cluster into groups. With no groups, heals it. */
   split(...groups: readonly (readonly NodeId[])[]): void {
     this.#groups = groups;
     this.#applyLinks();
@@ -336,13 +336,13 @@ export class LabCluster {
 
   // ── clients ──
 
-  /** A client that reaches only the nodes of a list, which may change later. Its first home is the first of them. */
+  /** A client that can reach only the listed nodes, starting with the first. The list may change later. */
   client(reach: readonly NodeId[] = this.nodes): Client {
     const options = { seed: this.seed, number: ++this.#clients, nextRequestId: () => ++this.#requests };
     return clientWithin(this.world, reach, options);
   }
 
-  /** Has a client do something; what came of it shows in the call. */
+  /** Starts a client operation. The returned call records its outcome. */
   call(client: Client, command: KvCommand): Call {
     const call: Call = { outcome: null, tookMs: 0 };
     const began = this.now;
@@ -353,13 +353,13 @@ export class LabCluster {
     return call;
   }
 
-  /** Has a client do something, and waits for the answer, which must be an ok. */
+  /** Runs a client operation and asserts that it succeeds. */
   done(client: Client, command: KvCommand): Json {
     const call = this.call(client, command);
     return this.answer(call);
   }
 
-  /** Waits for the answer to a call, which must be an ok. */
+  /** Waits for a call and asserts that it succeeds. */
   answer(call: Call): Json {
     this.until('a call is answered', () => call.outcome !== null);
     if (call.outcome?.outcome !== 'ok') throw new Error(`not ok: ${JSON.stringify(call.outcome)}`);
@@ -374,7 +374,7 @@ export class LabCluster {
 
   // ── the end ──
 
-  /** No invariant was broken, and no node ended by itself. */
+  /** Asserts that no invariant was violated and no node exited unexpectedly. */
   expectSound(): void {
     expect(this.world.violations).toEqual([]);
     expect(this.failures).toEqual([]);

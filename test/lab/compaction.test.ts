@@ -5,7 +5,7 @@ import { UNRELIABLE } from './networks.ts';
 import { tell } from './tell.ts';
 
 const THRESHOLD_BYTES = 1500;
-/** Of the course: a log may be so many times its threshold. */
+/** As in the course, a log may grow to this multiple of its threshold. */
 const BOUND_BYTES = 8 * THRESHOLD_BYTES;
 /** Enough for a snapshot or two. */
 const MANY = 30;
@@ -27,13 +27,13 @@ function expectBoundedAndEqual(cluster: LabCluster): void {
   expect(new Set(cluster.nodes.map((id) => cluster.replica(id).machine.hash())).size).toBe(1);
   for (const id of cluster.nodes) {
     expect(cluster.replica(id).durableSnapshotIndex).toBeGreaterThan(0);
-    // In memory too: the log begins where the snapshot ends, but for a few entries.
+    // In memory too: the log begins where the snapshot ends, give or take a few entries.
     const { lastIndex, baseIndex } = cluster.raft(id);
     expect(lastIndex - baseIndex).toBeLessThan(MANY);
   }
 }
 
-/** One of three misses so much that only a snapshot helps, again and again; sometimes it is the leader. */
+/** Repeatedly makes one of three nodes, sometimes the leader, fall so far behind that it needs a snapshot. */
 function lagAndInstall(cluster: LabCluster, rounds: number, missing: 'cut off' | 'crashed'): void {
   cluster.agree({ by: 3 });
   const lost: Proposal[] = [];
@@ -42,7 +42,7 @@ function lagAndInstall(cluster: LabCluster, rounds: number, missing: 'cut off' |
     const victim = round % 3 === 1 ? leader : (cluster.others(leader)[round % 2] as string);
     if (missing === 'cut off') {
       cluster.cut(victim);
-      // A leader goes on taking values for a while: its log reaches beyond the snapshot that will replace it.
+      // A leader keeps accepting values for a while, so its log extends beyond the snapshot that will replace it.
       if (victim === leader) for (let count = 0; count < MANY + 10; count++) lost.push(cluster.propose(victim));
     } else cluster.kill(victim);
     const index = agreeMany(cluster, 2);
@@ -50,8 +50,8 @@ function lagAndInstall(cluster: LabCluster, rounds: number, missing: 'cut off' |
     if (missing === 'cut off') cluster.rejoin(victim);
     else cluster.start(victim);
     cluster.until(`${victim} installs a snapshot`, () => cluster.mark('snapshot-installed') > installed);
-    // What it took for itself conflicts with the snapshot, all of it, and goes with the rest at once: until the next entries
-    // come, nothing else would clear it away.
+    // All entries that it accepted alone conflict with the snapshot and must be discarded on install. Otherwise they would stay until new
+    // entries arrive.
     const stale = lost.filter(({ value }) => cluster.indexOf(victim, value) !== null);
     expect(stale.map(({ value }) => value)).toEqual([]);
     cluster.until(`${victim} catches up`, () => cluster.holders(index).length === 3);
@@ -61,7 +61,7 @@ function lagAndInstall(cluster: LabCluster, rounds: number, missing: 'cut off' |
 }
 
 describe('lab D: log compaction', () => {
-  it('SnapshotBasic: while values come and come, every log stays under its bound and all nodes hold one state', () =>
+  it('SnapshotBasic: under continuous writes, every log stays under its bound and all nodes hold the same state', () =>
     tell(THREE, (cluster) => {
       for (let round = 0; round < 10; round++) agreeMany(cluster, 3);
       expectBoundedAndEqual(cluster);
@@ -79,7 +79,7 @@ describe('lab D: log compaction', () => {
   it('SnapshotInstallUnCrash: the same on an unreliable network', () =>
     tell({ ...THREE, network: UNRELIABLE }, (cluster) => lagAndInstall(cluster, 6, 'crashed')));
 
-  it('SnapshotAllCrash: when all crash and come back, indexes never fall', () =>
+  it('SnapshotAllCrash: indexes never decrease when all nodes crash and restart', () =>
     tell(THREE, (cluster) => {
       for (let round = 0; round < 5; round++) {
         const before = agreeMany(cluster, 3);
@@ -94,7 +94,7 @@ describe('lab D: log compaction', () => {
       expectBoundedAndEqual(cluster);
     }));
 
-  it('SnapshotInit: the state survives two restarts of all, with hardly anything in the log after the snapshot', () =>
+  it('SnapshotInit: the state survives two full restarts, with hardly anything in the log after the snapshot', () =>
     tell(THREE, (cluster) => {
       agreeMany(cluster, 3);
       const states = () => cluster.nodes.map((id) => cluster.replica(id).machine.hash());

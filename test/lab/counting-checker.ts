@@ -1,4 +1,4 @@
-/** The invariants, and besides counts of what the nodes send each other and of how long their logs get. */
+/** Checks the invariants, and also measures traffic and log sizes. */
 
 import type { AppendReply } from '../../cluster/raft/messages.ts';
 import type { PeerFrame } from '../../cluster/raft/types.ts';

@@ -3,7 +3,7 @@ import { ELECTION_MS } from './cluster.ts';
 import { tell } from './tell.ts';
 
 describe('lab A: elections', () => {
-  it('InitialElection: one leader is elected; terms agree, and stay as long as nothing fails', () =>
+  it('InitialElection: one leader is elected; terms agree, and stay constant as long as nothing fails', () =>
     tell({ nodes: 3 }, (cluster) => {
       const leader = cluster.leader();
       const { terms } = cluster;
@@ -14,7 +14,7 @@ describe('lab A: elections', () => {
       expect(cluster.leader()).toBe(leader);
     }));
 
-  it('ReElection: who leads is replaced when it is cut off, nobody is elected without a quorum, and the old leader returns as a follower', () =>
+  it('ReElection: the leader is replaced when it is cut off, nobody is elected without a quorum, and the old leader returns as a follower', () =>
     tell({ nodes: 3 }, (cluster) => {
       const first = cluster.leader();
       const firstTerm = cluster.raft(first).term;
@@ -42,7 +42,7 @@ describe('lab A: elections', () => {
       expect(cluster.leader()).toBe(last);
     }));
 
-  it('ManyElections: of seven nodes three random ones are cut off, nine times over: there is one leader or, without a quorum, none', () =>
+  it('ManyElections: in nine rounds of cutting off three of seven nodes, there is one leader, or none without a quorum', () =>
     tell({ nodes: 7 }, (cluster) => {
       cluster.leader();
       for (let round = 0; round < 9; round++) {
@@ -52,7 +52,7 @@ describe('lab A: elections', () => {
         const leader = cluster.leader();
         cluster.run(2 * ELECTION_MS);
         expect(cluster.leaders(cluster.nodes)).toEqual([leader]);
-        // The fourth takes the quorum away.
+        // Losing a fourth node breaks the quorum.
         cluster.cut(leader);
         cluster.run(2 * ELECTION_MS);
         expect(cluster.leaders(cluster.nodes)).toEqual([]);

@@ -10,7 +10,7 @@ const FIVE_UNRELIABLE = { nodes: 5, network: UNRELIABLE };
 
 const ONE_CLIENT = { clients: 1, keys: 1, ratePerSecond: 30, atLeast: 150 };
 const FIVE_CLIENTS = { clients: 5, keys: 5, ratePerSecond: 60, atLeast: 300 };
-/** An unreliable network answers so late that five clients hardly reach this rate. */
+/** An unreliable network is so slow that five clients barely reach this rate. */
 const FIVE_SLOW_CLIENTS = { ...FIVE_CLIENTS, ratePerSecond: 30, atLeast: 100 };
 
 describe('lab 4B: the key-value service', () => {
@@ -26,7 +26,7 @@ describe('lab 4B: the key-value service', () => {
   it('Speed: each of a thousand puts takes at most 33 ms, well under a heartbeat interval', () =>
     tell({ nodes: 3 }, (cluster) => expectFastPuts(cluster, 1000, 33)));
 
-  it('OnePartition: the majority goes on, the minority blocks, and what it was asked completes after the heal', () =>
+  it('OnePartition: the majority makes progress, the minority blocks, and its requests complete after healing', () =>
     tell(FIVE, (cluster) => {
       const anyone = cluster.client();
       cluster.done(anyone, { f: 'put', key: 'x', value: 13 });
@@ -38,7 +38,7 @@ describe('lab 4B: the key-value service', () => {
         Client,
         Client,
       ];
-      // Their sessions are open before: it is the put itself that has to wait.
+      // Open the sessions first, so that it is the put itself that blocks.
       for (const client of [writer, reader]) cluster.done(client, { f: 'put', key: 'x', value: 14 });
       cluster.split([leader, mate], majority);
 
@@ -59,10 +59,10 @@ describe('lab 4B: the key-value service', () => {
       expect(cluster.done(anyone, { f: 'get', key: 'x' })).toBe(16);
     }));
 
-  it('ManyPartitionsOneClient: one client and ever new partitions; the history is linearizable', () =>
+  it('ManyPartitionsOneClient: one client and changing partitions; the history is linearizable', () =>
     tell(FIVE, (cluster) => endure(cluster, { ...ONE_CLIENT, partitions: true, atLeast: 50 })));
 
-  it('ManyPartitionsManyClients: five clients and ever new partitions; the history is linearizable', () =>
+  it('ManyPartitionsManyClients: five clients and changing partitions; the history is linearizable', () =>
     tell(FIVE, (cluster) => endure(cluster, { ...FIVE_CLIENTS, partitions: true, atLeast: 100 })));
 
   it('PersistOneClient: one client while all nodes restart again and again; the history is linearizable', () =>
@@ -74,7 +74,7 @@ describe('lab 4B: the key-value service', () => {
   it('PersistConcurrentUnreliable: the same on an unreliable network', () =>
     tell(FIVE_UNRELIABLE, (cluster) => endure(cluster, { ...FIVE_SLOW_CLIENTS, restarts: true })));
 
-  it('PersistPartition: five clients, partitions and restarts of all; the history is linearizable', () =>
+  it('PersistPartition: five clients, partitions and full restarts; the history is linearizable', () =>
     tell(FIVE, (cluster) => endure(cluster, { ...FIVE_CLIENTS, partitions: true, restarts: true, atLeast: 100 })));
 
   it('PersistPartitionUnreliable: the same on an unreliable network', () =>
@@ -101,7 +101,7 @@ describe('lab 4B: the key-value service', () => {
       }
       const value = String(cluster.done(clients[0]!, { f: 'get', key: 'k' }));
       expect(value.match(/\S+ /g)?.sort()).toEqual([...tokens].sort());
-      // Each client's own appends are in its order.
+      // Each client's appends appear in the order it issued them.
       for (const at of clients.keys())
         expect(value.match(new RegExp(`\\b${at}\\.\\d+ `, 'g'))).toEqual(tokens.filter((t) => t.startsWith(`${at}.`)));
 

@@ -1,4 +1,4 @@
-/** The simulated world that the lab's rows are told in: calm but for its network, every invariant checked after every event. */
+/** The simulated world for lab tests. Only its network has background faults, and every invariant is checked after every event. */
 
 import { rulesFor } from '../../cluster/bugs/catalogue.ts';
 import type { NodeId } from '../../cluster/raft/types.ts';
@@ -14,17 +14,17 @@ import {
 import { SimulatedWorld } from '../../cluster/simulator/world.ts';
 import { CountingChecker } from './counting-checker.ts';
 
-/** Shows that rows have teeth: `LAB_BUGS=no-dedupe npx vitest run test/lab` must fail. */
+/** Shows that these tests can fail: `LAB_BUGS=no-dedupe npx vitest run test/lab` must fail. */
 const BUGS: readonly string[] = process.env.LAB_BUGS?.split(',') ?? [];
 
 export interface LabOptions {
   readonly nodes: number;
   readonly network?: NetworkOptions;
-  /** Bytes of log after which a snapshot is taken; never, if nothing is said. */
+  /** Bytes of log after which a snapshot is taken; by default, never. */
   readonly thresholdBytes?: number;
   /** Sessions that the machine keeps: with few of them a snapshot stays small however much was proposed. */
   readonly sessionsMax?: number;
-  /** Entries in one message: few, and a log is replicated in many steps, any of which may be the last. */
+  /** Entries per message. A low limit splits replication into many steps, each of which can be interrupted. */
   readonly entriesAtOnce?: number;
 }
 
@@ -44,7 +44,7 @@ export function labWorld(
         reads: 'read-index',
         maxClockDriftPpm: 1000,
         snapshotThresholdBytes: options.thresholdBytes ?? 1_000_000_000,
-        // Also the bytes of log kept behind a snapshot: few, so that who lags needs the snapshot.
+        // Also the bytes of log retained before a snapshot; small, so that a lagging node needs the snapshot.
         snapshotChunkBytes: 500,
         limits: {
           ...DEFAULT_LIMITS,

@@ -1,6 +1,6 @@
 /**
- * Clients that get, put and append on a cluster while a story happens to it, and the judgement on what they saw. Clients go on
- * with an operation until it is answered, as the lab's do, so a history holds hardly any unknown outcome.
+ * Runs get, put and append clients during a scenario, then checks their history. As in the course, clients retry until they get a response,
+ * so unknown outcomes are rare.
  */
 
 import { expect } from 'vitest';
@@ -16,7 +16,7 @@ export interface LoadOptions {
   readonly clients: number;
   /** Keys in use at a time. */
   readonly keys: number;
-  /** Operations a second by all clients together; 0: as fast as they are answered. */
+  /** Total operations per second; 0: as fast as possible. */
   readonly ratePerSecond: number;
 }
 
@@ -35,7 +35,7 @@ export class Load {
       workload: kv.name,
       nodes: cluster.nodes.length,
       faults: [],
-      // The story says when it is over.
+      // The scenario decides when to stop.
       timeMs: 3_600_000,
       operationTimeoutMs: 600_000,
       attemptTimeoutMs: 500,
@@ -59,7 +59,7 @@ export class Load {
     return this.#driver.progress().ok;
   }
 
-  /** Ends the load, has every key read, and demands that the whole history is linearizable. */
+  /** Stops the load, reads every key, and asserts that the history is linearizable. */
   async expectLinearizable(atLeast: number): Promise<void> {
     this.#driver.stop();
     this.#cluster.until('the last operations are answered', () => this.#result !== null, 60_000);
@@ -77,11 +77,11 @@ export interface Ordeal extends LoadOptions {
   /** All nodes go down and come back at the end of each round. */
   readonly restarts?: boolean;
   readonly rounds?: number;
-  /** Operations that have to be answered, or too little happened. */
+  /** The minimum number of completed operations for a meaningful test. */
   readonly atLeast: number;
 }
 
-/** Three rounds of five seconds under load; then everybody must have seen one order of all that happened. */
+/** Runs three five-second rounds under load, then checks linearizability. */
 export async function endure(cluster: LabCluster, ordeal: Ordeal): Promise<void> {
   const { clients, keys, ratePerSecond } = ordeal;
   const load = new Load(cluster, { clients, keys, ratePerSecond });
@@ -103,7 +103,7 @@ export async function endure(cluster: LabCluster, ordeal: Ordeal): Promise<void>
   await load.expectLinearizable(ordeal.atLeast);
 }
 
-/** Each node is in the one part or the other, as drawn. */
+/** Assign each node to a random side. */
 function splitAtRandom(cluster: LabCluster): void {
   const left = cluster.nodes.filter(() => cluster.drawn(2) === 0);
   cluster.split(left, cluster.others(...left));

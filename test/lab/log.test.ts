@@ -3,7 +3,7 @@ import { ELECTION_MS, type LabCluster } from './cluster.ts';
 import { MS } from './moves.ts';
 import { tell } from './tell.ts';
 
-/** Proposes values to a node and lets them reach its log; nobody else need hear of them. */
+/** Appends values to a node's log, without waiting for replication. */
 function proposeMany(cluster: LabCluster, id: string, count: number): readonly string[] {
   const proposals = Array.from({ length: count }, () => cluster.propose(id));
   cluster.run(20);
@@ -26,7 +26,7 @@ describe('lab B: the log', () => {
       }
     }));
 
-  it('RPCBytes: ten commands of 5000 bytes cost the network no more than once each peer, and 50 kB', () =>
+  it('RPCBytes: ten commands of 5000 bytes are sent once per peer, with at most 50 kB of overhead', () =>
     tell({ nodes: 3 }, (cluster) => {
       const client = cluster.client([cluster.leader()]);
       let done = 0;
@@ -44,7 +44,7 @@ describe('lab B: the log', () => {
       expect(bytes).toBeLessThanOrEqual(2 * 10 * 5000 + 50_000);
     }));
 
-  it('FollowerFailure: one follower less commits still; with both cut off nothing commits', () =>
+  it('FollowerFailure: commits continue with one follower cut off, and stop with both', () =>
     tell({ nodes: 3 }, (cluster) => {
       cluster.agree();
       const leader = cluster.leader();
@@ -83,7 +83,7 @@ describe('lab B: the log', () => {
       expect(cluster.commitMax).toBe(committed);
     }));
 
-  it('FailAgree: a follower that was cut off catches up when it rejoins, and all agree on', () =>
+  it('FailAgree: a follower that was cut off catches up when it rejoins, and agreement continues', () =>
     tell({ nodes: 3 }, (cluster) => {
       cluster.agree();
       const leader = cluster.leader();
@@ -126,7 +126,7 @@ describe('lab B: the log', () => {
       expect(cluster.agree({ by: 5 })).toBe(next + 1);
     }));
 
-  it('ConcurrentStarts: five values proposed at once all commit, in one term, at indexes in a row', () =>
+  it('ConcurrentStarts: five values proposed at once all commit, in one term, at consecutive indexes', () =>
     tell({ nodes: 3 }, (cluster) => {
       const leader = cluster.leader();
       const { term } = cluster.raft(leader);
@@ -141,7 +141,7 @@ describe('lab B: the log', () => {
       }
     }));
 
-  it('Rejoin: what an old leader took while it was cut off is discarded when it comes back', () =>
+  it('Rejoin: entries that an isolated leader accepted are discarded when it rejoins', () =>
     tell({ nodes: 3 }, (cluster) => {
       cluster.agree();
       const first = cluster.leader();
@@ -163,7 +163,7 @@ describe('lab B: the log', () => {
       cluster.expectAgreedInLogs();
     }));
 
-  it('Backup: logs that went apart by fifty entries, three times over, agree again within a few rejections each', () =>
+  it('Backup: logs that diverged by fifty entries, three times over, agree again within a few rejections each', () =>
     tell({ nodes: 5 }, (cluster) => {
       cluster.agree();
       const first = cluster.leader();
@@ -185,7 +185,7 @@ describe('lab B: the log', () => {
       expect(inLog(cluster, with2, lostSecond)).toBe(50);
       cluster.cut(second, with2);
 
-      // The first two, with the one that holds most of what was agreed.
+      // Connect the first two with the node that holds the most committed entries.
       const before = cluster.rejections;
       cluster.rejoin(first, mate, away);
       for (let count = 0; count < 50; count++) cluster.agree({ by: 3 });

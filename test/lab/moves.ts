@@ -1,4 +1,4 @@
-/** The moves that the simulated and the real cluster of the lab have in common. */
+/** Actions shared by the lab's simulated and real clusters. */
 
 import { Client } from '../../cluster/client.ts';
 import type { NodeId } from '../../cluster/raft/types.ts';
@@ -8,12 +8,12 @@ import { allLinks } from '../../nemesis/links.ts';
 import { draws } from '../../seed/draw.ts';
 
 export const MS = 1_000_000;
-/** An agreement may take so long, elections included. */
+/** Timeout for an agreement, including elections. */
 export const AGREEMENT_MS = 10_000;
 /** A proposal whose request or answer was lost is repeated after this time. */
 export const ATTEMPT_MS = 500;
 
-/** Rules under which messages pass within each group only; nodes in none of the groups are one group more. */
+/** Link rules that partition the cluster into groups. Unlisted nodes form one more group. */
 export function groupRules(
   nodes: readonly NodeId[],
   groups: readonly (readonly NodeId[])[],
@@ -25,7 +25,7 @@ export function groupRules(
   }));
 }
 
-/** A client that reaches only the nodes of a list, which may change later. Its first home is the first of them. */
+/** A client that can reach only the listed nodes, starting with the first. The list may change later. */
 export function clientWithin(
   world: ReplicaWorld,
   reach: readonly NodeId[],

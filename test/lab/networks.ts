@@ -15,7 +15,7 @@ export const UNRELIABLE: NetworkOptions = {
   clientLossPpm: 100_000,
 };
 
-/** Unreliable, and besides two calls in three are late by 200 to 2200 ms, on their way there or back. */
+/** Unreliable, and two calls in three also have their request or reply delayed by 200 to 2200 ms. */
 export const REORDERING: NetworkOptions = {
   ...UNRELIABLE,
   veryLatePpm: 422_650,

@@ -8,12 +8,12 @@ import { tell } from './tell.ts';
 /** A message takes about as long as a leader lives in Figure8. */
 const SLOW: NetworkOptions = { ...CALM_NETWORK, latencyNs: { min: 1_000_000, max: 12_000_000 } };
 
-/** Half of a second now and then, else at most 13 ms: often enough, a leader's entries get no further than to some. */
+/** Occasionally half a second, otherwise at most 13 ms, so that a leader's entries often reach only some followers. */
 function passSomeTime(cluster: LabCluster): void {
   cluster.run(cluster.drawn(10) === 0 ? cluster.drawn(500) : cluster.drawn(13));
 }
 
-/** Proposes a value to each node that thinks it leads, and names them. */
+/** Proposes a value to each node that considers itself leader, and returns those nodes. */
 function proposeToLeaders(cluster: LabCluster): readonly string[] {
   const leaders = cluster.leaders(cluster.nodes);
   for (const id of leaders) cluster.propose(id);
@@ -22,7 +22,7 @@ function proposeToLeaders(cluster: LabCluster): readonly string[] {
 
 const quorum = (cluster: LabCluster): number => Math.floor(cluster.nodes.length / 2) + 1;
 
-/** Three clients propose while nodes are cut off, crash and come back; what they were told stays so. */
+/** Three clients propose while nodes are cut off, crash and come back; acknowledged values must survive. */
 function churn(cluster: LabCluster): void {
   let over = false;
   const clients = [0, 1, 2].map(() => {
@@ -59,7 +59,7 @@ function churn(cluster: LabCluster): void {
 }
 
 describe('lab C: persistence', () => {
-  it('Persist1: agreement goes on after a restart of all, of the leader, and of a follower', () =>
+  it('Persist1: agreement continues after restarting all nodes, the leader, and a follower', () =>
     tell({ nodes: 3 }, (cluster) => {
       cluster.agree();
       cluster.restart(...cluster.nodes);
@@ -82,7 +82,7 @@ describe('lab C: persistence', () => {
       cluster.expectAgreedInLogs();
     }));
 
-  it('Persist2: five times over two nodes and then the other three go down, and any three that come back carry on', () =>
+  it('Persist2: in each of five rounds two nodes crash, then the other three, and any three that restart make progress', () =>
     tell({ nodes: 5 }, (cluster) => {
       for (let round = 0; round < 5; round++) {
         cluster.agree({ by: 5 });
@@ -120,7 +120,7 @@ describe('lab C: persistence', () => {
       cluster.expectAgreedInLogs();
     }));
 
-  it('Figure8: a thousand times the leader takes a value and crashes, soon or late, and no commit is ever lost', () =>
+  it('Figure8: no commit is lost in a thousand rounds in which the leader accepts a value and crashes', () =>
     tell({ nodes: 5, network: SLOW, entriesAtOnce: 1 }, (cluster) => {
       cluster.agree();
       for (let round = 0; round < 1000; round++) {
@@ -137,7 +137,7 @@ describe('lab C: persistence', () => {
       cluster.expectAgreedInLogs();
     }));
 
-  it('UnreliableAgree: on an unreliable network fifty times five values at once are agreed on', () =>
+  it('UnreliableAgree: fifty rounds of five concurrent values commit on an unreliable network', () =>
     tell({ nodes: 5, network: UNRELIABLE }, (cluster) => {
       for (let round = 1; round < 50; round++) {
         const atOnce = Array.from({ length: 4 }, () => cluster.insist());
@@ -149,7 +149,7 @@ describe('lab C: persistence', () => {
       cluster.expectAgreedInLogs();
     }));
 
-  it('Figure8Unreliable: a thousand times leaders are cut off or not while calls are lost, late and out of order; then all agree within 30 s', () =>
+  it('Figure8Unreliable: all nodes agree within 30 s after a thousand rounds of randomly isolated leaders and lost, late and reordered calls', () =>
     tell({ nodes: 5, network: REORDERING }, (cluster) => {
       for (let round = 0; round < 1000; round++) {
         const leaders = proposeToLeaders(cluster);
@@ -160,7 +160,7 @@ describe('lab C: persistence', () => {
           cluster.rejoin(away[cluster.drawn(away.length)] as string);
       }
       cluster.heal();
-      // Requests are late as well as replies, and a leader takes two rounds of votes, not one: that may take a while.
+      // This can be slow: both requests and replies are delayed, and an election takes two voting rounds.
       cluster.agree({ by: 5, withinMs: 3 * AGREEMENT_MS });
       expect(cluster.mark('message-from-earlier-term')).toBeGreaterThan(0);
       cluster.expectAgreedInLogs();

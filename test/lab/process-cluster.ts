@@ -1,6 +1,6 @@
 /**
- * The same moves as in cluster.ts on five real processes, for the rows that are told there too. Time is real here, so a story
- * waits for what it wants to see, and only where nothing may happen it waits for as long as elections take.
+ * The actions of cluster.ts on five real processes. Time is real here, so tests wait for conditions. They sleep, for the length of an
+ * election, only to show that nothing happens.
  */
 
 import fs from 'node:fs';
@@ -19,16 +19,16 @@ import type { Evidence } from '../../cluster/world.ts';
 import { ATTEMPT_MS, clientWithin, groupRules, MS } from './moves.ts';
 
 const LOOK_EVERY_MS = 10;
-/** Longer than by default: these tests share their machine with others, and a stall is no election's cause. */
+/** Longer than the default, so that a stall on a busy machine does not trigger an election. */
 const ELECTION_TICKS = 50;
-/** Processes that lost less than this in stalls and slow syncs, all together, had no reason to elect anybody. */
+/** Stalls and slow syncs that total less than this cannot justify an election. */
 const ELECTION_LOST_MS_MIN = 200;
-/** A guard against a hang: a machine may stand still for a long time. */
+/** A generous timeout, because a machine may stall for a long time. */
 export const PATIENCE_MS = 60_000;
-/** How long the evidence of a stall may take from the log of a process to here. */
+/** How long to wait for a process to report a stall. */
 const EVIDENCE_MS = 20_000;
 const DISTURBED_MAX = 20;
-/** The longest that followers wait before they campaign. */
+/** The maximum election timeout. */
 export const ELECTION_MS = (2 * ELECTION_TICKS * DEFAULT_TIMING.tickNs) / MS;
 
 type Body = ClientRequest extends infer R ? (R extends { id: number } ? Omit<R, 'id'> : never) : never;
@@ -64,10 +64,10 @@ export class ProcessCluster {
   readonly world: ProcessesWorld;
   readonly nodes: readonly NodeId[];
   readonly failures: readonly string[];
-  /** Everything that was answered: the index of each value. */
+  /** The index of each acknowledged value. */
   readonly agreed = new Map<string, number>();
   readonly #directory: string;
-  /** What processes lost in stalls and slow syncs, in milliseconds each, as they tell in their logs. */
+  /** The durations of the stalls and slow syncs that the processes logged, in milliseconds. */
   readonly #stalls: readonly number[];
   readonly #down = new Set<NodeId>();
   #requests = 0;
@@ -87,7 +87,7 @@ export class ProcessCluster {
     fs.rmSync(this.#directory, { recursive: true, force: true });
   }
 
-  // ── looking ──
+  // ── inspection ──
 
   run(ms: number): Promise<void> {
     return new Promise((resolve) => setTimeout(resolve, ms));
@@ -105,7 +105,7 @@ export class ProcessCluster {
     return this.nodes.filter((id) => !ids.includes(id));
   }
 
-  /** What each node that is up says of itself, now. */
+  /** The current status of each running node. */
   statuses(among: readonly NodeId[] = this.nodes): Promise<readonly ReplicaStatus[]> {
     return Promise.all(among.filter((id) => !this.#down.has(id)).map((id) => this.#status(id)));
   }
@@ -122,9 +122,8 @@ export class ProcessCluster {
   }
 
   /**
-   * Tells a story in which nobody may be elected. On a machine that lets processes stand still somebody is, and rightly so: then
-   * the processes must say how long they stood still, and the story is told again. A new term without that evidence fails. In what
-   * is prepared for the story elections are nothing special.
+   * Runs a scenario that must not trigger an election. A stalled machine can cause a legitimate one, so the scenario is retried if the
+   * processes logged a stall. A new term without that evidence fails the test. Elections during setup are ignored.
    */
   async undisturbed<T>(prepare: () => Promise<T>, story: (prepared: T) => Promise<void>): Promise<void> {
     for (let disturbed = 0; ; disturbed++) {
@@ -190,8 +189,8 @@ export class ProcessCluster {
   }
 
   /**
-   * Proposes a value to whoever leads until so many nodes have applied it. Returns its index. A proposal that is not answered
-   * within `attemptMs` is repeated, which may put it into the log twice.
+   * Proposes a value to the current leader until enough nodes have applied it. Returns its index. A proposal that is not answered within
+   * `attemptMs` is repeated, which may put it into the log twice.
    */
   async agree(by: number, value = this.value(), attemptMs = ATTEMPT_MS): Promise<number> {
     let index: number | null = null;
@@ -205,14 +204,14 @@ export class ProcessCluster {
     return index as unknown as number;
   }
 
-  /** Proposes again what was agreed on: each value is known, at its index. */
+  /** Proposes every agreed value again, and asserts that it returns its original index. */
   async expectAgreedKept(): Promise<void> {
     for (const [value, index] of [...this.agreed]) expect(await this.agree(3, value)).toBe(index);
   }
 
   // ── faults ──
 
-  /** Nothing passes between these nodes and all others; what was cut off before no longer is. */
+  /** Disconnects these nodes from all others, replacing any earlier partition. */
   cut(...ids: readonly NodeId[]): Promise<void> {
     return this.split(this.others(...ids), ...ids.map((id) => [id]));
   }
@@ -231,7 +230,7 @@ export class ProcessCluster {
     await Promise.all(ids.map((id) => new Promise<Evidence>((resolve) => this.world.kill(id, resolve))));
   }
 
-  /** All nodes are up, and all links are whole. */
+  /** Starts all nodes and heals all links. */
   async restore(): Promise<void> {
     await this.heal();
     await this.start(...this.#down);

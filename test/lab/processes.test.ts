@@ -9,7 +9,7 @@ import { ELECTION_MS, PATIENCE_MS, type ProcessCluster, startProcessCluster } fr
 
 type Five = [string, string, string, string, string];
 
-describe('lab P: on five real processes, which one row hands on to the next', () => {
+describe('lab P: on five real processes, shared by consecutive tests', () => {
   let cluster: ProcessCluster;
 
   beforeAll(async () => {
@@ -34,7 +34,7 @@ describe('lab P: on five real processes, which one row hands on to the next', ()
     expect(await cluster.commitMax()).toBe(committed);
   };
 
-  it('InitialElection: one leader is elected; terms agree, and stay as long as nothing fails', () =>
+  it('InitialElection: one leader is elected; terms agree, and stay constant as long as nothing fails', () =>
     cluster.undisturbed(leader, async (elected) => {
       const terms = (await cluster.statuses()).map(({ term }) => term);
       expect(new Set(terms).size).toBe(1);
@@ -76,13 +76,13 @@ describe('lab P: on five real processes, which one row hands on to the next', ()
     await cluster.leader();
   });
 
-  it('FollowerFailure: with two followers less three commit still; with a third cut off nothing commits', async () => {
+  it('FollowerFailure: commits continue with two followers cut off, and stop with three', async () => {
     await cluster.undisturbed(leader, async (elected) => {
       const [, , d, e] = cluster.others(elected) as [string, string, string, string];
       await cluster.cut(d, e);
       await cluster.agree(3);
       expect(await cluster.leaders()).toEqual([elected]);
-      // Healed while nothing has changed, so that an election later on is no part of this story.
+      // Heal while nothing has changed, so that a later election does not count against this scenario.
       await cluster.heal();
     });
     const [last, , ...rest] = await five();
@@ -92,7 +92,7 @@ describe('lab P: on five real processes, which one row hands on to the next', ()
     await cluster.agree(5);
   });
 
-  it('LeaderFailure: with two leaders cut off the rest commits still; without the third leader nothing commits', async () => {
+  it('LeaderFailure: commits continue with two successive leaders cut off, and stop with three', async () => {
     const first = await cluster.leader();
     await cluster.cut(first);
     const second = await cluster.leader(cluster.others(first));
@@ -106,7 +106,7 @@ describe('lab P: on five real processes, which one row hands on to the next', ()
     await cluster.agree(5);
   });
 
-  it('Persist1: agreement goes on after a restart of all, of the leader, and of a follower', async () => {
+  it('Persist1: agreement continues after restarting all nodes, the leader, and a follower', async () => {
     await cluster.kill(...cluster.nodes);
     await cluster.start(...cluster.nodes);
     await cluster.agree(5);
@@ -152,7 +152,7 @@ describe('lab P: on five real processes, which one row hands on to the next', ()
     await cluster.expectAgreedKept();
   });
 
-  it('SnapshotAllCrash: when all crash and come back, indexes never fall', async () => {
+  it('SnapshotAllCrash: indexes never decrease when all nodes crash and restart', async () => {
     for (let round = 0; round < 2; round++) {
       for (let count = 0; count < 40; count++) await cluster.agree(1);
       const index = await cluster.agree(5);
@@ -170,7 +170,7 @@ describe('lab P: on five real processes, which one row hands on to the next', ()
     await cluster.expectAgreedKept();
   });
 
-  it('OnePartition: the majority goes on, the minority blocks, and what it was asked completes after the heal', async () => {
+  it('OnePartition: the majority makes progress, the minority blocks, and its requests complete after healing', async () => {
     const [leader, mate, ...majority] = await five();
     const minority = [leader, mate];
     const [writer, reader] = [cluster.client(minority), cluster.client(minority)];
@@ -197,7 +197,7 @@ describe('lab P: on five real processes, which one row hands on to the next', ()
     expect(await cluster.call(other, get)).toMatchObject({ outcome: 'ok', result: 16 });
   });
 
-  it('ManyPartitionsManyClients: five clients and ever new partitions; the history is linearizable', async () => {
+  it('ManyPartitionsManyClients: five clients and changing partitions; the history is linearizable', async () => {
     const recorder = new MemoryRecorder();
     const spec = parseSpec({
       seed: 1,
@@ -217,7 +217,7 @@ describe('lab P: on five real processes, which one row hands on to the next', ()
     });
     driver.start();
     for (let turn = 0; turn < 5; turn++) {
-      // Another two are on their own each time, the leader often among them.
+      // Isolate a different pair each time, often including the leader.
       const alone = cluster.nodes.filter((_, at) => (at + 5 - turn) % 5 < 2);
       await cluster.split(alone, cluster.others(...alone));
       await cluster.run(1000);

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 
-/** The tests of MIT's Raft course by their names, each in the file of its part. */
+/** The test names of MIT's Raft course, grouped by the file that covers them. */
 const PARTS = [
   {
     title: 'A. Elections',
@@ -120,7 +120,7 @@ const PARTS = [
   },
 ] as const;
 
-/** The tests of a file: their names are "Row: what is so". */
+/** The tests in a file, whose names have the form "CourseName: behaviour". */
 function rowsIn(file: string): readonly string[] {
   const source = readFileSync(fileURLToPath(new URL(file, import.meta.url)), 'utf8');
   return [...source.matchAll(/^ {2}it\(\s*(['"])(\w+): .*\1,/gm)].map(([, , row = '']) => row);

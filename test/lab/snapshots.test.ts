@@ -5,9 +5,9 @@ import { endure, expectFastPuts, type Ordeal } from './load.ts';
 import { UNRELIABLE } from './networks.ts';
 import { tell } from './tell.ts';
 
-/** The course's own. */
+/** The value that the course uses. */
 const THRESHOLD_BYTES = 1000;
-/** The log may be so many times its threshold, at any moment. */
+/** The log must never exceed this multiple of its threshold. */
 const BOUND = 8;
 
 const FIVE: LabOptions = { nodes: 5, thresholdBytes: THRESHOLD_BYTES };
@@ -27,7 +27,7 @@ async function endureBounded(cluster: LabCluster, ordeal: Ordeal): Promise<void>
 }
 
 describe('lab 4C: the key-value service with snapshots', () => {
-  it('SnapshotRPC: a laggard catches up by a snapshot, and then serves without the one that had been there all along', () =>
+  it('SnapshotRPC: a lagging node catches up from a snapshot, then serves while an up-to-date node is cut off', () =>
     tell({ nodes: 3, thresholdBytes: THRESHOLD_BYTES }, (cluster) => {
       const client = cluster.client();
       cluster.done(client, { f: 'put', key: 'a', value: 'A' });
@@ -94,7 +94,7 @@ describe('lab 4C: the key-value service with snapshots', () => {
   it('SnapshotUnreliableRecover: the same, and all nodes restart again and again', () =>
     tell(FIVE_UNRELIABLE, (cluster) => endureBounded(cluster, { ...FIVE_SLOW_CLIENTS, restarts: true })));
 
-  it('SnapshotUnreliableRecoverConcurrentPartition: the same, and ever new partitions', () =>
+  it('SnapshotUnreliableRecoverConcurrentPartition: the same, with changing partitions', () =>
     tell(FIVE_UNRELIABLE, (cluster) =>
       endureBounded(cluster, { ...FIVE_SLOW_CLIENTS, partitions: true, restarts: true, atLeast: 50 }),
     ));

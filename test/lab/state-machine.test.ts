@@ -5,7 +5,7 @@ import { tell } from './tell.ts';
 
 const KEY = 'log';
 
-/** An operation that leaves its own mark, once: the machine's value is the list of all that were carried out. */
+/** An operation that appends a unique marker, so the machine's value lists every executed operation. */
 const append = (token: string) => ({ f: 'append', key: KEY, value: `${token} ` }) as const;
 
 function expectAppliedOnce(cluster: LabCluster, tokens: readonly string[]): void {
@@ -19,7 +19,7 @@ function expectAppliedOnce(cluster: LabCluster, tokens: readonly string[]): void
   expect([...held].sort()).toEqual([...tokens].sort());
 }
 
-/** Ten operations in order; each answers everything before it, and itself. */
+/** Ten sequential operations; each returns all markers up to its own. */
 function appendInOrder(cluster: LabCluster, client: Client, prefix: string, tokens: string[]): void {
   for (let count = 0; count < 10; count++) {
     const token = `${prefix}${count}`;
@@ -44,7 +44,7 @@ describe('lab 4A: the replicated state machine', () => {
       expectAppliedOnce(cluster, tokens);
     }));
 
-  it('LeaderFailure: when the leader dies, operations go on, and it has carried out the same when it is back', () =>
+  it('LeaderFailure: operations continue when the leader dies, and it catches up after restarting', () =>
     tell({ nodes: 3 }, (cluster) => {
       const client = cluster.client();
       const tokens: string[] = [];
@@ -73,14 +73,14 @@ describe('lab 4A: the replicated state machine', () => {
       cluster.run(5 * ELECTION_MS);
       expect(call.outcome).toBeNull();
 
-      // Healed, it completes, and was carried out once.
+      // After healing it completes, and is executed exactly once.
       cluster.heal();
       reach.push(mate, ...majority);
       cluster.answer(call);
       expectAppliedOnce(cluster, [...tokens, 'stuck']);
     }));
 
-  it('RestartReplay: after a restart of all, every replica has replayed to the state it had', () =>
+  it('RestartReplay: after a full restart, every replica has replayed to the state it had', () =>
     tell({ nodes: 3 }, (cluster) => {
       const client = cluster.client();
       const tokens: string[] = [];
@@ -103,7 +103,7 @@ describe('lab 4A: the replicated state machine', () => {
       expect(pending.every(({ index }) => index === null)).toBe(true);
     }));
 
-  it('RestartSubmit: operations after a restart are not taken for those before, which are not carried out again', () =>
+  it('RestartSubmit: operations after a restart are not mistaken for earlier ones, and earlier ones are not executed again', () =>
     tell({ nodes: 3 }, (cluster) => {
       const old = cluster.client();
       const tokens: string[] = [];
@@ -119,7 +119,7 @@ describe('lab 4A: the replicated state machine', () => {
       expectAppliedOnce(cluster, tokens);
     }));
 
-  it('Snapshot: with snapshots the log stays under eight times its threshold, and the state survives a restart of all', () =>
+  it('Snapshot: with snapshots the log stays under eight times its threshold, and the state survives a full restart', () =>
     tell({ nodes: 3, thresholdBytes: 3000 }, (cluster) => {
       const client = cluster.client();
       const tokens: string[] = [];

@@ -34,24 +34,24 @@ async function chased(hops: readonly Partial<Record<keyof typeof hop, string | n
 }
 
 it.each(['isolate', 'narrow', 'deafen', 'mute', 'kill', 'pause', 'bounce'])(
-  'whoever leads is struck (%s), one after the other, and the healed cluster serves',
+  'successive leaders are attacked (%s), and the healed cluster serves',
   async (strike) => {
     const { verdict, bit, struck } = await chased([{ strike }]);
     expect(verdict.outcome).toBe('pass');
     expect(bit).toBe(true);
     expect(struck.length).toBeGreaterThan(1);
-    // A leader that is struck is let go when the next one is, so the same may be struck again, but not twice in a row.
+    // A leader is released when the next is attacked, so a node may be attacked again, but not twice in a row.
     for (let i = 1; i < struck.length; i++) expect(struck[i]?.node).not.toBe(struck[i - 1]?.node);
   },
 );
 
-it('the next leader is struck in the instant in which it reports, not when it is next looked at', async () => {
+it('the next leader is attacked as soon as it reports, not at the next poll', async () => {
   const { recording, struck } = await chased([{ moment: 'elected' }]);
   const { node, at } = struck[1] as { node: string; at: number };
   expect(recording.nodeEvents).toContainEqual(expect.objectContaining({ kind: 'status', role: 'leader', node, at }));
 });
 
-it('members that were added or removed on the way are put right again', async () => {
+it('membership changes are undone afterwards', async () => {
   const { verdict, recording } = await chased([
     { moment: 'settled', order: 'add', strike: 'spare' },
     { moment: 'members', strike: 'isolate', company: 1 },
@@ -65,7 +65,7 @@ it('members that were added or removed on the way are put right again', async ()
   expect(voters.at(-1)).toBe('n1,n2,n3');
 });
 
-it('that bounces restarts those who follow the leader, and leaves the leader running', async () => {
+it('a bounce restarts the followers and leaves the leader running', async () => {
   const { recording, struck } = await chased([{ moment: 'elected', strike: 'bounce' }]);
   const first = struck[0] as { node: string; at: number };
   const after = recording.nodeEvents.filter(({ at }) => at >= first.at - 1_000_000 && at <= first.at + 500_000_000);
@@ -75,12 +75,12 @@ it('that bounces restarts those who follow the leader, and leaves the leader run
   for (const node of gone) expect(after.some((event) => event.node === node && event.kind === 'started')).toBe(true);
 });
 
-it('a leader with which a majority stays is struck once more', async () => {
+it('a leader that keeps its majority is attacked again', async () => {
   const { struck } = await chased([{ company: 2 }, { company: 0 }]);
   expect(struck[1]?.node).toBe(struck[0]?.node);
 });
 
-it('that spares everybody has no effect, and ends', async () => {
+it('a chase that spares every node ends without effect', async () => {
   const { bit, struck } = await chased([{ moment: 'elected', patienceNs: 0, strike: 'spare' }]);
   expect(struck).toEqual([]);
   expect(bit).toBe(false);

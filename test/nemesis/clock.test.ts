@@ -3,7 +3,7 @@ import { clock } from '../../nemesis/clock.ts';
 import type { ActiveFault, NemesisContext } from '../../nemesis/fault.ts';
 import { calmOptions, SECOND, standInWorld } from '../simulator/stand-in.ts';
 
-/** What n1's clock gains in the moment in which a clock fault that lasted ten seconds is healed, and what it is ahead by then. */
+/** How far n1's clock jumps when a ten-second clock fault is healed, and how far ahead it is by then. */
 function healed(offsetNs: number, ratePpm: number): { readonly jumpNs: number; readonly aheadNs: number } {
   const { world, replica } = standInWorld(calmOptions(2, 10));
   world.run(SECOND);
@@ -23,7 +23,7 @@ function healed(offsetNs: number, ratePpm: number): { readonly jumpNs: number; r
 }
 
 describe('a clock fault that is healed', () => {
-  it('leaves a clock that ran fast or slow where it is, as leases need it, and one that jumped jumps back', () => {
+  it('undoes a jump, but keeps accumulated drift, as leases require', () => {
     expect(healed(0, 100_000)).toEqual({ jumpNs: 0, aheadNs: SECOND });
     expect(healed(0, -100_000)).toEqual({ jumpNs: 0, aheadNs: -SECOND });
     expect(healed(5 * SECOND, 0)).toEqual({ jumpNs: -5 * SECOND, aheadNs: 5 * SECOND });

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { CLEAR_LINK, type LinkRule, type World } from '../../cluster/world.ts';
 import { LinkTable } from '../../nemesis/links.ts';
 
-/** A table over links that remember the rule they were given last. */
+/** A link table whose links record their latest rule. */
 function table(): { links: LinkTable; ruleOf: (from: string, to: string) => LinkRule } {
   const rules = new Map<string, LinkRule>();
   const world: Pick<World, 'setLinks' | 'clock'> = {
@@ -46,7 +46,7 @@ it('two faults on one link add up, and the healing of one leaves the other in fo
   expect(ruleOf('a', 'b')).toEqual(CLEAR_LINK);
 });
 
-it('nobody waits for a fault on no link', () => {
+it('a fault that affects no links does not block', () => {
   const { links } = table();
   let called = 0;
   const id = links.add([], () => called++);

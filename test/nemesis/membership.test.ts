@@ -8,8 +8,8 @@ const votersIn = (fault: FaultRecord): string[][] => {
   return [...summary.matchAll(/\{([^}]*)\}/g)].map(([, names]) => (names as string).split(','));
 };
 
-describe('changes of members', () => {
-  it('resize a cluster of three to five and back while clients run, and are never no change', async () => {
+describe('membership changes', () => {
+  it('resize a cluster of three to five and back while clients run, and are never no-ops', async () => {
     const sizes = new Set<string>();
     for (let seed = 1; seed <= 8; seed++) {
       const { verdict, recording } = await simulateTrial(

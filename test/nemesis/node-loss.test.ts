@@ -6,7 +6,7 @@ import { FAULTS } from '../../nemesis/registry.ts';
 import { type Simulated, simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec, refuseImpossibleFaults } from '../../trial/spec.ts';
 
-/** Losses, and changes of members beside them, in a short trial. */
+/** A short trial with node losses and concurrent membership changes. */
 function trialWith(seed: number, change: { readonly [field: string]: Json } = {}): Promise<Simulated> {
   return simulateTrial(
     parseSpec({
@@ -30,8 +30,8 @@ const lostNodes = ({ recording }: Simulated): FaultRecord[] =>
   recording.faults.filter(({ kind, targets }) => ['wipe', 'flip'].includes(kind) && targets.length > 0);
 const effectOf = (fault: FaultRecord): LossEffect => fault.effect as unknown as LossEffect;
 
-describe('a node that loses its disk, or a bit of it', () => {
-  it('refuses to start, is replaced by another name, votes no more, and the cluster stays correct', async () => {
+describe('a node whose disk is wiped or has a bit flipped', () => {
+  it('refuses to start, is replaced by a new node and stops voting, while the cluster stays correct', async () => {
     let [refused, replaced] = [0, 0];
     for (let seed = 1; seed <= 12; seed++) {
       const simulated = await trialWith(seed);
@@ -53,7 +53,7 @@ describe('a node that loses its disk, or a bit of it', () => {
     expect(replaced).toBeGreaterThan(8);
   });
 
-  it('is never one of two that are lost at once', async () => {
+  it('is never lost at the same time as another', async () => {
     for (let seed = 1; seed <= 12; seed++) {
       const happened = lostNodes(await trialWith(seed)).sort((a, b) => a.startedAt - b.startedAt);
       happened.forEach((fault, at) => {
@@ -69,7 +69,7 @@ describe('a node that loses its disk, or a bit of it', () => {
     expect(effectOf(first as FaultRecord).atBegin.refused).toBe(false);
   });
 
-  it('has its proof: the byte before and after, or the files that are gone', async () => {
+  it('leaves evidence: the byte before and after, or the deleted files', async () => {
     for (const fault of lostNodes(await trialWith(2))) {
       const { harmed } = effectOf(fault).atBegin;
       if (fault.kind === 'wipe') expect(harmed).toMatchObject({ wiped: true });
@@ -82,14 +82,14 @@ describe('a node that loses its disk, or a bit of it', () => {
 });
 
 describe('a fault that loses nodes', () => {
-  it('brings a spare node along unless told otherwise, and says so where it must have one', () => {
+  it('adds a spare node by default, and reports when one is required', () => {
     expect(parseSpec({ seed: 1, faults: ['wipe'] }).spares).toBe(1);
     expect(parseSpec({ seed: 1, faults: ['kill'] }).spares).toBe(0);
     expect(parseSpec({ seed: 1, faults: ['flip'], spares: 0 }).spares).toBe(0);
     expect(() => parseSpec({ seed: 1, faults: ['flip'], nodes: 3, spares: 0 })).toThrow(/"flip".*--spares 1/);
   });
 
-  it('is refused by name in a world that can not do it', () => {
+  it('is rejected by name in a world that does not support it', () => {
     const all = new Set([...FAULTS.values()].flatMap(({ needs }) => needs));
     for (const [fault, need] of [
       ['wipe', 'wipe'],

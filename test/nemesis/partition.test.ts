@@ -22,7 +22,7 @@ describe('partition shapes', () => {
       }
   });
 
-  it('a ring lets every node hear a majority, and no two the same one', () => {
+  it('a ring lets every node reach a different majority', () => {
     for (const count of [5, 7, 9]) {
       const nodes = names(count);
       const views = nodes.map((node) => heard(node, nodes, 'ring').sort().join());
@@ -31,7 +31,7 @@ describe('partition shapes', () => {
     }
   });
 
-  it('a bridge connects two halves that do not hear each other', () => {
+  it('a bridge connects two halves that cannot reach each other', () => {
     const nodes = names(5);
     expect(heard('n3', nodes, 'bridge')).toEqual(nodes);
     expect(heard('n1', nodes, 'bridge')).toEqual(['n1', 'n2', 'n3']);
@@ -44,7 +44,7 @@ describe('partition shapes', () => {
     expect(blockedLinks('one-way-out', nodes).map((link) => link.from)).toEqual(['n1', 'n1', 'n1']);
   });
 
-  it('a minority is one, and the leader is alone or with the rest of a minority', () => {
+  it('a minority has fewer than half the nodes, and the leader is isolated alone or within a minority', () => {
     for (let count = 3; count <= 9; count++) {
       const nodes = names(count);
       expect(heard('n1', nodes, 'minority').length).toBeLessThan(count / 2);

@@ -11,7 +11,7 @@ import { draws } from '../../seed/draw.ts';
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const SECOND = 1_000_000_000;
 
-/** What a world says that was told to do something, and did it not. */
+/** The evidence that a world returns for an action that had no effect. */
 const DEAF: { readonly [what: string]: Evidence } = {
   kill: { pid: 7, gone: false },
   restart: { served: true },
@@ -23,7 +23,7 @@ const DEAF: { readonly [what: string]: Evidence } = {
   wipe: { wiped: false },
   flipBit: { flipped: false },
 };
-/** A cluster that goes on as if nothing had been asked of it, on a clock of its own. */
+/** A cluster that ignores every action, with its own clock. */
 function deafWorld(counted: Partial<LinkCounts> = {}) {
   let now = 0;
   let counts = 0;
@@ -47,7 +47,7 @@ function deafWorld(counted: Partial<LinkCounts> = {}) {
     setLinks: (...[, done]: Parameters<World['setLinks']>) => after(0, done),
     linkCounts: (done: (counts: readonly LinkCounts[]) => void) => {
       const none = { sent: 0, delivered: 0, dropped: 0, delayed: 0, duplicated: 0, reordered: 0 };
-      // What was counted grows from one look to the next.
+      // The counters grow with each read.
       const times = counts++;
       const grown = Object.fromEntries(Object.entries(counted).map(([name, by]) => [name, (by as number) * times]));
       after(0, () => done(allLinks(NODES).map((link) => ({ ...link, ...none, ...grown }))));
@@ -71,7 +71,7 @@ function deafWorld(counted: Partial<LinkCounts> = {}) {
   return { world, operator, run };
 }
 
-/** Has a fault begin, last for a second, and be healed; whether it claims to have had an effect. Null: it did not even begin. */
+/** Runs a fault for one second and heals it. Returns whether it claims an effect, or null if it never started. */
 function claims(name: string, which: number, counted?: Partial<LinkCounts>): boolean | null {
   const fault = FAULTS.get(name);
   if (fault === undefined) throw new Error(`there is no fault ${name}`);
@@ -95,7 +95,7 @@ function claims(name: string, which: number, counted?: Partial<LinkCounts>): boo
 }
 
 describe('what a fault claims', () => {
-  it.each([...FAULTS.keys()])('"%s" claims no effect where nothing that it asks for is done', (name) => {
+  it.each([...FAULTS.keys()])('"%s" claims no effect if all its actions are ignored', (name) => {
     for (let which = 0; which < 8; which++) expect([which, claims(name, which)]).not.toEqual([which, true]);
   });
 
@@ -107,7 +107,7 @@ describe('what a fault claims', () => {
     ['slow', { dropped: 1 }, false],
     ['partition', { dropped: 1 }, true],
     ['partition', { delivered: 5 }, false],
-  ] as const)('"%s" goes by what happened to messages: %j, so %s', (name, counted, bit) => {
+  ] as const)('"%s" bases its claim on message counts: %j, so %s', (name, counted, bit) => {
     expect(claims(name, 1, counted)).toBe(bit);
   });
 });

@@ -27,7 +27,7 @@ describe('a schedule of faults', () => {
     );
   });
 
-  it('draws one kind the same whether or not others are on (as long as the pace is the same)', () => {
+  it('schedules each kind independently of the others, given the same pace', () => {
     fc.assert(
       fc.property(seeds, (seed) => {
         const two = drawSchedule(seed, kinds.slice(0, 2), nodes, 20e9).filter((planned) => planned.kind === 'kill');

@@ -5,7 +5,7 @@ import { LostNodes } from '../../nemesis/lost-nodes.ts';
 import type { Sight } from '../../nemesis/targets.ts';
 import { resolveTargets, type Target } from '../../nemesis/targets.ts';
 
-/** A cluster whose first node leads; `voters` of all its nodes are members. */
+/** A cluster led by its first node, in which `voters` nodes are members. */
 function clusterOf(nodes: number, voters: number, states: { readonly [node: string]: NodeState } = {}): Sight {
   const names = Array.from({ length: nodes }, (_, at) => `n${at + 1}`);
   const members = names.slice(0, voters);
@@ -17,7 +17,7 @@ function clusterOf(nodes: number, voters: number, states: { readonly [node: stri
 
 const order = ['n5', 'n4', 'n3', 'n2', 'n1', 'n6'];
 
-describe('whom a fault strikes', () => {
+describe('the targets of a fault', () => {
   it.each([
     ['one', 5, ['n5']],
     ['minority', 5, ['n5', 'n4']],
@@ -32,21 +32,21 @@ describe('whom a fault strikes', () => {
     expect(resolveTargets(clusterOf(6, members), { target, order })).toEqual(expected);
   });
 
-  it('are those only that are in a state for it', () => {
+  it('include only nodes in a suitable state', () => {
     const cluster = clusterOf(5, 5, { n5: 'killed', n4: 'paused' });
     expect(resolveTargets(cluster, { target: 'minority', order })).toEqual(['n3', 'n2']);
     expect(resolveTargets(cluster, { target: 'one', order }, ['paused'])).toEqual(['n4']);
   });
 });
 
-describe('the voters that can be spared', () => {
-  it('are none of three, unless one waits to take the place', () => {
+describe('sparing a voter', () => {
+  it('is refused in a cluster of three, unless a replacement is available', () => {
     expect(new LostNodes().votersToSpare(clusterOf(3, 3))).toBeNull();
     expect(new LostNodes().votersToSpare(clusterOf(4, 3))).toEqual(['n1', 'n2', 'n3']);
     expect(new LostNodes().votersToSpare(clusterOf(4, 4))).toEqual(['n1', 'n2', 'n3', 'n4']);
   });
 
-  it('are none while one of them has ended or is lost, or while nobody leads', () => {
+  it('is refused while a voter has exited or is lost, or there is no leader', () => {
     expect(new LostNodes().votersToSpare(clusterOf(5, 5, { n4: 'exited' }))).toBeNull();
     const lostNodes = new LostNodes();
     lostNodes.lost.add('n4');
@@ -55,14 +55,14 @@ describe('the voters that can be spared', () => {
     expect(new LostNodes().votersToSpare(clusterOf(5, 5, { n1: 'killed' }))).toBeNull();
   });
 
-  it('are asked for by one operation on members at a time', () => {
+  it('is allowed for one membership operation at a time', () => {
     const lostNodes = new LostNodes();
     expect([lostNodes.begin(), lostNodes.begin()]).toEqual([true, false]);
     lostNodes.end(true);
     expect(lostNodes.begin()).toBe(true);
   });
 
-  it('are asked for by nobody after a change that was not seen to be done', () => {
+  it('is refused after an unconfirmed membership change', () => {
     const lostNodes = new LostNodes();
     lostNodes.begin();
     lostNodes.end(false);

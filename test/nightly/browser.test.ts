@@ -67,12 +67,12 @@ describe('the page of a night in a browser', () => {
     [1180, false],
     [1180, true],
     [360, true],
-  ])('%i wide, dark: %s, fits, is accessible, and asks for nothing', async (width, dark) => {
+  ])('%i wide, dark: %s, fits, is accessible, and makes no requests', async (width, dark) => {
     const { page, troubles } = await openFile(browser, written(), { width, dark });
     expect(await page.locator('h1').textContent()).toContain(': 9 violations');
     expect(await page.evaluate('document.documentElement.scrollWidth <= window.innerWidth')).toBe(true);
     expect(troubles).toEqual([]);
-    // The page's own policy forbids any script: what checks it is put there from outside, not as a script of the page.
+    // The page's CSP forbids scripts, so the checker is injected from outside.
     await page.locator('details').first().locator('summary').click();
     const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
     const result = await page.evaluate<AxeResult>(`${axe}; axe.run(document)`);
@@ -80,10 +80,10 @@ describe('the page of a night in a browser', () => {
     await page.context().close();
   });
 
-  it('leads from a failure to its report', async () => {
+  it('links from a failure to its report', async () => {
     const { page } = await openFile(browser, written());
     await page.locator('#failures a').first().click();
-    // Until the other page is there; a page on the way has no title.
+    // Wait for the navigation; a page that is still loading has no title.
     await page.waitForFunction("document.title === 'one'");
     await page.context().close();
   });

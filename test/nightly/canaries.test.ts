@@ -10,7 +10,7 @@ import { scratchDirectory } from '../history/scratch.ts';
 
 const sabotage = vi.hoisted(() => ({ on: false }));
 
-/** The checker as it is, or, sabotaged, one that says "pass" to everything. */
+/** The real checker, or a sabotaged one that passes everything. */
 vi.mock('../../checker/judge.ts', async (original) => {
   const real = await original<typeof import('../../checker/judge.ts')>();
   const judge: typeof real.judge = async (...given) => {
@@ -29,7 +29,7 @@ const canaries = planNight(config, { date: '2026-11-21', bugs: [] }).items.filte
   (item): item is CanaryItem => item.kind === 'canary' && item.canary.world === 'simulator',
 );
 
-/** A canary in this thread, where the sabotage is. */
+/** Runs a canary in this thread, where the sabotage applies. */
 async function tried(item: CanaryItem): Promise<ItemResult> {
   const directory = scratchDirectory();
   const store = openStore(directory, 'write');
@@ -51,15 +51,15 @@ async function tried(item: CanaryItem): Promise<ItemResult> {
 
 const byHistory = canaries.filter(({ canary }) => canary.by === 'linearizability');
 
-describe('the canaries of a usual night', () => {
-  it('show that history, invariants and progress are each looked at', () => {
+describe('the default canaries', () => {
+  it('cover the history, invariant and liveness checks', () => {
     expect(new Set(canaries.map(({ canary }) => canary.by))).toEqual(
       new Set(['linearizability', 'invariant', 'liveness']),
     );
   });
 
   it.each(canaries.map((item) => [item.id, item] as const))(
-    '%s is caught, and how soon is measured',
+    '%s is caught, and the time to detection is measured',
     async (_, item) => {
       const result = await tried(item);
       expect(result).toMatchObject({ outcome: 'pass', fingerprint: null });
@@ -68,7 +68,7 @@ describe('the canaries of a usual night', () => {
   );
 
   it.each(byHistory.map((item) => [item.id, item] as const))(
-    '%s is missed, and so the night broken, where the checker says pass to everything',
+    '%s is missed if the checker passes everything, which makes the night broken',
     async (_, item) => {
       sabotage.on = true;
       const result = await tried(item);

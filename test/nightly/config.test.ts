@@ -15,13 +15,13 @@ const said = (text: string): string => {
 };
 
 describe('the configuration of a night', () => {
-  it('says of an unknown key which line it is in and which key was meant', () => {
+  it('reports an unknown key with its line and a suggestion', () => {
     const text = 'budget: 10m\nmatrices:\n  - name: mine\n    worklods: [register]\n';
     expect(said(text)).toMatch(/^ordeal\.yaml:4: matrices\.0: unknown key "worklods" \(did you mean "workloads"\?\)/);
     expect(said('\nbuget: 10m\n')).toMatch(/^ordeal\.yaml:2: unknown key "buget" \(did you mean "budget"\?\)/);
   });
 
-  it('says of an unknown workload, fault, bug or kind which one was meant', () => {
+  it('suggests a correction for an unknown workload, fault, bug or kind', () => {
     const matrix = (entry: string): string => said(`matrices:\n  - ${entry}\n`);
     expect(matrix('workloads: [regster]')).toMatch(/:2: .*unknown value "regster" \(did you mean "register"\?\)/);
     expect(matrix('faults: [[kil]]')).toMatch(/did you mean "kill"/);
@@ -29,12 +29,12 @@ describe('the configuration of a night', () => {
     expect(said('canaries: [{ bug: no-dedupe, by: liveliness }]')).toMatch(/did you mean "liveness"/);
   });
 
-  it('tells all problems at once, each with its line', () => {
+  it('reports all problems at once, each with its line', () => {
     const lines = said('budget: soon\nhunt:\n  share: 7\n  time: 3\nmemory: 5\n').split('\n');
     expect(lines.map((line) => line.split(':')[1]).sort()).toEqual(['1', '3', '4', '5']);
   });
 
-  it('refuses what is no YAML, no mapping, or a bomb of aliases', () => {
+  it('rejects invalid YAML, a non-mapping, and an alias bomb', () => {
     expect(said('budget: [1')).toMatch(/^ordeal\.yaml:\d+: invalid YAML/);
     expect(said('budget: 1m\nbudget: 2m')).toMatch(/:2: invalid YAML: .*unique/);
     expect(said('- 1')).toMatch(/expected object/);
@@ -48,7 +48,7 @@ describe('the configuration of a night', () => {
     expect(said(bomb.join('\n'))).toMatch(/alias/);
   });
 
-  it('has a schema for editors that accepts and refuses as it does itself', () => {
+  it('has an editor schema that agrees with the parser', () => {
     const validate = new Ajv2020({ strict: false }).compile(JSON.parse(nightlyJsonSchema()) as object);
     const texts = [
       nightlyConfigTemplate(),
@@ -76,13 +76,13 @@ describe('the configuration of a night', () => {
     }
   });
 
-  it('as `ordeal init` writes it changes nothing', () => {
+  it('written by `ordeal init` equals the defaults', () => {
     expect(parseConfig(nightlyConfigTemplate(), 'ordeal.yaml')).toEqual(parseConfig('', 'ordeal.yaml'));
   });
 });
 
 describe('the workflow', () => {
-  it('is YAML that passes inputs by the environment, never into a script', () => {
+  it('passes inputs through the environment, and never interpolates them into a script', () => {
     const { jobs } = parse(workflowTemplate()) as { jobs: { nightly: { steps: { run?: string }[] } } };
     const scripts = jobs.nightly.steps.flatMap(({ run }) => run ?? []);
     expect(scripts.some((script) => script.includes('ordeal nightly'))).toBe(true);

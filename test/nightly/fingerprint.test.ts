@@ -42,11 +42,11 @@ const raft = { system: 'raft' };
 const idOf = (anomaly: Partial<Anomaly>): string | undefined => fingerprintOf(verdict('violation', anomaly), raft)?.id;
 
 describe('the fingerprint of a failure', () => {
-  it('is none for a pass', () => {
+  it('is null for a pass', () => {
     expect(fingerprintOf(verdict('pass', null), raft)).toBeNull();
   });
 
-  it('stays when only key, times, operations or their number differ', () => {
+  it('is unchanged when only key, times, operations or their number differ', () => {
     const particulars = fc.record({
       key: fc.option(fc.string()),
       core: fc.array(fc.nat(), { maxLength: 9 }),
@@ -92,12 +92,12 @@ describe('the fingerprint of a failure', () => {
     for (const [shape, id] of Object.entries(known)) expect(idOf({ shape: shape as Anomaly['shape'] }), shape).toBe(id);
   });
 
-  it('of a stored kind that is told as another one now is that of the other', () => {
+  it('of a merged anomaly kind is that of the kind that replaced it', () => {
     expect(idOf({ shape: 'stale-count' as Anomaly['shape'] })).toBe(idOf({ shape: 'lost-increment' }));
     expect(idOf({ shape: 'lifo-violation' as Anomaly['shape'] })).toBe(idOf({ shape: 'fifo-violation' }));
   });
 
-  it('of a contradiction without a shape is made of the kinds of operations in it', () => {
+  it('of an unclassified anomaly depends on its operation types', () => {
     const operation = (index: number) =>
       ({ f: index === 0 ? 'cas' : 'read', outcome: index === 0 ? 'info' : 'ok' }) as never;
     const of = (core: readonly number[]) =>
@@ -116,7 +116,7 @@ describe('the fingerprint of a failure', () => {
     });
   });
 
-  it('of an error is made of its words, without numbers, nodes and paths', () => {
+  it('of an error depends on its text, ignoring numbers, nodes and paths', () => {
     const of = (reason: string) => fingerprintOf(verdict('broken', null, [reason]), raft);
     expect(of('node n1 did not start: /tmp/a/b.mjs, exit code 1')).toEqual(
       of('node n3 did not start: ./data/c.mjs, exit code 137'),

@@ -22,7 +22,7 @@ const merged = (...directories: readonly string[]): Night =>
 const hunt = item({ id: 'hunt', kind: 'hunt' });
 
 describe('merging shards', () => {
-  it('joins their items, says which shard ran each, and points at its files below the shard', () => {
+  it("joins their items, says which shard ran each, and links to files in the shard's folder", () => {
     const at = root();
     const failed = failing('violation', 'stale read', {
       id: 'trial/v',
@@ -45,7 +45,7 @@ describe('merging shards', () => {
     expect(outcomeOfNight(all)).toBe('violation');
   });
 
-  it('is broken where a shard is missing, was killed, or was interrupted', () => {
+  it('is broken if a shard is missing, was killed, or was interrupted', () => {
     const at = root();
     const first = shard(at, 1, [item()]);
     for (const second of [
@@ -57,7 +57,7 @@ describe('merging shards', () => {
     expect(outcomeOfNight(merged(first, shard(at, 2, [hunt])))).toBe('pass');
   });
 
-  it('refuses what does not belong together, or is no result', () => {
+  it('rejects mismatched shards and invalid results', () => {
     const at = root();
     const first = shard(at, 1, [item()]);
     const refused = (second: string): string => {
@@ -78,7 +78,7 @@ describe('merging shards', () => {
     expect(() => readShards([first], 3)).toThrow(/--shards says 3, but .* is one of 2/);
   });
 
-  it('joins the others where one is damaged, and is broken', () => {
+  it('is broken if one shard is damaged, but still merges the others', () => {
     const at = root();
     const first = shard(at, 1, [item()]);
     const broken = join(at, 'broken');
@@ -99,7 +99,7 @@ describe('merging shards', () => {
     }
   });
 
-  it('is broken where no shard left anything, if it is known how many there were', () => {
+  it('is broken if all shards are missing and their number is known', () => {
     const none = mergeShards(readShards([join(root(), 'nothing')], 2), (date) => date, '2026-11-21');
     expect(nightSchema.parse(none)).toMatchObject({ date: '2026-11-21', shard: null });
     expect(none.items.map(({ id, outcome }) => `${id} ${outcome}`)).toEqual(['shard/1 broken', 'shard/2 broken']);

@@ -7,7 +7,7 @@ import { openNights } from '../../history/nights.ts';
 import { COMMAND, type Ended, ordeal } from '../cli/command.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
-/** A night of seconds: small trials in the simulator, no hunt. */
+/** A night that takes seconds: small trials in the simulator, no hunt. */
 const TINY = `budget: 10m
 corpus: null
 canaries: [{ bug: ack-at-append }]
@@ -63,7 +63,7 @@ async function until(condition: () => boolean, what: string): Promise<void> {
   }
 }
 
-/** Processes of this machine whose command line names the directory. */
+/** Processes whose command line contains the directory. */
 function processesOf(place: string): string[] {
   return readdirSync('/proc').filter((pid) => {
     try {
@@ -75,7 +75,7 @@ function processesOf(place: string): string[] {
 }
 
 describe('a night', () => {
-  it('in shards runs the same trials as in one piece, and merges to the same outcome', async () => {
+  it('runs the same trials with and without sharding, and merges to the same outcome', async () => {
     const place = new Place(WITHOUT_CANARY);
     const whole = await place.nightly('whole');
     expect(whole.code, whole.err).toBe(0);
@@ -109,7 +109,7 @@ describe('a night', () => {
     memory.close();
   });
 
-  it('with a planted bug is red for it, says so and how to repeat it, and is not remembered', async () => {
+  it('with a planted bug fails, names the bug and the repro command, and is left out of trends', async () => {
     // The hunt ends with its first find, long before the budget.
     const place = new Place(TINY.replace('share: 0', 'share: 0.1, finds: 1'));
     const { code, out } = await place.nightly('red', '--bug', 'follower-read');
@@ -142,7 +142,7 @@ describe('a night', () => {
       'corpus: null\ncanaries: []\nhunt: { share: 0 }\nmatrices: [{ workloads: [register], faults: [[]], nodes: [3], time: 500ms, seeds: 1 }]\n',
     );
     mkdirSync(place.store);
-    // Where the nodes would keep their files there is a file.
+    // Put a file where the nodes' directory should be.
     writeFileSync(join(place.store, 'nodes'), '');
     const { code, out } = await place.nightly('out');
     expect(code, out).toBe(4);
@@ -151,7 +151,7 @@ describe('a night', () => {
     expect(readFileSync(join(place.directory, 'out', 'junit.xml'), 'utf8')).toContain('<error type="broken"');
   });
 
-  it('that is interrupted ends with 130, leaves everything, and counts what was not run', async () => {
+  it('that is interrupted exits with 130, writes all its output, and counts the items not run', async () => {
     const place = new Place(TINY.replace('time: 1s', 'time: 24h'));
     const child = spawn(process.execPath, [COMMAND, ...place.arguments('out', '--quiet')], { stdio: 'ignore' });
     const ended = new Promise<number | null>((resolve) => child.once('close', resolve));
@@ -167,7 +167,7 @@ describe('a night', () => {
     expect(readdirSync(join(place.directory, 'out'))).toEqual(expect.arrayContaining(WRITTEN));
   });
 
-  it('that is killed leaves what it knew, and neither nodes nor a worker', async () => {
+  it('that is killed leaves its results so far, and no nodes or workers', async () => {
     const place = new Place(
       `${TINY.slice(0, TINY.indexOf('matrices')).replace('10m', '3h')}hunt: { share: 0 }\nmatrices: [{ workloads: [register], faults: [[]], nodes: [3], time: 600s, seeds: 2 }]\n`,
     );

@@ -1,4 +1,4 @@
-/** Nights made up for tests: what is not said is usual. */
+/** Builds nights for tests, with defaults for omitted fields. */
 
 import { type Fingerprint, type Night, type NightItem, NOTHING_MEASURED } from '../../history/night-records.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
@@ -26,13 +26,13 @@ export function item(change: Partial<NightItem> = {}): NightItem {
   };
 }
 
-/** An item that ended so, with a fingerprint made of its sentence. */
+/** An item with the given outcome, fingerprinted by its sentence. */
 export function failing(outcome: Exclude<TrialOutcome, 'pass'>, sentence: string, change: Partial<NightItem> = {}) {
   const fingerprint: Fingerprint = fingerprintOfReason(outcome, sentence, 'raft');
   return item({ outcome, sentence, fingerprint, ...change });
 }
 
-/** The night of the day-th of November. */
+/** The night of the given day in November. */
 export function night(day: number, items: readonly NightItem[], change: Partial<Night> = {}): Night {
   const date = `2026-11-${String(day).padStart(2, '0')}`;
   const startedAt = Date.UTC(2026, 10, day, 3);

@@ -6,7 +6,7 @@ import { commandOf } from '../../trial/nightly/trial-result.ts';
 import type { CompleteSpec } from '../../trial/spec.ts';
 import { addSystem } from '../../trial/user-files.ts';
 
-it('a night for a system of your own has its trials alone, with the faults that it can have', () => {
+it('a night for a custom system runs only trials, with the faults that the system supports', () => {
   addSystem('./mine.js', { name: 'mine', command: () => ['mine'], client: () => ({}) }, '.');
   const config = withSystem(parseConfig('budget: 10m', 'a test'), './mine.js');
   const { items } = planNight(config, { date: '2026-12-18', bugs: [] });
@@ -16,7 +16,7 @@ it('a night for a system of your own has its trials alone, with the faults that 
   expect(new Set(specs.flatMap((spec) => spec?.faults ?? []))).toEqual(new Set(['partition', 'kill', 'pause', 'slow']));
 });
 
-it('the configuration can name other systems, with what fits them, and canaries that they are', () => {
+it('the configuration can name other systems, with suitable defaults, and use them as canaries', () => {
   const config = parseConfig(
     `corpus: null
 hunt: { share: 0 }

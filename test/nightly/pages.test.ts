@@ -58,7 +58,7 @@ describe('the outcome of a night', () => {
     expect(outcome(hunt, { ...canary, state: 'not-run', outcome: null })).toBe('broken');
   });
 
-  it('is told in a sentence that leaves nothing out', () => {
+  it('is summarised in a sentence that omits nothing', () => {
     expect(sentenceOfNight(night(1, each))).toBe(
       'Night of 2026-11-01: 1 violation, 1 broken, 1 undecided and 1 inconclusive. 7 of 8 checks ran; not run: trial/later.',
     );
@@ -70,13 +70,13 @@ describe('the outcome of a night', () => {
 });
 
 describe('the JUnit file', () => {
-  it('is valid for what CI systems read, however hostile the text', async () => {
+  it('is valid for CI systems, however hostile the text', async () => {
     expect(await validate(renderJUnit(night(1, [...each, hostile])))).toEqual([]);
     expect(await validate(renderJUnit(night(1, [])))).toEqual([]);
     expect(await validate(renderJUnit(night(1, each)).replace('tests="8"', 'tests="eight"'))).not.toEqual([]);
   });
 
-  it('counts violations and vacuous trials as failures, the broken, unknown and left out as errors', () => {
+  it('counts violations and vacuous trials as failures, and broken, unknown and skipped ones as errors', () => {
     const xml = renderJUnit(night(1, each));
     expect(xml).toMatch(/<testsuites [^>]*tests="8" failures="2" errors="3"/);
     const kinds = [...xml.matchAll(/<(failure|error) type="([\w-]+)"/g)].map(
@@ -87,7 +87,7 @@ describe('the JUnit file', () => {
 });
 
 describe('the annotations', () => {
-  it('are one line each, in which nothing recorded begins a command of its own', () => {
+  it('are one line each, and recorded text cannot inject a command', () => {
     const lines = annotationsOf(nightPage(night(1, [hunt, hostile, failing('vacuous', HOSTILE)]), []));
     expect(lines).toHaveLength(3);
     for (const line of lines) {
@@ -96,7 +96,7 @@ describe('the annotations', () => {
     }
   });
 
-  it('are none for a pass, and no more than GitHub shows', () => {
+  it('are omitted for a pass, and capped at the number that GitHub shows', () => {
     expect(annotationsOf(nightPage(night(1, [hunt]), []))).toEqual([]);
     const words = ['aa', 'bb', 'cc', 'dd', 'ee', 'ff', 'gg', 'hh', 'ii', 'jj', 'kk', 'll', 'mm'];
     const lines = annotationsOf(
@@ -114,7 +114,7 @@ describe('the annotations', () => {
 });
 
 describe('the summary', () => {
-  it('says new, seen, and gone', () => {
+  it('marks failures as new, seen or gone', () => {
     const earlier = [night(1, [failing('violation', 'old')]), night(2, [failing('violation', 'stale read')])];
     const text = renderSummary(
       nightPage(night(3, [hunt, canary, failing('violation', 'stale read'), failing('broken', 'fresh')]), earlier),
@@ -139,7 +139,7 @@ describe('the summary', () => {
 });
 
 describe('the page', () => {
-  it('escapes what was recorded and asks for nothing from anywhere', () => {
+  it('escapes recorded text and loads no external resources', () => {
     const page = renderIndex(nightPage(night(1, [...each, hostile]), [night(0, [])]));
     expect(page).not.toContain('<b>&');
     expect(page).not.toContain('\u202e');

@@ -10,7 +10,7 @@ const ids = ({ items }: Plan, kind?: string): string[] =>
   items.filter((item) => kind === undefined || item.kind === kind).map(({ id }) => id);
 
 describe('the plan of a night', () => {
-  it('is the same for the same date, and another one for another date', () => {
+  it('is the same for the same date, and different for another date', () => {
     expect(plan()).toEqual(plan());
     const [today, tomorrow] = [plan('2026-11-21'), plan('2026-11-22')];
     expect(tomorrow.hash).not.toBe(today.hash);
@@ -44,7 +44,7 @@ describe('the plan of a night', () => {
     expect(large.slice(0, small.length)).toEqual(small);
   });
 
-  it('runs each trial and regression in exactly one shard, every canary in all, and hunts unlike seeds', () => {
+  it('runs each trial and regression in exactly one shard, every canary in all, and hunts different seeds', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 40 }), (count) => {
         const whole = plan();
@@ -73,13 +73,13 @@ describe('the plan of a night', () => {
     }
   });
 
-  it('gives a matrix with a number of seeds so many trials a cell, whatever the budget', () => {
+  it('runs a fixed number of trials per cell if the matrix sets seeds, whatever the budget', () => {
     const text = 'corpus: null\ncanaries: []\nmatrices: [{ faults: [[kill], []], seeds: 3 }]\nhunt: { share: 0 }\n';
     const { items } = planNight({ ...parseConfig(text, 'x'), budget: 1000 }, { date: '2026-11-21', bugs: [] });
     expect(items).toHaveLength(12);
   });
 
-  it('refuses a budget without room for a trial, and two cells of one name', () => {
+  it('rejects a budget too small for a trial, and duplicate cell names', () => {
     expect(() => plan('2026-11-21', 30_000)).toThrow(/no time for a single trial/);
     const twins = parseConfig('matrices: [{ faults: [[kill], [kill]] }]', 'x');
     expect(() => planNight(twins, { date: '2026-11-21', bugs: [] })).toThrow(/twice: give each matrix a unique name/);

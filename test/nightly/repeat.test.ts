@@ -3,7 +3,7 @@ import { repeatOfNight } from '../../reports/nightly/outcome.ts';
 import { night } from './nights.ts';
 
 describe('the command that plans a night again', () => {
-  it('has every flag that shapes the plan, as a shell takes it', () => {
+  it('has every flag that affects the plan, quoted for a shell', () => {
     const change = {
       config: "nights/it's.yaml",
       bugs: ['no-dedupe'],
@@ -15,7 +15,7 @@ describe('the command that plans a night again', () => {
     );
   });
 
-  it('has no configuration where there was none', () => {
+  it('names no configuration if none was used', () => {
     expect(repeatOfNight(night(20, []))).toBe('npx ordeal nightly --seed-of 2026-11-20 --budget 30m');
   });
 

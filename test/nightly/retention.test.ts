@@ -17,7 +17,7 @@ function recorded(store: Store, seed: number): string {
   });
 }
 
-it('deletes what passed before the last nights that are kept, and nothing else', () => {
+it('deletes only passing trials older than the retained nights', () => {
   const store = openStore(scratchDirectory(), 'write');
   const trials = [1, 2, 3, 4].map((seed) => recorded(store, seed));
   const [old, oldFailure, recent, mine] = trials;

@@ -7,8 +7,8 @@ const stale = failing('violation', 'stale read');
 const crash = failing('broken', 'the network ended');
 const good = item();
 
-describe('the memory across nights', () => {
-  it('says new, or on how many of the last nights a failure was seen', () => {
+describe('the comparison with earlier nights', () => {
+  it('marks a failure as new, or counts the recent nights that had it', () => {
     const earlier = [night(1, [good]), night(2, [stale]), night(3, [good]), night(4, [stale])];
     const [seen, fresh] = failuresOf(night(5, [crash, stale]), earlier);
     expect(seen?.memory).toEqual({ nights: 4, seenOn: 2, first: '2026-11-02', last: '2026-11-04' });
@@ -17,7 +17,7 @@ describe('the memory across nights', () => {
     expect(describeMemory(failuresOf(night(5, [stale]), [])[0]?.memory as never)).toMatch(/^new: there is no earlier/);
   });
 
-  it('looks back on so many nights and no more, and never on later ones or itself', () => {
+  it('considers only the configured number of earlier nights', () => {
     const earlier = [night(1, [stale]), night(2, [good]), night(3, [good]), night(6, [stale])];
     const tonight = night(5, [stale]);
     expect(failuresOf(tonight, [...earlier, tonight], 2)[0]?.memory).toMatchObject({ nights: 2, seenOn: 0 });
@@ -30,7 +30,7 @@ describe('the memory across nights', () => {
     expect(failure?.items.map(({ id }) => id)).toEqual(['trial/register/kill/s1', 'trial/other']);
   });
 
-  it('says what is gone, but only of a night that got to its end', () => {
+  it('reports failures as gone only if the night finished', () => {
     const earlier = [night(1, [stale]), night(2, [stale, crash]), night(3, [crash])];
     const gone = goneSince(night(4, [crash]), earlier);
     expect(gone).toEqual([{ fingerprint: stale.fingerprint, seenOn: 2, last: '2026-11-02' }]);
@@ -64,7 +64,7 @@ describe('the trends', () => {
     });
   });
 
-  it("hold each canary's slowest catch of all shards, and none if one shard missed it", () => {
+  it("hold each canary's slowest detection across shards, or none if a shard missed it", () => {
     const caught = trendPoint(night(1, [canary(10, 1), canary(30, 2), canary(20, 3)]));
     expect(caught.canaries).toEqual({ 'canary/no-dedupe': 30 });
     for (const missed of [0, 1, 2]) {

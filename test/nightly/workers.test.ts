@@ -31,12 +31,12 @@ function workerPid(): number {
   return Number(pids[0]);
 }
 
-it('a trial whose process dies, hangs, or takes too long is told so, and the night goes on', async () => {
+it('a trial whose process dies, hangs, or takes too long is reported, and the night continues', async () => {
   const directory = scratchDirectory();
   const plan: Plan = planNight(config, { date: '2026-11-20', bugs: [] });
   const [killed, stopped] = plan.items.map(({ id }) => id);
-  // Endless trials. The first two have time enough to tell of themselves, which is when they are struck; the third ends soon
-  // enough to leave little to judge.
+  // Endless trials. The first two run long enough to report progress, and are then signalled. The third times out early, leaving little to
+  // check.
   const limits = [60_000, 12_000, 300];
   const items = plan.items.map((item, index) => {
     const limitMs = limits[index];
@@ -76,7 +76,7 @@ it('a canary that runs out of time is broken with a reason and a fingerprint, so
   const items = plan.items
     .filter((item) => item.kind === 'canary' && item.canary.world === 'simulator' && item.canary.by !== 'liveness')
     .slice(0, 1)
-    // Nobody finds this bug so: what is tried is the end of its time.
+    // The liveness check cannot find this bug, so the canary runs out of time.
     .map((item) =>
       item.kind === 'canary'
         ? { ...item, tries: 1e6, limitMs: 1000, canary: { ...item.canary, by: 'liveness' as const } }

@@ -13,7 +13,7 @@ const setting = fc.record({
 });
 
 describe("a node's clock", () => {
-  it('jumps by exactly its offset at the moment it is set, and is an integer ever after', () => {
+  it('jumps by exactly its offset at the moment it is set, and always reads an integer', () => {
     fc.assert(
       fc.property(time, time, setting, (at, later, change) => {
         const piece = adjustClock(TRUE_CLOCK, at, change);
@@ -23,7 +23,7 @@ describe("a node's clock", () => {
     );
   });
 
-  it('runs at its rate: a delay on it lasts as long on the trial’s clock as it takes to pass', () => {
+  it('runs at its rate, and converts delays to trial time accordingly', () => {
     fc.assert(
       fc.property(setting, fc.integer({ min: 1_000_000, max: 1_000_000_000 }), (change, delay) => {
         const piece = adjustClock(TRUE_CLOCK, 0, change);
@@ -61,7 +61,7 @@ describe("a node's disk", () => {
     expect(open().list()).toEqual(['log']);
   });
 
-  it('calls back in the order of the calls, each with its bytes on disk', async () => {
+  it('calls back in order, each time after the bytes are on disk', async () => {
     const disk = open();
     const seen: string[] = [];
     await new Promise<void>((resolve) => {
@@ -94,7 +94,7 @@ describe("a node's disk", () => {
     expect(text('f')).toBe('again');
   });
 
-  it('fails once and for all when it is full, without a callback for what was not made durable', async () => {
+  it('fails permanently when full, and never calls back for writes that are not durable', async () => {
     const disk = open();
     disk.setFault({ disk: 'full' });
     let called = false;
@@ -121,7 +121,7 @@ describe("a node's disk", () => {
     expect((probe as { syncNs: number }).syncNs).toBeGreaterThanOrEqual(29_000_000);
   });
 
-  it('forgets a replacement that did not get to its rename', () => {
+  it('discards a replacement that was interrupted before its rename', () => {
     fs.writeFileSync(path.join(directory, 'f.new'), 'half');
     expect(open().list()).toEqual([]);
     expect(fs.existsSync(path.join(directory, 'f.new'))).toBe(false);

@@ -1,6 +1,6 @@
 /**
- * A file system in memory that loses what a real one may lose in a power cut: bytes that were not synced, and changes of the directory
- * (files created, renamed, removed) that came after its last sync, from some point on. Has what NodeDisk calls of `node:fs`.
+ * An in-memory file system that simulates power cuts. It may lose unsynced bytes, and any suffix of the directory changes (create, rename,
+ * remove) since the last sync. Implements the parts of `node:fs` that NodeDisk uses.
  */
 
 interface File {
@@ -16,7 +16,7 @@ const DIRECTORY_FD = 0;
 const plain = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 
 export class CrashingFiles {
-  /** Calls that still take effect; after them the power is gone and nothing is answered. */
+  /** The number of calls left before the power fails; later calls never complete. */
   callsLeft = Number.POSITIVE_INFINITY;
   #names: Names = new Map();
   /** The directory as it is on disk, and each change of it since. */
@@ -93,7 +93,7 @@ export class CrashingFiles {
       this.#durableNames = new Map(this.#names);
       this.#changes = [];
     }
-    // The power may go before anybody hears of it.
+    // The power may fail before the callback runs.
     setImmediate(() => {
       if (this.#powered()) done(null);
     });

@@ -1,4 +1,4 @@
-/** The disk of a real node, held against its contract (cluster/replica/host.ts) in power cuts at every point. */
+/** Checks a real node's disk against its contract (cluster/replica/host.ts), with a power cut at every point. */
 
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
@@ -19,7 +19,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ do: fc.constantFrom('sync', 'remove'), name }),
 );
 
-/** What a file holds after each step, if all steps until then are on disk; null: there is none. */
+/** A file's content after each step, assuming all steps so far are durable; null if it does not exist. */
 type Course = (string | null)[];
 
 function coursesOf(steps: readonly Step[]): Map<string, Course> {
@@ -46,7 +46,7 @@ function coursesOf(steps: readonly Step[]): Map<string, Course> {
   return courses;
 }
 
-/** Unlike that of any other step. */
+/** Unique to this step. */
 const text = (at: number, length: number): string => String.fromCharCode(97 + at).repeat(length);
 
 /** Whether a crash after step `acknowledged` may leave this: a later state, or one on the way to it. */
@@ -59,7 +59,7 @@ function allowed(left: string | null, course: Course, acknowledged: number): boo
 }
 
 describe("a node's disk in a power cut", () => {
-  it('keeps all that it said was durable, and of the rest a beginning', async () => {
+  it('keeps everything it reported as durable, and a prefix of the rest', async () => {
     let cuts = 0;
     const property = fc.asyncProperty(
       fc.array(step, { minLength: 1, maxLength: 12 }),

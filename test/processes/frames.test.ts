@@ -11,7 +11,7 @@ import {
   frameValue,
 } from '../../cluster/processes/frames.ts';
 
-/** Everything a splitter makes of these chunks. */
+/** The frames that a splitter extracts from these chunks. */
 function valuesOf(chunks: readonly Buffer[]): unknown[] {
   const splitter = new FrameSplitter();
   const values: unknown[] = [];
@@ -36,7 +36,7 @@ function cut(stream: Buffer, lengths: readonly number[]): Buffer[] {
   return chunks.filter((chunk) => chunk.length > 0);
 }
 
-/** As much of a socket as a writer touches: it remembers each write, and can pretend that the kernel takes nothing. */
+/** A minimal fake socket that records writes and can simulate a full kernel buffer. */
 function fakeSocket(takes: boolean): { socket: Socket; writes: Buffer[] } {
   const writes: Buffer[] = [];
   const socket = {
@@ -62,13 +62,13 @@ describe('frames', () => {
     );
   });
 
-  it('that are announced larger than the limit are refused before they arrive', () => {
+  it('whose declared length exceeds the limit are rejected before they arrive', () => {
     const header = Buffer.alloc(4);
     header.writeUInt32BE(FRAME_BYTES_MAX + 1);
     expect(() => new FrameSplitter().push(header)).toThrow(FrameError);
   });
 
-  it('of one turn reach the socket in one write, in order, whether the kernel takes them or not', async () => {
+  it('from one event-loop turn reach the socket in one write, in order, even under backpressure', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(fc.array(fc.json(), { minLength: 1 })), fc.boolean(), async (turns, takes) => {
         const { socket, writes } = fakeSocket(takes);
@@ -84,7 +84,7 @@ describe('frames', () => {
     );
   });
 
-  it('too large to send are refused, and the ones before and after still leave', async () => {
+  it('too large to send are refused, and the ones before and after are still sent', async () => {
     const { socket, writes } = fakeSocket(true);
     const writer = new FrameWriter(socket);
     writer.write('1');

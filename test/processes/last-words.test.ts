@@ -2,13 +2,13 @@ import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { lastWords } from '../../cluster/processes/child.ts';
 
-/** The last lines of a program that Node.js runs, as a trial has them. */
+/** The last output lines of a Node.js program, as a trial records them. */
 function outputOf(program: string): string[] {
   const { stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', program], { encoding: 'utf8' });
   return stderr.split('\n').slice(-21, -1);
 }
 
-describe('why a process ended', () => {
+describe('the reason for a process exit', () => {
   it.each([
     ['throw new TypeError("no such field")', 'TypeError: no such field'],
     ['await import("node:nothing")', 'Error [ERR_UNKNOWN_BUILTIN_MODULE]: No such built-in module: node:nothing'],
@@ -16,7 +16,7 @@ describe('why a process ended', () => {
       'import("node:fs").then(({ readFileSync }) => readFileSync("/nowhere"))',
       "Error: ENOENT: no such file or directory, open '/nowhere'",
     ],
-  ])('is the line of the error that Node.js died of: %s', (program, expected) => {
+  ])('is the line with the fatal Node.js error: %s', (program, expected) => {
     const output = outputOf(program);
     expect(output.at(-1)).toMatch(/^Node\.js v/);
     expect(lastWords(output)).toBe(expected);

@@ -119,7 +119,7 @@ describe('a link', () => {
     );
   });
 
-  it('loses, duplicates and reorders the share it is told to', () => {
+  it('loses, duplicates and reorders at the configured rates', () => {
     const bench = new Bench({ lossPpm: 200_000, duplicatePpm: 100_000, reorderPpm: 300_000 });
     for (let i = 0; i < 5000; i++) {
       bench.send();
@@ -143,7 +143,7 @@ describe('a link', () => {
     expect(fates(7, [100])).not.toEqual(fates(8, [100]));
   });
 
-  it('lets no more bytes through a second than its throttle', () => {
+  it('respects its bandwidth limit', () => {
     const bench = new Bench({ bytesPerSecond: 1000 });
     bench.send(1000);
     bench.advance(1000 * MS);
@@ -161,7 +161,7 @@ describe('a link', () => {
     expect(bench.link.counts()).toMatchObject({ delivered: fitting, dropped: 5 });
   });
 
-  it('delivers what it holds back when it is healed, and loses it when it is closed', () => {
+  it('delivers held messages when healed, and drops them when closed', () => {
     for (const [rule, arrive, lost] of [
       [CLEAR_LINK, [0, 1, 2, 3], 0],
       [{ ...CLEAR_LINK, drop: true }, [], 3],

@@ -9,7 +9,7 @@ import { CLEAR_LINK, type LinkCounts, type LinkRule } from '../../cluster/world.
 const TOKEN = 'secret';
 const MS = 1_000_000;
 
-/** A receiver that remembers what arrived when, in the manner of a node. */
+/** A fake node that records what arrived and when. */
 class Receiver {
   readonly arrived: { readonly value: unknown; readonly at: number }[] = [];
   readonly #server: net.Server;
@@ -51,7 +51,7 @@ class Receiver {
     );
   }
 
-  /** Resolves when `holds` does; the test's own time limit is the only one. */
+  /** Resolves when `holds` returns true; relies on the test's timeout. */
   until(holds: () => boolean): Promise<void> {
     return new Promise((resolve) => {
       const look = (): void => {
@@ -129,7 +129,7 @@ describe('the network process', () => {
     sender.write(Buffer.concat(Array.from({ length: to - from }, (_, i) => encodeFrame(String(from + i)))));
   const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, i) => from + i);
 
-  it('drops what a rule says from the moment it is acknowledged, and nothing after the heal, on the same connection', async () => {
+  it('drops messages from when a rule is acknowledged until it is healed, on the same connection', async () => {
     await start();
     send(0, 10);
     await receiver.until(() => receiver.numbers.length === 10);
@@ -212,10 +212,10 @@ describe('the network process', () => {
     expect(performance.now() - sentAt).toBeGreaterThanOrEqual(480);
   });
 
-  it('loses what is sent to a node that is down, counts it as sent only, and goes on when the node is back elsewhere', async () => {
+  it('drops messages to a node that is down, counts them as sent only, and resumes when the node returns at a new address', async () => {
     await start();
     network.nodeDown('b');
-    // It is told on one connection, and frames come on another: once it answers it has heard of the node.
+    // Control messages and frames use different connections. A reply proves that the node's address has been processed.
     await counts();
     send(0, 5);
     expect(await countsUntil(({ sent }) => sent === 5)).toMatchObject({ delivered: 0, dropped: 0 });
@@ -228,7 +228,7 @@ describe('the network process', () => {
     second.close();
   });
 
-  it('lets in nobody who does not know the secret of the trial', async () => {
+  it("rejects connections without the trial's secret", async () => {
     await start();
     const stranger = await connect('guess');
     stranger.write(encodeFrame('1'));

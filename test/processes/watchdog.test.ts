@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { processState } from '../../cluster/processes/process-family.ts';
 
-/** Ended, though perhaps not yet collected by whoever inherits orphans here. */
+/** Exited, though possibly not yet reaped. */
 const isGone = (pid: number): boolean => [null, 'Z', 'X'].includes(processState(pid));
 
 describe('a trial that is killed with SIGKILL', () => {
@@ -34,7 +34,7 @@ describe('a trial that is killed with SIGKILL', () => {
     expect(pids.some(isGone)).toBe(false);
 
     trial.kill('SIGKILL');
-    // A fifth of a second, unless the machine is busy; a process that stays is told by the test's own time limit.
+    // Usually takes 200 ms. A surviving process makes the test time out.
     while (!pids.every(isGone)) await new Promise((resolve) => setTimeout(resolve, 10));
   });
 });

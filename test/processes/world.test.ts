@@ -61,7 +61,7 @@ describe('a world of five processes', () => {
     fs.rmSync(directory, { recursive: true, force: true });
   });
 
-  /** Patient: a machine that stands still for a while is nobody's fault. */
+  /** Generous, because the machine may stall. */
   const ask = (node: string, body: Body, timeoutNs = 120 * SECOND): Promise<RequestResult> =>
     new Promise((resolve) => world.request(node, { ...body, id: ++ids } as ClientRequest, timeoutNs, resolve));
   const act = (start: (done: (evidence: Evidence) => void) => void): Promise<Evidence> => new Promise(start);
@@ -87,7 +87,7 @@ describe('a world of five processes', () => {
     }
   }
 
-  /** As the event of its last start says. */
+  /** Taken from its latest start event. */
   const pidOf = (node: string): number => {
     const started = events.findLast((event) => event.node === node && event.kind === 'started');
     return (started as NodeEvent & { detail: { pid: number } }).detail.pid;
@@ -136,7 +136,7 @@ describe('a world of five processes', () => {
     expect(await ask('n2', { kind: 'status' })).toMatchObject({ kind: 'response' });
   });
 
-  it('sets a clock, shows what the node then reads, and keeps it over a kill', async () => {
+  it('sets a clock, shows what the node then reads, and keeps it across a kill', async () => {
     const jumped = await act((done) => world.setClock('n3', { offsetNs: 5 * SECOND, ratePpm: 500_000 }, done));
     expect(jumped.ratePpm).toBe(500_000);
     expect(jumped.aheadNs).toBeGreaterThanOrEqual(5 * SECOND);
@@ -148,20 +148,20 @@ describe('a world of five processes', () => {
     expect(reset).toMatchObject({ aheadNs: 0, ratePpm: 0 });
   });
 
-  it('says of a request that is too large for a frame that it was not sent', async () => {
+  it('reports a request too large for a frame as not sent', async () => {
     const body: Body = { kind: 'read', command: { f: 'get', key: 'x'.repeat(17 * 1024 * 1024) } };
     const answer = await ask('n1', body);
     expect(answer).toEqual({ kind: 'not-sent', reason: expect.stringContaining('larger than the limit') });
   });
 
-  it('runs beside another world, which ends without touching it', async () => {
+  it('is unaffected when a second world shuts down', async () => {
     const beside = fs.mkdtempSync(path.join(os.tmpdir(), 'ordeal-world-'));
     const other = await startOne(beside);
     const pids = other.pids();
     expect(pids.filter((pid) => world.pids().includes(pid))).toEqual([]);
     await other.stop({ removeFiles: true });
     expect(pids.filter((pid) => processState(pid) !== null)).toEqual([]);
-    // A fault that was still under way may want it back: then nobody would end it any more.
+    // A pending fault may try to restart the node, which would leak the process.
     const [late] = other.nodes as [string];
     expect(await act((done) => other.restart(late, done))).toMatchObject({ served: false, note: 'the trial is over' });
     expect(other.pids().filter((pid) => processState(pid) !== null)).toEqual([]);
@@ -212,7 +212,7 @@ describe('a world of five processes', () => {
     }
   });
 
-  it('slows a disk and fills it: the node then halts, which is no failure of the harness', async () => {
+  it('slows a disk and fills it: the node then halts, which is not a harness failure', async () => {
     const slow = await act((done) => world.setDisk('n4', { disk: 'slow', delayNs: 20_000_000 }, done));
     expect((slow.probe as { syncNs: number }).syncNs).toBeGreaterThanOrEqual(19_000_000);
     const full = await act((done) => world.setDisk('n4', { disk: 'full' }, done));
@@ -234,7 +234,7 @@ describe('a world of five processes', () => {
     expect(failures).toEqual([]);
   });
 
-  it('reports a node that dies unasked, with its exit code and its last words', async () => {
+  it('reports a node that exits unexpectedly, with its exit code and last output', async () => {
     const pid = pidOf('n3');
     await act((done) => world.kill('n3', done));
     const nodeFiles = path.join(directory, 'nodes', 'n3');
@@ -261,7 +261,7 @@ describe('a world of five processes', () => {
 });
 
 describe('a world that can’t be started', () => {
-  it('says so in one line: a directory that is a file, or in use, or nodes that make no sense', async () => {
+  it('gives a one-line error if the directory is a file or in use, or the nodes are invalid', async () => {
     const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'ordeal-world-'));
     const file = path.join(directory, 'file');
     fs.writeFileSync(file, '');

@@ -36,7 +36,7 @@ describe('the catalogue of bugs', () => {
     expect(rulesFor(['lease-ignores-skew', 'lease-survives-transfer']).raft.readMode('read-index')).toBe('lease');
   });
 
-  it('answers an unknown name with those that are spelled nearly like it', () => {
+  it('suggests similar names for an unknown one', () => {
     expect(findBug('vote-volatile').name).toBe('vote-volatile');
     expect(() => findBug('vote-volatil')).toThrow('did you mean vote-volatile');
     expect(() => findBug('zzzzzzzzzzzz')).toThrow('"ordeal bugs" lists all');

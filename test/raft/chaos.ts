@@ -1,4 +1,4 @@
-/** A drawn storm of faults on a cluster of cores, then calm, in which it must recover. */
+/** Runs a storm of random faults on a cluster of Raft cores, followed by a calm period in which it must recover. */
 
 import type { RaftRules } from '../../cluster/raft/rules.ts';
 import type { NodeId } from '../../cluster/raft/types.ts';
@@ -12,10 +12,10 @@ export interface StormOptions {
   readonly trace?: boolean;
 }
 
-/** Bound on clock drift in the storm, and what lease reads are told. */
+/** The bound on clock drift during the storm, which lease reads also assume. */
 const DRIFT_PPM = 50_000;
 
-/** Runs the storm that `seed` draws; throws when an invariant breaks or the cluster does not recover. */
+/** Runs the storm for `seed`; throws when an invariant breaks or the cluster does not recover. */
 export function storm(seed: number, options: StormOptions = {}): Cluster {
   const draw = draws(seed, 'test.storm');
   const size = pick(draw(0), [1, 2, 3, 3, 3, 4, 5, 5]);

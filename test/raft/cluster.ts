@@ -30,7 +30,7 @@ export interface ClusterOptions {
   readonly snapshotEvery?: number;
   readonly electionTicks?: number;
   readonly heartbeatTicks?: number;
-  /** Election timeouts in ticks, of all nodes or of some, in place of drawn ones. */
+  /** Election timeouts in ticks, of all nodes or of some, in place of random ones. */
   readonly timeoutTicks?: number | { readonly [node: NodeId]: number };
   readonly manual?: boolean;
 }
@@ -60,12 +60,12 @@ interface Machine {
 export interface Read {
   readonly node: NodeId;
   readonly context: number;
-  /** The highest index committed anywhere when the read was asked for. */
+  /** The highest index committed anywhere when the read was requested. */
   readonly floor: number;
   outcome: 'waiting' | 'refused' | number;
 }
 
-/** One life of one node. */
+/** One incarnation of a node, from start to crash. */
 export class Member {
   readonly id: NodeId;
   raft: Raft;
@@ -79,7 +79,7 @@ export class Member {
   pending: Ready[] = [];
   machine: Machine = { index: 0, hash: 0 };
   ended = false;
-  /** What a paused node has not looked at yet. */
+  /** Input queued while the node is paused. */
   backlog: (() => void)[] = [];
   ticksOwed = 0;
 
@@ -112,12 +112,12 @@ export class Cluster {
   readonly marks = new Map<RaftMark, number>();
   readonly invariants: Invariants;
   readonly reads: Read[] = [];
-  /** Lines of what happened, if switched on. */
+  /** The event log, if enabled. */
   readonly trace: string[] | null;
   network: NetworkRules = { latency: [2, 2], lossPpm: 0, duplicatePpm: 0, latePpm: 0, sync: [1, 1] };
   /** Messages for which this is true are lost. */
   blocked: (from: NodeId, to: NodeId, message: Message) => boolean = () => false;
-  /** If set, messages wait in `pool` until a script says what becomes of them, and disks sync at once unless slow. */
+  /** If set, messages wait in `pool` until a script delivers or drops them, and disks sync at once unless slow. */
   readonly manual: boolean;
   pool: { readonly from: NodeId; readonly to: NodeId; readonly message: Message }[] = [];
   readonly slowDisks = new Set<NodeId>();
@@ -205,7 +205,7 @@ export class Cluster {
     else bucket.push({ node, life, run });
   }
 
-  /** Lets so many units of time pass. */
+  /** Advances time by the given number of units. */
   run(units: number): void {
     const end = this.now + units;
     while (this.now < end) {
@@ -223,7 +223,7 @@ export class Cluster {
     }
   }
 
-  /** Runs until `done`, for so many units at most; throws if it did not come to pass. */
+  /** Runs until `done`; throws if the time limit is reached first. */
   until(done: () => boolean, units = 3000, what = 'it'): void {
     for (let i = 0; i < units; i++) {
       if (done()) return;
@@ -258,7 +258,7 @@ export class Cluster {
     this.settle(member);
   }
 
-  /** Carries out everything a node has ready. */
+  /** Processes a node's pending output. */
   settle(member: Member): void {
     this.invariants.afterStep(member);
     for (let rounds = 0; member.alive && member.raft.hasReady(); rounds++) {
@@ -377,7 +377,7 @@ export class Cluster {
     }
   }
 
-  /** Hands a message to a node after so many units (at once in a manual cluster), whichever life it is in then. */
+  /** Delivers a message after a delay (immediately in a manual cluster), even if the node restarts meanwhile. */
   deliver(from: NodeId, to: NodeId, message: Message, delay: number): void {
     const target = this.member(to);
     const receive = (): void => {
@@ -394,7 +394,7 @@ export class Cluster {
     });
   }
 
-  // ── what a test does to it ──
+  // ── test actions ──
 
   propose(id: NodeId, data?: string): boolean {
     const member = this.member(id);
@@ -421,7 +421,7 @@ export class Cluster {
     this.settle(member);
   }
 
-  /** Lets a node act on a call that a test made on its core. */
+  /** Processes a node's output after a test has called its core directly. */
   after<T>(id: NodeId, act: (raft: Raft) => T): T {
     const member = this.member(id);
     const result = act(member.raft);
@@ -498,7 +498,7 @@ function write(durable: Durable, ready: Ready): void {
   for (const entry of ready.entries) if (entry.index > base) durable.entries.push(entry);
 }
 
-/** A message in a few words. */
+/** A short description of a message. */
 export function describe(message: Message): string {
   return `${message.type} ${words(message)} (term ${message.term})`;
 }

@@ -4,7 +4,7 @@ import { DEFAULT_LIMITS } from '../../cluster/replica/options.ts';
 
 export const THREE = { voters: ['n1', 'n2', 'n3'], outgoing: null, learners: [] };
 
-/** n1 of three (or of these), by itself: what it finds on its disk is term 3, its vote for n2, and a snapshot of the entries up to 8. */
+/** A standalone n1, by default one of three members. Its disk holds term 3, a vote for n2, and a snapshot up to index 8. */
 export function followerInTerm3(voters: readonly string[] = THREE.voters): Raft {
   return new Raft(
     {

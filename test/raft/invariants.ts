@@ -8,7 +8,9 @@ import { type Cluster, type Member, mixHash, type Read } from './cluster.ts';
 interface Chosen {
   readonly text: string;
   readonly term: number;
-  /** The term in which it was first seen to be committed: leaders of later terms must have it, a belated one of earlier terms need not. */
+  /**
+   * The term in which it was first seen committed. Leaders of later terms must have it; a late-elected leader of an earlier term need not.
+   */
   readonly committedIn: number;
   /** The machine's hash after it. */
   readonly hash: number;
@@ -25,7 +27,7 @@ interface Seen {
 export class Invariants {
   readonly #cluster: Cluster;
   readonly #leaders = new Map<number, NodeId>();
-  /** What was applied first at each index, anywhere. */
+  /** The first entry that any node applied at each index. */
   readonly #chosen: Chosen[] = [];
   /** For each (index, term): the entry and the term before it. Two logs with the same pair must agree on both. */
   readonly #entries = new Map<string, string>();
@@ -127,11 +129,11 @@ export class Invariants {
 
   onRestart(member: Member): void {
     const seen = this.#seen.get(member.id);
-    // The term may fall back to what was durable; nothing that promised more has left the node.
+    // The term may revert to its durable value, because no message with a higher term has left the node.
     if (seen !== undefined) this.#seen.set(member.id, { ...seen, term: 0, commit: 0, leading: 0 });
   }
 
-  /** A read index must not lie before anything that was committed when the read began. */
+  /** A read index must cover everything that was committed when the read began. */
   onRead(read: Read, index: number): void {
     if (index < read.floor)
       this.#fail('linearizable reads', `${read.node} read at ${index}, but ${read.floor} was committed before`);

@@ -1,4 +1,4 @@
-/** Bugs that break nothing but liveness: each with a situation from which the correct core recovers, or by which it is not disturbed. */
+/** Bugs that affect only liveness, each with a scenario that the correct core handles. */
 
 import { describe, expect, it } from 'vitest';
 import { BUGS, rulesFor } from '../../cluster/bugs/catalogue.ts';
@@ -8,11 +8,11 @@ import { Cluster, type ClusterOptions, UNITS_PER_TICK } from './cluster.ts';
 
 const TICKS = UNITS_PER_TICK;
 
-/** A situation; answers whether all is well at its end. */
+/** A scenario; returns whether the cluster is healthy at the end. */
 interface Situation {
   readonly bug: string;
   readonly story: string;
-  /** What else is missing, from the correct core too, so that the harm lasts: alone it does none here. */
+  /** Safeguards that would mask the bug. They are disabled in the correct core too. */
   readonly without?: Partial<RaftRules>;
   readonly isWell: (start: (options: ClusterOptions) => Cluster) => boolean;
 }
@@ -29,7 +29,7 @@ function commits(cluster: Cluster, nodes: readonly NodeId[], units: number): boo
 const SITUATIONS: readonly Situation[] = [
   {
     bug: 'timer-reset-on-any-vote',
-    story: 'a candidate with a poor log does not keep the only possible leader from campaigning',
+    story: 'a candidate with an outdated log does not keep the only possible leader from campaigning',
     isWell: (start) => {
       const cluster = start({ founders: ['A', 'B', 'C'], timeoutTicks: { A: 15, B: 10, C: 10 } });
       cluster.crash('C');
@@ -37,16 +37,16 @@ const SITUATIONS: readonly Situation[] = [
       cluster.run(10 * TICKS);
       cluster.crash('B');
       cluster.restart('C');
-      // C is impatient, but lacks what A and B committed.
+      // C times out first, but lacks the entries that A and B committed.
       cluster.run(200 * TICKS);
       return cluster.leader() === 'A';
     },
   },
   {
     bug: 'timer-reset-on-stale-append',
-    // A deposed leader that checks its quorum falls silent too soon to hold up an election for good.
+    // With CheckQuorum, a deposed leader steps down too soon to block elections permanently.
     without: { checkQuorum: false },
-    story: 'a deposed leader that hears nothing and goes on talking does not keep the others from an election',
+    story: 'a deposed leader that can send but not receive does not block an election',
     isWell: (start) => {
       const cluster = start({
         founders: ['A', 'B', 'C', 'D', 'E'],
@@ -87,7 +87,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     bug: 'no-check-quorum',
-    story: 'a leader that is heard but hears nobody gives way',
+    story: 'a leader that can send but not receive steps down',
     isWell: (start) => {
       const cluster = start({ founders: ['A', 'B', 'C'], timeoutTicks: { A: 11, B: 15, C: 20 } });
       cluster.elect(['A']);
@@ -142,7 +142,7 @@ const SITUATIONS: readonly Situation[] = [
 ];
 
 describe.each(SITUATIONS)('$bug', ({ bug, story, without, isWell }) => {
-  it(`is a mistake, for ${story}`, () => {
+  it(`breaks the expectation that ${story}`, () => {
     const under = (rules: RaftRules): boolean =>
       isWell((options) => new Cluster({ ...options, rules: { ...rules, ...without } }));
     expect(under(CORRECT_RULES)).toBe(true);
@@ -150,13 +150,13 @@ describe.each(SITUATIONS)('$bug', ({ bug, story, without, isWell }) => {
   });
 });
 
-it('every bug of the core that breaks liveness alone has such a situation', () => {
+it('every liveness-only bug in the core has a scenario', () => {
   const expected = BUGS.filter((bug) => bug.raft !== undefined && bug.breaks.join() === 'liveness');
   expect(SITUATIONS.map(({ bug }) => bug).sort()).toEqual(expected.map((bug) => bug.name).sort());
 });
 
-describe('a change of members', () => {
-  it('is given up when a new voter never catches up, which stays a learner', () => {
+describe('a membership change', () => {
+  it('is abandoned if a new voter never catches up, and that node stays a learner', () => {
     const cluster = new Cluster({ founders: ['A', 'B', 'C'], joiners: ['D'] });
     const leader = cluster.elect();
     cluster.crash('D');

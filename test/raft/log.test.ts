@@ -17,7 +17,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ do: fc.constant('reset' as const), ahead: fc.nat(6) }),
 );
 
-/** The naive twin: all entries that ever were, by index, and what of them still counts. */
+/** A naive log: every entry ever written, by index, and the range that is still valid. */
 class NaiveLog {
   terms = new Map<number, number>([[0, 0]]);
   base = 0;
@@ -53,7 +53,7 @@ class NaiveLog {
 }
 
 describe('the log', () => {
-  it('is the same as a naive map of indexes, whatever is appended, cut, compacted and replaced', () => {
+  it('matches a naive map under any appends, truncations, compactions and replacements', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 20 }), fc.nat(40), fc.nat(6), (steps, probe, term) => {
         const log = new RaftLog(0, 0, []);
@@ -79,7 +79,7 @@ describe('the log', () => {
     );
   });
 
-  it('cuts runs that stay within both limits, and never less than one entry going forward', () => {
+  it('returns slices within both limits, with at least one entry when reading forward', () => {
     fc.assert(
       fc.property(
         fc.array(fc.nat(200), { minLength: 1, maxLength: 20 }),
@@ -112,7 +112,7 @@ describe('the log', () => {
     expect(() => log.append([{ index: 5, term: 1, kind: 'noop' }])).toThrow('does not continue a log that ends at 3');
   });
 
-  it('estimates the bytes of plain JSON from a third of it to eight times as much, give or take a few', () => {
+  it('estimates the size of plain JSON at roughly 1/3 to 8 times the true size', () => {
     const word = fc.string({ unit: fc.constantFrom('a', 'b', ' ', '0') });
     const values = [word, fc.integer(), fc.boolean(), fc.constant(null)];
     fc.assert(

@@ -17,7 +17,7 @@ function majorities(set: readonly string[]): string[][] {
   return found;
 }
 
-/** The naive twin: the best that any choice of majorities, one from each set, has reached. */
+/** The naive version: the highest index reached by any choice of one majority from each set. */
 function naiveReached(votingSets: readonly string[][], values: Record<string, number>): number {
   const best = (set: readonly string[]): number =>
     Math.max(...majorities(set).map((subset) => Math.min(...subset.map((id) => values[id] ?? 0))));
@@ -25,7 +25,7 @@ function naiveReached(votingSets: readonly string[][], values: Record<string, nu
 }
 
 describe('a quorum', () => {
-  it('has reached what the best choice of majorities has reached', () => {
+  it('reaches the same index as the best choice of majorities', () => {
     fc.assert(
       fc.property(sets, fc.dictionary(node, fc.nat(9)), (votingSets, values) => {
         expect(reachedByQuorum(votingSets, (id) => values[id] ?? 0, majority)).toBe(naiveReached(votingSets, values));
@@ -34,7 +34,7 @@ describe('a quorum', () => {
     );
   });
 
-  it('decides an election exactly when all votes still to come can no longer change it', () => {
+  it('decides an election exactly when the outstanding votes cannot change the result', () => {
     const vote = fc.constantFrom(true, false, undefined);
     fc.assert(
       fc.property(sets, fc.dictionary(node, vote), (votingSets, votes) => {
@@ -49,7 +49,7 @@ describe('a quorum', () => {
     );
   });
 
-  it('is never reached by nobody', () => {
+  it('is never reached without voters', () => {
     expect(reachedByQuorum([[]], () => 5, majority)).toBe(Number.NEGATIVE_INFINITY);
     expect(countVotes([[]], () => true, majority)).not.toBe('won');
     expect(countVotes([], () => true, majority)).toBe('lost');

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { ForwardedReads, LeaderReads } from '../../cluster/raft/reads.ts';
 
-// What is counted here is what limits how many reads may wait: a count that only grew would end in a node that refuses all reads.
-describe('the count of reads that wait', () => {
-  it('at a follower falls again with the answer, with the end of patience, and with the loss of the leader', () => {
+// This count limits pending reads. If it leaked, the node would eventually reject all reads.
+describe('the count of pending reads', () => {
+  it('drops at a follower on a response, a timeout, or the loss of the leader', () => {
     const reads = new ForwardedReads();
     const ask = (...contexts: number[]): number => {
       for (const context of contexts) reads.add(context);
@@ -22,7 +22,7 @@ describe('the count of reads that wait', () => {
     expect(reads.size).toBe(0);
   });
 
-  it('at a leader falls again with the round that confirms them', () => {
+  it('drops at a leader when a heartbeat round confirms them', () => {
     const reads = new LeaderReads();
     const read = (context: number) => ({ from: null, context }) as const;
     reads.waiting.push(read(1), read(2));

@@ -1,13 +1,13 @@
 /**
- * Scenarios: scripts that a person can read beside the paper. A block is a few commands, a line of dashes, and what must come of
- * them; blank lines separate blocks, # begins a comment. Nothing happens by itself: messages wait until they are delivered or
- * dropped, time passes where a command says so, disks sync at once unless slow.
+ * Scenarios: scripts that a person can read beside the paper. A block is a few commands, a line of dashes, and the expected output; blank
+ * lines separate blocks, # begins a comment. Nothing happens by itself: messages wait until they are delivered or dropped, time passes
+ * where a command says so, disks sync at once unless slow.
  *
- *   cluster A B C [joining D E] [lease PPM] [chunk N] [batch N]   begin: the founders, those who may join, and options: lease
+ *   cluster A B C [joining D E] [lease PPM] [chunk N] [batch N]   set up: founders, nodes that may join, and options: lease
  *                                reads, characters in a chunk of a snapshot, entries in a message
  *   given A 1 1 2                A starts with a log of entries of these terms
  *   elect A [by B C]             time passes, A campaigns; votes between these nodes (all, if none are named) arrive, other votes
- *                                are lost, and what is no vote waits
+ *                                are lost, and all other messages wait
  *   timeout A                    A's election timer fires          wait A B [N]    N ticks pass (10: the minimum election timeout)
  *   tick A [N]                   N ticks pass (2: a heartbeat)
  *   propose A TEXT               read A                            transfer A B    compact A
@@ -21,7 +21,7 @@
  *   crash A   restart A          disk A slow|fast                  sync A
  *   show [A B]                   role, term, commit index and the terms of the log
  *
- * A FILTER is any of: A->B, A->, ->B, a type of message; all given must fit.
+ * A FILTER is any of: A->B, A->, ->B, a type of message; all given must match.
  */
 
 import type { Message } from '../../cluster/raft/messages.ts';
@@ -89,7 +89,7 @@ class Stage {
     return this.#cluster;
   }
 
-  /** Carries out one command and returns the lines it leads to. */
+  /** Runs one command and returns its output lines. */
   perform(line: string): string[] {
     this.#output = [];
     const [command = '', ...words] = line.split(/\s+/);
@@ -227,7 +227,7 @@ class Stage {
     }
   }
 
-  /** A node that has been there before, with a log: its entries are the same wherever index and term are. */
+  /** A node that starts with an existing log. Entries with the same index and term are identical on all nodes. */
   #given(node: NodeId, terms: readonly number[]): void {
     const cluster = this.#it;
     cluster.crash(node);
@@ -307,7 +307,7 @@ class Stage {
     for (const waiting of released) this.#arrive(waiting, true);
   }
 
-  /** What is worth a line when it changes: role, log, commit index, members. */
+  /** The state whose changes are printed: role, log, commit index, members. */
   #facts(id: NodeId): string[] {
     const member = this.#it.member(id);
     const view = member.raft.inspect();

@@ -1,4 +1,4 @@
-/** Plays test/raft/scenarios/*.txt and compares. After a change that is meant: UPDATE_SCENARIOS=1 npx vitest run test/raft/scenarios */
+/** Plays test/raft/scenarios/*.txt and compares. After an intended change: UPDATE_SCENARIOS=1 npx vitest run test/raft/scenarios */
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';

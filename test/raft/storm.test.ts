@@ -3,7 +3,7 @@ import { RAFT_MARKS, type RaftMark } from '../../cluster/raft/marks.ts';
 import { storm } from './chaos.ts';
 import { Cluster } from './cluster.ts';
 
-/** Marks that need more than these storms have, each reached by a test of its own. */
+/** Coverage marks that these storms do not reach; each has its own test. */
 const ELSEWHERE: readonly RaftMark[] = ['change-abandoned'];
 
 describe('the Raft core', () => {
@@ -14,7 +14,7 @@ describe('the Raft core', () => {
     expect(missed.filter((mark) => !ELSEWHERE.includes(mark))).toEqual([]);
   });
 
-  it('does the same in every run of a seed', () => {
+  it('is deterministic for a given seed', () => {
     for (const seed of [4, 42, 75]) {
       const first = storm(seed, { trace: true });
       const second = storm(seed, { trace: true });

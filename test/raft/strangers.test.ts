@@ -4,7 +4,7 @@ import { followerInTerm3 } from './follower.ts';
 
 const WITHOUT_IT = { voters: ['n2', 'n3'], outgoing: null, learners: [] };
 
-/** One that knows n2 as its leader, and its membership at index 8. */
+/** A follower of n2 whose membership dates from index 8. */
 function followerOfN2() {
   const raft = followerInTerm3();
   const append = { type: 'append', term: 3, prevIndex: 8, prevTerm: 3, entries: [], commit: 8, round: 1 };
@@ -17,7 +17,7 @@ it.each([
   ['a removal that a later configuration has undone', { index: 5, indexTerm: 3 }, false],
   ['a removal of an earlier term', { index: 50, indexTerm: 2 }, false],
   ['a removal that is newer than what it knows', { index: 9, indexTerm: 3 }, true],
-])('a member that is told late of %s: %j, ends: %s', (_, at, ends) => {
+])('a member that gets late notice of %s (%j) shuts down: %s', (_, at, ends) => {
   const raft = followerOfN2();
   const removed = { type: 'removed', term: 3, ...at, membership: WITHOUT_IT };
   raft.step('n3', removed);
@@ -32,7 +32,7 @@ it('nobody but its leader can tell a node to take over', () => {
   expect(raft.status()).toMatchObject({ role: 'candidate', term: 4 });
 });
 
-it('a refusal of an earlier campaign, which carries the term of this one, takes back no vote', () => {
+it('a rejection from an earlier campaign does not cancel a vote, even if it carries the current term', () => {
   const raft = followerInTerm3(['n1', 'n2', 'n3', 'n4', 'n5']);
   raft.tick(20);
   const preVote = { type: 'pre-vote-reply', term: 3, forTerm: 4, granted: true };

@@ -1,4 +1,4 @@
-/** Ticks that only count may be passed on late and all at once: the same core, driven both ways. */
+/** Ticks that only advance counters can be delivered late, in one batch. Compares a core driven each way. */
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -17,7 +17,7 @@ interface Step {
   readonly b: number;
 }
 
-/** A core, what came out of it with the tick in which it did, and ticks it was not told of yet. */
+/** A core, its outputs with their tick numbers, and its undelivered ticks. */
 class Driven {
   readonly out: string[] = [];
   readonly marks: string[] = [];
@@ -101,7 +101,7 @@ class Driven {
     }
   }
 
-  /** Mostly what moves things on: votes granted, entries accepted, a leader that is heard. */
+  /** Mostly inputs that make progress: granted votes, accepted entries, messages from a leader. */
   private message(a: number, b: number): Message {
     const { term: now, lastIndex } = this.raft.status();
     const term = b % 9 === 0 ? now + 1 : now;
@@ -145,7 +145,7 @@ const step: fc.Arbitrary<Step> = fc.record({
   b: fc.nat(20),
 });
 
-it('a core that is told of ticks only when something is due, or before any input, does what one does that is told of each', () => {
+it('a core behaves the same when ticks are batched until something is due or input arrives', () => {
   const reached = new Set<string>();
   let passed = 0;
   fc.assert(

@@ -1,4 +1,4 @@
-/** Each planted bug that breaks safety has a schedule under which it does, and under which the correct core does not. */
+/** Each planted safety bug has a witness: a schedule that breaks an invariant with the bug, but not without it. */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
@@ -14,14 +14,14 @@ describe('a planted bug', () => {
     const script = readFileSync(new URL(`${name}.txt`, folder), 'utf8');
 
     it(`${name} is exposed by its witness, which the correct core passes`, () => {
-      // What the bug needs beside the mistake itself is granted to the correct core, too.
+      // The correct core also runs with the bug's aid.
       expect(play(script, { ...CORRECT_RULES, ...findBug(name).aid?.raft }).violation).toBeNull();
       expect(play(script, rulesFor([name]).raft).violation).not.toBeNull();
     });
   }
 
   it('of the core has a witness here, unless it breaks nothing but liveness', () => {
-    // Those that change the replica's rules, too, have theirs in test/replica.
+    // Bugs that also change the replica's rules have their witnesses in test/replica.
     const missing = BUGS.filter((bug) => bug.raft !== undefined && bug.replica === undefined)
       .filter((bug) => bug.breaks.some((property) => property !== 'liveness'))
       .filter((bug) => !existsSync(new URL(`${bug.name}.txt`, folder)));

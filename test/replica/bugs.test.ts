@@ -15,7 +15,7 @@ const SECOND = 1_000_000_000;
 
 interface Witness {
   readonly bug: string;
-  /** What the correct replica shows, and what the wrong one does. */
+  /** The expected results for the correct replica and for the buggy one. */
   readonly right: unknown;
   readonly wrong: unknown;
   readonly run: (bugs: readonly string[]) => unknown;
@@ -124,7 +124,7 @@ const witnesses: readonly Witness[] = [
       const cluster = new MemoryCluster(3, { bugs });
       const session = cluster.openSession('s');
       const old = cluster.leader();
-      // Followers get the entry, but the leader hears nothing of it any more.
+      // Followers get the entry, but their replies never reach the leader.
       cluster.passes = (_from, to) => to !== old;
       const answer = cluster.command(old, session, 1, { f: 'put', key: 'k', value: 2 });
       heal(cluster);
@@ -232,7 +232,7 @@ const witnesses: readonly Witness[] = [
       for (let n = 1; n <= 5; n++) cluster.command('n1', session, n, { f: 'put', key: 'k', value: n });
       cluster.ask('n1', { kind: 'admin', request: { admin: 'compact' } });
       cluster.run(SECOND);
-      // The first restart brings an election: term and vote are saved.
+      // The first restart triggers an election: term and vote are saved.
       afterPowerLoss(cluster, 'k');
       cluster.run(SECOND);
       return afterPowerLoss(cluster, 'k');

@@ -48,7 +48,7 @@ export class MemoryCluster {
   now = 0;
   readonly nodes: ReadonlyMap<NodeId, MemoryNode>;
   readonly responses = new Map<number, ClientResponse>();
-  /** Every frame on its way from one node to another; return false to lose it. */
+  /** Called for every frame between nodes; return false to drop it. */
   passes: (from: NodeId, to: NodeId, frame: PeerFrame) => boolean = () => true;
   readonly marks = new Map<string, number>();
   /** How long a sync or a replace takes. */
@@ -132,7 +132,7 @@ export class MemoryCluster {
     node.replica = node.halted === null ? replica : null;
   }
 
-  /** Ends a node at once; what it had not synced is subject to `fate`. */
+  /** Kills a node; `fate` decides what happens to its unsynced data. */
   kill(id: NodeId, fate: SectorFate): void {
     const node = this.node(id);
     node.starts++;
@@ -173,7 +173,7 @@ export class MemoryCluster {
     this.#events.push({ at: this.now + delayNs, order: this.#order++, fire });
   }
 
-  // ── what tests ask ──
+  // ── requests ──
 
   statuses(): ReplicaStatus[] {
     return [...this.nodes.values()].flatMap(({ replica }) => (replica === null ? [] : [replica.status()]));
@@ -185,7 +185,7 @@ export class MemoryCluster {
     return (leaders().sort((a, b) => b.term - a.term)[0] as ReplicaStatus).id;
   }
 
-  /** Sends a request and returns the id under which its response will be. */
+  /** Sends a request and returns the ID for looking up its response. */
   send(to: NodeId, request: DistributiveOmit<ClientRequest, 'id'>): number {
     const id = ++this.#requests;
     this.#at(LATENCY_NS, () => this.node(to).replica?.onRequest(id, { ...request, id }));

@@ -1,4 +1,4 @@
-/** Requests on their way: reads that wait for the machine, commands whose entry gave way to another. */
+/** Pending requests: reads that wait for the state machine, and commands whose entry was overwritten. */
 
 import { expect, test } from 'vitest';
 import { KvMachine } from '../../cluster/kv/machine.ts';
@@ -12,7 +12,7 @@ import { CORRECT_REPLICA_RULES } from '../../cluster/replica/rules.ts';
 
 const GET = { f: 'get', key: 'k' } as const;
 
-/** Reads and commands over a core that takes every proposal and confirms nothing by itself. */
+/** Reads and commands over a core that accepts every proposal and confirms nothing by itself. */
 function bench() {
   const responses = new Map<number, ClientResponse>();
   const host = { respond: (connection: number, response: ClientResponse) => responses.set(connection, response) };
@@ -58,7 +58,7 @@ test('reads that arrive during a round share the next one: the round before may 
   expect([...responses.keys()]).toEqual([1, 2, 3]);
 });
 
-test('reads that wait too long, for a confirmation or for the machine, are given up, and a late confirmation is ignored', () => {
+test('reads that wait too long, for a confirmation or for the machine, time out, and a late confirmation is ignored', () => {
   const { responses, raft, contexts, reads } = bench();
   reads.add({ connection: 1, id: 1 }, GET);
   reads.begin(raft);
@@ -76,7 +76,7 @@ test('reads that wait too long, for a confirmation or for the machine, are given
   expect(reads.pending).toBe(0);
 });
 
-test('a command in whose place another entry was committed surely never takes effect', () => {
+test('a command definitely fails if another entry commits at its index', () => {
   const { responses, raft, commands } = bench();
   for (const connection of [1, 2, 3]) {
     commands.queue({ connection, id: connection }, { op: 'open', nonce: `${connection}`, sessionsMax: 9 });

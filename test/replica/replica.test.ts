@@ -37,7 +37,7 @@ test('commits a command and answers it, and every node can read it', () => {
   cluster.until(() => sameHashEverywhere(cluster), 'all nodes hold the same state');
 });
 
-test('all that was answered survives when every node loses its unsynced bytes at once', () => {
+test('every acknowledged command survives when every node loses its unsynced bytes at once', () => {
   const cluster = new MemoryCluster(3);
   const session = cluster.openSession('s');
   for (let n = 1; n <= 30; n++) {
@@ -50,7 +50,7 @@ test('all that was answered survives when every node loses its unsynced bytes at
   expect(cluster.read(cluster.leader(), 'k')).toMatchObject({ ok: true, result: expected });
 });
 
-test('a command sent again is answered as at first and applied once, also at the next leader', () => {
+test('a retried command is applied once and gets its original response, even from a new leader', () => {
   const cluster = new MemoryCluster(3);
   const session = cluster.openSession('s');
   const first = cluster.leader();
@@ -100,7 +100,7 @@ test('a node far behind is brought up to date by a snapshot, and the logs stay s
   cluster.until(() => sameHashEverywhere(cluster), 'the late node restarted on the snapshot');
 });
 
-test('a leader cut off from the others answers no read and tells its commands that their fate is open', () => {
+test('an isolated leader serves no reads, and reports its pending commands as indeterminate', () => {
   const cluster = new MemoryCluster(3);
   const session = cluster.openSession('s');
   const leader = cluster.leader();
@@ -123,7 +123,7 @@ test('a leader cut off from the others answers no read and tells its commands th
   expect(cluster.read(leader, 'k')).toMatchObject({ ok: true, result: 3 });
 });
 
-test('a follower refuses commands, names the leader, and did nothing', () => {
+test('a follower rejects commands without effect, and names the leader', () => {
   const cluster = new MemoryCluster(3);
   const session = cluster.openSession('s');
   const leader = cluster.leader();
@@ -133,7 +133,7 @@ test('a follower refuses commands, names the leader, and did nothing', () => {
   expect(refused).toMatchObject({ ok: false, error: 'not-leader', definite: true, leader });
 });
 
-test('wrong requests get one clear error that says what is wrong', () => {
+test('an invalid request gets one clear error', () => {
   const cluster = new MemoryCluster(3, {
     limits: { ...DEFAULT_LIMITS, commandBytesMax: 1000, sessionsMax: 2 },
   });
@@ -168,7 +168,7 @@ test('wrong requests get one clear error that says what is wrong', () => {
   expect(cluster.read(leader, 'k')).toMatchObject({ result: null });
 });
 
-test('more requests than may wait at a node are refused as overloaded', () => {
+test('requests beyond the pending limit are rejected as overloaded', () => {
   const cluster = new MemoryCluster(3, { limits: { ...DEFAULT_LIMITS, pendingMax: 10 } });
   const session = cluster.openSession('s');
   const leader = cluster.leader();
@@ -195,7 +195,7 @@ test('a node whose disk was emptied after it had served does not come back', () 
   expect(node.halted?.reason).toContain('is empty although it has run before');
 });
 
-test('a node killed before its identity was durable starts anew', () => {
+test('a node killed before its identity was durable starts from scratch', () => {
   const cluster = new MemoryCluster(3);
   cluster.kill('n1', LOSE_ALL);
   cluster.start('n1');
@@ -204,7 +204,7 @@ test('a node killed before its identity was durable starts anew', () => {
   cluster.until(() => sameHashEverywhere(cluster), 'all serve');
 });
 
-test('a node started on the disk of another halts', () => {
+test("a node started on another node's disk halts", () => {
   const cluster = new MemoryCluster(3);
   cluster.leader();
   cluster.kill('n1', LOSE_ALL);
@@ -214,7 +214,7 @@ test('a node started on the disk of another halts', () => {
   expect(cluster.node('n1').halted?.reason).toContain('belongs to node n2');
 });
 
-test('members change while the answer waits until the change is done; a removed node halts', () => {
+test('a membership change is acknowledged only when complete, and a removed node halts', () => {
   const cluster = new MemoryCluster(3, {}, 2);
   const session = cluster.openSession('s');
   const leader = cluster.leader();
@@ -230,7 +230,7 @@ test('members change while the answer waits until the change is done; a removed 
   for (const id of voters) expect(cluster.read(id, 'k')).toMatchObject({ ok: true, result: 1 });
 });
 
-test('that the members are what is wanted already is said only once an entry of the leader itself has committed', () => {
+test('a no-op membership change is acknowledged only after the leader has committed an entry of its own', () => {
   const cluster = new MemoryCluster(3);
   const leader = cluster.leader();
   cluster.until(() => cluster.statuses().every(({ appliedIndex }) => appliedIndex > 0), 'all know the first entry');
@@ -252,7 +252,7 @@ test('leadership is handed over on request', () => {
   expect(cluster.leader()).toBe(heir);
 });
 
-test('compaction on request answers with the index of the snapshot, and a restart uses it', () => {
+test('compaction on request returns the index of the snapshot, and a restart uses it', () => {
   const cluster = new MemoryCluster(3);
   const session = cluster.openSession('s');
   const leader = cluster.leader();
@@ -298,7 +298,7 @@ test('a thousand commands of a hundred clients share batches', () => {
   expect(cluster.read(leader, 'k')).toMatchObject({ result: 'x'.repeat(1000) });
 });
 
-test('an own snapshot that was asked for while a received one is being written does not replace it', () => {
+test('a local snapshot does not replace a received one that is still being written', () => {
   const cluster = new MemoryCluster(3);
   const session = cluster.openSession('s');
   const leader = cluster.leader();
@@ -323,7 +323,7 @@ test('an own snapshot that was asked for while a received one is being written d
   cluster.until(() => sameHashEverywhere(cluster), 'the late node has caught up');
 });
 
-test('whatever a client sends gets exactly one answer, and nonsense is a bad request', () => {
+test('every request gets exactly one response, and malformed ones are rejected as bad requests', () => {
   const cluster = new MemoryCluster(1);
   cluster.openSession('s');
   const { running } = cluster.node('n1');

@@ -21,7 +21,7 @@ function tickerOf(state: ReturnType<typeof bench>, due = () => 1): Ticker {
   return ticker;
 }
 
-test('a tick passes with each length of a tick on the clock, however late the timers are', () => {
+test('ticks follow the clock, however late the timers fire', () => {
   const state = bench();
   const ticker = tickerOf(state);
   for (const step of [4, 4, 4, 25, 3, 10, 0, 50]) {
@@ -31,7 +31,7 @@ test('a tick passes with each length of a tick on the clock, however late the ti
   expect(state.ticks).toEqual([1, 2, 1, 1, 5]);
 });
 
-test('a jump forward passes many ticks at once, but ten seconds of them at most', () => {
+test("a forward jump delivers many ticks at once, up to ten seconds' worth", () => {
   const state = bench();
   const ticker = tickerOf(state);
   state.clock += 400 * MS;
@@ -42,7 +42,7 @@ test('a jump forward passes many ticks at once, but ten seconds of them at most'
   expect(state.ticks).toEqual([40, 1000]);
 });
 
-test('a jump back passes no tick, and the next one comes a tick later, not when the clock is back where it was', () => {
+test('a backward jump delivers no tick, and ticking resumes without waiting for the clock to catch up', () => {
   const state = bench();
   const ticker = tickerOf(state);
   const [stale] = state.armed;
@@ -72,7 +72,7 @@ test('exactly one timer is armed at any time', () => {
   expect(state.ticks).toEqual(Array(20).fill(1));
 });
 
-test('the timer is set for the next due tick, and a new one only if that has come nearer', () => {
+test('the timer is set for the next due tick, and reset only if that tick moves earlier', () => {
   const state = bench();
   let due = 7;
   const ticker = tickerOf(state, () => due);

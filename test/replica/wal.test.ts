@@ -15,7 +15,7 @@ function entry(index: number, term: number, size = 10): Entry {
   return { index, term, kind: 'command', data: { op: 'put', value: `${index}@${term} ${'x '.repeat(size / 2)}ü` } };
 }
 
-/** What a log says, to compare. */
+/** A log's content, for comparison. */
 interface Content {
   readonly hardState: HardState;
   readonly baseIndex: number;
@@ -26,14 +26,14 @@ function contentOf(recovered: RecoveredLog): Content {
   return { hardState: recovered.hardState, baseIndex: recovered.base.index, entries: recovered.entries };
 }
 
-/** A log under test beside a plain model of what it should hold, and of what it has promised to hold. */
+/** A log under test, with a simple model of its expected content and of what it has reported durable. */
 class Bench {
   disk: MemoryDisk;
   wal: Wal;
   snapshots: SnapshotWriter;
   batch = 0;
   durableBatch = 0;
-  /** What a snapshot was taken of is committed: nothing up to here is ever replaced. */
+  /** Entries covered by a snapshot are committed, so nothing up to this index is replaced. */
   committed = 0;
   /** The content after each batch; the model. Index 0 is the content at the start. */
   contents: Content[];
@@ -103,7 +103,7 @@ class Bench {
   }
 }
 
-/** What a content looks like to one who holds a snapshot up to `base`. */
+/** The content as seen by a node with a snapshot up to `base`. */
 function seenFrom(content: Content, base: SnapshotMeta): readonly Entry[] {
   if (content.baseIndex >= base.index) return content.entries;
   const own = content.entries[base.index - content.baseIndex - 1];
@@ -184,7 +184,7 @@ function perform(bench: Bench, action: Action): void {
       break;
     }
     case 'install': {
-      // Behind the end of the log it is a snapshot that conflicts with what is there: of a later term.
+      // A snapshot beyond the end of the log has a later term, and so conflicts with the log.
       const index = Math.max(baseIndex, bench.committed, bench.lastIndex + action.ahead) + 1;
       bench.install(index, hardState.term + 1);
       break;
@@ -194,7 +194,7 @@ function perform(bench: Bench, action: Action): void {
   }
 }
 
-/** Sectors are kept, torn or lost by a hash of where they are. */
+/** A hash of each sector's position decides whether it is kept, torn or lost. */
 function fateOf(salt: number): SectorFate {
   return (file, sector, length) => {
     const drawn = Math.imul(salt + sector * 31 + file.length * 7 + file.charCodeAt(file.length - 1), 0x9e3779b1) >>> 8;
@@ -224,7 +224,7 @@ test('a crash between any two disk operations loses nothing that was reported du
   );
 });
 
-test('a log that crashed again and again goes on as if it had not', () => {
+test('a log keeps working after repeated crashes', () => {
   fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.array(actions, { minLength: 1, maxLength: 8 }), fc.nat(), fc.boolean()), {
@@ -370,7 +370,7 @@ test('a log of another node, and one of a format that this version does not know
   expect(recover(newer, 'n1', RULES)).toMatchObject({ kind: 'unusable', code: 'unsupported' });
 });
 
-test('what arrives while a sync is under way is one next batch', () => {
+test('writes that arrive during a sync are combined into the next batch', () => {
   const bench = new Bench();
   bench.disk.finishAll();
   for (let n = 1; n <= 50; n++) bench.save(null, [entry(n, 1)]);

@@ -1,4 +1,4 @@
-/** A Chromium to look at pages with: one named by CHROME_PATH or found on the system, else the one carried by a package. */
+/** Finds a Chromium for page tests: from CHROME_PATH, from the system, or else from an npm package. */
 
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
@@ -22,7 +22,7 @@ const ARGUMENTS = ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage', '
 /** A guard against a hang: the machine may be busy. */
 export const PATIENCE_MS = 120_000;
 
-/** Starts a headless browser. Throws when there is none to be had on this machine. */
+/** Starts a headless browser. Throws if none is available. */
 export async function launchBrowser(): Promise<Browser> {
   const found = [process.env.CHROME_PATH, ...SYSTEM_PATHS].find(
     (path) => path !== undefined && path !== '' && existsSync(path),
@@ -40,8 +40,8 @@ export async function launchBrowser(): Promise<Browser> {
 }
 
 /**
- * The browser that a package carries, unpacked into a directory of this version's own. By itself the package unpacks to one place
- * for all, and takes whatever is there for whole, also while another process is still writing it.
+ * Unpacks the packaged browser into a directory for its version. By default the package uses one shared location, and assumes that anything
+ * there is complete, even while another process is writing it.
  */
 async function unpacked(): Promise<string> {
   const entry = createRequire(import.meta.url).resolve('@sparticuz/chromium');
@@ -55,7 +55,7 @@ async function unpacked(): Promise<string> {
   const program =
     "import('@sparticuz/chromium').then(({ default: carried }) => carried.executablePath()).then(console.log)";
   try {
-    // In a process of its own, as where to it unpacks is a matter of the environment.
+    // Use a child process, because the environment determines where it unpacks.
     execFileSync(process.execPath, ['--input-type=module', '-e', program], {
       cwd: dirname(fileURLToPath(import.meta.url)),
       env: { ...process.env, TMPDIR: making },
@@ -63,13 +63,13 @@ async function unpacked(): Promise<string> {
     renameSync(making, place);
   } catch (error) {
     rmSync(making, { recursive: true, force: true });
-    // Another one was quicker.
+    // Another process finished first.
     if (!existsSync(executable)) throw error;
   }
   return executable;
 }
 
-/** A page that keeps what went wrong on it: errors on the console, uncaught errors, requests to anywhere but its own file. */
+/** A page that records console errors, uncaught errors, and requests for anything but its own file. */
 export interface WatchedPage {
   readonly page: Page;
   readonly troubles: string[];

@@ -1,4 +1,4 @@
-/** A small model of a cluster under faults: correct clients, what nodes report, messages, logs. All draws are keyed. */
+/** A small model of a cluster under faults: correct clients, node statuses, messages, logs. All randomness is seeded. */
 
 import type { Json, Operation, OperationOutcome } from '../../history/operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../../history/trial-records.ts';
@@ -13,13 +13,13 @@ interface Background {
   readonly clients: number;
   readonly keys: number;
   readonly faults: readonly FaultRecord[];
-  /** Operations stop being sent to these nodes' side within a fault: they time out. */
+  /** Faults during which operations may time out. */
   readonly timeoutsDuring: readonly FaultRecord[];
 }
 
 export type Draft = Omit<Operation, 'index'>;
 
-/** Correct clients of a correct store: each operation takes effect at a drawn moment between its call and its answer. */
+/** Correct clients of a correct store: each operation takes effect at a random moment between its call and its answer. */
 export function background({ seed, durationMs, clients, keys, timeoutsDuring }: Background): Draft[] {
   const draw = draws(seed, 'fixture.operation');
   interface Planned extends Draft {
@@ -93,7 +93,7 @@ export interface Reign {
   readonly toMs: number;
 }
 
-/** What nodes report: a status every 100 ms, with the leaders as given; a paused or cut-off leader goes on believing. */
+/** Node statuses every 100 ms, with the given leaders. A paused or isolated leader still considers itself leader. */
 export function nodeEvents(
   seed: number,
   durationMs: number,

@@ -28,7 +28,7 @@ const operation: fc.Arbitrary<Omit<Operation, 'index'>> = fc.record({
 });
 
 describe('operations in columns', () => {
-  test('come back field for field, whatever a history holds', () => {
+  test('survive a round trip for any history', () => {
     fc.assert(
       fc.property(fc.array(operation, { maxLength: 40 }), fc.nat(5), (drafts, step) => {
         const operations = drafts.map((draft, i) => ({ index: i * (step + 1), ...draft }));
@@ -38,7 +38,7 @@ describe('operations in columns', () => {
     );
   });
 
-  test('take less than a third of the text of the same operations', async () => {
+  test('take less than a third of the space of their text form', async () => {
     const { operations } = await staleRead();
     const text = operations.map((one) => JSON.stringify(one)).join('\n');
     expect(packOperations(operations).length).toBeLessThan(text.length / 3);

@@ -9,7 +9,7 @@ import { launchBrowser, openFile } from './browser.ts';
 import { measuredComparison } from './fixtures.ts';
 
 describe('the page of a comparison', () => {
-  it('says in a sentence who lost what was confirmed', async () => {
+  it('says in one sentence which system lost confirmed writes', async () => {
     const { trials } = await measuredComparison();
     const [first] = trials as readonly [ComparedTrial];
     const told = (...given: readonly Partial<ComparedTrial>[]): string =>
@@ -22,14 +22,14 @@ describe('the page of a comparison', () => {
     expect(told({ system: 'd', outcome: 'vacuous', lost: 0 })).toBe('nothing was proved about d.');
   });
 
-  it('has no text of others as markup', async () => {
+  it('escapes external text', async () => {
     const comparison = await measuredComparison();
     const trials = comparison.trials.map((trial) => ({ ...trial, system: '<img src=x>', sentence: '<b>bold</b>' }));
     const page = renderComparison({ ...comparison, trials, command: '</code><script>' });
     expect(page).not.toMatch(/<img|<b>|<script/);
   });
 
-  it('fits a phone, and asks nobody for anything', async () => {
+  it('fits a phone screen and makes no requests', async () => {
     const file = join(scratchDirectory(), 'comparison.html');
     writeFileSync(file, renderComparison(await measuredComparison()));
     const browser = await launchBrowser();

@@ -43,7 +43,7 @@ describe('the picture of a core', () => {
     );
   });
 
-  test('cuts long quiet stretches out, and says so, so that short operations can be seen', () => {
+  test('cuts out and marks long idle periods, so that short operations stay visible', () => {
     const list = [
       [0, 3e6],
       [224e6, 228e6],
@@ -68,7 +68,7 @@ describe('the picture of a core', () => {
     for (const one of list) expect(mapping.x(one.completedAt ?? 0) - mapping.x(one.invokedAt)).toBeGreaterThan(20);
   });
 
-  test('draws just the arrows from which the whole order between clients follows', () => {
+  test('draws only the arrows needed to imply the order between clients', () => {
     fc.assert(
       fc.property(operations, (list) => {
         const arrows = orderArrows(list);

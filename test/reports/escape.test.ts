@@ -18,17 +18,17 @@ describe('text that becomes part of a page', () => {
     expect(visible('ordinary, ünïcode, 漢字 and 😀\n')).toBe('ordinary, ünïcode, 漢字 and 😀\n');
   });
 
-  test('stays as it is only where our own code vouches for it', () => {
+  test('is left unescaped only if our own code marks it as trusted', () => {
     expect(html`${trusted('<b>')}${'<b>'}${null}${[1, '&']}`.markup).toBe('<b>&lt;b&gt;1&amp;');
   });
 
-  test('inside a script element ends neither the script nor opens a comment', () => {
+  test('cannot close a script element or open a comment inside one', () => {
     const value = { text: '</script><!--<script>\u2028' };
     expect(scriptJson(value).markup).not.toMatch(/[<\u2028]/);
     expect(JSON.parse(scriptJson(value).markup)).toEqual(value);
   });
 
-  test('inside Markdown is no link, emphasis, cell or HTML', () => {
+  test('cannot form a link, emphasis, cell or HTML in Markdown', () => {
     expect(escapeMarkdown('[x](http://y) *a* _b_ `c` | <d> \n# e')).toBe(
       '\\[x\\](http://y) \\*a\\* \\_b\\_ \\`c\\` \\| &lt;d>  \\# e',
     );

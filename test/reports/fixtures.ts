@@ -1,4 +1,4 @@
-/** Realistic trials built in code and judged by the real checker: one for each thing that a report has to tell. */
+/** Realistic trials built in code and judged by the real checker: one for each case that a report must explain. */
 
 import { readFile } from 'node:fs/promises';
 import { judge } from '../../checker/judge.ts';
@@ -20,7 +20,7 @@ import {
   type Reign,
 } from './cluster-model.ts';
 
-/** As a store would say it of such a trial. */
+/** The values that a store would return for this trial. */
 function repeatOf({ id, world }: Story, { outcome }: Verdict): readonly RepeatCommand[] {
   const failed = outcome === 'violation';
   const rate = 'failed again in 3 of 20 runs, 15 %, 95 % CI 5–36 %';
@@ -109,7 +109,7 @@ export function dataOf(story: Story, verdict: Verdict): TrialData {
   };
 }
 
-/** The checker's milliseconds differ from run to run; a fixture's do not. */
+/** Fix the checker's timing, which would otherwise vary between runs. */
 export async function judged(operations: readonly Operation[], model = 'cas-register'): Promise<Verdict> {
   const verdict = await judge(operations, { model });
   return {
@@ -162,7 +162,7 @@ function draft(
   };
 }
 
-/** A node that was leader and does not know of its deposition answers reads from its own state, within a partition. */
+/** During a partition, a deposed leader keeps serving reads from its own state. */
 export async function staleRead(): Promise<TrialData> {
   const rest = background({
     seed: 41,

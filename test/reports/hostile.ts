@@ -1,4 +1,4 @@
-/** A trial whose every text tries to become something else: markup, script, another order of reading. */
+/** A trial in which every string attempts an injection: markup, script, or bidirectional overrides. */
 
 import type { Operation } from '../../history/operation.ts';
 import type { TrialData } from '../../reports/trial-data.ts';

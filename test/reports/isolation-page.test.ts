@@ -20,7 +20,7 @@ describe('the page of isolation levels', () => {
     rmSync(directory, { recursive: true, force: true });
   });
 
-  it.each([390, 1120])('fits a screen of %i pixels, and each number leads to its example', async (width) => {
+  it.each([390, 1120])('fits a screen of %i pixels, and each number links to its example', async (width) => {
     const { page, troubles } = await openFile(browser, file, { width, height: 900, dark: false }, '');
     const seen = await page.evaluate(`({
       wider: document.documentElement.scrollWidth - innerWidth,
@@ -31,7 +31,7 @@ describe('the page of isolation levels', () => {
     await page.context().close();
   });
 
-  it('shows names of a system file as text', () => {
+  it('escapes names that come from a system file', () => {
     const [system] = isolationPage().systems;
     const systems = [{ ...system!, title: '<script>alert(1)</script>' }];
     expect(renderIsolationPage({ ...isolationPage(), systems })).not.toContain('<script>');

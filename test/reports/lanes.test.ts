@@ -17,7 +17,7 @@ function rowsOf(rows: readonly Row[]): { readonly rows: readonly (readonly numbe
   return { rows: lanes.map(({ tenures }) => tenures.map(({ process }) => process)), shared: sharesLanes };
 }
 
-test('a row of the timeline is one client, under a new number after an unknown outcome', () => {
+test('a client keeps its timeline row when it gets a new number after an unknown outcome', () => {
   const rows: Row[] = [
     [0, 0, 1],
     [1, 2, 3],
@@ -28,7 +28,7 @@ test('a row of the timeline is one client, under a new number after an unknown o
   expect(rowsOf(rows)).toEqual({ rows: [[0, 7], [1]], shared: false });
 });
 
-test('clients share rows only where there are too many for a row each', () => {
+test('clients share rows only if there are too many for a row each', () => {
   const many = Array.from({ length: 65 }, (_, i): Row => [i, 2 * i, 2 * i + 1]);
   expect(rowsOf(many.slice(1)).rows).toHaveLength(64);
   expect(rowsOf(many)).toEqual({ rows: [many.map(([process]) => process)], shared: true });

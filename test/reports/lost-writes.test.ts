@@ -23,7 +23,7 @@ describe('a confirmed write is lost', () => {
     expect(lostIn(...adds, ['ok', 'read', null, null])).toEqual([0, 1, 2]);
   });
 
-  it('but not if nobody confirmed it, or nobody looked later', () => {
+  it('but not if it was never confirmed, or no read followed', () => {
     expect(
       lostIn(
         ['info', 'add', 1, null],
@@ -35,7 +35,7 @@ describe('a confirmed write is lost', () => {
     ).toEqual([]);
   });
 
-  it('if nobody took it from a queue that is empty', () => {
+  it('if the queue is empty and nobody dequeued it', () => {
     const enqueues = [1, 2, 3].map((value) => ['ok', 'enqueue', value, null] as const);
     expect(lostIn(...enqueues, ['ok', 'dequeue', null, 2])).toEqual([]);
     expect(lostIn(...enqueues, ['ok', 'dequeue', null, 2], ['ok', 'dequeue', null, null])).toEqual([0, 2]);
@@ -46,7 +46,7 @@ describe('a confirmed write is lost', () => {
     expect(lostIn(...enqueues, ['info', 'dequeue', null, null], ['ok', 'dequeue', null, null])).toEqual([1, 2]);
   });
 
-  it('and nobody can tell of a register, which forgets by being written', () => {
+  it('but this cannot be determined for a register, whose values are overwritten', () => {
     expect(lostIn(['ok', 'write', 1, null], ['ok', 'read', null, null])).toBeNull();
   });
 });

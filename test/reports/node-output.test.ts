@@ -3,7 +3,7 @@ import { linesAround } from '../../reports/node-output.ts';
 import type { TrialData } from '../../reports/trial-data.ts';
 import { staleRead } from './fixtures.ts';
 
-it('the lines of the nodes involved, around the operations of the anomaly, stand beside it', async () => {
+it('an anomaly is shown with nearby log lines from the nodes involved', async () => {
   const data = await staleRead();
   const [anomaly] = data.verdict.anomalies;
   if (anomaly === undefined) throw new Error('the fixture has an anomaly');

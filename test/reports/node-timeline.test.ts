@@ -22,7 +22,7 @@ function event(
   return { at, node: 'n1', kind, role, term, commitIndex: null, appliedIndex: null, detail: { leader } };
 }
 
-describe('what a node was at a moment', () => {
+describe("a node's state at a given time", () => {
   const spans = nodeSpans(
     [
       event(5, 'started'),
@@ -40,7 +40,7 @@ describe('what a node was at a moment', () => {
   );
   const at = (moment: number): string => roleWords(nodeStateAt(spans, 'n1', moment));
 
-  test('follows from its last own word, which a restart makes void', () => {
+  test('is its last reported status, until a restart clears it', () => {
     expect([4, 9, 15, 25, 35, 45, 55, 65, 75, 85].map(at)).toEqual([
       '',
       '',
@@ -55,7 +55,7 @@ describe('what a node was at a moment', () => {
     ]);
   });
 
-  test('is "running" from when it serves, if it never says more', () => {
+  test('is "running" once it serves, if it reports nothing else', () => {
     const silent = nodeSpans(
       [event(5, 'started'), event(10, 'serving'), event(20, 'paused'), event(30, 'resumed')],
       100,
@@ -68,7 +68,7 @@ describe('what a node was at a moment', () => {
     ]);
   });
 
-  test('makes one span of equal reports, without holes', () => {
+  test('merges identical reports into one span without gaps', () => {
     const list = spans.get('n1') ?? [];
     expect(list.map((span) => [span.from, span.to])).toEqual([
       [5, 10],
@@ -115,18 +115,18 @@ describe('the node of an operation', () => {
       node: 'n1',
     });
 
-  test('is told with what it was when the call came, not with what it became', () => {
+  test('is described by its role at the call, not a later one', () => {
     expect(where(10, 12)).toBe('n1, leader, term 4');
     expect(where(60, 62)).toBe('n1, follower of n2, term 5');
     expect(where(60, null, 'info')).toBe('n1, follower of n2, term 5');
   });
 
-  test('is told with what it was at the answer too, where that differs', () => {
+  test('is also described by its role at the response, if that differs', () => {
     expect(where(51, 53)).toBe('n1, leader, term 4 at the call; follower of n2, term 5 at the answer');
     expect(where(70, 90, 'info')).toBe('n1, follower of n2, term 5 at the call; down at the end');
   });
 
-  test('is told to have stood still, when it slept over the call', () => {
+  test('is described as paused if it was paused during the call', () => {
     expect(where(20, 51)).toBe('n1, leader, term 4, paused meanwhile');
     expect(where(20, 55)).toBe(
       'n1, leader, term 4 at the call, paused meanwhile; follower of n2, term 5 at the answer',
@@ -135,8 +135,8 @@ describe('the node of an operation', () => {
   });
 });
 
-describe('faults in words', () => {
-  test('are nouns that "the" can stand before', () => {
+describe('fault descriptions', () => {
+  test('are noun phrases that can follow "the"', () => {
     const words = (kind: string, targets: string[], summary: string): string =>
       faultWords(fault(0, kind, targets, 0, 1, summary, null));
     expect(words('partition', ['n2'], '{n2} | {n1,n3}')).toBe('partition {n2} | {n1,n3}');
@@ -146,7 +146,7 @@ describe('faults in words', () => {
     expect(words('partition', ['n2'], 'ring n1-n2-n3')).toBe('partition fault (ring n1-n2-n3)');
   });
 
-  test('count as active for a long operation if they were at any time of it, told in a sentence of its own', () => {
+  test('include, in a separate sentence, faults active at any point of a long operation', () => {
     const faults = [fault(0, 'kill', ['n10', 'n2', 'n1'], 1000, 2000, 'killed', null)];
     const told = (from: number, to: number): string =>
       faultSentence(faults, [from * 1e6, to * 1e6], 'the read', 'was answered');
@@ -156,7 +156,7 @@ describe('faults in words', () => {
     expect(faultClause(faults, 2100e6)).toBe(', 100 ms after the kill of n1, n2 and n10 ended');
   });
 
-  test('count as active up to and including their last moment, then as just ended, then not at all', () => {
+  test('treat a fault as active through its last instant, then as just ended, then omit it', () => {
     const faults = [fault(0, 'kill', ['n1'], 1000, 2000, 'n1 killed', null)];
     expect(faultClause(faults, 999e6)).toBe('');
     expect(faultClause(faults, 2000e6)).toBe(', during the kill of n1');

@@ -7,7 +7,7 @@ import { parseSpec } from '../../trial/spec.ts';
 import { ordeal } from '../cli/command.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
-test('a page that cannot be drawn changes neither the verdict of a trial nor that it is stored', async () => {
+test('a trial keeps its verdict and is stored even if its report cannot be rendered', async () => {
   const store = openStore(scratchDirectory(), 'write');
   writeFileSync(join(store.directory, 'reports'), 'a file where the pages should go');
   const spec = parseSpec({ seed: 3, world: 'simulator', faults: [], timeMs: 300, clients: 3 });
@@ -18,7 +18,7 @@ test('a page that cannot be drawn changes neither the verdict of a trial nor tha
   store.close();
 });
 
-test('a run whose page cannot be drawn says so loudly, with its usual outcome and exit code, and what to do', async () => {
+test('a run whose report cannot be rendered prints a warning and advice, and keeps its outcome and exit code', async () => {
   const directory = scratchDirectory();
   writeFileSync(join(directory, 'reports'), 'a file where the pages should go');
   const args = [
@@ -45,7 +45,7 @@ const LINES = [
   { index: 1, process: 2, f: 'read', key: 'k', value: null, outcome: 'ok', result: 7, invokedAt: 20, completedAt: 30 },
 ];
 
-test('a history from elsewhere gets a page each, also of the same name, and none that fails changes the exit code', async () => {
+test('each external history gets its own page, even with duplicate names, and a rendering failure does not change the exit code', async () => {
   const directory = scratchDirectory();
   const files = ['a', 'b'].map((name) => {
     mkdirSync(join(directory, name));

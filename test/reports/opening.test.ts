@@ -14,7 +14,7 @@ function opening(spans: readonly (readonly [number, number | null])[], at: numbe
   return [from / S, to / S];
 }
 
-test('the timeline opens two seconds around an anomaly, on all of its core where that reaches further, but not for a long one', () => {
+test('the timeline opens on two seconds around an anomaly, widened to fit its core unless the core is very long', () => {
   expect(opening([], 8)).toEqual([6, 10]);
   expect(
     opening(
@@ -55,7 +55,7 @@ test('the timeline opens two seconds around an anomaly, on all of its core where
   ).toEqual([8, 12]);
 });
 
-test('where operations take nanoseconds or hours, it opens on as much of them as can be seen', () => {
+test('the initial window scales to operations that take nanoseconds or hours', () => {
   expect(
     opening(
       [

@@ -1,4 +1,4 @@
-/** The page of a history that is no trial's. */
+/** The report for a history that does not come from a trial. */
 
 import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
@@ -20,25 +20,25 @@ const visible = (page: string): string => page.slice(0, page.indexOf('id="page-r
 
 const PUT = line(0, 'enqueue', 0, 10, ',"value":"a"');
 
-test('says beside an empty answer that the file may only not tell it, and nowhere else', async () => {
+test('warns that the file may omit results, but only next to an empty result', async () => {
   const UNTOLD = 'Note on the file: 1 operation has no &quot;result&quot; that says what was found, taken as null';
   const untold = await pageOf([PUT, line(1, 'dequeue', 20, 30, '')]);
   expect(untold.indexOf(UNTOLD)).toBeGreaterThan(untold.indexOf('<h1>'));
   expect(untold.indexOf(UNTOLD)).toBeLessThan(untold.indexOf('</header>'));
   expect(await pageOf([PUT, line(1, 'dequeue', 20, 30, ',"result":null')])).not.toContain('Note on the file:');
-  // The answer that contradicts is another one.
+  // Here a different result causes the contradiction.
   const other = await pageOf([line(2, 'dequeue', -20, -10, ''), PUT, line(1, 'dequeue', 20, 30, ',"result":"b"')]);
   expect(other).toContain('nobody ever');
   expect(other).not.toContain('Note on the file:');
 });
 
-test('speaks of no trial', async () => {
+test('does not mention a trial', async () => {
   const text = visible(await pageOf([PUT, line(1, 'dequeue', 20, 30, ',"result":null')]));
   expect(text).toContain('in seconds since the start of the record');
   expect(text.slice(0, text.indexOf('<script'))).not.toMatch(/>[^<]*\btrial\b/i);
 });
 
-test('says of a key that is a number that it is a key', async () => {
+test('labels a numeric key as a key', async () => {
   const page = await pageOf([
     line(0, 'write', 0, 10, ',"key":"0","value":3'),
     line(1, 'read', 20, 30, ',"key":"0","result":null'),
@@ -50,7 +50,7 @@ test('says of a key that is a number that it is a key', async () => {
 });
 
 test('keeps the labels of the last row off the axis', async () => {
-  // An arrow comes down to the second bar, so that its label stands below.
+  // An arrow points down to the second bar, which pushes its label below it.
   const page = await pageOf([
     PUT,
     line(2, 'dequeue', 30, 40, ',"result":"a"'),
@@ -62,7 +62,7 @@ test('keeps the labels of the last row off the axis', async () => {
   for (const baseline of baselines) expect(axis - baseline).toBeGreaterThanOrEqual(8);
 });
 
-test('tells the lengths that are left out beside each other, and leaves out what has no room', async () => {
+test('labels omitted time spans side by side, and drops labels that do not fit', async () => {
   // Short operations with long pauses between them, and one of a usual length at the end.
   const [pauses, lines] = [12, [] as string[]];
   for (let at = 0; at < pauses; at++) lines.push(line(0, 'write', at * 1000, at * 1000 + 1, `,"value":${at}`));

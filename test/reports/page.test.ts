@@ -12,10 +12,10 @@ import { type Looks, launchBrowser, openFile, PATIENCE_MS, type WatchedPage } fr
 import { broken, invariant, large, lostWrite, passing, splitBrain, staleRead, unknown, vacuous } from './fixtures.ts';
 import { hostile } from './hostile.ts';
 
-/** Code for the page is text here: these tests are checked as what they are, programs of Node without a DOM. */
+/** Browser code is written as strings, because these tests are type-checked for Node, without DOM types. */
 const NEXT_FRAME = 'new Promise(requestAnimationFrame)';
 
-/** What is used of an answer of axe-core. */
+/** The parts of an axe-core result that the tests use. */
 interface AxeResult {
   readonly violations: readonly { readonly id: string; readonly nodes: readonly { readonly html: string }[] }[];
   readonly passes: readonly unknown[];
@@ -47,19 +47,19 @@ async function open(name: string, looks: Looks = {}, hash = ''): Promise<Watched
   return watched;
 }
 
-/** Waits until an expression is true on the page, whose own policy forbids what `waitForFunction` would do with it. */
+/** Waits until an expression is true on the page. The page's CSP rules out `waitForFunction`. */
 async function until(page: Page, expression: string): Promise<void> {
   await expect.poll(() => page.evaluate(expression), { timeout: PATIENCE_MS, interval: 20 }).toBe(true);
 }
 
-/** Changes the address, and waits until the page has heard of it. */
+/** Changes the URL, and waits until the page has handled the change. */
 async function goTo(page: Page, hash: string): Promise<void> {
   await page.evaluate(
     `new Promise((done) => { addEventListener('hashchange', () => setTimeout(done), { once: true }); location.hash = ${JSON.stringify(hash)}; })`,
   );
 }
 
-/** Keeps each text that an element ever shows in a list of the page's: some texts stay for a moment only. */
+/** Records every text that an element shows, because some appear only briefly. */
 async function keepTexts(page: Page, selector: string, list: string): Promise<void> {
   await page.evaluate(`{
     window.${list} = [];
@@ -68,7 +68,7 @@ async function keepTexts(page: Page, selector: string, list: string): Promise<vo
   }`);
 }
 
-/** The window of the timeline in seconds, as the page tells it. */
+/** The window of the timeline in seconds, as displayed. */
 async function windowOf(page: Page): Promise<readonly [number, number]> {
   await page.evaluate(NEXT_FRAME);
   const text = (await page.locator('output.window').textContent()) ?? '';
@@ -94,7 +94,7 @@ describe('the page in a browser', () => {
     }
   });
 
-  test('draws no character on a canvas that hides or reorders others', async () => {
+  test('never draws characters that hide or reorder text on a canvas', async () => {
     const { page } = await open('hostile');
     await page.addInitScript(`
       window.drawn = new Set();
@@ -115,7 +115,7 @@ describe('the page in a browser', () => {
     await page.context().close();
   });
 
-  test('tells the outcome, the sentence, the argument and the commands without JavaScript', async () => {
+  test('shows the outcome, the sentence, the argument and the commands without JavaScript', async () => {
     const { page } = await open('staleRead', { javaScript: false });
     expect(await page.locator('.outcome').textContent()).toBe('Violation');
     for (const part of ['h1', '.argument', 'svg.core', '.repeat code', '#at-a-glance svg', '#coverage table'])
@@ -125,7 +125,7 @@ describe('the page in a browser', () => {
     await page.context().close();
   });
 
-  test('opens at the anomaly, two seconds around it, with the operation that gives it away selected', async () => {
+  test('opens on two seconds around the anomaly, with the offending operation selected', async () => {
     const { page } = await open('staleRead');
     expect(await windowOf(page)).toEqual([6.412, 10.412]);
     expect(await detailsTitle(page)).toBe('client 3: read of k77');
@@ -133,7 +133,7 @@ describe('the page in a browser', () => {
     await page.context().close();
   });
 
-  test('leads from a letter of the proof to its operation in the timeline', async () => {
+  test('links from a letter of the proof to its operation in the timeline', async () => {
     const { page, troubles } = await open('staleRead');
     expect(await page.locator('svg.core a').count()).toBe(3);
     for (const [letter, title] of [
@@ -149,7 +149,7 @@ describe('the page in a browser', () => {
     await page.context().close();
   });
 
-  test('brings the timeline into view for a key whose effect is to be seen there', async () => {
+  test('scrolls to the timeline when a shortcut affects it', async () => {
     const { page } = await open('staleRead');
     const top = "document.querySelector('#timeline').getBoundingClientRect().top";
     expect(await page.evaluate(`${top} > innerHeight`)).toBe(true);
@@ -163,7 +163,7 @@ describe('the page in a browser', () => {
     await page.context().close();
   });
 
-  test('obeys its keys', async () => {
+  test('responds to keyboard shortcuts', async () => {
     const { page, troubles } = await open('staleRead');
     const press = async (key: string): Promise<readonly [number, number]> => {
       await page.keyboard.press(key);
@@ -202,7 +202,7 @@ describe('the page in a browser', () => {
     await page.context().close();
   });
 
-  test('carries its view in the address, and obeys an address', async () => {
+  test('saves its view in the URL, and restores it from there', async () => {
     const { page } = await open('staleRead', {}, '#t=8.05,8.45&op=1617&key=k77');
     expect(await windowOf(page)).toEqual([8.05, 8.45]);
     expect(await detailsTitle(page)).toBe('client 1: write of 15 to k77');
@@ -214,13 +214,13 @@ describe('the page in a browser', () => {
     const [from, to] = await windowOf(page);
     expect(from).toBeLessThan(13.5);
     expect(to).toBeGreaterThan(15);
-    // Nonsense is passed over.
+    // Invalid values are ignored.
     await goTo(page, '#t=x,y&op=99999999&key=<script>&fault=77');
     expect(await windowOf(page)).toEqual([from, to]);
     await page.context().close();
   });
 
-  test('an address with a window is a whole view: what it leaves out is not chosen, and searches and filters are in it', async () => {
+  test('treats a URL with a window as a complete view, including searches and filters, and clears what it omits', async () => {
     const { page } = await open('staleRead', {}, '#t=8.05,8.45');
     const stateOf = (): Promise<unknown> =>
       page.evaluate(
@@ -243,14 +243,14 @@ describe('the page in a browser', () => {
     await page.context().close();
   });
 
-  test('obeys a new address also when it has just written its own over it', async () => {
+  test('follows a new URL even if it has just overwritten that URL itself', async () => {
     const { page } = await open('staleRead');
     await page.evaluate("{ location.hash = '#fault=3'; history.replaceState(null, '', '#t=1,2'); }");
     await until(page, "document.querySelector('.details h3')?.textContent?.startsWith('clock fault (clock of n5')");
     await page.context().close();
   });
 
-  test('shows what the pointer is at: a fault, a node with its two leaders, an operation', async () => {
+  test('shows details on hover: a fault, a node with its two leaders, an operation', async () => {
     const { page } = await open('staleRead');
     const canvas = page.locator('.timeline-scroll canvas');
     await canvas.scrollIntoViewIfNeeded();
@@ -315,7 +315,7 @@ describe('the page in a browser', () => {
     await page.context().close();
   });
 
-  test('draws its charts without being scrolled to, and says of clocks that nobody changed only that', async () => {
+  test('draws its charts without scrolling, and shows only a note if no clock was changed', async () => {
     const calm = written.get('splitBrain') as TrialData;
     const nodeEvents = calm.nodeEvents.map((event) => ({ ...event, detail: { clockOffsetNs: 0 } }));
     writeFileSync(join(directory, 'calm.html'), renderReport({ ...calm, nodeEvents }));
@@ -341,7 +341,7 @@ describe('the page in a browser', () => {
     await page.keyboard.press('d');
     const moved = async (): Promise<boolean> => (await frames()).every((left, i) => left > (before[i] ?? 0));
     await expect.poll(moved, { timeout: PATIENCE_MS }).toBe(true);
-    // A click into a chart takes the timeline there.
+    // Clicking a chart moves the timeline to that time.
     const box = await page.locator('.chart-box canvas').first().boundingBox();
     if (box === null) throw new Error('the chart has no size');
     await page.mouse.click(box.x + box.width * 0.9, box.y + box.height / 2);
@@ -360,7 +360,7 @@ describe('the page in a browser', () => {
     await page.context().close();
   });
 
-  test('gives the history and the spec as files', async () => {
+  test('offers the history and the spec as downloads', async () => {
     const { page } = await open('staleRead');
     const data = written.get('staleRead') as TrialData;
     const save = async (kind: string): Promise<string> => {
@@ -379,7 +379,7 @@ describe('the page in a browser', () => {
     await page.context().close();
   });
 
-  test('holds in a table what the canvas shows', async () => {
+  test("shows the canvas's data in a table too", async () => {
     const { page } = await open('staleRead');
     expect(await page.locator('#operations tbody tr').count()).toBe(7);
     expect(await page.locator('#operations tr.selected').textContent()).toContain('read of k77');
@@ -390,7 +390,7 @@ describe('the page in a browser', () => {
     await page.context().close();
   });
 
-  test('has nothing that an accessibility check finds fault with, light and dark, first screen and all', async () => {
+  test('passes accessibility checks in light and dark mode, on the first screen and the whole page', async () => {
     const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
     const check = async (name: string, dark: boolean, where: string): Promise<void> => {
       const { page } = await open(name, { dark });
@@ -403,13 +403,13 @@ describe('the page in a browser', () => {
     };
     await check('staleRead', false, '');
     await check('unknown', true, '');
-    // Dark where the whole page was looked at light, and the other way round.
+    // Use the opposite colour scheme from the whole-page check.
     await check('staleRead', true, "'.verdict'");
     for (const name of ['passing', 'vacuous', 'broken']) await check(name, name === 'vacuous', "'.verdict'");
     await check('invariant', true, "{ include: [['.verdict'], ['.proof'], ['.repeat']] }");
   });
 
-  test('prints light, with the proof and without what needs a pointer', async () => {
+  test('prints in light mode, with the proof and without interactive controls', async () => {
     const { page } = await open('staleRead', { dark: true });
     await page.emulateMedia({ media: 'print', colorScheme: 'dark' });
     expect(await page.evaluate('getComputedStyle(document.body).backgroundColor')).toBe('rgb(255, 255, 255)');
@@ -429,7 +429,7 @@ describe('the page in a browser', () => {
     await page.context().close();
   });
 
-  test('says so when its data was cut off, and still tells the verdict', async () => {
+  test('reports truncated data, and still shows the verdict', async () => {
     const whole = readFileSync(join(directory, 'staleRead.html'), 'utf8');
     writeFileSync(join(directory, 'cut.html'), whole.replace(/(id="page-operations">[^<]{400})[^<]*/, '$1'));
     const { page } = await openFile(browser, join(directory, 'cut.html'));
@@ -441,7 +441,7 @@ describe('the page in a browser', () => {
 });
 
 describe('a page of more than 100,000 operations', () => {
-  test('draws little for each frame, and tells what it leaves out', async () => {
+  test('limits drawing per frame, and says what it omits', async () => {
     const path = join(directory, 'large.html');
     writeFileSync(path, renderReport(await large(110_000)));
     const { page, troubles } = await openFile(browser, path);
@@ -449,7 +449,7 @@ describe('a page of more than 100,000 operations', () => {
     expect(await page.locator('#timeline .note').textContent()).toMatch(
       /^Showing [\d,]+ operations of 110,000: those of failing keys and near anomalies/,
     );
-    // How long a frame takes is for bench/report.ts to measure; what makes it short is that it draws little. The charts come first.
+    // bench/report.ts measures frame time; this test only checks that little is drawn. The charts render first.
     await until(page, "document.querySelectorAll('.chart-window:not([hidden])').length > 3");
     await page.keyboard.press('0');
     await page.keyboard.press('w');

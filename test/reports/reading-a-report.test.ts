@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { PAGES, withTables } from '../../scripts/write-reading-a-report.ts';
 
 test.each(PAGES)(
-  '%s has the anomalies as the code does (else: npx tsx scripts/write-reading-a-report.ts)',
+  '%s lists the same anomalies as the code (else: npx tsx scripts/write-reading-a-report.ts)',
   (file, tables) => {
     const page = readFileSync(file, 'utf8');
     expect(page, path.basename(file)).toBe(withTables(page, tables()));

@@ -23,7 +23,7 @@ import {
 } from './fixtures.ts';
 import { HOSTILE_TEXT, hostile } from './hostile.ts';
 
-/** What the page carries for its own code. */
+/** The data embedded for the page's script. */
 function carried(page: string): { readonly record: PageRecord; readonly operations: Operation[] } {
   const inflated = (id: string): Uint8Array => {
     const start = page.indexOf('>', page.indexOf(`id="${id}"`)) + 1;
@@ -33,7 +33,7 @@ function carried(page: string): { readonly record: PageRecord; readonly operatio
   return { record, operations: unpackOperations(inflated('page-operations')) };
 }
 
-/** Pages are long: a failure names what was missing, and spares the reader the page. */
+/** Pages are long, so a failure prints only the missing text. */
 function expectIn(page: string, ...parts: readonly string[]): void {
   for (const part of parts) expect(page.toLowerCase().includes(part.toLowerCase()), part).toBe(true);
 }
@@ -74,7 +74,7 @@ describe('a report', () => {
     expect(carried(page).record.trial.spec).toEqual(stale.trial.spec);
   });
 
-  test('says it all without JavaScript: outcome, sentence, argument, picture, commands', () => {
+  test('is complete without JavaScript: outcome, sentence, argument, picture, commands', () => {
     const body = page.slice(page.indexOf('<body>'), page.indexOf('id="page-record"'));
     expectIn(
       body,
@@ -123,7 +123,7 @@ describe('a report', () => {
     }
   });
 
-  test('names the bugs that were planted beside what was tested', async () => {
+  test('names the planted bugs next to the system under test', async () => {
     const data = await passing();
     const spec = { bugs: ['follower-read', 'no-dedupe'] };
     expectIn(
@@ -133,7 +133,7 @@ describe('a report', () => {
     expect(renderReport(data)).not.toContain('<dt>Planted');
   });
 
-  test('is made of a bare history too, with what it has', async () => {
+  test('can be built from a bare history', async () => {
     const operations = indexed(
       stale.operations.filter((one) => one.key === 'k77').map((one) => ({ ...one, node: null, key: null })),
     );
@@ -144,7 +144,7 @@ describe('a report', () => {
     expect(text).not.toContain('Repeat it');
   });
 
-  test('is made of what it does not know: a queue, a set, a mutex, with dozens of long operations', async () => {
+  test('can be built for unfamiliar operations: a queue, a set, a mutex, with dozens of long operations', async () => {
     const kinds = ['enqueue', 'dequeue', 'add', 'acquire', 'release', 'read'];
     const operations = Array.from({ length: 60 }, (_, index): Operation => {
       const f = kinds[index % kinds.length] as string;
@@ -191,14 +191,14 @@ describe('a report', () => {
     expectNone(body, /undefined|NaN|>null<|the register/);
   });
 
-  test('is made of nothing at all', async () => {
+  test('can be built from an empty record', async () => {
     const empty = trialOfHistory('empty', [], await judged([]), {}, []);
     expectIn(renderReport(empty), 'Operations', '– / – / –');
     expectIn(renderCore(empty, 'md'), 'File empty');
     expectIn(renderCore(empty, 'svg'), '<svg');
   });
 
-  test('keeps text of a record inert wherever it appears', async () => {
+  test('escapes recorded text everywhere', async () => {
     const text = renderReport(await hostile());
     const body = text.slice(text.indexOf('<body>'), text.indexOf('id="page-record"'));
     expect(text.match(/<script/g)).toHaveLength(3);

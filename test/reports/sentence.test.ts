@@ -9,26 +9,26 @@ import { broken, invariant, passing, splitBrain, staleRead, unknown, vacuous, wi
 const MS = 1e6;
 
 describe('the sentence of a violation', () => {
-  test('tells a stale read with who, when, where, and the fault that was active', async () => {
+  test('describes a stale read with who, when, where, and the fault that was active', async () => {
     expect(verdictSentence(await staleRead())).toBe(
       "Stale read: client 3's read of k77 from 8.409 to 8.412 s (via n2, leader, term 4) returned 12, although client 1's write of 15 (n1, leader, term 5) had been acknowledged 310 ms before the read began. The read ran during the partition {n2} | {n1,n3,n4,n5}.",
     );
   });
 
-  test('tells two compare-and-sets that succeeded on one value', async () => {
+  test('describes two compare-and-sets that succeeded on one value', async () => {
     expect(verdictSentence(await splitBrain())).toBe(
       "Two compare-and-sets from one value: client 901's compare-and-set of lock from 3 to 4 from 4.806 to 4.809 s (via n1, leader, term 7) and client 902's compare-and-set of lock from 3 to 5 from 4.813 to 4.816 s (via n3, leader, term 8) both replaced the same value. Client 902's compare-and-set ran during the partition {n1,n2} | {n3,n4,n5}.",
     );
   });
 
-  test('tells a broken invariant by its name', async () => {
+  test('names a violated invariant', async () => {
     expect(verdictSentence(await invariant())).toBe(
       'Two leaders in one term: n1 and n3 were both leader of term 8, at 4.420 s, during the partition {n1,n2} | {n3,n4,n5}.',
     );
   });
 });
 
-describe('shapes without operations, and what facts leave out', () => {
+describe('anomalies without operations or with missing facts', () => {
   let base: TrialData;
   beforeAll(async () => {
     base = await splitBrain();
@@ -48,13 +48,13 @@ describe('shapes without operations, and what facts leave out', () => {
     return verdictSentence(withVerdict(base, { ...base.verdict, outcome: 'violation', anomalies: [anomaly] }));
   };
 
-  test('no progress says since when and for how long', () => {
+  test('a lack of progress is given with its start and duration', () => {
     expect(one('no-progress', { waitedNs: 5e9, healedAt: 6200 * MS })).toBe(
       'No progress: no client was served within 5 s after the last fault was healed at 6.200 s.',
     );
   });
 
-  test('what was seen of the system says since when', () => {
+  test('a system anomaly is given with its start time', () => {
     expect(
       one('no-progress', { summary: 'no write was acknowledged by {n3,n4,n5}', withinNs: 1e9, sinceNs: 4200 * MS }),
     ).toBe(
@@ -62,7 +62,7 @@ describe('shapes without operations, and what facts leave out', () => {
     );
   });
 
-  test('a bound that the words of an oracle name already is not told again, and a node keeps its own name', () => {
+  test("a bound already in the oracle's text is not repeated, and node names are unchanged", () => {
     const sentence = one('cut-off-leader', {
       summary: 'n1 still led term 3, although it had heard from no majority for 0.990 s',
       boundNs: 990 * MS,
@@ -79,14 +79,14 @@ describe('shapes without operations, and what facts leave out', () => {
     );
   });
 
-  test('the rest says how many operations have no order', () => {
+  test('the fallback sentence says how many operations have no valid order', () => {
     const core = base.operations.filter((operation) => operation.key === 'lock').map((operation) => operation.index);
     expect(one('no-order', {}, core)).toMatch(
       /^No possible order: no order of these 6 operations on lock, from 3\.900 to /,
     );
   });
 
-  test('every shape has a sentence of its own even when its facts are missing, and never says why', () => {
+  test('every shape has a sentence of its own even when its facts are missing, and never claims a cause', () => {
     const core = base.operations.filter((operation) => operation.key === 'lock').map((operation) => operation.index);
     const culprit = core.at(-1) ?? null;
     for (const shape of STORED_NAMES as readonly AnomalyShape[]) {
@@ -110,7 +110,7 @@ describe('shapes without operations, and what facts leave out', () => {
     }
   });
 
-  test('a fault that shows no effect is named as such, and three faults are two and one more', () => {
+  test('a fault without effect is marked as such, and three faults are listed as two plus "one more"', () => {
     const faults = [fault(0, 'pause', ['n1'], 6000, 8000, 'n1 paused (leader)', null, false)];
     const anomalies = [
       {

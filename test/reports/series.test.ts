@@ -8,8 +8,8 @@ import { densityOf, seriesOf } from '../../reports/series.ts';
 import { fault } from './cluster-model.ts';
 import { passing, staleRead, withVerdict } from './fixtures.ts';
 
-describe('numbers over time', () => {
-  test('stand for every operation in the density of a long record', async () => {
+describe('time series', () => {
+  test('represent every operation in the density plot of a long record', async () => {
     const { operations, trial } = await passing();
     const { ok, fail, info, binNs, peak } = densityOf(operations, trial.durationNs);
     const sum = (counts: readonly number[]): number => counts.reduce((total, n) => total + n, 0);
@@ -58,7 +58,7 @@ describe('numbers over time', () => {
     );
   });
 
-  test('tell the silence within a fault and the time until answers are back at half the usual rate', () => {
+  test('measure the outage during a fault, and the time to recover half the usual rate', () => {
     // An answer every 10 ms, except from 2.0 s to 3.5 s; the fault lasts from 2 s to 3 s.
     const operations: Operation[] = [];
     for (let ms = 0; ms < 6000; ms += 10)
@@ -78,13 +78,13 @@ describe('numbers over time', () => {
         });
     const [recovery] = seriesOf(operations, [fault(0, 'kill', ['n1'], 2000, 3000, '', null)], [], 6e9).recoveries;
     expect(recovery?.silenceNs).toBe(1e9);
-    // Half a second from 3.3 s on holds 30 of the 50 usual answers, the one from 3.2 s on 20.
+    // The half-second window at 3.3 s has 30 of the usual 50 responses; the one at 3.2 s has 20.
     expect(recovery?.recoveredAfterNs).toBe(3e8);
   });
 });
 
-describe('what worlds record', () => {
-  test('of a compare-and-set that saw another value: it failed, but the system answered', () => {
+describe('recorded events', () => {
+  test('a compare-and-set mismatch counts as failed but answered', () => {
     const cas = (index: number, error: string): Operation => ({
       index,
       process: 0,
@@ -102,7 +102,7 @@ describe('what worlds record', () => {
     expect([answered[0], fail[0]]).toEqual([1, 2]);
   });
 
-  test('of a clock: a jump as it was measured, a drift as the line it was', () => {
+  test('a clock jump is plotted as measured, and drift as a slope', () => {
     const clock = (ms: number, detail: Json): NodeEvent => ({
       at: ms * 1e6,
       node: 'n1',
@@ -126,7 +126,7 @@ describe('what worlds record', () => {
     ]);
   });
 
-  test('of a fault: its evidence in one line, each name once', () => {
+  test("a fault's evidence fits on one line, without repeated names", () => {
     const effect = {
       atBegin: [{ pid: 7, signal: 'SIGSTOP', processState: 'T', afterNs: 8_352_763 }],
       whileItLasted: { resumed: [{ pid: 7, signal: 'SIGCONT', processState: 'R', afterNs: 417_241 }] },
@@ -137,8 +137,8 @@ describe('what worlds record', () => {
   });
 });
 
-describe('what a page holds of a long record', () => {
-  test('is the core, the failing key and what is near, never just the beginning, and the rest evenly', async () => {
+describe('the sample of a long record', () => {
+  test('has the core, the failing key and nearby operations, and covers the rest evenly', async () => {
     const data = await staleRead();
     const { shown, total } = selectOperations(data, 1500);
     expect(total).toBe(data.operations.length);
@@ -154,7 +154,7 @@ describe('what a page holds of a long record', () => {
     expect(shown.map((one) => one.index)).toEqual([...indexes].sort((a, b) => a - b));
   });
 
-  test('is nearest to the anomaly when even the failing key is too long, with its whole core', async () => {
+  test('keeps the whole core and the operations nearest the anomaly if the failing key is too long', async () => {
     const data = await staleRead();
     const oneKey = { ...data, operations: data.operations.map((one) => ({ ...one, key: 'k77' })) };
     const { shown } = selectOperations(oneKey, 100);

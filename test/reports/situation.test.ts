@@ -109,7 +109,7 @@ const MISSED: readonly Row[] = [
 ];
 
 describe('the line of facts', () => {
-  test('tells on which side of a partition each node was, and whether that side is a majority of who votes', async () => {
+  test("gives each node's side of a partition, and whether that side has a majority of voters", async () => {
     const plain = await trial(ofKey('k', MISSED), [partition(0.5e9, 2e9, HALVES)]);
     expect(facts(plain)).toEqual([
       'n3, which acknowledged the write, was on the side {n2,n3}: 2 of 4 nodes, not a majority.',
@@ -126,7 +126,7 @@ describe('the line of facts', () => {
     ]);
   });
 
-  test('tells of a leader that no majority could hear when it became that, unless it may have been one before', async () => {
+  test('reports a leader elected without a reachable majority, unless it may have been elected earlier', async () => {
     const before = status('n3', 0.4e9, 'follower', 1);
     const elected = async (...events: readonly NodeEvent[]): Promise<readonly string[]> => {
       const data = await trial(ofKey('k', MISSED), [partition(0.5e9, 2e9, HALVES)], events);
@@ -144,7 +144,7 @@ describe('the line of facts', () => {
     expect(await elected(before, status('n4', 0.9e9, 'leader', 2))).toEqual([]);
   });
 
-  test('stands in bold on the page, where nothing soothes: two leaders are not always the old and the new one', async () => {
+  test('shows a split brain in bold, without the note that two leaders can briefly coexist', async () => {
     const events = [
       status('n4', 0.3e9, 'leader', 1),
       status('n3', 0.4e9, 'follower', 1),
@@ -156,7 +156,7 @@ describe('the line of facts', () => {
     expect(page).toContain('<span class="circumstance">, acknowledged by a leader without a majority</span>');
   });
 
-  test('says nothing of sides that the evidence does not prove', async () => {
+  test('omits sides that the evidence does not prove', async () => {
     const ring = ['n1>n2', 'n2>n1', 'n3>n4', 'n4>n3'];
     for (const fault of [
       partition(0.5e9, 2e9, ring),
@@ -168,7 +168,7 @@ describe('the line of facts', () => {
     expect(facts(await trial(ofKey('k', MISSED), [partition(1.35e9, 2e9, HALVES)]))).toEqual([]);
   });
 
-  test('finds the sides that any clean partition has, and none where one link is different', () => {
+  test('finds the sides of any clean partition, and none if one link differs', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(2), { minLength: 4, maxLength: 4 }), fc.nat(11), (groups, wrong) => {
         const all = NODES.flatMap((a) => NODES.filter((b) => a !== b).map((b) => `${a}>${b}`));
@@ -186,7 +186,7 @@ describe('the line of facts', () => {
     );
   });
 
-  test('tells a kill of all nodes after the write in order, with as many digits as that needs', async () => {
+  test('reports a kill of all nodes after the write, with enough digits to show the order', async () => {
     const rows: readonly Row[] = [
       [1, 'write', 35, null, 'n3', 5.6e9, 5_747_123_282],
       [2, 'read', null, null, 'n4', 8_860_099_951, 9_640_337_187],
@@ -199,7 +199,7 @@ describe('the line of facts', () => {
     );
     const unserved = await trial(ofKey('k', rows), [kill(5_747_357_220, 9_562_721_173, false)]);
     expect(facts(unserved).join()).not.toContain('serving again');
-    // Disks that hang first kill nobody yet: what was acknowledged in between came before the kill, too.
+    // A disk hang precedes the kill, so a write acknowledged between the two still counts as before the kill.
     const hung = kill(5.7e9, 9_562_721_173, true);
     const held = { ...hung, asked: { summary: 'all', drawn: { holdNs: 100e6 } } };
     const exits = NODES.map((node, i) => ({ ...status(node, 5.81e9 + i, 'follower', 1), kind: 'exited' as const }));
@@ -207,13 +207,13 @@ describe('the line of facts', () => {
     expect(told[0]).toContain(
       '(acknowledged at 5.747 s; disks hung from 5.700 s, dead by 5.810 s), and were serving again by',
     );
-    // Killed before the acknowledgement: there is nothing of that kind to say.
+    // The kill came before the acknowledgement, so it is not mentioned.
     expect(facts(await trial(ofKey('k', rows), [kill(5.7e9, 9e9, true)]))).toEqual([]);
   });
 });
 
 describe('the times of a sentence', () => {
-  test('are exact enough to compute again what it says was in between', async () => {
+  test('are precise enough to recompute the stated interval', async () => {
     await fc.assert(
       fc.asyncProperty(fc.integer({ min: 1, max: 2e9 }), fc.integer({ min: 1, max: 1e6 }), async (gap, length) => {
         const acknowledged = 6_006_088_711;
@@ -236,7 +236,7 @@ describe('the times of a sentence', () => {
   });
 });
 
-describe('the primary one among several anomalies', () => {
+describe('the primary anomaly', () => {
   const missing = (key: string, acknowledged: number, from: number, node: string): Omit<Operation, 'index'>[] =>
     ofKey(key, [
       [key.charCodeAt(1), 'write', 7, null, 'n3', acknowledged - 1e6, acknowledged],
@@ -244,7 +244,7 @@ describe('the primary one among several anomalies', () => {
     ]);
   const keyOf = (data: TrialData): string | null | undefined => anomaliesInOrder(data)[0]?.key;
 
-  test('is the one whose write was acknowledged well before the fault, then the longest ago, then answered by a leader', async () => {
+  test('is chosen by these criteria in order: write acknowledged well before the fault, oldest write, answered by a leader', async () => {
     const events = [status('n1', 0, 'follower', 3), status('n4', 0, 'leader', 3)];
     const late = missing('k1', 4.99e9, 12.9e9, 'n4');
     const early = missing('k2', 2e9, 4e9, 'n1');
@@ -255,7 +255,7 @@ describe('the primary one among several anomalies', () => {
     expect(keyOf(await trial([...byFollower, ...byLeader], [], events))).toBe('k2');
   });
 
-  test('is rather one whose node was at the answer what it had been at the call', async () => {
+  test('is preferably one whose node kept its role from call to response', async () => {
     const events = [
       status('n1', 0, 'leader', 3),
       status('n1', 9.0005e9, 'follower', 4),
@@ -267,7 +267,7 @@ describe('the primary one among several anomalies', () => {
     expect(keyOf(await trial([...woken, ...steady], [], events.slice(2)))).toBe('k1');
   });
 
-  test('leaves out none of the others, whose kinds the page counts', async () => {
+  test('does not hide the others, which the page counts by kind', async () => {
     const data = await trial([...missing('k1', 2e9, 2.1e9, 'n1'), ...missing('k2', 2e9, 4e9, 'n1')], []);
     expect(anomaliesInOrder(data).map(({ key }) => key)).toEqual(['k2', 'k1']);
     expect(renderReport(data)).toContain('One other anomaly in this history</a>: 1 × Acknowledged write not found');
@@ -275,7 +275,7 @@ describe('the primary one among several anomalies', () => {
 });
 
 describe('labels of the picture', () => {
-  test('stay inside the plot and off each other where there is room', () => {
+  test('stay inside the plot and do not overlap if there is room', () => {
     fc.assert(
       fc.property(
         fc.array(fc.record({ x: fc.integer({ min: 100, max: 850 }), width: fc.integer({ min: 4, max: 60 }) }), {
@@ -299,7 +299,7 @@ describe('labels of the picture', () => {
     );
   });
 
-  test('lie on no other and on no other bar however many there are, and the answer that cannot be keeps its words', () => {
+  test('never cover other labels or bars, and the impossible result keeps its text', () => {
     fc.assert(
       fc.property(
         fc.array(fc.record({ gap: fc.integer({ min: 18, max: 60 }), width: fc.integer({ min: 20, max: 60 }) }), {
@@ -368,7 +368,7 @@ describe('labels of the picture', () => {
     expect(label?.baseline).toBeGreaterThan(96);
   });
 
-  test('show that time is left out on the bar too', async () => {
+  test('mark omitted time on the bar too', async () => {
     const data = await trial(
       ofKey('k', [
         [3, 'write', 13, null, 'n3', 0.98e9, 0.99e9],
@@ -381,7 +381,7 @@ describe('labels of the picture', () => {
     expect(page).toContain('s left out</text>');
     expect(page.match(/<path class="gap"/g)).toHaveLength(1);
     expect(page).toContain('partition {n2,n3} | {n1,n4}, from 0.500 s to the end →');
-    // The ground of a lane lies below the tint of a fault.
+    // A lane's background is drawn beneath a fault's tint.
     expect(page.indexOf('class="row alt"')).toBeLessThan(page.indexOf('class="fault-ground"'));
   });
 });

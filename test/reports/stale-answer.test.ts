@@ -13,14 +13,14 @@ import { parseSpec } from '../../trial/spec.ts';
 import { MS } from './cluster-model.ts';
 import { staleRead, withVerdict } from './fixtures.ts';
 
-/** What the page carries for its own code. */
+/** The data embedded for the page's script. */
 function recordIn(page: string): PageRecord {
   const packed = /id="page-record">([^<]*)</.exec(page)?.[1] ?? '';
   return JSON.parse(inflateRawSync(Buffer.from(packed, 'base64')).toString()) as PageRecord;
 }
 
-/** The stale read of the fixtures as the simulator sees it: inside n2, at its answer, which the client did not get any more. */
-describe('an answer from an old state, seen inside a node', () => {
+/** The fixtures' stale read as the simulator detects it: inside n2, before the response reaches the client. */
+describe('a stale response detected inside a node', () => {
   let data: TrialData;
   let read: Operation;
   let write: Operation;
@@ -74,7 +74,7 @@ describe('an answer from an old state, seen inside a node', () => {
   const told = (anomaly: Anomaly, of: TrialData = data): string =>
     anomalySentence(withVerdict(of, { ...of.verdict, anomalies: [anomaly] }), anomaly);
 
-  test('is told as a stale read of the history is: who read what, when, via whom, and what had been acknowledged by whom', async () => {
+  test('is described like any stale read: reader, value, time, node, and the acknowledged write', async () => {
     const anomaly = seen({ ...PUT, operation: read.index });
     const fromHistory = await staleRead();
     expect(told(anomaly)).toBe(anomalySentence(fromHistory, fromHistory.verdict.anomalies[0] as Anomaly));
@@ -89,7 +89,7 @@ describe('an answer from an old state, seen inside a node', () => {
       expect(page.includes(part) || page.includes(part.replace('&#39;', "'")), part).toBe(true);
   });
 
-  test('leads the timeline to its read and the key, and its text to the same steps', () => {
+  test('points the timeline to its read and key, and gives the same steps as text', () => {
     const anomaly = seen({ ...PUT, operation: read.index });
     const judged = withVerdict(data, { ...data.verdict, anomalies: [anomaly] });
     expect(recordIn(renderReport(judged)).anomalies).toMatchObject([
@@ -99,7 +99,7 @@ describe('an answer from an old state, seen inside a node', () => {
     expect(renderCore(judged, 'svg')).toContain('class="core nodes"');
   });
 
-  test('is no stale read for clients where nobody had been told of the new value', () => {
+  test('is not a client-visible stale read if no client had seen the new value', () => {
     const operations = data.operations.map((one) =>
       one.index === write.index ? { ...one, outcome: 'info' as const, completedAt: null } : one,
     );
@@ -111,7 +111,7 @@ describe('an answer from an old state, seen inside a node', () => {
     expect(stale === null ? '' : staleAnswerMeaning(stale)).toContain('so clients could not notice');
   });
 
-  test('says that an answer happens to be right where nothing that it lacks changed the key', () => {
+  test('is called right by luck if the missing entries do not change the key', () => {
     const anomaly = seen({ wouldBe: 12, missed: 0, operation: read.index });
     expect(anomalyTitle(data, anomaly)).toBe('Read from an old state');
     expect(told(anomaly)).toMatch(
@@ -129,7 +129,7 @@ describe('an answer from an old state, seen inside a node', () => {
     expect(meaning(seen({}))).toContain('does not show whether this answer was wrong');
   });
 
-  test('is told with less where less is known: no client that waits, no operation that wrote it, an old record', () => {
+  test('is described in less detail if the client or the write is unknown, or the record is old', () => {
     const nobody = told(seen(PUT));
     expect(nobody).toContain('a read of k77 (via n2) returned 12, although');
     const elsewhere = { ...PUT, change: { f: 'put', key: 'k77', value: 999 }, operation: read.index };
@@ -141,7 +141,7 @@ describe('an answer from an old state, seen inside a node', () => {
     expect(told({ ...seen({}), facts: old })).toContain('n2 answered a read from its state at index 40, but 43');
   });
 
-  test('comes from the simulator with the operation that waited for it, and the change that it lacks', async () => {
+  test('is reported by the simulator with the waiting operation and the missing change', async () => {
     const spec = parseSpec({ seed: 4, keys: 1, world: 'simulator', bugs: ['follower-read'], faults: [], timeMs: 5000 });
     const { verdict, recording } = await simulateTrial(spec);
     const anomaly = verdict.anomalies.find(({ facts }) => facts.invariant === 'current reads');

@@ -32,13 +32,13 @@ describe('a history without times', () => {
   });
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-  test('is told by positions of events, without lengths of time', () => {
+  test('is described by event positions, without durations', () => {
     expect(verdictSentence(data)).toBe(
       "Stale read: client 1's read from event 4 to 5 returned 1, although client 0's write of 2 had been acknowledged before the read began.",
     );
   });
 
-  test('has a page that says so on its first screen, and that tells no latency, duration or rate', () => {
+  test('has a page that says so on its first screen, and that shows no latency, duration or rate', () => {
     const first = page.slice(page.indexOf('<header'), page.indexOf('</header>'));
     expect(first).toContain('none in the file; event positions (from 0) are used instead');
     expect(first).not.toContain('Duration');

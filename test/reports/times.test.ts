@@ -16,11 +16,11 @@ import {
 import { trialOfHistory } from '../../reports/trial-data.ts';
 import { judged } from './fixtures.ts';
 
-/** Lengths of records from ticks of a logical clock to months. */
+/** Record durations, from a few logical ticks to months. */
 const length = fc.integer({ min: 0, max: 53 }).chain((bits) => fc.integer({ min: 0, max: 2 ** bits - 1 }));
 
-describe('the moments of one record', () => {
-  test('are all written in one unit, and apart where they are apart', () => {
+describe('the timestamps of one record', () => {
+  test('share one unit, and print differently if they differ', () => {
     const record = length.chain((end) =>
       fc.record({
         end: fc.constant(end),
@@ -41,7 +41,7 @@ describe('the moments of one record', () => {
     );
   });
 
-  test('have no digit after the point that the record cannot have', () => {
+  test("have no more decimals than the record's resolution", () => {
     expect(stretch(0, 4, scaleOf(12, false))).toBe('0 to 4 ns');
     expect(stretch(0, 1500, tellingApart(scaleOf(9e5, false), 0, 1500))).toBe('0 to 2 µs');
     expect(stretch(70, 120, tellingApart(scaleOf(5e9, false), 70, 120))).toBe('0.00000007 to 0.00000012 s');
@@ -50,7 +50,7 @@ describe('the moments of one record', () => {
     expect(stretch(3, 12345, scaleOf(20000, true))).toBe('event 3 to 12,345');
   });
 
-  test('are shown so exactly that the time between two can be computed again', () => {
+  test('are precise enough to recompute the interval between two', () => {
     fc.assert(
       fc.property(length, length, (a, b) => {
         const [from, to] = [Math.min(a, b), Math.max(a, b)];
@@ -60,7 +60,7 @@ describe('the moments of one record', () => {
     );
   });
 
-  test('stand on an axis as marks that all differ', () => {
+  test('give distinct axis labels', () => {
     fc.assert(
       fc.property(length, fc.integer({ min: 1, max: 2000 }), fc.boolean(), (end, width, timeless) => {
         const { at, step } = ticks(0, Math.max(1, end), width);
@@ -72,7 +72,7 @@ describe('the moments of one record', () => {
   });
 });
 
-test('a length of time has the unit that fits it', () => {
+test('a duration gets a suitable unit', () => {
   const shown = [0, 7, 4_200, 1.5e6, 2.5e9, 125e9, 3600e9, 7200e9, 18_000e9, 20_000e9, 2 * 86400e9, 100.5 * 86400e9];
   expect(shown.map(duration)).toEqual([
     '0 s',

@@ -9,7 +9,7 @@ function transaction(value: Json, result: Json = null, outcome: Operation['outco
 
 const KEYS = Array.from({ length: 14 }, (_, i) => `account-${i}`);
 
-test('a transaction is told by its steps, on its bar with what they found', () => {
+test('a transaction is described by its steps, and its bar includes their results', () => {
   const mixed = transaction(
     [
       ['r', 'x', null],
@@ -45,7 +45,7 @@ test('a transaction is told by its steps, on its bar with what they found', () =
   expect(label(transaction([['w', 'x', 1]], null, 'info'))).toBe('txn w x 1 ?');
 });
 
-test('of a long transaction, and of many keys, the first are told and the rest are counted', () => {
+test('long transactions and key lists show the first items and count the rest', () => {
   const long = transaction(KEYS.map((key) => ['w', key, 1]));
   expect(label(long)).toBe('txn w account-0 1; w account-1 1; 12 more');
   expect(asked(long)).toBe('transaction (w account-0 1; w account-1 1; w account-2 1; w account-3 1; 10 more)');
@@ -53,7 +53,7 @@ test('of a long transaction, and of many keys, the first are told and the rest a
   expect(keyNames('x, y')).toBe('keys x and y');
 });
 
-test('what is called a transaction and has no such steps is told as it is', () => {
+test('a transaction without recognisable steps is shown verbatim', () => {
   expect(asked(transaction('all of it'))).toBe('transaction of "all of it"');
   expect(asked(transaction([['w']]))).toBe('transaction of [["w"]]');
   expect(asked(transaction([]))).toBe('transaction of []');

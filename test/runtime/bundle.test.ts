@@ -18,7 +18,7 @@ describe('a build of sources', () => {
   let root: string;
   let builds: number;
   const source = (): string => path.join(root, 'source.ts');
-  /** What the program says that a command would run now. */
+  /** The output of the build that a command would run now. */
   const built = (): string =>
     readFileSync(
       path.join(
@@ -40,13 +40,13 @@ describe('a build of sources', () => {
   });
   afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-  it('is made once for sources that have settled', () => {
+  it('is made only once for unchanged sources', () => {
     while (Date.now() - statSync(source()).ctimeMs < 50);
     expect([built(), built(), built()]).toEqual(['one', 'one', 'one']);
     expect(builds).toBe(1);
   });
 
-  it('is never older than the sources, however a change is hidden', () => {
+  it('is never stale, even if a change is disguised', () => {
     expect(built()).toBe('one');
     const { atime, mtime } = statSync(source());
     writeFileSync(source(), 'two');
@@ -54,7 +54,7 @@ describe('a build of sources', () => {
     expect(built()).toBe('two');
   });
 
-  it('is made anew when it was deleted', () => {
+  it('is rebuilt after deletion', () => {
     built();
     rmSync(path.join(root, 'cache'), { recursive: true });
     expect(built()).toBe('one');

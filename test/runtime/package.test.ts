@@ -20,7 +20,7 @@ import { ordeal } from '../cli/command.ts';
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const read = (file: string): string => readFileSync(path.join(root, file), 'utf8');
 
-it('each file that the sources ask for is compiled', () => {
+it('every file that the sources refer to is compiled', () => {
   const sources = execFileSync('git', ['ls-files', '*.ts', ':!test'], { cwd: root, encoding: 'utf8' })
     .trim()
     .split('\n');
@@ -33,7 +33,7 @@ it('each file that the sources ask for is compiled', () => {
   expect(asked.filter((file) => !existsSync(compiled(file)))).toEqual([]);
 });
 
-it('the package holds the corpus that nights repeat, and no tests', () => {
+it('the package contains the regression corpus but no tests', () => {
   const listed = execFileSync('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], {
     cwd: root,
     encoding: 'utf8',
@@ -46,7 +46,7 @@ it('the package holds the corpus that nights repeat, and no tests', () => {
   expect(files.filter((file) => /\.ts$/.test(file) && !file.startsWith('dist/'))).toEqual([]);
 });
 
-it('the types that npm packs satisfy a project without types of SQLite', () => {
+it('the packed types compile in a project without SQLite types', () => {
   const directory = mkdtempSync(path.join(tmpdir(), 'ordeal-types-'));
   const typescript = (...options: string[]): string =>
     spawnSync(process.execPath, [path.join(root, 'node_modules/typescript/bin/tsc'), ...options], {
@@ -82,7 +82,7 @@ it('a package that npm installed without compiling it says so', () => {
   }
 });
 
-it('no dependency wants a newer Node than the package promises', () => {
+it('no dependency requires a newer Node than the package declares', () => {
   const { packages } = JSON.parse(read('package-lock.json')) as {
     packages: { [name: string]: { dev?: boolean; engines?: { node?: string } } };
   };
@@ -99,7 +99,7 @@ it('no dependency wants a newer Node than the package promises', () => {
   expect(wanting.map(([name, { engines }]) => `${name}: ${engines?.node}`)).toEqual([]);
 });
 
-it('the README’s own history gets the verdict that the README tells', async () => {
+it('the README’s example history gets the verdict that the README shows', async () => {
   const readme = read('README.md');
   const history = /^ {4}client,.*\n(?: {4}.*\n)+/m.exec(readme)![0].replaceAll(/^ {4}/gm, '');
   const told = /\*(Stale read: [^*]+)\*/.exec(readme)![1]!.replaceAll('\n', ' ');

@@ -12,7 +12,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-/** Imports a file as the compiled program does, in a folder without package.json, and answers what it exports as `default`. */
+/** Imports a file as the compiled program does, in a folder without package.json, and returns its default export. */
 function exported(file: string, text: string): unknown {
   writeFileSync(path.join(directory, file), text);
   const program = `
@@ -33,7 +33,7 @@ it('a user’s JavaScript may import the program that runs it, from a folder whe
   expect(exported('system.js', text)).toEqual({ model: 'cas-register', isOurs: true });
 });
 
-it('a user’s TypeScript may do so too, with what only a compiler knows', () => {
+it('a user’s TypeScript may import it too, even with syntax that needs compiling', () => {
   writeFileSync(path.join(directory, 'port.ts'), 'export const port: number = 5;');
   const text = `
     import { HistoryError } from 'ordeal';

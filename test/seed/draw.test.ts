@@ -5,7 +5,7 @@ import { below, between, chance, draws, pick, SEED_MAX, shuffled } from '../../s
 const seeds = fc.integer({ min: 0, max: SEED_MAX });
 
 describe('keyed draws', () => {
-  it('are a function of seed, purpose and which, whatever was drawn in between', () => {
+  it('depend only on seed, purpose and index, not on other draws', () => {
     fc.assert(
       fc.property(seeds, fc.string(), fc.nat(), fc.nat(), (seed, purpose, a, b) => {
         const draw = draws(seed, purpose);
@@ -26,7 +26,7 @@ describe('keyed draws', () => {
     `);
   });
 
-  it('differ when the seed, the purpose or which differs', () => {
+  it('differ when the seed, the purpose or the index differs', () => {
     const seen = new Set<number>();
     for (let seed = 0; seed < 20; seed++)
       for (const purpose of ['a', 'b', 'ab'])
@@ -34,7 +34,7 @@ describe('keyed draws', () => {
     expect(seen.size).toBe(20 * 3 * 50);
   });
 
-  it('spread evenly: each of 16 buckets gets its share of 64,000 draws within a tenth', () => {
+  it('spread evenly: each of 16 buckets gets its share of 64,000 draws within 10 %', () => {
     const buckets = new Array<number>(16).fill(0);
     const draw = draws(7, 'spread');
     for (let i = 0; i < 64_000; i++) {
@@ -44,12 +44,12 @@ describe('keyed draws', () => {
     for (const count of buckets) expect(Math.abs(count - 4000)).toBeLessThan(400);
   });
 
-  it('tell words of different halves of a large index apart', () => {
+  it('distinguish indexes that differ only in their high 32 bits', () => {
     const draw = draws(1, 'large');
     expect(draw(5)).not.toBe(draw(5 + 2 ** 32));
   });
 
-  it('refuse a seed that is no integer in range', () => {
+  it('reject a seed that is not an integer in range', () => {
     for (const seed of [-1, 1.5, SEED_MAX + 1, Number.NaN]) expect(() => draws(seed, 'x')).toThrow(RangeError);
   });
 

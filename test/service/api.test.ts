@@ -23,7 +23,7 @@ let service: Running;
 let contract: Contract;
 let trial: string;
 
-/** Asks, and holds the answer against the document. */
+/** Sends a request and validates the response against the OpenAPI document. */
 async function call<T>(
   id: string,
   method: string,
@@ -58,7 +58,7 @@ beforeAll(async () => {
 afterAll(() => stopAndRemove(service));
 
 describe('the API', () => {
-  it('lists, shows and pages what it ran', async () => {
+  it('lists, shows and paginates its trials', async () => {
     type Page = { trials: { id: string; outcome: string }[]; total: number; next: number | null };
     const { json: page } = await call<Page>('listTrials', 'GET', '/trials?world=simulator&workload=register&bug=none');
     expect(page).toMatchObject({ trials: [{ id: trial }], total: 1, next: null });
@@ -67,7 +67,7 @@ describe('the API', () => {
       total: 0,
     });
     expect((await call<Page>('listTrials', 'GET', '/trials?from=2100-01-01')).json.total).toBe(0);
-    // The day it began on, which midnight may have ended since.
+    // Use the trial's start date, because midnight may have passed since.
     const { startedAt } = (await call<{ startedAt: string }>('showTrial', 'GET', `/trials/${trial}`)).json;
     const date = startedAt.slice(0, 10);
     expect((await call<Page>('listTrials', 'GET', `/trials?from=${date}&to=${date}`)).json.total).toBe(1);
@@ -104,7 +104,7 @@ describe('the API', () => {
     expect(found).toEqual(expected);
   });
 
-  it('judges an uploaded history, and says of a file that is none what is wrong with it', async () => {
+  it('judges an uploaded history, and explains why an invalid file is rejected', async () => {
     const { json: good } = await call<Job>(
       'checkHistory',
       'POST',
@@ -137,7 +137,7 @@ describe('the API', () => {
     expect(told.error).toMatch(/^reg\.ndjson: line 1: operation 0 is called "write"; the model mutex knows/);
   });
 
-  it('tells on the page how an uploaded file was read', async () => {
+  it('shows on the page how an uploaded file was read', async () => {
     const tuples = ednHistory(
       ['write', '[:x 1]', '[:x 1]'],
       ['write', '[:<b> 2]', '[:<b> 2]'],
@@ -153,14 +153,14 @@ describe('the API', () => {
     for (const note of shown.spec.notes) expect(page).toContain(escapeText(note));
   });
 
-  it('says of a history that was kept and can not be judged why not, not that its recording was cut short', async () => {
+  it('explains why a stored history cannot be judged, instead of calling its recording cut short', async () => {
     const store = openStore(service.directory, 'write');
     const id = store.createTrial({
       spec: { history: 'old.edn', format: 'ndjson', model: 'semaphore', notes: [], operations: 0 },
       ...{ seed: null, system: null, world: null, workload: null, nodes: [], startedAt: 1, provenance: {} },
     });
     store.close();
-    // Its writer is gone, as one that was killed would be.
+    // Its writer is gone, as if it had been killed.
     const db = new BetterSqlite(join(service.directory, STORE_FILE));
     db.prepare("UPDATE trials SET writer_host = 'gone', heartbeat_at = 0 WHERE id = ?").run(id);
     db.close();
@@ -172,7 +172,7 @@ describe('the API', () => {
     expect((await call('deleteTrial', 'DELETE', `/trials/${id}`)).status).toBe(204);
   });
 
-  it('takes what a history begins with, and refuses at once what its model cannot begin with', async () => {
+  it('accepts an initial value, and immediately rejects one that the model does not allow', async () => {
     const locked = [0, 1].map((process) =>
       JSON.stringify({ process, f: 'acquire', outcome: 'ok', invokedAt: process, completedAt: process + 5 }),
     );
@@ -205,7 +205,7 @@ describe('the API', () => {
     }
   });
 
-  it('hands a trial out as a bundle, deletes it, and takes it in again', async () => {
+  it('exports a trial as a bundle, deletes it, and imports it again', async () => {
     const bundle = await (await service.ask(`/api/v1/trials/${trial}/bundle`)).arrayBuffer();
     await call('downloadBundle', 'GET', `/trials/${trial}/bundle`);
     const before = (await call<object>('showVerdict', 'GET', `/trials/${trial}/verdict`)).json;
@@ -219,7 +219,7 @@ describe('the API', () => {
     trial = taken.trial ?? '';
   });
 
-  it('judges again, runs again, cancels what waits, and compares', async () => {
+  it('rejudges, reruns, cancels waiting jobs, and compares', async () => {
     const { json: judging } = await call<Job>('judgeTrial', 'POST', `/trials/${trial}/judge`);
     const { json: first } = await call<Job>('startTrialAgain', 'POST', `/trials/${trial}/again`);
     const { json: second } = await call<Job>(
@@ -243,7 +243,7 @@ describe('the API', () => {
     expect((await call<Job>('cancelJob', 'DELETE', `/queue/${again.job}`)).status).toBe(202);
   });
 
-  it('ends a running trial early, which is judged for what it is', async () => {
+  it('stops a running trial early and judges the partial record', async () => {
     const spec = ENDLESS_SPEC;
     const { json: job } = await call<Job>('startTrial', 'POST', '/trials', json({ spec }));
     const name = await new Promise<string>((resolve) => {
@@ -264,7 +264,7 @@ describe('the API', () => {
     expect(groups.flatMap(({ trials }) => trials.map(({ id }) => id))).not.toContain(name);
   });
 
-  it('tells failures, trends, the standing, and a badge with its age', async () => {
+  it('returns failures, trends, the latest outcome, and a badge with its age', async () => {
     const { json: failures } = await call<{ groups: { count: number }[] }>('listFailures', 'GET', '/failures');
     expect(failures.groups.length).toBeGreaterThan(0);
     expect((await call<{ trends: unknown[] }>('showTrends', 'GET', '/trends')).json.trends.length).toBeGreaterThan(5);
@@ -274,7 +274,7 @@ describe('the API', () => {
     await call('showReport', 'GET', `/trials/${trial}/report`);
   });
 
-  it('answers what it does not understand with a problem that names the field', async () => {
+  it('rejects an invalid request with an error that names the field', async () => {
     const asked: [string, string, string, RequestInit?][] = [
       ['listTrials', 'GET', '/trials?outcome=good'],
       ['listTrials', 'GET', '/trials?nonsense=1'],
@@ -309,14 +309,14 @@ describe('the API', () => {
     expect((await service.api('GET', '/nothing')).status).toBe(404);
   });
 
-  it('was asked for everything that its document has, but for the stream', () => {
+  it('has had every documented operation tested, except the event stream', () => {
     const all = operationsOf(contract.document).map(({ operation }) => operation.operationId);
     expect(all.filter((id) => !contract.seen.has(id))).toEqual(['streamEvents']);
     expect(contract.document.openapi).toBe('3.1.0');
     expect(JSON.stringify(contract.document)).toContain('"maximum":3600000');
   });
 
-  it('says how it is: alive, ready, and in numbers', async () => {
+  it('reports health, readiness and metrics', async () => {
     expect((await service.ask('/health')).status).toBe(200);
     expect((await service.ask('/ready')).status).toBe(200);
     const metrics = await (await service.ask('/metrics')).text();

@@ -1,4 +1,4 @@
-/** Whether an answer of the API is one that its OpenAPI document allows. */
+/** Validates API responses against the OpenAPI document. */
 
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import formats from 'ajv-formats';
@@ -49,7 +49,7 @@ export class Contract {
     this.#ajv.addSchema({ $id: 'document', ...document });
   }
 
-  /** Operations that were answered well, by id. */
+  /** IDs of operations that returned a successful response. */
   get seen(): ReadonlySet<string> {
     return this.#seen;
   }

@@ -56,7 +56,7 @@ const has =
     events.filter((event) => event.kind === kind).length >= times;
 
 describe('the stream of events', () => {
-  it('tells a trial from the queue to its end', async () => {
+  it('follows a trial from queued to ended', async () => {
     const all = read('/api/v1/events?after=0', has('ended'));
     const { json: job } = await service.api<Job>('POST', '/trials', { spec: QUICK_SPEC });
     const kinds = (await all).filter(({ data }) => data.job === job.job).map(({ kind }) => kind);
@@ -64,9 +64,9 @@ describe('the stream of events', () => {
     expect(kinds.at(-1)).toBe('ended');
   });
 
-  it('goes on after a broken connection where it was, missing nothing and repeating nothing', async () => {
+  it('resumes after a broken connection without gaps or duplicates', async () => {
     const idle = await runService(scratchStore(), { trialsAtOnce: 0 });
-    // Breaks off after every second event, and comes back with what it saw last, while things go on happening.
+    // Disconnects after every second event and resumes from the last ID, while new events keep arriving.
     const seen: Event[] = [];
     const reading = (async (): Promise<void> => {
       while (!has('ended', 12)(seen)) {
@@ -86,7 +86,7 @@ describe('the stream of events', () => {
     await stopAndRemove(idle);
   });
 
-  it('goes on after a restart of the service too', async () => {
+  it('resumes after a restart of the service too', async () => {
     const first = await runService(scratchStore(), { trialsAtOnce: 0 });
     const { json: job } = await first.api<Job>('POST', '/trials', { spec: QUICK_SPEC });
     const [queued] = await read('/api/v1/events?after=0', has('queued'), undefined, first.url);
@@ -98,7 +98,7 @@ describe('the stream of events', () => {
     await stopAndRemove(second);
   });
 
-  it('can be narrowed to one job, and says when what was missed is gone', async () => {
+  it('can be filtered by job, and reports when missed events are no longer available', async () => {
     const idle = await runService(scratchStore(), { trialsAtOnce: 0 });
     for (const seed of [1, 2]) await idle.api<Job>('POST', '/trials', { spec: { ...QUICK_SPEC, seed } });
     for (const job of [1, 2]) await idle.api('DELETE', `/queue/${job}`);
@@ -112,7 +112,7 @@ describe('the stream of events', () => {
     expect(gap).toMatchObject({ kind: 'gap', id: null });
   });
 
-  it('is given to only so many readers', async () => {
+  it('limits the number of readers', async () => {
     const open = await Promise.all([1, 2, 3, 4].map(() => service.ask('/api/v1/events')));
     const refused = await service.ask('/api/v1/events');
     expect(refused.status).toBe(503);

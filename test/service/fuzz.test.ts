@@ -21,13 +21,13 @@ let ids: string[];
 beforeAll(async () => {
   const directory = scratchStore();
   ids = await fillStore(directory, 40);
-  // Nothing runs: what is sent here is judged by the door alone. How uploads fare behind it is looked at below.
+  // No jobs run here, so this covers request validation only. Upload processing is tested below.
   service = await runService(directory, { trialsAtOnce: 0, waitingTrialsMax: 5, waitingChecksMax: 0 });
 });
 afterAll(() => stopAndRemove(service));
 
-describe('whatever is sent to the API', () => {
-  it('is answered as the document says, never with 500, and leaves no memory behind', async () => {
+describe('any request to the API', () => {
+  it('gets a documented response, never a 500, and leaks no memory', async () => {
     const document = (await (await service.ask('/api/v1/openapi.json')).json()) as Document;
     const requests = anyRequest(document, ids);
     const contract = new Contract(document);
@@ -47,7 +47,7 @@ describe('whatever is sent to the API', () => {
     const before = megabytesInUse();
     await round(2, 300);
     expect(megabytesInUse() - before).toBeLessThan(15);
-    // Both what is fine and what is not was among them.
+    // The sample included both valid and invalid requests.
     expect(statuses.get(200)).toBeGreaterThan(50);
     expect(statuses.get(400)).toBeGreaterThan(50);
   });
@@ -91,7 +91,7 @@ describe('an upload', () => {
     expect(new Set(ends).size).toBeGreaterThan(1);
   });
 
-  it('of a damaged bundle, its checksum made right again, is refused or taken in sound', async () => {
+  it('of a damaged bundle with a recomputed checksum is either rejected or imported in a valid state', async () => {
     const from = openStore(service.directory, 'read');
     const directory = scratchDirectory();
     const file = join(directory, 'bundle');

@@ -1,4 +1,4 @@
-/** Requests that nobody in their right mind would send, drawn from what the OpenAPI document says can be sent. */
+/** Generates fuzzed requests from the OpenAPI document. */
 
 import { request } from 'node:http';
 import { setFlagsFromString } from 'node:v8';
@@ -37,7 +37,7 @@ const hostile = fc.constantFrom(
 );
 const word = fc.oneof(hostile, fc.string({ unit: 'binary', maxLength: 40 }));
 
-/** Values near what a parameter's schema asks for, and far from it. */
+/** Values that nearly match a parameter's schema, and values that are far off. */
 function valueFor(schema: object, ids: readonly string[]): fc.Arbitrary<string> {
   const { enum: options, type } = schema as { enum?: string[]; type?: string };
   const fitting: fc.Arbitrary<string> =
@@ -51,7 +51,7 @@ function valueFor(schema: object, ids: readonly string[]): fc.Arbitrary<string> 
 
 const NOT_FUZZED = new Set(['streamEvents']);
 
-/** Any request to any operation of the document; `ids` are names of trials that there are. */
+/** Any request to any operation of the document; `ids` are names of existing trials. */
 export function anyRequest(document: Document, ids: readonly string[]): fc.Arbitrary<Odd> {
   const operations = operationsOf(document).filter(({ operation }) => !NOT_FUZZED.has(operation.operationId));
   const sensible = fc.constantFrom(...operations).chain((asked) => requestTo(asked, ids));
@@ -107,7 +107,7 @@ function requestTo({ method, path, operation }: Asked, ids: readonly string[]): 
     });
 }
 
-/** Specs with one field gone wrong, any JSON, and bytes that are neither. */
+/** Specs with one field invalid, any JSON, and bytes that are neither. */
 const anyBody: fc.Arbitrary<Buffer> = fc.oneof(
   fc
     .record(
@@ -132,7 +132,7 @@ function encoded(text: string): string {
   return encodeURIComponent(wellFormed(text));
 }
 
-/** Lone surrogates have no place in UTF-8. */
+/** UTF-8 cannot encode lone surrogates. */
 function wellFormed(text: string): string {
   return Buffer.from(text).toString();
 }
@@ -155,7 +155,7 @@ export function sendOdd(url: string, odd: Odd): Promise<{ status: number; type: 
   });
 }
 
-/** Megabytes in use after everything that can be let go was let go. */
+/** Megabytes in use after garbage collection. */
 export function megabytesInUse(): number {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;

@@ -1,6 +1,6 @@
 /**
- * Kills a service, its children and its workers with SIGKILL at moments drawn from a seed, again and again on one store, and
- * looks after each kill: has anything outlived it, does the store open, is every finished trial still there as it was?
+ * Repeatedly sends SIGKILL to a service, its children and its workers at seeded random times, using one store. After each kill, checks that
+ * no process survived, the store opens, and every finished trial is unchanged.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -37,11 +37,11 @@ export type Victim = 'service' | 'trial' | 'check' | 'node';
 export interface Kill {
   readonly victim: Victim;
   readonly afterMs: number;
-  /** How long it took until nothing was left of what should have gone. */
+  /** The time until all affected processes had exited. */
   readonly goneMs: number;
 }
 
-/** `through`: a command that starts the one behind it. */
+/** `through`: a wrapper command that launches the service. */
 export async function serve(directory: string, through: readonly string[] = [], env = process.env): Promise<Served> {
   const command = [...through, process.execPath, COMMAND, 'serve', '--port', '0', '--store', directory];
   const child = spawn(command[0] as string, command.slice(1), { stdio: ['ignore', 'pipe', 'pipe'], env });
@@ -56,7 +56,7 @@ export async function serve(directory: string, through: readonly string[] = [], 
   return { process: child, url };
 }
 
-/** Processes that a service has started, and those that they have: all carry its process id in their environment. */
+/** All descendants of a service, identified by its PID in their environment. */
 export function descendants(service: number): number[] {
   return readdirSync('/proc')
     .filter((pid) => /^\d+$/.test(pid))
@@ -64,7 +64,7 @@ export function descendants(service: number): number[] {
     .filter((pid) => {
       try {
         const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-        // Ended, but not yet collected by whoever inherits orphans here.
+        // Exited, but not yet reaped.
         if (stat.charAt(stat.lastIndexOf(')') + 2) === 'Z') return false;
         return readFileSync(`/proc/${pid}/environ`, 'latin1').split('\0').includes(`ORDEAL_SERVICE_PID=${service}`);
       } catch {
@@ -127,7 +127,7 @@ export async function killAgainAndAgain(
   }
 }
 
-/** Keeps something of what is to be killed in the queue, and not more than a few. */
+/** Keeps a few jobs of the victim's kind in the queue. */
 async function keepBusy(service: Served, spec: object, victim: Victim): Promise<void> {
   const { waiting } = await queueOf(service);
   const waits = (kind: string): number => waiting.filter((job) => job.kind === kind).length;
@@ -156,7 +156,7 @@ function remember({ ended }: Queue, finished: Map<string, string | null>): void 
   for (const { state, trial, outcome } of ended) if (state === 'done' && trial !== null) finished.set(trial, outcome);
 }
 
-/** A process to strike: of a task, or a node that belongs to one. */
+/** Picks a process to kill: a task, or one of its nodes. */
 function victimIn(service: number, victim: Victim, drawn: number): number | null {
   const all = descendants(service);
   const tasks = all.filter((pid) => commandOf(pid).includes('service-job.mjs'));
@@ -177,7 +177,7 @@ function tryKill(pid: number): void {
   try {
     process.kill(pid, 'SIGKILL');
   } catch {
-    // Ended by itself just now.
+    // It has just exited on its own.
   }
 }
 

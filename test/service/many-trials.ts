@@ -1,4 +1,4 @@
-/** Fills a store with many trials quickly: real ones, simulated once, written many times under other names and with other ends. */
+/** Fills a store with many trials quickly: real ones, simulated once, written many times with different names and outcomes. */
 
 import { batchWriter } from '../../history/batch.ts';
 import { openDatabase, openStore, STORE_FILE } from '../../history/store.ts';
@@ -9,7 +9,7 @@ import { parseSpec } from '../../trial/spec.ts';
 
 const OUTCOMES: readonly TrialOutcome[] = ['pass', 'pass', 'pass', 'pass', 'pass', 'vacuous', 'unknown', 'broken'];
 
-/** The first trial is whole, with its report; the others share its record, all but every tenth without its operations. */
+/** The first trial is complete, with a report. The others copy its record, but only every tenth includes the operations. */
 export async function fillStore(directory: string, count: number): Promise<string[]> {
   const spec = parseSpec({
     seed: 11,

@@ -12,9 +12,9 @@ import { ENDLESS_SPEC, type Running, runService, scratchStore, stopAndRemove } f
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
-// Run in the page, whose types are not those of this file.
+// Runs in the browser, whose types are not available in this file.
 const OVERFLOW = 'Math.max(0, document.documentElement.scrollWidth - innerWidth)';
-/** Boxes with more in them than is to be seen without scrolling sideways. */
+/** Elements that overflow horizontally. */
 const CUT_OFF =
   "[...document.querySelectorAll('main, .scroll, details')].filter((box) => { box.open = true; return box.scrollWidth > box.clientWidth + 1; }).map((box) => box.getAttribute('aria-label') ?? box.tagName)";
 const faultsOfAccess = (...rules: string[]): string =>
@@ -87,17 +87,17 @@ const paths = (): [string, string][] => [
 ];
 
 describe('every page', () => {
-  it('passes axe, has no errors of its own, asks nobody else, and fits: light and dark, wide and on a phone', async () => {
+  it('passes axe, logs no errors, makes no external requests, and fits: light and dark, wide and on a phone', async () => {
     for (const [name, path] of paths()) {
       const { page, troubles } = await open(path);
       await page.evaluate(axe);
       expect([name, await page.evaluate(faultsOfAccess())]).toEqual([name, []]);
-      // The other colours can only change the contrast.
+      // The colour scheme affects only contrast.
       await page.emulateMedia({ colorScheme: 'dark' });
       expect([name, 'dark', await page.evaluate(faultsOfAccess('color-contrast'))]).toEqual([name, 'dark', []]);
       expect([name, await page.evaluate(OVERFLOW)]).toEqual([name, 0]);
       await page.setViewportSize({ width: 390, height: 844 });
-      // Charts are drawn anew for the other width.
+      // Charts are redrawn for the new width.
       await expect.poll(() => page.evaluate(OVERFLOW), { timeout: 60_000 }).toBe(0);
       // A report's pictures and tables scroll in boxes of their own.
       if (name !== 'one trial')
@@ -107,7 +107,7 @@ describe('every page', () => {
     }
   });
 
-  it('says what it says without scripts too', async () => {
+  it('shows its content without scripts', async () => {
     const { page } = await open('/trials', { scripts: false });
     await page.selectOption('select[name=outcome]', 'vacuous');
     await page.click('text=Filter');
@@ -120,7 +120,7 @@ describe('every page', () => {
 });
 
 describe('the list of trials', () => {
-  it('goes through all of them, each once', async () => {
+  it('pages through every trial exactly once', async () => {
     const { page } = await open('/trials');
     const seen: string[] = [];
     for (;;) {
@@ -169,7 +169,7 @@ describe('a trial', () => {
     await page.context().close();
   });
 
-  it('is shown live again after a proxy had no answer but 502', async () => {
+  it('resumes live updates after a proxy returns 502', async () => {
     const proxy = await startProxy(service.url);
     const { job } = (await service.api<{ job: number }>('POST', '/trials', { spec: ENDLESS_SPEC })).json;
     const { page } = await open(`/queue/${job}?follow`, {}, proxy.url);
@@ -180,7 +180,7 @@ describe('a trial', () => {
     await refused;
     proxy.resume();
     await page.locator('[data-live=state]').filter({ hasText: 'running' }).waitFor();
-    // What happens from now on is heard.
+    // The page receives all events from here on.
     await service.api('DELETE', `/queue/${job}`);
     await page.locator('header.verdict .outcome.none').waitFor({ state: 'detached' });
     await page.context().close();
@@ -197,13 +197,13 @@ describe('a trial', () => {
     await page.waitForURL('**/trials/*');
     await page.locator('[data-live=ok]').filter({ hasText: /[1-9]/ }).waitFor();
     await page.locator('[data-live=roles] li').nth(2).waitFor();
-    // However long the browser took to see it live: it goes on until now, and the page hears of its end by itself.
+    // The trial runs until this point, however slow the browser was. The page must notice its end without a reload.
     expect((await service.api('POST', `${new URL(page.url()).pathname}/cancel`)).status).toBe(202);
     // The report takes the place of the live page, below the same navigation.
     await page.waitForSelector('#timeline-root canvas');
     expect(await page.locator('header.verdict').count()).toBe(1);
     expect(troubles).toEqual([]);
-    // Its own code runs, yet it has no origin: it can neither read the service's pages nor act on them.
+    // The report's script runs with an opaque origin, so it can neither read nor act on the service's pages.
     await page.waitForSelector('html.js');
     expect(await page.evaluate("[self.origin, document.querySelectorAll('canvas').length > 0]")).toEqual([
       'null',
@@ -214,7 +214,7 @@ describe('a trial', () => {
     await page.context().close();
   });
 
-  it('comes of an uploaded file, whose text is shown and never run', async () => {
+  it('can come from an uploaded file, whose text is displayed but never executed', async () => {
     const path = join(service.directory, '.upload-me.ndjson');
     const hostile = '<img src=x onerror=alert(1)></script><script>alert(2)</script>';
     const lines = [
@@ -248,7 +248,7 @@ describe('a trial', () => {
     await page.context().close();
   });
 
-  it('is deleted where that was confirmed', async () => {
+  it('is deleted after confirmation', async () => {
     const id = ids[50] as string;
     const { page } = await open(`/trials/${id}`);
     await page.click('summary:has-text("Delete")');

@@ -1,11 +1,11 @@
-/** A reverse proxy as it stands before a service: passes everything on, and answers 502 while it is told that nothing is there. */
+/** A reverse proxy that forwards everything, or returns 502 while simulating an outage. */
 
 import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
 export interface Proxy {
   readonly url: string;
-  /** Cuts all connections and answers 502 from now on; resolves when somebody got that answer. */
+  /** Closes all connections and starts returning 502. Resolves once a client has received one. */
   interrupt(): Promise<void>;
   resume(): void;
   close(): void;

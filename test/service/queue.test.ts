@@ -19,7 +19,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-/** What a service that was killed leaves: its database, as `work` filled it. */
+/** Simulates the database left by a killed service; `work` fills it. */
 function leave<T>(work: (jobs: JobTable) => T): T {
   openStore(directory, 'write').close();
   const db = openServiceDatabase(directory);
@@ -31,12 +31,12 @@ function leave<T>(work: (jobs: JobTable) => T): T {
 }
 
 const task = { kind: 'trial' as const, spec: parseSpec(QUICK_SPEC) };
-/** Waits behind what the test looks at, and would run for long. */
+/** A long job, queued behind the one under test. */
 const endless = { kind: 'trial' as const, spec: parseSpec(LONG_SPEC) };
 const GONE = { pid: 2 ** 22 + 1, born: 'another boot' };
 
 describe('a service that starts after another one was killed', () => {
-  it('marks what was running as interrupted, finds its trial, and lets both be judged and started again', async () => {
+  it('marks the running job as interrupted, finds its trial, and allows judging and restarting', async () => {
     const store = openStore(directory, 'write');
     const queuedAt = Date.now() - 1000;
     const provenance = { job: `1@${queuedAt}` };
@@ -54,7 +54,7 @@ describe('a service that starts after another one was killed', () => {
     await service.stop();
   });
 
-  it('counts a trial as done whose verdict was stored before anybody heard of it', async () => {
+  it('counts a trial as done if its verdict was stored but not yet reported', async () => {
     const store = openStore(directory, 'write');
     const trial = store.createTrial(newTrial());
     store.saveVerdict(trial, 'pass', {});
@@ -67,14 +67,14 @@ describe('a service that starts after another one was killed', () => {
     });
     const service = await runService(directory);
     expect((await service.api<Job>('GET', '/queue/1')).json).toMatchObject({ state: 'done', outcome: 'pass' });
-    // Whoever started it, and asks for its page when it is over, comes to the trial; its own page can still be looked at.
+    // With ?follow, a finished job's page redirects to its trial; without it, the job is shown.
     const followed = await service.ask('/queue/1?follow', { redirect: 'manual' });
     expect([followed.status, followed.headers.get('location')]).toEqual([302, `/trials/${trial}`]);
     expect(await (await service.ask('/queue/1')).text()).toContain('<h1>Job 1');
     await service.stop();
   });
 
-  it('ends a child that was left over, and removes uploads that nobody waits for', async () => {
+  it('kills a leftover child and removes orphaned uploads', async () => {
     const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { detached: true, stdio: 'ignore' });
     const pid = child.pid ?? 0;
     mkdirSync(join(directory, 'uploads'));
@@ -94,7 +94,7 @@ describe('a service that starts after another one was killed', () => {
     await service.stop();
   });
 
-  it('does not end a process that only has the number of one that it started', async () => {
+  it("does not kill an unrelated process that reuses a child's PID", async () => {
     const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { detached: true, stdio: 'ignore' });
     leave((jobs) => {
       jobs.add(task, Date.now());
@@ -107,7 +107,7 @@ describe('a service that starts after another one was killed', () => {
     await service.stop();
   });
 
-  it('is refused while the other one lives', async () => {
+  it('is refused while the other one is alive', async () => {
     leave(() => {});
     const db = openServiceDatabase(directory);
     db.prepare('UPDATE owner SET pid = ?, born = ?').run(process.ppid, bornOf(process.ppid));
@@ -116,11 +116,11 @@ describe('a service that starts after another one was killed', () => {
   });
 });
 
-describe('an uploaded history that was not kept whole, or changed', () => {
-  it('is never judged for what is left of it', async () => {
+describe('an uploaded history that was partly stored or later changed', () => {
+  it('is never judged on the remaining data', async () => {
     const store = openStore(directory, 'write');
     const path = join(directory, 'upload');
-    // The write of 2 is missing in the first half: that half alone could not be explained.
+    // The first half lacks the write of 2, so on its own it would be a violation.
     const line = (process: number, f: string, value: number, from: number, to: number): string =>
       JSON.stringify({ process, f, value, result: value, outcome: 'ok', invokedAt: from, completedAt: to });
     writeFileSync(path, [line(0, 'write', 1, 0, 1), line(1, 'read', 2, 2, 9), line(2, 'write', 2, 3, 4)].join('\n'));
@@ -138,7 +138,7 @@ describe('an uploaded history that was not kept whole, or changed', () => {
 });
 
 describe('a service that stops', () => {
-  it('has what runs conclude as interrupted, keeps what waits, and takes nothing more', async () => {
+  it('interrupts running jobs, keeps waiting ones, and accepts no new ones', async () => {
     const service = await runService(directory, { graceMs: 600_000 });
     const first = (await service.api<Job>('POST', '/trials', { spec: ENDLESS_SPEC })).json;
     const second = (await service.api<Job>('POST', '/trials', { spec: QUICK_SPEC })).json;
@@ -155,7 +155,7 @@ describe('a service that stops', () => {
     expect(existsSync(join(directory, 'reports', `${trial}.html`))).toBe(true);
   });
 
-  it('does not wait long for a simulated trial that does not conclude: started again it is the same', async () => {
+  it('does not wait long for a simulated trial, which can be rerun identically', async () => {
     const service = await runService(directory, { graceMs: 600_000 });
     const { job } = (await service.api<Job>('POST', '/trials', { spec: LONG_SPEC })).json;
     while ((await service.api<Job>('GET', `/queue/${job}`)).json.trial === null);
@@ -166,11 +166,11 @@ describe('a service that stops', () => {
 });
 
 describe('a child that fails', () => {
-  it('is told of in the job with its last words, and the next one has its turn', async () => {
+  it('has its last output recorded in the job, and the next job runs', async () => {
     const service = await runService(directory, { graceMs: 100 });
     leave((jobs) => jobs.add(endless, Date.now()));
     const { json: job } = await service.api<Job>('POST', '/trials', { spec: QUICK_SPEC });
-    // The endless one was put in by hand: whatever comes next starts it.
+    // The endless job was inserted directly, so the next submission starts it.
     const running = await waitFor(async () => {
       const { json } = await service.api<{ running: { job: number; trial: string | null }[] }>('GET', '/queue');
       return json.running.find(({ trial }) => trial !== null) ?? null;

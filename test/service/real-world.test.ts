@@ -1,4 +1,4 @@
-/** What a service meets outside of a test machine: containers, proxies, probes, read-only volumes, shells between it and a signal. */
+/** Production conditions: containers, proxies, probes, read-only volumes, and shells that do not forward signals. */
 
 import { chmodSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,11 +16,11 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 describe('two services on one store', () => {
-  it('are one: the second is refused, whatever its host is called, and the trial of the first goes on', async () => {
+  it("cannot coexist: the second is refused, whatever its hostname, and the first one's trial continues", async () => {
     const first = await runService(directory, { graceMs: 0 });
     const { job } = (await first.api<Job>('POST', '/trials', { spec: ENDLESS_SPEC })).json;
     while ((await first.api<Job>('GET', `/queue/${job}`)).json.trial === null);
-    // As another container sees it: a host of another name, and a process id that means nothing here.
+    // Simulate another container: a different hostname, and a PID that is meaningless here.
     const db = new BetterSqlite(join(directory, 'service.sqlite'));
     db.prepare("UPDATE owner SET host = 'another-container', pid = 1, born = 'elsewhere'").run();
     db.close();
@@ -31,7 +31,7 @@ describe('two services on one store', () => {
   });
 });
 
-describe('a store that can only be read', () => {
+describe('a read-only store', () => {
   it('is shown, and nothing can be started or deleted', async () => {
     const store = openStore(directory, 'write');
     const trial = store.createTrial(newTrial());
@@ -40,7 +40,7 @@ describe('a store that can only be read', () => {
     store.close();
     const before = readdirSync(directory);
     chmodSync(directory, 0o555);
-    // Root can write everywhere, unless it has given that up.
+    // Root can write anywhere unless it drops that capability.
     const may = process.getuid?.() === 0 ? ['setpriv', '--bounding-set', '-dac_override'] : [];
     const service = await serve(directory, may);
     const page = await (await fetch(`${service.url}/trials/${trial}`)).text();
@@ -57,9 +57,9 @@ describe('a store that can only be read', () => {
 });
 
 describe('SIGTERM', () => {
-  it('ends a service in order that npx started, although only the shell between them gets it', async () => {
+  it('shuts down a service started by npx cleanly, although only the intermediate shell receives it', async () => {
     const env = { ...process.env, npm_command: 'exec', npm_lifecycle_event: 'npx' };
-    // As npx does it: a shell, which a signal ends at once.
+    // Like npx, launch it through a shell that dies on the signal.
     const service = await serve(directory, ['sh', '-c', '"$@"; exit $?', 'sh'], env);
     const started = await fetch(`${service.url}/api/v1/trials`, {
       method: 'POST',
@@ -74,7 +74,7 @@ describe('SIGTERM', () => {
       service.process.stderr?.on('data', (chunk) => {
         text += chunk;
       });
-      // The pipe ends with the last process that has it.
+      // The pipe closes when the last process holding it exits.
       service.process.stderr?.once('close', () => resolve(text));
     });
     service.process.kill('SIGTERM');

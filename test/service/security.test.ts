@@ -10,7 +10,7 @@ import { QUICK_SPEC, type Running, runService, scratchStore, stopAndRemove } fro
 const TOKEN = 'a-token-of-more-than-sixteen';
 const BADGE = '/api/v1/badge.svg';
 
-/** As fetch, but with any Host header. */
+/** Like fetch, but with any Host header. */
 function raw(
   url: string,
   method: string,
@@ -34,8 +34,8 @@ function raw(
   });
 }
 
-describe('where the service listens', () => {
-  it('is nowhere beyond loopback without a token, and with none that can be guessed', async () => {
+describe('the listen address', () => {
+  it('must be loopback unless a strong token is set', async () => {
     const store = scratchStore();
     for (const host of ['0.0.0.0', '::', '192.168.1.5', 'example.org'])
       await expect(runService(store, {}, { host })).rejects.toThrow(/ORDEAL_TOKEN/);
@@ -45,7 +45,7 @@ describe('where the service listens', () => {
     await stopAndRemove({ ...running, directory: store });
   });
 
-  it('is told from addresses alone', () => {
+  it('is classified as loopback from its text alone', () => {
     expect(['127.0.0.1', '127.8.8.8', '::1', 'localhost'].every(isLoopback)).toBe(true);
     expect(['0.0.0.0', '::', '10.0.0.1', '1127.0.0.1', '127.0.0.1.example.org', ''].some(isLoopback)).toBe(false);
   });
@@ -60,7 +60,7 @@ describe('where the service listens', () => {
 });
 
 describe('a Host header', () => {
-  it('is ours if it is an address, this machine, or a name that was allowed', () => {
+  it('is accepted if it is an IP address, the local host, or an allowed name', () => {
     for (const host of ['127.0.0.1:7070', '[::1]:7070', 'localhost', 'LOCALHOST:80', '10.0.0.7', 'ci.example.org:443'])
       expect([host, isOurHost(host, ['ci.example.org'])]).toEqual([host, true]);
     for (const host of [
@@ -77,7 +77,7 @@ describe('a Host header', () => {
 });
 
 describe('a token', () => {
-  it('is taken as itself and as the cookie made from it, and nothing else is', () => {
+  it('is accepted only directly or as its derived cookie', () => {
     const token = new Token(TOKEN);
     const cookie = token.sessionCookie.split(';')[0] ?? '';
     expect(token.isIn({ authorization: `Bearer ${TOKEN}` })).toBe(true);
@@ -94,7 +94,7 @@ describe('a token', () => {
 });
 
 describe('a spec from a request', () => {
-  it('names no path, no program and no other system, and ends in good time', () => {
+  it('may not name a path, a program or another system, and has a bounded duration', () => {
     const refused = (spec: object): void => {
       expect(() => acceptSpec({ ...QUICK_SPEC, ...spec })).toThrow();
     };
@@ -120,7 +120,7 @@ describe('the gate', () => {
   afterAll(() => stopAndRemove(service));
   const bearer = { authorization: `Bearer ${TOKEN}` };
 
-  it('asks for the token everywhere but for health, readiness and the way in', async () => {
+  it('requires the token everywhere except health, readiness and login', async () => {
     for (const path of ['/', '/trials', '/api/v1/trials', '/api/v1/openapi.json', '/metrics', '/api/v1/events', BADGE])
       expect([path, (await service.ask(path)).status]).toEqual([path, 401]);
     for (const path of ['/health', '/ready', '/login'])
@@ -138,7 +138,7 @@ describe('the gate', () => {
     expect((await service.ask('/', { headers: { cookie: cookie.split(';')[0] ?? '' } })).status).toBe(200);
   });
 
-  it('leads on from the login to the page that was asked for, and to no other site', async () => {
+  it('redirects after login to the requested page, never to another site', async () => {
     const asked = await service.ask('/trials?outcome=pass', { headers: { accept: 'text/html' } });
     expect(await asked.text()).toContain('href="/login?to=%2Ftrials%3Foutcome%3Dpass"');
     const form = await (await service.ask('/login?to=%2Ftrials%3Foutcome%3Dpass')).text();
@@ -155,7 +155,7 @@ describe('the gate', () => {
     }
   });
 
-  it('shows the badge to everybody where that was asked for, and nothing else', async () => {
+  it('makes only the badge public when configured to', async () => {
     const open = await runService(scratchStore(), {}, { token: TOKEN, publicBadge: true });
     const badge = await open.ask(BADGE);
     expect([badge.status, badge.headers.get('content-type')]).toEqual([200, 'image/svg+xml; charset=utf-8']);
@@ -165,7 +165,7 @@ describe('the gate', () => {
     await stopAndRemove(open);
   });
 
-  it('does not answer to another name, nor to another site', async () => {
+  it('rejects unknown host names and cross-site requests', async () => {
     const url = `${service.url}/trials`;
     expect((await raw(url, 'GET', { ...bearer, host: 'rebound.example' })).status).toBe(421);
     const post = `${service.url}/api/v1/trials`;
@@ -174,7 +174,7 @@ describe('the gate', () => {
     for (const origin of ['http://evil.example', 'null', `${service.url}.evil.example`, 'http://127.0.0.1:1'])
       expect((await raw(post, 'POST', { ...bearer, ...type, origin }, body)).status).toBe(403);
     expect((await raw(post, 'POST', { ...bearer, ...type, 'sec-fetch-site': 'cross-site' }, body)).status).toBe(403);
-    // A browser always says where a change comes from: with a cookie and without a word of that, it is none of our pages.
+    // Browsers always send the origin of a mutating request, so one with a cookie but no origin is not from our pages.
     const cookie = new Token(TOKEN).sessionCookie.split(';')[0] ?? '';
     expect((await raw(post, 'POST', { ...type, cookie }, body)).status).toBe(403);
     for (const said of [{ origin: 'http://evil.example' }, { 'sec-fetch-site': 'same-site' }])
@@ -182,11 +182,11 @@ describe('the gate', () => {
     expect((await raw(post, 'POST', { ...type, cookie, 'sec-fetch-site': 'same-origin' }, '{}')).status).toBe(400);
     // A link from elsewhere opens a page, and changes nothing.
     expect((await raw(url, 'GET', { cookie, 'sec-fetch-site': 'cross-site' })).status).toBe(200);
-    // Our own page, and what is wrong then is the body.
+    // A same-origin request passes the gate, and fails only on its body.
     expect((await raw(post, 'POST', { ...bearer, ...type, origin: service.url }, '{}')).status).toBe(400);
   });
 
-  it('has no complaint about the headers of a proxy that it was not told of', async () => {
+  it('tolerates headers from an unconfigured proxy', async () => {
     const complaints = vi.spyOn(console, 'error').mockImplementation(() => {});
     const headers = { 'x-forwarded-for': '203.0.113.7', forwarded: 'for=203.0.113.7' };
     expect((await service.ask('/login', { headers })).status).toBe(200);
@@ -194,7 +194,7 @@ describe('the gate', () => {
     complaints.mockRestore();
   });
 
-  it('sends a strict policy with every page, and no word of what it is made of', async () => {
+  it('sends a strict CSP with every page, and does not reveal the server software', async () => {
     const { headers } = await service.ask('/login');
     const policy = headers.get('content-security-policy') ?? '';
     expect(policy).toContain("default-src 'none'");
@@ -204,12 +204,12 @@ describe('the gate', () => {
     expect(headers.get('access-control-allow-origin')).toBeNull();
   });
 
-  it('takes only so many requests a minute', async () => {
+  it('limits requests per minute', async () => {
     const statuses = [];
     for (let n = 0; n < 14; n++)
       statuses.push((await service.ask('/trials/none/judge', { method: 'POST', headers: bearer })).status);
     expect(statuses).toContain(429);
-    // A minute may end on the way, and the count begin anew: so many that one of two minutes has too many.
+    // The window may reset midway, so send enough to exceed the limit in one of two windows.
     let last = await service.ask('/login');
     for (let n = 0; n < 160 && last.status !== 429; n++) last = await service.ask('/login');
     expect(last.status).toBe(429);
@@ -218,7 +218,7 @@ describe('the gate', () => {
   });
 });
 
-describe('limits on what is sent', () => {
+describe('size limits', () => {
   it('refuse a body, an upload and a queue that are too large, and keep nothing of them', async () => {
     const service = await runService(scratchStore(), {
       uploadBytesMax: 1000,

@@ -4,7 +4,7 @@ import { specOfForm, startPage } from '../../service/pages/start.ts';
 import { Problem } from '../../service/problem.ts';
 
 describe('the form that starts a trial', () => {
-  it('offers only what fits the system, and gives a spec for it', () => {
+  it('offers only options that the system supports, and builds a spec for it', () => {
     const { markup } = startPage('redis').body;
     expect(markup).toContain('<option selected>redis</option>');
     expect(markup).toContain('<option>queue</option>');

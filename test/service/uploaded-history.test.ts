@@ -15,13 +15,13 @@ import { trialData } from '../../trial/trial-report.ts';
 import { ednHistory } from '../history/edn-history.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
-/** What `ordeal check` makes of a file. */
+/** The result of `ordeal check` for a file. */
 async function checked(path: string, said: CheckFilesOptions): Promise<CheckedFile> {
   for await (const one of checkFiles([path], said)) return one;
   throw new Error('no file was checked');
 }
 
-/** A log of Porcupine's: its format implies what a key holds at first. */
+/** A Porcupine log, whose format implies the initial value of a key. */
 function kvLog(...operations: readonly [f: string, asked: string, answered: string][]): string {
   return operations
     .flatMap(([f, asked, answered], process) => [
@@ -44,7 +44,7 @@ const HISTORIES: readonly [name: string, text: string, expected: readonly string
   ['an empty string after a put', kvLog(['put', '"1"', '"1"'], ['get', 'nil', '""']), ['violation']],
 ];
 
-it('of a history that its model refuses the uploader is told what `ordeal check` says, with the line, and nothing is kept', async () => {
+it('an upload that its model rejects gets the same error and line as from `ordeal check`, and is not stored', async () => {
   const directory = scratchDirectory();
   const path = join(directory, 'upload');
   const store = openStore(directory, 'write');
@@ -64,7 +64,7 @@ it('of a history that its model refuses the uploader is told what `ordeal check`
   expect([...store.listTrials()]).toEqual([]);
 });
 
-it('a history that begins with what its uploader says is judged so, judged so again, and by the command that its page gives', async () => {
+it("an upload's initial value applies to the first check, to rechecks, and to the command on its page", async () => {
   const directory = scratchDirectory();
   const path = join(directory, 'upload');
   writeFileSync(path, ednHistory(['read', 'nil', '7'], ['write', '1', '1'], ['read', 'nil', '7']));
@@ -86,12 +86,12 @@ it('a history that begins with what its uploader says is judged so, judged so ag
     expect(await rejudge(store, core, true)).toMatchObject({ agrees: true });
     expect(trialData(store, id).repeat[0]?.command).toContain(` --initial ${initial} --nil-reads value `);
   }
-  // 7 was read before it was written and after it was overwritten: it matters which of the two is to blame.
+  // 7 was read both before it was written and after it was overwritten, so check which read is blamed.
   expect(new Set(outcomes.values()).size).toBe(2);
 });
 
 it.each(HISTORIES)(
-  'a history with %s is judged as `ordeal check` does by what is said of nil and of tuples, and judged so again',
+  'a history with %s honours the nil and tuple options as `ordeal check` does, including on a recheck',
   async (name, text, expected) => {
     const directory = scratchDirectory();
     const path = join(directory, 'upload');

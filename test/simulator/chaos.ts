@@ -1,4 +1,4 @@
-/** One trial of the correct replica in a world drawn by swarm: used by tests, and by `npx tsx test/simulator/chaos.ts FROM COUNT`. */
+/** One trial of the correct replica in a random swarm configuration: used by tests, and by `npx tsx test/simulator/chaos.ts FROM COUNT`. */
 
 import { judge } from '../../checker/judge.ts';
 import { rulesFor } from '../../cluster/bugs/catalogue.ts';
@@ -25,9 +25,9 @@ export interface ChaosOptions {
   readonly bugs?: readonly string[];
   readonly frames?: 'share' | 'copy';
   readonly trace?: (event: TraceEvent) => void;
-  /** Stands between a replica and its world. */
+  /** Intercepts calls between a replica and its world. */
   readonly host?: (host: Host, options: ReplicaOptions) => Host;
-  /** Replaces some of what the seed has drawn. */
+  /** Overrides parts of the generated configuration. */
   readonly changes?: Partial<SimulatorOptions>;
   /** Lines of the nodes' logs and events, as they come. */
   readonly tell?: (line: string) => void;
@@ -146,7 +146,7 @@ export function chaos(seed: number, options: ChaosOptions = {}): ChaosResult {
   return result;
 }
 
-/** Why a result is not what a correct replica may give; null if it is. */
+/** Why a correct replica could not have produced this result; null if it could. */
 export async function complaint(result: ChaosResult): Promise<string | null> {
   const { violations, failures, drive, operations } = result;
   if (violations.length > 0) return `invariant: ${JSON.stringify(violations[0])}`;

@@ -4,7 +4,7 @@ import { NodeClock } from '../../cluster/simulator/clock.ts';
 import { MS, SECOND } from './stand-in.ts';
 
 describe("a node's clock", () => {
-  it('reads as exact arithmetic says, over hours, at any rate', () => {
+  it('matches exact arithmetic over hours, at any rate', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 0, max: 3600 * SECOND }),
@@ -20,7 +20,7 @@ describe("a node's clock", () => {
     );
   });
 
-  it('says when it will first show a reading', () => {
+  it('computes when it will first reach a given reading', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 0, max: 100 * SECOND }),

@@ -13,7 +13,7 @@ describe('a cluster of real replicas in the simulator', () => {
       expect(`seed ${seed}: ${await complaint(result)}`).toBe(`seed ${seed}: null`);
       for (const [name, count] of result.marks) marks.set(name, (marks.get(name) ?? 0) + count);
     }
-    // The worlds are worth something only if they get the replica into trouble.
+    // The worlds are useful only if they stress the replica.
     for (const mark of [
       'truncation',
       'election-split',
@@ -62,7 +62,7 @@ describe('a cluster of real replicas in the simulator', () => {
 });
 
 describe('swarm', () => {
-  it('draws plain records that survive JSON, the same for a seed each time', () => {
+  it('generates deterministic configurations that survive a JSON round trip', () => {
     for (let seed = 0; seed < 200; seed++) {
       const drawn = drawSwarm(seed, ['kill', 'clock', 'membership']);
       expect(JSON.parse(JSON.stringify(drawn))).toEqual(drawn);
@@ -74,7 +74,7 @@ describe('swarm', () => {
     }
   });
 
-  it('turns each kind of trouble on for some seeds and off for others', () => {
+  it('turns each kind of fault on for some seeds and off for others', () => {
     const drawn = Array.from({ length: 300 }, (_, seed) => drawSwarm(seed, ['kill', 'membership']));
     const share = (holds: (drawn: ReturnType<typeof drawSwarm>) => boolean) =>
       drawn.filter(holds).length / drawn.length;

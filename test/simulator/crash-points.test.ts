@@ -1,4 +1,4 @@
-/** The real replica against its disk: a crash before each of its writes in turn, and single flipped bits. */
+/** Tests the real replica under disk faults: a crash before each of its writes in turn, and single flipped bits. */
 
 import { describe, expect, it } from 'vitest';
 import { Client } from '../../cluster/client.ts';
@@ -84,7 +84,7 @@ describe('crashes between any two writes', () => {
 });
 
 describe('flipped bits', () => {
-  it('stop the node with a clear reason, and never become data', () => {
+  it('stop the node with a clear reason, and are never read as valid data', () => {
     const draw = draws(1, 'test.flip');
     const ends = new Map<string, number>();
     for (let which = 0; which < 30; which++) {

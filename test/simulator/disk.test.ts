@@ -8,7 +8,7 @@ const bytes = (length: number, value: number) => new Uint8Array(length).fill(val
 const LOSE_ALL = { ...CALM_DISK, keptSectorPpm: 0, tornSectorPpm: 0 };
 
 describe("a simulated node's disk", () => {
-  it('keeps everything synced through a crash, and of the rest only prefixes of sectors', () => {
+  it('keeps all synced data in a crash, and only sector prefixes of unsynced data', () => {
     fc.assert(
       fc.property(
         fc.array(fc.record({ length: fc.integer({ min: 1, max: 1500 }), sync: fc.boolean() }), { maxLength: 12 }),
@@ -67,7 +67,7 @@ describe("a simulated node's disk", () => {
     expect(holes).toBeGreaterThan(10);
   });
 
-  it('may forget a new file whole until it was synced once, even where its bytes would have been kept', () => {
+  it('may lose a new file entirely until its first sync, even if its sectors survived', () => {
     const kept = { ...CALM_DISK, keptSectorPpm: 1_000_000, tornSectorPpm: 0 };
     const left = Array.from({ length: 50 }, (_, seed) => {
       const files = new SimulatedFiles();
@@ -83,7 +83,7 @@ describe("a simulated node's disk", () => {
     expect(new Set(left)).toEqual(new Set(['old', 'new,old']));
   });
 
-  it('replaces a file entirely or not at all, also when the crash comes in the midst of it', () => {
+  it('replaces a file atomically, even during a crash', () => {
     const outcomes = new Set<string>();
     for (let seed = 0; seed < 50; seed++) {
       const files = new SimulatedFiles();

@@ -1,4 +1,4 @@
-/** Replicas that are nothing but a state, for tests that show each invariant a state or a step that it forbids. */
+/** Fake replicas whose state a test sets directly, to trigger each invariant. */
 
 import type { ProgressView, RaftView } from '../../cluster/raft/raft.ts';
 import type { Entry, Membership } from '../../cluster/raft/ready.ts';
@@ -24,7 +24,7 @@ export function command(index: number, term: number, data = `c${index}`): Entry 
   return { index, term, kind: 'command', data };
 }
 
-/** A replica that is nothing but its state, which a test sets as it likes. */
+/** A fake replica with state but no behaviour. */
 export class Doctored implements InspectableReplica {
   readonly host: Host;
   readonly id: string;
@@ -42,7 +42,7 @@ export class Doctored implements InspectableReplica {
   progress = new Map<string, ProgressView>();
   stateHash = 'empty';
   durableIndex = 0;
-  /** What it does with a frame. */
+  /** Its frame handler. */
   handle: (from: string, frame: PeerFrame) => void = () => {};
   private readonly raft: RaftView;
 
@@ -155,20 +155,20 @@ export function doctoredWorld(invariants = STATES, reads: 'read-index' | 'lease'
     createReplica: (host, { id }) => {
       const replica = new Doctored(host, id);
       const before = replicas.get(id);
-      // What a durable replica would find again.
+      // The state that a real replica would recover from disk.
       if (before !== undefined)
         Object.assign(replica, { term: before.term, vote: before.vote, entries: before.entries });
       replicas.set(id, replica);
       return replica;
     },
-    // Doctored states have no reasons.
+    // Hand-made states would fail the invariants that require a justification for each step.
     createWatch: (core) => new InvariantChecker(core, invariants),
   });
   world.run(200 * MS);
   const node = (id: string) => replicas.get(id) as Doctored;
   const [a, b, c] = [node('n1'), node('n2'), node('n3')];
   const later = () => world.run(world.now + 5 * MS);
-  /** Names of the invariants broken so far. These replicas say nothing to each other, so nothing comes to be in time. */
+  /** Names of the invariants violated so far. These replicas exchange no messages, so liveness does not apply. */
   const broken = () => seen.broken.flatMap(({ kind, invariant }) => (kind === 'safety' ? [invariant] : []));
   return { world, seen, node, a, b, c, later, broken };
 }

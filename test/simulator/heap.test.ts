@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { EventHeap } from '../../cluster/simulator/heap.ts';
 
 describe('the event heap', () => {
-  it('gives events back as a stable sort by time would, whatever the mix of pushes and pops', () => {
+  it('returns events as a stable sort by time would, whatever the mix of pushes and pops', () => {
     const step = fc.oneof(
       { weight: 3, arbitrary: fc.record({ push: fc.integer({ min: 0, max: 12 }) }) },
       { weight: 2, arbitrary: fc.constant('pop' as const) },
@@ -11,7 +11,7 @@ describe('the event heap', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 400 }), (steps) => {
         const heap = new EventHeap<string>();
-        // The naive twin: an array that is searched for the first of the earliest.
+        // The naive version: a linear search for the first event with the earliest time.
         const twin: { time: number; name: string }[] = [];
         let pushed = 0;
         const popBoth = () => {
@@ -27,7 +27,7 @@ describe('the event heap', () => {
           expect(heap.waiting(2)).toEqual(waiting.map(({ name }) => name));
           if (what === 'pop') popBoth();
           else {
-            // A world never schedules into the past; the heap would not mind.
+            // A world never schedules into the past; the heap itself allows it.
             const name = `event ${pushed++}`;
             heap.push(what.push, what.push % 5, 1, name);
             twin.push({ time: what.push, name });

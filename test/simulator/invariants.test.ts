@@ -1,4 +1,4 @@
-/** Each invariant has teeth: it holds in a plain history, and fires when the state is doctored in the one way it forbids. */
+/** Each invariant must hold in a normal history, and fire when the state is altered to violate it. */
 
 import { describe, expect, it } from 'vitest';
 import type { Entry, Membership } from '../../cluster/raft/ready.ts';
@@ -85,7 +85,7 @@ describe('the invariants', () => {
     expect(broken()).toEqual(['log matching']);
   });
 
-  it('log matching: one entry after two histories', () => {
+  it('log matching: the same entry with different predecessors', () => {
     const { a, b, later, broken } = healthy();
     a.entries.push(command(4, 1));
     a.entries.push(command(5, 3));
@@ -96,7 +96,7 @@ describe('the invariants', () => {
     expect(broken()).toContain('log matching');
   });
 
-  it('log matching: terms that fall along a log', () => {
+  it('log matching: terms that decrease along a log', () => {
     const { c, later, broken } = healthy();
     c.entries.push(command(4, 3));
     later();
@@ -159,7 +159,7 @@ describe('the invariants', () => {
     expect(broken()).toEqual(['state-machine safety']);
   });
 
-  it('monotonicity: term, commit, applied and match indexes fall', () => {
+  it('monotonicity: term, commit, applied and match indexes decrease', () => {
     for (const [what, doctor] of [
       ['term', (replica: Doctored) => void replica.term--],
       ['commit index', (replica: Doctored) => void replica.commit--],
@@ -184,7 +184,7 @@ describe('the invariants', () => {
     expect(broken()).toEqual(['monotonicity']);
   });
 
-  it('monotonicity: a leader goes back behind what a follower is known to hold', () => {
+  it("monotonicity: a leader's next index drops to entries that the follower is known to hold", () => {
     const { a, b, later, broken } = healthy();
     a.progress.set('n2', { match: 3, next: 3 });
     b.host.send('n1', frame('read', 1));
@@ -192,7 +192,7 @@ describe('the invariants', () => {
     expect(broken()).toEqual(['monotonicity']);
   });
 
-  it('one vote per term: in the state, in frames, and over a restart', () => {
+  it('one vote per term: in the state, in frames, and across a restart', () => {
     const inState = healthy();
     inState.b.vote = 'n3';
     inState.later();
@@ -223,7 +223,7 @@ describe('the invariants', () => {
     expect(onlyInMemory.broken()).toEqual([]);
   });
 
-  it("one vote per term: a candidate's for itself may be taken back once another leads, but a leader's never", () => {
+  it('one vote per term: a candidate may retract its self-vote once another node leads, but a leader may not', () => {
     const candidate = healthy();
     candidate.b.host.send('n3', frame('vote', 1));
     expect(candidate.broken()).toContain('one vote per term');
@@ -282,7 +282,7 @@ describe('the invariants', () => {
     expect(broken()).toEqual(['durable before visible']);
   });
 
-  it('durable before visible: a node that counts on its disk for what is not there', () => {
+  it('durable before visible: a node treats entries as durable that are not on disk', () => {
     const { a, later, broken } = healthy();
     for (const [durableIndex, expected] of [
       [3, []],
@@ -320,7 +320,7 @@ describe('the invariants', () => {
     expect(broken()).toEqual([]);
   });
 
-  it('snapshot equals replay: unlike states at one applied index', () => {
+  it('snapshot equals replay: different states at the same applied index', () => {
     const { a, b, c, later, broken } = healthy();
     const many = Array.from({ length: 8 }, (_, at) => command(at + 1, 1));
     for (const replica of [a, b, c]) {
@@ -336,7 +336,7 @@ describe('the invariants', () => {
     expect(broken()).toContain('snapshot equals replay');
   });
 
-  it('membership from the log: another membership than the last one in the log', () => {
+  it('membership from the log: a membership other than the last one in the log', () => {
     const { a, b, later, broken } = healthy();
     const membership: Membership = { voters: ['n1', 'n2'], outgoing: MEMBERS.voters, learners: [] };
     const entry: Entry = { index: 4, term: 1, kind: 'membership', membership };
@@ -350,7 +350,7 @@ describe('the invariants', () => {
     expect(broken()).toEqual(['membership from the log']);
   });
 
-  it('current reads: a read answered from a state that lacks what was committed before it was asked', () => {
+  it('current reads: a read misses entries that were committed before it arrived', () => {
     const { a, later, broken, world } = healthy();
     const read = { kind: 'read', id: 1, command: { f: 'get', key: 'k' } } as const;
     world.request('n2', read, SECOND, () => {});

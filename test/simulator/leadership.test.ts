@@ -1,4 +1,4 @@
-/** Oracles of liveness: each speaks of the bug it is there for, in a situation in which it is silent of the correct replica. */
+/** Each liveness oracle must fire for its target bug, and stay silent for the correct replica in the same scenario. */
 
 import { describe, expect, it } from 'vitest';
 import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, TRUE_CLOCKS } from '../../cluster/simulator/options.ts';
@@ -17,7 +17,7 @@ async function verdictOf(spec: object, bugs: readonly string[]): Promise<string 
   return oracle === null ? null : describeOracle(oracle);
 }
 
-/** A node is cut off for two seconds, in each seed another one leads. */
+/** Cuts a node off for two seconds. The leader varies with the seed. */
 const partitioned = (seed: number, shape: string) => ({
   seed,
   faults: ['partition'],
@@ -27,7 +27,7 @@ const partitioned = (seed: number, shape: string) => ({
 });
 
 describe('a leader that is cut off', () => {
-  it('and still leads is told of, and a correct one is gone in time', async () => {
+  it('is reported if it stays leader; a correct one steps down in time', async () => {
     for (const shape of ['leader', 'one-way-in']) {
       expect(await verdictOf(partitioned(1, 'leader'), ['no-check-quorum'])).toBe('liveness cut-off leader');
       for (let seed = 1; seed <= 5; seed++) expect(await verdictOf(partitioned(seed, shape), [])).toBeNull();
@@ -35,8 +35,8 @@ describe('a leader that is cut off', () => {
   });
 });
 
-describe('a leader that a majority hears', () => {
-  it.each(['no-prevote', 'removed-server-disrupts'])('and that is deposed for nothing is told of (%s)', async (bug) => {
+describe('a leader that reaches a majority', () => {
+  it.each(['no-prevote', 'removed-server-disrupts'])('is reported if it is deposed needlessly (%s)', async (bug) => {
     const told = [];
     for (let seed = 1; seed <= 5; seed++) told.push(await verdictOf(partitioned(seed, 'one'), [bug]));
     expect(told).toContain('liveness needless election');
@@ -49,8 +49,8 @@ describe('a leader that a majority hears', () => {
   });
 });
 
-describe('a majority that is left in peace', () => {
-  it('and has no leader for long is told of, while the fault still stands', async () => {
+describe('an undisturbed majority', () => {
+  it('is reported if it stays leaderless for long, even while the fault is active', async () => {
     const hop = { order: 'none', lagNs: 0, company: 0, turn: 0 };
     const hops = [
       { ...hop, moment: 'appended', patienceNs: S, strike: 'deafen' },
@@ -59,22 +59,22 @@ describe('a majority that is left in peace', () => {
     const asked = { order: ['n1', 'n2', 'n3'], lookNs: 1_000_000, hops };
     const schedule = [{ kind: 'chase', at: S, durationNs: 15 * S, asked }];
     const spec = { seed: 2, faults: ['chase'], schedule, timeMs: 16_500, ratePerSecond: 60 };
-    // The old leader hears nobody, but what it sends arrives: the next one never passes these entries.
+    // The old leader can send but not receive. Its successor never commits past these entries.
     expect(await verdictOf(spec, ['commit-stops-at-old-term'])).toBe('liveness no leader');
     expect(await verdictOf(spec, [])).toBeNull();
   });
 });
 
-describe('a node whose leaders are struck one after the other', () => {
+describe('a node whose successive leaders are attacked', () => {
   const hop = { moment: 'committed', patienceNs: S, order: 'none', lagNs: 0, strike: 'isolate', company: 0, turn: 0 };
   const asked = { order: ['n1', 'n2', 'n3'], lookNs: 1_000_000, hops: [hop] };
-  /** In which three of ten frames of this type come late. */
+  /** Delays 30 % of the frames of this type. */
   const chased = (seed: number, late: string) => ({
     seed,
     faults: ['chase'],
     schedule: [{ kind: 'chase', at: 0, durationNs: 5 * S, asked }],
     simulation: {
-      // Few ticks to choose from, so that two often campaign at once.
+      // A narrow timeout range makes simultaneous campaigns likely.
       replica: { ...TUNING, heartbeatTicks: 1, electionTicks: 5 },
       network: {
         ...CALM_NETWORK,
@@ -92,7 +92,7 @@ describe('a node whose leaders are struck one after the other', () => {
     ['timer-reset-on-any-vote', 'read', 'liveness overdue campaign'],
     ['timer-reset-on-stale-append', 'append', 'liveness overdue campaign'],
     ['candidate-ignores-append', 'vote', 'invariant leader followed'],
-  ])('campaigns in time, and follows the next one: %s is told of', async (bug, late, oracle) => {
+  ])('must campaign in time and follow the next leader: %s is reported', async (bug, late, oracle) => {
     const told = [];
     for (let seed = 1; seed <= 20; seed++) told.push(await verdictOf(chased(seed, late), [bug]));
     expect(told).toContain(oracle);
@@ -100,7 +100,7 @@ describe('a node whose leaders are struck one after the other', () => {
   });
 });
 
-it('no oracle of liveness speaks of the correct replica in gentle worlds, where they have most to judge', async () => {
+it('no liveness oracle fires for the correct replica under mild faults, where the oracles apply most often', async () => {
   for (let seed = 1, seen = 0; seen < 6; seed++) {
     const spec = swarmSpec(seed, { bugs: [], timeMs: 3000 });
     if (spec.timeMs !== 1500) continue;

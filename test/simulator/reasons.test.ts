@@ -1,4 +1,4 @@
-/** Invariants that ask for reasons: each is silent where a step has one, and speaks where it has none. */
+/** Invariants that require a justification for each step. Each must fire only when the justification is missing. */
 
 import { describe, expect, it } from 'vitest';
 import type { Entry, Membership } from '../../cluster/raft/ready.ts';
@@ -9,7 +9,7 @@ import { SECOND } from './stand-in.ts';
 
 const WITHOUT_N3: Membership = { voters: ['n1', 'n2'], outgoing: null, learners: [] };
 
-describe('a step needs its reason', () => {
+describe('every step needs a justification', () => {
   it('justified acknowledgement: of an entry that the leader does not have', () => {
     const { a, b, later, broken } = doctoredWorld(REASONS);
     for (const replica of [a, b]) replica.entries = [command(1, 1), command(2, 1)];
@@ -24,7 +24,7 @@ describe('a step needs its reason', () => {
     expect(broken()).toEqual(['justified leader', 'justified acknowledgement']);
   });
 
-  it('justified term: a node that skips a term nobody told it of', () => {
+  it('justified term: a node jumps to a term that it never received', () => {
     const { c, later, broken } = doctoredWorld(REASONS);
     c.term = 2;
     later();
@@ -34,7 +34,7 @@ describe('a step needs its reason', () => {
     expect(broken()).toEqual(['justified term']);
   });
 
-  it('higher term followed: a node that hears of one and stays in its own', () => {
+  it('higher term followed: a node receives a higher term but keeps its own', () => {
     for (const follows of [true, false]) {
       const { a, b, later, broken } = doctoredWorld(REASONS);
       a.handle = (_, { term }) => {
@@ -46,7 +46,7 @@ describe('a step needs its reason', () => {
     }
   });
 
-  it('stuck change: a leader that sends operators away long after its last change', () => {
+  it('stuck change: a leader that rejects admin requests long after its last change', () => {
     for (const [waits, expected] of [
       [SECOND, []],
       [20 * SECOND, ['stuck change']],
@@ -80,7 +80,7 @@ describe('a step needs its reason', () => {
     }
   });
 
-  it('justified refusal: a node that has voted for nobody answers a candidate whose log is as good as its own', () => {
+  it('justified refusal: a node that has not voted responds to a candidate with an up-to-date log', () => {
     for (const [lastIndex, expected] of [
       [0, []],
       [1, ['justified refusal']],
@@ -94,7 +94,7 @@ describe('a step needs its reason', () => {
     }
   });
 
-  it('justified pre-vote: a promise to a node whose log is behind', () => {
+  it('justified pre-vote: granted to a node whose log is behind', () => {
     for (const [lastIndex, expected] of [
       [1, []],
       [0, ['justified pre-vote']],
@@ -109,7 +109,7 @@ describe('a step needs its reason', () => {
     }
   });
 
-  it('vote near a leader: a higher term is accepted from a candidate while the leader is there', () => {
+  it('vote near a leader: a higher term is accepted from a candidate while the leader is alive', () => {
     for (const [waits, expected] of [
       [SECOND, []],
       [0, ['vote near a leader']],
@@ -149,7 +149,7 @@ describe('a step needs its reason', () => {
     expect(broken()).toEqual(['justified hand-over']);
   });
 
-  it('forgotten requests: a leader that steps down and says nothing to those who wait', () => {
+  it('forgotten requests: a leader that steps down without answering pending requests', () => {
     for (const answers of [true, false]) {
       const { a, world, later, broken } = doctoredWorld(REASONS);
       a.vote = 'n1';
@@ -166,7 +166,7 @@ describe('a step needs its reason', () => {
     }
   });
 
-  it('justified read: an answer that nobody has confirmed the leader for', () => {
+  it('justified read: served without confirming leadership', () => {
     for (const confirms of [true, false]) {
       const { a, b, world, later, broken } = doctoredWorld(REASONS);
       a.vote = 'n1';
@@ -188,7 +188,7 @@ describe('a step needs its reason', () => {
     }
   });
 
-  it('membership of a snapshot, leader left out, justified removal: what has committed decides', () => {
+  it('membership of a snapshot, leader left out, justified removal: the committed membership decides', () => {
     const { a, b, c, later, broken } = doctoredWorld(REASONS);
     const change: Entry = { index: 1, term: 1, kind: 'membership', membership: WITHOUT_N3 };
     const snapshot = { index: 1, indexTerm: 1, offset: 0, total: 1, chunk: '', round: 0 };
@@ -229,7 +229,7 @@ describe('a step needs its reason', () => {
     expect(broken().includes('justified removal')).toBe(isWrong);
   });
 
-  it('leader left out: a leader that goes on without a vote', () => {
+  it('leader left out: a leader stays on although it is no longer a voter', () => {
     const { a, c, later, broken } = doctoredWorld(REASONS);
     for (const replica of [a, c]) {
       replica.role = 'leader';
@@ -254,7 +254,7 @@ it('left behind: a member that never gets what its leader has committed', () => 
   expect(told).toMatchObject([{ kind: 'liveness', nodes: ['n3', 'n1'], facts: { commit: 1, leaderCommit: 2 } }]);
 });
 
-it('log cut: a node that keeps all that it has applied', () => {
+it('log cut: a node that never compacts its applied entries', () => {
   const { a, world, broken } = doctoredWorld([logCut]);
   a.entries = Array.from({ length: 200_000 }, (_, at) => command(at + 1, 1));
   for (const applied of [150_000, 200_000]) {

@@ -1,6 +1,6 @@
 /**
- * A replica of a few lines for tests of the simulator itself: it gossips a counter every 10 ms, stores what clients put, and
- * answers once that is synced. It knows nothing of consensus.
+ * A minimal replica for tests of the simulator itself: it gossips a counter every 10 ms, stores what clients put, and answers once that is
+ * synced. It does not implement consensus.
  */
 
 import type { PeerFrame, ReplicaStatus } from '../../cluster/raft/types.ts';
@@ -130,7 +130,7 @@ export function calmOptions(count: number, seed: number, changes: Partial<Simula
   };
 }
 
-/** A world of stand-ins. `replicas` holds the latest life of each node. */
+/** A world of stand-ins. `replicas` holds the latest incarnation of each node. */
 export function standInWorld(options: SimulatorOptions, parts: Partial<SimulatorParts> = {}) {
   const seen = observed();
   const replicas = new Map<string, StandIn>();

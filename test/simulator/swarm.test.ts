@@ -4,7 +4,7 @@ import { FAULTS } from '../../nemesis/registry.ts';
 
 const MS = 1_000_000;
 
-test('clients of a swarm seed wait long enough for a write that finds both its disks busy', () => {
+test('swarm clients wait long enough for a write that queues at both disks', () => {
   const names = [...FAULTS.keys()];
   for (let seed = 1; seed <= 3000; seed++) {
     const { attemptTimeoutMs, network, disk } = drawSwarm(seed, names);

@@ -1,4 +1,4 @@
-/** A node sets one timer for the next tick in which something is due. The world must go on as if it ticked one by one. */
+/** A node sets one timer for the next tick in which something is due. The result must be the same as with a timer for every tick. */
 
 import { describe, expect, it } from 'vitest';
 import { CALM_PROCESS } from '../../cluster/simulator/options.ts';
@@ -6,19 +6,19 @@ import { firstDifference, type TraceEvent } from '../../cluster/simulator/trace.
 import { chaos } from './chaos.ts';
 
 /**
- * All events but timers, in order; those of one moment are sorted, for a message may come up before the timer that passes on the
- * ticks before it. `everyTick` wakes each node with every tick.
+ * All events except timers, in order. Simultaneous events are sorted, because a message may precede the timer that delivers earlier ticks.
+ * `everyTick` wakes each node on every tick.
  */
 function traceOf(seed: number, everyTick: boolean): { readonly events: TraceEvent[]; readonly timers: number } {
   const events: TraceEvent[] = [];
   let timers = 0;
   const result = chaos(seed, {
     timeMs: 3000,
-    // What crashes a node at its k-th event counts timers too.
+    // Crashes at the k-th event count timers too.
     changes: { process: { ...CALM_PROCESS, crashAtDiskPpm: 300 } },
     trace: (event) => {
       if (event.kind === 'nodeTimer') timers++;
-      // What waited for a paused node to go on is counted with its timers.
+      // The count of events queued during a pause includes timers.
       else events.push(event.kind === 'resumed' ? { ...event, digest: 0, text: '' } : event);
     },
     ...(everyTick && {
@@ -37,7 +37,7 @@ function traceOf(seed: number, everyTick: boolean): { readonly events: TraceEven
 }
 
 describe('a node without a timer for each tick', () => {
-  it('does at every moment what it would do if it ticked one by one, whatever happens to messages, disks, clocks and processes', () => {
+  it('behaves exactly as with one, under any network, disk, clock and process faults', () => {
     let saved = 0;
     const kinds = new Set<string>();
     for (let seed = 0; seed < 24; seed++) {

@@ -40,7 +40,7 @@ const TROUBLED = {
   clientLossPpm: 20_000,
 };
 
-/** A few virtual seconds of all kinds of trouble. */
+/** A few virtual seconds of all kinds of faults. */
 function ordeal(seed: number, trace?: (event: TraceEvent) => void): string {
   const options = calmOptions(3, seed, {
     network: TROUBLED,
@@ -62,7 +62,7 @@ function ordeal(seed: number, trace?: (event: TraceEvent) => void): string {
 }
 
 describe('repeatability', () => {
-  it('gives one seed one trace hash, whatever other seeds run between', () => {
+  it('gives the same trace hash for a seed, whatever runs in between', () => {
     const seeds = Array.from({ length: 50 }, (_, seed) => seed);
     const first = seeds.map((seed) => ordeal(seed));
     const again = seeds.toReversed().map((seed) => ordeal(seed));
@@ -174,18 +174,18 @@ describe('the simulated network', () => {
     expect(replica('n2').heard.length).toBeGreaterThan(silent + 90);
   });
 
-  it('throttles to the bytes a second asked for', () => {
+  it('throttles to the configured bytes per second', () => {
     const { world, replica } = standInWorld(calmOptions(2, 6));
     world.run(SECOND);
     const before = replica('n2').heard.length;
     world.setLinks(link({ bytesPerSecond: 400 }), () => {});
     world.run(6 * SECOND);
-    // A gossip of about 40 bytes: some ten a second of the hundred sent.
+    // A gossip message is about 40 bytes, so about 10 of the 100 sent per second get through.
     expect(replica('n2').heard.length - before).toBeGreaterThan(30);
     expect(replica('n2').heard.length - before).toBeLessThan(80);
   });
 
-  it('delivers very late messages to the next life of a node', () => {
+  it('delivers very late messages even after a node restarts', () => {
     const network = { ...CALM_NETWORK, veryLatePpm: 1_000_000, veryLateNs: { min: SECOND, max: SECOND } };
     const { world, replica } = standInWorld(calmOptions(2, 7, { network }));
     world.run(900 * MS);
@@ -210,7 +210,7 @@ describe('the simulated network', () => {
     expect(countsOf(world, 'n1', 'n2').dropped).toBe(0);
   });
 
-  it('cuts: what is under way is lost with the connection', () => {
+  it('loses in-flight messages when a connection is cut', () => {
     const network = { ...CALM_NETWORK, latencyNs: { min: 200 * MS, max: 200 * MS } };
     const { world, replica } = standInWorld(calmOptions(2, 9, { network }));
     world.run(SECOND);
@@ -237,7 +237,7 @@ describe('the simulated network', () => {
       if (arrivedAt !== null) expect(arrivedAt).toBeGreaterThanOrEqual(sentAt + 100_000);
   });
 
-  it('keep those that are under way when the world ends, too: each message that was sent has one fate', () => {
+  it('also records messages still in flight at the end, so that each message has exactly one fate', () => {
     const { world, seen } = standInWorld(
       calmOptions(2, 10, {
         recordMessages: true,
@@ -260,7 +260,7 @@ describe('the simulated network', () => {
 });
 
 describe('simulated processes', () => {
-  it('answer requests, and store what is synced over a kill', () => {
+  it('answer requests, and keep synced data across a kill', () => {
     const { world, replica, seen } = standInWorld(calmOptions(3, 1));
     world.run(SECOND);
     const results = answer(world, 'n1', 1);
@@ -274,7 +274,7 @@ describe('simulated processes', () => {
     expect(seen.failures).toEqual([]);
   });
 
-  it('lose unsynced writes when killed, and break the connections of those who wait', () => {
+  it('lose unsynced writes when killed, and break the connections of waiting clients', () => {
     const { world, replica } = standInWorld(
       calmOptions(1, 2, {
         disk: {
@@ -294,7 +294,7 @@ describe('simulated processes', () => {
     world.run(2.6 * SECOND);
     expect(replica('n1').lines).toHaveLength(2);
     let lost = 0;
-    // Whether the sync under way got to the disk before the crash is drawn; both happen.
+    // Whether the pending sync completed before the crash is random; both cases occur.
     for (let kill = 0; kill < 12; kill++) {
       const results = kill === 0 ? unsynced : answer(world, 'n1', 10 + kill, 5 * SECOND);
       world.run(world.now + 100 * MS);
@@ -317,7 +317,7 @@ describe('simulated processes', () => {
     expect(results).toMatchObject([{ kind: 'not-sent' }]);
   });
 
-  it('keep everything for later while paused, and time goes on for the clients', () => {
+  it('queue all input while paused, while time continues for clients', () => {
     const { world, replica } = standInWorld(calmOptions(2, 4));
     world.run(SECOND);
     done(world, (then) => world.pause('n1', then));
@@ -336,7 +336,7 @@ describe('simulated processes', () => {
     expect(results).toHaveLength(1);
   });
 
-  it('make a failure of an exception, with its stack', () => {
+  it('report an exception as a failure, with its stack', () => {
     const { world, replica, seen } = standInWorld(calmOptions(2, 5));
     world.run(SECOND);
     replica('n1').onFrame = () => {
@@ -365,7 +365,7 @@ describe('simulated processes', () => {
     expect(replica('n1').host).toMatchObject({ diskOperations: 0, number: 1 });
   });
 
-  it('crash by themselves at drawn points, never more at a time than allowed, and come back', () => {
+  it('crash spontaneously at random points, within the limit on nodes down, and restart', () => {
     const process = { ...CALM_PROCESS, crashAtEventPpm: 3000, downMax: 1 };
     const { world, seen } = standInWorld(calmOptions(3, 7, { process }));
     let down = 0;
@@ -381,7 +381,7 @@ describe('simulated processes', () => {
     expect(seen.failures).toEqual([]);
   });
 
-  it('have a disk that fills up, slows down, loses a bit, or everything', () => {
+  it('have a disk that can fill up, slow down, flip a bit or be wiped', () => {
     const { world, seen, replica } = standInWorld(calmOptions(2, 8));
     world.run(SECOND);
     done(world, (then) => world.setDisk('n1', { disk: 'slow', delayNs: 300 * MS }, then));
@@ -409,7 +409,7 @@ describe('simulated processes', () => {
     expect(done(world, (then) => world.wipe('n2', then))).toMatchObject({ wiped: false });
   });
 
-  it('report a halt as a failure, unless its cause was asked for', () => {
+  it('report a halt as a failure, unless its cause was injected', () => {
     const { world, replica, seen } = standInWorld(calmOptions(2, 9));
     world.run(SECOND);
     replica('n1').host.halt('removed', 'no longer a member');
@@ -427,7 +427,7 @@ describe('simulated processes', () => {
     const ticked = replica('n1').ticks.length - before;
     expect(ticked).toBeGreaterThan(195);
     expect(ticked).toBeLessThan(205);
-    // A jump, either way, fires what waits at once and holds up nothing.
+    // A jump in either direction fires pending timers immediately and delays nothing.
     for (const offsetNs of [-500 * MS, 5 * SECOND]) {
       const reads = replica('n1').host.now();
       const ticks = replica('n1').ticks.length;

@@ -9,7 +9,7 @@ import { parseSpec } from '../../trial/spec.ts';
 import { startSystem } from '../../trial/start-system.ts';
 import { hasPostgres, isInstalled } from './installed.ts';
 
-/** With what the database says of a transaction that it ended for another one. */
+/** Each database, with its error for a transaction aborted by a conflict. */
 const DATABASES = [
   { system: 'postgres', scheme: 'postgres://ordeal@', schema: 'postgres', installed: hasPostgres(), said: /serialize/ },
   {
@@ -42,10 +42,10 @@ for (const { system, scheme, schema, installed, said } of DATABASES)
     const txn = (connection: Connection, ...value: Json[]): Promise<Answer> =>
       new Promise((resolve) => connection.invoke({ f: 'txn', key: null, value }, 20_000_000_000, resolve));
 
-    it('ends one of two transactions that contradict each other, and says that it surely failed', async () => {
+    it('aborts one of two conflicting transactions, and reports a definite failure', async () => {
       const [ann, bob] = [connect(), connect()];
       const failed: Answer[] = [];
-      // Each looks at what the other appends to.
+      // Each reads the key that the other appends to.
       while (failed.length === 0) {
         const answers = await Promise.all([
           txn(ann, ['r', 'x', null], ['append', 'y', 1]),
@@ -65,7 +65,7 @@ for (const { system, scheme, schema, installed, said } of DATABASES)
       bob.close();
     });
 
-    it('is a server that runs already, if an option says where: with a table of its own, and none left behind', async () => {
+    it('can use an existing server, where it creates its own table and drops it afterwards', async () => {
       const { port } = (run.system.world as CommandsWorld).place('n1');
       const url = `${scheme}127.0.0.1:${port}/${schema}`;
       const mine = connect();
@@ -90,7 +90,7 @@ for (const { system, scheme, schema, installed, said } of DATABASES)
   });
 
 it.each(['postgres://me:secret@db/test', 'postgres://db/test?user=me&password=secret', 'https://token@db/'])(
-  'does not take an address with a secret in it, and does not repeat it: %s',
+  'rejects a URL that contains a secret, without echoing it: %s',
   (url) => {
     const parse = () => parseSpec({ seed: 1, system: 'postgres', options: { url } });
     expect(parse).toThrow(/url: an address with a password would be stored/);

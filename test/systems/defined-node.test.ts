@@ -20,7 +20,7 @@ async function simulate(system: string, more: Partial<SpecInput> = {}) {
   return simulateTrial(parseSpec({ seed: 1, world: 'simulator', system, timeMs: 5000, ...more }));
 }
 
-/** A node that keeps what it is told, with one line of a mistake. */
+/** A node that stores values, with one faulty line inserted. */
 function nodeWith(name: string, line: string, { top = '', definition = '' } = {}): string {
   const file = path.join(folder, `${name}.js`);
   const text = `${top}
@@ -45,19 +45,19 @@ export default {
   return file;
 }
 
-describe('a node that a user defined', () => {
-  it('keeps its promise in the simulator, event by event the same each time', async () => {
+describe('a user-defined node', () => {
+  it('passes in the simulator, deterministically', async () => {
     const [first, second] = [await simulate(EXAMPLE), await simulate(EXAMPLE)];
     expect([first.verdict.outcome, first.verdict.reasons]).toEqual(['pass', []]);
     expect(second.traceHash).toBe(first.traceHash);
   });
 
-  it('is convicted of losing what it had only in memory', async () => {
+  it('is caught losing data that it kept only in memory', async () => {
     const { verdict } = await simulate(EXAMPLE, { options: { acknowledge: 'early' }, timeMs: 10_000 });
     expect(verdict.anomalies[0]?.violation).toBe('linearizability');
   });
 
-  it('is hunted: a find repeats, and shrinks to a few operations', async () => {
+  it('can be hunted: a failure reproduces and shrinks to a few operations', async () => {
     await giveFile('system', EXAMPLE);
     const hunted = { system: EXAMPLE, options: { acknowledge: 'early' } };
     const options = { hunted, bugs: [], timeMs: 5000 };
@@ -88,23 +88,23 @@ describe('a node that a user defined', () => {
       'Promise.resolve().then(() => host.log("a")).then(() => host.send("n2", 1));',
       /later\.js:11:69: the host was/,
     ],
-  ])('is told the line that would not repeat: %s', async (name, line, message) => {
+  ])('gets an error that names the nondeterministic line: %s', async (name, line, message) => {
     const { verdict } = await simulate(nodeWith(name, line), { nodes: 1 });
     expect([verdict.outcome, verdict.reasons[0]]).toEqual(['broken', expect.stringMatching(message)]);
   });
 
-  it('is told the line that threw', async () => {
+  it('gets an error that names the line that threw', async () => {
     const { verdict } = await simulate(nodeWith('throws', 'values.nothing.get(key);'), { nodes: 1 });
     expect(JSON.stringify(verdict.anomalies[0])).toMatch(/n1 threw: [^"]*throws\.js:11:24: Cannot read properties/);
   });
 
-  it('is told of a module that leads past its host', async () => {
+  it('gets an error for a module that bypasses its host', async () => {
     const top = "import { readFileSync } from 'node:fs';";
     const { verdict } = await simulate(nodeWith('files', '', { top }));
     expect(verdict.reasons[0]).toMatch(/files\.js:1: a node in the simulator can't use the module "fs"/);
   });
 
-  it('is held to the invariants of its file, over all nodes', async () => {
+  it("is checked against its file's invariants, across all nodes", async () => {
     const definition = `invariants: {
       'all agree': (nodes) =>
         nodes.some(({ state }) => state !== nodes[0].state) ? nodes.map(({ id, state }) => id + ' has ' + state).join() : undefined,

@@ -36,7 +36,7 @@ describe('a client of etcd', () => {
     };
   };
 
-  it('takes what the gateway leaves out for nothing, false and 0', async () => {
+  it('treats fields that the gateway omits as empty, false or 0', async () => {
     answer = { status: 200, body: { header: {} } };
     expect(await client().read?.('x')).toBeNull();
     expect(await client().cas?.('x', 1, 2)).toBe(false);
@@ -63,7 +63,7 @@ describe('a client of etcd', () => {
   });
 });
 
-it('a server that is not installed is named with the command that installs it', () => {
+it('the error for a missing server includes the install command', () => {
   expect(() => installedServer('no-such-server', 'some-package')).toThrow(
     'no-such-server is not installed on this machine; on Debian and Ubuntu: apt-get install some-package',
   );
@@ -104,7 +104,7 @@ describe.skipIf(!isInstalled('etcd'))('etcd (skipped where it is not installed)'
     while ((await ask(node, 'write', value)).outcome !== 'ok');
   };
 
-  it('answers serializable reads at a leader that was cut off with what it knew', async () => {
+  it('serves stale serializable reads from an isolated leader', async () => {
     const { world, operator, operations } = run.system;
     expect([...operations]).toEqual(expect.arrayContaining(['read', 'write', 'cas']));
     const leader = (): string | undefined => world.nodes.find((node) => operator.status(node)?.role === 'leader');
@@ -131,11 +131,11 @@ describe.skipIf(!isInstalled('etcd'))('etcd (skipped where it is not installed)'
     while ((await ask(old, 'read', null)).result !== 'after');
   });
 
-  it('does what workloads ask for', async () => {
+  it('supports the operations of the workloads', async () => {
     expect(await answersOf(run.system)).toEqual(EXPECTED);
   });
 
-  it('has another member answer where nobody listens, and says which', async () => {
+  it('fails over to another member if one is not listening, and reports which', async () => {
     const { world } = run.system;
     await new Promise((resolve) => world.kill('n1', resolve));
     let answer: Answer;
@@ -145,7 +145,7 @@ describe.skipIf(!isInstalled('etcd'))('etcd (skipped where it is not installed)'
     await new Promise((resolve) => world.restart('n1', resolve));
   });
 
-  it('loses a member that is removed, and takes it back', async () => {
+  it('removes a member and adds it back', async () => {
     const { world, operator } = run.system;
     const change = (voters: readonly string[]): Promise<AdminAnswer> =>
       new Promise((resolve) => changeVoters({ world, operator } as NemesisContext, voters, 120_000_000_000, resolve));
@@ -156,7 +156,7 @@ describe.skipIf(!isInstalled('etcd'))('etcd (skipped where it is not installed)'
     expect(failures).toEqual([]);
   });
 
-  it('is a cluster that runs already, if an option says where: with keys of its own, and without faults', async () => {
+  it('can use an existing cluster, with its own keys and without faults', async () => {
     const world = run.system.world as CommandsWorld;
     const url = world.nodes.map((node) => `http://127.0.0.1:${world.place(node).port}`).join();
     const spec = parseSpec({ seed: 1, system: 'etcd', options: { url } });
@@ -175,7 +175,7 @@ describe.skipIf(!isInstalled('etcd'))('etcd (skipped where it is not installed)'
   });
 });
 
-it('an option with a password in an address is refused, for it would be stored', () => {
+it('a URL with a password is rejected, because it would be stored', () => {
   const options = { url: 'http://me:secret@10.0.0.1:2379' };
   expect(() => parseSpec({ seed: 1, system: 'etcd', options })).toThrow(
     /url: an address with a password would be stored/,

@@ -1,4 +1,4 @@
-/** docs/systems.md: its files work as they stand there, and its first commands lead to a report. */
+/** docs/systems.md: its files work as written, and its first commands lead to a report. */
 
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -21,11 +21,11 @@ function written(name: string, text: string): string {
   return path.join(folder, name);
 }
 
-it('the system file is one', async () => {
+it('the system file is valid', async () => {
   expect(await giveFile('system', written('python-store.js', system))).toMatchObject({ role: 'system' });
 });
 
-it('the workload says itself what is wrong', async () => {
+it('the workload reports its own findings', async () => {
   const name = written('orders.js', workload);
   await giveFile('workload', name);
   const shipped = (index: number, value: number): Operation => {

@@ -1,7 +1,7 @@
 import { installedServer } from '../../systems/installed-server.ts';
 import { postgresPrograms } from '../../systems/postgres-server.ts';
 
-/** Whether a server that Ordeal does not bring along is on this machine. */
+/** Whether a server that does not ship with Ordeal is installed. */
 export function isInstalled(program: string): boolean {
   try {
     return installedServer(program, '') !== '';

@@ -48,7 +48,7 @@ describe('a Maelstrom node', () => {
     ['leaves everything to a linearizable service', `${NODES}/gossip.mjs`, 'pass'],
   ])('that %s gets the right verdict', async (_, node, outcome) => {
     const schedule = [minority(500e6, 2500e6), minority(3500e6, 2500e6)];
-    // Little to do, and patience: a machine may be starved.
+    // Light load and long timeouts, because the machine may be overloaded.
     const load = { clients: 10, ratePerSecond: 100, operationTimeoutMs: 3000 };
     const verdict = await verdictOn(node, { ...load, timeMs: 6500, schedule, faults: ['partition'] });
     expect([verdict.outcome, verdict.reasons]).toEqual([outcome, []]);
@@ -62,7 +62,7 @@ describe('a Maelstrom node', () => {
     expect([verdict.outcome, verdict.reasons]).toEqual([outcome, []]);
   });
 
-  it('that gossips has every element in the end, though links lose, repeat, delay and reorder messages', async () => {
+  it('that gossips converges, although links lose, duplicate, delay and reorder messages', async () => {
     addWorkload('soon', { ...gSet, agreesInMs: 1500 });
     const faults = ['lossy', 'slow'];
     const right = await verdictOn(`${NODES}/gossip.mjs`, { workload: 'soon', faults, timeMs: 5000 });
@@ -71,14 +71,14 @@ describe('a Maelstrom node', () => {
     expect(wrong.anomalies[0]?.shape).toBe('lost-element');
   });
 
-  it('that logs to its standard output, or ends at once, is told so, and nothing is left running', async () => {
+  it('that logs to its standard output, or exits immediately, is reported, and nothing is left running', async () => {
     const chatty = script('chatty.mjs', 'console.log("starting"); setInterval(() => {}, 1000);');
     expect((await verdictOn(chatty)).reasons[0]).toMatch(/wrote "starting" to its standard output, .* logs go to/);
     const dead = script('dead.mjs', 'throw new Error("no config");');
     expect((await verdictOn(dead)).reasons[0]).toMatch(/node n\d exited unexpectedly .*no config/);
   });
 
-  it('is run for whoever names it on the command line, never for a spec alone', async () => {
+  it('runs only if named on the command line, never from a spec alone', async () => {
     const spec = { seed: 1, system: 'maelstrom', options: { node: 'rm' } };
     expect(() => parseSpec(spec)).toThrow(/rm is a program, and a spec alone may not run code/);
     expect(() => parseSpec({ seed: 1, system: 'maelstrom' })).toThrow(/--node/);
@@ -93,7 +93,7 @@ describe('a service for Maelstrom nodes', () => {
   const all = services(1);
   const ask = (name: string, src: string, type: string, more = {}) => all.get(name)?.(src, { type, ...more });
 
-  it.each(['lin-kv', 'seq-kv'])('%s changes a value only from what it is', (name) => {
+  it.each(['lin-kv', 'seq-kv'])('%s applies a compare-and-set only if the value matches', (name) => {
     expect(ask(name, 'n1', 'cas', { key: 1, from: 0, to: 1 })).toMatchObject({ code: 20 });
     expect(ask(name, 'n1', 'cas', { key: 1, from: 0, to: [1], create_if_not_exists: true })).toEqual({
       type: 'cas_ok',
@@ -103,7 +103,7 @@ describe('a service for Maelstrom nodes', () => {
     expect(ask(name, 'n1', 'read', { key: 1 })).toEqual({ type: 'read_ok', value: 3 });
   });
 
-  it('seq-kv may answer from the past, but never goes back for one node', () => {
+  it('seq-kv may return stale values, but is monotonic for each node', () => {
     for (let value = 1; value <= 20; value++) ask('seq-kv', 'n1', 'write', { key: 'a', value });
     const reads = Array.from({ length: 50 }, () => Number(ask('seq-kv', 'n2', 'read', { key: 'a' })?.value ?? 0));
     expect(reads).toEqual([...reads].sort((a, b) => a - b));

@@ -1,4 +1,4 @@
-/** A system's file may be wrong in any way: the trial is broken, says why in the words of the file, and leaves nothing running. */
+/** Whatever is wrong with a system file, the trial must be broken, explain why in the file's own terms, and leave nothing running. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -27,7 +27,7 @@ const marker = `ordeal-mistaken-${process.pid}`;
 const SOUND: System = {
   name: 'mistaken',
   nodes: 1,
-  // One process stays behind if nobody looks for it.
+  // One process would leak without explicit cleanup.
   command: ({ port }) => ({
     command: ['sh', '-c', `setsid sleep 600 & exec "${process.execPath}" -e "${answering(port)}"`],
     environment: { MARKER: marker },
@@ -46,16 +46,16 @@ it.each<[string, Partial<System>, RegExp]>([
     /n1 could not be started: no config/,
   ],
   [
-    'a command that is no list',
+    'a command that is not a list',
     { command: () => 'store --port 1' as never },
     /command returned "store --port 1", not a list/,
   ],
   ['a program that is missing', { command: () => ['./nowhere'] }, /n1 could not be started: .*nowhere ENOENT/],
   ['an address at which nothing listens', { urls: ['http://127.0.0.1:1'] }, /nothing listens at 127\.0\.0\.1:1$/],
   ['a prepare that throws', { prepare: () => Promise.reject(new Error('no table')) }, /prepare of .* failed: no table/],
-  ['a client that is none', { client: () => undefined as never }, /client of .* failed: it returned undefined/],
+  ['an invalid client', { client: () => undefined as never }, /client of .* failed: it returned undefined/],
   [
-    'an answer that is no JSON',
+    'a result that is not JSON',
     { client: () => ({ read: () => 5n, write: () => 5n }) },
     /answered the bigint 5, which is no/,
   ],
@@ -66,7 +66,7 @@ it.each<[string, Partial<System>, RegExp]>([
   expect(startedWith(marker)).toEqual([]);
 });
 
-it('a file that leaves a timer running does not keep the command', async () => {
+it('a file that leaves a timer running does not prevent the command from exiting', async () => {
   const text = `setInterval(() => {}, 1000);
 export default { name: 'busy', command: () => ['true'], client: () => ({ read: () => null, write: () => null }) };`;
   writeFileSync(path.join(folder, 'busy.mjs'), text);

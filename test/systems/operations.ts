@@ -1,4 +1,4 @@
-/** What the workloads' operations answer to one client after the other. */
+/** The results of the workloads' operations when run sequentially. */
 
 import { expect } from 'vitest';
 import type { Json } from '../../history/operation.ts';

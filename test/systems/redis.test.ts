@@ -12,16 +12,16 @@ import { startSystem } from '../../trial/start-system.ts';
 import { isInstalled } from './installed.ts';
 import { answersOf, EXPECTED } from './operations.ts';
 
-describe('a reply of Redis', () => {
+describe('a Redis reply', () => {
   const whole = '*6\r\n+OK\r\n:-3\r\n$5\r\na\r\nbc\r\n$-1\r\n*2\r\n$0\r\n\r\n*-1\r\n-READONLY no\r\n';
 
-  it('is read with all that it holds', () => {
+  it('is parsed completely', () => {
     const { reply, end } = parseReply(`${whole}+next`, 0) ?? {};
     expect(reply).toEqual(['OK', -3, 'a\r\nbc', null, ['', null], new ErrorReply('READONLY no')]);
     expect(end).toBe(whole.length);
   });
 
-  it('is waited for until its last byte is there', () => {
+  it('is not parsed until its last byte arrives', () => {
     for (let length = 0; length < whole.length; length++) expect(parseReply(whole.slice(0, length), 0)).toBeNull();
   });
 });
@@ -51,7 +51,7 @@ describe.skipIf(!isInstalled('redis-server'))(
           resolve(answer);
         });
       });
-    /** Whether a node hears the others and they hear it. */
+    /** Whether a node and the others can reach each other. */
     const connect = (node: string, whole: boolean): Promise<void> =>
       new Promise((resolve) => {
         const others = run.system.world.nodes.filter((other) => other !== node);
@@ -70,9 +70,9 @@ describe.skipIf(!isInstalled('redis-server'))(
     const masters = (): string[] =>
       run.system.world.nodes.filter((node) => run.system.operator.status(node)?.role === 'leader');
 
-    it('forgets what a master that was cut off has acknowledged', async () => {
+    it('loses writes that an isolated master acknowledged', async () => {
       run = await start({});
-      // On a starved machine the master may change between any two steps: then once more.
+      // On an overloaded machine the master may change between any two steps; if so, retry.
       for (let value = 1; ; value++) {
         await until(() => masters().length === 1);
         const [old] = masters() as [string];
@@ -86,7 +86,7 @@ describe.skipIf(!isInstalled('redis-server'))(
       }
     });
 
-    it('has a write that too few replicas confirm as one that may be lost, and one that it refuses as not done', async () => {
+    it('reports a write confirmed by too few replicas as indeterminate, and a rejected write as failed', async () => {
       run = await start({ wait: 1, 'min-replicas': 1 });
       expect(await ask('n1', 'add', 'confirmed')).toMatchObject({ outcome: 'ok' });
       await connect('n1', false);
@@ -97,7 +97,7 @@ describe.skipIf(!isInstalled('redis-server'))(
       });
     });
 
-    it('does what workloads ask for, and is one that runs already, if an option says where its Sentinels or its servers are', async () => {
+    it("supports the workloads' operations, and can use an existing deployment through its Sentinels or servers", async () => {
       run = await start({});
       expect(await answersOf(run.system)).toEqual(EXPECTED);
       const world = run.system.world as CommandsWorld;

@@ -27,7 +27,7 @@ const lost = (): Promise<never> => Promise.reject(new Error('connection lost'));
 const failureOf = async (operation: unknown): Promise<unknown> => (operation as Promise<unknown>).catch((why) => why);
 
 describe('a client of a database', () => {
-  it('answers the steps of a transaction with what each read found', async () => {
+  it("returns a transaction's steps with the result of each read", async () => {
     const { client, said } = database();
     const steps = [
       ['r', 'x', null],
@@ -39,21 +39,21 @@ describe('a client of a database', () => {
     expect(said).toEqual(['connect', 'begin', 'commit']);
   });
 
-  it('knows that nothing was done if the connection breaks before COMMIT, and connects anew', async () => {
+  it('reports a definite failure and reconnects if the connection breaks before COMMIT', async () => {
     const { client, said } = database({ write: lost, rollback: lost });
     expect(await failureOf(client.write('x', 1))).toBeInstanceOf(NotDone);
     expect(await client.read('x')).toBeNull();
     expect(said).toEqual(['connect', 'begin', 'close', 'connect', 'begin', 'commit']);
   });
 
-  it('does not know whether it was done if the connection breaks during COMMIT', async () => {
+  it('reports an unknown outcome if the connection breaks during COMMIT', async () => {
     const { client } = database({ commit: lost, rollback: lost });
     const failure = await failureOf(client.write('x', 1));
     expect(failure).toMatchObject({ message: 'connection lost' });
     expect(failure).not.toBeInstanceOf(NotDone);
   });
 
-  it('moves money, but none that is not there', async () => {
+  it('transfers money, but never overdraws', async () => {
     const { client } = database();
     await client.transfer({ from: 'ann', to: 'bob', amount: 4 });
     expect(await client.read(['ann', 'bob'] as never)).toEqual({ ann: 6, bob: 14 });

@@ -7,7 +7,7 @@ import { operationsOf, UserConnection } from '../../systems/user-client.ts';
 
 const SECOND = 1_000_000_000;
 
-/** What comes of an operation that such a client does. */
+/** Runs an operation on the given client and returns its outcome. */
 async function answer(client: Client, operation: Partial<Invocation>, timeoutNs = 100 * SECOND) {
   const nonsense: string[] = [];
   const connect = async (): Promise<Client> => client;
@@ -20,8 +20,8 @@ async function answer(client: Client, operation: Partial<Invocation>, timeoutNs 
 
 const write = (act: () => unknown) => answer({ write: act }, {});
 
-describe("what a user's client answers", () => {
-  it('is recorded as the answer', async () => {
+describe("the return value of a user's client", () => {
+  it('is recorded as the result', async () => {
     expect(await answer({ read: (key) => `${key}!` }, { f: 'read', value: null })).toMatchObject({
       outcome: 'ok',
       result: 'k!',
@@ -30,7 +30,7 @@ describe("what a user's client answers", () => {
     expect(await write(() => {})).toMatchObject({ outcome: 'ok', result: null });
   });
 
-  it('is the body of a response of fetch, and thrown if the response is not ok', async () => {
+  it('is unwrapped if it is a fetch response, and becomes an error if that is not ok', async () => {
     expect(await write(() => new Response('{"a":[1]}'))).toMatchObject({ outcome: 'ok', result: { a: [1] } });
     expect(await write(() => new Response('plain text'))).toMatchObject({ outcome: 'ok', result: 'plain text' });
     expect(await write(() => new Response(null, { status: 204 }))).toMatchObject({ outcome: 'ok', result: null });
@@ -62,15 +62,15 @@ describe("what a user's client answers", () => {
   });
 });
 
-describe("what a user's client throws", () => {
-  it('may have happened, unless it is NotDone', async () => {
+describe("an error in a user's client", () => {
+  it('gives an unknown outcome, unless it is NotDone', async () => {
     const thrown = (error: Error) =>
       write(() => {
         throw error;
       });
     expect(await thrown(new Error('reset'))).toMatchObject({ outcome: 'info', error: 'reset' });
     expect(await thrown(new NotDone('refused'))).toMatchObject({ outcome: 'fail', error: 'refused' });
-    // From another copy of Ordeal, as a system file may have one.
+    // A system file may import NotDone from another copy of Ordeal.
     const other = Object.assign(new Error('refused'), { name: 'NotDone' });
     expect(await thrown(other)).toMatchObject({ outcome: 'fail' });
   });
@@ -80,7 +80,7 @@ describe("what a user's client throws", () => {
     expect(await write(() => Promise.reject(error))).toMatchObject({ error: 'fetch failed: connect ECONNREFUSED' });
   });
 
-  it('is nothing where it takes too long: that is unknown', async () => {
+  it('gives an unknown outcome if it is a timeout', async () => {
     const forever = new Promise(() => {});
     expect(await answer({ write: () => forever }, {}, 1_000_000)).toMatchObject({
       outcome: 'info',
@@ -88,7 +88,7 @@ describe("what a user's client throws", () => {
     });
   });
 
-  it('did not happen if it could not even connect', async () => {
+  it('gives a definite failure if the client could not connect', async () => {
     const clock = trialClock(process.hrtime());
     const connection = new UserConnection(
       clock,

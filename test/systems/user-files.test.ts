@@ -30,7 +30,7 @@ describe("a user's file", () => {
     const { sha256 } = await giveFile('workload', name);
     const spec = parseSpec({ seed: 1, workload: name });
     expect(filesOf(spec)).toEqual([{ role: 'workload', name, path: name, sha256 }]);
-    // Nothing is left beside it.
+    // No files are left next to it.
     expect(readdirSync(folder).filter((entry) => entry.startsWith('.'))).toEqual([]);
   });
 
@@ -41,7 +41,7 @@ describe("a user's file", () => {
       "export default { name: 'a' };",
       /the system .*dumb\.js: its default export has no valid "client": must be/,
     ],
-  ])('that is wrong is refused with its line: %s', async (name, text, message) => {
+  ])('that is invalid is rejected with a line number: %s', async (name, text, message) => {
     await expect(giveFile('system', file(name, text))).rejects.toThrow(message);
   });
 
@@ -54,7 +54,7 @@ describe("a user's file", () => {
       'the system throws.ts:3:18: Cannot read properties of undefined',
     ],
     ['lost.js', "import x from './nowhere.js';", 'the system ./lost.js: Cannot find module'],
-  ])('that is no sound program ends the command with its line: %s', async (name, text, message) => {
+  ])('that cannot be loaded ends the command with a line number: %s', async (name, text, message) => {
     file(name, text);
     const { code, err } = await ordealIn(folder, 'run', '--system', `./${name}`);
     expect([code, err]).toEqual([64, expect.stringContaining(message)]);
@@ -64,7 +64,7 @@ describe("a user's file", () => {
     await expect(giveFile('model', './nowhere.ts')).rejects.toThrow('the model ./nowhere.ts: there is no such file');
   });
 
-  it('of a recorded trial is told to have changed', async () => {
+  it('is reported if it has changed since the trial was recorded', async () => {
     const name = file('model.js', 'export default { init: () => 0, step: (state) => state };');
     const recorded = { role: 'model', name, path: name, sha256: 'that of something else' };
     expect(await giveRecordedFiles({ files: [recorded] })).toEqual([
@@ -72,7 +72,7 @@ describe("a user's file", () => {
     ]);
   });
 
-  it('that an import names is not touched: it has no path any more', async () => {
+  it('named by an imported trial is not loaded, because it no longer has a path', async () => {
     const recorded = { role: 'system', name: './evil.js', sha256: 'abc' };
     expect(await giveRecordedFiles({ files: [recorded] })).toEqual([]);
     expect(() => parseSpec({ seed: 1, system: './evil.js' })).toThrow(/is a file/);

@@ -1,4 +1,4 @@
-/** What `ordeal init` writes, and the examples for other platforms: valid there, and safe to run night after night. */
+/** The output of `ordeal init` and the examples for other platforms must be valid, and safe to run every night. */
 
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
@@ -34,7 +34,7 @@ const stepsOf = (text: string): Step[] => Object.values((parse(text) as Workflow
 describe('workflows for GitHub', () => {
   const valid = validatorOf('github-workflow');
 
-  it('are what GitHub accepts', () => {
+  it('are valid for GitHub', () => {
     for (const [name, text] of workflows) {
       valid(parse(text));
       expect([name, valid.errors]).toEqual([name, null]);
@@ -50,7 +50,7 @@ describe('workflows for GitHub', () => {
     expect(new Set(actions).size).toBe(versions.size);
   });
 
-  it('save what a second attempt of the same run saves too under another name, or over the first', () => {
+  it('avoid name conflicts on a rerun, by using a new name or overwriting', () => {
     for (const [name, text] of workflows)
       for (const { uses, with: given } of stepsOf(text)) {
         if (uses?.startsWith('actions/cache/'))
@@ -65,7 +65,7 @@ describe('workflows for GitHub', () => {
 });
 
 describe('jobs for Kubernetes', () => {
-  it('are what Kubernetes knows, to the last field', () => {
+  it('use only fields that Kubernetes knows', () => {
     const valid = validatorOf('kubernetes-job');
     const parsed = parse(job) as { spec: object };
     valid(parsed);
@@ -80,12 +80,12 @@ describe('commands in templates', () => {
     ...(parse(job) as KubernetesJob).spec.template.spec.containers.flatMap(({ args }) => args),
   ].filter((command) => command.includes('ordeal ') && !command.startsWith('bash'));
 
-  it('run the Ordeal that is installed and no package of that name from elsewhere', () => {
+  it('run the installed Ordeal, never a downloaded package of the same name', () => {
     expect(commands.length).toBe(4);
     for (const command of commands) expect(command).toMatch(/^(exec \.\/node_modules\/\.bin\/|npx --no )ordeal /);
   });
 
-  it('start a night in place of the shell, so that a signal to the one reaches the other', () => {
+  it("start a night with exec, so that it receives the shell's signals", () => {
     const nights = commands.filter((command) => command.includes('ordeal nightly'));
     expect(nights.length).toBe(3);
     for (const command of nights) expect(command).toMatch(/^exec \.\//);

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { comparisonSpecs, contestantOf } from '../../trial/compare.ts';
 
 describe('systems to compare', () => {
-  it('are named with their options behind a colon', () => {
+  it('are named with their options after a colon', () => {
     expect(contestantOf('etcd')).toEqual({ name: 'etcd', system: 'etcd', options: {} });
     const name = './my store.js:url=redis://a:1,redis://b:2,wait=1';
     const options = { url: 'redis://a:1,redis://b:2', wait: '1' };
@@ -21,19 +21,19 @@ describe('systems to compare', () => {
     }
   });
 
-  it('have the leader cut off once, where nobody says otherwise', () => {
+  it('have the leader cut off once by default', () => {
     const [{ schedule } = { schedule: [] }] = specs(['redis', 'etcd'], {});
     expect(schedule).toMatchObject([{ kind: 'partition', at: 3e9, durationNs: 6e9, asked: { shape: 'leader' } }]);
   });
 
-  it('have no faults by themselves, if one of them runs elsewhere', () => {
+  it('get no faults by default if one of them runs elsewhere', () => {
     expect(specs(['raft', 'redis:url=redis://127.0.0.1:1,redis://127.0.0.1:2,redis://127.0.0.1:3'], {})).toMatchObject([
       { faults: [], schedule: [] },
       { faults: [], schedule: [] },
     ]);
   });
 
-  it('must all be able to have the faults that are named', () => {
+  it('must all support the requested faults', () => {
     expect(() => specs(['raft', 'redis'], { faults: ['clock'] })).toThrow(/"clock" needs clock.*"redis"/);
   });
 });

@@ -57,11 +57,11 @@ const nodeDied = { at: 5, reason: 'node n1 exited unexpectedly', detail: { node:
 const harnessDied = { at: 5, reason: 'the record could not be written', detail: null };
 
 describe('the outcome of a trial', () => {
-  it('is a pass only when everything speaks for it', () => {
+  it('is a pass only if all the evidence supports it', () => {
     expect(outcomeOf({}).outcome).toBe('pass');
   });
 
-  it('is a violation when a node ends unasked, with a planted bug or without', () => {
+  it('is a violation when a node exits unexpectedly, with or without a planted bug', () => {
     for (const bugs of [[], ['no-dedupe']])
       expect(outcomeOf({ failures: [nodeDied] }, bugs)).toMatchObject({
         outcome: 'violation',
@@ -69,7 +69,7 @@ describe('the outcome of a trial', () => {
       });
   });
 
-  it('is never a finding because the harness failed, planted bug or not', () => {
+  it('is never a violation merely because the harness failed, even with a planted bug', () => {
     expect(outcomeOf({ failures: [harnessDied] }, ['no-dedupe']).outcome).toBe('broken');
     expect(outcomeOf({ failures: [harnessDied] }).reasons).toContain('the record could not be written');
   });
@@ -111,7 +111,7 @@ describe('the outcome of a trial', () => {
     });
   });
 
-  it('is never a pass when the trial was ended before its time', () => {
+  it('is never a pass when the trial was stopped early', () => {
     const abandoned = { ...drive, recoveredAfterNs: null, abandoned: true };
     expect(outcomeOf({ drive: abandoned }).outcome).toBe('unknown');
   });

@@ -15,7 +15,7 @@ describe('hunting', () => {
     expect(outcomeOfHunt(first)).toBe('violation');
     const told = ({ finds }: typeof first) => finds.map(({ seed, traceHash, oracle }) => ({ seed, traceHash, oracle }));
     expect(told(second)).toEqual(told(first));
-    // The lowest seed with a violation is found first also by a hunt that stops there.
+    // A hunt that stops at the first violation also finds the lowest failing seed.
     const [found] = (await hunt(hunters, { ...options, keepGoing: false })).finds;
     expect(found?.seed).toBe(first.finds[0]?.seed);
   });
@@ -25,7 +25,7 @@ describe('hunting', () => {
     expect(result.finds).toEqual([]);
     expect(result.spoiled).toEqual([]);
     expect(result.marks.size).toBeGreaterThan(15);
-    // Not every world of the swarm takes all of the time.
+    // Some swarm configurations use less than the maximum time.
     expect(result.virtualNs).toBeGreaterThan(12e9);
   });
 

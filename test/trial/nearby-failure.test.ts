@@ -14,7 +14,7 @@ const SHRUNK = parseSpec({
   operations: [],
 });
 
-it('finds a failure again that needs operations which shrinking left out', async () => {
+it('reproduces a failure that needs operations removed by shrinking', async () => {
   const spec = { ...SHRUNK, bugs: ['ack-at-append'] };
   expect((await simulateTrial(spec)).verdict.outcome).toBe('vacuous');
   expect(await nearbyFailure(spec, ORACLE)).toMatchObject({ operations: null });

@@ -46,13 +46,13 @@ async function inStore<T>(path: string, work: (store: Store) => T | Promise<T>):
 }
 
 describe('a record', () => {
-  it('that nobody touched is judged as it was', async () => {
+  it('that is unmodified gets the same verdict', async () => {
     expect(recorded.verdict.outcome).toBe('violation');
     const judged = await inStore(original, (store) => rejudge(store, store.getTrial(recorded.id), true));
     expect(judged).toEqual({ agrees: true, recorded: 'violation', now: 'violation' });
   });
 
-  it('that was changed is noticed although it stays a violation', async () => {
+  it('that was modified is detected, even if it remains a violation', async () => {
     const [read] = recorded.verdict.anomalies[0]?.core ?? [];
     for (const sql of [
       `DELETE FROM operations WHERE position = ${read}`,
@@ -71,7 +71,7 @@ describe('a record', () => {
   // Contradicts nothing.
   const unseen = 'UPDATE operations SET invoked_at = invoked_at + 1 WHERE position = 0';
 
-  it('that was changed unseen is told by its digest: it is neither judged nor run again', async () => {
+  it('with an otherwise invisible change is detected by its digest, and is neither judged nor rerun', async () => {
     const changed = tampered(unseen);
     expect(await main(['repro', 'latest', '--quiet', '--json', '--store', changed])).toBe(4);
     await inStore(changed, async (store) => {
@@ -90,9 +90,9 @@ describe('a record', () => {
     }
   });
 
-  it('that holds what no clients saw is noticed once the trial ran again event by event', async () => {
+  it('with falsified operations is detected by an exact replay', async () => {
     const changed = tampered(unseen);
-    // As one of a version that kept no digest: only the trial itself can tell.
+    // Mimic a version without digests, where only a replay can detect the change.
     const db = new BetterSqlite(join(changed, STORE_FILE));
     db.exec('UPDATE trials SET history_digest = NULL');
     db.close();
@@ -102,7 +102,7 @@ describe('a record', () => {
       const again = await repeat(store, storedSpec(trial), oracleOf(storedVerdict(trial)), options);
       expect(again).toMatchObject({ sameTrace: true, same: 1 });
       expect(differingOperation(store, trial.id, again.trials[0]?.id ?? '')).toMatch(/^operation 0 is recorded as/);
-      // What repeats a trial is not the latest one.
+      // A rerun does not count as the latest trial.
       expect(store.listTrials()).toHaveLength(2);
       expect(store.getTrial('latest').id).toBe(trial.id);
     });
@@ -111,7 +111,7 @@ describe('a record', () => {
     expect(await main(['repro', 'latest', '--quiet', '--json', '--store', same])).toBe(1);
   });
 
-  it('whose spec or verdict is no such thing is named, in one line', async () => {
+  it('with an invalid spec or verdict gives a one-line error', async () => {
     const broken = tampered("UPDATE trials SET spec = '{bad'");
     await expect(inStore(broken, (store) => store.getTrial('latest'))).rejects.toThrow(
       `the row of trial ${recorded.id} holds "{bad" where JSON is expected`,

@@ -20,13 +20,13 @@ async function failingPlan(): Promise<ReplayPlan> {
   return planReplay(parseSpec(recorded), recording.faults, oracle, moments);
 }
 
-describe('a trial on processes, carried into the simulator', () => {
+describe('a trial on processes, replayed in the simulator', () => {
   let plan: ReplayPlan;
   beforeAll(async () => {
     plan = await failingPlan();
   });
 
-  it('fails there by the same oracle, and repeats exactly', async () => {
+  it('fails the same oracle there, and repeats exactly', async () => {
     const { found } = await replayBatch({ plan, from: 0, count: 60, until: null });
     expect(found).not.toBeNull();
     const { spec } = replayCandidate(plan, found as number);
@@ -35,7 +35,7 @@ describe('a trial on processes, carried into the simulator', () => {
     expect(second.traceHash).toBe(first.traceHash);
   });
 
-  it('is searched to no end where the code is correct', async () => {
+  it('yields no failure if the code is correct', async () => {
     const correct = { ...plan, spec: { ...plan.spec, bugs: [] } };
     expect(await replayBatch({ plan: correct, from: 0, count: 6, until: null })).toMatchObject({
       tried: 6,
@@ -43,14 +43,14 @@ describe('a trial on processes, carried into the simulator', () => {
     });
   });
 
-  it('begins no candidate when the time is over', async () => {
+  it('starts no candidate after the time limit', async () => {
     expect(await replayBatch({ plan, from: 0, count: 6, until: Date.now() - 1 })).toMatchObject({
       tried: 0,
       found: null,
     });
   });
 
-  it('keeps its faults, those of the window before the anomaly, as they were seen or a little shifted', () => {
+  it('keeps the faults from the window before the anomaly, at their original times or slightly shifted', () => {
     fc.assert(
       fc.property(fc.nat(10_000), (which) => {
         const { spec } = replayCandidate(plan, which);
@@ -63,7 +63,7 @@ describe('a trial on processes, carried into the simulator', () => {
             plan.schedule.some((own) => own.kind === kind && JSON.stringify(own.asked) === JSON.stringify(asked)),
           ).toBe(true);
         if (which % 2 === 1) return;
-        // Unshifted, each begins when it was seen to, counted from the start of the window.
+        // Without a shift, each starts at its observed time, relative to the start of the window.
         const shown = plan.shownAtNs as number;
         const lengthNs = spec.timeMs * 1_000_000;
         const starts = [3, 6, 12].map((window) => Math.max(0, shown - window * SECOND)).concat(0);

@@ -19,7 +19,7 @@ async function failing(): Promise<{ spec: CompleteSpec; simulated: Simulated }> 
 }
 
 describe('shrinking', () => {
-  it('ends with a smaller trial that fails by the same oracle, and repeats bit for bit', async () => {
+  it('produces a smaller trial that fails the same oracle, and repeats bit for bit', async () => {
     const { spec, simulated } = await failing();
     const oracle = oracleOf(simulated.verdict);
     if (oracle === null) throw new Error('it does not fail');
@@ -79,7 +79,7 @@ describe('the passes', () => {
 });
 
 describe('a spec that names its operations', () => {
-  it('has clients do these and no others', async () => {
+  it('makes clients run exactly those', async () => {
     const base = { seed: 9, world: 'simulator', faults: [], clients: 3, timeMs: 500 } as const;
     const all = await simulateTrial(parseSpec(base), { details: false });
     const chosen = (all.drive?.performed ?? [])
@@ -92,7 +92,7 @@ describe('a spec that names its operations', () => {
     expect(none.drive?.performed).toEqual([]);
   });
 
-  it('does so flat out as well', async () => {
+  it('does so without a rate limit too', async () => {
     const base = { seed: 9, world: 'simulator', faults: [], clients: 2, timeMs: 300, ratePerSecond: 0 } as const;
     const spec = parseSpec({
       ...base,

@@ -5,14 +5,14 @@ import { InputError } from '../../trial/input-error.ts';
 import { nodeNames, parseSpec, refuseImpossibleFaults } from '../../trial/spec.ts';
 
 describe('a spec', () => {
-  it('needs no more than a seed, and is complete afterwards', () => {
+  it('needs only a seed, and gets defaults for the rest', () => {
     const spec = parseSpec({ seed: 5 });
     expect(spec.nodes).toBe(5);
     expect(spec.schedule.length).toBeGreaterThan(0);
     expect(parseSpec(JSON.parse(JSON.stringify(spec)))).toEqual(spec);
   });
 
-  it('draws the same schedule for the same seed and another one for another seed', () => {
+  it('generates the same schedule for the same seed and a different one for another seed', () => {
     fc.assert(
       fc.property(fc.nat(), (seed) => {
         expect(parseSpec({ seed }).schedule).toEqual(parseSpec({ seed }).schedule);
@@ -42,7 +42,7 @@ describe('a spec', () => {
     expect(() => parseSpec(input)).toThrow(message);
   });
 
-  it('keeps the clocks within the drift that lease reads rest on, and refuses a schedule that does not', () => {
+  it('keeps the clocks within the drift that lease reads assume, and refuses a schedule that does not', () => {
     const lease = { seed: 3, reads: 'lease', faults: ['clock'], maxClockDriftPpm: 20_000, timeMs: 60_000 };
     const asked = parseSpec(lease).schedule.map((planned) => planned.asked as { offsetNs: number; ratePpm: number });
     expect(asked.length).toBeGreaterThan(3);
@@ -54,7 +54,7 @@ describe('a spec', () => {
     expect(() => parseSpec({ ...lease, schedule })).toThrow(/maxClockDriftPpm/);
   });
 
-  it('refuses a fault that its world can not do, by name', () => {
+  it('rejects by name a fault that its world does not support', () => {
     const spec = parseSpec({ seed: 1, faults: ['clock'] });
     expect(() => refuseImpossibleFaults(spec, new Set(['links', 'kill']))).toThrow(/"clock" needs clock/);
     expect(() => refuseImpossibleFaults(spec, new Set(['clock']))).not.toThrow();
@@ -66,11 +66,11 @@ describe('a spec', () => {
 });
 
 describe('outcomes', () => {
-  it('have the exit codes of the documentation', () => {
+  it('have the documented exit codes', () => {
     expect((['pass', 'violation', 'unknown', 'vacuous', 'broken'] as const).map(exitCodeOf)).toEqual([0, 1, 2, 3, 4]);
   });
 
-  it('combine to the worst of them, and none at all is never a pass', () => {
+  it('combine to the worst one, and an empty list is never a pass', () => {
     expect(worstOf(['pass', 'vacuous', 'unknown', 'broken', 'violation'])).toBe('violation');
     expect(worstOf(['unknown', 'broken'])).toBe('broken');
     expect(worstOf(['vacuous', 'unknown'])).toBe('unknown');

@@ -21,7 +21,7 @@ const laggingLists = () => {
   const lists = new Map<string, readonly number[]>();
   let before: ReadonlyMap<string, readonly number[]> = new Map();
   return async (steps: Steps) => {
-    // All clients ask before the first is answered, so that there is something to get wrong.
+    // All clients send before the first gets a response, so that anomalies are possible.
     await setImmediate();
     const found = new Map(before);
     before = new Map(lists);

@@ -62,7 +62,7 @@ async function trialOf(of: { readonly workload: string | null; readonly spec: Js
   return id;
 }
 
-describe('how often a trial fails again', () => {
+describe('the reproduction rate of a trial', () => {
   const count: ReproCount = {
     at: Date.UTC(2026, 10, 21),
     commit: 'c0ffee',
@@ -73,7 +73,7 @@ describe('how often a trial fails again', () => {
   };
   const toldOf = (of: Store, id: string): string => trialData(of, id).repeat[0]?.expect ?? '';
 
-  test('is kept with the trial, told beside the command, and carried by a bundle', async () => {
+  test('is stored with the trial, shown next to the command, and included in a bundle', async () => {
     const id = await trialOf({ workload: 'register', spec: {} });
     const another = await trialOf({ workload: 'register', spec: {} });
     saveReproCount(store.directory, id, count);
@@ -93,7 +93,7 @@ describe('how often a trial fails again', () => {
     expect(readReproCounts(store.directory, id)).toEqual([]);
   });
 
-  test('is not known from a store of an earlier version, which is upgraded when it is written to', async () => {
+  test('is absent from an older store, which is upgraded on write', async () => {
     const id = await trialOf({ workload: 'register', spec: {} });
     const db = new BetterSqlite(store.file);
     db.exec('DROP TABLE repro_counts; ALTER TABLE trials DROP COLUMN history_digest');
@@ -104,7 +104,7 @@ describe('how often a trial fails again', () => {
     expect(toldOf(store, id)).toContain('3 of 20');
   });
 
-  test('is taken from a bundle only where it makes sense', async () => {
+  test('is imported from a bundle only if it is valid', async () => {
     const id = await trialOf({ workload: 'register', spec: {} });
     const file = join(directory, 'b.ordeal');
     const there = openStore(join(directory, 'there'), 'write');
@@ -114,7 +114,7 @@ describe('how often a trial fails again', () => {
     there.close();
   });
 
-  test('is added up over runs of the same code alone', () => {
+  test('is accumulated only over runs of the same code', () => {
     const more = { ...count, tries: 30, same: 2, other: 1, at: count.at + 1 };
     expect(ratesOf([count, more])).toEqual([{ ...more, tries: 50, same: 5 }]);
     const dirty = { ...count, commit: 'c0ffee-dirty' };
@@ -124,7 +124,7 @@ describe('how often a trial fails again', () => {
     expect(describeReproRate(more)).toContain('; 1 failed differently');
   });
 
-  test('is kept of trials on processes as they were, with the code that ran them', async () => {
+  test('is stored for unmodified reruns on processes, with the code version', async () => {
     const id = await trialOf({ workload: 'register', spec: {} });
     const oracle = { violation: 'linearizability', invariant: null } as const;
     const trials = [{ id } as TrialResult];
@@ -139,7 +139,7 @@ describe('how often a trial fails again', () => {
   });
 });
 
-describe('the commands beside a trial', () => {
+describe('the commands shown with a trial', () => {
   test('are the same wherever the page is written, and say where to run them', async () => {
     const id = await trialOf({ workload: 'register', spec: { check: { timeMs: 60_000, memoryMb: 2000 } } });
     const here = process.cwd();
@@ -163,7 +163,7 @@ describe('the commands beside a trial', () => {
     expect(repeat[0]?.expect).toContain('not counted yet');
   });
 
-  test('name the file of a history from elsewhere, since its format says more than an export of it', async () => {
+  test('name the original file of an external history, because an export would lose information', async () => {
     const id = await trialOf({
       workload: null,
       spec: { history: 'c10.txt', format: 'porcupine-kv', model: 'auto', notes: [], operations: 1 },
@@ -174,7 +174,7 @@ describe('the commands beside a trial', () => {
     ]);
   });
 
-  test('promise of `check` no verdict that a history cannot show', async () => {
+  test('do not promise that `check` finds anomalies that a history cannot show', async () => {
     expect(expectedOfCheck(await verdictWith('linearizability'))).toContain('the same verdict');
     for (const kind of ['invariant', 'liveness', 'crash'] as const) {
       expect(expectedOfCheck(await verdictWith(kind))).toContain('may pass');
@@ -183,7 +183,7 @@ describe('the commands beside a trial', () => {
   });
 });
 
-test('a `check` command carries what the file was judged with, as words of a shell', () => {
+test('a `check` command includes the original options, quoted for a shell', () => {
   expect(checkCommandLine('h.edn', { model: 'auto', format: 'auto', timeMs: 60_000, memoryMb: 1024 })).toBe(
     'npx ordeal check --model auto h.edn',
   );

@@ -6,7 +6,7 @@ import { CORRECT_REPLICA_RULES } from '../../cluster/replica/rules.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { swarmSpec } from '../../trial/swarm.ts';
 
-// In this process there is no catalogue of bugs at all: nothing but the correct rules.
+// This process has no bug catalogue, only the correct rules.
 vi.mock('../../cluster/bugs/catalogue.ts', () => ({
   BUGS: [],
   findBug: () => {
@@ -19,7 +19,7 @@ const SEEDS = 12;
 const TIME_MS = 500;
 const CHILD = fileURLToPath(new URL('./trace-child.ts', import.meta.url));
 
-it(`with all bugs off traces hash as without the catalogue, for ${SEEDS} seeds`, async () => {
+it(`trace hashes with all bugs off equal those without the catalogue, for ${SEEDS} seeds`, async () => {
   const command = ['--import', 'tsx', CHILD, 'hashes', '0', String(SEEDS), String(TIME_MS)];
   const withCatalogue = JSON.parse(execFileSync(process.execPath, command, { encoding: 'utf8' })) as string[];
   const without: string[] = [];

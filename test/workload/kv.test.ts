@@ -35,7 +35,7 @@ describe('the key-value workload', () => {
     expect([...uses.keys()].filter((key) => !finals.includes(key))).toEqual([]);
   });
 
-  it('records the whole value that an append answers, nothing of a put, and an unknown outcome as unknown', () => {
+  it('records the full value returned by an append, no result for a put, and an unknown outcome as unknown', () => {
     const append = { f: 'append', key: 'k1', value: '0.1 ' };
     const put = { f: 'put', key: 'k1', value: '0.2 ' };
     const run = new WorkloadRun(kv, shape);

@@ -7,7 +7,7 @@ const CLIENTS = 6;
 const shape = { seed: 3, keys: 3, operationsPerKey: 40 };
 
 describe('the register workload', () => {
-  it('never writes one value twice to a key, so that a read names its write', () => {
+  it('never writes one value twice to a key, so that a read identifies its write', () => {
     const run = new WorkloadRun(register, shape);
     const written = new Set<string>();
     for (let count = 0; count < 400; count++)
@@ -36,7 +36,7 @@ describe('the register workload', () => {
     expect(new Set(finals).size).toBe(finals.length);
   });
 
-  it('calls a cas that did not match a definite failure, and an unknown outcome unknown', () => {
+  it('records a cas mismatch as a definite failure, and an unknown outcome as unknown', () => {
     const cas = { f: 'cas', key: 'k1', value: [1, 2] };
     const run = new WorkloadRun(register, shape);
     expect(run.completed(0, cas, { outcome: 'ok', result: false, error: null }).outcome).toBe('fail');
@@ -44,7 +44,7 @@ describe('the register workload', () => {
     expect(run.completed(0, cas, { outcome: 'info', result: null, error: 'timeout' }).outcome).toBe('info');
   });
 
-  it('aims compare-and-set at values that somebody saw', () => {
+  it('uses observed values as the expected values of compare-and-set', () => {
     const run = new WorkloadRun(register, { ...shape, keys: 1 });
     run.completed(0, { f: 'read', key: 'k1', value: null }, { outcome: 'ok', result: 77, error: null });
     const expectations: Json[] = [];
@@ -58,7 +58,7 @@ describe('the register workload', () => {
 });
 
 describe('a workload on a system that lacks an operation', () => {
-  it('leaves it out, and says so where nothing is left', () => {
+  it('skips it, and reports if no operations remain', () => {
     const run = new WorkloadRun(register, shape, new Set(['read', 'write']));
     const done = new Set(Array.from({ length: 200 }, (_, count) => run.next(0, count).f));
     expect(done).toEqual(new Set(['read', 'write']));

@@ -1,4 +1,4 @@
-/** What people use stores for, on the built-in cluster with all faults: right as it is, and wrong with a mistake planted. */
+/** Application workloads on the built-in cluster under all faults. Each must pass normally, and fail with a planted bug. */
 
 import { describe, expect, it } from 'vitest';
 import { FAULTS } from '../../nemesis/registry.ts';
@@ -6,7 +6,7 @@ import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec.ts';
 
 async function outcomeOf(workload: string, seed: number, bugs: string[]): Promise<string> {
-  // What clients saw has to be enough: nobody looks into the replicas.
+  // The clients' history must suffice, so replica invariants are off.
   const check = { invariants: false };
   const faults = [...FAULTS.keys()];
   const spec = parseSpec({ world: 'simulator', workload, seed, bugs, faults, timeMs: 5000, check });
@@ -14,7 +14,7 @@ async function outcomeOf(workload: string, seed: number, bugs: string[]): Promis
   return verdict.outcome;
 }
 
-/** Mistakes that each workload finds. A bank's sum only shows transfers that were done by half. */
+/** The bugs that each workload finds. A bank's total reveals only half-applied transfers. */
 const FINDS: { readonly [workload: string]: readonly string[] } = {
   set: ['ack-at-append'],
   queue: ['ack-at-append'],
@@ -28,7 +28,7 @@ const FINDS: { readonly [workload: string]: readonly string[] } = {
 };
 
 describe.each(Object.entries(FINDS))('the workload %s', (workload, bugs) => {
-  it('finds nothing wrong with a cluster that keeps its promises', async () => {
+  it('passes on a correct cluster', async () => {
     for (const seed of [1, 2, 3]) expect(['pass', 'vacuous']).toContain(await outcomeOf(workload, seed, []));
   });
 

@@ -4,7 +4,7 @@ import { listAppend } from '../../workload/list-append.ts';
 import { WorkloadRun } from '../../workload/run.ts';
 import { rwRegister } from '../../workload/rw-register.ts';
 
-it.each([listAppend, rwRegister])('$name writes each value once, and goes through keys in one order', (workload) => {
+it.each([listAppend, rwRegister])('$name writes each value once, and accesses keys in a fixed order', (workload) => {
   const run = new WorkloadRun(workload, { seed: 7, keys: 5, operationsPerKey: 130 });
   const written: string[] = [];
   for (let count = 0; count < 300; count++)

@@ -1,4 +1,4 @@
-/** A drain of a queue is the dequeues that it stands for, and says no more than they do. */
+/** A queue drain expands into dequeues, and adds no further constraints. */
 
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -31,7 +31,7 @@ test('an ok drain is a dequeue of each element within its interval, by different
 
 test.each([
   ['ok', '[1 2]', 'pass'],
-  // A set has no order, and neither has a list.
+  // Drained elements are unordered, whether given as a set or as a list.
   ['ok', '#{1 2}', 'pass'],
   ['ok', '[2 1]', 'pass'],
   ['ok', '[1]', 'pass'],
@@ -39,18 +39,18 @@ test.each([
   ['ok', '[2]', 'violation'],
   ['ok', '[1 2 2]', 'violation'],
   ['ok', '[1 2 3]', 'violation'],
-  // What says that the queue was empty.
+  // The operation that found the queue empty.
   ['ok', '[1 2 nil]', 'pass'],
   ['ok', '[1 nil]', 'violation'],
   ['ok', '[]', 'violation'],
   ['ok', ':exhausted', 'violation'],
   ['info', 'nil', 'pass'],
   ['fail', 'nil', 'pass'],
-])('of two elements, a drain that is %s %s makes a %s', async (type, value, outcome) => {
+])('with two elements, a drain that is %s %s gives a %s', async (type, value, outcome) => {
   expect(await outcomeOf(type, value)).toBe(outcome);
 });
 
-test('a drain of unknown outcome can have taken what nobody else got, and no more', async () => {
+test('an indeterminate drain can have taken only elements that nobody else got', async () => {
   const ending = (...got: readonly string[]): string =>
     `${EVENTS}{:type :info, :f :drain, :value nil, :process 3, :time 90}\n${got
       .map(
@@ -74,7 +74,7 @@ test('a drain that is ok without a list is refused', async () => {
   );
 });
 
-test('of independent queues each drain is its own', async () => {
+test('drains of independent queues stay separate', async () => {
   const text = EVENTS.replaceAll(/:value (\w+)/g, ':value [7 $1]');
   const { operations } = await read(`${text}{:type :ok, :f :drain, :value [7 [1 2]], :process 3, :time 90}\n`);
   expect(operations.map(({ f, key, result }) => [f, key, result])).toEqual([
@@ -85,7 +85,7 @@ test('of independent queues each drain is its own', async () => {
   ]);
 });
 
-/** A moment at which a queue is acted on; drains act at several. */
+/** A point at which an operation takes effect; a drain has several. */
 const moment = fc.record({
   act: fc.constantFrom('enqueue', 'enqueue', 'enqueue', 'dequeue', 'drain 0', 'drain 1', 'drain 2'),
   before: fc.nat({ max: 25 }),
@@ -93,7 +93,7 @@ const moment = fc.record({
 });
 const answered = fc.tuple(fc.boolean(), fc.boolean(), fc.boolean());
 
-/** What a real queue does at these moments, as its clients record it. Drains that are not answered are info. */
+/** The clients' history of a real queue that acts at these points. Unanswered drains are info. */
 function recorded(
   moments: readonly { act: string; before: number; after: number }[],
   isAnswered: readonly boolean[],
@@ -129,7 +129,7 @@ function recorded(
 const verdictOn = async (operations: readonly Operation[]): Promise<string> =>
   (await judge((await read([...writeNdjson(operations)].join(''))).operations, { model: 'queue' })).outcome;
 
-test('what a queue really did passes, however it was drained', async () => {
+test('a correct queue passes, however it was drained', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(moment, { minLength: 1, maxLength: 14 }), answered, async (moments, isAnswered) => {
       expect(await verdictOn(recorded(moments, isAnswered))).toBe('pass');
@@ -138,7 +138,7 @@ test('what a queue really did passes, however it was drained', async () => {
   );
 });
 
-test('an element that a drain took once more is a violation', async () => {
+test('draining an element that was already taken is a violation', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(moment, { minLength: 1, maxLength: 14 }), answered, async (moments, isAnswered) => {
       const operations = recorded(moments, isAnswered);

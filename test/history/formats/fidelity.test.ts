@@ -25,7 +25,7 @@ const writeThenRead = (written: string, found: string): string =>
 const outcome = async (text: string, options?: ReadHistoryOptions) =>
   (await judge((await read(text, options)).operations)).outcome;
 
-/** Clients that go on in the moment of their last answer, so that operations touch everywhere. */
+/** Each client starts an operation at the instant its previous one ends, so intervals touch everywhere. */
 const touching: fc.Arbitrary<Operation[]> = fc
   .array(fc.record({ process: fc.nat(2), gap: fc.nat(1), length: fc.nat(2), value: fc.nat(1), write: fc.boolean() }), {
     maxLength: 9,
@@ -42,12 +42,12 @@ const touching: fc.Arbitrary<Operation[]> = fc
     return operations.map((o, index) => ({ ...o, index }));
   });
 
-test('operations that touch are read back as they were, and their order in EDN is the order of their times', async () => {
+test('operations that touch survive a round trip, and EDN lists them in time order', async () => {
   await fc.assert(
     fc.asyncProperty(touching, async (operations) => {
       const text = [...writeJepsenEdn(operations)].join('');
       expect((await read(text, { format: 'jepsen-edn' })).operations).toEqual(operations);
-      // As Knossos reads it: only the order of lines, by the numbers of clients that it finds there.
+      // Read it as Knossos does, using only line order and process numbers.
       const lines = text.replace(/, :ordeal\/[a-z]+ [^,}]+/g, '').replace(/, :time \d+/g, '');
       const byOrder = (await read(lines, { format: 'jepsen-edn' })).operations;
       const sameMoment = (a: Operation, b: Operation): boolean => a.process === b.process;
@@ -59,7 +59,7 @@ test('operations that touch are read back as they were, and their order in EDN i
       });
       expect(placed).toHaveLength(operations.length);
       const lost = countPairs(byOrder, precedes);
-      // Besides what times say, only a client's own operations that touch may be in order.
+      // The only extra ordering allowed is between touching operations of the same client.
       const allowed = countPairs(operations, (a, b) => precedes(a, b) || (sameMoment(a, b) && a.index < b.index));
       expect(lost).toBeGreaterThanOrEqual(countPairs(operations, precedes));
       expect(lost).toBeLessThanOrEqual(allowed);
@@ -74,7 +74,7 @@ function countPairs(operations: readonly Operation[], related: (a: Operation, b:
   return count;
 }
 
-test('a verdict survives EDN where operations touch', async () => {
+test('a verdict survives export to EDN when operations touch', async () => {
   const operations = [
     operation({ process: 1, f: 'write', value: 2 }),
     operation({ index: 1 }),
@@ -84,7 +84,7 @@ test('a verdict survives EDN where operations touch', async () => {
     expect(await outcome([...write(operations)].join(''))).toBe('pass');
 });
 
-test('EDN keeps what an operation without an end has, and NDJSON reads the large numbers it writes', async () => {
+test('EDN preserves the fields of an open operation, and NDJSON round-trips large numbers', async () => {
   const open = operation({
     f: 'put',
     outcome: 'info',
@@ -105,7 +105,7 @@ test('EDN keeps what an operation without an end has, and NDJSON reads the large
     expect((await read([...write([open, failed])].join(''))).operations).toEqual([open, failed]);
 });
 
-test('whatever JSON is written as EDN is read back, however much it looks like something else', async () => {
+test('any JSON value survives a round trip through EDN, even if it resembles other syntax', async () => {
   const odd = fc
     .constantFrom(
       ':a',
@@ -146,7 +146,7 @@ test.each([
   ['\\a', '"a"'],
   ['#inst "2020"', '"2020"'],
   ['#:n{:a 1}', '{:a 1}'],
-])('%s and %s are unlike', async (one, other) => {
+])('%s and %s are distinct', async (one, other) => {
   expect(await outcome(writeThenRead(one, other))).toBe('violation');
   expect(await outcome(writeThenRead(one, one))).toBe('pass');
 });
@@ -161,7 +161,7 @@ test.each([
   ['9007199254740993.0', '9007199254740992.0'],
   ['0.10000000000000000001', '0.1'],
   ['1e-400', '0'],
-])('%s and %s stay unlike in JSON, though a number would hold them alike', async (one, other) => {
+])('%s and %s stay distinct in JSON, although they round to the same double', async (one, other) => {
   const value = async (literal: string) =>
     (await read(`{"process":0,"f":"write","value":[${literal}],"invokedAt":0}\n`)).operations[0]?.value;
   expect(await value(one)).not.toEqual(await value(other));
@@ -190,7 +190,7 @@ test.each([
   expect(found.operations.length).toBeGreaterThan(0);
 });
 
-test('nil is what was read, also in a file without times, unless it proves to have held 0 at first', async () => {
+test('nil counts as a value, even in a file without times, unless the register provably started at 0', async () => {
   const directory = scratchDirectory();
   const checked = async (text: string, nilReads?: 'value' | 'any') => {
     const path = join(directory, 'x.edn');
@@ -233,7 +233,7 @@ test.each([
   ['[#"a\\d \\" b" 1 2]', ['#"a\\d \\" b"', 1, 2]],
   ["[#'user/f 1 2]", ["#'user/f", 1, 2]],
   ['\\backspace', '\\backspace'],
-])('what Clojure prints is read: %s', async (text, value) => {
+])("Clojure's printed forms are accepted: %s", async (text, value) => {
   const { operations } = await read(`{:type :invoke, :process 0, :f :write, :value ${text}}`);
   expect(operations[0]?.value).toEqual(value);
   const again = [...writeJepsenEdn([operation({ f: 'write', value })])].join('');
@@ -241,14 +241,14 @@ test.each([
 });
 
 test.each(['0x', '0xg', '#jepsen.independent.Tuple [0 3x]', '[09]', '"\\q"'])(
-  'what neither EDN has nor Clojure prints is refused as a value: %s',
+  'a value that is neither EDN nor Clojure output is rejected: %s',
   async (text) => {
     await expect(read(`{:type :invoke, :process 0, :f :write, :value ${text}}`)).rejects.toThrow(/^line 1: /);
   },
 );
 
 test.each(['0x', '[1 09 2]', '"\\q"', "'x", '\\nochar', '{:a 1, :a 2}', '#foo.Bar [1x2]'])(
-  'a field of their own may hold %s, and a field that counts may not',
+  '%s is allowed in a custom field, but not in a field that is checked',
   async (text) => {
     const events = (field: string): string =>
       `{:debug ${text}, :type :invoke, :process 0, :f :write, :value 1}\n{:type :ok, :process 0, :f :write, :value 1, ${field} ${text}}`;
@@ -257,7 +257,7 @@ test.each(['0x', '[1 09 2]', '"\\q"', "'x", '\\nochar', '{:a 1, :a 2}', '#foo.Ba
   },
 );
 
-test('compare-and-set alone shows tuples by the pair behind the key; lists of two steps are none', async () => {
+test("tuples are detected from a compare-and-set's [key pair] alone; two-step lists are not tuples", async () => {
   const event = (f: string, value: string): string =>
     `{:type :invoke :f :${f} :value ${value} :process 0 :time 1}\n{:type :ok :f :${f} :value ${value} :process 0 :time 2}`;
   expect((await read(event('cas', '[0 [nil 5]]'))).operations[0]).toMatchObject({ key: '0', value: [null, 5] });
@@ -268,7 +268,7 @@ test('compare-and-set alone shows tuples by the pair behind the key; lists of tw
   expect((await read(event('txn', '[7 [[:r 1 nil] [:w 2 3]]]'))).operations[0]?.key).toBe('7');
 });
 
-test('clients may have names; what only reports is passed over, and told of unless it is the nemesis', async () => {
+test('clients may have names; processes that only log are skipped, with a note unless it is the nemesis', async () => {
   const nemesis =
     '{:type :info, :f :start, :process :nemesis, :time 11}\n{:type :info, :f :cut, :process :chaos, :time 11}\n';
   const { operations, notes } = await read(
@@ -282,7 +282,7 @@ test('clients may have names; what only reports is passed over, and told of unle
   expect(await outcome(writeThenRead('1', '2').replace(/:process (\d)/g, ':process "$1"'))).toBe('violation');
 });
 
-test('times since 1970 are counted from the first, exactly', async () => {
+test('epoch times are made relative to the first event without losing precision', async () => {
   const text = writeThenRead('1', '1').replace(/:time (\d+)/g, ':time 17000000000000000$1');
   expect((await read(text)).operations.map((o) => [o.invokedAt, o.completedAt])).toEqual([
     [0, 10],
@@ -299,7 +299,7 @@ test('history.txt may have CRLF and lines without a value', async () => {
   ]);
 });
 
-test('in a folder, what is called or looks like a history is never passed over', async () => {
+test('a folder scan never skips a file whose name or content suggests a history', async () => {
   const directory = scratchDirectory();
   mkdirSync(join(directory, 'run'));
   const files = {

@@ -38,7 +38,7 @@ test('reads and writes of micro-operations are judged as transactions', async ()
 
 test.each([
   [
-    'a pair of them is no tuple',
+    'a pair of steps is not a tuple',
     ednHistory(['write', '[[:w 0 3] [:w 1 3]]', '[[:w 0 3] [:w 1 3]]']),
     TRANSACTIONS_NOTE,
   ],
@@ -50,7 +50,7 @@ test.each([
   expect(notes.filter((told) => !told.startsWith('the file has no times'))).toEqual([note]);
 });
 
-test('behind the keys of tuples they are transactions, too', async () => {
+test('micro-operations inside keyed tuples are transactions too', async () => {
   const { operations, notes } = await read(
     ednHistory(
       ['write', '[1 [[:w 0 3] [:w 1 3]]]', '[1 [[:w 0 3] [:w 1 3]]]'],
@@ -77,13 +77,13 @@ test.each([
   ['another value was read', ednHistory(['write', '[[:w 0 3]]', '[[:w 0 3]]'], ['read', 'nil', '5'])],
   ['lists of something else', ednHistory(['write', '[[:x 0 3]]', '[[:x 0 3]]'])],
   ['empty lists', ednHistory(['write', '[]', '[]'], ['read', '[]', '[]'])],
-])('operations keep their names where %s', async (_what, text) => {
+])('operations keep their names if %s', async (_what, text) => {
   const { operations, notes } = await read(text);
   expect(operations[0]?.f).toBe('write');
   expect(notes).not.toContain(TRANSACTIONS_NOTE);
 });
 
-test('what a failed completion carries decides nothing', async () => {
+test('the value of a failed completion is ignored', async () => {
   const failed = LONG_FORK.replace(':ok, :f :write, :value [[:w 3 1]]', ':info, :f :write, :value :timeout');
   const { operations } = await read(failed);
   expect(operations.map(({ f }) => f)).toEqual(['txn', 'txn']);
@@ -93,14 +93,14 @@ test.each([
   ['another value written', 'txn', '[[:w 3 1]]', '[[:w 3 2]]'],
   ['another kind', 'txn', '[[:w 3 1]]', '[[:r 3 9]]'],
   ['another key', 'txn', '[[:r 3 nil]]', '[[:r 4 9]]'],
-  ['a step less', 'txn', '[[:r 3 nil] [:w 3 1]]', '[[:r 3 1]]'],
+  ['a missing step', 'txn', '[[:r 3 nil] [:w 3 1]]', '[[:r 3 1]]'],
   ['another value appended', 'txn', '[[:append 3 1]]', '[[:append 3 2]]'],
   ['another value put', 'txn', '[[:put "x" 1]]', '[[:put "x" 2]]'],
   ['another value written, by another name', 'write', '[[:w 3 1]]', '[[:w 3 2]]'],
   ['another value written, of a read', 'read', '[[:r 3 nil] [:w 3 1]]', '[[:r 3 4] [:w 3 2]]'],
   ['another value written, behind a key', 'txn', '[7 [[:w 3 1]]]', '[7 [[:w 3 2]]]'],
   ['another value written, behind a key, by another name', 'read', '[7 [[:w 3 1]]]', '[7 [[:w 3 2]]]'],
-])('a transaction that is ok with %s is refused, by its line', async (_what, f, asked, answered) => {
+])('an ok transaction with %s is rejected with its line number', async (_what, f, asked, answered) => {
   await expect(read(ednHistory([f, asked, answered]))).rejects.toThrow(
     /^line 2: :ok of :\w+ .* expected the same steps again, with the values read filled in$/,
   );
@@ -108,9 +108,9 @@ test.each([
 
 test.each([
   ['what was read', '[[:r 3 nil] [:w 3 1]]', '[[:r 3 4] [:w 3 1]]'],
-  ['a read without a place for it', '[[:r 3] [:w 3 1]]', '[[:r 3 4] [:w 3 1]]'],
+  ['a read without a result slot', '[[:r 3] [:w 3 1]]', '[[:r 3 4] [:w 3 1]]'],
   ['nothing of what it wrote', '[[:w 3 1]]', '[[:w 3 nil]]'],
   ['answers alone', '[[:put "x" 1] [:get "x"]]', '[nil 1]'],
-])('a transaction may be answered with %s', async (_what, asked, answered) => {
+])('a transaction may return %s', async (_what, asked, answered) => {
   expect((await read(ednHistory(['txn', asked, answered]))).operations).toHaveLength(1);
 });

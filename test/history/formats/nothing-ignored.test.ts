@@ -1,4 +1,4 @@
-/** What a file says is not passed over in silence: it is read, refused by its line, or told of in a note. */
+/** Nothing in a file is silently ignored: it is read, rejected with its line number, or mentioned in a note. */
 
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -42,7 +42,7 @@ test.each([
     '{"process":1,"f":"read","value":5,"outcome":"ok","invokedAt":2,"completedAt":3}',
     /^line 2: a "read" that is ok has the "value" 5 and no "result"; expected the returned value as "result"$/,
   ],
-])('NDJSON refuses %s, by its line', async (_what, line, message) => {
+])('NDJSON rejects %s with its line number', async (_what, line, message) => {
   await expect(read(WRITE + line)).rejects.toThrow(message);
 });
 
@@ -50,11 +50,11 @@ test.each([
   ['{"process":1,"f":"write","value":2,"outcome":"fail","outcome":"ok","invokedAt":2,"completedAt":3}', 'outcome'],
   ['{"process":1,"f":"write","value":[{"a":1},{"a":1,"b:":"\\":","\\u0061":2}],"invokedAt":2}', 'a'],
   ['{"process":1,"f" :"write","value":{"":{"f":1},"f":2, "" : 3},"invokedAt":2}', ''],
-])('NDJSON refuses a name that appears twice: %s', async (line, name) => {
+])('NDJSON rejects a duplicate field name: %s', async (line, name) => {
   await expect(read(WRITE + line)).rejects.toThrow(`line 2: "${name}" appears twice in an object; expected it once`);
 });
 
-test('names may stand in several objects, and in strings', async () => {
+test('a field name may recur in other objects and inside strings', async () => {
   const line =
     '{"process":1,"f":"write","value":{"f":{"f":1},"a":[{"f":"\\"f\\":","f ":1}]},"invokedAt":2,"error":"n1:8080 \\"f\\":1"}';
   expect((await read(WRITE + line)).operations[1]?.value).toEqual({ f: { f: 1 }, a: [{ f: '"f":', 'f ': 1 }] });
@@ -71,7 +71,7 @@ test.each([
   );
 });
 
-test('an operation of NDJSON that only began needs no outcome, and one that does not say what it found is told of', async () => {
+test('in NDJSON an open operation needs no outcome, and a missing result gets a note', async () => {
   const began = '{"process":1,"f":"write","value":2,"invokedAt":2}';
   const untold = '{"process":2,"f":"read","outcome":"ok","invokedAt":2,"completedAt":3}';
   const { operations, notes } = await read(`${WRITE}${began}\n${untold}`);
@@ -85,7 +85,7 @@ test('an operation of NDJSON that only began needs no outcome, and one that does
   ]);
 });
 
-test('NDJSON refuses two operations of one process at a time, in whatever order its lines are', async () => {
+test('NDJSON rejects overlapping operations of one process, in any line order', async () => {
   const first = '{"process":0,"f":"write","value":1,"outcome":"ok","invokedAt":0,"completedAt":10}\n';
   const second = '{"process":0,"f":"write","value":2,"outcome":"ok","invokedAt":2,"completedAt":13}\n';
   const other = '{"process":1,"f":"write","value":3,"outcome":"ok","invokedAt":1,"completedAt":30}\n';
@@ -96,7 +96,7 @@ test('NDJSON refuses two operations of one process at a time, in whatever order 
   expect((await read(first + other)).notes).toEqual([]);
 });
 
-test('a process goes on after an unknown outcome in a note, whether or not the file says when it gave up', async () => {
+test('a process that continues after an unknown outcome gets a note, with or without an end time', async () => {
   const gaveUp = (end: string): string => `{"process":0,"f":"write","value":1,"outcome":"info","invokedAt":0${end}}\n`;
   const next = '{"process":0,"f":"write","value":2,"outcome":"ok","invokedAt":4,"completedAt":9}\n';
   for (const end of ['', ',"completedAt":null', ',"completedAt":4'])
@@ -106,7 +106,7 @@ test('a process goes on after an unknown outcome in a note, whether or not the f
   await expect(read(gaveUp(',"completedAt":5') + next)).rejects.toThrow('line 2: process 0 invokes');
 });
 
-test('clients overlap exactly if two operations of one process share more than a moment, whichever comes first', () => {
+test('two operations of one process overlap exactly if they share more than an instant, in either order', () => {
   const drawn = fc.record({ process: fc.nat(2), invokedAt: fc.nat(12), length: fc.option(fc.nat(4)) });
   const seen = { overlap: 0, none: 0 };
   fc.assert(
@@ -137,7 +137,7 @@ function shareTime(a: Operation, b: Operation): boolean {
   return a.invokedAt < endOfB && b.invokedAt < endOfA;
 }
 
-/** Lines of a history.txt as a log has them, after a prefix that logging frameworks of several years put there. */
+/** Lines of a history.txt as they appear in a log, with the prefixes of various logging frameworks. */
 const PREFIXES = [
   'INFO  jepsen.util - ',
   '2024-01-02 10:00:00,123{GMT}\tINFO\t[jepsen worker 0] jepsen.util: ',
@@ -157,7 +157,7 @@ test.each([
   'one\t:ok\t:read\t',
   '3\t:invoke\t:write',
   ':client\t:okk\t:read\t7',
-])('an event that was spoilt, %j, is named by its line in a log as in a history.txt', async (spoilt) => {
+])('the malformed event %j is reported with its line number, in both a log and a history.txt', async (spoilt) => {
   const line = 4;
   await expect(read([...READ_1, spoilt].join('\n'))).rejects.toThrow(`line ${line}: `);
   for (const prefix of PREFIXES) {
@@ -166,14 +166,14 @@ test.each([
   }
 });
 
-test('blanks in place of tabs do not hide an event of jepsen.util', async () => {
+test('a jepsen.util event is recognised with spaces instead of tabs', async () => {
   const log = (last: string): string => [...READ_1, last].map((event) => `INFO  jepsen.util - ${event}\n`).join('');
   await expect(read(log('1 :okk :read 7'))).rejects.toThrow('line 4: ');
   await expect(read(log('1'))).rejects.toThrow('line 4: ');
   expect((await read(log('1 :ok :read 7'))).operations[1]?.result).toBe(7);
 });
 
-test('what else a log says is passed over', async () => {
+test('other log lines are skipped', async () => {
   const other = [
     'WARN  jepsen.core - Process 3 indeterminate :timed-out',
     '2024-01-02 10:00:00,123{GMT}\tINFO\t[jepsen node n1] jepsen.db: Waiting for :ok, 3 times',
@@ -206,7 +206,7 @@ test.each([
   ['cas', '[1 2]', '3'],
   ['cas', '[1 2]', '[2 1]'],
   ['cas', '[[1 2] [3 4]]', '[1 2 3]'],
-])('an ok %s of %s completed with %s is refused by its line', async (f, asked, answered) => {
+])('an ok %s of %s completed with %s is rejected with its line number', async (f, asked, answered) => {
   for (const written of EVENT_FORMATS)
     await expect(read(written(f, asked, answered))).rejects.toThrow(
       new RegExp(`^line 2: :ok of :${f} .* expected that value`),
@@ -239,7 +239,7 @@ test.each<[string, Json, Json]>([
   ['cas', [1, 2], 'yes'],
   ['txn', [['w', 'x', 1]], [['w', 'x', 2]]],
   ['txn', [['w', 'x', 1]], [['r', 'x', 9]]],
-])('NDJSON refuses an ok %s of %j whose result is %j, by its line', async (f, value, result) => {
+])('NDJSON rejects an ok %s of %j whose result is %j, with its line number', async (f, value, result) => {
   await expect(answered(f, value, result)).rejects.toThrow(
     /^line 1: a "\w+" that is ok has the "value" .* and the "res/,
   );
@@ -258,17 +258,17 @@ test.each<[string, Json, Json]>([
   ['append', 'a', 'ba'],
   ['txn', [['r', 'x', null]], [['r', 'x', 9]]],
   ['txn', [['put', 'x', 1]], [null]],
-])('NDJSON reads an ok %s of %j whose result is %j, and says nothing', async (f, value, result) => {
+])('NDJSON reads an ok %s of %j whose result is %j, without a note', async (f, value, result) => {
   expect((await answered(f, value, result)).notes).toEqual([]);
 });
 
-test.each(['enqueue', 'put', 'add'])('NDJSON tells of an ok %s that was answered with another value', async (f) => {
+test.each(['enqueue', 'put', 'add'])('NDJSON notes an ok %s that returned a different value', async (f) => {
   expect((await answered(f, 1, 5)).notes).toEqual([
     `1 operation was completed with a different value: the invoked value is used (the first, ${f}, on line 1)`,
   ]);
 });
 
-test('NDJSON tells of operations without a key beside others with one, but not of transactions', async () => {
+test('NDJSON notes a mix of operations with and without keys, except for transactions', async () => {
   const keyed = operation({ key: 'x' });
   const bare = operation({ index: 1, process: 1 });
   const notes = async (...operations: Operation[]) => (await read([...writeNdjson(operations)].join(''))).notes;
@@ -284,21 +284,21 @@ test.each(['fail', 'info'])('a write that is %s may carry any value', async (typ
     expect((await read(written('write', '1', '9', type))).operations).toHaveLength(1);
 });
 
-test('a put that was answered with another value is told of', async () => {
+test('a put that returned a different value gets a note', async () => {
   for (const written of EVENT_FORMATS)
     expect((await read(written('put', '1', '9'))).notes).toContain(
       '1 operation was completed with a different value: the invoked value is used (the first, put, on line 2)',
     );
 });
 
-test('values that are tuples are compared behind their keys, whenever they prove to be tuples', async () => {
+test('tuple values are compared without their keys, however late they are detected as tuples', async () => {
   const provesTuples = asEvents('read', '[7 nil]', '[7 nil]');
   const swapped = asEvents('cas', '[7 [1 2]]', '[7 2]');
   expect((await read(swapped + provesTuples)).operations[0]).toMatchObject({ key: '7', value: [1, 2], result: 2 });
   await expect(read(asEvents('cas', '[7 [1 2]]', '[7 3]') + provesTuples)).rejects.toThrow('line 2: :ok of :cas 3');
   await expect(read(provesTuples + asEvents('write', '[7 1]', '[7 9]'))).rejects.toThrow('line 4: :ok of :write 9');
   await expect(read(provesTuples + asEvents('write', '[7 1]', '[8 1]'))).rejects.toThrow('line 4: :ok of :write [8,1]');
-  // Of pairs of pairs nobody knows: read as tuples they agree.
+  // Pairs of pairs are ambiguous; read as tuples, they agree.
   const ambiguous = asEvents('cas', '[[1 2] [3 4]]', '[[1 2] 4]');
   await expect(read(ambiguous)).rejects.toThrow(/^line 2: .* unless values are \[key value\] tuples: --tuples$/);
   expect((await read(ambiguous, { tuples: true })).operations[0]).toMatchObject({
@@ -308,7 +308,7 @@ test('values that are tuples are compared behind their keys, whenever they prove
   });
 });
 
-test('our own EDN is held to the same: what it writes is asked for again, and one operation of a process at a time', async () => {
+test('our own EDN follows the same rules: completions match invocations, and a process has one operation at a time', async () => {
   const written = [
     operation({ f: 'write', value: 1, key: 'x' }),
     operation({ index: 1, process: 1, f: 'cas', value: [1, 2], result: 7, key: 'x' }),
@@ -330,7 +330,7 @@ test('our own EDN is held to the same: what it writes is asked for again, and on
   );
 });
 
-test('an ok read of EDN without a value is told of', async () => {
+test('an ok read without a value in EDN gets a note', async () => {
   const text = '{:type :invoke, :f :read, :process 0}\n{:type :ok, :f :read, :process 0}';
   expect((await read(text)).notes).toContain(
     '1 operation has no :value that says what was found, taken as nil (the first, read, on line 2)',
@@ -345,7 +345,7 @@ test.each(['-0', '-0N', '-0M', '-0.00M', '0e-400M'])(
   },
 );
 
-test('whatever double is written is read back as it was, in both exports', async () => {
+test('every double survives a round trip through both export formats', async () => {
   const halfWay = fc.nat({ max: 2 ** 50 }).map((n) => 2 ** 47 + n / 8);
   const doubles = fc.array(fc.oneof(fc.double({ noNaN: true, noDefaultInfinity: true }), halfWay), { minLength: 1 });
   await fc.assert(

@@ -19,7 +19,7 @@ async function refused(text: string | Buffer, options?: ReadHistoryOptions): Pro
   return (error as HistoryError).message;
 }
 
-/** Columns of an operation worth looking at: process, f, key, value, outcome, result, error, times. */
+/** The fields that the tests compare: process, f, key, value, outcome, result, error, times. */
 async function summary(text: string, options?: ReadHistoryOptions): Promise<unknown[][]> {
   const { operations } = await read(text, options);
   return operations.map((o) => [
@@ -43,7 +43,7 @@ test.each(FORMATS.map((format) => [format.name, format]))(
   },
 );
 
-test('Jepsen history.edn: maps and records, one a line or in a vector, comments, the nemesis passed over', async () => {
+test('Jepsen history.edn: maps and records, one per line or in a vector, comments, nemesis events skipped', async () => {
   const events = `; recorded by hand
     #jepsen.history.Op{:index 0, :time 5, :type :invoke, :process 0, :f :write, :value 3}
     {:index 1, :time 6, :type :info, :process :nemesis, :f :start, :value {"n1" #{"n2" "n3"}}}
@@ -80,7 +80,7 @@ test('tuples of independent tests become keys; pairs of a compare-and-set do not
   expect(await refused(event('invoke', 0, 'read', 'nil', 0), { tuples: true })).toContain('needs a [key value] tuple');
 });
 
-test("Jepsen's log lines and history.txt say the same", async () => {
+test("Jepsen's log lines and history.txt yield the same operations", async () => {
   const lines = [
     '0\t:invoke\t:read\tnil',
     '1\t:invoke\t:cas\t[1 2]',
@@ -102,7 +102,7 @@ test("Jepsen's log lines and history.txt say the same", async () => {
   expect(await summary(recent.join('\r\n'))).toEqual(expected);
 });
 
-test('the order of the file counts where times run backwards, and equal times mean concurrent', async () => {
+test('file order is used if times run backwards, and equal times mean concurrent', async () => {
   const at = (type: string, process: number, time: number): string =>
     `{:type :${type} :process ${process} :f :write :value 1 :time ${time}}`;
   const times = async (...events: string[]) => {
@@ -123,7 +123,7 @@ test('the order of the file counts where times run backwards, and equal times me
     ],
     ['times run backwards at line 2: events are ordered as in the file'],
   ]);
-  // Written as operations ended.
+  // Written in order of completion.
   expect(await times(at('invoke', 0, 50), at('ok', 0, 60), at('invoke', 1, 30), at('ok', 1, 70))).toEqual([
     [
       [1, 30, 70],
@@ -138,7 +138,7 @@ test('the order of the file counts where times run backwards, and equal times me
   ]);
 });
 
-test('integers that a number can not hold stay distinct', async () => {
+test('integers too large for a double stay distinct', async () => {
   const write = (value: string): string => `{:type :invoke :process 0 :f :write :value ${value} :time 0}`;
   expect((await read(write('9007199254740993'))).operations[0]?.value).toBe('9007199254740993N');
   expect((await read(write('12N'))).operations[0]?.value).toBe(12);
@@ -175,14 +175,14 @@ test.each<[string, string | Buffer, RegExp, ReadHistoryOptions?]>([
   ['EDN cut off in a map', `${EDN}{:type :ok, :process 0, :f`, /^line 2: .*cut off$/],
   ['EDN cut off in a string', `${EDN}{:type :ok, :process 0, :f "re`, /^line 2: .*cut off$/],
   ['a vector cut off', `\n[${EDN}`, /^line 3: the file ends inside the vector that began on line 2: it is cut off$/],
-  ['what is no event in a vector', `[${EDN}42]`, /^line 2: expected an event like \{:process 0, .*, not "42\]"$/],
+  ['a non-event in a vector', `[${EDN}42]`, /^line 2: expected an event like \{:process 0, .*, not "42\]"$/],
   [
     'an event without a type',
     '{:process 0, :f :read, :value nil}',
     /^line 1: found neither :type nor "invokedAt"; expected an event/,
   ],
-  ['a process that is none', '{:process 1.5, :type :ok, :f :read}', /^line 1: :process is 1\.5; expected/],
-  ['a time that is none', '{:process 1, :type :ok, :f :read, :time "now"}', /^line 1: "time" is /],
+  ['an invalid process', '{:process 1.5, :type :ok, :f :read}', /^line 1: :process is 1\.5; expected/],
+  ['an invalid time', '{:process 1, :type :ok, :f :read, :time "now"}', /^line 1: "time" is /],
   ['two invocations', EDN + EDN, /^line 2: process 0 invokes :read while its :read is still open/],
   [
     'two completions',
@@ -273,11 +273,11 @@ test.each<[string, string | Buffer, RegExp, ReadHistoryOptions?]>([
   expect(await refused(text, options)).toMatch(message);
 });
 
-test('a file that is not there is named', async () => {
+test('the error for a missing file names it', async () => {
   await expect(readHistory('/nowhere/at/all.edn')).rejects.toThrow('/nowhere/at/all.edn: there is no such file');
 });
 
-test('whatever is changed in a file, it is read or refused with a reason, and nothing else happens', async () => {
+test('an arbitrarily mutated file is either read or rejected with a reason', async () => {
   const seeds = FORMATS.map((format) => `${format.example}\n`).concat(EDN.repeat(3), `[${EDN}]`);
   const spoilt = fc
     .tuple(
@@ -306,7 +306,7 @@ test('whatever is changed in a file, it is read or refused with a reason, and no
   expect(seen.refused).toBeGreaterThan(300);
 });
 
-test('folders are searched, in order, without hidden files, links to folders, or what lies beside a history.edn', () => {
+test('folders are searched in order, skipping hidden files, links to folders, and siblings of a history.edn', () => {
   const root = scratchDirectory();
   for (const folder of ['b', 'a/run', 'a/.git']) mkdirSync(join(root, folder), { recursive: true });
   for (const file of [

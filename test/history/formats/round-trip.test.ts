@@ -24,7 +24,7 @@ const formats = [
 ];
 
 for (const { name, write } of formats) {
-  test(`what is written as ${name} is read back without loss`, async () => {
+  test(`${name} round-trips without loss`, async () => {
     await fc.assert(
       fc.asyncProperty(saneOperations, async (operations) => {
         const read = await readHistory(stream(write(operations)), { format: name });
@@ -34,7 +34,7 @@ for (const { name, write } of formats) {
     );
   });
 
-  test(`${name} reads the same however the bytes arrive, packed or not, and is recognised`, async () => {
+  test(`${name} is recognised and read identically for any chunking, compressed or not`, async () => {
     await fc.assert(
       fc.asyncProperty(saneOperations, fc.integer({ min: 1, max: 40 }), async (operations, size) => {
         fc.pre(operations.length > 0);
@@ -62,7 +62,7 @@ const micro = fc.oneof(
 );
 const answer = fc.constantFrom<Json>(null, true, false, 0, -0, 7, 'aborted', [], [1], [2, 1], [1, 1], [null], [-0]);
 
-/** What the models know, with all kinds of arguments and answers. */
+/** The operations that the models support, with all kinds of arguments and results. */
 const known: fc.Arbitrary<Pick<Operation, 'f' | 'value' | 'result'>> = fc.oneof(
   fc
     .tuple(fc.array(micro, { maxLength: 2 }), fc.oneof(answer, fc.array(micro, { maxLength: 2 })), fc.nat(4))
@@ -87,7 +87,7 @@ const ofSets = fc.oneof(
   fc.record({ f: fc.constant('read'), value: fc.constant(null), result: fc.array(answer, { maxLength: 4 }) }),
 );
 
-test('whatever is written otherwise for the checkers of others is read back as it was', async () => {
+test('operations rewritten for other checkers survive a round trip', async () => {
   const told = fc.oneof(fc.array(known, { minLength: 25, maxLength: 25 }), fc.array(ofSets, { minLength: 25 }));
   await fc.assert(
     fc.asyncProperty(saneOperations, told, async (sane, list) => {
@@ -102,7 +102,7 @@ test('whatever is written otherwise for the checkers of others is read back as i
   );
 });
 
-/** What the two events of one operation say to others: of the invocation its value, of the completion all that follows its type. */
+/** An operation as other checkers see it: the invocation's value, and everything after the completion's type. */
 const WRITTEN: readonly (readonly [string, Json, Json, string, string])[] = [
   [
     'txn',
@@ -195,7 +195,7 @@ function written(list: readonly Pick<Operation, 'f' | 'value' | 'result'>[]): st
 }
 
 for (const [f, value, result, asked, answered] of WRITTEN)
-  test(`to the checkers of others, :${f} ${JSON.stringify(value)} that is answered ${JSON.stringify(result)} is ${answered}`, () => {
+  test(`for other checkers, :${f} ${JSON.stringify(value)} returning ${JSON.stringify(result)} is exported as ${answered}`, () => {
     const [question, ownQuestion = ''] = asked.split(/(?=, :ordeal)(.*)/);
     const [, type, answer, ownAnswer = ''] = /^(:\w+) (.*?)(, :ordeal.*)?$/.exec(answered) ?? [];
     expect(written([{ f, value, result }])).toEqual([
@@ -204,7 +204,7 @@ for (const [f, value, result, asked, answered] of WRITTEN)
     ]);
   });
 
-test('reads of a set are sets, to Knossos, unless an element stands there twice', () => {
+test('set reads are exported to Knossos as sets, unless they contain a duplicate', () => {
   const add = { f: 'add', value: 1, result: null };
   const reads = [[1, 2], [2, 1], [1, 1], []].map((result) => ({ f: 'read', value: null, result }));
   const completions = written([add, ...reads]).filter((line) => line.includes(':ok, :process 1, :f :read'));

@@ -1,4 +1,4 @@
-/** One history, a stale read, as people bring it: whatever it is written in, the same operations are found. */
+/** One history, a stale read, in the many layouts that users have. Each must yield the same operations. */
 
 import { readFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
@@ -204,11 +204,7 @@ test.each([
     `${ROWS}\n0,write,1,"1,000","1,500",,ok`,
     /expected a number without separators/,
   ],
-  [
-    'a status that tells nothing',
-    `${ROWS}\n0,write,1,1,2,,blue`,
-    /"status" is "blue"; expected "ok", "fail" or "info"/,
-  ],
+  ['an uninformative status', `${ROWS}\n0,write,1,1,2,,blue`, /"status" is "blue"; expected "ok", "fail" or "info"/],
   [
     'a duration and a time of either end',
     'op,value,timestamp,latency\nwrite,1,5,1',
@@ -218,14 +214,14 @@ test.each([
   ['a table without names', '0,write,1,1,2\n0,write,2,3,4', /the table needs a header row/],
   ['a table without rows', ROWS, /a header row but no operations/],
   ['a list for each column', '{"op": ["read"], "start": [1], "end": [2]}', /one object per operation/],
-  ['quotes of a word processor', '{“client”: 0, “op”: “write”}', /replace them with "/],
-  ['blanks of a word processor', EDN.replaceAll(' ', '\u00a0'), /and plain spaces/],
+  ['typographic quotes', '{“client”: 0, “op”: “write”}', /replace them with "/],
+  ['typographic spaces', EDN.replaceAll(' ', '\u00a0'), /and plain spaces/],
   ['two values without brackets', '0 invoke write x 1\n0 ok write x 1', /"x 1" is more than one value/],
-])('%s is refused with its cure', async (_what, text, message) => {
+])('%s is rejected with a suggested fix', async (_what, text, message) => {
   await expect(read(text)).rejects.toThrow(message);
 });
 
-test('an object around lists may come in pieces, however deep they stand', async () => {
+test('an object that wraps lists can be read in chunks, at any nesting depth', async () => {
   const text = JSON.stringify({
     run: { at: 1 },
     data: { first: EVENTS.slice(0, 4).map(json), rest: EVENTS.slice(4).map(json) },
@@ -234,7 +230,7 @@ test('an object around lists may come in pieces, however deep they stand', async
   expect((await readHistory(pieces)).operations).toHaveLength(3);
 });
 
-test('--columns is proposed so that it can be pasted, whatever the names have in them', async () => {
+test('the suggested --columns can be pasted, whatever characters the names contain', async () => {
   const text = table('client,op,key,"Value, sent ($)",start,end,"Value: seen"');
   const [, columns = ''] = /read it with --columns "([^"$`]*)"/.exec(String(await read(text).catch(String))) ?? [];
   expect((await read(text, { columns })).operations).toMatchObject([
@@ -244,7 +240,7 @@ test('--columns is proposed so that it can be pasted, whatever the names have in
   ]);
 });
 
-test('an empty queue may say so in words, unless somebody wrote them', async () => {
+test('a word may signal an empty queue, unless that word was enqueued', async () => {
   const results = async (first: string) =>
     (await read(`op,value,start,end,result\nenqueue,${first},1,2,\ndequeue,,3,4,EMPTY`)).operations[1]?.result;
   expect([await results('a'), await results('EMPTY')]).toEqual([null, 'EMPTY']);
@@ -252,8 +248,8 @@ test('an empty queue may say so in words, unless somebody wrote them', async () 
 
 test.each([
   ['the sum', [1, 2, 3], [1, 2, 2]],
-  ['what was there before', [0, 1, 2], [0, 1, 1]],
-])('an increment that is answered with %s is judged by that', async (_what, right, wrong) => {
+  ['the previous value', [0, 1, 2], [0, 1, 1]],
+])('an increment that returns %s is checked against that result', async (_what, right, wrong) => {
   const outcome = async (results: readonly number[]) => {
     const rows = results.map((result, at) => `incr,${at * 2},${at * 2 + 1},${result}`);
     return (await judge((await read(`op,start,end,result\n${rows.join('\n')}`)).operations)).outcome;
@@ -261,7 +257,7 @@ test.each([
   expect([await outcome(right), await outcome(wrong)]).toEqual(['pass', 'violation']);
 });
 
-test('a lock that was refused says so in a field of its own', async () => {
+test('a refused lock may be indicated by a separate field', async () => {
   const rows = [true, false].map((acquired, worker) =>
     JSON.stringify({ worker, op: 'acquire', start: worker * 2, end: worker * 2 + 1, acquired }),
   );
@@ -270,12 +266,12 @@ test('a lock that was refused says so in a field of its own', async () => {
   expect((await judge((await read(both)).operations)).outcome).toBe('violation');
 });
 
-test('ids that several operations have look like keys', async () => {
+test('IDs shared by several operations look like keys', async () => {
   const rows = [7, 8, 7, 8].map((id, at) => `write,${id},${at},${at * 2},${at * 2 + 1}`);
   await expect(read(`op,id,value,start,end\n${rows.join('\n')}`)).rejects.toThrow(/--columns key=id/);
 });
 
-test('what became of operations is not passed over under another name', async () => {
+test('an outcome field with an unusual name is not ignored', async () => {
   const rows = ['write,1,1,2,,done', 'write,2,3,4,,failed', 'read,,5,6,1,done'];
   const text = `op,value,start,end,result,state\n${rows.join('\n')}`;
   await expect(read(text)).rejects.toThrow(/:state looks like the outcome: read it with --columns outcome=state/);
@@ -283,7 +279,7 @@ test('what became of operations is not passed over under another name', async ()
   expect(operations.map(({ outcome }) => outcome)).toEqual(['ok', 'info', 'ok']);
 });
 
-test('a table in a language that nobody here knows is no file to skip in a folder', async () => {
+test('a folder scan does not skip a table in an unknown language', async () => {
   const text = 'wer;was;womit;wann\n1;write;5;1\n1;read;5;2';
   await expect(read(text)).rejects.toMatchObject({ holds: 'like a history', message: /columns wer, was, womit, wann/ });
 });
@@ -293,7 +289,7 @@ test.each([
   ['fields as Go prints them', '{ClientID:0 Op:write Value:1}\n{ClientID:1 Op:read Value:1}'],
   ['tables of locks', 'time,client,event\n1,a,acquire\n2,a,release'],
   ['YAML', '- client: 0\n  op: write\n  value: 1\n- client: 1\n  op: read\n  value: 1'],
-])('%s that tell of writes and reads are no file to skip in a folder', async (_what, text) => {
+])('a folder scan does not skip %s that mention writes and reads', async (_what, text) => {
   await expect(read(text)).rejects.toMatchObject({ holds: 'like a history' });
 });
 
@@ -306,15 +302,15 @@ test.each([
     'a benchmark',
     'YCSB Client 0.17.0\n[READ], Operations, 4993\n[INSERT], Operations, 5007\n[INSERT], Return=OK, 5007',
   ],
-])('the log of %s is', async (_what, text) => {
+])('the log of %s is not mistaken for a history', async (_what, text) => {
   await expect(read(text)).rejects.toMatchObject({ holds: 'other' });
 });
 
 test.each<[string, object[], object]>([
-  ['what was done stands as the type', [{ type: 'read', start: 1, end: 2, result: 5 }], { f: 'read', result: 5 }],
+  ['the type field holds the operation', [{ type: 'read', start: 1, end: 2, result: 5 }], { f: 'read', result: 5 }],
   ['the result is a status', [{ op: 'read', value: 5, start: 1, end: 2, result: 'OK' }], { outcome: 'ok', result: 5 }],
-  ['no error is told by a word', [{ op: 'read', start: 1, end: 2, result: 5, error: 'none' }], { outcome: 'ok' }],
-  ['the type says what became of it', [{ type: 'ok', f: 'read', start: 1, end: 2, result: 5 }], { outcome: 'ok' }],
+  ['a word stands for "no error"', [{ op: 'read', start: 1, end: 2, result: 5, error: 'none' }], { outcome: 'ok' }],
+  ['the type field holds the outcome', [{ type: 'ok', f: 'read', start: 1, end: 2, result: 5 }], { outcome: 'ok' }],
   [
     'the result is an error',
     [{ op: 'write', value: 5, start: 1, end: 2, result: 'error: timeout' }],
@@ -327,14 +323,14 @@ test.each<[string, object[], object]>([
   expect(operations).toMatchObject([operation]);
 });
 
-test('what stands for nothing in a table is nothing, and a set may have braces', async () => {
+test('null placeholders in a table are read as null, and a set may have braces', async () => {
   const results = ['(nil)', 'None', '<nil>', '-', '"{1, 2}"'];
   const rows = results.map((result, at) => `read,${at},${at + 0.5},${result}`);
   const { operations } = await read(`op,start,end,result\n${rows.join('\n')}`);
   expect(operations.map(({ result }) => result)).toEqual([null, null, null, null, [1, 2]]);
 });
 
-test('an HTTP status tells what became of a request, and a missing thing was read as nothing', async () => {
+test('an HTTP status determines the outcome, and "not found" is a read of null', async () => {
   const rows = ['PUT,1,1,2,,201', 'GET,,3,4,,404', 'PUT,2,5,6,,409', 'PUT,3,7,8,,503'];
   const { operations } = await read(`method,value,start,end,result,status\n${rows.join('\n')}`);
   expect(operations.map(({ outcome }) => outcome)).toEqual(['ok', 'ok', 'fail', 'info']);
@@ -368,7 +364,7 @@ test.each([
       }),
     ).join('\n'),
   ],
-])('that a request timed out may be told by %s', async (_what, text) => {
+])('a timeout may be indicated by %s', async (_what, text) => {
   const { operations } = await read(text);
   expect(operations.map(({ outcome }) => outcome)).toEqual(['ok', 'info', 'ok']);
   expect((await judge(operations)).outcome).toBe('pass');
@@ -377,12 +373,12 @@ test.each([
   );
 });
 
-test('a limit is no timeout', async () => {
+test('a column with the timeout setting does not mean that operations timed out', async () => {
   const { operations } = await read('op,value,start,end,timeout\nwrite,1,1,2,5000\nwrite,2,3,4,1s');
   expect(operations.map(({ outcome }) => outcome)).toEqual(['ok', 'ok']);
 });
 
-test('names that can only be guessed are proposed, and read when they are given', async () => {
+test('uncertain column names are only suggested, and are used once given', async () => {
   const text = table('who,verb,item,qty,sent,received,reply');
   const columns = 'process=who,f=verb,key=item,value=qty,start=sent,end=received,result=reply';
   await expect(read(text)).rejects.toThrow(`try: --columns ${columns}`);
@@ -416,7 +412,7 @@ test('a byte that is not UTF-8 matters within an event only', async () => {
   );
 });
 
-test('times may be texts, and count since 1970 in nanoseconds or in seconds with fractions', async () => {
+test('times may be strings, or epoch times in nanoseconds or fractional seconds', async () => {
   const timed = (...times: unknown[]): string =>
     times.map((start, process) => JSON.stringify({ process, op: 'read', start, end: start, result: null })).join('\n');
   const starts = async (text: string) => (await read(text)).operations.map(({ invokedAt }) => invokedAt);

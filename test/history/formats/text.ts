@@ -1,4 +1,4 @@
-/** Histories as short texts, and operations of which a test says only what matters. */
+/** Reads histories from short strings, and builds operations with defaults. */
 
 import { Readable } from 'node:stream';
 import type { Operation } from '../../../history/operation.ts';
@@ -7,7 +7,7 @@ import { type ReadHistoryOptions, readHistory } from '../../../history/read-hist
 export const read = (text: string | Buffer, options?: ReadHistoryOptions): ReturnType<typeof readHistory> =>
   readHistory(Readable.from([Buffer.from(text)]), options);
 
-/** A read of nothing, from 0 to 5, but for what is given. */
+/** Defaults to a read of null from time 0 to 5. */
 export const operation = (fields: Partial<Operation>): Operation => ({
   index: 0,
   process: 0,

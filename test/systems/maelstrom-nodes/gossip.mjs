@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// A Maelstrom node for most workloads: sets and counters spread by gossip, keys lie in the service lin-kv, and n1 carries out all
-// transactions. With --alone each node keeps all to itself.
+// A Maelstrom node for most workloads: sets and counters spread by gossip, keys are stored in the service lin-kv, and n1 carries out all
+// transactions. With --alone the nodes share nothing.
 import readline from 'node:readline';
 
 const alone = process.argv.includes('--alone');
