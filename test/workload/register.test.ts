@@ -62,6 +62,6 @@ describe('a workload on a system that lacks an operation', () => {
     const run = new WorkloadRun(register, shape, new Set(['read', 'write']));
     const done = new Set(Array.from({ length: 200 }, (_, count) => run.next(0, count).f));
     expect(done).toEqual(new Set(['read', 'write']));
-    expect(() => new WorkloadRun(register, shape, new Set(['enqueue'])).next(0, 0)).toThrow(/nothing that/);
+    expect(() => new WorkloadRun(register, shape, new Set(['enqueue'])).next(0, 0)).toThrow(/uses no operation that/);
   });
 });
