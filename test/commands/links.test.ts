@@ -119,7 +119,7 @@ describe('links between nodes', () => {
         await setLinks(AROUND_N1, { drop: true });
       });
     });
-    expect(await failed).toMatch(`n3 stayed connected to n1 while their link was cut: it reached it ${how}, past`);
+    expect(await failed).toMatch(`n3 stayed connected to n1 while their link was cut: it reached it ${how}, bypassing`);
   });
 
   it.skipIf(spawnSync('lsof', ['-v']).error !== undefined)(

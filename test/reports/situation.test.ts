@@ -151,7 +151,9 @@ describe('the line of facts', () => {
       status('n3', 0.9e9, 'leader', 2),
     ];
     const page = renderReport(await trial(ofKey('k', MISSED), [partition(0.5e9, 2e9, HALVES)], events));
-    expect(page).toContain('<strong class="grave">n3 became leader of term 2 at 0.900 s with at most 1 of 3 voters reachable');
+    expect(page).toContain(
+      '<strong class="grave">n3 became leader of term 2 at 0.900 s with at most 1 of 3 voters reachable',
+    );
     expect(page).toContain('Two leaders at once: n3 (term 2) and n4 (term 1).</span>');
     expect(page).toContain('<span class="circumstance">, acknowledged by a leader without a majority</span>');
   });
