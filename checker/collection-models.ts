@@ -1,6 +1,7 @@
 /** Sets, queues and stacks as Jepsen and Knossos record them. */
 
 import type { Json, Operation } from '../history/operation.ts';
+import { type Functions, namesOf, PRIORITY_QUEUE, QUEUE, SET, STACK } from '../history/operation-names.ts';
 import { type HistoryModel, type Meaning, perKey, shortJson, wrongOperation } from './history-model.ts';
 import type { Model, Value } from './porcupine-ts/src/model.ts';
 import { priorityQueue, type QueueInput, queue, stack } from './porcupine-ts/src/models/queues.ts';
@@ -11,7 +12,7 @@ export const setModel: HistoryModel = {
   summary: 'a set: add, remove or look up an element, or read all elements',
   conventions:
     'add v, remove v (result true or false: whether it changed anything, if reported), contains v → true or false, read → list',
-  functions: ['add', 'remove', 'contains', 'read'],
+  functions: SET,
   recognises(operations) {
     const answers = answersOf(operations);
     return (
@@ -40,35 +41,28 @@ export const setModel: HistoryModel = {
   },
 };
 
-/** The names that histories use for the model's put, take and peek. */
-interface Names {
-  readonly put: readonly string[];
-  readonly take: readonly string[];
-  readonly peek: readonly string[];
-}
-
 const queueLike = (
   name: string,
   summary: string,
   checked: () => Model<unknown, unknown, Value>,
-  names: Names,
+  functions: Functions,
 ): HistoryModel => {
-  const [put, take, peek] = [names.put, names.take, names.peek].map((list) => list.join(' or '));
+  const [put, take, peek] = (['puts', 'takes', 'reads'] as const).map((role) => namesOf(functions, role).join(' or '));
   return {
     name,
     summary,
-    conventions: `${put} v, ${take} → v, ${peek} → v; null if empty${names.take.includes('dequeue') ? '; drain → [v, …], read as that many dequeues' : ''}`,
-    functions: [...names.put, ...names.take, ...names.peek],
+    conventions: `${put} v, ${take} → v, ${peek} → v; null if empty${functions !== STACK ? '; drain → [v, …], read as that many dequeues' : ''}`,
+    functions,
     initial: null,
     byKey: true,
     checked,
     meaning(operation): Meaning {
       const { f, key, value, result, outcome } = operation;
-      if (names.put.includes(f)) {
+      if (functions[f] === 'puts') {
         if (value === null) throw wrongOperation(operation, 'has no value', 'the value that it puts there');
         return { input: { f: 'put', key, value }, output: outcome === 'ok' ? null : undefined };
       }
-      const input = { f: names.take.includes(f) ? 'take' : 'peek', key };
+      const input = { f: functions[f] === 'takes' ? 'take' : 'peek', key };
       return { input, output: outcome === 'ok' ? found(operation, result) : undefined };
     },
   };
@@ -84,23 +78,15 @@ export function answersOf(operations: readonly Operation[]): Json[] {
   return operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok').map(({ result }) => result);
 }
 
-export const queueModel = queueLike('queue', 'a queue: first in, first out', () => perKey(queue()), {
-  put: ['enqueue'],
-  take: ['dequeue'],
-  peek: ['peek'],
-});
+export const queueModel = queueLike('queue', 'a queue: first in, first out', () => perKey(queue()), QUEUE);
 
-export const stackModel = queueLike('stack', 'a stack: last in, first out', () => perKey(stack()), {
-  put: ['push'],
-  take: ['pop'],
-  peek: ['peek', 'top'],
-});
+export const stackModel = queueLike('stack', 'a stack: last in, first out', () => perKey(stack()), STACK);
 
 export const priorityQueueModel = queueLike(
   'priority-queue',
   'a priority queue: the smallest first, by number or else by text',
   () => perKey(priorityQueue()),
-  { put: ['insert', 'enqueue'], take: ['delete-min', 'dequeue'], peek: ['peek'] },
+  PRIORITY_QUEUE,
 );
 
 export const COLLECTION_ORDER_NOTE =
@@ -146,5 +132,5 @@ export const unorderedQueueModel = queueLike(
   'unordered-queue',
   'a queue that returns each element once, in any order',
   () => perKey(inAnyOrder),
-  { put: ['enqueue'], take: ['dequeue'], peek: ['peek'] },
+  QUEUE,
 );

@@ -1,6 +1,7 @@
 /** Counters and locks as Jepsen and Knossos record them. */
 
 import type { Operation } from '../history/operation.ts';
+import { COUNTER, LOCK } from '../history/operation-names.ts';
 import { answersOf } from './collection-models.ts';
 import { type HistoryModel, type Meaning, ModelError, perKey, shortJson, wrongOperation } from './history-model.ts';
 import { counter } from './porcupine-ts/src/models/counter.ts';
@@ -10,7 +11,7 @@ export const counterModel: HistoryModel = {
   name: 'counter',
   summary: 'a counter with adds and reads',
   conventions: 'add n, inc and dec (by n, or 1 without), read → n, add-and-get n → n',
-  functions: ['add', 'inc', 'dec', 'add-and-get', 'read'],
+  functions: COUNTER,
   recognises: (operations) =>
     answersOf(operations).every((answer) => answer === null || typeof answer === 'number') &&
     operations.every(({ f, value }) => f !== 'add' || typeof value === 'number'),
@@ -53,7 +54,7 @@ export const mutexModel: HistoryModel = {
   name: 'mutex',
   summary: 'a lock that only its owner can release; not reentrant',
   conventions: 'acquire, release: by the owner given as value, or else by the process; result false if refused',
-  functions: ['acquire', 'release'],
+  functions: LOCK,
   initial: null,
   byKey: true,
   checked: () => perKey(mutex()),
@@ -65,7 +66,7 @@ export const semaphoreModel: HistoryModel = {
   summary: 'a lock with several permits; --initial sets how many',
   conventions:
     'acquire, release: one permit, by any client (the value, if any, is a name or 1); result false if refused',
-  functions: ['acquire', 'release'],
+  functions: LOCK,
   initial: null,
   byKey: true,
   checked(initial) {

@@ -5,6 +5,7 @@
  */
 
 import type { Json, Operation } from '../history/operation.ts';
+import { type Functions, namesOf, type Role } from '../history/operation-names.ts';
 import { type HistoryModel, plainName } from './history-model.ts';
 import type { Value } from './porcupine-ts/src/model.ts';
 import type { Anomaly, Verdict } from './verdict.ts';
@@ -12,20 +13,9 @@ import type { Anomaly, Verdict } from './verdict.ts';
 /** Initial values by key (null in a history without keys). A collection can have several. */
 export type FirstValues = ReadonlyMap<string | null, readonly Json[]>;
 
-type Named = Pick<HistoryModel, 'name'>;
+/** Transaction models list no functions. */
+type Named = { readonly name: string; readonly functions?: Functions };
 
-/** For each model, the operation that stores a value. */
-const PUTS: { readonly [model: string]: string } = {
-  'cas-register': 'write',
-  register: 'write',
-  kv: 'put',
-  counter: 'add',
-  set: 'add',
-  queue: 'enqueue',
-  stack: 'push',
-  'priority-queue': 'insert',
-  'unordered-queue': 'enqueue',
-};
 export const COLLECTIONS: ReadonlySet<string> = new Set(['set', 'queue', 'stack', 'priority-queue', 'unordered-queue']);
 /** If more values than this are unexplained, they are not treated as leftovers from an earlier test. */
 const VALUES_MAX = 1000;
@@ -50,7 +40,7 @@ export function initialFor(
 
 /** Synthetic operations that store these values before the history begins. */
 export function openingWith(values: FirstValues, model: Named, operations: readonly Operation[]): Operation[] {
-  const f = PUTS[model.name];
+  const [f] = namesOf(model.functions ?? {}, 'puts');
   if (f === undefined) return [];
   let start = Number.POSITIVE_INFINITY;
   for (const { invokedAt } of operations) start = Math.min(start, invokedAt);
@@ -59,8 +49,8 @@ export function openingWith(values: FirstValues, model: Named, operations: reado
     index: at - puts.length,
     process: at - puts.length,
     f,
-    key: f === 'txn' ? null : key,
-    value: f === 'txn' ? [['w', key, value]] : value,
+    key,
+    value,
     outcome: 'ok',
     result: null,
     error: null,
@@ -102,7 +92,7 @@ export function likelyFirstValues(operations: readonly Operation[], model: Named
   };
   for (const operation of operations) {
     if (operation.outcome === 'fail') continue;
-    for (const { key, value } of putBy(operation)) {
+    for (const { key, value } of putBy(operation, model.functions?.[operation.f])) {
       const object = objectOf(key);
       object.put.add(JSON.stringify(value));
       if (operation.outcome === 'ok')
@@ -112,7 +102,7 @@ export function likelyFirstValues(operations: readonly Operation[], model: Named
   const answered = operations.filter(({ outcome }) => outcome === 'ok');
   answered.sort((a, b) => (a.completedAt ?? 0) - (b.completedAt ?? 0));
   for (const operation of answered)
-    for (const { key, value } of foundBy(operation)) {
+    for (const { key, value } of foundBy(operation, model.functions?.[operation.f])) {
       if (value === null) continue;
       const object = objectOf(key);
       const text = JSON.stringify(value);
@@ -134,16 +124,16 @@ interface Sighting {
   readonly value: Json;
 }
 
-function putBy({ f, key, value }: Operation): Sighting[] {
+function putBy({ f, key, value }: Operation, role: Role | undefined): Sighting[] {
   if (f === 'txn')
     return stepsOf(value).flatMap(([step, of, put]) =>
       /^(?:w|write|put)$/.test(step) ? [{ key: of, value: put }] : [],
     );
   if (f === 'cas') return [{ key, value: Array.isArray(value) ? (value[1] as Json) : null }];
-  return /^(?:write|put|add|inc|dec|append|enqueue|push|insert)$/.test(f) ? [{ key, value }] : [];
+  return role === 'puts' || role === 'counts' ? [{ key, value }] : [];
 }
 
-function foundBy({ f, key, value, result }: Operation): Sighting[] {
+function foundBy({ f, key, value, result }: Operation, role: Role | undefined): Sighting[] {
   if (f === 'txn')
     return stepsOf(result ?? value).flatMap(([step, of, found]) =>
       /^(?:r|read|get)$/.test(step) ? [{ key: of, value: found }] : [],
@@ -151,7 +141,7 @@ function foundBy({ f, key, value, result }: Operation): Sighting[] {
   if (f === 'cas') return result === false || !Array.isArray(value) ? [] : [{ key, value: value[0] as Json }];
   if (f === 'read' && Array.isArray(result))
     return (result as readonly Json[]).map((element) => ({ key, value: element }));
-  return /^(?:read|get|dequeue|pop|peek|top|delete-min)$/.test(f) ? [{ key, value: result }] : [];
+  return role === 'reads' || role === 'takes' ? [{ key, value: result }] : [];
 }
 
 function stepsOf(value: Json): [string, string, Json][] {

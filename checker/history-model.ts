@@ -1,6 +1,7 @@
 /** The interface of a history model: the operation names it accepts, and how it translates operations for the checker. */
 
 import type { Json, Operation } from '../history/operation.ts';
+import type { Functions } from '../history/operation-names.ts';
 import { type Model, type Partition, partitionBy, type Value } from './porcupine-ts/src/model.ts';
 
 /** The model cannot interpret an operation. `operation` is its index, or null if no single operation is at fault. */
@@ -26,8 +27,8 @@ export interface HistoryModel {
   readonly summary: string;
   /** How its operations are written: one line for --help and the reference. */
   readonly conventions: string;
-  /** Names of operations it knows. */
-  readonly functions: readonly string[];
+  /** The operations it knows, each with its role: `{ read: 'reads', write: 'puts' }`. */
+  readonly functions: Functions;
   /** Whether these operations look like its own, and not like those of another model that uses the same names. */
   recognises?(operations: readonly Operation[]): boolean;
   /** Builds the checker's model. `initial` is the initial value of each register or key; throws ModelError if that value is invalid. */
@@ -41,6 +42,8 @@ export interface HistoryModel {
   /** Throws ModelError for an operation that makes no sense under the model. Only for ok, info, and observed mismatches. */
   meaning(operation: Operation): Meaning;
 }
+
+export const knows = (model: HistoryModel, f: string): boolean => Object.hasOwn(model.functions, f);
 
 /** Encodes a key as a string such that the null key cannot collide with a real one. */
 export const keyTag = (key: string | null): string => (key === null ? '-' : `=${key}`);

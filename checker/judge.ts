@@ -4,10 +4,11 @@
  * is `unknown`, or `broken` if the methods contradict each other.
  */
 
+import { isRead } from '../history/formats/event.ts';
 import type { Operation } from '../history/operation.ts';
 import { explainAnomaly } from './explain/explain.ts';
 import { initialFor, withoutOpening } from './first-values.ts';
-import { type HistoryModel, keyOfTag, ModelError } from './history-model.ts';
+import { type HistoryModel, keyOfTag, knows, ModelError } from './history-model.ts';
 import type { JudgeOptions } from './judge-options.ts';
 import { withLostAppends } from './lost-appends.ts';
 import { constrains, modelFor } from './models.ts';
@@ -52,7 +53,7 @@ export async function judge(operations: readonly Operation[], options: JudgeOpti
     const nilReads = options.nilReads ?? 'value';
     if (nilReads === 'any') return withReason(judged(operations.filter(tellsSomething), initial), NIL_IS_ANY);
     const verdict = judged(operations, initial);
-    if (nilReads === 'value' || verdict.outcome !== 'violation' || !model.functions.includes('write')) return verdict;
+    if (nilReads === 'value' || verdict.outcome !== 'violation' || !knows(model, 'write')) return verdict;
     const told = operations.filter(tellsSomething);
     // If dropping the nil reads is enough, nothing proves an initial 0. Nil then counts as a real value, so keep the violation.
     if (told.length < operations.length && judged(told, initial).outcome !== 'violation') return verdict;
@@ -74,7 +75,7 @@ function withReason(verdict: Verdict, reason: string): Verdict {
 
 /** False for a read that answered nil. */
 function tellsSomething({ f, outcome, result }: Operation): boolean {
-  return !((f === 'read' || f === 'get') && outcome === 'ok' && result === null);
+  return !(isRead(f) && outcome === 'ok' && result === null);
 }
 
 export interface Objection {
@@ -200,9 +201,9 @@ export function toCheck(operations: readonly Operation[], model: HistoryModel): 
   let count = 0;
   for (let at = 0; at < operations.length; at++) {
     const operation = operations[at] as Operation;
-    if (!model.functions.includes(operation.f))
+    if (!knows(model, operation.f))
       throw new ModelError(
-        `operation ${operation.index} is called "${operation.f}"; the model ${model.name} knows ${model.functions.join(', ')}`,
+        `operation ${operation.index} is called "${operation.f}"; the model ${model.name} knows ${Object.keys(model.functions).join(', ')}`,
         operation.index,
       );
     if (!constrains(operation)) continue;

@@ -12,10 +12,10 @@
  */
 
 import type { Json, Operation } from '../history/operation.ts';
-import { observes } from '../history/operation-names.ts';
+import { CAS_REGISTER, type Functions, KV, observes, REGISTER } from '../history/operation-names.ts';
 import { priorityQueueModel, queueModel, setModel, stackModel, unorderedQueueModel } from './collection-models.ts';
 import { counterModel, mutexModel, semaphoreModel } from './counting-models.ts';
-import { type HistoryModel, ModelError, perKey, plainName, shortJson, wrongOperation } from './history-model.ts';
+import { type HistoryModel, knows, ModelError, perKey, plainName, shortJson, wrongOperation } from './history-model.ts';
 import { refuseListAppend } from './known-tests.ts';
 import { isObservedMismatch } from './mismatch.ts';
 import { judgeNames } from './own-judge.ts';
@@ -26,12 +26,7 @@ import { fencedLockModel, uniqueIdsModel } from './service-models.ts';
 import { TRANSACTION_MODELS } from './transaction-models.ts';
 import { userModelFor, userModelNames } from './user-model.ts';
 
-const registerLike = (
-  name: string,
-  summary: string,
-  conventions: string,
-  functions: readonly string[],
-): HistoryModel => ({
+const registerLike = (name: string, summary: string, conventions: string, functions: Functions): HistoryModel => ({
   name,
   summary,
   conventions,
@@ -53,7 +48,7 @@ const kvModel: HistoryModel = {
   summary: 'a key-value store: get, put, append, cas, delete and txn; keys of one transaction are judged together',
   conventions:
     'with a key: get → v, put v, append text, cas [expected, new] → true or false, delete; txn [["put", key, v], …] → list',
-  functions: ['get', 'put', 'append', 'cas', 'delete', 'txn'],
+  functions: KV,
   initial: null,
   byKey: false,
   checked: (initial) => perKey(kv({ initial }), machineOf),
@@ -99,9 +94,9 @@ export const MODELS: readonly HistoryModel[] = [
     'cas-register',
     'registers, one per key, with compare-and-set',
     'read → v, write v, cas [expected, new]; a cas that did not match fails, or answers false',
-    ['read', 'write', 'cas'],
+    CAS_REGISTER,
   ),
-  registerLike('register', 'registers without compare-and-set', 'read → v, write v', ['read', 'write']),
+  registerLike('register', 'registers without compare-and-set', 'read → v, write v', REGISTER),
   kvModel,
   setModel,
   counterModel,
@@ -140,12 +135,12 @@ export function modelFor(name: string, operations: readonly Operation[]): Histor
   }
   const used = new Set<string>();
   for (const operation of operations) used.add(operation.f);
-  const knowing = MODELS.filter((model) => [...used].every((f) => model.functions.includes(f)));
+  const knowing = MODELS.filter((model) => [...used].every((f) => knows(model, f)));
   const fitting = knowing.find((model) => model.recognises?.(operations) ?? true);
   if (fitting !== undefined) return fitting;
   const objection = objectionOfAll(knowing, operations);
   if (objection !== null) throw objection;
-  const stranger = operations.find(({ f }) => !MODELS.some((model) => model.functions.includes(f)));
+  const stranger = operations.find(({ f }) => !MODELS.some((model) => knows(model, f)));
   throw new ModelError(noModelKnows([...used]), stranger?.index ?? null);
 }
 
@@ -154,14 +149,14 @@ const NAMED_MAX = 10;
 
 /** Names the model that knows most of the functions, and what it lacks, rather than every function of every model. */
 function noModelKnows(used: readonly string[]): string {
-  const unknownTo = (model: HistoryModel): readonly string[] => used.filter((f) => !model.functions.includes(f));
+  const unknownTo = (model: HistoryModel): readonly string[] => used.filter((f) => !knows(model, f));
   const listed = (names: readonly string[]): string =>
     `${names.slice(0, NAMED_MAX).join(', ')}${names.length > NAMED_MAX ? ', …' : ''}`;
   const nearest = [...MODELS].sort((a, b) => unknownTo(a).length - unknownTo(b).length)[0];
   const near =
     nearest === undefined || unknownTo(nearest).length === used.length
       ? ''
-      : `; nearest is ${nearest.name}, which lacks ${listed(unknownTo(nearest))} and knows ${nearest.functions.join(', ')}`;
+      : `; nearest is ${nearest.name}, which lacks ${listed(unknownTo(nearest))} and knows ${Object.keys(nearest.functions).join(', ')}`;
   return `no model knows ${used.length === 1 ? '' : 'all of '}${listed(used)}${near} (models and what they know: ordeal check --help)`;
 }
 

@@ -1,6 +1,7 @@
 /** Models of services that issue locks with fencing tokens, or unique ids. */
 
 import type { Json } from '../history/operation.ts';
+import { IDS, LOCK } from '../history/operation-names.ts';
 import { type HistoryModel, perKey, shortJson, wrongOperation } from './history-model.ts';
 import type { Model } from './porcupine-ts/src/model.ts';
 
@@ -46,7 +47,7 @@ export const fencedLockModel: HistoryModel = {
   name: 'fenced-lock',
   summary: 'a lock that gives each new owner a higher fencing token',
   conventions: 'acquire → the token, release; by the owner given as value, or else by the process; false if refused',
-  functions: ['acquire', 'release'],
+  functions: LOCK,
   // Some histories echo the argument as the result; that is not a token.
   recognises: (operations) =>
     operations.some(({ f, value, result }) => f === 'acquire' && typeof result === 'number' && result !== value),
@@ -86,7 +87,7 @@ export const uniqueIdsModel: HistoryModel = {
   name: 'unique-ids',
   summary: 'unique ids: none is given out twice',
   conventions: 'generate → the id',
-  functions: ['generate'],
+  functions: IDS,
   initial: null,
   byKey: false,
   checked: () => perKey(uniqueIds),

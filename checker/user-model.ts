@@ -42,7 +42,7 @@ export function userModelFor(name: string, operations: readonly Operation[]): Hi
     name,
     summary: '',
     conventions: '',
-    functions: [...new Set(operations.map(({ f }) => f))],
+    functions: Object.fromEntries([...new Set(operations.map(({ f }) => f))].map((f) => [f, 'other'])),
     initial: null,
     byKey: true,
     checked: () => perKey(model),

@@ -5,7 +5,7 @@
 
 import { commonError } from '../history/common-error.ts';
 import type { Json, Operation } from '../history/operation.ts';
-import { observes, tellsOfState } from '../history/operation-names.ts';
+import { dependsOnState, observes } from '../history/operation-names.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import { MODELS } from './models.ts';
 import { userModelFor } from './user-model.ts';
@@ -110,7 +110,7 @@ function tells({ f, value, result }: Operation): boolean {
       !Array.isArray(value) ||
       !value.every((step) => Array.isArray(step) && /^:?(?:w|write|put|append|delete)$/.test(String(step[0])))
     );
-  return tellsOfState(f) || typeof result === 'boolean';
+  return dependsOnState(f) || typeof result === 'boolean';
 }
 
 function onlyReads(value: Json): boolean {

@@ -1,6 +1,9 @@
-/** Classifies operations by name, regardless of data type. Shared by the file readers, models and pages. */
+/**
+ * The operations of the built-in models, each with its role. They stand here, below the models, because a file is read before its model is
+ * known. A new model may list its operations in its own file instead.
+ */
 
-type Doing =
+export type Role =
   /** Returns the current value without changing it. */
   | 'reads'
   /** Tests whether an element is present. */
@@ -11,50 +14,48 @@ type Doing =
   | 'counts'
   /** Removes an element and returns it. */
   | 'takes'
-  /** Changes the state if possible, and returns either a success flag or the resulting value. */
-  | 'tries';
+  /** Changes the state if possible, and returns false otherwise. */
+  | 'tries'
+  /** Changes the state and returns a new value. */
+  | 'issues'
+  | 'other';
 
-const DOING: ReadonlyMap<string, Doing> = new Map<string, Doing>([
-  ['read', 'reads'],
-  ['get', 'reads'],
-  ['peek', 'reads'],
-  ['top', 'reads'],
-  ['contains', 'asks'],
-  ['write', 'puts'],
-  ['put', 'puts'],
-  ['append', 'puts'],
-  ['add', 'puts'],
-  ['enqueue', 'puts'],
-  ['push', 'puts'],
-  ['insert', 'puts'],
-  ['inc', 'counts'],
-  ['dec', 'counts'],
-  ['dequeue', 'takes'],
-  ['pop', 'takes'],
-  ['delete-min', 'takes'],
-  ['cas', 'tries'],
-  ['acquire', 'tries'],
-  ['release', 'tries'],
-  ['add-and-get', 'tries'],
-  ['generate', 'tries'],
-]);
+/** Roles by operation name. */
+export type Functions = { readonly [name: string]: Role };
 
-const does = (f: string, ...some: readonly Doing[]): boolean => {
-  const doing = DOING.get(f);
-  return doing !== undefined && some.includes(doing);
+export const REGISTER: Functions = { read: 'reads', write: 'puts' };
+export const CAS_REGISTER: Functions = { ...REGISTER, cas: 'tries' };
+export const KV: Functions = { get: 'reads', put: 'puts', append: 'puts', cas: 'tries', delete: 'other', txn: 'other' };
+export const SET: Functions = { add: 'puts', remove: 'other', contains: 'asks', read: 'reads' };
+export const COUNTER: Functions = { add: 'puts', inc: 'counts', dec: 'counts', 'add-and-get': 'issues', read: 'reads' };
+export const QUEUE: Functions = { enqueue: 'puts', dequeue: 'takes', peek: 'reads' };
+export const STACK: Functions = { push: 'puts', pop: 'takes', peek: 'reads', top: 'reads' };
+export const PRIORITY_QUEUE: Functions = { insert: 'puts', 'delete-min': 'takes', ...QUEUE };
+export const LOCK: Functions = { acquire: 'tries', release: 'tries' };
+export const IDS: Functions = { generate: 'issues' };
+
+const ALL: Functions = { ...CAS_REGISTER, ...KV, ...SET, ...COUNTER, ...STACK, ...PRIORITY_QUEUE, ...LOCK, ...IDS };
+
+export const namesOf = (functions: Functions, ...roles: readonly Role[]): string[] =>
+  Object.entries(functions).flatMap(([name, role]) => (roles.includes(role) ? [name] : []));
+
+/** A test for the built-in names that have one of these roles. */
+export const hasRole = (...roles: readonly Role[]): ((f: string) => boolean) => {
+  const names = new Set(namesOf(ALL, ...roles));
+  return (f) => names.has(f);
 };
 
 /** Changes nothing. */
-export const observes = (f: string): boolean => does(f, 'reads', 'asks');
+export const observes = hasRole('reads', 'asks');
 
 /** On success, must report the value it found (possibly null). */
-export const findsSomething = (f: string): boolean => does(f, 'reads', 'takes');
+export const findsSomething = hasRole('reads', 'takes');
 
 /** Its result depends on the state, so it can be wrong. */
-export const tellsOfState = (f: string): boolean => does(f, 'reads', 'asks', 'takes', 'tries');
+export const dependsOnState = hasRole('reads', 'asks', 'takes', 'tries', 'issues');
 
 /** Stores a value that other operations may observe. */
-export const putsValue = (f: string): boolean => does(f, 'puts');
+export const putsValue = hasRole('puts');
 
 /** Changes the state on success, without removing an element. */
-export const changesState = (f: string): boolean => does(f, 'puts', 'counts', 'tries');
+export const changesState = hasRole('puts', 'counts', 'tries', 'issues');

@@ -1,7 +1,7 @@
 /** How the report writes numbers, values and operations. Shared by page, picture, text and browser. */
 
 import type { Json, Operation } from '../history/operation.ts';
-import { findsSomething } from '../history/operation-names.ts';
+import { hasRole } from '../history/operation-names.ts';
 import { visible } from '../runtime/visible.ts';
 import { withoutZeros } from './times.ts';
 
@@ -167,6 +167,8 @@ export function isRead(operation: Operation): boolean {
   return operation.f === 'read' || operation.f === 'get';
 }
 
+const returnsValue = hasRole('reads', 'asks', 'takes', 'issues');
+
 /** "read → 12", "write 15", "cas 3→4 ✗", "write 7 ?": a label for a bar. */
 export function label(operation: Operation): string {
   const cas = operation.f === 'cas' ? pair(operation.value) : null;
@@ -181,8 +183,7 @@ export function label(operation: Operation): string {
   if (
     isRead(operation) ||
     // An empty result is an answer too. Some histories store the answer in the argument field.
-    ((findsSomething(operation.f) || ['contains', 'add-and-get'].includes(operation.f)) &&
-      (operation.result !== null || operation.value === null)) ||
+    (returnsValue(operation.f) && (operation.result !== null || operation.value === null)) ||
     (operation.result !== null &&
       steps === null &&
       cas === null &&

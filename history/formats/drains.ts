@@ -16,10 +16,9 @@
  */
 
 import type { Json, Operation } from '../operation.ts';
+import { PRIORITY_QUEUE } from '../operation-names.ts';
 import { HistoryError, type ParsedHistory, READ_LIMITS, shortJson } from './format.ts';
 
-const PUTS: ReadonlySet<string> = new Set(['enqueue', 'insert']);
-const TAKES: ReadonlySet<string> = new Set(['dequeue', 'delete-min']);
 const EXHAUSTED: ReadonlySet<Json> = new Set([':exhausted', 'exhausted']);
 
 /**
@@ -96,9 +95,9 @@ function leftBy(operations: readonly Operation[], key: string | null): number {
   let left = 0;
   for (const operation of operations) {
     if (operation.key !== key || operation.outcome === 'fail') continue;
-    if (PUTS.has(operation.f)) left++;
-    else if (TAKES.has(operation.f) && operation.outcome === 'ok' && (operation.result ?? operation.value) !== null)
-      left--;
+    const role = PRIORITY_QUEUE[operation.f];
+    if (role === 'puts') left++;
+    else if (role === 'takes' && operation.outcome === 'ok' && (operation.result ?? operation.value) !== null) left--;
   }
   return Math.max(0, left);
 }

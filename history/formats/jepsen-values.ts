@@ -6,7 +6,7 @@
  */
 
 import type { Json, Operation, OperationOutcome } from '../operation.ts';
-import { findsSomething } from '../operation-names.ts';
+import { dependsOnState, findsSomething, hasRole } from '../operation-names.ts';
 import { isRead } from './event.ts';
 import { canonical } from './map-name.ts';
 
@@ -15,9 +15,7 @@ export interface Completion {
   readonly value: Json;
 }
 
-/** Functions whose :value is their result (if any), in addition to those that `findsSomething` covers. */
-const ANSWERED_TOO: ReadonlySet<string> = new Set(['contains', 'add-and-get', 'acquire']);
-const REFUSABLE: ReadonlySet<string> = new Set(['cas', 'acquire', 'release']);
+const isRefusable = hasRole('tries');
 /** The result of one of our transactions if a cas in it did not match. */
 const ABORTED = 'aborted';
 
@@ -35,14 +33,14 @@ export function completionOf(o: Operation): Completion {
   if (isRefused(o)) return { type: 'fail', value: valueAsked(o) };
   if (o.f === 'txn') return { type, value: transactionFound(o) };
   if (isRead(o.f)) return { type, value: o.result };
-  const answers = findsSomething(o.f) || (ANSWERED_TOO.has(o.f) && o.result !== true);
+  const answers = findsSomething(o.f) || (dependsOnState(o.f) && o.f !== 'cas' && o.result !== true);
   return { type, value: answers ? (o.result ?? o.value) : o.value };
 }
 
 /** Whether the result shows that an attempted change did not happen. */
 function isRefused({ f, value, result }: Operation): boolean {
   if (f === 'txn') return result === ABORTED;
-  if (REFUSABLE.has(f)) return result === false;
+  if (isRefusable(f)) return result === false;
   return findsSomething(f) && !isRead(f) && result === null && value === null;
 }
 

@@ -5,7 +5,7 @@
  */
 
 import type { Json } from '../operation.ts';
-import { findsSomething } from '../operation-names.ts';
+import { findsSomething, hasRole } from '../operation-names.ts';
 import { type GrowingOperation, isRead, nameAlike } from './event.ts';
 import { excerpt, HistoryError, shortJson } from './format.ts';
 import type { KeyNames } from './key-names.ts';
@@ -302,8 +302,9 @@ function writtenLate(operations: readonly GrowingOperation[]): boolean {
   return writes.length > 0;
 }
 
-/** The models ignore the results of these functions. */
-const ANSWER_UNUSED: ReadonlySet<string> = new Set(['put', 'add', 'inc', 'dec', 'enqueue', 'push', 'insert']);
+const isUpdate = hasRole('puts', 'counts');
+/** A write's result is compared with its value, and an append may return the new text. */
+const isResultIgnored = (f: string): boolean => isUpdate(f) && f !== 'write' && f !== 'append';
 
 /** Returns a note about ignored results. Throws HistoryError for a result that contradicts its invocation. */
 function refuseContradictions(
@@ -316,7 +317,7 @@ function refuseContradictions(
   for (const operation of operations) {
     const { f, value, outcome, result } = operation;
     if (result === null || outcome !== 'ok' || isRead(f)) continue;
-    if (ANSWER_UNUSED.has(f)) {
+    if (isResultIgnored(f)) {
       if (sameJson(value, resultOf(operation)) || typeof resultOf(operation) === 'boolean') continue;
       unused++;
       first ??= operation;
