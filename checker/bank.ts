@@ -32,7 +32,7 @@ export const judgeBank = (operations: readonly Operation[]): Verdict => {
     const overdrawn = balances.find(([, balance]) => balance < 0);
     first ??= { index, sum };
     if (sum !== first.sum)
-      reason = `operation ${index} found ${sum} in all accounts together, operation ${first.index} found ${first.sum}: it saw a transfer in part`;
+      reason = `operation ${index} found ${sum} in all accounts together, operation ${first.index} found ${first.sum}: it saw a partial transfer`;
     else if (overdrawn !== undefined)
       reason = `operation ${index} found ${overdrawn[1]} in account ${overdrawn[0]}: a transfer took more than was there`;
     if (reason !== null) break;

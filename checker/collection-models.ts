@@ -31,7 +31,7 @@ export const setModel: HistoryModel = {
       // A set may not exist before its first add, so treat null as empty.
       return { input: { f, key }, output: outcome === 'ok' ? (result ?? []) : undefined };
     }
-    if (value === null) throw wrongOperation(operation, 'has no value', 'the element that it is about');
+    if (value === null) throw wrongOperation(operation, 'has no value', 'the element to add, remove or look up');
     const input = { f, key, value };
     if (outcome !== 'ok') return { input, output: undefined };
     const answer = Array.isArray(result) ? (result.at(-1) ?? null) : result;
@@ -59,7 +59,7 @@ const queueLike = (
     meaning(operation): Meaning {
       const { f, key, value, result, outcome } = operation;
       if (functions[f] === 'puts') {
-        if (value === null) throw wrongOperation(operation, 'has no value', 'the value that it puts there');
+        if (value === null) throw wrongOperation(operation, 'has no value', 'the value to add');
         return { input: { f: 'put', key, value }, output: outcome === 'ok' ? null : undefined };
       }
       const input = { f: functions[f] === 'takes' ? 'take' : 'peek', key };
@@ -90,7 +90,7 @@ export const priorityQueueModel = queueLike(
 );
 
 export const COLLECTION_ORDER_NOTE =
-  'a violation only if the queue promises an order; as one that gives its elements in any order it passes: --model unordered-queue';
+  'a violation only if the queue promises an order; without one it passes: --model unordered-queue';
 
 /** The sorted elements, and the number of takes with unknown outcome. Each such take may have removed any element. */
 interface Heap {

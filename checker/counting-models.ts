@@ -71,9 +71,7 @@ export const semaphoreModel: HistoryModel = {
   byKey: true,
   checked(initial) {
     if (typeof initial !== 'number' || !Number.isSafeInteger(initial) || initial < 1)
-      throw new ModelError(
-        'the model semaphore needs to know how many can hold it at once: give it as the value at first (--initial 3)',
-      );
+      throw new ModelError('the model semaphore needs its number of permits as the initial value (--initial 3)');
     return perKey(semaphore({ permits: initial }));
   },
   meaning(operation) {

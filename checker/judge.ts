@@ -65,9 +65,9 @@ export async function judge(operations: readonly Operation[], options: JudgeOpti
   }
 }
 
-const NIL_IS_ANY = 'a read of nil was taken to say nothing';
+const NIL_IS_ANY = 'reads of nil were ignored';
 const NIL_IS_ANY_FROM_0 =
-  'read as a register that holds 0 at first, as only that explains the file, and where a read of nil says nothing (--nil-reads value: it says that nothing is there)';
+  'the file is consistent only if the register started at 0, so that was assumed and reads of nil were ignored (--nil-reads value checks them)';
 
 function withReason(verdict: Verdict, reason: string): Verdict {
   return { ...verdict, reasons: [...verdict.reasons, reason] };

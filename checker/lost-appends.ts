@@ -80,7 +80,7 @@ const anomalyOf = ({ operation: writer, key, element }: Append, { operation, lis
       operations: [writer.index],
     },
     {
-      text: `Process ${operation.process} began later and read ${key} without it, and so did all after it.`,
+      text: `Process ${operation.process} began later and read ${key} without it, as did every later read.`,
       operations: [operation.index],
     },
     ...(lost === 1 ? [] : [{ text: `${lost} acknowledged appends are missing in all.`, operations: [] }]),

@@ -59,8 +59,8 @@ const kvModel: HistoryModel = {
     if (keyed !== undefined)
       throw wrongOperation(
         keyed,
-        `has the key ${JSON.stringify(keyed.key)} of its own, beside operations whose keys are those of its steps`,
-        'transactions only, each on the machine that its own key names, or no key of its own',
+        `has the key ${JSON.stringify(keyed.key)}, which would select a separate store, but the history also has plain operations`,
+        'a transaction without a key, or a history of transactions only',
       );
   },
   meaning(operation) {
@@ -93,7 +93,7 @@ export const MODELS: readonly HistoryModel[] = [
   registerLike(
     'cas-register',
     'registers, one per key, with compare-and-set',
-    'read → v, write v, cas [expected, new]; a cas that did not match fails, or answers false',
+    'read → v, write v, cas [expected, new]; a cas that did not match fails, or returns false',
     CAS_REGISTER,
   ),
   registerLike('register', 'registers without compare-and-set', 'read → v, write v', REGISTER),

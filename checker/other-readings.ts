@@ -75,7 +75,7 @@ function heldAtFirst(values: FirstValues, model: string, one: Json): string {
   const told = `a violation only if ${shown.join(' or ')}${values.size > SHOWN_MAX ? ', …' : ''} before the test`;
   if (COLLECTIONS.has(model)) return `${told}: was the store emptied?`;
   const flag = one ?? Object.fromEntries([...values].map(([key, [value = null]]) => [key, value]));
-  return `${told}; if so, say it: --initial ${quoted(JSON.stringify(flag))}`;
+  return `${told}; if it did, pass --initial ${quoted(JSON.stringify(flag))}`;
 }
 
 /** Quotes JSON for a shell. */

@@ -82,9 +82,9 @@ export function vacuousHistoryReasons(operations: readonly Operation[], model?: 
   if (!isBank && model !== undefined && modelNeedsAnswer(model, ok)) return [];
   const telling = ok.filter(tells);
   if (telling.length === 0)
-    return [`none of the ${ok.length} operations that succeeded says what it found: no answer could have been wrong`];
+    return [`none of the ${ok.length} operations that succeeded returned a value: no answer could have been wrong`];
   if (isBank && telling.length < 2)
-    return ['only one read tells all balances: there is no other sum to compare it with'];
+    return ['only one read returned all balances: there is no other sum to compare it with'];
   const changed = operations.some(
     ({ f, value, outcome }) => outcome !== 'fail' && !observes(f) && (f !== 'txn' || !onlyReads(value)),
   );

@@ -29,7 +29,7 @@ const known = (what: string, names: () => Iterable<string>) =>
     const all = [...names()];
     if (all.includes(name)) return;
     const message = isFileName(name)
-      ? `${name} is a file, and a spec alone may not run code: name it on the command line, too (--${what} ${name})`
+      ? `${name} is a file, and a spec alone may not run code: name it on the command line, too (ordeal run --${what} ${name})`
       : unknownName(what, name, all);
     context.addIssue({ code: 'custom', message });
   });

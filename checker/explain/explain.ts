@@ -134,12 +134,12 @@ function stepsOf({ core, startsFrom, longest }: Violation): Anomaly['argument'] 
   if (startsFrom !== null)
     steps.push({ text: `After this operation the state was ${startsFrom.state}.`, operations: [startsFrom.operation] });
   if (core.length === 1)
-    return [...steps, { text: 'No operation that began before its end explains this answer.', operations: core }];
+    return [...steps, { text: 'No earlier or concurrent operation explains this answer.', operations: core }];
   if (longest.length === 0)
     return [...steps, { text: 'No order of these operations explains all answers.', operations: core }];
   for (const { ids, state, blocked } of longest.slice(0, ORDERS_TOLD)) {
     if (ids.length > 0) steps.push({ text: `After these operations the state is ${state}.`, operations: ids });
-    else if (startsFrom === null) steps.push({ text: `At first the state is ${state}.`, operations: [] });
+    else if (startsFrom === null) steps.push({ text: `The initial state is ${state}.`, operations: [] });
     for (const { id, why } of blocked)
       steps.push({
         text: `Then ${why.replace(/ is not possible when the state is .*/s, '')} is impossible.`,

@@ -65,8 +65,8 @@ export const levelsSentence = ({
 }: Pick<IsolationVerdict, 'strongest' | 'holds' | 'broken' | 'undecided' | 'expected'>): string => {
   if (undecided.includes('read-uncommitted'))
     return broken.length > 0
-      ? `${broken.map(levelWords).join(' and ')} does not hold; of weaker levels nothing is known, as values were written more than once`
-      : 'no order of all transactions was found before the search gave up, and without one no level is decided, as values were written more than once';
+      ? `${broken.map(levelWords).join(' and ')} does not hold; weaker levels are undecided, because values were written more than once`
+      : 'no level is decided: values were written more than once, and the search for a serial order gave up';
   const held =
     strongest === 'none' ? 'no isolation level holds' : `${levelWords(strongest)} is the strongest level that holds`;
   const [promised, ...more] = expected;
@@ -78,7 +78,7 @@ export const levelsSentence = ({
     holds.some((level) => isAtLeast(level, promised));
   const expectation = `; ${expected.map(levelWords).join(' and ')} ${more.length === 0 ? 'was' : 'were'} expected`;
   const [open] = undecided;
-  return `${held}${isAsExpected ? ', as expected' : expectation}${open === undefined ? '' : `; there was too much to look at to decide ${levelWords(open)}`}`;
+  return `${held}${isAsExpected ? ', as expected' : expectation}${open === undefined ? '' : `; the search was too large to decide ${levelWords(open)}`}`;
 };
 
 /** The steps that an example relies on, each with the relevant value. For a read, that is the value it saw or missed. */
@@ -123,8 +123,8 @@ const COMES_FIRST: { readonly [kind in EdgeKind]: string } = {
   rw: 'the read comes before the write',
   wr: 'the write comes before the read',
   ww: 'their transactions took effect in that order',
-  process: 'a client does one thing after the other',
-  realtime: 'what was acknowledged comes first',
+  process: 'a client runs its transactions in sequence',
+  realtime: 'an acknowledged transaction precedes those that begin later',
 };
 
 /** The example's transactions in order of appearance, without duplicates. */
@@ -223,11 +223,11 @@ class Words {
       case 'G1a':
         return `${who} saw ${other} to ${of}, although that transaction failed`;
       case 'dirty-update':
-        return `${who} ${this.isAppend(one) ? 'appended' : 'wrote'} ${shortJson(value)} to ${of} upon ${other}, although that transaction failed${three === undefined ? '' : `, as ${this.name(three.transaction)} read`}`;
+        return `${who} ${this.isAppend(one) ? 'appended' : 'wrote'} ${shortJson(value)} to ${of} on top of ${other}, although that transaction failed${three === undefined ? '' : `, as ${this.name(three.transaction)} read`}`;
       case 'G1b':
         return `${who} saw ${other} to ${of}, but not what the same transaction wrote there later`;
       case 'future-read':
-        return `${who} found in ${of} what the same transaction wrote there only later`;
+        return `${who} read a value of ${of} that its own transaction wrote only later`;
       case 'internal': {
         const read = `${who} read ${of} = ${shownList(value)}`;
         if (two === undefined) return `${read}, but had just found something else`;

@@ -69,7 +69,7 @@ test('failing keys share the remaining time', async () => {
 test('a timeout message quotes the original limit', async () => {
   // The time is up at the second clock read, before anything is decided.
   const { verdict } = await timed(numbered(row('k', 200)), 1.2 * SLOW_LOOK_MS, SLOW_LOOK_MS);
-  expect(verdict.reasons[0]).toContain(`out of time after ${1.2 * SLOW_LOOK_MS} ms; at the widest moment`);
+  expect(verdict.reasons[0]).toContain(`out of time after ${1.2 * SLOW_LOOK_MS} ms; at peak concurrency`);
   expect(verdict.keys[0]?.reason).toContain(`out of time after ${1.2 * SLOW_LOOK_MS} ms`);
 });
 

@@ -51,7 +51,7 @@ export const checkInWorkers = async (
   validateLimits(options);
   const { workers = availableParallelism(), memoryBytes = DEFAULT_MEMORY_BYTES, signal } = options;
   if (!(Number.isSafeInteger(workers) && workers > 0))
-    throw new RangeError(`the number of workers is ${workers}; expected a whole number from 1 on`);
+    throw new RangeError(`the number of workers is ${workers}; expected a positive integer`);
   validateOperations(operations);
   const model = await modelAt(reference);
   const file = new URL('./worker-start.mjs', import.meta.url);

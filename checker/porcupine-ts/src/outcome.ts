@@ -99,7 +99,7 @@ export const validateLimits = (options: CheckOptions): void => {
   for (const name of ['timeMs', 'memoryBytes', 'stepsMax', 'explainMax', 'explainMs'] as const) {
     const value = options[name];
     if (value !== undefined && !(typeof value === 'number' && value >= 0))
-      throw new RangeError(`the limit ${name} is ${value}; expected a number from 0 on, or none`);
+      throw new RangeError(`the limit ${name} is ${value}; expected a non-negative number, or none`);
   }
 };
 

@@ -34,9 +34,9 @@ export const undecidedPart = <I, O>(
   const unanswered = timeline.operations.filter((one) => one.return !== null && one.output === undefined);
   const open = [...unreturned, ...unanswered].slice(0, OPEN_SHOWN_MAX).map(({ id }) => id);
   const hardship =
-    `at the widest moment ${widest.length} operations were open, ` +
+    `at peak concurrency ${widest.length} operations were open, ` +
     `${unreturned.length} operations never returned` +
-    (unanswered.length > 0 ? `, of ${unanswered.length} more nobody knows the answer` : '');
+    (unanswered.length > 0 ? `, of ${unanswered.length} more the result is unknown` : '');
   return {
     key,
     outcome: 'unknown',

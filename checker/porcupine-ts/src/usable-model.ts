@@ -51,14 +51,14 @@ const watchedStep = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O>['step'
   let mayBeFalse: boolean | null = null;
   const complain = (answer: string): never => {
     throw new TypeError(
-      `step of the model ${model.name} answers ${answer}; expected the next state or, for what is not possible, undefined`,
+      `step of the model ${model.name} answers ${answer}; expected the next state, or undefined if the step is impossible`,
     );
   };
   return (state, input, output) => {
     const next = model.step(state, input, output);
     if (next === null) {
       mayBeNull ??= initialOf(model) === null;
-      if (!mayBeNull) complain('null (where that is a state, init must answer it, or states be objects)');
+      if (!mayBeNull) complain('null (allowed as a state only if init returns null)');
     } else if (next === false) {
       mayBeFalse ??= typeof initialOf(model) === 'boolean';
       if (!mayBeFalse) complain('false');
@@ -103,12 +103,12 @@ const watchedPartition =
   (operations) => {
     const wrong = (what: string): TypeError => new TypeError(`partition of the model ${model.name} ${what}`);
     const parts: unknown = split(operations);
-    if (!Array.isArray(parts)) throw wrong('answers no list of parts');
+    if (!Array.isArray(parts)) throw wrong('does not return a list of parts');
     const left = new Set(operations.map(({ id }) => id));
     const given = new Set(left);
     for (const part of parts as readonly (Partition<I, O> | undefined)[]) {
       if (typeof part?.key !== 'string' || !Array.isArray(part.operations))
-        throw wrong('answers a part that is not { key: a string, operations: a list }');
+        throw wrong('returns a part that is not { key: a string, operations: a list }');
       for (const { id } of part.operations)
         if (!left.delete(id)) throw wrong(given.has(id) ? `has operation ${id} twice` : `makes up an operation ${id}`);
     }

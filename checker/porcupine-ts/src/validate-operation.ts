@@ -62,7 +62,7 @@ export const validatorOf = (
 export const validateOutput = (kind: Kind, output: unknown): string | undefined =>
   output === undefined || kind.accepts(output)
     ? undefined
-    : `its output is ${describeValue(output)}; expected ${kind.expected} (or undefined, if nobody knows it)`;
+    : `its output is ${describeValue(output)}; expected ${kind.expected} (or undefined if unknown)`;
 
 const SHOWN_MAX = 80;
 

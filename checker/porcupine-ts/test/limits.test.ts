@@ -256,7 +256,7 @@ describe('limits', () => {
     try {
       const { partitions } = check(single, [...hard, never, open], { onProgress, signal: stop.signal });
       expect(partitions[0]!.unknown).toMatchObject({ cause: 'aborted', open: [91, 90] });
-      expect(partitions[0]!.unknown!.text).toContain('1 operations never returned, of 1 more nobody knows the answer');
+      expect(partitions[0]!.unknown!.text).toContain('1 operations never returned, of 1 more the result is unknown');
     } finally {
       watch.mockRestore();
     }
@@ -299,7 +299,7 @@ describe('limits', () => {
   it('are rejected if they would limit nothing', async () => {
     for (const limits of [{ timeMs: Number.NaN }, { memoryBytes: -1 }, { stepsMax: '9' as never }]) {
       const [[name, value]] = Object.entries(limits) as [[string, unknown]];
-      const message = `the limit ${name} is ${value}; expected a number from 0 on, or none`;
+      const message = `the limit ${name} is ${value}; expected a non-negative number, or none`;
       expect(() => check(register(), [], limits)).toThrow(message);
       await expect(checkInWorkers(slowModel, [], limits)).rejects.toThrow(message);
     }

@@ -116,7 +116,7 @@ describe('a partition', () => {
       [(all: Operation[]) => [...halves(all), ...halves(all)], 'has operation 0 twice'],
       [(all: Operation[]) => halves([...all.slice(1), { ...all[0]!, id: 7 }]), 'makes up an operation 7'],
       [async (all: Operation[]) => halves(all), 'answers no list'],
-      [(all: Operation[]) => [all], 'answers a part that is not'],
+      [(all: Operation[]) => [all], 'returns a part that is not'],
     ];
     for (const [partition, what] of wrong)
       expect(() => check(split(partition), LEGAL)).toThrow(`partition of the model counting ${what}`);

@@ -82,7 +82,7 @@ export interface SemaphoreOptions {
  */
 export const semaphore = ({ permits }: SemaphoreOptions): Model<number, SemaphoreInput, LockOutput> => {
   if (!Number.isSafeInteger(permits) || permits < 1)
-    throw new RangeError(`a semaphore of ${permits} permits; expected a whole number from 1 on`);
+    throw new RangeError(`a semaphore of ${permits} permits; expected a positive integer`);
   return permitsModel(permits);
 };
 

@@ -43,14 +43,14 @@ export const shortcutsOf = <S, I, O>(model: Model<S, I, O>, timeline: Timeline<I
       hasProjected = true;
       const event = events[stuckAt] ?? 0;
       if (model.focus?.(operations, event < 0 ? ~event : event, interrupted, null))
-        return { method: 'a part of what it says', linearization: null };
+        return { method: 'projection', linearization: null };
     }
     const stepsMax = search.steps - stuckSince;
     if (stepsMax < wait) return null;
     wait *= WAIT_GROWTH;
     const steps = Math.max(WINDOW_STEPS, WINDOW_SHARE * stepsMax);
     if (WINDOWS.some((length) => isRefuted(model, timeline, stuckAt, length, interrupted, steps)))
-      return { method: 'its last operations alone', linearization: null };
+      return { method: 'window of the last operations', linearization: null };
     if (search.method !== GENERAL_METHOD || stepsMax < operations.length) return null;
     const memoryBytes = memoryMax - search.memoryBytes;
     const { linearization } = textbookSearch(model, operations, { stepsMax, memoryBytes, interrupted });
