@@ -1,10 +1,11 @@
 /**
- * Verdicts and explanations of the 102 etcd logs that Porcupine (Go) tests itself with, in milliseconds of processor time:
- * `npx tsx bench/etcd.ts PORCUPINE`, for a checkout of github.com/anishathalye/porcupine. What Porcupine takes itself is measured by
- * bench/porcupine/time_test.go.
+ * Ordeal beside Porcupine (Go) on the 102 etcd logs of Porcupine's own tests: `npx tsx bench/etcd.ts PORCUPINE`, for a checkout of
+ * github.com/anishathalye/porcupine. Needs `go`. Prints the medians of alternating rounds.
  */
 
-import { readdirSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { judge, toCheck } from '../checker/judge.ts';
@@ -12,27 +13,43 @@ import { modelFor } from '../checker/models.ts';
 import { check } from '../checker/porcupine-ts/src/check.ts';
 import { casRegister } from '../checker/porcupine-ts/src/models/register.ts';
 import { readHistory } from '../history/read-history.ts';
+import { ordealDirectory } from '../runtime/compiled.ts';
 
-const ROUNDS = 30;
+const ROUNDS = 15;
+/** A warm time is the best of this many calls, as in porcupine/time_test.go. */
+const CALLS = 5;
 
-const processorMs = async (run: () => unknown): Promise<number> => {
-  const before = process.cpuUsage();
-  await run();
-  const { user, system } = process.cpuUsage(before);
-  return (user + system) / 1000;
+const warmMs = async (run: () => unknown): Promise<number> => {
+  let best = Number.POSITIVE_INFINITY;
+  for (let call = 0; call < CALLS; call++) {
+    const before = process.cpuUsage();
+    await run();
+    const { user, system } = process.cpuUsage(before);
+    best = Math.min(best, (user + system) / 1000);
+  }
+  return best;
 };
 
-const measure = async (name: string, run: () => unknown): Promise<void> => {
-  const first = await processorMs(run);
-  let warm = first;
-  for (let round = 0; round < ROUNDS; round++) warm = Math.min(warm, await processorMs(run));
-  console.log(`${name}: ${first.toFixed(0)} ms at first, ${warm.toFixed(1)} ms warm`);
+const coldMs = (exitCode: number, program: string, ...args: string[]): number => {
+  const began = performance.now();
+  const { status } = spawnSync(program, args, { cwd });
+  if (status !== exitCode) throw new Error(`${program} exited with ${status}`);
+  return performance.now() - began;
 };
 
-const folder = join(process.argv[2] ?? '.', 'test_data', 'jepsen');
+const [checkout] = process.argv.slice(2);
+if (checkout === undefined) throw new Error('pass the path of a Porcupine checkout');
+const cwd = mkdtempSync(join(tmpdir(), 'ordeal-bench-'));
+process.on('exit', () => rmSync(cwd, { recursive: true }));
+cpSync(checkout, cwd, { recursive: true });
+cpSync(new URL('porcupine/time_test.go', import.meta.url), join(cwd, 'time_test.go'));
+execFileSync('go', ['test', '-c', '-o', 'peer'], { cwd });
+
+const folder = join(cwd, 'test_data', 'jepsen');
 // Porcupine's tests leave one out.
-const files = readdirSync(folder).filter((file) => file.endsWith('.log') && file !== 'etcd_095.log');
-const logs = await Promise.all(files.map(async (file) => (await readHistory(join(folder, file))).operations));
+const names = readdirSync(folder).filter((name) => name.endsWith('.log') && name !== 'etcd_095.log');
+const files = names.map((name) => join(folder, name));
+const logs = await Promise.all(files.map(async (file) => (await readHistory(file)).operations));
 const model = modelFor('cas-register', []);
 const checked = logs.map((operations) => toCheck(operations, model));
 
@@ -42,5 +59,21 @@ const explained = async (): Promise<void> => {
 const verdicts = (): void => {
   for (const operations of checked) check(casRegister(), operations as never, { explainMax: 0 });
 };
-await measure(`${logs.length} logs, with explanations`, explained);
-await measure(`${logs.length} logs, verdicts alone`, verdicts);
+const peerWarmMs = (): number => {
+  const printed = execFileSync('./peer', ['-test.run', 'TestTime'], {
+    cwd,
+    env: { GOMAXPROCS: '1' },
+    encoding: 'utf8',
+  });
+  return Math.min(...Array.from(printed.matchAll(/(\d+) ms/g), ([, ms]) => Number(ms)));
+};
+
+const rows = Object.entries({
+  'warm, Porcupine': peerWarmMs,
+  'warm, verdicts': () => warmMs(verdicts),
+  'warm, with explanations': () => warmMs(explained),
+  'cold, Porcupine': () => coldMs(0, './peer', '-test.run', 'TestEtcdJepsen'),
+  'cold, ordeal check': () => coldMs(1, process.execPath, join(ordealDirectory(), 'bin/ordeal.mjs'), 'check', ...files),
+}).map(([name, measure]) => ({ name, measure, times: [] as number[] }));
+for (let round = 0; round < ROUNDS; round++) for (const { measure, times } of rows) times.push(await measure());
+for (const { name, times } of rows) console.log(`${name}: ${times.sort((a, b) => a - b)[ROUNDS >> 1]?.toFixed(1)} ms`);

@@ -24,7 +24,6 @@ import { CHECK_MEMORY_MB, CHECK_TIME_MS, checkCommandLine } from '../trial/check
 import { isFileName } from '../trial/file-name.ts';
 import { saidOf } from '../trial/history-reading.ts';
 import { InputError, unknownName } from '../trial/input-error.ts';
-import { provenance } from '../trial/provenance.ts';
 import { unwritable, writeWhole } from '../trial/write-file.ts';
 import { columnsFlag, jsonFlag, positiveDurationFlag, positiveFlag } from './flags.ts';
 import { complain, print, printJson, say } from './print.ts';
@@ -118,7 +117,6 @@ async function check(files: readonly string[], flags: CheckFlags): Promise<numbe
   if (!models.includes(model)) throw new InputError(unknownName('model', flags.model, models));
   if (!formats.includes(flags.format)) throw new InputError(unknownName('format', flags.format, formats));
   if (flags.report !== undefined) makeReportDirectory(flags.report);
-  const reports = flags.report === undefined ? null : await import('../reports/report.ts');
   const outcomes: CheckedFile['outcome'][] = [];
   const written = new Set<string>();
   const skipped: string[] = [];
@@ -140,8 +138,8 @@ async function check(files: readonly string[], flags: CheckFlags): Promise<numbe
       outcomes.push(checked.outcome);
       if (flags.json) printJson(checkedFileJson(checked));
       else print(describe(checked, flags));
-      if (flags.report !== undefined && reports !== null && checked.verdict !== null)
-        if (!writeFileReport(flags.report, checked, flags, written, reports.renderReport)) outcomes.push('broken');
+      if (flags.report !== undefined && checked.verdict !== null)
+        if (!(await writeFileReport(flags.report, checked, flags, written))) outcomes.push('broken');
     }
   } catch (error) {
     if (error instanceof HistoryError) throw new InputError(error.message);
@@ -210,13 +208,15 @@ function makeReportDirectory(directory: string): void {
 }
 
 /** Prints an error and returns false if the report can't be rendered or written. Duplicate file names get a numeric suffix. */
-function writeFileReport(
+async function writeFileReport(
   directory: string,
   checked: CheckedFile,
   flags: CheckFlags,
   taken: Set<string>,
-  render: (data: TrialData) => string,
-): boolean {
+): Promise<boolean> {
+  // Loaded only here, because most checks write no report.
+  const { renderReport } = await import('../reports/report.ts');
+  const { provenance } = await import('../trial/provenance.ts');
   const data = asTrial(checked, flags, { ...provenance() });
   if (data === null) return true;
   const name = checked.file === STANDARD_INPUT ? 'standard-input' : basename(checked.file);
@@ -225,7 +225,7 @@ function writeFileReport(
   taken.add(free);
   const path = join(directory, `${free}.html`);
   try {
-    writeWhole(path, render(data), 'give --report another folder');
+    writeWhole(path, renderReport(data), 'give --report another folder');
     say(`report  ${oneLine(path)}\n`);
     return true;
   } catch (error) {

@@ -2,8 +2,8 @@
 
 import { Command, CommanderError } from 'commander';
 import { EXIT_USAGE } from '../history/outcome.ts';
+import { ordealVersion } from '../runtime/compiled.ts';
 import { visible } from '../runtime/visible.ts';
-import { ordealVersion } from '../trial/provenance.ts';
 import { tellFailure } from './failure.ts';
 import { wrappedHelp } from './help-text.ts';
 

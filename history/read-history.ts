@@ -3,8 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import { createReadStream, readFileSync, statSync } from 'node:fs';
 import { pipeline, type Readable } from 'node:stream';
-import { TextDecoder } from 'node:util';
-import { createGunzip } from 'node:zlib';
+import type { TextDecoder as Decoder } from 'node:util';
 import { expandDrains } from './formats/drains.ts';
 import { EventFinder } from './formats/event-finder.ts';
 import { proposedColumns } from './formats/fields.ts';
@@ -180,7 +179,7 @@ async function unpacked(stream: Chunks): Promise<AsyncIterable<Buffer>> {
       yield typeof next.value === 'string' ? Buffer.from(next.value) : next.value;
   }
   if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return all();
-  const gunzip = createGunzip({ chunkSize: CHUNK_BYTES });
+  const gunzip = (await import('node:zlib')).createGunzip({ chunkSize: CHUNK_BYTES });
   // Errors surface when the caller iterates over the decompressed stream.
   pipeline(all(), gunzip, () => {});
   return limited(gunzip);
@@ -198,14 +197,14 @@ async function* limited(stream: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
 
 /** Converts the input to UTF-8. Detects UTF-16 by its byte-order mark or by alternating zero bytes at the start. */
 async function* decoded(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-  let decoder: TextDecoder | null | undefined;
+  let decoder: Decoder | null | undefined;
   for await (const chunk of chunks) {
     if (decoder === undefined) decoder = decoderOf(chunk);
     yield decoder === null ? chunk : Buffer.from(decoder.decode(chunk, { stream: true }));
   }
 }
 
-function decoderOf(head: Buffer): TextDecoder | null {
+function decoderOf(head: Buffer): Decoder | null {
   const [a, b, c, d] = head;
   if ((a === 0xff && b === 0xfe) || (a !== 0 && b === 0 && c !== 0 && d === 0)) return new TextDecoder('utf-16le');
   if ((a === 0xfe && b === 0xff) || (a === 0 && b !== 0 && c === 0 && d !== 0)) return new TextDecoder('utf-16be');

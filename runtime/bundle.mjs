@@ -3,7 +3,6 @@
  * code and styles. The published package ships that folder as dist/. A checkout keeps it under node_modules/.cache and rebuilds it when
  * an input changes. This file is plain JavaScript because it runs before anything is compiled.
  */
-import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
@@ -74,7 +73,7 @@ export function freshBuild(root, cache, build) {
   if (isFresh && existsSync(join(cache, known.directory))) return join(cache, known.directory);
 
   mkdirSync(cache, { recursive: true });
-  const directory = `${Date.now()}-${randomBytes(4).toString('hex')}`;
+  const directory = `${Date.now()}-${crypto.randomUUID().slice(0, 8)}`;
   for (let tries = 1; tries <= TRIES_MAX; tries++) {
     const began = Date.now();
     const files = build(join(cache, directory));

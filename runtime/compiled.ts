@@ -3,7 +3,7 @@
  * compiled program and in sources run by a test or tsx.
  */
 
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freshBundle } from './bundle.mjs';
@@ -28,4 +28,8 @@ export function ordealDirectory(): string {
 
 function here(): string {
   return fileURLToPath(new URL('.', import.meta.url));
+}
+
+export function ordealVersion(): string {
+  return JSON.parse(readFileSync(path.join(ordealDirectory(), 'package.json'), 'utf8')).version;
 }

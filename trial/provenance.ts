@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { arch, cpus, hostname, platform, release } from 'node:os';
 import { dirname, join } from 'node:path';
-import { compiled, ordealDirectory } from '../runtime/compiled.ts';
+import { compiled, ordealDirectory, ordealVersion } from '../runtime/compiled.ts';
 
 export interface Provenance {
   readonly version: string;
@@ -32,13 +32,6 @@ export function provenance(): Provenance {
     cpu: processors[0]?.model ?? 'unknown',
     cores: processors.length,
   };
-}
-
-export function ordealVersion(): string {
-  const { version } = JSON.parse(readFileSync(join(ordealDirectory(), 'package.json'), 'utf8')) as {
-    version: string;
-  };
-  return version;
 }
 
 /** Whether a trial was recorded by the running code. Records from version 0.1.0 have no digest, so their commit is compared. */

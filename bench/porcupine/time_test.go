@@ -1,5 +1,4 @@
-// How long Porcupine takes for the etcd logs of its own tests. Copy this file into a checkout of it, then:
-// GOMAXPROCS=1 go test -run TestTime -v .
+// How long Porcupine takes for the etcd logs of its own tests. bench/etcd.ts builds and runs it.
 
 package porcupine
 

@@ -99,7 +99,7 @@ export function renamingNotes(names: Iterable<readonly [f: string, name: string]
 export function nameAlike(operations: readonly GrowingOperation[]): string[] {
   const used = new Set<string>();
   for (const { f } of operations) used.add(f);
-  if (['append', 'txn', 'delete'].some((f) => used.has(f))) return [];
+  if (['append', 'txn', 'delete'].some((f) => used.has(f)) || !(used.has('get') || used.has('put'))) return [];
   const [registers, stores] = [
     new Map([
       ['get', 'read'],
@@ -110,12 +110,8 @@ export function nameAlike(operations: readonly GrowingOperation[]): string[] {
       ['write', 'put'],
     ]),
   ];
-  if (operations.every(({ key }) => key === null)) return rename(operations, (f) => registers.get(f) ?? f);
-  return used.has('get') || used.has('put') ? rename(operations, (f) => stores.get(f) ?? f) : [];
-}
-
-function rename(operations: readonly GrowingOperation[], nameOf: (f: string) => string): string[] {
-  const names = new Map(operations.map(({ f }) => [f, nameOf(f)]));
-  for (const operation of operations) operation.f = names.get(operation.f) as string;
-  return renamingNotes(names);
+  const hasKeys = operations.some(({ key }) => key !== null);
+  const names = hasKeys ? stores : registers;
+  for (const operation of operations) operation.f = names.get(operation.f) ?? operation.f;
+  return renamingNotes([...used].map((f) => [f, names.get(f) ?? f]));
 }

@@ -114,7 +114,7 @@ export class Rows {
       if (!LIKE_ROW.test(line)) return null;
       throw new HistoryError(`${excerpt(line)}; ${EXPECTED}`, number);
     }
-    const [, who = '', type = '', f = '', rest = ''] = row;
+    const { 1: who = '', 2: type = '', 3: f = '', 4: rest = '' } = row;
     const process = /^\d+(?:\.0*)?(?:[eE]\+?0+)?$/.test(who) ? Number(who) : who;
     // Other programs log these words too, but Jepsen separates them with tabs.
     if (
@@ -122,7 +122,7 @@ export class Rows {
       ((line.trimStart() !== line.slice(line.indexOf(who)) && !LIKE_ROW.test(line)) || who === ':type')
     )
       return null;
-    if (!/^\s*(?:\d+\s+)?$/.test(line.slice(0, row.index + row[0].indexOf(who)))) this.prefixed = true;
+    this.prefixed ||= !/^\s*(?:\d+\s+)?$/.test(line.slice(0, row.index + row[0].indexOf(who)));
     return this.#event(process, type, f, rest, line, number);
   }
 
@@ -132,20 +132,15 @@ export class Rows {
     record[F.type] = type;
     record[F.f] = f;
     const outcome = eventType(type);
-    const name = f.replace(/^:/, '');
+    const isAsked = outcome === 'ok' || (outcome === 'invoke' && !isRead(f[0] === ':' ? f.slice(1) : f));
+    const isEmpty = rest.trim() === '';
     // Jepsen prints a value for every event. Allow it to be omitted only where it can be inferred.
-    if (
-      rest.trim() === '' &&
-      typeof process === 'number' &&
-      (outcome === 'ok' || (outcome === 'invoke' && !isRead(name)))
-    )
+    if (isEmpty && typeof process === 'number' && isAsked)
       throw new HistoryError(`${excerpt(line)} has no value (write nil for none); ${EXPECTED}`, number);
-    const [value, after] =
-      rest.trim() === '' ? [null, ''] : readValue(rest, number, outcome === 'fail' || outcome === 'info');
+    const { value, after } = readValue(isEmpty ? 'nil' : rest, number, outcome === 'fail' || outcome === 'info');
     // Any text after the value is the error. Older logs print the error instead of the value: `:info :cas :timed-out`.
     const named = outcome !== 'ok' && outcome !== 'invoke' && typeof value === 'string' && value.startsWith(':');
     // Jepsen prints an error after a tab.
-    const isAsked = outcome === 'ok' || (outcome === 'invoke' && !isRead(name));
     if (isAsked && after !== '' && !rest.includes('\t'))
       throw new HistoryError(
         `${excerpt(rest)} is more than one value; expected one, like [x 1] for a key and a value`,
@@ -281,18 +276,22 @@ function cellValue(cell: string): Json {
   }
 }
 
+/** One small integer, or a pair of them. */
+const SMALL_INTEGERS = /^(?:0|[1-9]\d{0,8}|\[(?:0|[1-9]\d{0,8}) (?:0|[1-9]\d{0,8})\])$/;
+
 /** Parses the leading EDN value and returns it with the remaining text. `lenient` is for fail and info events, which may carry anything. */
-function readValue(text: string, line: number, lenient: boolean): [Json, string] {
+function readValue(text: string, line: number, lenient: boolean): { value: Json; after: string } {
   // Most values need no reader.
-  if (text === 'nil') return [null, ''];
-  if (/^(?:0|[1-9]\d{0,8})$/.test(text)) return [Number(text), ''];
+  if (text === 'nil') return { value: null, after: '' };
+  if (SMALL_INTEGERS.test(text)) return { value: JSON.parse(text.replace(' ', ',')), after: '' };
+  if (/^:[a-z-]+$/.test(text)) return { value: text, after: '' };
   const reader = ValueReader.of(text);
   try {
     const value = reader.value(0);
-    return [value, reader.restOfLine().trim()];
+    return { value, after: reader.restOfLine().trim() };
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
-    if (lenient) return [null, text.trim()];
+    if (lenient) return { value: null, after: text.trim() };
     throw new HistoryError(`the value ${excerpt(text)} is not EDN (${error.message.replace(/^line \d+: /, '')})`, line);
   }
 }

@@ -62,6 +62,7 @@ export class UnknownFields {
 
   /** Throws HistoryError if the operations lack a key, value, result or outcome and an unknown field appears to hold it. */
   refuse(operations: readonly Operation[], columns: Columns): void {
+    if (this.#fields.size === 0) return;
     const seen = operations.filter(({ index }) => index < RECORDS_LOOKED_AT);
     const keyless = columns.key === undefined && seen.every(({ key, f }) => key === null && f !== 'txn');
     const reads = seen.filter(({ f, outcome }) => outcome === 'ok' && findsSomething(f));

@@ -165,7 +165,8 @@ export class ValueReader {
 
   /** Takes the rest of the line as text. */
   restOfLine(): string {
-    const [start, end] = [this.#at, this.#lineEnd()];
+    const start = this.#at;
+    const end = this.#lineEnd();
     this.#at = end;
     const text = this.#bytes.toString('utf8', start, end);
     this.lineIsText = !text.includes('\uFFFD') || isUtf8(this.#bytes.subarray(start, end));

@@ -2,7 +2,7 @@
 
 import type { ZodOpenApiPathsObject } from 'zod-openapi';
 import { createDocument } from 'zod-openapi';
-import { ordealVersion } from '../../trial/provenance.ts';
+import { ordealVersion } from '../../runtime/compiled.ts';
 import type { AnyRoute } from './route.ts';
 
 const API = '/api/v1';

@@ -5,8 +5,9 @@
 
 import { hostname } from 'node:os';
 import { type Night, type NightItem, NOTHING_MEASURED } from '../../history/night-records.ts';
+import { ordealVersion } from '../../runtime/compiled.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
-import { ordealVersion, provenance } from '../provenance.ts';
+import { provenance } from '../provenance.ts';
 import { fingerprintOfReason } from './fingerprint.ts';
 import { type Plan, type PlanItem, type Shard, unrun } from './plan.ts';
 import { commandOf } from './trial-result.ts';

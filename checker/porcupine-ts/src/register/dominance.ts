@@ -86,9 +86,11 @@ export class DominanceStore {
     const { record } = this;
     record[0] = position;
     record[1] = state;
-    record.set(done, HEADER);
-    record.set(free, HEADER + done.length);
-    record.set(used, HEADER + 2 * done.length);
+    // Loops, because `set` is slower for a few words.
+    let at = HEADER;
+    for (let word = 0; word < done.length; word++) record[at++] = done[word]!;
+    for (let word = 0; word < free.length; word++) record[at++] = free[word]!;
+    for (let id = 0; id < used.length; id++) record[at++] = used[id]!;
     return record;
   }
 }

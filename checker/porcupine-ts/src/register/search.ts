@@ -69,7 +69,8 @@ class RegisterSearch implements Search {
   private readonly history: RegisterHistory;
   private readonly at: RegisterConfiguration;
   private readonly candidates: RegisterCandidates;
-  private failed: DominanceStore;
+  /** Created on the first failure, which most short searches never have. */
+  private failed: DominanceStore | null = null;
   private frames: Int32Array = new Int32Array(INITIAL_FRAMES);
   private framesEnd = 0;
   /** The latest event at which a configuration failed. */
@@ -85,7 +86,6 @@ class RegisterSearch implements Search {
     this.history = history;
     this.at = new RegisterConfiguration(history, classes);
     this.candidates = new RegisterCandidates(this.at);
-    this.failed = this.newStore();
     const { timeline, optional, unlimited } = history;
     const isSparing =
       history.kinds.length - timeline.completed >= MANY_OPEN && classes.count > 0 && optional === null && !unlimited;
@@ -111,7 +111,7 @@ class RegisterSearch implements Search {
   }
 
   get memoryBytes(): number {
-    return this.failed.memoryBytes + 4 * (this.frames.length + 2 * this.at.trail.length);
+    return (this.failed?.memoryBytes ?? 0) + 4 * (this.frames.length + 2 * this.at.trail.length);
   }
 
   /** At a return that needs a decision, tries the best candidate. False if there is none or none can succeed. */
@@ -134,7 +134,7 @@ class RegisterSearch implements Search {
         return true;
       }
     }
-    if (wasThere && this.failed.dominates(at)) {
+    if (wasThere && this.failed?.dominates(at)) {
       candidates.count = below;
       return false;
     }
@@ -173,13 +173,9 @@ class RegisterSearch implements Search {
     at.free.fill(0);
     this.candidates.count = 0;
     this.framesEnd = 0;
-    this.failed = this.newStore();
+    this.failed = null;
     this.failedUpTo = -1;
     this.enterStage();
-  }
-
-  private newStore(): DominanceStore {
-    return new DominanceStore(this.at.words, this.at.classes.count, this.history.valueCount);
   }
 
   private apply(candidate: number): void {
@@ -188,6 +184,7 @@ class RegisterSearch implements Search {
   }
 
   private remember(): void {
+    this.failed ??= new DominanceStore(this.at.words, this.at.classes.count, this.history.valueCount);
     this.failed.add(this.at);
     if (this.at.position > this.failedUpTo) this.failedUpTo = this.at.position;
   }

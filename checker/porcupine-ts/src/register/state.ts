@@ -82,7 +82,7 @@ export class RegisterConfiguration {
     this.free = new Int32Array(words);
     this.used = new Int32Array(classes.count);
     this.trail = new Trail(kinds.length + 1);
-    this.occupants = new Int32Array(words * 32);
+    this.occupants = new Int32Array(timeline.slotCount);
     this.writes = new Int32Array(words);
     this.observers = new Int32Array(words);
     this.cas = new Int32Array(words);
