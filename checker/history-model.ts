@@ -63,7 +63,10 @@ export function perKey<S, I, O>(
 ): Model<unknown, unknown, Value> {
   const byKey = partitionBy<I, O>((input) => keyTag(objectOf(input)));
   const partition: typeof byKey = (operations) => {
-    const keys = byKey(operations);
+    const first = operations[0] && objectOf(operations[0].input);
+    // Most long histories have one key, and need no tag per operation.
+    const isOne = first !== undefined && operations.every(({ input }) => objectOf(input) === first);
+    const keys = isOne ? [{ key: keyTag(first), operations }] : byKey(operations);
     if (model.partition === undefined) return keys;
     const parts: Partition<I, O>[] = [];
     for (const { key, operations: own } of keys)

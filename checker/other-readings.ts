@@ -40,14 +40,11 @@ export async function otherReadings(
     const lists = [...values.values()];
     const [one = null] = lists[0] ?? [];
     const isOne = lists.length > 0 && lists.every((list) => list.length === 1 && sameJson(list[0] as Json, one));
-    if (
-      isOne &&
-      !COLLECTIONS.has(model.name) &&
-      typeof one !== 'object' &&
-      (await passes(operations, { initial: one }))
-    )
-      return [heldAtFirst(values, model.name, one)];
-    const opening = openingWith(values, model, operations);
+    const isShared = isOne && !COLLECTIONS.has(model.name) && typeof one !== 'object';
+    if (isShared && (await passes(operations, { initial: one }))) return [heldAtFirst(values, model.name, one)];
+    // Without keys, a value per key is the interpretation that has just failed.
+    const opening =
+      isShared && operations.every(({ key }) => key === null) ? [] : openingWith(values, model, operations);
     const explains =
       verdict.isolation !== undefined
         ? await passes(operations, {

@@ -28,7 +28,7 @@ export function anomaliesInOrder(data: TrialData): readonly Anomaly[] {
   const { anomalies } = data.verdict;
   const first = anomalies[0];
   let order = anomalies;
-  if (first !== undefined && MISSING_WRITE.has(first.shape)) {
+  if (anomalies.length > 1 && first !== undefined && MISSING_WRITE.has(first.shape)) {
     const weighed = anomalies
       .slice(0, WEIGHED_MAX)
       .filter((anomaly) => MISSING_WRITE.has(anomaly.shape))

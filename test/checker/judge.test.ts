@@ -217,7 +217,7 @@ test('a keyed transaction among other keyed operations is rejected, because its 
     operation(0, 'put', { key: 'x', value: 1 }),
     operation(1, 'txn', { key: '1', value: [['get', 'x']], result: [1] }),
   ];
-  expect((await judge(history)).reasons[0]).toContain('operation 1 (txn) has the key "1" of its own');
+  expect((await judge(history)).reasons[0]).toContain('operation 1 (txn) has the key "1", which would select');
   expect(objectionTo(history)).toMatchObject({ operation: 1 });
   expect((await judge(history.map((o) => (o.f === 'txn' ? { ...o, key: null } : o)))).outcome).toBe('pass');
 });
@@ -279,4 +279,9 @@ test('validation explains why a history is malformed, and accepts a well-formed 
   expect(objectionTo([operation(0, 'dance')], { model: 'kv' })?.text).toContain('the model kv knows get, put');
   expect(objectionTo([operation(0, 'cas', { value: 3 })])).toMatchObject({ operation: 0 });
   expect(objectionTo([operation(0, 'write', { value: 3 })])).toBeNull();
+});
+
+test('a read of a deleted value is a stale read', async () => {
+  const history = [operation(0, 'put', { value: 1 }), operation(1, 'delete', {}), operation(2, 'get', { result: 1 })];
+  expect((await judge(history)).anomalies).toMatchObject([{ shape: 'stale-read', facts: { overwrittenBy: 1 } }]);
 });

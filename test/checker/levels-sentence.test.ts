@@ -24,6 +24,6 @@ it('with repeated values, the sentence claims only what a single order can prove
     /^strict serializability does not hold;/,
   );
   expect(levelsSentence({ strongest: 'none', holds: [], broken: [], undecided, expected })).toMatch(
-    /^no order of all transactions was found/,
+    /^no level is decided: .* gave up/,
   );
 });

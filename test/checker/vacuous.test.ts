@@ -46,12 +46,12 @@ test('each kind of fault that was asked for must have shown an effect', () => {
 test.each<[string, readonly Partial<Operation>[], string | null]>([
   ['nothing', [], 'the history has no operation'],
   ['what failed', [{ f: 'read', outcome: 'fail' }], 'none of the 1 operations succeeded'],
-  ['writes alone', [{ f: 'write', value: 1 }], 'none of the 1 operations that succeeded says what it found'],
-  ['additions alone', [{ f: 'add', value: 1 }], 'none of the 1 operations that succeeded says what it found'],
+  ['writes alone', [{ f: 'write', value: 1 }], 'none of the 1 operations that succeeded returned a value'],
+  ['additions alone', [{ f: 'add', value: 1 }], 'none of the 1 operations that succeeded returned a value'],
   [
     'transactions that only write',
     [{ f: 'txn', value: [['w', 'x', 1]] }],
-    'none of the 1 operations that succeeded says',
+    'none of the 1 operations that succeeded returned a value',
   ],
   ['reads of nothing where nothing was written', [{ f: 'read' }, { f: 'read' }], 'nothing was ever written'],
   ['a read of nothing beside a write', [{ f: 'write', value: 1, outcome: 'info' }, { f: 'read' }], null],

@@ -168,7 +168,9 @@ describe('the API', () => {
     expect(await page()).toContain('This history has not been judged yet.');
     const { json: job } = await call<Job>('judgeTrial', 'POST', `/trials/${id}/judge`);
     expect(await service.ended(job.job)).toMatchObject({ state: 'failed' });
-    expect(await page()).toContain('This history could not be judged: old.edn: the model semaphore needs to know');
+    expect(await page()).toContain(
+      'This history could not be judged: old.edn: the model semaphore needs its number of permits',
+    );
     expect((await call('deleteTrial', 'DELETE', `/trials/${id}`)).status).toBe(204);
   });
 

@@ -115,7 +115,7 @@ describe('a partition', () => {
       [(all: Operation[]) => halves(all).slice(0, 1), 'leaves out operation 1'],
       [(all: Operation[]) => [...halves(all), ...halves(all)], 'has operation 0 twice'],
       [(all: Operation[]) => halves([...all.slice(1), { ...all[0]!, id: 7 }]), 'makes up an operation 7'],
-      [async (all: Operation[]) => halves(all), 'answers no list'],
+      [async (all: Operation[]) => halves(all), 'does not return a list'],
       [(all: Operation[]) => [all], 'returns a part that is not'],
     ];
     for (const [partition, what] of wrong)

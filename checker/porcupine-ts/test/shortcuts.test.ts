@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest';
+import { registerHistory } from '../bench/histories.ts';
+import { check } from '../src/check.ts';
+import { casRegister } from '../src/models/register.ts';
+import { verify } from '../src/verify.ts';
+import { createDice } from './histories.ts';
+import { longerHistory } from './longer-histories.ts';
+import { LONGER_CASES } from './longer-subjects.ts';
+
+it('rejects a stale read at the end of a long history in few more steps than the history takes to pass', () => {
+  const history = registerHistory({ operations: 100_000, clients: 10, values: 5 });
+  const last = ([{ f: 'write', value: 1 }, { f: 'write', value: 2 }, { f: 'read' }] as const).map((input, at) => {
+    const time = 1e9 + at;
+    return { id: time, process: 0, input, output: 1, call: time, return: time };
+  });
+  const stepsMax = check(casRegister(), history).statistics.steps + 20_000;
+  expect(check(casRegister(), [...history, ...last], { stepsMax, explainMax: 0 }).outcome).toBe('violation');
+});
+
+it('passes a stack history by the textbook order when the general search is stuck', () => {
+  const { subject, lengths, clientsMax } = LONGER_CASES.stack!;
+  const dice = createDice(~65);
+  const shape = { operations: lengths[dice.roll(4)]!, clients: 2 + dice.roll(clientsMax - 1) };
+  const { operations } = longerHistory(subject, shape, 65);
+  const [part] = check(subject.model, operations, { stepsMax: 250_000 }).partitions;
+  expect(part).toMatchObject({ outcome: 'pass', method: 'textbook search' });
+  expect(verify(subject.model, operations, part!.linearization!)).toBeNull();
+});
