@@ -1,7 +1,7 @@
 /** The interface of a history model: the operation names it accepts, and how it translates operations for the checker. */
 
 import type { Json, Operation } from '../history/operation.ts';
-import type { Functions } from '../history/operation-names.ts';
+import { type Functions, findsSomething } from '../history/operation-names.ts';
 import { type Model, type Partition, partitionBy, type Value } from './porcupine-ts/src/model.ts';
 
 /** The model cannot interpret an operation. `operation` is its index, or null if no single operation is at fault. */
@@ -77,7 +77,13 @@ export function perKey<S, I, O>(
         });
     return parts;
   };
-  return { ...model, partition } as unknown as Model<unknown, unknown, Value>;
+  return { describe, ...model, partition } as unknown as Model<unknown, unknown, Value>;
+}
+
+/** The default for a model without `describe`: "level → 3" instead of the input's JSON. */
+function describe(input: { readonly f?: string; readonly value?: Json }, output: Json | undefined): string {
+  const { f = shortJson(input), value = null } = input;
+  return `${f}${value === null ? '' : ` ${shortJson(value)}`} → ${output === undefined ? '?' : shortJson(output)}`;
 }
 
 /** An error that names the operation, the problem and what was expected. */
@@ -92,3 +98,10 @@ export function shortJson(value: Json): string {
 
 /** EDN's keywords keep their colon when they are read. */
 export const plainName = (name: string): string => (name.startsWith(':') ? name.slice(1) : name);
+
+/** A table may have one column for arguments and results. Readers sort that out for built-in names; for others the model's role decides. */
+export function withResult(operation: Operation, { functions }: HistoryModel): Operation {
+  const { f, value, result } = operation;
+  const isMisplaced = result === null && value !== null && (functions[f] === 'reads' || functions[f] === 'takes');
+  return isMisplaced && !findsSomething(f) ? { ...operation, value: null, result: value } : operation;
+}

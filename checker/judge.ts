@@ -8,7 +8,7 @@ import { isRead } from '../history/formats/event.ts';
 import type { Operation } from '../history/operation.ts';
 import { explainAnomaly } from './explain/explain.ts';
 import { initialFor, withoutOpening } from './first-values.ts';
-import { type HistoryModel, keyOfTag, knows, ModelError } from './history-model.ts';
+import { type HistoryModel, keyOfTag, knows, ModelError, withResult } from './history-model.ts';
 import type { JudgeOptions } from './judge-options.ts';
 import { withLostAppends } from './lost-appends.ts';
 import { constrains, modelFor } from './models.ts';
@@ -210,7 +210,7 @@ export function toCheck(operations: readonly Operation[], model: HistoryModel): 
     const { index, process, invokedAt, completedAt, outcome } = operation;
     if (outcome !== 'info' && completedAt === null)
       throw new ModelError(`operation ${index} is ${outcome}, but has no time of completion`, index);
-    const { input, output } = model.meaning(operation);
+    const { input, output } = model.meaning(withResult(operation, model));
     const end = outcome === 'info' ? null : completedAt;
     checked[count++] = { id: index, process, input, output, call: invokedAt, return: end };
   }

@@ -129,9 +129,7 @@ export function modelFor(name: string, operations: readonly Operation[]): Histor
   if (name !== 'auto') {
     const found = MODELS.find((model) => model.name === name) ?? userModelFor(name, operations);
     if (found !== undefined) return found;
-    throw new ModelError(
-      `no model is called "${name}": there are auto, ${MODELS.map((model) => model.name).join(', ')}`,
-    );
+    throw new ModelError(`unknown model "${name}"; available: auto, ${MODELS.map((model) => model.name).join(', ')}`);
   }
   const used = new Set<string>();
   for (const operation of operations) used.add(operation.f);

@@ -92,7 +92,9 @@ export const uniqueIdsModel: HistoryModel = {
   byKey: false,
   checked: () => perKey(uniqueIds),
   meaning(operation) {
-    const { f, key, result, outcome } = operation;
+    const { f, key, outcome } = operation;
+    // A table may have one column for arguments and results.
+    const result = operation.result ?? operation.value;
     if (outcome === 'ok' && result === null) throw wrongOperation(operation, 'answered nothing', 'an id');
     return { input: { f, key }, output: outcome === 'ok' ? result : undefined };
   },

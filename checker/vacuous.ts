@@ -7,6 +7,7 @@ import { commonError } from '../history/common-error.ts';
 import type { Json, Operation } from '../history/operation.ts';
 import { dependsOnState, observes } from '../history/operation-names.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
+import { withResult } from './history-model.ts';
 import { MODELS } from './models.ts';
 import { userModelFor } from './user-model.ts';
 import type { CheckStatistics } from './verdict.ts';
@@ -94,9 +95,10 @@ export function vacuousHistoryReasons(operations: readonly Operation[], model?: 
 
 /** Works for any operation name: a response that the model rejects in its initial state depends on state, so it could have been wrong. */
 function modelNeedsAnswer(name: string, ok: readonly Operation[]): boolean {
-  const answered = ok.filter(({ f, result }) => result !== null && f !== 'txn');
   const model = userModelFor(name, ok) ?? MODELS.find((one) => one.name === name);
-  if (model === undefined || answered.length === 0) return false;
+  if (model === undefined) return false;
+  const answered = ok.map((one) => withResult(one, model)).filter(({ f, result }) => result !== null && f !== 'txn');
+  if (answered.length === 0) return false;
   const checked = model.checked(model.initial);
   return answered.some((one) => {
     const { input, output } = model.meaning(one);

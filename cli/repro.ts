@@ -219,7 +219,7 @@ function asText(
   const [asRecorded] = rows;
   const lines = [
     `${trial.id}: ${asRecorded === undefined ? wanted : headline(asRecorded, wanted)}`,
-    `  history   judged again: ${judged === 'pass' ? 'no client saw a wrong answer' : judged}, the same as before`,
+    `  history   judged again: ${judged === 'pass' ? 'no wrong answer reached a client before the trial ended' : judged}, the same as before`,
   ];
   for (const row of rows) {
     const withAll = row.nearby === null ? 'as it was' : `seed ${row.nearby.seed}`;

@@ -4,7 +4,7 @@
  */
 
 export type Role =
-  /** Returns the current value without changing it. */
+  /** Returns the current value without changing it. Has no argument. */
   | 'reads'
   /** Tests whether an element is present. */
   | 'asks'
@@ -12,7 +12,7 @@ export type Role =
   | 'puts'
   /** Changes a number. */
   | 'counts'
-  /** Removes an element and returns it. */
+  /** Removes an element and returns it. Has no argument. */
   | 'takes'
   /** Changes the state if possible, and returns false otherwise. */
   | 'tries'

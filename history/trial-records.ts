@@ -18,7 +18,7 @@ export interface FaultRecord {
   readonly asked: Json;
   /** Evidence collected while it lasted and when it ended, e.g. messages dropped per link. Null until there is some. */
   readonly effect: Json;
-  /** Whether the evidence shows that the fault did something. */
+  /** Whether the evidence shows that the fault took effect. Stores and JSON output use this name. */
   readonly bit: boolean;
 }
 

@@ -64,8 +64,8 @@ export const chase: Fault = {
             context.links.counts(allLinks(context.world.nodes), (after) => {
               const { dropped } = difference(after, before);
               // The process state proves a kill or a pause; dropped messages prove a partition.
-              const bit = struck.some(({ proved }) => proved ?? dropped > 0);
-              healed({ evidence: { struck, dropped }, bit });
+              const tookEffect = struck.some(({ proved }) => proved ?? dropped > 0);
+              healed({ evidence: { struck, dropped }, tookEffect });
             }),
           ),
       });

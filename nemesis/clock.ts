@@ -51,7 +51,10 @@ export const clock: Fault = {
             // Reset a clock only if it jumped: leases rely on clocks that never jump.
             const right = offsetNs === 0 ? setSteady(world) : world.resetClock.bind(world);
             forEachOf(nodes, right, (after) =>
-              healed({ evidence: { reset: after }, bit: evidence.some(({ acknowledged }) => acknowledged !== false) }),
+              healed({
+                evidence: { reset: after },
+                tookEffect: evidence.some(({ acknowledged }) => acknowledged !== false),
+              }),
             );
           },
         }),

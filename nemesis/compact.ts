@@ -32,7 +32,10 @@ export const compact: Fault = {
           evidence: { accepted },
           heal: (healed) => {
             const after = nodes.map(firstIndexOf);
-            healed({ evidence: { firstIndexBefore: before, firstIndexAfter: after }, bit: accepted.includes(true) });
+            healed({
+              evidence: { firstIndexBefore: before, firstIndexAfter: after },
+              tookEffect: accepted.includes(true),
+            });
           },
         }),
     );

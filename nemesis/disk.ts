@@ -50,7 +50,7 @@ export const disk: Fault = {
             over = true;
             const down = lostNodes.sound(nodes).filter((node) => world.view(node).state === 'exited');
             forEachOf(down, world.restart.bind(world), () =>
-              healed({ evidence: full ? { stopped: [...stopped] } : {}, bit: full ? stopped.size > 0 : slowed }),
+              healed({ evidence: full ? { stopped: [...stopped] } : {}, tookEffect: full ? stopped.size > 0 : slowed }),
             );
           }),
       });

@@ -32,8 +32,8 @@ export interface ActiveFault {
   readonly summary: string;
   /** Observed right after the fault began. */
   readonly evidence: Json;
-  /** Ends the fault. `done` receives the evidence gathered while it lasted, and whether that proves an effect (`bit`). */
-  heal(done: (effect: { readonly evidence: Json; readonly bit: boolean }) => void): void;
+  /** Ends the fault. `done` receives the evidence gathered while it lasted, and whether that proves an effect. */
+  heal(done: (effect: { readonly evidence: Json; readonly tookEffect: boolean }) => void): void;
 }
 
 export interface Fault {

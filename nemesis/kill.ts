@@ -50,7 +50,7 @@ export const kill: Fault = {
                 .sound(nodes)
                 .filter((node) => ['killed', 'exited'].includes(world.view(node).state));
               forEachOf(down, world.restart.bind(world), (restarted) =>
-                healed({ evidence: { killed: evidence, restarted }, bit: evidence.some(provesKill) }),
+                healed({ evidence: { killed: evidence, restarted }, tookEffect: evidence.some(provesKill) }),
               );
             },
           }),

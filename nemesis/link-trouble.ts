@@ -53,7 +53,7 @@ export function linkTrouble(trouble: LinkTrouble): Fault {
                 context.links.counts(touched, (after) =>
                   context.links.remove(id, () => {
                     const seen = difference(after, before);
-                    healed({ evidence: { ...seen }, bit: trouble.proves(seen) });
+                    healed({ evidence: { ...seen }, tookEffect: trouble.proves(seen) });
                   }),
                 ),
             }),

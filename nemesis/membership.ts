@@ -48,7 +48,7 @@ export const membership: Fault = {
             lostNodes.end(restored.accepted);
             healed({
               evidence: { votersSeen: seen, restored: { ...restored } },
-              bit: answer.accepted || !sameNodes(seen, before),
+              tookEffect: answer.accepted || !sameNodes(seen, before),
             });
           });
         },

@@ -54,9 +54,9 @@ export function startNemesis(
     if (running === undefined) return;
     inForce.delete(index);
     underWay++;
-    running.fault.heal(({ evidence, bit }) => {
+    running.fault.heal(({ evidence, tookEffect }) => {
       const effect: Json = { atBegin: running.fault.evidence, whileItLasted: evidence };
-      observer.fault({ ...running.record, endedAt: world.clock.now(), effect, bit });
+      observer.fault({ ...running.record, endedAt: world.clock.now(), effect, bit: tookEffect });
       stepDone();
     });
   };

@@ -61,7 +61,7 @@ export function nodeLoss<Harm extends { readonly [name: string]: Json }>(loss: N
               heal: (healed) =>
                 replace(context, node, (replaced) => {
                   lostNodes.end(replaced.settled === true);
-                  healed({ evidence: replaced, bit: loss.proves(harmed) });
+                  healed({ evidence: replaced, tookEffect: loss.proves(harmed) });
                 }),
             });
           }),

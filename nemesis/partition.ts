@@ -61,7 +61,10 @@ export const partition: Fault = {
               context.links.counts(blocked, (after) =>
                 context.links.remove(id, () => {
                   const seen = difference(after, before);
-                  healed({ evidence: { dropped: seen.dropped, delivered: seen.delivered }, bit: seen.dropped > 0 });
+                  healed({
+                    evidence: { dropped: seen.dropped, delivered: seen.delivered },
+                    tookEffect: seen.dropped > 0,
+                  });
                 }),
               ),
           }),

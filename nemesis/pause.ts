@@ -26,7 +26,7 @@ export const pause: Fault = {
         heal: (healed) => {
           const still = nodes.filter((node) => world.view(node).state === 'paused');
           forEachOf(still, world.resume.bind(world), (resumed) =>
-            healed({ evidence: { paused: evidence, resumed }, bit: evidence.some(provesPause) }),
+            healed({ evidence: { paused: evidence, resumed }, tookEffect: evidence.some(provesPause) }),
           );
         },
       }),

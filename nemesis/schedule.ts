@@ -23,7 +23,7 @@ const MS = 1_000_000;
 const DURATION_MS = { min: 400, max: 3000 } as const;
 const GAP_MS = { min: 600, max: 3500 } as const;
 
-/** Trial time needed per kind of fault when there are many kinds, so that each occurs often enough to take effect once. */
+/** Minimum trial time per kind of fault, so that each takes effect at least once. */
 const NS_PER_KIND = 2_300 * MS;
 
 /** How many times longer the gaps between faults of one kind are, given the number of kinds. */

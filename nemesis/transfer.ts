@@ -46,7 +46,10 @@ export const transfer: Fault = {
           summary: `leadership ${leader} → ${heir}`,
           evidence: { ...answer, tries: tries + 1 },
           heal: (healed) =>
-            healed({ evidence: { leaderBefore: leader, leaderNow: currentLeader(context) }, bit: answer.accepted }),
+            healed({
+              evidence: { leaderBefore: leader, leaderNow: currentLeader(context) },
+              tookEffect: answer.accepted,
+            }),
         });
       });
     };

@@ -132,7 +132,7 @@ const OUTCOME_LEGEND =
 function firstCommand({ repeat: commands, repeatIn, repeatNote, trial }: TrialData): Markup | null {
   const repro = commands.find((command) => command.name === 'repro');
   if (repro === undefined || trial.outcome !== 'violation') return null;
-  return html`<p class="first-command"><span class="then">To run it again${repeatIn === undefined ? null : `, go to ${repeatIn} and type`}:</span> <code>${unbroken(repro.command)}</code>${repro.rate === undefined ? null : html` <span class="rate">${repro.rate}</span>`} <a href="#repeat-title">more</a>${repeatNote === undefined ? null : html`<br>${repeatNote}`}</p>`;
+  return html`<p class="first-command"><span class="then">To run it again${repeatIn === undefined ? null : `, go to ${repeatIn} and type`}:</span> <code>${unbroken(repro.command)}</code>${repro.rate === undefined ? null : html` <span class="rate">${repro.rate}</span>`} <a href="#repeat-title">(more commands)</a>${repeatNote === undefined ? null : html`<br>${repeatNote}`}</p>`;
 }
 
 function violation(context: Context): Markup | null {

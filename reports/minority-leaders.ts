@@ -21,7 +21,7 @@ export interface MinorityLeader {
   readonly changes: number;
 }
 
-/** The minority leaders at any of these times, once per node and term. */
+/** Lists the leaders cut off from a majority at these times, one entry per node and term. */
 export function minorityLeaders(
   data: TrialData,
   spans: ReadonlyMap<string, readonly NodeSpan[]>,

@@ -58,8 +58,8 @@ export function nodeSpans(events: readonly NodeEvent[], endNs: number): Readonly
 }
 
 /**
- * Only status events report a node's current role and term. Other events repeat the last status, which a restart invalidates: a killed
- * leader is no longer leader when it comes back.
+ * Only status events report a node's current role and term. A node's status is forgotten when it restarts, because a killed leader
+ * does not return as leader.
  */
 function after(state: NodeState | null, event: NodeEvent): NodeState {
   const before: NodeState = state ?? { up: true, paused: false, role: null, term: null, leader: null };

@@ -27,7 +27,7 @@ export function situationOf(context: SentenceContext, scale: TimeScale): readonl
   ].slice(0, FACTS_MAX);
 }
 
-/** "acknowledged the write", "answered client 3's read". Names the client if both operations are of the same kind. */
+/** "acknowledged the write", "answered client 3's read". Adds the client's name to tell two reads, or two writes, apart. */
 export function deedOf(operation: Operation, { seen, other }: Witnesses): string {
   const alike = other !== null && isRead(other) === isRead(seen) && (isRead(seen) || other.f === seen.f);
   const noun = verb(operation.f);

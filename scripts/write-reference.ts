@@ -75,7 +75,7 @@ ${table(['name', 'what it describes', 'operation → result'], models)}
 
 ## Planted bugs (\`--bug\`)
 
-\`ordeal bugs\` lists ${BUGS.length} bugs that can be switched on in the built-in cluster: what the wrong code does, what triggers it, what it breaks, and
+\`ordeal bugs\` lists ${BUGS.filter(({ breaks }) => breaks.length > 0).length} bugs and a harmless control that can be switched on in the built-in cluster: what the wrong code does, what triggers it, what it breaks, and
 its source. [finding.md](finding.md#planted-bugs) says how soon each is found.
 `;
 }

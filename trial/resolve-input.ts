@@ -19,6 +19,7 @@ const SPEC_BYTES_MAX = 64 * 1024 * 1024;
 /** Classifies a reference without opening a store. Throws InputError for an invalid spec. */
 export function subjectOf(reference: string): Subject {
   if (isBundle(reference)) return { kind: 'bundle', file: reference };
+  if (reference.includes('/') && !existsSync(reference)) throw new InputError(`${reference}: there is no such file`);
   if (!isFile(reference)) return { kind: 'trial', reference };
   return specIn(reference) ?? { kind: 'history', file: reference };
 }

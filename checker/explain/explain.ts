@@ -138,7 +138,8 @@ function stepsOf({ core, startsFrom, longest }: Violation): Anomaly['argument'] 
   if (longest.length === 0)
     return [...steps, { text: 'No order of these operations explains all answers.', operations: core }];
   for (const { ids, state, blocked } of longest.slice(0, ORDERS_TOLD)) {
-    if (ids.length > 0) steps.push({ text: `After these operations the state is ${state}.`, operations: ids });
+    const these = ids.length === 1 ? 'this operation' : 'these operations';
+    if (ids.length > 0) steps.push({ text: `After ${these} the state is ${state}.`, operations: ids });
     else if (startsFrom === null) steps.push({ text: `The initial state is ${state}.`, operations: [] });
     for (const { id, why } of blocked)
       steps.push({

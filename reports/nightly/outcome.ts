@@ -60,7 +60,7 @@ export function sentenceOfNight(night: Night): string {
 }
 
 /** Introduces the commands that repeat a night's failures. */
-export const WHERE_TO_REPEAT = `Run “repro” commands in the folder that contains this night’s index.html, and other commands in the project where the night ran. ${WITHOUT_NPX}`;
+export const WHERE_TO_REPEAT = `Run “repro” in the folder that contains this night’s index.html. Run the other commands below in the tested project. ${WITHOUT_NPX}`;
 
 /** The command that repeats the night, with every flag that affects the plan. The configuration must be unchanged. */
 export function repeatOfNight({ date, shard, budgetMs, bugs, config, system, workload }: Night): string {

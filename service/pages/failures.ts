@@ -18,7 +18,7 @@ ${groups
   .slice(0, GROUPS_MAX)
   .map(
     ({ fingerprint, count: times, planted, first, last, trials }) =>
-      html`<article class="group"><h2>${outcome(fingerprint.outcome, '')} ${shortened(capital(failureTitle(fingerprint)), 300)}</h2><p>${plural(times, 'trial')}${planted === 0 ? '' : planted === times ? ', all with a planted bug' : `, ${count(planted)} of them with a planted bug`}; first ${when(first.startedAt)}, last ${when(last.startedAt)} · <code>${fingerprint.id}</code></p><ul class="plain">${trials.map(
+      html`<article class="group"><h2>${outcome(fingerprint.outcome, '')} ${shortened(capital(failureTitle(fingerprint)), 300)}</h2><p>${plural(times, 'trial')}${planted === 0 ? '' : planted === times ? ', all with a planted bug' : `, ${count(planted)} of them with a planted bug`}; first ${when(first.startedAt)}, last ${when(last.startedAt)} · fingerprint <code>${fingerprint.id}</code></p><ul class="plain">${trials.map(
         (trial) =>
           html`<li>${trialLink(trial.id)}${trial.bugs.length === 0 ? null : html` <small>${trial.bugs.join(', ')}</small>`}</li>`,
       )}${times > trials.length ? html`<li>and ${count(times - trials.length)} more</li>` : null}</ul></article>`,

@@ -45,7 +45,7 @@ function standing({ what, outcome: of, at, name }: Standing, nights: readonly Ni
     night !== undefined
       ? html`<h1>${sentenceOfNight(night)}</h1><p class="note">Ended ${ago}${commit}</p>`
       : name === null
-        ? html`<h1>No trial has been judged yet.</h1>`
+        ? html`<h1>No night or trial result yet.</h1><p class="note">Runs with planted bugs do not count here.</p>`
         : html`<h1>Latest trial: ${trialLink(name)}, ${ago}</h1>`;
   return html`<header class="verdict ${of ?? 'none'}"><div class="verdict-line">${outcome(of, 'no result')}</div>${told}</header>`;
 }

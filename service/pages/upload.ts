@@ -37,7 +37,7 @@ ${setting(
   'tuples',
   'values are [key value] tuples',
   [RECOGNISED, ['yes', 'yes: judge each key separately'], ['no', 'no: even if they look like it']],
-  html`Jepsen’s independent tests write the key in front of each value: <code>[:x 1]</code> is the value 1 of <code>:x</code>. A value may also be a plain pair.`,
+  html`Jepsen’s independent tests write the key in front of each value: <code>[:x 1]</code> is the value 1 of <code>:x</code>. Choose “no” if your values are themselves two-element lists.`,
 )}
 <div><label>column names<input type="text" name="columns" maxlength="${INITIAL_CHARS_MAX}" placeholder="auto-detect" autocomplete="off" spellcheck="false" aria-describedby="about-columns"></label><p class="about" id="about-columns">For a table or JSON that names its fields differently: <code>process=who,f=verb,key=item</code>.</p></div>
 </div>

@@ -272,7 +272,7 @@ test('a malformed history is broken, with the reason', async () => {
   expect(await reason(operation(3, 'read'), operation(3, 'read'))).toContain('two operations have the id 3');
   expect(await reason(operation(0, 'write', { completedAt: -5 }))).toContain('before its call');
   expect(await reason(operation(0, 'write', { completedAt: null }))).toContain('no time of completion');
-  expect((await judge([], { model: 'nonsense' })).reasons[0]).toContain('no model is called "nonsense"');
+  expect((await judge([], { model: 'nonsense' })).reasons[0]).toContain('unknown model "nonsense"');
 });
 
 test('validation explains why a history is malformed, and accepts a well-formed one', () => {

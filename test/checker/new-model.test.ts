@@ -1,6 +1,8 @@
 import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
 import { checkHistory } from '../../checker/check-files.ts';
+import { toCheck } from '../../checker/judge.ts';
+import { modelFor } from '../../checker/models.ts';
 import { addModel } from '../../checker/user-model.ts';
 import { readHistory } from '../../history/read-history.ts';
 
@@ -20,4 +22,26 @@ it.each([
   const table = `client,operation,value,result,start,end\n0,raise,5,,0,1\n1,${second},2,3\n`;
   const history = await readHistory(Readable.from([table]));
   expect(await checkHistory('max.csv', history, { model: 'max' })).toMatchObject({ outcome });
+});
+
+it('a model without describe is explained with its operation names, not JSON', async () => {
+  const table = 'client,operation,value,result,start,end\n0,raise,5,,0,1\n1,highest,,0,2,3\n';
+  const { verdict } = await checkHistory('max.csv', await readHistory(Readable.from([table])), { model: 'max' });
+  expect(verdict?.anomalies[0]?.argument.at(-1)?.text).toBe('Then highest → 0 is impossible.');
+});
+
+it('with one column for arguments and results, the roles of a new model say which is which', async () => {
+  const { operations } = await readHistory(
+    Readable.from(['client,op,value,start,end\n0,raise,5,0,1\n1,highest,5,2,3\n']),
+  );
+  const model = { ...modelFor('max', operations), functions: { raise: 'puts', highest: 'reads' } } as const;
+  expect(toCheck(operations, model).map(({ output }) => output)).toEqual([null, 5]);
+});
+
+it.each([
+  [2, 'pass'],
+  [1, 'violation'],
+])('ids in the value column: 1, then %i is a %s', async (id, outcome) => {
+  const table = `client,op,value,start,end\n0,generate,1,0,1\n1,generate,${id},2,3\n`;
+  expect(await checkHistory('ids.csv', await readHistory(Readable.from([table])), {})).toMatchObject({ outcome });
 });

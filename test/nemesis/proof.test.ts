@@ -85,7 +85,7 @@ function claims(name: string, which: number, counted?: Partial<LinkCounts>): boo
     else
       world.clock.after(SECOND, () =>
         active.heal((effect) => {
-          bit = effect.bit;
+          bit = effect.tookEffect;
         }),
       );
   });

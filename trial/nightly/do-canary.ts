@@ -4,6 +4,7 @@
  */
 
 import { NOTHING_MEASURED } from '../../history/night-records.ts';
+import { plural } from '../../reports/wording.ts';
 import { ordealCommand } from '../../runtime/shell-word.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { hunt } from '../hunt.ts';
@@ -36,7 +37,7 @@ async function inSimulator(item: CanaryItem, { hunters, signal, progress }: Item
       keepGoing: false,
       invariants: by !== 'linearizability',
       signal,
-      onProgress: (totals) => progress(`${seeds + totals.seeds} seeds`),
+      onProgress: (totals) => progress(plural(seeds + totals.seeds, 'seed')),
     });
     seeds += Math.max(1, result.seeds);
     operations += result.operations;

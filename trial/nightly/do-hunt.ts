@@ -40,7 +40,8 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
       timeMs: item.timeMs,
       keepGoing: false,
       signal: doing.signal,
-      onProgress: (totals) => doing.progress(`${seeds + totals.seeds} seeds, ${finds.length} finds`),
+      onProgress: (totals) =>
+        doing.progress(`${plural(seeds + totals.seeds, 'seed')}, ${plural(finds.length, 'find')}`),
     });
     operations += result.operations;
     virtualNs += result.virtualNs;

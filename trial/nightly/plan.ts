@@ -284,7 +284,7 @@ function trialItems(matrices: readonly Matrix[], day: number, bugs: readonly str
   }
   if (items.length === 0 && cells.length > 0)
     throw new InputError(
-      'the budget leaves no time for a single trial after regressions, canaries and the hunt: raise --budget, ' +
+      `the budget leaves no time for a single trial after regressions, canaries and the hunt (${Math.ceil((Math.min(...cells.map(estimateOf)) - room) / 1000)} s short): raise --budget, ` +
         'or shorten the time in the matrices',
     );
   return items;

@@ -23,6 +23,8 @@ const WINDOW_SHARE = 1 / 8;
 /** Windows are tried after this many steps without progress. The wait grows after each failed try, which bounds the wasted work. */
 const FIRST_WAIT_STEPS = 3000;
 const WAIT_GROWTH = 4;
+/** Most steps of the textbook search are illegal, and so cheaper than those of the general search. */
+const TEXTBOOK_STEPS_PER_STEP = 2;
 
 export interface Shortcut {
   readonly method: string;
@@ -45,12 +47,13 @@ export const shortcutsOf = <S, I, O>(model: Model<S, I, O>, timeline: Timeline<I
       if (model.focus?.(operations, event < 0 ? ~event : event, interrupted, null))
         return { method: 'projection', linearization: null };
     }
-    const stepsMax = search.steps - stuckSince;
-    if (stepsMax < wait) return null;
+    const stuckFor = search.steps - stuckSince;
+    if (stuckFor < wait) return null;
     wait *= WAIT_GROWTH;
-    const steps = Math.max(WINDOW_STEPS, WINDOW_SHARE * stepsMax);
+    const steps = Math.max(WINDOW_STEPS, WINDOW_SHARE * stuckFor);
     if (WINDOWS.some((length) => isRefuted(model, timeline, stuckAt, length, interrupted, steps)))
       return { method: 'window of the last operations', linearization: null };
+    const stepsMax = TEXTBOOK_STEPS_PER_STEP * stuckFor;
     if (search.method !== GENERAL_METHOD || stepsMax < operations.length) return null;
     const memoryBytes = memoryMax - search.memoryBytes;
     const { linearization } = textbookSearch(model, operations, { stepsMax, memoryBytes, interrupted });
