@@ -1,7 +1,7 @@
 /**
- * How soon the swarm finds each planted bug, and how small the find becomes:
- * `npx tsx bench/catalogue.ts [SEEDS] [SHRINK_SECONDS] [BUG,BUG,…]` prints the table of docs/finding.md. Each bug is hunted for from seed 1 on, first
- * with all oracles and then by the clients' history alone.
+ * Measures how soon the swarm finds each planted bug and how far the failing trial shrinks. Prints the table in docs/finding.md. Each
+ * search starts at seed 1 and runs twice: with all oracles, then with the client history alone.
+ * Usage: `npx tsx bench/catalogue.ts [SEEDS] [SHRINK_SECONDS] [BUG,BUG,…]`
  */
 
 import type { Bug } from '../cluster/bugs/bug.ts';

@@ -1,10 +1,9 @@
 /**
- * How fast porcupine-ts decides, against a faithful textbook search (Wing, Gong and Lowe's, as Porcupine has it) in the same
- * run: `npx tsx bench/checker.ts`; some fifteen minutes. `--quick` gives the textbook search ten seconds for each history
- * instead of sixty and leaves out the long ones; `--cpu` measures processor time, which other work on the machine disturbs
- * less. Each generated row, and each first call, has a process of its own, so that nothing is compiled yet and memory is its
- * own. Warm times are the best of several runs. The column "Go" is what Porcupine itself took elsewhere, on another machine
- * that was like this one: to be compared with care.
+ * Compares porcupine-ts with the textbook search that Porcupine uses (Wing, Gong and Lowe). `npx tsx bench/checker.ts` takes about 15
+ * minutes. `--quick` skips long histories and gives the textbook search 10 s per history instead of 60. `--cpu` measures CPU time, which is
+ * less sensitive to other load. Each generated row and each cold call runs in a fresh process, so they share no compiled code or memory.
+ * Warm times are the best of several runs. Treat the "Go" column with care: it shows Porcupine's own times, measured on a different but
+ * similar machine.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -45,11 +44,11 @@ const milliseconds = (run: () => void): number => {
   return (user + system) / 1000;
 };
 
-/** Short runs are timed so many at a time that the clock's own time does not count. */
+/** Short runs are timed in batches of this duration, so that the cost of reading the clock is negligible. */
 const BATCH_MS = 1;
 const BATCH_MAX = 300;
 
-/** The best of several runs: at least three, and more of short ones. */
+/** Returns the best time of at least three runs. Short runs are repeated more often. */
 const best = (run: () => void): number => {
   let least = milliseconds(run);
   const until = performance.now() + Math.min(2000, 5 * least + 200);
@@ -107,7 +106,7 @@ const RECORDED: readonly {
   { name: 'key-value c01-bad, by key', go: '–', has: ({ name }) => name === 'c01-bad.txt' },
 ];
 
-/** All histories of a row once, by the one or the other: in a fresh process it is the first call. */
+/** Times one pass over a row's histories with one of the two searches. In a fresh process, this measures a cold start. */
 const judgeRow = (name: string): number => {
   const judge = flags.includes('--textbook') ? textbook : ours;
   const row = RECORDED.find((candidate) => candidate.name === name)!;
@@ -167,9 +166,9 @@ interface GeneratedRow {
   readonly go: string;
   readonly model: AnyModel;
   readonly history: () => AnyHistory;
-  /** False where the textbook search has no chance: each of its steps copies a bit for every operation. */
+  /** False if the history is too long for the textbook search, which copies one bit per operation at every step. */
   readonly forTextbook: boolean;
-  /** Of a violation the core is looked for, too. */
+  /** Whether the measurement includes finding the core of a violation. */
   readonly isExplained?: boolean;
 }
 
@@ -256,7 +255,7 @@ const GENERATED: readonly GeneratedRow[] = [
   ...UNLIKE.flatMap(([name, model]) => [unlikeRow(name, model, false), unlikeRow(name, model, true)]),
 ];
 
-/** In a process of its own: the first call, then warm ones, and the most memory that was held. */
+/** Measures the cold call, the warm calls and peak memory. Runs in a separate process. */
 const measureRow = ({ model, history, isExplained = false }: GeneratedRow): string => {
   const operations = history();
   if (flags.includes('--textbook')) {

@@ -1,6 +1,6 @@
 /**
- * Ordeal beside Porcupine (Go) on the 102 etcd logs of Porcupine's own tests: `npx tsx bench/etcd.ts PORCUPINE`, for a checkout of
- * github.com/anishathalye/porcupine. Needs `go`. Prints the medians of alternating rounds.
+ * Compares Ordeal with Porcupine on the 102 etcd logs from Porcupine's tests, and prints the medians of alternating rounds.
+ * Usage: `npx tsx bench/etcd.ts PORCUPINE`, where PORCUPINE is a checkout of github.com/anishathalye/porcupine. Needs `go`.
  */
 
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -46,7 +46,7 @@ cpSync(new URL('porcupine/time_test.go', import.meta.url), join(cwd, 'time_test.
 execFileSync('go', ['test', '-c', '-o', 'peer'], { cwd });
 
 const folder = join(cwd, 'test_data', 'jepsen');
-// Porcupine's tests leave one out.
+// Skip the one log that Porcupine's own tests skip.
 const names = readdirSync(folder).filter((name) => name.endsWith('.log') && name !== 'etcd_095.log');
 const files = names.map((name) => join(folder, name));
 const logs = await Promise.all(files.map(async (file) => (await readHistory(file)).operations));

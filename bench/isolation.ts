@@ -1,7 +1,7 @@
 /**
- * How long it takes to judge list-append transactions, after reading and from a file to the verdict, and how much memory:
- * `npx tsx bench/isolation.ts [transactions] [clients]`. Each part runs in a process of its own. Processor time is told, too, as
- * other work on the machine does not change it.
+ * Measures the time and memory needed to judge list-append transactions, with and without reading the file. Each part runs in its own
+ * process. CPU time is also reported, because other load on the machine does not affect it.
+ * Usage: `npx tsx bench/isolation.ts [transactions] [clients]`
  */
 
 import { spawnSync } from 'node:child_process';
@@ -90,7 +90,7 @@ function stopwatch(): () => { readonly seconds: number; readonly text: string } 
   };
 }
 
-/** As Jepsen writes it. */
+/** Writes a history file in Jepsen's format. */
 function writeHistory(path: string, transactions: number, clients: number): void {
   const file = openSync(path, 'w');
   let text = '';

@@ -1,7 +1,7 @@
 /**
- * Milliseconds for a million register operations of 10 clients and 5 values, in the first call of a process:
- * `npx tsx bench/million.ts [never-written|stale-read]`. Without an argument the history is linearizable and only checked; with one it ends
- * in such a read, and is judged and explained.
+ * Times a cold check of a million register operations from 10 clients on 5 values. By default the history is linearizable. With an
+ * argument, it ends in that kind of invalid read, and the time includes explaining the violation.
+ * Usage: `npx tsx bench/million.ts [never-written|stale-read]`
  */
 
 import { judge } from '../checker/judge.ts';

@@ -1,6 +1,6 @@
 /**
- * Raw throughput of the cluster on processes: requests from one process straight to the leader (and reads to every node), no
- * faults, nothing recorded. `npx tsx bench/processes.ts [--nodes 5] [--concurrency 64] [--seconds 5] [--json]`
+ * Measures the raw throughput of a cluster of real processes, without faults or recording. One process sends requests directly to the
+ * leader, and reads to every node. Usage: `npx tsx bench/processes.ts [--nodes 5] [--concurrency 64] [--seconds 5] [--json]`
  */
 
 import fs from 'node:fs';
@@ -23,7 +23,7 @@ interface Measured {
   readonly p50Ms: number;
   readonly p99Ms: number;
   readonly failed: number;
-  /** CPU time per operation, in microseconds: of this process, the network, the leader, and one follower on average. */
+  /** Microseconds of CPU time per operation for this process, the network, the leader and the average follower. */
   readonly cpuUs: {
     readonly clients: number;
     readonly network: number;
@@ -32,7 +32,7 @@ interface Measured {
   };
 }
 
-/** CPU time a process has used, in microseconds (proc(5): utime and stime, in hundredths of a second). */
+/** Returns a process's CPU time in microseconds. proc(5) reports utime and stime in hundredths of a second. */
 function cpuUs(pid: number): number {
   const text = fs.readFileSync(`/proc/${pid}/stat`, 'utf8');
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
@@ -51,7 +51,7 @@ function ask(world: ProcessesWorld, node: NodeId, request: ClientRequest): Promi
   );
 }
 
-/** `concurrency` clients, each asking again as soon as it has its answer, for `seconds`; the first fifth is warm-up. */
+/** Runs `concurrency` closed-loop clients for `seconds`. The first fifth of that time is warm-up. */
 function drive(
   world: ProcessesWorld,
   what: string,
@@ -185,7 +185,7 @@ try {
         : { node: nodes[client % nodes.length] as NodeId, request: read(client) },
     ),
   ];
-  // With a log of many thousand entries behind it, as long as the benchmark has filled it.
+  // By now the benchmark has filled this follower's log with thousands of entries.
   const follower = nodes.find((node) => node !== leader) as NodeId;
   const restartsMs: number[] = [];
   for (let round = 0; round < RESTARTS; round++) {

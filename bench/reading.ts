@@ -1,7 +1,7 @@
 /**
- * How long it takes to read and to judge a history of a million operations, and how much memory, in our NDJSON and in Jepsen's EDN:
- * `npx tsx bench/reading.ts [operations]`. Each format is read in a process of its own, so that memory is its own too. Processor time
- * says more than wall time where the machine does other work.
+ * Measures the time and memory needed to read and judge a million operations, in our NDJSON and in Jepsen's EDN. Each format runs in its
+ * own process, so that memory is measured separately. On a busy machine, trust CPU time over wall time.
+ * Usage: `npx tsx bench/reading.ts [operations]`
  */
 
 import { spawnSync } from 'node:child_process';

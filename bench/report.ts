@@ -1,6 +1,7 @@
 /**
- * How heavy a report is: `npx tsx bench/report.ts [operations…]`. For each number of operations it draws the page of a trial, opens it in
- * a browser, and measures what a reader feels: the file's size, the time until it can be used, and what each frame costs while the timeline is panned — at the anomaly, over a tenth of the trial, and with all of it in view.
+ * Measures how a trial report performs in a browser: its file size, the time until it is usable, and the cost per frame of panning the
+ * timeline. Panning is measured at three zoom levels: the anomaly, a tenth of the trial, and the whole trial.
+ * Usage: `npx tsx bench/report.ts [operations…]`
  */
 
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -53,8 +54,8 @@ async function measure(count: number): Promise<void> {
 }
 
 /**
- * One key press a frame, as a held key does it: what the scripts of each frame took on the clock, and the processor time of the page's
- * thread with all its painting, which other work on the machine does not change.
+ * Simulates a held key by pressing it once per frame. Measures the wall time of each frame's scripts. Also measures the CPU time of the
+ * page's thread, which includes painting and is not affected by other load.
  */
 async function pan(page: Page, what: string, keys: readonly string[]): Promise<void> {
   for (const key of keys) await page.keyboard.press(key);
@@ -65,7 +66,7 @@ async function pan(page: Page, what: string, keys: readonly string[]): Promise<v
     const { metrics } = await session.send('Performance.getMetrics');
     return 1000 * (metrics.find(({ name }) => name === 'ThreadTime')?.value ?? Number.NaN);
   };
-  // One by one, to know the worst by a clock that stands still while others have the processor.
+  // Measure each frame separately to find the one that takes the most CPU time.
   const each: number[] = [];
   let busyBefore = await busy();
   for (let i = 0; i < FRAMES; i++) {

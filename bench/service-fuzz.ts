@@ -1,7 +1,7 @@
 /**
- * Many odd requests, drawn from the OpenAPI document: npx tsx bench/service-fuzz.ts [requests] [seed]. Counts the statuses,
- * holds every answer against the document, and tells the memory in use after each part. Ends with code 1 for a 500, an answer
- * that the document does not have, or memory that grows.
+ * Fuzzes the service with requests generated from its OpenAPI document, and reports status counts and memory use. Exits with code 1 if a
+ * response is a 500 or does not match the document, or if memory keeps growing.
+ * Usage: `npx tsx bench/service-fuzz.ts [requests] [seed]`
  */
 
 import fc from 'fast-check';
@@ -13,7 +13,7 @@ import { runService, scratchStore, stopAndRemove } from '../test/service/running
 const REQUESTS = Number(process.argv[2] ?? 20_000);
 const SEED = Number(process.argv[3] ?? 1);
 const PARTS = 10;
-/** More than this from the second part to the last one is growth. */
+/** The run fails if memory grows by more than this between the second batch of requests and the last. */
 const GROWTH_MB_MAX = 20;
 
 const directory = scratchStore();

@@ -1,13 +1,13 @@
 /**
- * SIGKILL of the service, of a trial, of a worker, of a node, at drawn moments on one store: npx tsx bench/service-kills.ts
- * [rounds] [seed]. Ends with code 1 if anything was lost, left behind, or does not open (see test/service/killing.ts).
+ * Sends SIGKILL to the service, a trial, a worker or a node at random moments. All rounds share one store. Exits with code 1 if anything is
+ * lost, left behind or unreadable (see test/service/killing.ts). Usage: `npx tsx bench/service-kills.ts [rounds] [seed]`
  */
 
 import { rmSync } from 'node:fs';
 import { killAgainAndAgain } from '../test/service/killing.ts';
 import { scratchStore } from '../test/service/running.ts';
 
-/** A kill comes within this after something was put into the queue. */
+/** The longest delay between queueing a job and the kill. */
 const WITHIN_MS = 4000;
 
 const rounds = Number(process.argv[2] ?? 50);

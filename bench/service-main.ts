@@ -1,4 +1,4 @@
-/** The service as bench/service.ts asks it: without a limit on how often. Its first line is its address. */
+/** Starts the service for bench/service.ts, without rate limiting. Prints the service's address as the first line. */
 
 import { DEFAULT_SERVICE_LIMITS } from '../service/options.ts';
 import { startService } from '../service/start.ts';

@@ -1,8 +1,8 @@
 /**
- * How quick the service's pages are with many trials in the store: npx tsx bench/service.ts [trials]
- * Fills a store in a temporary directory, starts the service in a process of its own on a free port of loopback, and asks each
- * page for a few seconds with autocannon. Requests per second, latency at the 50th and 99th percentile, and the processor time
- * of the service for one request, which is the same on a machine that has other things to do.
+ * Measures how fast the service's pages load with many trials in the store. Usage: `npx tsx bench/service.ts [trials]`
+ * Fills a temporary store and starts the service in its own process on a free loopback port. Then autocannon requests each page for a few
+ * seconds. Reports requests per second, p50 and p99 latency, and the service's CPU time per request. Other load on the machine does not
+ * affect the CPU time.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';

@@ -1,6 +1,6 @@
 /**
- * Speed of the simulator, per second of processor time: `npx tsx bench/simulator.ts [VIRTUAL_SECONDS]`. Five nodes, the register workload, all
- * invariants on and off; and the bare event heap.
+ * Measures the simulator's speed per CPU second, running the register workload on five nodes with and without invariants. Also measures the
+ * event heap alone. Usage: `npx tsx bench/simulator.ts [VIRTUAL_SECONDS]`
  */
 
 import { DEFAULT_LIMITS, DEFAULT_TIMING } from '../cluster/replica/options.ts';
@@ -16,7 +16,7 @@ import type { Workload } from '../workload/workload.ts';
 
 const SECOND = 1_000_000_000;
 
-/** Seconds of processor time (what the wall shows on an idle machine; other work on this one does not count). */
+/** Returns the CPU seconds that `work` takes. On an idle machine, this equals wall time. */
 function secondsOf(work: () => void): number {
   const began = process.cpuUsage();
   work();

@@ -1,6 +1,6 @@
 /**
- * The store: rows written per second, the time that recording takes on the caller's thread, and how fast operations are read
- * back. `npx tsx bench/store.ts [operations]`.
+ * Measures the store's write rate, the time that recording takes on the caller's thread, and how fast operations are read back.
+ * `npx tsx bench/store.ts [operations]`.
  */
 
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { startRecorder } from '../history/recorder.ts';
 import { openStore } from '../history/store.ts';
 
 const OPEN_AT_ONCE = 64;
-/** What the design asks of a whole trial; the share of recording is given at this rate. */
+/** The target throughput of a trial. The recording overhead is reported for this rate. */
 const RATE = 5000;
 
 const count = Number(process.argv[2] ?? 500_000);

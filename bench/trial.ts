@@ -1,6 +1,6 @@
 /**
- * Whole trials on real processes without faults: recorded and judged operations per second, latency, the share of time spent
- * recording, and the time to judge against the length of the trial.
+ * Runs whole trials on real processes, without faults. Reports throughput, latency, the share of time spent recording, and how long judging
+ * takes compared with the trial itself.
  *
  *   npx tsx bench/trial.ts [--clients 64] [--seconds 10] [--rounds 3]
  */

@@ -64,7 +64,7 @@ export function objectionWithLine({ operation, text }: Objection, { lineOf }: Pi
   return line === null ? text : `line ${line}: ${text}`;
 }
 
-/** Judges one history that was read; `file` names it in the result. */
+/** Judges a parsed history. `file` is the name to use in the result. */
 export async function checkHistory(
   file: string,
   history: ReadHistory,

@@ -11,7 +11,7 @@ export interface CheckFilesOptions extends JudgeOptions, ReadHistoryOptions {
   readonly nilReads?: 'value' | 'any';
   /** For a large file, keep only the operations that the verdict refers to. */
   readonly onlyVerdict?: boolean;
-  /** Called with the reason for each file in a folder that is skipped because it is not a history. */
+  /** Called for each file in a folder that is skipped because it is not a history. */
   readonly onSkipped?: (path: string, reason: string) => void;
 }
 
@@ -20,18 +20,18 @@ export interface CheckedFile {
   /** Whether the history is linearizable. Trivially true for a vacuous history. */
   readonly valid: true | false | 'unknown';
   readonly outcome: TrialOutcome;
-  /** Operations read. */
+  /** The number of operations read from the file. */
   readonly ops: number;
   /** Time spent reading and judging. */
   readonly ms: number;
   readonly model: string | null;
   readonly format: string | null;
-  /** How the file was read, where that is not obvious. */
+  /** Notes for the user on any non-obvious choices made while reading the file. */
   readonly notes: readonly string[];
   /** An error message that includes the file name; null if the file is readable and well-formed for its model. */
   readonly error: string | null;
   /** Null if the file could not be judged. */
   readonly verdict: Verdict | null;
-  /** For a report. */
+  /** The operations, kept so that a report can show them. */
   readonly operations: readonly Operation[];
 }

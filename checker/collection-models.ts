@@ -112,7 +112,7 @@ const inAnyOrder: Model<Heap, QueueInput, Value> = {
     return input.f === 'take' ? { elements: elements.toSpliced(at, 1), unknown } : { elements, unknown };
   },
   key: ({ elements, unknown }) => JSON.stringify([unknown, elements]),
-  /** One partition per element, unless an operation found the queue empty. */
+  /** Checks each element separately, unless an operation found the queue empty. */
   partition(operations) {
     if (operations.some(({ input, output }) => input.f !== 'put' && output === null)) return [{ key: '', operations }];
     const parts = new Map<string, (typeof operations)[number][]>();

@@ -24,7 +24,7 @@ const ALIASES: { readonly [name: string]: LevelName } = {
 
 export const EXPECTED_NAMES: readonly string[] = [...LEVEL_NAMES, ...Object.keys(ALIASES)];
 
-/** The level of that name; undefined if there is none. Colons, case and blanks do not matter. */
+/** Looks up a level by name, ignoring colons, case and spaces. Returns undefined for an unknown name. */
 export const levelNamed = (text: string): LevelName | undefined => {
   const name = text.trim().replace(/^:/, '').toLowerCase().replace(/[ _]/g, '-');
   return LEVEL_NAMES.find((level) => level === name) ?? (Object.hasOwn(ALIASES, name) ? ALIASES[name] : undefined);

@@ -54,7 +54,7 @@ export function openingWith(values: FirstValues, model: Named, operations: reado
     outcome: 'ok',
     result: null,
     error: null,
-    // One after the other, as the order may matter.
+    // Run the writes one after another, because their order may matter.
     invokedAt: start - 2 * (puts.length - at),
     completedAt: start - 2 * (puts.length - at) + 1,
     node: null,

@@ -22,14 +22,14 @@ export interface Meaning {
 }
 
 export interface HistoryModel {
-  /** As given to --model. */
+  /** The name that --model accepts. */
   readonly name: string;
   readonly summary: string;
-  /** How its operations are written: one line for --help and the reference. */
+  /** A one-line description of the operation format, shown in --help and the reference. */
   readonly conventions: string;
   /** The operations it knows, each with its role: `{ read: 'reads', write: 'puts' }`. */
   readonly functions: Functions;
-  /** Whether these operations look like its own, and not like those of another model that uses the same names. */
+  /** Whether the history belongs to this model. Used to choose between models that share operation names. */
   recognises?(operations: readonly Operation[]): boolean;
   /** Builds the checker's model. `initial` is the initial value of each register or key; throws ModelError if that value is invalid. */
   checked(initial: Value): Model<unknown, unknown, Value>;
@@ -39,7 +39,7 @@ export interface HistoryModel {
   readonly initial: Value;
   /** Whether partitions are named by `keyTag(key)`. Otherwise the model chooses their names. */
   readonly byKey: boolean;
-  /** Throws ModelError for an operation that makes no sense under the model. Only for ok, info, and observed mismatches. */
+  /** Translates an ok or info operation, or an observed mismatch. Throws ModelError if the operation is invalid for the model. */
   meaning(operation: Operation): Meaning;
 }
 
@@ -99,7 +99,7 @@ export function shortJson(value: Json): string {
 /** EDN's keywords keep their colon when they are read. */
 export const plainName = (name: string): string => (name.startsWith(':') ? name.slice(1) : name);
 
-/** A table may have one column for arguments and results. Readers sort that out for built-in names; for others the model's role decides. */
+/** Some tables use one column for both arguments and results. For a custom operation, its role in the model decides which is meant. */
 export function withResult(operation: Operation, { functions }: HistoryModel): Operation {
   const { f, value, result } = operation;
   const isMisplaced = result === null && value !== null && (functions[f] === 'reads' || functions[f] === 'takes');

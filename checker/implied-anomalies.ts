@@ -54,7 +54,7 @@ const writeSkews = (lists: Lists): ReadonlyMap<string, Circle> => {
 /** Pairs of readers that saw two writers in opposite orders. */
 const longForks = (lists: Lists): ReadonlyMap<string, Circle> => {
   const found = new Map<string, Circle>();
-  /** By the transaction that was seen and the one that was missed. */
+  /** Half cycles, keyed by the writer that a reader saw and the writer that it missed. */
   const halves = new Map<string, Circle>();
   for (const sights of lists.sights.values())
     for (const seen of sights)
@@ -98,9 +98,9 @@ const sawEdge = (append: StepReference, read: Sight): ProvenEdge => ({
 });
 
 class Lists {
-  /** By transaction. */
+  /** The list lengths that each transaction read. */
   readonly sights = new Map<number, readonly Sight[]>();
-  /** By key: the longest list that was read. */
+  /** For each key, the longest list that was read. */
   private readonly longest = new Map<string, readonly Json[]>();
   private readonly appends = new Map<string, StepReference>();
 

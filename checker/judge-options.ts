@@ -5,7 +5,7 @@ import type { Value } from './porcupine-ts/src/model.ts';
 import type { CheckOptions } from './porcupine-ts/src/outcome.ts';
 
 export interface JudgeOptions {
-  /** The caller asks only whether it passes: a rejected key is neither confirmed nor explained, and counts as unknown. */
+  /** Set this if only a pass matters. A rejected key then counts as unknown, without being confirmed or explained. */
   readonly onlyPass?: boolean;
   /** A name from MODELS, or "auto". */
   readonly model?: string;

@@ -55,7 +55,7 @@ export async function judge(operations: readonly Operation[], options: JudgeOpti
     const verdict = judged(operations, initial);
     if (nilReads === 'value' || verdict.outcome !== 'violation' || !knows(model, 'write')) return verdict;
     const told = operations.filter(tellsSomething);
-    // If dropping the nil reads is enough, nothing proves an initial 0. Nil then counts as a real value, so keep the violation.
+    // If the history passes without its nil reads, nothing proves that it started at 0. Nil is then a real value, so keep the violation.
     if (told.length < operations.length && judged(told, initial).outcome !== 'violation') return verdict;
     const other = judged(told, 0);
     return other.outcome === 'violation' ? verdict : withReason(other, NIL_IS_ANY_FROM_0);
@@ -232,7 +232,7 @@ function checkOptions(options: JudgeOptions, started: number): CheckOptions {
   };
 }
 
-/** The recorded operations of a partition, plus those on its keys that the checker did not receive (mostly failed ones). */
+/** Collects a partition's recorded operations. Includes those on its keys that the checker never received, such as failed ones. */
 function recordedPart(operations: readonly Operation[], part: Part): readonly Operation[] {
   const members = new Set(part.map(({ id }) => id));
   const keys = new Set(operations.filter(({ index }) => members.has(index)).map(({ key }) => key));

@@ -122,8 +122,8 @@ export function modelNames(): readonly string[] {
 }
 
 /**
- * The model of that name; for "auto" the first one that knows all functions of the history and recognises it. Throws
- * ModelError if there is none.
+ * Looks up a model by name. "auto" picks the first model that supports all of the history's functions and recognises the history. Throws
+ * ModelError if no model fits.
  */
 export function modelFor(name: string, operations: readonly Operation[]): HistoryModel {
   if (name !== 'auto') {
@@ -145,7 +145,7 @@ export function modelFor(name: string, operations: readonly Operation[]): Histor
 /** The maximum number of functions listed in the error when no model fits. */
 const NAMED_MAX = 10;
 
-/** Names the model that knows most of the functions, and what it lacks, rather than every function of every model. */
+/** Keeps the error short by naming only the closest model and the functions that it lacks. */
 function noModelKnows(used: readonly string[]): string {
   const unknownTo = (model: HistoryModel): readonly string[] => used.filter((f) => !knows(model, f));
   const listed = (names: readonly string[]): string =>

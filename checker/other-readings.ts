@@ -42,7 +42,7 @@ export async function otherReadings(
     const isOne = lists.length > 0 && lists.every((list) => list.length === 1 && sameJson(list[0] as Json, one));
     const isShared = isOne && !COLLECTIONS.has(model.name) && typeof one !== 'object';
     if (isShared && (await passes(operations, { initial: one }))) return [heldAtFirst(values, model.name, one)];
-    // Without keys, a value per key is the interpretation that has just failed.
+    // In a history without keys, per-key initial values would only repeat the interpretation that just failed.
     const opening =
       isShared && operations.every(({ key }) => key === null) ? [] : openingWith(values, model, operations);
     const explains =
@@ -63,7 +63,7 @@ export async function otherReadings(
   return [];
 }
 
-/** "x did not hold 130 before the test", plus the --initial flag to use if it did. `one` is the value shared by all keys, or null. */
+/** Describes the assumed initial values and suggests an --initial flag. `one` is the value shared by all keys, or null. */
 function heldAtFirst(values: FirstValues, model: string, one: Json): string {
   const shown = [...values].slice(0, SHOWN_MAX).map(([key, list]) => {
     const held = list.slice(0, SHOWN_MAX).map((value) => JSON.stringify(value));
@@ -78,7 +78,7 @@ function heldAtFirst(values: FirstValues, model: string, one: Json): string {
 /** Quotes JSON for a shell. */
 const quoted = (json: string): string => (/^[\w.-]+$/.test(json) ? json : `'${json.replaceAll("'", "'\\''")}'`);
 
-/** The history with numeric strings converted to numbers; null if no value was written as one type and read as the other. */
+/** Converts numeric strings to numbers. Returns null unless some value was written as one type and read as the other. */
 function numbersForTexts(
   operations: readonly Operation[],
 ): { readonly operations: Operation[]; readonly number: string; readonly written: 'number' | 'text' } | null {

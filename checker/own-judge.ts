@@ -31,7 +31,7 @@ export function addJudge(name: string, judge: Judge): void {
 
 export const judgeNames = (): readonly string[] => [...JUDGES.keys()];
 
-/** The verdict of the judge of that name; null if there is none. */
+/** Runs the custom judge with this name. Returns null if there is no such judge. */
 export function judgedByOwn(name: string, operations: readonly Operation[], counts: HistoryCounts): Verdict | null {
   const judge = JUDGES.get(name);
   if (judge === undefined) return null;

@@ -8,7 +8,7 @@ import type { Anomaly } from './isolation/src/index.ts';
 import { judgeAsTransactions } from './transactions.ts';
 import type { Verdict } from './verdict.ts';
 
-/** Tries the relevant steps, then whole transactions, then adds their writers. Returns the first to show the anomaly, or null. */
+/** Returns the first extract that shows the anomaly, or null. Tries the relevant steps, then whole transactions, then adds writers. */
 export const smallHistory = (
   example: Anomaly,
   operations: readonly Operation[],

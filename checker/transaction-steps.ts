@@ -12,7 +12,7 @@ export const stepName = ([f]: Step): string => {
 
 export const isRead = (step: Step): boolean => stepName(step) === 'r';
 
-/** The key that a step accesses. It is prefixed with the operation's key, if any, which identifies one of several independent tests. */
+/** The key that a step accesses. If the operation has its own key, that becomes a prefix, to keep independent tests apart. */
 export const stepKey = ({ key: test }: Pick<Operation, 'key'>, [, key = null]: Step): string => {
   const name = typeof key === 'string' ? key : JSON.stringify(key);
   return test === null ? name : `${test}: ${name}`;

@@ -25,7 +25,7 @@ export interface JudgedHistory {
   readonly kind: TransactionHistory['kind'];
   readonly result: IsolationResult;
   readonly expected: readonly LevelName[];
-  /** Why the order that proves a pass does not replay; null if it does. */
+  /** The error from replaying the certificate of a pass, or null if the replay succeeded. */
   readonly wrong: string | null;
   readonly ms: number;
 }

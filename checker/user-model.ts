@@ -15,7 +15,7 @@ export interface Model<State = unknown> {
    * unknown: accept whichever response this state would produce.
    */
   step(state: State, operation: Invocation, result: Json | undefined): State | undefined;
-  /** Equal for equal states, and for no others. Default: the state as JSON. */
+  /** Identifies a state: keys must be equal exactly when states are. Defaults to the state's JSON. */
   key?(state: State): string | number;
 }
 

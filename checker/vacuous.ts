@@ -16,7 +16,7 @@ import type { CheckStatistics } from './verdict.ts';
 export const OK_MIN = 20;
 /** Below this success rate, the clients were mostly unable to reach the cluster. */
 export const OK_SHARE_MIN = 0.05;
-/** Without operations on one key that overlap, any system that answers in order passes. */
+/** Unless some operations on the same key overlap, any system that answers in order passes. */
 export const OVERLAPPING_PAIRS_MIN = 10;
 
 /**
@@ -71,8 +71,8 @@ export function neverDoneReasons(operations: readonly Operation[]): string[] {
 }
 
 /**
- * Why a third-party history without a violation is vacuous. The bar is lower than for a trial, because we do not know how the history was
- * produced: it only needs one response that could have been wrong.
+ * Explains why a passing third-party history proves nothing. One response that could have been wrong is enough to avoid this verdict. The
+ * bar is lower than for a trial, because we do not know how the history was produced.
  */
 export function vacuousHistoryReasons(operations: readonly Operation[], model?: string): string[] {
   if (operations.length === 0) return ['the history has no operation'];
@@ -93,7 +93,7 @@ export function vacuousHistoryReasons(operations: readonly Operation[], model?: 
   return ['nothing was ever written, and nothing was found: no answer was put to the test'];
 }
 
-/** Works for any operation name: a response that the model rejects in its initial state depends on state, so it could have been wrong. */
+/** Looks for a response that the model rejects in its initial state. Such a response depends on state, so it could have been wrong. */
 function modelNeedsAnswer(name: string, ok: readonly Operation[]): boolean {
   const model = userModelFor(name, ok) ?? MODELS.find((one) => one.name === name);
   if (model === undefined) return false;

@@ -16,13 +16,13 @@ export interface Anomaly {
   readonly violation: ViolationKind;
   readonly shape: AnomalyShape;
   readonly key: string | null;
-  /** Indexes of operations: a smallest sub-history found that no order explains. Empty for invariants and liveness. */
+  /** The indexes of the smallest set of operations found that no order explains. Empty for invariant and liveness violations. */
   readonly core: readonly number[];
   /** The second, independent method that rejects the core too: "enumeration", "textbook search". Null if not applicable. */
   readonly confirmedBy: string | null;
   /** The operation that exposes the contradiction (usually a read), or null. */
   readonly culprit: number | null;
-  /** Nanoseconds since the start of the trial: where to open the timeline. */
+  /** Where the timeline should open, in nanoseconds since the trial began. */
   readonly at: number;
   /** A numbered argument, each step naming the operations it rests on. */
   readonly argument: readonly { readonly text: string; readonly operations: readonly number[] }[];
@@ -30,7 +30,7 @@ export interface Anomaly {
   readonly facts: { readonly [name: string]: Json };
 }
 
-/** How one key (or the whole history where there are no keys) was judged. */
+/** The verdict for one key, or for the whole history if it has no keys. */
 export interface KeyVerdict {
   readonly key: string | null;
   readonly valid: true | false | 'unknown';
@@ -60,11 +60,11 @@ export interface Verdict {
   readonly valid: true | false | 'unknown';
   /** Model the history was judged by, e.g. "cas-register". */
   readonly model: string;
-  /** Why unknown, vacuous or broken; one sentence each. */
+  /** The reasons for an unknown, vacuous or broken outcome, one sentence each. */
   readonly reasons: readonly string[];
   /** In the order in which they should be explained. */
   readonly anomalies: readonly Anomaly[];
-  /** Keys that failed or could not be decided; passed keys only as a count in the statistics. */
+  /** The keys that failed or could not be decided. Keys that passed are only counted, in the statistics. */
   readonly keys: readonly KeyVerdict[];
   readonly statistics: CheckStatistics;
   /** Present for transactions that are checked against isolation levels. */

@@ -1,7 +1,7 @@
 /**
- * A client of the key-value cluster: one replicated session, one operation at a time, with retries that apply at most once (Raft
- * dissertation, section 6.3). An operation ends as ok with its result, as fail only if no attempt can ever take effect, and otherwise as
- * info.
+ * A client of the key-value cluster. It runs one operation at a time in a replicated session, so a retried command applies at most once
+ * (Raft dissertation, section 6.3). An operation that gets a result is ok. It is a fail only if no attempt can ever take effect. Otherwise
+ * it is info.
  */
 
 import type { Json } from '../history/operation.ts';
@@ -17,9 +17,9 @@ export type CommandOutcome =
 
 export interface ClientOptions {
   readonly world: ReplicaWorld;
-  /** Where reads go first. Writes follow the leader. */
+  /** The node that reads are sent to first. Writes go to the leader. */
   readonly home: NodeId;
-  /** Identifies the session across retries of opening it; unique in the trial. */
+  /** Lets a retried open-session request find the same session. Must be unique within the trial. */
   readonly nonce: string;
   /** Ids of requests, unique among all clients of the world. */
   readonly nextRequestId: () => number;
@@ -169,7 +169,7 @@ export class Client {
   }
 }
 
-/** True if a command only reads: served without the log. */
+/** Whether a command only reads. Such commands bypass the log. */
 export function isRead(command: KvCommand): boolean {
   return command.f === 'get' || (command.f === 'txn' && command.steps.every((step) => step.f === 'get'));
 }

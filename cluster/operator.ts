@@ -7,7 +7,7 @@ import type { NodeId } from './world.ts';
 
 /** A node's last reported status. It may be stale: a paused leader still appears to be leader. */
 export interface NodeStatus {
-  /** "leader" and "follower" are understood by faults; any other word is only shown to people. */
+  /** Faults recognise "leader" and "follower". Any other role is only displayed. */
   readonly role: string;
   /** Increases with each new leader. If two nodes claim to lead, the one with the higher term is the leader. */
   readonly term: number;

@@ -7,7 +7,7 @@
 import type { Json } from '../history/operation.ts';
 import type { LogLine, MessageRecord, NodeEvent } from '../history/trial-records.ts';
 
-/** "n1", "n2", …: the name of a node, stable across restarts. */
+/** A node's name, such as "n1". It is stable across restarts. */
 export type NodeId = string;
 
 /** Time as the trial sees it: real on processes, virtual in the simulator. Integer nanoseconds since the start of the trial. */
@@ -40,7 +40,7 @@ export type Capability = (typeof CAPABILITIES)[number];
 
 /** How one direction of one link treats messages. Integers only; probabilities in parts per million. */
 export interface LinkRule {
-  /** Messages vanish, the connection stays. */
+  /** Drops messages but keeps the connection open. */
   readonly drop: boolean;
   /** The connection itself is closed and refused. */
   readonly cut: boolean;
@@ -49,7 +49,7 @@ export interface LinkRule {
   /** Share of messages that are held back by an extra `delayNs + jitter`, and so overtaken by later ones. */
   readonly reorderPpm: number;
   readonly delayNs: number;
-  /** Added to the delay: uniform in 0..jitterNs. Order is kept unless `reorderPpm` says otherwise. */
+  /** Adds a uniformly random delay of up to this much. Messages stay in order unless `reorderPpm` is set. */
   readonly jitterNs: number;
   /** Bytes per second, or 0 for no limit. */
   readonly bytesPerSecond: number;
@@ -81,7 +81,7 @@ export interface LinkCounts extends DirectedLink {
   readonly reordered: number;
 }
 
-/** Clock of a node relative to the trial's: `offsetNs` is added once as a jump, then it runs at 1 + ratePpm/10^6. */
+/** Skews a node's clock relative to the trial's. The clock jumps once by `offsetNs`, then runs at a rate of 1 + ratePpm/10^6. */
 export interface ClockSetting {
   readonly offsetNs: number;
   readonly ratePpm: number;
@@ -132,7 +132,7 @@ export interface World {
   linkCounts(done: (counts: readonly LinkCounts[]) => void): void;
   /** Kills a node immediately; its unsynced data is lost. */
   kill(node: NodeId, done: (evidence: Evidence) => void): void;
-  /** Starts a killed or exited node on the disk it left; done when it accepts clients again. */
+  /** Restarts a killed or exited node with its existing disk. Calls `done` when it accepts clients again. */
   restart(node: NodeId, done: (evidence: Evidence) => void): void;
   pause(node: NodeId, done: (evidence: Evidence) => void): void;
   resume(node: NodeId, done: (evidence: Evidence) => void): void;
@@ -144,8 +144,8 @@ export interface World {
   /** Deletes everything a killed node has on disk. */
   wipe(node: NodeId, done: (evidence: Evidence) => void): void;
   /**
-   * Flips one bit of a file of a node that is down. The evidence says which (`flipped: true`, file, offset, bit, and the byte
-   * before and after), or why none (`flipped: false`).
+   * Flips one bit in a stopped node's files. On success, the evidence has `flipped: true`, the bit's location, and the byte before and
+   * after. Otherwise it has `flipped: false` and the reason.
    */
   flipBit(node: NodeId, choice: BitChoice, done: (evidence: Evidence) => void): void;
   /** Sets whether a node may exit on its own, as some do after removal. Worlds without this method go by the node's exit code. */
@@ -157,6 +157,6 @@ export interface WorldObserver {
   nodeEvent(event: NodeEvent): void;
   logLine(line: LogLine): void;
   message(record: MessageRecord): void;
-  /** Reports an unrequested node exit (`detail.node` names the node), which is a violation, or a failure of Ordeal itself (`broken`). */
+  /** Reports a failure. An unrequested node exit sets `detail.node` and is a violation. A failure in Ordeal itself is `broken`. */
   failure(reason: string, detail: Json): void;
 }

@@ -73,7 +73,7 @@ export function pushCompletion(cells: Cell[], o: Operation): void {
   cells.push(o.outcome, jsonCell(o.result), o.error, o.completedAt, o.node, o.index);
 }
 
-/** The operation in a row of `SELECT position, process, f, key, value, outcome, result, error, invoked_at, completed_at, node`. */
+/** Parses a row of `SELECT position, process, f, key, value, outcome, result, error, invoked_at, completed_at, node`. */
 export function rowOperation(row: readonly unknown[]): Operation {
   return {
     index: row[0] as number,

@@ -21,7 +21,7 @@ const json = text.refine((written) => {
     return false;
   }
 });
-/** Null, a number as itself, or anything as JSON text. */
+/** A cell holds null, a plain number, or any other value as JSON text. */
 const jsonCell = z.union([z.null(), z.number(), json]);
 const jsonOf = (schema: z.ZodType) => json.refine((written) => schema.safeParse(JSON.parse(written)).success);
 const outcome = z.enum(['pass', 'violation', 'unknown', 'vacuous', 'broken']);
@@ -119,7 +119,7 @@ const LATER_ROWS: typeof ROWS = {
     .refine(({ tries, same, other }) => same + other <= tries),
 };
 
-/** Throws StoreError unless the store at `path`, unpacked from `bundle`, has our tables, exactly one trial and only valid rows. */
+/** Validates the store that was unpacked to `path`. Throws StoreError unless it has our tables, exactly one trial and only valid rows. */
 export function verifyBundled(path: string, bundle: string): void {
   const db = openDatabase(path, 'read');
   try {

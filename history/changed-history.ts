@@ -1,4 +1,4 @@
-/** Whether a recorded history was changed afterwards. */
+/** Detects whether a history was changed after it was recorded. */
 
 import { historyDigest } from './history-digest.ts';
 import type { Store } from './store.ts';

@@ -51,7 +51,7 @@ function addFolder(folder: Buffer, files: HistoryFile[], depth: number): void {
     if (name.startsWith('.')) continue;
     const whole = Buffer.concat([folder, Buffer.from(folder.at(-1) === SLASH ? '' : '/'), bytes]);
     const path = normalize(whole.toString());
-    // Links are not followed into folders: Jepsen's `latest` would be judged twice.
+    // Do not follow links to folders, or the run that Jepsen's `latest` points to would be judged twice.
     if (lstatSync(whole, { throwIfNoEntry: false })?.isDirectory() === true) addFolder(whole, files, depth + 1);
     else if (isFile(whole) && !(jepsenRun && BESIDE_HISTORY_EDN.has(name.replace(/\.gz$/, ''))))
       files.push({ path, named: false, ...(isUtf8(whole) ? {} : { bytes: whole }) });
@@ -75,7 +75,7 @@ export const NO_HISTORY =
 const HISTORY = /(?:\.(?:ndjson|jsonl)|(?:^|\/)(?:history[^/]*\.(?:edn|txt|log|json|csv)|jepsen\.log))(?:\.gz)?$/i;
 const EDN = /\.edn(?:\.gz)?$/i;
 
-/** Whether an unrecognised file in a folder is an error instead of being skipped. An unchecked history must not look like a pass. */
+/** Whether to report an unrecognised file as an error instead of skipping it. An unchecked history must not look like a pass. */
 export function mustBeHistory(path: string, holds: Unrecognised): boolean {
   return (
     holds === 'like a history' || holds === 'no text' || HISTORY.test(path) || (holds === 'nothing' && EDN.test(path))

@@ -35,9 +35,9 @@ export type Fingerprint = z.output<typeof fingerprintSchema>;
 
 /** An item's measurements; null where one does not apply. */
 export const measuresSchema = z.strictObject({
-  /** Operations that a checker judged. */
+  /** The number of operations checked. */
   operations: count,
-  /** Seeds of the simulator that were tried. */
+  /** The number of simulator seeds tried. */
   seeds: count,
   virtualNs: length.nullable(),
   checkMs: length.nullable(),
@@ -47,7 +47,7 @@ export const measuresSchema = z.strictObject({
   recoveryNs: length.nullable(),
   /** Wall time until a canary was caught. */
   detectedMs: length.nullable(),
-  /** Faults that were asked for, and those of them that took effect. */
+  /** How many faults were requested, and how many of them took effect. */
   faults: count,
   faultsBit: count,
 });
@@ -99,11 +99,11 @@ export type NightItem = z.output<typeof nightItemSchema>;
 
 export const nightSchema = z.strictObject({
   format: z.literal('ordeal-night 1'),
-  /** "2026-11-21"; a second night of that date in the same store is "2026-11-21-2". */
+  /** The night's date, such as "2026-11-21". A second night on that date in the same store gets "2026-11-21-2". */
   id: z.string().max(40),
   /** The date from which all seeds are derived. */
   date: calendarDate,
-  /** Which part of the night this is; null for a whole one. */
+  /** Which shard of the night this record covers. Null if it covers the whole night. */
   shard: z.strictObject({ index: z.number().int().min(1), count: z.number().int().min(1).max(1000) }).nullable(),
   /** Hash of the whole night's plan: shards with the same one belong together. */
   plan: z.string().regex(/^[0-9a-f]{12}$/),

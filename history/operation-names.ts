@@ -1,6 +1,6 @@
 /**
- * The operations of the built-in models, each with its role. They stand here, below the models, because a file is read before its model is
- * known. A new model may list its operations in its own file instead.
+ * The operations of the built-in models, each with its role. They are defined here because a file is read before its model is known. A new
+ * model may list its operations in its own file instead.
  */
 
 export type Role =
@@ -39,23 +39,23 @@ const ALL: Functions = { ...CAS_REGISTER, ...KV, ...SET, ...COUNTER, ...STACK, .
 export const namesOf = (functions: Functions, ...roles: readonly Role[]): string[] =>
   Object.entries(functions).flatMap(([name, role]) => (roles.includes(role) ? [name] : []));
 
-/** A test for the built-in names that have one of these roles. */
+/** Builds a predicate that matches the built-in operations with any of these roles. */
 export const hasRole = (...roles: readonly Role[]): ((f: string) => boolean) => {
   const names = new Set(namesOf(ALL, ...roles));
   return (f) => names.has(f);
 };
 
-/** Changes nothing. */
+/** Whether the operation leaves the state unchanged. */
 export const observes = hasRole('reads', 'asks');
 
-/** On success, must report the value it found (possibly null). */
+/** Whether a successful operation must report the value it found, which may be null. */
 export const findsSomething = hasRole('reads', 'takes');
 
-/** Its result depends on the state, so it can be wrong. */
+/** Whether the operation's result depends on the state, and so can be wrong. */
 export const dependsOnState = hasRole('reads', 'asks', 'takes', 'tries', 'issues');
 
-/** Stores a value that other operations may observe. */
+/** Whether the operation stores a value that others may observe. */
 export const putsValue = hasRole('puts');
 
-/** Changes the state on success, without removing an element. */
+/** Whether a successful operation changes the state without removing an element. */
 export const changesState = hasRole('puts', 'counts', 'tries', 'issues');

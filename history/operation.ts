@@ -15,9 +15,9 @@ export type Invocation = Pick<Operation, 'f' | 'key' | 'value'>;
 export type Completion = Pick<Operation, 'outcome' | 'result' | 'error'>;
 
 export interface Operation {
-  /** Position in the history, in order of invocation, from 0. */
+  /** The operation's zero-based position in invocation order. */
   readonly index: number;
-  /** Logical, single-threaded client. An info outcome retires the number: no later operation carries it. */
+  /** Identifies a single-threaded logical client. After an info outcome, the number is never used again. */
   readonly process: number;
   /** The function, as the workload names it: "read", "write", "cas", "append", … */
   readonly f: string;

@@ -5,7 +5,7 @@ import type { TrialOutcome } from './trial-records.ts';
 export const EXIT_USAGE = 64;
 export const EXIT_INTERRUPTED = 130;
 
-/** pass 0, violation 1, unknown 2, vacuous 3, broken 4. */
+/** Returns 0 for pass, 1 for violation, 2 for unknown, 3 for vacuous and 4 for broken. */
 export function exitCodeOf(outcome: TrialOutcome): number {
   switch (outcome) {
     case 'pass':

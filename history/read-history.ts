@@ -24,7 +24,7 @@ export interface ReadHistory {
   /** True for Knossos files: the registers' initial value is unspecified, and a `nil` read may mean "any value". */
   readonly initialUnknown: boolean;
   readonly notes: readonly string[];
-  /** The line on which an operation begins, by its index. */
+  /** Maps an operation's index to the line on which it begins. */
   readonly lineOf: (index: number) => number | null;
 }
 

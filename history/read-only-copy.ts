@@ -33,7 +33,7 @@ export function copyDatabase(file: string, directory: string): string {
   return copy;
 }
 
-/** Opens a copy that is gone as soon as it is closed. */
+/** Opens a temporary copy of the database, which disappears when it is closed. */
 export function openCopy(file: string): Database {
   const directory = mkdtempSync(join(tmpdir(), 'ordeal-read-only-'));
   try {

@@ -69,7 +69,7 @@ export interface RecorderOptions {
   readonly batchRowsMax?: number;
   /** `overloaded` is true while more than this many rows are unwritten. */
   readonly backlogRowsMax?: number;
-  /** Size that the store's file may grow to; beyond it recording fails as on a full disk. No limit by default. */
+  /** The maximum size of the store's file, unlimited by default. Beyond it, recording fails as if the disk were full. */
   readonly storeBytesMax?: number;
 }
 
@@ -262,7 +262,7 @@ class ThreadRecorder implements Recorder {
     if (++this.#rowsWaiting >= this.#batchRowsMax) this.#send();
   }
 
-  /** Hands everything since the last batch to the thread: one message, one transaction. */
+  /** Sends everything recorded since the last batch to the worker thread, which writes it in one transaction. */
   #send(): void {
     if (this.#rowsWaiting === 0 || this.#closing) return;
     const batch = this.#rest;

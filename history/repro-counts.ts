@@ -1,6 +1,6 @@
 /**
- * How often a recorded failure reproduced on reruns, which a single recording cannot show. Each `ordeal repro` adds one row to the
- * `repro_counts` table. The rows are included in the trial's bundle.
+ * Counts how often a recorded failure reproduces on reruns. Each `ordeal repro` adds one row to the `repro_counts` table. The rows are
+ * included in the trial's bundle.
  */
 
 import { join, resolve } from 'node:path';
@@ -16,7 +16,7 @@ export interface ReproCount {
   /** The oracle that the recorded trial failed, e.g. "linearizability"; null if it did not fail. */
   readonly oracle: string | null;
   readonly tries: number;
-  /** Tries that matched the recorded trial: both failed the same oracle, or neither failed. */
+  /** The number of reruns that matched the recorded trial, by failing the same oracle or by also not failing. */
   readonly same: number;
   /** Tries that failed in a different way. */
   readonly other: number;
@@ -34,7 +34,7 @@ export function saveReproCount(directory: string, id: string, count: ReproCount)
   });
 }
 
-/** All counts of a trial, oldest first; none in a store of an earlier version. Throws StoreError. */
+/** Reads a trial's reproduction counts, oldest first. Stores from earlier versions have none. Throws StoreError. */
 export function readReproCounts(directory: string, id: string): ReproCount[] {
   return withDatabase(directory, 'read', (db) => {
     if (db.prepare("SELECT 1 FROM sqlite_master WHERE name = 'repro_counts'").get() === undefined) return [];

@@ -10,16 +10,16 @@ import { StoreError } from './store-error.ts';
 
 /** One migration per version after the first. They only add tables and columns, so an older store can be upgraded in place. */
 const ADDITIONS: readonly string[] = [
-  // 2: the history of nightly runs.
+  // Version 2 adds the history of nightly runs.
   `CREATE TABLE nights (
      number INTEGER PRIMARY KEY, id TEXT NOT NULL UNIQUE, started_at INTEGER NOT NULL, record TEXT NOT NULL);
    CREATE INDEX nights_by_start ON nights (started_at);`,
-  // 3: how often a trial failed again.
+  // Version 3 adds counts of how often a failure reproduced.
   `CREATE TABLE repro_counts (
      trial INTEGER NOT NULL, position INTEGER NOT NULL, at INTEGER NOT NULL, code TEXT, oracle TEXT,
      tries INTEGER NOT NULL, same INTEGER NOT NULL, other INTEGER NOT NULL,
      PRIMARY KEY (trial, position)) WITHOUT ROWID;`,
-  // 4: the digest of a history, taken when recording ends.
+  // Version 4 adds a digest of each history, taken when recording ends.
   'ALTER TABLE trials ADD COLUMN history_digest TEXT;',
 ];
 /** Incremented on every schema change. Stored in `PRAGMA user_version`. */

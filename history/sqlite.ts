@@ -18,7 +18,7 @@ export function openSqlite(file: string, options: Options = {}): Database {
   }
 }
 
-/** From npm 12 on a dependency's install script runs only where the project approves it; our own package.json does. */
+/** Since npm 12, a dependency's install script runs only if the project approves it. Our own package.json approves this one. */
 function buildCommand(): string {
   const ignoresScripts = npm('config', 'get', 'ignore-scripts') === 'true';
   const rebuild = `npm rebuild${ignoresScripts ? ' --ignore-scripts=false' : ''}`;

@@ -26,7 +26,7 @@ export const STORE_FILE = 'ordeal.sqlite';
 /** How long one process waits for another one's transaction. */
 const BUSY_TIMEOUT_MS = 20_000;
 const INSERT_ROWS = 5000;
-/** SQL for the trial that a run repeats. Guarded so that corrupt provenance JSON does not hide the run. */
+/** An SQL expression for the trial that a run repeats. It validates the JSON first, so that corrupt provenance does not hide the run. */
 const REPEAT_OF = "CASE WHEN json_valid(provenance) THEN json_extract(provenance, '$.repeatOf') END";
 
 export interface Store {
@@ -41,14 +41,14 @@ export interface Store {
    * provenance) unless there are only reruns. Throws StoreError unless exactly one trial matches.
    */
   getTrial(reference: string): TrialRow;
-  /** In order of invocation. The store must not be used for writing while an iterator is open. */
+  /** Yields the operations in invocation order. Do not write to the store while the iterator is open. */
   readOperations(id: string): IterableIterator<Operation>;
   countOperations(id: string): number;
   readFaults(id: string): FaultRecord[];
   readNodeEvents(id: string): NodeEvent[];
   readLogLines(id: string): LogLine[];
   readMessages(id: string): MessageRecord[];
-  /** The `max` messages sent closest to `moments`, in recorded order, and the trial's total number of messages. */
+  /** Reads the `max` messages sent closest to `moments`, in recorded order. Also returns the trial's total message count. */
   readMessagesNear(
     id: string,
     moments: readonly number[],
@@ -58,7 +58,7 @@ export interface Store {
   writeBatch(id: string, batch: Batch): void;
   /** Writes operations that were recorded elsewhere. Indexes must be those of the history. */
   writeOperations(id: string, operations: Iterable<Operation>): void;
-  /** Stores a verdict durably; also for an unfinished trial. */
+  /** Stores a verdict durably. The trial need not have finished. */
   saveVerdict(id: string, outcome: TrialOutcome, verdict: object): void;
   /** Marks a trial as finished. May be called again after rejudging; only the first call computes the history's digest. */
   finishTrial(id: string, end: TrialEnd): void;

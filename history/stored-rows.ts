@@ -10,7 +10,7 @@ export interface Row {
   readonly [column: string]: unknown;
 }
 
-/** `2026-11-21-0403-register-s42`: when (UTC), what, and which seed. */
+/** Builds an id from the UTC start time, workload and seed, such as `2026-11-21-0403-register-s42`. */
 export function trialIdStem(trial: NewTrial): string {
   const iso = new Date(trial.startedAt).toISOString();
   // The workload may be the path of a user's file.
@@ -41,7 +41,7 @@ export function trialRow(row: unknown): TrialRow {
     marks: parsed(r.marks) as { [name: string]: number },
     traceHash: r.trace_hash as string | null,
     reportPath: r.report_path as string | null,
-    // A store of an earlier version that was opened for reading has no such column.
+    // An older store lacks this column if it was opened read-only.
     historyDigest: (r.history_digest as string | null | undefined) ?? null,
   };
 }

@@ -16,7 +16,7 @@ export interface NewTrial {
   readonly nodes: readonly string[];
   /** Milliseconds since 1970. */
   readonly startedAt: number;
-  /** Commit, version, node, host, cpu, … */
+  /** Where the trial came from: the commit, versions, host, CPU and so on. */
   readonly provenance: { readonly [name: string]: Json };
 }
 

@@ -75,7 +75,7 @@ export class TrialListing {
   /** One page of matching trials, newest first. `before` is the previous page's `next`. */
   page(filter: TrialFilter, limit: number, before: number | null = null): TrialPage {
     const where = conditions(filter);
-    // Filter in memory: few trials are marked as running, and only checking their writer processes shows which have died.
+    // Filter in memory, because only checking a trial's process shows whether it has died. Few trials are marked as running.
     if (filter.state === 'running' || filter.state === 'unfinished')
       return cut(
         this.#lines(where, -1).filter(({ state }) => state === filter.state),
@@ -93,7 +93,7 @@ export class TrialListing {
     };
   }
 
-  /** One trial's line, or null. */
+  /** Looks up one trial's summary. Returns null if there is no such trial. */
   line(id: string): TrialLine | null {
     const row = this.#db.prepare(`SELECT ${COLUMNS} FROM trials WHERE id = ?`).raw().get(id);
     return row === undefined ? null : this.#line(row as unknown[]);
@@ -105,7 +105,7 @@ export class TrialListing {
     return new Map(rows as [TrialOutcome | 'none', number][]);
   }
 
-  /** The newest judged trial that Ordeal ran itself without planted bugs, or null. */
+  /** Finds the newest judged trial, or null. Only trials that Ordeal ran itself, without planted bugs, count. */
   latestJudged(): TrialLine | null {
     const honest = `system IS NOT NULL AND coalesce(${BUGS}, '[]') = '[]'`;
     const row = this.#db
@@ -115,7 +115,7 @@ export class TrialListing {
     return row === undefined ? null : this.#line(row as unknown[]);
   }
 
-  /** The id of the newest trial started at or after `since` whose `provenance.job` is `mark`, or null. */
+  /** Finds the id of the newest trial whose `provenance.job` is `mark`, or null. Ignores trials that started before `since`. */
   startedFor(mark: string, since: number): string | null {
     const id = this.#db
       .prepare(`SELECT id FROM trials WHERE started_at >= ? AND json_extract(provenance, '$.job') = ?

@@ -8,7 +8,7 @@ export type TrialOutcome = 'pass' | 'violation' | 'unknown' | 'vacuous' | 'broke
 /** A fault's requested parameters, together with evidence of its actual effect. */
 export interface FaultRecord {
   readonly index: number;
-  /** "partition", "kill", "pause", "clock", … : the name of a fault's file. */
+  /** The kind of fault, such as "partition" or "kill". It matches the name of the fault's source file. */
   readonly kind: string;
   readonly targets: readonly string[];
   readonly startedAt: number;
@@ -16,7 +16,7 @@ export interface FaultRecord {
   readonly endedAt: number | null;
   /** Fault-specific parameters generated from the seed, with a human-readable `summary`. */
   readonly asked: Json;
-  /** Evidence collected while it lasted and when it ended, e.g. messages dropped per link. Null until there is some. */
+  /** Evidence of the fault's effect, such as the messages dropped per link. Null until some has been collected. */
   readonly effect: Json;
   /** Whether the evidence shows that the fault took effect. Stores and JSON output use this name. */
   readonly bit: boolean;
@@ -51,7 +51,7 @@ export interface MessageRecord {
   readonly type: string;
   readonly term: number;
   readonly sentAt: number;
-  /** Null: lost; the detail then says why (`loss`) and when (`lostAt`). A duplicated message has one record per arrival. */
+  /** Null if the message was lost; `loss` and `lostAt` in the detail then say why and when. Each duplicate has its own record. */
   readonly arrivedAt: number | null;
   readonly detail: Json;
 }

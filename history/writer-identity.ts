@@ -38,7 +38,7 @@ function exists(pid: number): boolean {
   }
 }
 
-/** Linux: field 22 of /proc/PID/stat (start time in ticks since boot), counted after the command name, which may hold spaces. */
+/** Reads the start time from field 22 of /proc/PID/stat. Fields are counted from after the command name, which may contain spaces. */
 export function bornOf(pid: number): string | null {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');

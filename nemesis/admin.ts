@@ -15,7 +15,7 @@ export interface AdminAnswer {
   readonly message: string;
 }
 
-/** Asks the leader (or, without one, any running node) until it accepts, for at most `timeoutNs`. */
+/** Retries a request until the leader accepts it or `timeoutNs` passes. If no leader is known, asks any running node. */
 export function askLeader(
   context: NemesisContext,
   order: Order,

@@ -13,7 +13,7 @@ const MS = 1_000_000;
 const MOMENTS = ['elected', 'appended', 'committed', 'settled', 'members', 'behind'] as const;
 /** The admin request sent to the leader at that moment. */
 const ORDERS = ['none', 'compact', 'transfer', 'add', 'remove'] as const;
-/** Faults for the leader. 'bounce': isolate it and restart the followers cut off from it. 'spare': only heal the previous leader. */
+/** Attacks on the leader. 'bounce' isolates it and restarts the followers cut off from it. 'spare' only heals the previous leader. */
 const STRIKES = ['isolate', 'narrow', 'deafen', 'mute', 'kill', 'pause', 'bounce', 'spare'] as const;
 
 export const hopSchema = z.object({
@@ -21,10 +21,10 @@ export const hopSchema = z.object({
   /** If the moment has not come after this long, strike anyway. */
   patienceNs: z.number().int().min(0),
   order: z.enum(ORDERS),
-  /** From the request (or the moment) to the strike. */
+  /** The delay between the admin request and the strike. Without a request, it counts from the awaited moment. */
   lagNs: z.number().int().min(0),
   strike: z.enum(STRIKES),
-  /** How many nodes a leader that is cut off still reaches. */
+  /** How many nodes stay on the leader's side of a partition. */
   company: z.number().int().min(0),
   /** Where in `order` to begin when nodes are chosen. */
   turn: z.number().int().min(0),
@@ -40,20 +40,20 @@ const PLOTS: readonly (readonly Partial<Hop>[])[] = [
     { moment: 'appended', order: 'none', strike: 'isolate', company: 0 },
     { moment: 'committed', order: 'none', strike: 'isolate' },
   ],
-  // The same, and the entries it lacks are compacted before it returns.
+  // The leader is cut off, and the entries it misses are compacted before it returns.
   [
     { moment: 'appended', order: 'none', strike: 'isolate', company: 0 },
     { moment: 'committed', order: 'compact', lagNs: 10 * MS, strike: 'spare' },
   ],
   // The leader starts a leadership transfer and never learns the outcome.
   [{ moment: 'settled', order: 'transfer', lagNs: 0, strike: 'deafen' }],
-  // A membership change known only to the leader and the new member, followed by another change under the next leader.
+  // Only the leader and the new member learn of a membership change. The next leader then makes another change.
   [
     { moment: 'settled', order: 'add', lagNs: 0, strike: 'spare' },
     { moment: 'members', order: 'none', lagNs: 0, strike: 'isolate', company: 1 },
     { moment: 'elected', order: 'remove', strike: 'isolate' },
   ],
-  // The same, but just one member learns of the second change before the first leader returns.
+  // As above, but only one member learns of the second change before the first leader returns.
   [
     { moment: 'settled', order: 'add', lagNs: 0, strike: 'spare' },
     { moment: 'members', order: 'none', lagNs: 0, strike: 'isolate', company: 1 },
@@ -62,14 +62,14 @@ const PLOTS: readonly (readonly Partial<Hop>[])[] = [
   [{ moment: 'elected', order: 'remove', strike: 'isolate' }],
   // The nodes that just voted for the leader lose their unsynced state before they hear from it.
   [{ moment: 'elected', order: 'none', lagNs: 0, strike: 'bounce' }],
-  // A node that needed a snapshot is required for a majority as soon as it returns, because another is cut off; then that one is.
+  // A node that needed a snapshot returns just as another is cut off, so the majority depends on it. One more isolation follows.
   [
     { moment: 'appended', order: 'none', strike: 'isolate', company: 0 },
     { moment: 'behind', patienceNs: 100 * MS, order: 'none', strike: 'spare' },
     { moment: 'committed', order: 'none', strike: 'isolate', company: 1 },
     { moment: 'committed', order: 'none', lagNs: 0, strike: 'isolate', company: 0 },
   ],
-  // Members are removed, in a small cluster down to a single node that is its own majority; then others join again.
+  // Members are removed and others then join. A small cluster shrinks to a single node, which is a majority by itself.
   [
     { moment: 'settled', order: 'remove', lagNs: 10 * MS, strike: 'spare' },
     { moment: 'settled', order: 'remove', lagNs: 10 * MS, strike: 'spare' },

@@ -73,7 +73,7 @@ export const chase: Fault = {
   },
 };
 
-/** The record of a strike. `proved`: whether the process state confirms it; null if only the link counters can. */
+/** The record of a strike. `proved` says whether the process state confirms it, and is null if only link counters could. */
 type Struck = { readonly node: NodeId; readonly strike: string; readonly at: number; readonly proved: boolean | null };
 
 /** A leader that was struck, and how to heal it. */
@@ -92,10 +92,10 @@ class Chase {
   /** The leader being watched, identified by node and term. */
   #watched: { readonly node: NodeId; readonly term: number; readonly since: number; readonly commit: number } | null =
     null;
-  /** The leader struck last. `commit`: its commit index, if it was still leader some time after the strike. */
+  /** The most recently attacked leader. `commit` holds its commit index if it was still leader some time afterwards. */
   #last: { readonly node: NodeId; readonly term: number; readonly at: number; commit: number | null } | null = null;
   #victim: Victim | null = null;
-  /** Strikes and releases under way. */
+  /** The number of strikes and heals in progress. */
   #underWay = 0;
   #whenIdle: (() => void) | null = null;
   /** The node named in the latest request to add a member. */
@@ -177,7 +177,7 @@ class Chase {
     this.#lookLater(near, hop);
   }
 
-  /** `near`: the watched leader may be struck at any moment. Without such a leader, we mostly just wait for an election. */
+  /** Schedules the next poll. `near` means that a strike may be imminent. Otherwise we mostly just wait for an election. */
   #lookLater(near: boolean, { moment }: Hop): void {
     const { world } = this.#context;
     const waits = !near && world.whenElected !== undefined;
@@ -196,8 +196,8 @@ class Chase {
   readonly #lookAgain = (): void => this.#look();
 
   /**
-   * A leader may be struck once per term, and again if it keeps committing, or leads so long without commits that it must still have a
-   * majority. Leaders are identified by node and term, because two leaders in one term are exactly what a hunt looks for.
+   * A leader may be struck once per term. It may be struck again if it evidently still has a majority, because it keeps committing or stays
+   * leader for long. Leaders are identified by both node and term, because a bug may produce two leaders in one term.
    */
   #mayBeStruck(leader: NodeId, { term, commitIndex }: NodeStatus, { patienceNs, lagNs }: Hop, now: number): boolean {
     const last = this.#last;

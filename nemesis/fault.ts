@@ -28,9 +28,9 @@ export interface NemesisContext {
 /** A fault that has begun. */
 export interface ActiveFault {
   readonly targets: readonly NodeId[];
-  /** For people: "{n2} | {n1,n3,n4,n5}", "n3 killed", "n1 +2.0 s". */
+  /** A description for display, such as "{n2} | {n1,n3,n4,n5}", "n3 killed" or "n1 +2.0 s". */
   readonly summary: string;
-  /** Observed right after the fault began. */
+  /** The evidence observed right after the fault began. */
   readonly evidence: Json;
   /** Ends the fault. `done` receives the evidence gathered while it lasted, and whether that proves an effect. */
   heal(done: (effect: { readonly evidence: Json; readonly tookEffect: boolean }) => void): void;
@@ -42,7 +42,7 @@ export interface Fault {
   readonly needs: readonly Capability[];
   /** Schema of the parameters. They are validated before a trial, because a schedule may be handwritten. */
   readonly asked: z.ZodType;
-  /** Parameters of the `which`-th occurrence: plain data, stored in the schedule. */
+  /** Generates the parameters for the fault's `which`-th occurrence. They are stored in the schedule, so they must be plain data. */
   draw(draw: Draw, which: number, nodes: readonly NodeId[]): Json;
   /** `done` receives null if there is no target (for example, every node is already down). */
   begin(context: NemesisContext, asked: Json, done: (active: ActiveFault | null) => void): void;

@@ -11,9 +11,9 @@ import { drawTarget, resolveTargets, targetSchema } from './targets.ts';
 interface LinkTrouble {
   readonly name: string;
   readonly summary: string;
-  /** Default: links. */
+  /** The capabilities that the fault needs. Defaults to 'links'. */
   readonly needs?: readonly Capability[];
-  /** Parameters of one occurrence. Components 0 and 1 of the draw are taken by the target. */
+  /** Generates the parameters for one occurrence. Components 0 and 1 of the draw are reserved for choosing the target. */
   draw(draw: Draw, which: number): { readonly [name: string]: Json };
   readonly parameters: z.ZodType<Partial<LinkRule>>;
   describe(rule: Partial<LinkRule>): string;

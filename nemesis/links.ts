@@ -67,7 +67,7 @@ export interface LinkSums {
   readonly reordered: number;
 }
 
-/** What happened between two readings. */
+/** Subtracts one reading of the link counters from a later one. */
 export function difference(after: LinkSums, before: LinkSums): LinkSums {
   return {
     sent: after.sent - before.sent,

@@ -42,8 +42,8 @@ export class LostNodes {
   }
 
   /**
-   * Returns the voters if the cluster can afford to lose one, else null. That requires a known leader, at least three voters, none of
-   * them lost or exited, and either a replacement node or more than three voters.
+   * Returns the voters if the cluster can afford to lose one, and null otherwise. It needs a known leader and at least three voters, none
+   * of them lost or exited. With exactly three, it also needs a replacement node.
    */
   votersToSpare(sight: Sight): readonly NodeId[] | null {
     const { world } = sight;

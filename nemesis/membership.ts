@@ -9,7 +9,7 @@ import { changeVoters, group } from './voters.ts';
 
 const schema = z.object({
   size: z.number().int().min(1),
-  /** Permutation of all nodes: the first `size` of it become the voters. */
+  /** A permutation of all nodes. The first `size` nodes become the voters. */
   order: z.array(z.string()),
 });
 
@@ -57,7 +57,7 @@ export const membership: Fault = {
   },
 };
 
-/** Sizes that survive one failure, up to all nodes, spares included. */
+/** Lists the cluster sizes that survive one failure. The largest uses every node, including spares. */
 function sizesOf(count: number): number[] {
   return Array.from({ length: count - 2 }, (_, at) => at + 3);
 }

@@ -36,7 +36,7 @@ export function startNemesis(
 ): Nemesis {
   const { world } = context;
   const inForce = new Map<number, { record: FaultRecord; fault: ActiveFault }>();
-  /** Steps (beginning or ending) that were started and have not reported back yet. */
+  /** The number of fault starts and heals still in progress. */
   let underWay = 0;
   let stopping: (() => void) | null = null;
 

@@ -83,7 +83,7 @@ function leaderFirst(order: readonly NodeId[], leader: NodeId | null): readonly 
   return leader === null ? order : [leader, ...order.filter((node) => node !== leader)];
 }
 
-/** How many nodes of `order`, from its start, are on the smaller side. */
+/** The size of the partition's smaller side, which takes the first nodes of `order`. */
 function sideSize(shape: PartitionShape, count: number): number {
   const minority = count - (Math.floor(count / 2) + 1);
   switch (shape) {
@@ -97,7 +97,7 @@ function sideSize(shape: PartitionShape, count: number): number {
   }
 }
 
-/** The directed links that are closed under a shape, for nodes in the given order. */
+/** Lists the directed links to block for a partition of this shape. */
 export function blockedLinks(shape: PartitionShape, order: readonly NodeId[]): DirectedLink[] {
   const position = new Map(order.map((node, at) => [node, at]));
   const at = (node: NodeId): number => position.get(node) ?? 0;

@@ -34,7 +34,7 @@ export const pause: Fault = {
   },
 };
 
-/** Whether the simulated node is paused or the kernel reports the process as stopped. Assumed if the kernel reports no state. */
+/** Whether the evidence shows that the node is paused. If the kernel reports no process state, assumes that it is. */
 export function provesPause(evidence: Evidence): boolean {
   return evidence.state === 'paused' || evidence.processState === 'T' || evidence.processState === null;
 }

@@ -26,12 +26,12 @@ const GAP_MS = { min: 600, max: 3500 } as const;
 /** Minimum trial time per kind of fault, so that each takes effect at least once. */
 const NS_PER_KIND = 2_300 * MS;
 
-/** How many times longer the gaps between faults of one kind are, given the number of kinds. */
+/** The factor that stretches the gaps between faults of one kind. It grows with the number of kinds. */
 const stretchOf = (kinds: number): number => Math.max(1, kinds / 3);
 
 /**
- * The pace that gives each kind of fault several chances within the window, but no more than it would get as the only kind. Returns 1 for
- * few kinds or a long window.
+ * Chooses a pace at which each kind of fault occurs several times in the window. No kind occurs more often than it would alone. Returns 1
+ * if there are few kinds or the window is long.
  */
 export function paceFor(kinds: number, windowNs: number): number {
   return Math.max(1, Math.min(stretchOf(kinds), (kinds * NS_PER_KIND) / windowNs));

@@ -68,7 +68,7 @@ export function resolveTargets(sight: Sight, asked: Target, states: readonly Nod
   }
 }
 
-/** Voters as the current leader sees them, else all nodes. */
+/** Returns the voters according to the current leader, or all nodes if they are unknown. */
 export function currentMembers(sight: Sight): readonly NodeId[] {
   const voters = votersNow(sight);
   return voters.length > 0 ? voters : sight.world.nodes;

@@ -35,7 +35,7 @@ export function changeVoters(
   });
 }
 
-/** "{n1,n2,n3}" */
+/** Formats a group of nodes as "{n1,n2,n3}". */
 export function group(nodes: readonly NodeId[]): string {
   return `{${[...nodes].sort().join(',')}}`;
 }

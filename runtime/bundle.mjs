@@ -54,7 +54,7 @@ const TICK_MS = 20;
 const KEPT = 5;
 const KEPT_MS = 24 * 3600 * 1000;
 
-/** The folder with the compiled sources of this checkout, compiled now if they have changed. */
+/** Returns the folder with this checkout's compiled code, recompiling first if the sources have changed. */
 export function freshBundle() {
   const root = sourceRoot();
   const build = (directory) => [...buildBundle(directory), ...SETTINGS];
@@ -62,8 +62,8 @@ export function freshBundle() {
 }
 
 /**
- * Returns an up-to-date build folder under `cache`. Calls `build(directory)` if any input file it last returned (relative to `root`) has
- * changed. Safe for concurrent processes: each one that finds the build stale builds into its own folder.
+ * Returns an up-to-date build folder under `cache`. `build(directory)` returns its input files, relative to `root`, and is called again
+ * when one changes. Concurrent processes are safe, because each builds into its own folder.
  */
 export function freshBuild(root, cache, build) {
   const latest = join(cache, 'latest.json');

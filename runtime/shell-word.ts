@@ -22,6 +22,6 @@ export function ordealCommand(...words: readonly (string | number)[]): string {
   return ['npx', 'ordeal', ...words.map((word) => shellWord(String(word)))].join(' ');
 }
 
-/** For pages that people download. Outside a project, npx would look for Ordeal in the registry. */
+/** A hint for downloaded pages. It is needed because, outside a project, npx would look for Ordeal in the registry. */
 export const WITHOUT_NPX =
   'Outside a project that has Ordeal, replace “npx ordeal” with “node DIR/bin/ordeal.mjs”; DIR is your checkout of Ordeal or a project’s node_modules/ordeal.';

@@ -14,9 +14,9 @@ const LOADING_TIMEOUT_MS = 10_000;
 const NEVER_LOADED = 'it is not loaded after 10 s: an await outside of all functions still waits';
 
 export interface UserFile {
-  /** Absolute. */
+  /** The file's absolute path. */
   readonly path: string;
-  /** Covers the file and the user files it imports. */
+  /** A hash of the file and of the user files that it imports. */
   readonly sha256: string;
   readonly exported: { readonly [name: string]: unknown };
 }

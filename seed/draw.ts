@@ -41,7 +41,7 @@ export function draws(seed: number, purpose: string): Draw {
   return (a = 0, b = 0, c = 0) => absorbInteger(absorbInteger(absorbInteger(base, a), b), c) >>> 0;
 }
 
-/** Maps a 32-bit draw to 0..count-1, evenly up to a bias of count / 2^32. `count` must be 1..2^32. */
+/** Maps a 32-bit draw to 0..count-1. The bias is at most count / 2^32. `count` must be between 1 and 2^32. */
 export function below(drawn: number, count: number): number {
   return Math.floor((drawn * count) / 4294967296);
 }
@@ -63,7 +63,7 @@ export function pick<T>(drawn: number, list: readonly T[]): T {
   return chosen as T;
 }
 
-/** A permutation of the list (Fisher and Yates), each step keyed by its position. */
+/** Returns a Fisher-Yates shuffle of the list. Each step's draw is keyed by its position. */
 export function shuffled<T>(draw: Draw, which: number, list: readonly T[]): T[] {
   const out = [...list];
   for (let i = out.length - 1; i > 0; i--) {

@@ -18,7 +18,7 @@ interface MessageFrame extends PeerFrame {
 
 /** Calls the node's code, and decides whether that code may currently use its host. */
 export interface Guard {
-  /** `source`: the node's function being called. Returns undefined if the guard aborted the call. */
+  /** Runs `call`, which invokes the node's function `source`. Returns undefined if the guard aborted it. */
   handle<T>(call: () => T, source: unknown): T | undefined;
   mayUse(): boolean;
 }
@@ -74,7 +74,7 @@ export class DefinedReplica {
     return { id: this.#id, role: role as Role, term, ...none, voters: members, learners: [] };
   }
 
-  /** For invariants. */
+  /** Exposes the node's state to the invariants. */
   state(): unknown {
     return this.#handlers?.state?.();
   }

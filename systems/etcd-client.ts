@@ -24,7 +24,7 @@ interface Answered {
   readonly header: { readonly revision: string };
 }
 
-/** `isSerializable`: nodes serve reads from local state, which etcd documents as possibly stale. */
+/** If `isSerializable` is set, nodes serve reads from local state, which etcd documents as possibly stale. */
 export function etcdClient(node: Access, isSerializable: boolean): Client {
   let isClosed = false;
   const range = async (request: object): Promise<readonly Entry[]> => {

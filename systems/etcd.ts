@@ -75,7 +75,7 @@ function statusOf(node: Pick<Node, 'url'>): Promise<Status> {
   return askGateway(node.url, 'maintenance/status', {});
 }
 
-/** Whether a member has a leader and commits. */
+/** Whether a member has a leader and can commit. */
 async function isHealthy(url: string): Promise<boolean> {
   try {
     const response = await fetch(`${url}/health`, { signal: AbortSignal.timeout(HEALTH_TIMEOUT_MS) });

@@ -1,6 +1,6 @@
 /**
- * MariaDB: a single server, either installed on this machine or already running (`--set url=mysql://user@host/database`, with the
- * password in MYSQL_PWD). Its isolation levels have the same names as PostgreSQL's, but not always the same meaning.
+ * Tests a single MariaDB server. Starts a local one, or uses a running one with `--set url=mysql://user@host/database` and the password in
+ * MYSQL_PWD. Its isolation levels have the same names as PostgreSQL's, but not always the same meaning.
  */
 
 import type { Connection } from 'mysql2/promise';
@@ -23,7 +23,7 @@ const PROMISES = {
 
 type Server = Pick<Node<typeof options>, 'host' | 'port' | 'url' | 'trial' | 'options'>;
 
-/** `$0` is the folder for the data, then come the two programs and the server's settings. */
+/** In this script, `$0` is the data folder. The remaining arguments are the two programs and the server's settings. */
 const START =
   '[ -d "$0/mysql" ] || "$1" --no-defaults --datadir="$0" --auth-root-authentication-method=normal --skip-test-db; ' +
   'shift; server=$1; shift; exec "$server" --no-defaults --datadir="$0" "$@"';
@@ -39,7 +39,7 @@ export const mariadb = defineSystem({
     const programs = ['mariadb-install-db', 'mariadbd'].map((name) => installedServer(name, 'mariadb-server'));
     const settings = [
       ...[`--bind-address=${host}`, `--port=${port}`, `--socket=${directory}/socket`, `--pid-file=${directory}/pid`],
-      // It refuses to run as root unless it is told to.
+      // MariaDB refuses to run as root without this flag.
       ...(process.getuid?.() === 0 ? ['--user=root'] : []),
       // Trials never cut the power, and unsynced writes survive a killed process.
       '--innodb-flush-log-at-trx-commit=2',

@@ -39,13 +39,13 @@ function embeddedPrograms(): string | null {
   }
 }
 
-/** `$0` is the folder for the data, then come the two programs and the server's settings. */
+/** In this script, `$0` is the data folder. The remaining arguments are the two programs and the server's settings. */
 const START =
   '[ -e "$0/PG_VERSION" ] || "$1" -D "$0" -U ordeal -A trust -N --locale=C -E UTF8; shift; exec "$@" -D "$0"';
-/** The user nobody. */
+/** The id of the user "nobody". */
 const NOBODY = 65_534;
 
-/** Starts a server on the data in this folder, which is made at the first start. */
+/** Builds the command that starts a server on this data folder. The folder is created on the first start. */
 export function postgresCommand(directory: string, settings: readonly (string | number)[]): (string | number)[] {
   const programs = postgresPrograms();
   const data = path.join(directory, 'data');

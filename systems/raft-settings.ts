@@ -68,7 +68,7 @@ export const raftSettingsSchema = z.strictObject({
   /** The bound on clock drift that lease reads assume. */
   maxClockDriftPpm: z.number().int().min(0).max(500_000).default(100_000),
   snapshotThresholdBytes: z.number().int().min(1000).max(1_000_000_000).default(4_000_000),
-  /** Null: no background faults in the simulator. Ignored on processes. */
+  /** The simulator's background faults, or null for none. Trials on real processes ignore this. */
   simulation: simulationSchema.nullable().default(null),
 });
 

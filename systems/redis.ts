@@ -187,7 +187,7 @@ class MasterConnection {
   }
 }
 
-/** Asks a Sentinel, or a server; null if that server is the master itself. */
+/** Asks a Sentinel or a server for the master's address. Returns null if that server is itself the master. */
 async function masterAsSeenBy(connection: RedisConnection): Promise<string | null> {
   const [role] = await connection.ask(['ROLE']);
   const [kind, first, second] = answered(role) as readonly [string, Reply, Reply];
@@ -206,7 +206,7 @@ function serverSettings({ id, nodes, host, ports, directory, options, sharedAddr
     ['bind', host],
     ['dir', directory],
     ['save', '""'],
-    // So that a master that was killed and comes back at once still has its data.
+    // Persist writes, so that a master that is killed and restarts at once still has its data.
     ['appendonly', 'yes'],
     ['repl-diskless-sync-delay', 0],
     ['repl-ping-replica-period', 1],
@@ -233,7 +233,7 @@ async function watchMaster({ id, nodes, host, ports, sharedAddress }: RedisNode)
   const [first = ''] = nodes;
   const majority = Math.floor(nodes.length / 2) + 1;
   const master = sharedAddress(first, 'server').split(':');
-  // Long enough for a busy machine, and staggered: Sentinels that time out together split the vote and are slow to retry.
+  // Allow enough time for a busy machine. Stagger the timeouts, or the Sentinels split the vote and are slow to retry.
   const patienceMs = 1000 + 300 * nodes.indexOf(id);
   const limits = ['down-after-milliseconds', patienceMs, 'failover-timeout', 2000];
   for (const command of [

@@ -37,7 +37,7 @@ export interface ClientIdentity {
 
 export interface RunningSystem {
   readonly world: World;
-  /** Whether a connection that opened proves that the system serves; otherwise an operation has to succeed. */
+  /** Whether opening a connection proves that the system is serving. If not, an operation has to succeed first. */
   readonly provesService: boolean;
   readonly operator: Operator;
   /** Names of the operations that its clients can do. */
@@ -96,7 +96,7 @@ export interface StartPlan {
   readonly founders: readonly NodeId[];
   /** The initial members plus the spare nodes. */
   readonly nodes: readonly NodeId[];
-  /** For the nodes' files; '' in the simulator. */
+  /** The directory for the nodes' files. Empty in the simulator. */
   readonly directory: string;
 }
 

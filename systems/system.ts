@@ -48,7 +48,7 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
   /** Like `urls`, but derived from the options. Return undefined to start a cluster with `command`. */
   urlsGiven?(options: OptionValues<O>): readonly string[] | undefined;
 
-  /** Called once, when all nodes are ready: creates a table, forms the cluster. */
+  /** Called once when all nodes are ready, for example to create a table or form the cluster. */
   prepare?(cluster: Cluster<O>): unknown;
   /** Connects one client to the given node. The client may also contact other nodes. */
   client(node: Node<O> & ClientAccess): Client | Promise<Client>;
@@ -85,9 +85,9 @@ export interface ClientAccess {
 }
 
 /**
- * One method per supported operation: `read(key)`, `write(key, value)`. The return value is the result; for a `fetch` response, its body
- * is. **An operation that throws or times out may still have taken effect**: only `throw new NotDone(why)` says that it did not and never
- * will. A `fetch` response that is not ok counts as a thrown error.
+ * One method per supported operation: `read(key)`, `write(key, value)`. Return the result, or a `fetch` response whose body is the result.
+ * **An operation that throws or times out may still have taken effect**: only `throw new NotDone(why)` says that it did not and never will.
+ * A `fetch` response that is not ok counts as a thrown error.
  */
 export interface Client {
   read?(key: string): unknown;
@@ -124,14 +124,14 @@ export class NotDone extends Error {
 
 /** A node's addresses and settings. Addresses are written as "127.0.0.1:10001". */
 export interface Node<O extends OptionDefaults = OptionDefaults> {
-  /** "n1", "n2", … */
+  /** The node's name, such as "n1". */
   readonly id: string;
   /** Names of all nodes. */
   readonly nodes: readonly string[];
   /** The node must listen here; clients connect here. */
   readonly host: string;
   readonly port: number;
-  /** "http://127.0.0.1:10001", or the entry in `urls`. */
+  /** The node's URL, such as "http://127.0.0.1:10001". For an existing cluster, this is its entry in `urls`. */
   readonly url: string;
   /** The node's port for each name in the system's `ports`. */
   readonly ports: { readonly [name: string]: number };

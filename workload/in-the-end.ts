@@ -8,7 +8,7 @@ import type { Operation } from '../history/operation.ts';
 export const AGREE_MS = 10_000;
 const NO_READS = 'no node was read after the last change: convergence could not be checked';
 
-/** The last read of each node, if nothing was changed after it began. */
+/** Finds each node's last read. A read counts only if nothing changed after it began. */
 function finalReads(history: readonly Operation[]): readonly Operation[] {
   const changes = history.filter(({ f }) => f !== 'read').map(({ invokedAt, completedAt }) => completedAt ?? invokedAt);
   const lastChange = changes.reduce((latest, at) => Math.max(latest, at), 0);
@@ -19,7 +19,7 @@ function finalReads(history: readonly Operation[]): readonly Operation[] {
   return [...byNode.values()];
 }
 
-/** Every node must have all acknowledged elements, and none that was never submitted. `add`: the name of the adding operation. */
+/** Every node must have all acknowledged elements and no element that was never submitted. `add` names the operation that adds one. */
 export function hasAll(add: string): Judge {
   return (history) => {
     const reads = finalReads(history);

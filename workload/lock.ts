@@ -14,7 +14,7 @@ export const lock = {
     const value = `client ${client}`;
     const key = previous?.operation.key ?? null;
     if (previous?.operation.f === 'acquire' && key !== null) {
-      // A refused client may hold the lock itself, through an earlier request that took effect late, so it sometimes releases anyway.
+      // Sometimes release after a refusal: an earlier request may have taken effect late, leaving this client holding the lock.
       const refused = previous.answer.outcome === 'fail' || previous.answer.result === false;
       if (!refused || draw(4) === 0) return { f: 'release', key, value };
     }

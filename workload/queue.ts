@@ -2,7 +2,7 @@
 
 import type { Workload } from './workload.ts';
 
-/** More than half, so that queues stay short and losses show quickly. */
+/** Dequeue more often than enqueue, so that queues stay short and losses show quickly. */
 const DEQUEUE_PERCENT = 55;
 /** The number of final dequeues that drain each queue. */
 const LEFT_MAX = 40;

@@ -10,7 +10,7 @@ export interface WorkloadShape {
   readonly seed: number;
   /** Keys in use at the same time. */
   readonly keys: number;
-  /** Operations after which a key is retired and a new one takes its place, so that each key's history stays judgeable. */
+  /** A key is replaced after this many operations, so that its history stays short enough to check. */
   readonly operationsPerKey: number;
 }
 
@@ -20,7 +20,7 @@ const FINAL_KEYS_MAX = 1000;
 export class RotatingKeys {
   readonly #shape: WorkloadShape;
   readonly #draw: Draw;
-  /** Operations invoked per slot. The slot and this count divided by the quota determine the key's name. */
+  /** The number of operations invoked on each slot. A slot moves on to a new key each time its quota is used up. */
   readonly #invokedOn: number[];
 
   constructor(shape: WorkloadShape, draw: Draw) {
@@ -29,7 +29,7 @@ export class RotatingKeys {
     this.#invokedOn = new Array<number>(shape.keys).fill(0);
   }
 
-  /** The `which`-th key (from 0) of a client's `count`-th operation. Counts towards that key's quota. */
+  /** Picks key number `which` (from 0) for a client's `count`-th operation, and counts the use towards that key's quota. */
   next(client: number, count: number, which: number): string {
     const slot = below(this.#draw(client, count, which), this.#shape.keys);
     const invoked = this.#invokedOn[slot] ?? 0;

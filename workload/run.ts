@@ -6,7 +6,7 @@ import { below, draws } from '../seed/draw.ts';
 import { RotatingKeys, type WorkloadShape } from './rotating-keys.ts';
 import type { Step, Turn, Workload } from './workload.ts';
 
-/** Attempts to get an operation that the client supports from the workload. */
+/** How many times to ask the workload for an operation that the client supports. */
 const TRIES_MAX = 1000;
 
 export class WorkloadRun {
@@ -17,7 +17,7 @@ export class WorkloadRun {
   readonly #draw;
   readonly #written = new Map<string, number>();
   readonly #seen = new Map<string, Json>();
-  /** By client. */
+  /** Each client's previous operation and its answer. */
   readonly #previous: Turn['previous'][] = [];
 
   constructor(workload: Workload, shape: WorkloadShape, operations: ReadonlySet<string> | null = null) {
@@ -27,7 +27,7 @@ export class WorkloadRun {
     this.#draw = draws(shape.seed, `${workload.name}.f`);
   }
 
-  /** The `count`-th operation (from 0) of a client. Depends on the seed, the two numbers, and what was completed so far. */
+  /** Generates a client's `count`-th operation, counting from 0. It depends only on the seed, the arguments and earlier completions. */
   next(client: number, count: number): Invocation {
     const turn = this.#turn(client, count);
     for (let tries = 0; tries < TRIES_MAX; tries++) {

@@ -24,7 +24,7 @@ export interface Turn {
   draw(below: number): number;
   /** One of the keys in use. Each is retired after `--ops-per-key` operations, because short histories are quick to check. */
   key(): string;
-  /** 1, 2, 3, … for each key: a value that nobody else writes to it. */
+  /** Returns a value that no other operation writes to this key: 1, then 2, and so on. */
   unique(key: string): number;
   /** This client's previous operation and its answer; null on the first turn. */
   readonly previous: { readonly operation: Invocation; readonly answer: Completion } | null;
@@ -47,8 +47,8 @@ export interface Workload {
   next(turn: Turn): Step;
   /** Final operations on the used keys, run after all faults are healed; typically reads that reveal lost data. */
   last?(keys: readonly string[]): readonly Step[];
-  /** For eventually consistent systems: how long convergence may take. Every client then runs `last` against its own node. */
+  /** How long an eventually consistent system may take to converge. If set, every client runs `last` against its own node. */
   readonly agreesInMs?: number;
-  /** The key's value as revealed by a successful operation, for `Turn.seen`. */
+  /** Returns the key's value as revealed by a successful operation. `Turn.seen` uses it. */
   sees?(operation: Invocation, result: Json): Json;
 }

@@ -57,13 +57,13 @@ const OF_CORE: { readonly [model: string]: (part: Part, core: readonly Call[]) =
   semaphore: lockAnomaly,
 };
 
-/** The fraction of the time for scanning the whole partition; the rest is for finding a small core. */
+/** The fraction of the time limit spent scanning the whole partition. The rest is spent finding a small core. */
 const WHOLE_SHARE = 0.4;
 const CORE_MS = 5000;
 
 /**
- * The anomaly in a rejected partition, or null if no independent method confirmed it in time. If that method finds a legal order instead,
- * returns the order (as ids): either the method or the checker then has a bug.
+ * Explains why a partition was rejected. Returns null if no independent method confirms the anomaly in time. If that method finds a legal
+ * order instead, returns the order's ids, which means that either the method or the checker has a bug.
  */
 export function explainAnomaly(rejected: Rejected): Anomaly | readonly number[] | null {
   const { model, initial, timeMs, operations, rejection } = rejected;

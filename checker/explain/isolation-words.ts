@@ -12,7 +12,7 @@ import {
 } from '../isolation/src/index.ts';
 import type { IsolationVerdict } from '../verdict.ts';
 
-/** The operations of an example, by their indexes. */
+/** Looks up an example's operation by its index. */
 export type OperationAt = (index: number) => Operation | undefined;
 
 /** The maximum number of a cycle's edges that a sentence describes; the rest are only counted. */
@@ -51,11 +51,11 @@ export const lostSentence = (
   return `process ${reader?.process} read ${keyWords(of)} without the append of ${missing} by process ${writer?.process}, acknowledged ${apart(ns)} before, and nobody found it later`;
 };
 
-/** "strict serializability", "strong session read committed". */
+/** Formats a level's name for a sentence, such as "strict serializability". */
 export const levelWords = (level: LevelName): string =>
   level.replace('serializable', 'serializability').replaceAll('-', ' ');
 
-/** "snapshot isolation is the strongest level that holds; strict serializability was expected". */
+/** Summarises the levels, as in "snapshot isolation is the strongest level that holds; strict serializability was expected". */
 export const levelsSentence = ({
   strongest,
   holds,
@@ -105,7 +105,7 @@ export const stepsThatMatter = (
   });
 };
 
-/** Why each transaction in a cycle precedes the next. Empty for an anomaly without a cycle, which needs only its sentence. */
+/** Explains why each transaction in a cycle precedes the next. Returns nothing for an anomaly without a cycle. */
 export const exampleArgument = (
   example: Anomaly,
   at: OperationAt,
@@ -132,7 +132,7 @@ export const transactionsOf = ({ steps, circle }: Anomaly): readonly number[] =>
   ...new Set([...steps.map(({ transaction }) => transaction), ...circle.map(({ from }) => from)]),
 ];
 
-/** The transaction's first read of the key that this step writes, if that read precedes the step. */
+/** Finds the transaction's first read of the key that this step writes. Only reads before the step count. */
 const readBefore = ({ transaction, step }: StepReference, at: OperationAt): readonly StepReference[] => {
   const operation = at(transaction);
   const all = operation === undefined ? [] : stepsOf(operation);
@@ -243,7 +243,7 @@ class Words {
     }
   }
 
-  /** "process 3's transaction": adds the word unless the name already ends with it. */
+  /** Names a transaction, as in "process 3's transaction", without doubling the word "transaction". */
   private transaction(transaction: number): string {
     const name = this.name(transaction);
     return name.endsWith('transaction') ? name : `${name}'s transaction`;
@@ -276,7 +276,7 @@ class Words {
   }
 }
 
-/** The steps of a transaction, with what was read if it committed. */
+/** Returns a transaction's steps. If it committed, they include the values read. */
 export const stepsOf = ({ outcome, value, result }: Operation): readonly (readonly Json[])[] =>
   (outcome === 'ok' && result !== null ? result : value) as readonly (readonly Json[])[];
 
@@ -286,7 +286,7 @@ const keyWords = (key: Json | undefined): string => {
   return /^[-+]?\d/.test(name) ? `key ${name}` : name;
 };
 
-/** "[… 5, 6, 7 …]": an excerpt of a list around index `at`, by default around its end. */
+/** Shows the part of a list around index `at`, as in "[… 5, 6, 7 …]". By default it shows the end. */
 export const shownList = (value: Json, at = Number.POSITIVE_INFINITY): string => {
   if (!Array.isArray(value)) return value === null ? 'nothing' : shortJson(value);
   const middle = Math.min(at, value.length - 1);

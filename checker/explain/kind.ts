@@ -30,7 +30,7 @@ export interface Kind<Role extends string = string> {
   readonly title: string;
   /** The violated guarantee, explained for a newcomer. */
   readonly meaning: string;
-  /** The keys in the anomaly's facts that hold the operations the sentence mentions. The first returned the impossible result. */
+  /** Names the facts that hold the operations mentioned in the sentence. The first operation is the one with the impossible result. */
   readonly roles: readonly Role[];
   /** Describes what happened, with no initial capital or full stop. */
   readonly sentence: (told: { readonly [role in Role]: Told }, facts: Facts) => string;

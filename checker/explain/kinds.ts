@@ -19,7 +19,7 @@ export const KINDS = {
     roles: ['read'],
     sentence: ({ read }, { summary }) => `${summary}: ${read.call}`,
   }),
-  /** For everything that no other entry describes; its sentence is written by the report, which knows times and keys. */
+  /** The fallback when no other kind fits. The report writes its sentence, because only the report has the times and keys. */
   'no-order': kind({
     title: 'No possible order',
     meaning:
@@ -57,7 +57,7 @@ export function currentKind(name: string): KindName {
   return Object.hasOwn(FORMER, name) ? (FORMER[name] as KindName) : 'no-order';
 }
 
-/** The entry of an anomaly; a broken invariant has the title and the meaning of that invariant. */
+/** Looks up an anomaly's kind. For a broken invariant, uses that invariant's title and meaning. */
 export function kindOf({ shape, facts }: { readonly shape: string; readonly facts: Facts }): Kind {
   const entry: Kind = KINDS[currentKind(shape)] as Kind;
   const { invariant } = facts;

@@ -48,7 +48,7 @@ export interface Found {
   readonly proof?: readonly Call[];
 }
 
-/** An anomaly of a kind, with the operations that its sentence names. */
+/** Builds an anomaly of the given kind from the operations that its sentence mentions. */
 export function found<Name extends KindName>(
   kind: Name,
   roles: { readonly [role in RolesOf<Name>]: number },
@@ -65,7 +65,7 @@ export const endOf = (call: Call): number => call.return ?? Number.POSITIVE_INFI
 
 export const isBefore = (a: Call, b: Call): boolean => endOf(a) < b.call;
 
-/** Equal for equal values, and usable in a Map. */
+/** Converts a value to a Map key, so that equal values get the same key. */
 export const identity = (value: Value): Value =>
   typeof value === 'object' && value !== null ? `\0${canonical(value)}` : value;
 

@@ -22,8 +22,8 @@ export function tryEveryOrder(model: CheckedModel, calls: readonly Call[]): Viol
 }
 
 /**
- * Finds a small non-linearizable core of a partition. If none is confirmed in time, runs an independent search on the whole partition.
- * Returns its violation, or the order it found (in which case one of the two searches has a bug), or null if it is undecided.
+ * Finds a small non-linearizable core of a partition. If none is confirmed in time, an independent search checks the whole partition. That
+ * search returns a violation, null if undecided, or a legal order. A legal order means that one of the two searches has a bug.
  */
 export function smallCore(
   model: CheckedModel,

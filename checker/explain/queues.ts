@@ -31,7 +31,7 @@ export function queueAnomaly(part: Part, core: readonly Call[]): Found | null {
   return passedOver(part, core, answers);
 }
 
-/** Finds a result that skipped an element that was present and should have come out first. */
+/** Finds a result that skipped an element, although that element should have come out first. */
 function passedOver(part: Part, core: readonly Call[], answers: readonly Call[]): Found | null {
   const puts = core.filter(({ input }) => input.f === 'put');
   const comesFirst = (put: Call, own: Call): boolean => {

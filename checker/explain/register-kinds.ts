@@ -2,7 +2,7 @@
 
 import { type Facts, kind, type Told } from './kind.ts';
 
-/** "with b", "without 5 and 12 more": which part of a text or a list the sentence is about. */
+/** Names the relevant part of a text or list, as in "with b" or "without 5 and 12 more". */
 export const part = (how: 'with' | 'without', { piece, element, more }: Facts): string | undefined => {
   const what = piece ?? element;
   if (typeof what !== 'string') return undefined;

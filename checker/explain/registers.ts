@@ -10,7 +10,7 @@ import { type Call, endOf, type Found, found, identity, isBefore, type Part } fr
 
 /** Proofs that need more operations than this are left to the search for a small core. */
 const PROOF_MAX = 8;
-/** Suspect reads kept per kind. The first is nearly always confirmed. */
+/** How many suspect reads to keep for each kind of anomaly. The first suspect is nearly always confirmed. */
 const SUSPECTS_MAX = 100;
 
 /** The value that an operation read or matched; undefined if it observed none. */
@@ -77,10 +77,10 @@ function scan({ calls, initial }: Part, { events, slots }: Events) {
   const initialUses = usesOf(values, initial);
   const unwritten: Call[] = [];
   const replaced: Replaced[] = [];
-  /** Among the operations that have returned, the one that began last: of those that wrote a value, and of those that wrote or saw one. */
+  /** Of the operations that have returned, track the latest-starting one that wrote a value, and the latest that wrote or saw one. */
   let lastWrite: Call | undefined;
   let lastAccess: Call | undefined;
-  /** By slot: the same two when the open operation was called. */
+  /** For each open operation's slot, save the two variables above as they were when it was called. */
   const writeBefore: (Call | undefined)[] = [];
   const accessBefore: (Call | undefined)[] = [];
 
@@ -187,7 +187,7 @@ function withWriters({ calls, initial }: Part, needed: readonly (Call | undefine
   return [...proof];
 }
 
-/** Finds, in a confirmed core, a compare-and-set that did not match although the register held the expected value. */
+/** Searches a confirmed core for a compare-and-set that was refused although the register held the expected value. */
 export function refusedCas({ initial, calls }: Part, core: readonly Call[]): Found | null {
   const refused = core.find(({ input, output }) => input.f === 'cas' && output === false);
   if (refused === undefined || core.some(({ input }) => input.f === 'txn')) return null;

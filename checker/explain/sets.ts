@@ -9,7 +9,7 @@ import { type Call, endOf, type Found, found, identity, isBefore, type Part, sho
 const listOf = ({ input, output }: Call): readonly Value[] | null =>
   input.f === 'read' && Array.isArray(output) ? (output as readonly Value[]) : null;
 
-/** Elements that nobody added, and acknowledged ones that the last read lacks. */
+/** Finds elements that were read but never added, and acknowledged elements that are missing from the last read. */
 export function* setAnomalies(part: Part): Generator<Found> {
   const adds = new Map<Value, Call>();
   const other = new Set<Value>();

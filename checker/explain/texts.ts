@@ -138,7 +138,7 @@ function about(
   });
 }
 
-/** Finds a piece whose writer is missing, failed or began too late, or an append whose result does not end with its own piece. */
+/** Finds a piece whose writer is missing, failed or began too late. Also finds an append whose result does not end with its own piece. */
 function unknownPiece(texts: Texts, sight: Sight): Found | null {
   const { call, foreign, pieces } = sight;
   const read = call.id;

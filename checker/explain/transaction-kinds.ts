@@ -2,7 +2,7 @@
 
 import { type Facts, kind } from './kind.ts';
 
-/** "x = 1": what a read found at a key. */
+/** Formats a key and the value read from it, as in "x = 1". */
 const found = ({ of, found: value }: Facts): string => `${of} = ${value}`;
 
 export const TRANSACTION_KINDS = {

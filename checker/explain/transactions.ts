@@ -152,7 +152,7 @@ function circle(part: Part, core: readonly Transaction[]): Found | null {
   return shortest === undefined ? null : named(shortest);
 }
 
-/** A shortest path. */
+/** Finds a shortest path between two transactions. */
 function pathOf(edges: readonly Edge[], from: Transaction, to: Transaction): readonly Edge[] | null {
   const paths = new Map<Transaction, readonly Edge[]>([[from, []]]);
   for (const [at, path] of paths) {

@@ -25,19 +25,19 @@ export interface Aid {
 }
 
 export interface Bug {
-  /** As given to --bug. */
+  /** The name that --bug accepts. */
   readonly name: string;
   readonly group: 'elections' | 'replication' | 'snapshots' | 'clients and reads' | 'membership';
   /** One line: what the wrong code does. */
   readonly what: string;
-  /** One line: a schedule that exposes it. */
+  /** A one-line description of a schedule that exposes the bug. */
   readonly exposedBy: string;
   readonly breaks: readonly Property[];
   /** Where the bug is documented. */
   readonly source: string;
   /**
-   * A safeguard that is disabled along with the bug, because it would mask or repair the bug. That may cause failures by itself, so the aid
-   * can be run alone as `aid-of-NAME`: a control that separates the bug's failures from the aid's.
+   * Disables a safeguard that would otherwise mask or repair the bug. Disabling it may cause failures by itself. To tell those apart from
+   * the bug's failures, run the aid alone as `aid-of-NAME`.
    */
   readonly aid?: Aid;
   readonly raft?: Partial<RaftRules>;

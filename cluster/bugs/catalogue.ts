@@ -68,7 +68,7 @@ function merged<T extends object>(rules: T, patch: T, name: string, names: reado
   return { ...rules, ...patch };
 }
 
-/** Up to three similar names (edit distance within a third of their length, or containing `name`), nearest first. */
+/** Suggests up to three names, closest first. Each contains `name` or is within a small edit distance of it. */
 function nearTo(name: string): string[] {
   return BUGS.map((bug) => ({ name: bug.name, distance: editDistance(name, bug.name) }))
     .filter(

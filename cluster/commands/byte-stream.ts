@@ -4,14 +4,14 @@ import type { Socket } from 'node:net';
 import type { ByteLink } from './byte-link.ts';
 
 const NS_PER_MS = 1_000_000;
-/** Beyond this the sender has to wait, as it would with a full TCP window. */
+/** When this many bytes are queued, the sender has to wait, as it would with a full TCP window. */
 const HELD_BYTES_MAX = 1024 * 1024;
 
 /** A close or reset is queued like data, so it does not cross a blocked link. */
 type Piece = Buffer | 'end' | 'reset';
 
 export class ByteStream {
-  /** Null: sent by or to a client, and never held back. */
+  /** Null for client traffic, which is never held back. */
   link: ByteLink | null;
   readonly #source: Socket;
   readonly #target: Socket;

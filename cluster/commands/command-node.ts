@@ -40,7 +40,7 @@ interface Life {
   /** Callback for the outcome of the start; null once called. */
   onServing: ((evidence: Evidence) => void) | null;
   stopWaiting: () => void;
-  /** Why it does not count as ready yet. */
+  /** Why the node does not count as ready yet. */
   notReady: string;
   serving: boolean;
   killed: boolean;
@@ -72,7 +72,7 @@ export class CommandNode {
     return (this.#life?.children ?? []).flatMap(({ pid, ended }) => (pid === undefined || ended ? [] : [pid]));
   }
 
-  /** Starts the node from its existing directory. Calls `done` once it serves or has failed to (`served: false`, with the reason). */
+  /** Starts the node from its existing directory. Calls `done` once it is serving, or with `served: false` and a reason if it fails. */
   start(done: (evidence: Evidence) => void): void {
     if (this.#life !== null || this.#dismissed) {
       const note = this.#dismissed ? 'the trial is over' : 'was not down';

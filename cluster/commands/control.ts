@@ -13,7 +13,7 @@ export interface CommandNetworkConfig {
   readonly network: NetworkKind;
   readonly seed: number;
   readonly origin: Origin;
-  /** Text in the environment of every process of the trial. */
+  /** A string placed in the environment of every process in the trial, so that stray processes can be found. */
   readonly marker: string;
 }
 
@@ -33,5 +33,5 @@ export interface NodePorts {
 export type NetworkReport =
   /** The network process's first message. */
   | { readonly type: 'listening'; readonly ports: { readonly [node: NodeId]: NodePorts } }
-  /** Two nodes are connected although their link is cut; reported once. */
+  /** Reports that two nodes are connected although their link is cut. Sent only once. */
   | { readonly type: 'bypass'; readonly reason: string };

@@ -80,7 +80,7 @@ export class Namespaces {
       if (!cut) link.dropped += before.get(link.pair) ?? 0;
       change[cut ? 'add' : 'delete'].push(link.pair);
     }
-    // One transaction: a partition begins on all its links at once.
+    // Use one transaction, so that a partition begins on all its links at once.
     const commands = Object.entries(change)
       .filter(([, pairs]) => pairs.length > 0)
       .map(([action, pairs]) => `${action} element bridge ordeal cut { ${pairs.join()} }`);
@@ -119,7 +119,7 @@ export class Namespaces {
   }
 }
 
-/** Packets by pair, counted since the pair was put into the set. */
+/** Reads each address pair's packet count since the pair was added to the nftables set. */
 async function packetsOf(set: 'links' | 'cut'): Promise<ReadonlyMap<string, number>> {
   const { stdout } = await promisify(execFile)('nft', ['-j', 'list', 'set', 'bridge', 'ordeal', set]);
   const { nftables } = JSON.parse(stdout) as { readonly nftables: readonly { readonly set?: ListedSet }[] };

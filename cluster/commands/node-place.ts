@@ -50,7 +50,7 @@ export interface NodePlace {
   sharedAddress(node: NodeId, port?: string): string;
 }
 
-/** The place of one node, given the ports of all. */
+/** Builds one node's NodePlace from the ports of all nodes. */
 export function placeOf(
   id: NodeId,
   directory: string,

@@ -1,6 +1,6 @@
 /**
- * TCP proxies between the nodes, on loopback and without privileges: one for each ordered pair, whose port identifies the caller, and one
- * for each node that all others may use.
+ * Runs TCP proxies between the nodes, on loopback and without privileges. Each ordered pair of nodes gets a proxy, so the port identifies
+ * the caller. Each node also gets a shared proxy that any other node may use.
  */
 
 import net from 'node:net';
@@ -19,7 +19,7 @@ const LOOK_EVERY_MS = 250;
 /** A port that nodes may connect to. */
 interface Address {
   readonly to: NodeId;
-  /** The node that this address was given to; null: the node's own port, which is for clients. */
+  /** The node that this address was given to. Null marks a node's own port, which is meant for clients. */
   readonly from: NodeId | null;
 }
 

@@ -58,7 +58,7 @@ function unlessGone(read: () => string[]): string[] {
 async function listedByLsof(processes: ReadonlyMap<number, NodeId>): Promise<NodeConnection[]> {
   const nodes = new Map([...processes].flatMap(([root, node]) => family(root).map((pid) => [pid, node] as const)));
   if (nodes.size === 0) return [];
-  // For each process a line "p" with its id, then for each of its sockets a line "n" with its addresses.
+  // lsof prints a "p" line with each process id, followed by an "n" line with the addresses of each of its sockets.
   const lines = await lsof(['-nP', '-iTCP', '-a', '-p', [...nodes.keys()].join(), '-Fn']);
   const found: NodeConnection[] = [];
   let node: NodeId | undefined;

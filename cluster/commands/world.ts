@@ -23,7 +23,7 @@ export interface CommandsWorldOptions {
   readonly nodes: readonly NodeId[];
   readonly system: NodeCommands;
   readonly seed: number;
-  /** For the nodes' files and output; created if it is missing. It must not hold another cluster's. */
+  /** The directory for the nodes' files and output, created if missing. It must not contain another cluster's files. */
   readonly directory: string;
 }
 

@@ -17,8 +17,8 @@ export type LoggedCommand =
   | { readonly op: 'run'; readonly session: number; readonly sequence: number; readonly command: KvCommand };
 
 /**
- * Answer to a logged command. stale: the session has applied a later command, so this one was applied before and its outcome is
- * forgotten, or it never will be. bad-session: the session is not open, nothing was done.
+ * The response to a logged command. "stale" means that the session has applied a later command, so this one either was applied and its
+ * outcome forgotten, or never will be. "bad-session" means that the session is not open and nothing was done.
  */
 export type MachineOutcome =
   | KvOutcome
@@ -90,7 +90,7 @@ export class KvMachine {
     return this.#sessions.size;
   }
 
-  /** 32 hexadecimal digits over values and sessions: equal for equal states, whatever the history. Updated incrementally. */
+  /** Returns a 32-digit hex hash of the values and sessions. It is updated incrementally but depends only on the current state. */
   hash(): string {
     return this.#store.hash() + this.#sessions.hash();
   }

@@ -38,7 +38,7 @@ interface Session {
 export type SessionRecord = readonly [number, string, number, number, KvOutcome | null];
 
 export class Sessions {
-  /** By number, least recently used first. */
+  /** The open sessions, keyed by number. The least recently used comes first. */
   readonly #open = new Map<number, Session>();
   readonly #byNonce = new Map<string, number>();
   readonly #hash = new SetHash();

@@ -1,7 +1,7 @@
 /**
- * A 64-bit hash of a set of records, kept up to date in time proportional to a change: the sum, in two 32-bit lanes, of the
- * hashes of the records. A sum does not depend on order, so equal sets have equal hashes whatever their history (an
- * AdHash: Bellare and Micciancio 1997). It guards against mistakes, not against an adversary.
+ * An incremental 64-bit hash of a set of records (AdHash; Bellare and Micciancio 1997). It sums the records' hashes in two 32-bit lanes, so
+ * an update only touches the records that changed. A sum does not depend on order, so equal sets always have equal hashes. It guards
+ * against mistakes, not against an adversary.
  */
 
 import type { Json } from '../../history/operation.ts';
@@ -32,7 +32,7 @@ export class SetHash {
     this.#high = (this.#high - hash.high) | 0;
   }
 
-  /** 16 hexadecimal digits. */
+  /** Formats the hash as 16 hexadecimal digits. */
   text(): string {
     return hex(this.#high) + hex(this.#low);
   }

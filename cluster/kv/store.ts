@@ -17,7 +17,7 @@ export type KvStep = Exclude<KvCommand, { readonly f: 'txn' }>;
 /** The result of a txn in which a cas did not match: none of its steps took effect. */
 export const ABORTED = 'aborted';
 
-/** An append that would make a string longer than this (in UTF-16 code units) is refused. Part of the machine, so the same everywhere. */
+/** The longest string that an append may produce, in UTF-16 code units. It is a constant so that all nodes agree. */
 export const APPENDED_LENGTH_MAX = 1 << 20;
 
 /** The outcome of a command, the same on every node. A rejected command changes nothing. */
@@ -62,7 +62,7 @@ export class KvStore {
     return outcome;
   }
 
-  /** Records of the state in an order that depends on nothing but the state. */
+  /** Lists the keys and values in an order that depends only on the current state. */
   entries(): [string, Json][] {
     const keys = [...this.#values.keys()].sort();
     return keys.map((key) => [key, this.get(key)]);
@@ -73,7 +73,7 @@ export class KvStore {
     this.#set(key, value, null);
   }
 
-  /** 16 hexadecimal digits, equal for equal states. */
+  /** Hashes the state to 16 hexadecimal digits. */
   hash(): string {
     return this.#hash.text();
   }

@@ -11,7 +11,7 @@ const LINE_CHARS_MAX = 2000;
 const LINES_PER_SECOND_MAX = 500;
 /** Limit on a program's unread input; beyond it, further lines are refused. */
 const UNREAD_BYTES_MAX = 16 * 1024 * 1024;
-/** How long to wait for the pipes of an exited process to drain; long enough that a stalled parent loses no output. */
+/** How long to wait for an exited process's pipes to drain. The wait is generous, so that a stalled parent loses no output. */
 const DRAIN_MS = 2000;
 
 export interface Command {
@@ -20,7 +20,7 @@ export interface Command {
   readonly directory?: string;
   /** Added to the environment of the trial. */
   readonly environment?: { readonly [name: string]: string };
-  /** Where its output is kept in full. */
+  /** The file that keeps the child's full output. */
   readonly outputFile?: string;
   /** Whether this is one of our own programs, which communicate over an IPC channel. */
   readonly ours: boolean;
@@ -28,7 +28,7 @@ export interface Command {
   readonly said?: (line: string) => void;
 }
 
-/** One of our own programs, given its settings as JSON. */
+/** Describes how to run one of our own programs, passing its settings as JSON. */
 export function ownProgram(program: string, settings: object): Command {
   return { file: process.execPath, arguments: ['--no-warnings', program, JSON.stringify(settings)], ours: true };
 }
@@ -45,7 +45,7 @@ export interface ChildObserver<From> {
   line(level: LogLevel, text: string): void;
   /** The process has exited; its output may still be arriving. */
   ended(): void;
-  /** Called once, after `ended` and all output; also if it could not be started, with the error as its output. */
+  /** Called once, after `ended` and after all output has arrived. If the process failed to start, the output is the error. */
   gone(end: ChildEnd): void;
 }
 

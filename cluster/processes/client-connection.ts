@@ -13,7 +13,7 @@ import { eachFrame, FrameError, FrameSplitter, FrameWriter, frameValue } from '.
 const NS_PER_MS = 1_000_000;
 /** Delay before reconnecting to a running node. */
 const RETRY_MS = 10;
-/** Bytes that a node may leave unread; beyond it requests are not sent. */
+/** Requests are not sent while a node has more than this many unread bytes. */
 const BACKLOG_BYTES_MAX = 16 * 1024 * 1024;
 
 interface Waiting {

@@ -19,7 +19,7 @@ export interface NodeConfig {
   readonly seed: number;
   /** Number of earlier starts. */
   readonly starts: number;
-  /** Directory of its files. */
+  /** The node's data directory. */
   readonly directory: string;
   readonly networkPort: number;
   /** A secret that identifies this trial, since another trial may have used the same port a moment ago. */
@@ -38,7 +38,7 @@ export type HaltCode = 'corrupt' | 'disk-full' | 'removed' | 'unsupported';
 export type FromNode =
   /** The replica has been created and its port is open. */
   | { readonly type: 'listening'; readonly port: number }
-  /** `at`: trial time. `changed`: true if the replica reported the change, false if polling found it. */
+  /** `at` is in trial time. `changed` is true if the replica reported the change, and false if polling found it. */
   | { readonly type: 'status'; readonly at: number; readonly changed: boolean; readonly status: ReplicaStatus }
   | { readonly type: 'halt'; readonly code: HaltCode; readonly reason: string }
   | { readonly type: 'ack'; readonly id: number; readonly evidence: Evidence };
@@ -51,7 +51,7 @@ export interface NetworkConfig {
 }
 
 export type ToNetwork =
-  /** A child process to kill should the trial die, and the node that it belongs to. */
+  /** Registers a node's child process, so that it is killed if the trial dies. */
   | { readonly type: 'watch'; readonly pid: number; readonly node: NodeId }
   | { readonly type: 'unwatch'; readonly pid: number }
   | { readonly type: 'node-up'; readonly node: NodeId; readonly port: number }

@@ -70,7 +70,7 @@ export function receive(socket: Socket, config: Pick<NodeConfig, 'token' | 'repl
         refuse((error as Error).message);
         return;
       }
-      // Outside of any try: an exception of the replica is not the sender's fault and has to end the process.
+      // Deliberately not in a try block: an exception in the replica is not the sender's fault and must end the process.
       const wrong = take(value);
       if (wrong !== null) refuse(wrong);
     });

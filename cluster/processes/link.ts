@@ -24,7 +24,7 @@ export type Deliver = (frames: Buffer, count: number) => boolean;
 
 interface Held {
   readonly dueAt: number;
-  /** Position in the queue among those due at the same time. */
+  /** Breaks ties between messages that are due at the same time. */
   readonly order: number;
   /** Number of the message on this link. */
   readonly number: number;

@@ -22,7 +22,7 @@ import { guardTrial } from './watchdog.ts';
 const NS_PER_MS = 1_000_000;
 /** Delay before reconnecting to a running node. */
 const RETRY_MS = 10;
-/** Bytes that a node may leave unread (a paused one does) before further messages to it are lost. */
+/** Messages to a node are dropped once it has this many unread bytes, as can happen while it is paused. */
 const BACKLOG_BYTES_MAX = 16 * 1024 * 1024;
 
 const config = JSON.parse(process.argv[2] ?? '') as NetworkConfig;

@@ -21,7 +21,7 @@ export function readClock(piece: ClockPiece, t: number): number {
   return piece.reading + elapsed + Math.floor((elapsed * piece.ratePpm) / 1_000_000);
 }
 
-/** The piece after a jump and a change of rate at trial time `t`. */
+/** Returns the new clock piece after the clock jumps and changes rate at trial time `t`. */
 export function adjustClock(piece: ClockPiece, t: number, setting: ClockSetting): ClockPiece {
   return { from: t, reading: readClock(piece, t) + setting.offsetNs, ratePpm: setting.ratePpm };
 }

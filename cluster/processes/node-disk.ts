@@ -63,7 +63,7 @@ export class NodeDisk implements Disk {
     this.#fault = fault;
   }
 
-  /** No operation starts and no callback comes after this. */
+  /** Stops the disk. Afterwards, no operation starts and no callback runs. */
   stop(): void {
     this.#stopped = true;
   }
@@ -115,7 +115,7 @@ export class NodeDisk implements Disk {
     this.#enqueue({ kind: 'remove', name });
   }
 
-  /** Writes and syncs a small file under the fault in force, and reports how long it took, or why it failed. */
+  /** Measures the current disk fault by writing and syncing a small file. Reports the time taken or the error. */
   probe(done: (result: { readonly syncNs: number } | { readonly error: string }) => void): void {
     const [seconds, nanoseconds] = process.hrtime();
     const file = path.join(this.#directory, PROBE);
@@ -184,7 +184,7 @@ export class NodeDisk implements Disk {
         const { bytes } = operation;
         // Write only just before the sync, so that a kill during an injected delay leaves nothing on disk.
         const write = (): void => {
-          // The copy into the page cache is a matter of microseconds; only the sync is worth a thread.
+          // Writing to the page cache takes only microseconds, so only the sync runs on another thread.
           const only = bytes[0];
           if (only !== undefined) writeFully(fd, bytes.length === 1 ? only : Buffer.concat(bytes));
         };

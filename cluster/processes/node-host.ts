@@ -30,7 +30,7 @@ export interface NodeHostOptions {
 }
 
 interface Timer {
-  /** Null if it fires at the end of this turn. */
+  /** Null if the timer fires at the end of this event-loop turn. */
   timeout: NodeJS.Timeout | null;
   readonly fire: () => void;
 }

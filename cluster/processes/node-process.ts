@@ -117,7 +117,7 @@ export class NodeProcess {
     this.#client.request(request, timeoutNs, done);
   }
 
-  /** Starts the process from its existing files. Calls `done` once it serves clients or has failed to (`served: false`). */
+  /** Starts the process from its existing files. Calls `done` once it is serving, or with `served: false` if it fails. */
   start(done: (evidence: Evidence) => void): void {
     if (this.#life !== null) {
       setImmediate(done, { served: this.#state === 'running', state: this.#state, note: 'was not down' });
@@ -251,7 +251,7 @@ export class NodeProcess {
     setImmediate(done, { wiped: true, files });
   }
 
-  /** Flips one bit of a file of a process that has ended. */
+  /** Flips one bit in one of the node's files. The process must have exited. */
   flipBit(choice: BitChoice, done: (evidence: Evidence) => void): void {
     if (this.#life !== null) {
       setImmediate(done, { flipped: false, note: `is ${this.#state}` });
@@ -342,7 +342,7 @@ export class NodeProcess {
     return life.halt.code === 'disk-full' && life.diskWasFull;
   }
 
-  /** Sends a setting; `done` gets the node's answer, or null if it is down, paused, or silent. Called exactly once. */
+  /** Sends a setting to the node. Calls `done` exactly once: with the reply, or with null if the node is down, paused or silent. */
   #tell(message: (id: number) => ToNode, done: (answer: Evidence | null) => void): void {
     const id = ++this.#messages;
     if (this.#life === null) {

@@ -1,4 +1,4 @@
-/** The programs that child processes run, each compiled into one file: plain Node starts one in a few dozen milliseconds. */
+/** The programs that child processes run. Each is compiled into one file, so that plain Node starts it in a few dozen milliseconds. */
 
 import { compiled } from '../../runtime/compiled.ts';
 
@@ -7,7 +7,7 @@ export interface Programs {
   readonly network: string;
 }
 
-/** `node` replaces the program of our own nodes: a file that plain Node runs. */
+/** Pass `node` to replace our own node program with another file that plain Node can run. */
 export function nodePrograms(node = compiled('node.cjs')): Programs {
   return { node, network: compiled('network.cjs') };
 }

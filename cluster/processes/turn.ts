@@ -20,7 +20,7 @@ function schedule(): void {
 
 function endTurn(): void {
   scheduled = false;
-  // Output of these callbacks is flushed in this turn; further `beforeTurnEnd` callbacks they register run in the next.
+  // These callbacks' output is flushed in this turn. Any `beforeTurnEnd` callbacks that they register run in the next turn.
   const first = early;
   early = [];
   for (const fire of first) fire();

@@ -27,9 +27,9 @@ export interface ProcessesWorldOptions {
   readonly founders: readonly NodeId[];
   readonly replica: ReplicaSettings;
   readonly seed: number;
-  /** For the nodes' files; created if it is missing. It must not hold another cluster's. */
+  /** The directory for the nodes' files, created if missing. It must not contain another cluster's files. */
   readonly directory: string;
-  /** The node's program, if not our own: a file that plain Node runs. */
+  /** Replaces our own node program with another file that plain Node can run. */
   readonly nodeProgram?: string;
 }
 

@@ -41,7 +41,7 @@ export function proposeMembership(core: Core, wanted: WantedMembership): Propose
   core.catchUp = { voters: wanted.voters, learners: wanted.learners, ticks: 0 };
   if (newcomers.length > 0) appendMembership(core, { voters, outgoing: null, learners: [...learners, ...newcomers] });
   else if (!enterIfCaughtUp(core)) {
-    // All newcomers are learners already, but behind: an entry that changes nothing marks the beginning.
+    // All new voters are already learners but are lagging, so append an unchanged membership to mark the start of the change.
     appendMembership(core, core.membership);
   }
   return { accepted: true, index: core.log.lastIndex, term: core.term };
@@ -70,7 +70,7 @@ export function advanceChange(core: Core): void {
   } else if (!core.membership.voters.includes(core.id)) stepAside(core);
 }
 
-/** Appends the wanted configuration (joint if voters change) once its new voters have all but the newest entries. */
+/** Appends the requested configuration once its new voters have nearly caught up. If the voters change, it is a joint one. */
 function enterIfCaughtUp(core: Core): boolean {
   const { catchUp, membership } = core;
   if (catchUp === null) return false;

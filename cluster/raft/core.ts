@@ -71,21 +71,21 @@ export class Core {
 
   // Time, in ticks.
   now = 0;
-  /** Since the election timer was last started. */
+  /** Ticks since the election timer was last started. */
   elapsed = 0;
   timeout = 0;
-  /** Since a leader of the current term was last heard from; starts "long ago". */
+  /** Ticks since this node last heard from the current term's leader. Starts at "long ago". */
   sinceLeader: number;
   heartbeatElapsed = 0;
   quorumElapsed = 0;
   #timeoutsDrawn = 0;
 
-  // Candidates.
+  // State used only by candidates.
   votes = new Map<NodeId, boolean>();
   /** The leader requested this campaign. */
   campaignIsTransfer = false;
 
-  // Leaders.
+  // State used only by leaders.
   progress = new Map<NodeId, Progress>();
   /** Index of the no-op that began this leader's term. */
   termStart = 0;
@@ -102,7 +102,7 @@ export class Core {
   /** Proposals delayed by a planted bug, with the term they were made in. */
   heldBack: { readonly term: number; readonly data: Json }[] = [];
 
-  // Non-leaders.
+  // State used only by non-leaders.
   readonly forwarded = new ForwardedReads();
   readonly life: number;
 

@@ -116,7 +116,7 @@ export class RaftLog {
     return this.#entries.slice(from - this.#baseIndex - 1, to - this.#baseIndex);
   }
 
-  /** The last index of a run from `from` that stays within both limits, but holds at least one entry; from - 1 if there is none. */
+  /** Finds where the longest run from `from` within both limits ends. Takes at least one entry, or returns from - 1 if none exists. */
   lastWithin(from: number, countMax: number, bytesMax: number): number {
     const end = Math.min(this.lastIndex, from + countMax - 1);
     let bytes = 0;
@@ -129,7 +129,7 @@ export class RaftLog {
     return index;
   }
 
-  /** The first index of the run that ends at `to` and stays within both limits; to + 1 if not even one entry does. */
+  /** Returns the first index of the longest run that ends at `to` within both limits. Returns to + 1 if no entry fits. */
   firstWithin(to: number, countMax: number, bytesMax: number): number {
     const start = Math.max(this.#baseIndex + 1, to - countMax + 1);
     let bytes = 0;

@@ -12,7 +12,7 @@ export const NOBODY: Membership = { voters: [], outgoing: null, learners: [] };
 export const MEMBERS_MAX = 31;
 
 export interface Configuration {
-  /** The entry (or snapshot) it comes from; 0 for the founders. */
+  /** The index of the entry or snapshot that set this configuration, or 0 for the initial one. */
   readonly index: number;
   readonly term: number;
   readonly membership: Membership;
@@ -73,7 +73,7 @@ export class ConfigurationHistory {
     return true;
   }
 
-  /** The log was cut off from `index` on; true if that rolled back a configuration. */
+  /** Called when the log is truncated from `index` on. Returns true if that rolled back a configuration. */
   truncatedFrom(index: number): boolean {
     let rolledBack = false;
     while (this.#configurations.length > 1 && this.latest.index >= index) {

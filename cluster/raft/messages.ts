@@ -20,7 +20,7 @@ export interface PreVoteReply extends PeerFrame {
   readonly granted: boolean;
 }
 
-/** RequestVote (paper, figure 2). `transfer`: the leader requested this election, so recent contact with it does not block the vote. */
+/** RequestVote (paper, figure 2). `transfer` means that the leader requested the election, so voters ignore recent contact with it. */
 export interface Vote extends PeerFrame {
   readonly type: 'vote';
   readonly lastIndex: number;
@@ -52,9 +52,9 @@ export interface AppendReply extends PeerFrame {
   readonly accepted: boolean;
   /** The prevIndex of the request this answers. */
   readonly prevIndex: number;
-  /** Accepted: the log matches the leader's up to here, durably. Rejected: the highest index that may match. */
+  /** On success, the log durably matches the leader's up to this index. On rejection, this is the highest index that may match. */
   readonly index: number;
-  /** Rejected: this node's term at `index`; the leader skips all of its own later terms. */
+  /** On rejection, this node's term at `index`. It lets the leader skip all its own entries from later terms. */
   readonly indexTerm: number;
 }
 
@@ -78,7 +78,7 @@ export interface SnapshotReply extends PeerFrame {
   readonly offset: number;
   /** The offset wanted next. */
   readonly next: number;
-  /** Durable up to here: at least the snapshot's index once it is installed (or was not needed), else 0. */
+  /** The follower's durable index. It is 0 until the snapshot is installed or found unnecessary, then at least the snapshot's index. */
   readonly match: number;
   readonly round: number;
 }
@@ -100,7 +100,7 @@ export interface ReadReply extends PeerFrame {
   readonly type: 'read-reply';
   readonly life: number;
   readonly batch: number;
-  /** The read index, or null: not confirmed here, ask again. */
+  /** The read index. Null means that this node could not confirm the read, and the follower should ask again. */
   readonly index: number | null;
 }
 

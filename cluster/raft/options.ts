@@ -13,14 +13,14 @@ export interface RaftOptions {
   readonly reads: 'read-index' | 'lease';
   /** Bound on how far any node's clock may run fast or slow; lease reads are safe only within it. */
   readonly maxClockDriftPpm: number;
-  /** UTF-16 code units of snapshot text in one message. */
+  /** The maximum length of a snapshot chunk, in UTF-16 code units. */
   readonly snapshotChunkBytes: number;
   readonly limits: RaftLimits;
   /** An unsigned 32-bit number that depends on nothing but the node, its start, `purpose` and `which` (Host.random). */
   readonly random: (purpose: string, which: number) => number;
   /** Called for each interesting state reached (marks.ts). */
   readonly mark: (name: RaftMark) => void;
-  /** CORRECT_RULES, or those with a planted bug merged in (cluster/bugs/catalogue.ts, rulesFor). */
+  /** CORRECT_RULES, possibly modified by a planted bug. See `rulesFor` in cluster/bugs/catalogue.ts. */
   readonly rules: RaftRules;
 }
 
@@ -28,10 +28,10 @@ export interface RaftLimits {
   /** Maximum number and total size of entries in one AppendEntries. */
   readonly appendEntriesMax: number;
   readonly appendBytesMax: number;
-  /** AppendEntries in flight to one follower. */
+  /** The maximum number of AppendEntries in flight to one follower. */
   readonly inflightMax: number;
-  /** Proposals and reads waiting at one node; more are refused with overloaded. */
+  /** How many proposals and reads may wait at one node. Further ones are refused as `overloaded`. */
   readonly pendingMax: number;
-  /** Entries that a leader has appended but not committed; more are refused with overloaded. */
+  /** How many uncommitted entries a leader may hold. Further proposals are refused as `overloaded`. */
   readonly uncommittedMax: number;
 }

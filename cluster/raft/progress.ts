@@ -27,7 +27,7 @@ export class Progress {
   ackedRound = 0;
   /** Highest commit index sent to the peer. */
   sentCommit = 0;
-  /** Heard from since the last check of the quorum. */
+  /** Whether the peer has responded since the last quorum check. */
   active = false;
   /** An AppendEntries has been sent. From then on, probes carry entries only if the peer is responding. */
   approached = false;

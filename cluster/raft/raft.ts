@@ -25,7 +25,7 @@ export interface ProgressView {
   readonly next: number;
 }
 
-/** Read-only view for invariant checkers; live references, not copies: do not keep over the next call into the core. */
+/** A read-only view for invariant checkers. It holds live references, which are valid only until the next call into the core. */
 export interface RaftView {
   readonly id: NodeId;
   readonly term: number;
@@ -34,7 +34,7 @@ export interface RaftView {
   readonly leader: NodeId | null;
   readonly commit: number;
   readonly applied: number;
-  /** Index and term of the entry before the first that the log still holds. */
+  /** The index and term of the last compacted entry. */
   readonly baseIndex: number;
   readonly baseTerm: number;
   readonly lastIndex: number;
@@ -47,7 +47,7 @@ export interface RaftView {
   entryAt(index: number): Entry | null;
   readonly membership: Membership;
   readonly membershipIndex: number;
-  /** Followers' progress while leading, else empty. */
+  /** Each follower's progress. Empty unless this node is the leader. */
   readonly progress: ReadonlyMap<NodeId, ProgressView>;
 }
 
@@ -122,7 +122,7 @@ export class Raft {
     }
   }
 
-  /** Leader only. Accepted means appended to the leader's log at (index, term): done when that very entry is in `committed`. */
+  /** Appends a proposal to the leader's log. It is complete once the entry with the returned index and term appears in `committed`. */
   propose(data: Json): Proposed {
     const core = this.#core;
     if (core.role !== 'leader') return { accepted: false, refusal: 'not-leader', leader: core.leader };
@@ -148,7 +148,7 @@ export class Raft {
     return proposeMembership(this.#core, wanted);
   }
 
-  /** Leader only. Accepted means begun (index and term are the log's end): done when the leader in status() changes. */
+  /** Starts a transfer at the leader and returns the log's last index and term. It is complete once status() shows a new leader. */
   transferLeadership(to: NodeId): Proposed {
     return transferLeadership(this.#core, to);
   }
@@ -253,7 +253,7 @@ export class Raft {
     provideSnapshot(this.#core, snapshot);
   }
 
-  /** Drops the log up to meta.index, which must be applied, durable as a snapshot, and provided. Older ones are ignored. */
+  /** A class gives all views the same object shape. That matters for speed, because the simulator reads them after every event. */
   compact(meta: SnapshotMeta): void {
     compact(this.#core, meta);
   }

@@ -44,7 +44,7 @@ function mayReadAtOnce(core: Core): boolean {
   return valid;
 }
 
-/** The round a quorum has acknowledged; Infinity when this node is a quorum of its own. */
+/** The latest round that a quorum has acknowledged, or Infinity if this node alone forms a quorum. */
 function confirmedRound(core: Core): number {
   return reachedByQuorum(
     core.votingSets,

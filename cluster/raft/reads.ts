@@ -22,7 +22,7 @@ interface Round {
 
 /** Reads at a leader, and the rounds that confirm its leadership. */
 export class LeaderReads {
-  /** Not part of a round yet. */
+  /** Reads that are not yet part of a round. */
   waiting: LeaderRead[] = [];
   /** The newest round begun in this term; every message to a follower carries it. */
   round = 0;
@@ -31,7 +31,7 @@ export class LeaderReads {
   #startedAt: number[] = [];
   #firstRound = 1;
 
-  /** How many reads (a follower's batch counts as one) are not answered yet. */
+  /** The number of unanswered reads. A follower's batch counts as one. */
   get size(): number {
     let size = this.waiting.length;
     for (const round of this.#unconfirmed) size += round.reads.length;
@@ -117,7 +117,7 @@ export class ForwardedReads {
     return this.#batch;
   }
 
-  /** The batch is answered: returns its reads, none if it was answered before. */
+  /** Marks a batch as answered and returns its reads. Returns none for a duplicate answer. */
   answered(batch: number): readonly number[] {
     const asked = this.#asked.get(batch);
     if (asked === undefined) return [];
@@ -148,7 +148,7 @@ export class ForwardedReads {
     return due;
   }
 
-  /** The leader is lost: returns all reads. */
+  /** Removes and returns all reads. Called when the node loses its leader. */
   close(): readonly number[] {
     if (this.#size === 0) return [];
     const left = [...this.#asked.values()].flatMap((asked) => asked.contexts).concat(this.#waiting);

@@ -35,7 +35,7 @@ export interface SnapshotMeta {
   readonly membership: Membership;
 }
 
-/** `data` is the serialized state machine, text so that it travels in chunks inside JSON frames. */
+/** `data` is the serialized state machine. It is text so that it can be sent in chunks inside JSON frames. */
 export interface Snapshot extends SnapshotMeta {
   readonly data: string;
 }
@@ -45,7 +45,7 @@ export interface RestoredState {
   readonly hardState: HardState;
   /** The compacted log prefix (index 0 and term 0 if none). Its membership applies unless an entry overrides it. */
   readonly snapshot: SnapshotMeta;
-  /** Contiguous, from snapshot.index + 1. */
+  /** The log entries from snapshot.index + 1 on, without gaps. */
   readonly entries: readonly Entry[];
 }
 
@@ -67,15 +67,15 @@ export interface Ready {
   readonly hardState: HardState | null;
   /** Entries to append to the durable log. If the first overlaps the existing log, they replace everything from its index on. */
   readonly entries: readonly Entry[];
-  /** May be sent at once, as they promise nothing about this node's disk (dissertation, section 10.2.1: a leader writes in parallel). */
+  /** These promise nothing about this node's disk, so they may be sent while it is still writing (dissertation, section 10.2.1). */
   readonly messages: readonly Outgoing[];
   /** Votes, acknowledgements and vote requests: must not be sent until the state they promise is durable. */
   readonly promises: readonly Outgoing[];
-  /** Newly committed, contiguous, in order. */
+  /** Newly committed entries, in order and without gaps. */
   readonly committed: readonly Entry[];
   /** Confirmed reads: answer the one with this context when the machine has applied `index`. */
   readonly reads: readonly { readonly context: number; readonly index: number }[];
-  /** Reads that will never be confirmed (leader lost or changed): tell the client to ask again. Definite. */
+  /** Reads that have definitely failed because the leader was lost or changed. The client should retry. */
   readonly readsRefused: readonly { readonly context: number; readonly leader: NodeId | null }[];
   /** Role, term, leader or membership changed. */
   readonly statusChanged: boolean;

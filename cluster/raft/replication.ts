@@ -50,7 +50,7 @@ export function handleAppend(core: Core, from: NodeId, request: Append): void {
   if (!followLeader(core, from, request.term)) {
     if (request.term < core.term) {
       if (core.rules.staleAppendResetsTimer) core.restartTimer();
-      // The old leader learns of the new term and steps down.
+      // Rejecting tells the old leader about the new term, so that it steps down.
       reject(core, from, request);
     }
     return;
@@ -93,7 +93,7 @@ function place(core: Core, from: NodeId, request: Append, prevIndex: number, rec
   });
 }
 
-/** Index of the first entry that the log holds with another term, or null. */
+/** Returns the index of the first entry whose term conflicts with this node's log, or null. */
 function firstConflict(core: Core, entries: readonly Entry[]): number | null {
   for (const entry of entries) {
     if (entry.index > core.log.lastIndex) return null;
@@ -110,7 +110,7 @@ export function acknowledgedRound(core: Core, request: { readonly term: number; 
   return request.term === core.term ? request.round : 0;
 }
 
-/** Rejects with a hint: the last entry up to prevIndex whose term is at most prevTerm, but no earlier than the commit index. */
+/** Rejects with a hint: the last entry up to prevIndex whose term is at most prevTerm. The hint is never below the commit index. */
 function reject(core: Core, from: NodeId, request: Append): void {
   const { log } = core;
   const index = Math.max(log.lastIndexWithTermAtMost(request.prevIndex, request.prevTerm), core.commit);
@@ -153,7 +153,7 @@ export function heardFrom(core: Core, from: NodeId, round: number): void {
   confirmReads(core);
 }
 
-/** A follower's log matches this leader's up to `acked`, durably. */
+/** Records that a follower's log durably matches the leader's up to `acked`. */
 export function acknowledged(core: Core, from: NodeId, acked: number): void {
   const progress = core.progress.get(from);
   if (progress === undefined) return;

@@ -4,7 +4,7 @@ import type { Core } from './core.ts';
 import { Progress } from './progress.ts';
 import type { NodeId } from './types.ts';
 
-/** Follows `leader` (null: not known yet) in `term`, which is at least the current one. */
+/** Becomes a follower in `term`, which must be at least the current term. `leader` is null if not yet known. */
 export function becomeFollower(core: Core, term: number, leader: NodeId | null): void {
   const before = core.role;
   if (term > core.term) {
@@ -48,7 +48,7 @@ export function becomePreCandidate(core: Core): void {
   core.setLeader(null);
 }
 
-/** Runs for the next term, with this node's own vote. */
+/** Becomes a candidate in the next term and votes for itself. */
 export function becomeCandidate(core: Core, transfer: boolean): void {
   core.role = 'candidate';
   core.term++;
@@ -82,8 +82,8 @@ export function becomeLeader(core: Core): void {
 }
 
 /**
- * Brings a leader's list of followers in line with the membership. New ones are probed from `next`, an entry that is just being appended:
- * most likely they have all that came before it, or at least their reply shows what they have.
+ * Updates a leader's list of followers to match the membership. New followers are probed at `next`, the entry being appended. They probably
+ * have all earlier entries, and if not, their reply shows what they have.
  */
 export function adoptPeers(core: Core, next: number): void {
   for (const node of core.progress.keys()) if (!core.peers.includes(node)) core.progress.delete(node);
@@ -91,8 +91,8 @@ export function adoptPeers(core: Core, next: number): void {
 }
 
 /**
- * Follows the sender of an AppendEntries or InstallSnapshot of `term`. Returns false if that term is stale or, only with a planted bug, if
- * this node refuses to yield.
+ * Follows the sender of an AppendEntries or InstallSnapshot. Returns false if `term` is stale, or if a planted bug makes this node refuse
+ * to yield.
  */
 export function followLeader(core: Core, from: NodeId, term: number): boolean {
   if (term < core.term) {

@@ -10,7 +10,7 @@ import type { NodeId, Role } from './types.ts';
 
 /** Inputs to a leader's commit decision. */
 export interface CommitQuestion {
-  /** The highest index that a quorum (each majority, while joint) has made durable. */
+  /** The highest index that a quorum has made durable. A joint configuration needs both majorities. */
   readonly quorumIndex: number;
   readonly commit: number;
   readonly currentTerm: number;
@@ -36,25 +36,25 @@ export interface RaftRules {
   readonly votingSets: (membership: Membership) => readonly (readonly NodeId[])[];
 
   // ── what survives a crash ──
-  /** The hard state as it is handed out to be made durable. */
+  /** Chooses the hard state to persist. */
   readonly persistedHardState: (state: HardState) => HardState;
-  /** The entries as they are handed out to be made durable. */
+  /** Chooses the entries to persist. */
   readonly persistedEntries: (entries: readonly Entry[]) => readonly Entry[];
 
   // ── elections ──
   /** The vote after yielding to a leader of the same term. Correct: unchanged, whatever the node's previous role. */
   readonly voteAfterYielding: (vote: NodeId | null, role: Role) => NodeId | null;
-  /** The vote of a candidate that has just won: still itself. */
+  /** A candidate's vote after it wins. Correct: still its vote for itself. */
   readonly voteAfterWinning: (self: NodeId) => NodeId | null;
   /** A candidate's log must be at least as up to date as the voter's: first the last term counts, then the length (paper, 5.4.1). */
   readonly logUpToDate: (lastTerm: number, lastIndex: number, ownLastTerm: number, ownLastIndex: number) => boolean;
   /** The last term of a fully compacted log. Correct: the snapshot's term. */
   readonly lastTermOfSnapshot: (term: number) => number;
-  /** Whether a vote request (`sounding`: a PreVote) resets the election timer. Correct: only if a real vote is granted (paper, 5.2). */
+  /** Whether a vote request resets the election timer. `sounding` marks a PreVote. Correct: only a granted real vote does (paper, 5.2). */
   readonly voteRequestResetsTimer: (granted: boolean, sounding: boolean) => boolean;
   /** Whether an AppendEntries of an earlier term resets the election timer. */
   readonly staleAppendResetsTimer: boolean;
-  /** Ticks without a leader before an election, from a 32-bit draw: electionTicks..2 * electionTicks - 1. */
+  /** Turns a random 32-bit number into an election timeout between electionTicks and 2 * electionTicks - 1. */
   readonly electionTimeout: (electionTicks: number, drawn: number) => number;
   /** A node asks whether it could win before it raises its term (dissertation, section 9.6). */
   readonly preVote: boolean;
@@ -90,9 +90,9 @@ export interface RaftRules {
   readonly countedMatch: (acked: number, ackedTerm: number | null, currentTerm: number, leaderLast: number) => number;
   /** A rejection of an entry that the follower is known to hold is stale and is ignored. */
   readonly rejectionIsStale: (rejectedPrev: number, match: number) => boolean;
-  /** The next index to send after a rejection: beyond what is known to match. */
+  /** The next index to send after a rejection. Correct: always above the match index. */
   readonly nextAfterRejection: (hint: number, match: number) => number;
-  /** Nothing is sent as leader once the node has stepped down, queued or not. */
+  /** After stepping down, a node sends no more leader messages, even if they were already queued. */
   readonly sendsOnlyAsLeader: boolean;
   /** A proposal is appended in the same step in which the term was read. */
   readonly appendsAtOnce: boolean;
@@ -102,7 +102,7 @@ export interface RaftRules {
   readonly installsSnapshot: (index: number, commit: number) => boolean;
   /** Whether the log already holds a snapshot's last entry, with the same index and term (paper, figure 13, step 6). */
   readonly logHoldsSnapshot: (index: number, term: number, ownTerm: number | null, lastIndex: number) => boolean;
-  /** Entries beyond an installed snapshot that are kept: none, as they conflict with it (paper, figure 13, step 7). */
+  /** Which entries to keep after an installed snapshot. Correct: none, because they conflict with it (paper, figure 13, step 7). */
   readonly keptAfterInstall: (tail: readonly Entry[]) => readonly Entry[];
   /** The index acknowledged after installing a snapshot. Correct: the snapshot's index, where the log now ends. */
   readonly acknowledgedByInstall: (index: number, lastIndex: number) => number;
@@ -114,12 +114,12 @@ export interface RaftRules {
   readonly readsAwaitOwnTerm: boolean;
   /** Reads wait until a quorum has confirmed the leader after the read arrived (dissertation, section 6.4, step 3). */
   readonly readsAwaitQuorum: boolean;
-  /** 'lease' only if configured. */
+  /** How reads are confirmed. Correct: by lease only if leases are configured. */
   readonly readMode: (configured: 'read-index' | 'lease') => 'read-index' | 'lease';
   /**
-   * Ticks on the leader's clock for which a quorum's acknowledgement proves that no other leader was elected, counted from the tick in
-   * which the acknowledged message was sent. Followers refuse votes for at least electionTicks - 1 whole ticks; their clocks may run fast
-   * and the leader's slow by the bound; the leader knows the send time only to within one tick.
+   * How long a lease lasts on the leader's clock, counted from the tick in which the acknowledged message was sent. No other leader can be
+   * elected in that time, because followers refuse votes for at least electionTicks - 1 whole ticks. The lease allows for the worst drift:
+   * fast follower clocks and a slow leader clock. It also allows one tick of uncertainty in the send time.
    */
   readonly leaseTicks: (electionTicks: number, maxClockDriftPpm: number) => number;
   /** Once it has told another node to take over, a leader's lease proves nothing for the rest of its term. */
@@ -128,7 +128,7 @@ export interface RaftRules {
   // ── membership ──
   /** Changes wait until an entry of the leader's own term has committed (Ongaro's correction of 2015). */
   readonly changesAwaitOwnTerm: boolean;
-  /** Voters change by joint consensus unless they stay the same. */
+  /** Any change to the set of voters needs joint consensus. */
   readonly needsJoint: (from: readonly NodeId[], to: readonly NodeId[]) => boolean;
   /** Removed nodes are notified. */
   readonly tellsRemoved: boolean;

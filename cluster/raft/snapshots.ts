@@ -8,7 +8,7 @@ import { acknowledged, acknowledgedRound, heardFrom } from './replication.ts';
 import { becomeFollower, followLeader } from './roles.ts';
 import type { NodeId } from './types.ts';
 
-/** Entries kept although a snapshot covers them, so that a follower which lags a little is not sent the whole state. */
+/** How many entries to keep after compaction, so that a slightly lagging follower does not need a whole snapshot. */
 const TRAILING_ENTRIES_MAX = 1024;
 
 export function handleSnapshotChunk(core: Core, from: NodeId, chunk: SnapshotChunk): void {
@@ -111,7 +111,7 @@ export function handleSnapshotReply(core: Core, from: NodeId, answer: SnapshotRe
   core.flushNeeded = true;
 }
 
-/** A durable snapshot of this node's own, to serve followers from. */
+/** Keeps this node's durable snapshot, so that it can be sent to lagging followers. */
 export function provideSnapshot(core: Core, snapshot: Snapshot): void {
   const heldIndex = core.held?.index ?? core.snapshotMeta.index - 1;
   if (core.rules.acceptsLocalSnapshot(snapshot.index, heldIndex)) core.held = snapshot;
@@ -126,7 +126,7 @@ export function compact(core: Core, meta: SnapshotMeta): void {
       `cannot compact to ${meta.index}: only ${core.handedCommitted} entries were handed out to apply`,
     );
   core.snapshotMeta = meta;
-  // Up to the size of one chunk of a snapshot, entries are the cheaper way to catch up.
+  // Entries are the cheaper way to catch up as long as they are no larger than one snapshot chunk.
   const from = log.firstWithin(meta.index, TRAILING_ENTRIES_MAX, core.options.snapshotChunkBytes);
   if (from - 1 <= log.baseIndex || from - 1 > log.lastIndex) return;
   log.dropThrough(from - 1);

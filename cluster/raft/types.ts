@@ -1,6 +1,6 @@
 /** Names shared by everything in cluster/: nodes, log positions, and replica status. */
 
-/** "n1", "n2", …: stable for the life of a node's disk. */
+/** A node's name, such as "n1". It stays the same for as long as the node keeps its disk. */
 export type NodeId = string;
 
 /** Roles of a Raft server (Ongaro and Ousterhout 2014, section 5.1), with PreVote's extra state (Ongaro 2014, section 9.6). */

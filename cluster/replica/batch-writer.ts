@@ -74,7 +74,7 @@ function room(bytes: number): void {
   buffer = larger;
 }
 
-// ── cache of recent entries: bytes in a ring buffer, looked up by index, matched by identity (entries are immutable) ──
+// ── Recent entries are cached in a ring buffer. Entries are immutable, so a lookup by index only has to compare identity. ──
 
 const KEPT_ENTRIES = 256;
 const RING_BYTES = 1 << 17;

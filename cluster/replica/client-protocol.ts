@@ -14,7 +14,7 @@ export type ClientRequest =
       readonly sequence: number;
       readonly command: KvCommand;
     }
-  /** A linearizable read (a get, or a txn of gets only), served without the log by ReadIndex. */
+  /** A linearizable read, served through ReadIndex instead of the log. It is a get, or a txn that contains only gets. */
   | { readonly kind: 'read'; readonly id: number; readonly command: KvCommand }
   | { readonly kind: 'status'; readonly id: number }
   /** Operator's requests: membership, leadership transfer, compaction. */
@@ -26,8 +26,9 @@ export type AdminRequest =
   | { readonly admin: 'compact' };
 
 /**
- * not-leader: nothing was done, ask `leader`. lost-leadership: was in this node's log, may or may not commit. overloaded, too-large,
- * bad-request, bad-session, busy, unavailable: nothing was done. The response's `definite` flag says whether an error is definite.
+ * After not-leader, nothing was done and the client should ask `leader`. After lost-leadership, the command had reached this node's log and
+ * may still commit. After overloaded, too-large, bad-request, bad-session, busy or unavailable, nothing was done. The response's `definite`
+ * flag says whether an error is definite.
  */
 export type ErrorCode =
   | 'not-leader'

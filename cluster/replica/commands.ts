@@ -32,7 +32,7 @@ export class Commands {
     this.#rules = rules;
   }
 
-  /** Commands that wait for their answer. */
+  /** The number of commands awaiting a response. */
   get pending(): number {
     return this.#queued.length + this.#inLog.size;
   }

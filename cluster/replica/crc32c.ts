@@ -24,7 +24,7 @@ function makeTables(): readonly [Int32Array, Int32Array, Int32Array, Int32Array]
   return [first, second, third, next(third)];
 }
 
-/** The checksum of bytes from..to (not included), as an unsigned 32-bit number. */
+/** Returns the checksum of the bytes in [from, to) as an unsigned 32-bit number. */
 export function crc32c(bytes: Uint8Array, from = 0, to = bytes.length): number {
   let crc = -1;
   let at = from;

@@ -14,17 +14,17 @@ import type { ClientResponse } from './client-protocol.ts';
  * Bytes lost at the end shorten the file; gaps before surviving bytes read as zeros. Callbacks arrive in call order.
  */
 export interface Disk {
-  /** Names of the files present. Only during construction of the replica. */
+  /** Lists the files. May be called only while the replica is being constructed. */
   list(): readonly string[];
-  /** The whole content of a file, or null if there is none. Only during construction of the replica. */
+  /** Reads a whole file, or returns null if it is missing. May be called only while the replica is being constructed. */
   read(name: string): Uint8Array | null;
-  /** Shortens a file to `length` bytes, at once and durably. Only during construction (cutting off a torn tail). */
+  /** Cuts off a torn tail by shortening a file, immediately and durably. May be called only during construction. */
   truncate(name: string, length: number): void;
   /** Appends to a file, creating it. The host has copied the bytes when it returns. Nothing is durable before `sync`. */
   append(name: string, bytes: Uint8Array): void;
   /** Makes everything appended to the file so far durable, then calls `done`. */
   sync(name: string, done: () => void): void;
-  /** Replaces a file atomically: temporary file, sync, rename, sync of the directory; then calls `done`. */
+  /** Replaces a file atomically, then calls `done`. Writes and syncs a temporary file, renames it, and syncs the directory. */
   replace(name: string, bytes: Uint8Array, done: () => void): void;
   /** Removes a file, if present. The removal is durable at the latest when a later `replace`, `sync` or `remove` is durable. */
   remove(name: string): void;
@@ -42,14 +42,14 @@ export interface NodeHost {
    * must ignore stale ones.
    */
   after(delayNs: number, fire: () => void): void;
-  /** An unsigned 32-bit number, a function of the seed, the node, how often it has started, `purpose` and `which`. */
+  /** Returns a random unsigned 32-bit number. It is determined by the seed, the node, its start count, `purpose` and `which`. */
   random(purpose: string, which: number): number;
   readonly disk: Disk;
   /** A line for the node's log. */
   log(level: LogLevel, text: string): void;
   /**
-   * A named interesting state was reached ("truncation", "snapshot-over-conflict", …): coverage marks, counted by the
-   * simulator, ignored on processes.
+   * Records that an interesting state, such as "truncation", was reached. The simulator counts these coverage marks; real processes ignore
+   * them.
    */
   mark(name: string): void;
 }
@@ -61,9 +61,6 @@ export interface Host extends NodeHost {
   respond(connection: number, response: ClientResponse): void;
   /** Role, term, leader or membership changed: the world records it. Commit and applied indexes are polled by the world. */
   statusChanged(status: ReplicaStatus): void;
-  /**
-   * The replica can't go on (corrupt log, full disk, removed from the cluster): the host ends the node. `reason` is shown
-   * to a person.
-   */
+  /** Stops a node that can't continue, for example because its log is corrupt. `reason` is shown to the user. */
   halt(code: 'corrupt' | 'disk-full' | 'removed' | 'unsupported', reason: string): void;
 }

@@ -36,7 +36,7 @@ export function segmentName(segment: number): string {
   return `log-${String(segment).padStart(8, '0')}`;
 }
 
-/** The number of a segment, or null for the name of another file. */
+/** Parses the number in a segment's file name. Returns null if the file is not a segment. */
 export function segmentNumber(name: string): number | null {
   return /^log-\d{8,}$/.test(name) ? Number(name.slice(4)) : null;
 }

@@ -41,7 +41,7 @@ export interface RecoveredLog {
   readonly kind: 'recovered';
   readonly hardState: HardState;
   readonly base: SnapshotMeta;
-  /** Contiguous, from base.index + 1. */
+  /** The log entries from base.index + 1 on, without gaps. */
   readonly entries: readonly Entry[];
   /** The serialized state machine at `base`; null if there is no snapshot. */
   readonly snapshotData: string | null;
@@ -57,7 +57,7 @@ export type Recovery =
   | { readonly kind: 'empty'; readonly position: LogPosition }
   | { readonly kind: 'unusable'; readonly code: 'corrupt' | 'unsupported'; readonly reason: string };
 
-/** Reads one node's disk, and truncates torn writes. Only during construction of a replica. */
+/** Reads a node's disk and truncates torn writes. May be called only while a replica is being constructed. */
 export function recover(disk: Disk, node: NodeId, rules: ReplicaRules): Recovery {
   const segments = disk
     .list()
@@ -71,7 +71,7 @@ export function recover(disk: Disk, node: NodeId, rules: ReplicaRules): Recovery
     const read = readSegment(disk, segment, newerBegun, rules);
     if (read.kind === 'unusable') return read;
     if (read.kind === 'nothing') {
-      // Never synced, so the previous segment still holds everything. Truncate it now, because a crash could undo a removal.
+      // This segment was never synced, so the previous one still holds everything. Truncate it now, because a crash could undo a removal.
       if (read.length > 0) {
         findings.push('torn-segment');
         newerBegun = true;
@@ -170,7 +170,7 @@ type SegmentRead =
   | { readonly kind: 'nothing'; readonly length: number }
   | { readonly kind: 'unusable'; readonly code: 'corrupt' | 'unsupported'; readonly reason: string };
 
-/** `synced`: a newer segment was started. That happens only after this one is fully synced, so this one can't be torn. */
+/** `synced` means that a newer segment exists. This segment was fully synced before that one began, so it can't be torn. */
 function readSegment(disk: Disk, segment: number, synced: boolean, rules: ReplicaRules): SegmentRead {
   const name = segmentName(segment);
   const bytes = disk.read(name) ?? new Uint8Array(0);

@@ -11,9 +11,9 @@ export interface ReplicaOptions {
    */
   readonly founders: readonly NodeId[];
   /**
-   * False once the replica has reported a status in an earlier run. (It reports, sends and responds only after its identity is durable, so
-   * a kill before that leaves an empty disk but loses nothing.) A founder that has run before and finds an empty disk has lost its data: it
-   * halts rather than risk voting twice.
+   * False once the replica has reported a status in an earlier run. A founder that has run before and finds an empty disk has lost its
+   * data, so it halts rather than risk voting twice. A kill before the first report loses nothing, because a replica stays silent until its
+   * identity is durable.
    */
   readonly firstStart: boolean;
   /** Length of one tick of the core on the node's own clock. */
@@ -36,7 +36,7 @@ export interface ReplicaOptions {
 export interface ReplicaLimits extends RaftLimits {
   /** A command larger than this (as JSON) is refused with too-large. */
   readonly commandBytesMax: number;
-  /** Open sessions; the least recently used one is closed when another is opened. */
+  /** The maximum number of open sessions. Opening one more closes the least recently used. */
   readonly sessionsMax: number;
 }
 

@@ -33,7 +33,7 @@ export class ReadRounds {
   readonly #ticksMax: number;
   #waiting: Read[] = [];
   #round: Round | null = null;
-  /** In the order of confirmation; their indexes need not rise. */
+  /** Reads in the order in which they were confirmed, which need not be index order. */
   #confirmed: Confirmed[] = [];
   #contexts = 0;
   #pending = 0;

@@ -49,9 +49,9 @@ export interface ReplicaView {
   readonly durableSnapshotIndex: number;
   readonly appliedIndex: number;
   readonly machine: KvMachine;
-  /** The replica serves: its disk holds its identity, it has not halted. */
+  /** True once the replica's identity is on disk, until the replica halts. */
   readonly serving: boolean;
-  /** Requests that wait for their answer. */
+  /** The number of requests awaiting a response. */
   readonly pending: number;
 }
 
@@ -60,7 +60,7 @@ interface HeldPromises {
   readonly promises: readonly Outgoing[];
 }
 
-/** An item waiting to be applied: entries, or a received snapshot, which blocks later items until it is durable. */
+/** Entries or a received snapshot waiting to be applied. A snapshot blocks later items until it is durable. */
 type Unapplied = { readonly entries: readonly Entry[] } | { readonly snapshot: Snapshot; durable: boolean };
 
 export class Replica {
@@ -78,7 +78,7 @@ export class Replica {
   #ticker: Ticker | null = null;
   #state: 'starting' | 'serving' | 'halted' = 'starting';
 
-  /** Promises of batches that are not durable yet, oldest first. */
+  /** Messages that are held back until their batch is durable, oldest first. */
   #held: HeldPromises[] = [];
   #unapplied: Unapplied[] = [];
   /** Index, term and membership of the last entry applied: the metadata for a snapshot taken now. */

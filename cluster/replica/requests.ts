@@ -11,7 +11,7 @@ import { objection } from '../raft/membership.ts';
 import type { NodeId } from '../raft/types.ts';
 import type { AdminRequest, ClientRequest } from './client-protocol.ts';
 
-/** Nesting of a value. Deep enough for data, shallow enough for recursion. */
+/** The maximum nesting depth of a value. It is enough for real data and keeps recursion safe. */
 export const VALUE_DEPTH_MAX = 64;
 export const TXN_STEPS_MAX = 1024;
 export const KEY_LENGTH_MAX = 4096;

@@ -1,6 +1,6 @@
 /**
- * The decisions of a replica that people get wrong, each a named rule that the code reads: small pure functions and constants.
- * A planted bug (cluster/bugs) replaces some of them; CORRECT_REPLICA_RULES are right. Nothing else in a replica knows of bugs.
+ * Named rules for the replica decisions that implementers often get wrong. Each is a small pure function or a constant. A planted bug
+ * (cluster/bugs) overrides some of CORRECT_REPLICA_RULES. No other replica code knows about planted bugs.
  */
 
 import { CORRECT_SESSION_RULES, type SessionRules } from '../kv/sessions.ts';
@@ -40,7 +40,7 @@ export interface ReplicaRules extends SessionRules {
   readonly savesEmptySnapshotWith: (state: HardState) => boolean;
 
   // ── clients ──
-  /** A command is answered when it has committed and been applied; 'append': as soon as it is in the leader's log. */
+  /** When a command is answered. Correct: 'apply', after it commits. 'append' answers as soon as it is in the leader's log. */
   readonly answersAt: 'apply' | 'append';
   /** Whether a command whose leader stepped down is reported as a definite failure. Correct: false, as the outcome is unknown. */
   readonly lostLeadershipIsDefinite: boolean;

@@ -8,7 +8,7 @@
 
 import type { Host } from './host.ts';
 
-/** A clock jump counts as at most this long; a longer one would trigger nothing more. */
+/** Clock jumps are capped at this length, because a longer jump would trigger no further timeouts. */
 const CATCH_UP_MAX_NS = 10_000_000_000;
 
 export class Ticker {
@@ -55,7 +55,7 @@ export class Ticker {
 
   /** Sets a timer for the next due tick, unless one is already set to fire by then; that one will re-arm. */
   arm(): void {
-    // No wait may be so long that it looks like a jump.
+    // Cap the wait, so that it is not mistaken for a clock jump.
     const waitNs = Math.min(this.#ticksUntilDue() * this.#tickNs, Math.max(this.#tickNs, CATCH_UP_MAX_NS / 2));
     const at = this.#anchor + waitNs;
     if (at >= this.#armedFor) return;

@@ -52,7 +52,7 @@ export class Wal {
   #newSegment: boolean;
   /** Entries of the last written batch that are still in the log. */
   #lastBatch: readonly Entry[] = [];
-  /** Batches of entries that are still to be written one by one (a planted bug splits them; usually empty). */
+  /** Batches waiting to be written one at a time. Empty unless a planted bug splits batches. */
   #split: (readonly Entry[])[] = [];
 
   #segment: number;

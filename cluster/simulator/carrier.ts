@@ -20,7 +20,7 @@ export interface Message {
   readonly id: number;
 }
 
-/** Replies kept for replay, per sender and type: the earliest ones (a restarted node reuses those numbers) and the latest. */
+/** For each sender and type, keep the earliest and latest replies for replay. A restarted node reuses the earliest ones' numbers. */
 const FIRST_REPLIES = 2;
 const OLD_REPLIES_MAX = 5;
 /** A request triggers a replay with probability `oldRepliesPpm` divided by this; a campaign uses the full rate for each reply. */
@@ -32,7 +32,7 @@ export class Carrier {
   private readonly core: Core;
   private readonly links: SimulatedLink[] = [];
   private messages = 0;
-  /** By receiver and sender: the replies that arrived, by type. */
+  /** The replies that have arrived, indexed by receiver, sender and type. */
   private readonly replies: readonly (readonly Map<string, Message[]>[])[];
   private readonly replyDraw: Draw;
   private repeated = 0;

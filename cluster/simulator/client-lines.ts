@@ -81,7 +81,7 @@ export class ClientLines {
     this.core.after(latency, () => settle(open, { kind: 'no-answer', reason }));
   }
 
-  /** Breaks all connections of a life that has ended. */
+  /** Breaks all of a node's connections when its process ends. */
   allBroken(life: Life): void {
     for (const open of life.requests.values()) this.broken(open);
     life.requests.clear();

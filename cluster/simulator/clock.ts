@@ -2,7 +2,7 @@
 
 const MILLION = 1_000_000;
 
-/** Slowest and fastest rate a node's clock may run at, in parts per million off true time. */
+/** The limits on how slow or fast a node's clock may run, in parts per million. */
 export const RATE_PPM_MIN = -900_000;
 export const RATE_PPM_MAX = 9_000_000;
 

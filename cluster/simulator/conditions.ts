@@ -12,7 +12,7 @@ export class Conditions {
   resumedAt = 0;
   /** A link has been slowed at some point, so messages may be in flight for longer than the base latency. */
   slowed = false;
-  /** By node: when its process, clock or disk was last disturbed. */
+  /** For each node, when its process, clock or disk was last disturbed. */
   readonly nodeSince: number[];
   readonly #nodes: number;
   readonly #linkSince: number[];
@@ -41,7 +41,7 @@ export class Conditions {
     this.#linkSince[link] = now;
   }
 
-  /** Start of the current period in which both links between two nodes are clear; Infinity if either is faulty. */
+  /** The time since which the links between two nodes have been healthy in both directions. Infinity if either is faulty now. */
   connectedSince(a: number, b: number): number {
     const there = a * this.#nodes + b;
     const back = b * this.#nodes + a;

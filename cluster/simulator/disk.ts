@@ -27,11 +27,11 @@ interface File {
 interface PendingOperation {
   readonly name: string;
   readonly file: File | null;
-  /** sync: bytes of `file` it covers. */
+  /** For a sync, the number of bytes of `file` that it covers. */
   readonly length: number;
-  /** replace: the new content. */
+  /** For a replace, the file's new content. */
   readonly content: Uint8Array | null;
-  /** Removals requested before this operation: durable with it. */
+  /** The number of removals requested before this operation. They become durable when it does. */
   readonly removals: number;
 }
 
@@ -73,7 +73,7 @@ export class SimulatedFiles {
     return { length: file?.length ?? 0, durable: file?.durable ?? 0 };
   }
 
-  /** The bytes of a file, of which the first `durableLength(name)` are durable; for checkers: do not keep or change them. */
+  /** Gives checkers a file's live bytes, which they must not keep or change. The first `durableLength(name)` bytes are durable. */
   bytesOf(name: string): Uint8Array {
     return this.files.get(name)?.bytes ?? NO_BYTES;
   }
@@ -144,7 +144,7 @@ export class SimulatedFiles {
     const done = below(draw(0, which++), operationsUnderWay + 1);
     for (const operation of this.pending.slice(0, done)) this.makeDurable(operation);
     this.pending = [];
-    // A prefix of the removals may have become durable by itself; the others are undone, unless the name is in use again.
+    // The first few removals may already be durable. Undo the rest, unless the file name has been reused.
     const removalsKept = below(draw(0, which++), this.removals.length + 1);
     for (const { name, file } of this.removals.slice(removalsKept)) {
       const newer = this.files.get(name);

@@ -7,10 +7,7 @@
 /** Maximum number of pending events; a world that exceeds it has a runaway schedule and is stopped with a clear error. */
 export const EVENTS_MAX = 1 << 24;
 
-/**
- * After `pop` returned true the popped event is in `time`, `kind`, `node` and `subject` (fields instead of an object: nothing
- * is allocated per event).
- */
+/** A successful `pop` leaves the event in the fields `time`, `kind`, `node` and `subject`. This avoids allocating an object per event. */
 export class EventHeap<Subject> {
   time = 0;
   kind = 0;
@@ -89,7 +86,7 @@ export class EventHeap<Subject> {
     let at = start;
     while (at > 0) {
       const parent = (at - 1) >> 2;
-      // A new event has the highest sequence number of all: on equal times it stays below.
+      // A new event has the highest sequence number, so it stays below a parent with the same time.
       if ((times[parent] as number) <= time) break;
       times[at] = times[parent] as number;
       sequences[at] = sequences[parent] as number;

@@ -24,11 +24,11 @@ export class SimulatedNode {
   readonly files = new SimulatedFiles();
   state: NodeState = 'killed';
   life: Life | null = null;
-  /** When its current life began. */
+  /** When the node last started. */
   startedAt = 0;
   /** Number of starts so far. */
   starts = 0;
-  /** Its replica has reported a status in some life. */
+  /** Whether the node has ever reported a status, including before a restart. */
   hasReported = false;
   lastStatus: ReplicaStatus | null = null;
   diskFault: DiskFault = { disk: 'healthy' };
@@ -41,11 +41,11 @@ export class SimulatedNode {
   queueDropped = 0;
   /** The node crashed spontaneously and will restart automatically. */
   selfCrashed = false;
-  /** How the node's disk was tampered with, which excuses it for halting; null if it was not. */
+  /** How a fault damaged the node's disk, or null if none did. A node with a damaged disk is allowed to halt. */
   excused: string | null = null;
-  /** Disk operation of the current life before which it crashes; -1: none planned. */
+  /** The node crashes just before the disk operation with this number in its current run. -1 means that no crash is planned. */
   crashAtDiskOperation = -1;
-  /** Event of the current life before which it crashes; -1: none planned. */
+  /** The node crashes just before the event with this number in its current run. -1 means that no crash is planned. */
   crashAtEvent = -1;
   /** Events handled in the current life. */
   events = 0;
@@ -89,16 +89,16 @@ export interface OpenRequest {
   readonly node: SimulatedNode;
   readonly request: ClientRequest;
   readonly done: (result: RequestResult) => void;
-  /** The life it was sent to: a later one never had this connection. */
+  /** The run of the node that the request was sent to. The connection does not survive a restart. */
   readonly life: Life;
   response: ClientResponse | null;
   settled: boolean;
-  /** When the request reached the node, and the highest index that was committed anywhere then; for checkers. */
+  /** For invariant checkers, records when the request reached the node and the cluster's highest commit index at that time. */
   reachedAt: number;
   committedBefore: number;
 }
 
-/** The world's services to a life. */
+/** The services that the world provides to a running node. */
 export interface Surroundings {
   readonly now: number;
   readonly seed: number;

@@ -32,8 +32,8 @@ export interface NetworkOptions {
    */
   readonly troubledFrames: readonly string[];
   /**
-   * Share of a node's earlier replies that are redelivered whenever it starts or wins a campaign, and occasionally when it sends a request.
-   * Tests that a reply from an earlier campaign, term, request or life is not taken for a current one.
+   * The share of a node's old replies that are redelivered when it starts or wins a campaign. Sending a request occasionally triggers this
+   * too. It tests that a node never mistakes a reply from an earlier campaign, term, request or run for a current one.
    */
   readonly oldRepliesPpm: number;
   readonly clientLatencyNs: Range;
@@ -57,7 +57,7 @@ export interface DiskOptions {
 /** Spontaneous crashes at any point in a node's work, in addition to the nemesis's kills. */
 export interface ProcessOptions {
   readonly startNs: Range;
-  /** Chance of a crash just before each operation on the disk: between any two writes. */
+  /** The chance of a crash just before each disk operation, so that a node can crash between any two writes. */
   readonly crashAtDiskPpm: number;
   /** Chance of a crash at each event of a node. */
   readonly crashAtEventPpm: number;

@@ -14,7 +14,7 @@ import { heartbeatTicksOf, leastPatienceMs, magnitude, roundTripNs } from './swa
 const US = 1_000;
 const MS = 1_000_000;
 
-/** Types of frames that may be singled out. */
+/** The frame types that network faults may target. */
 const FRAMES = [
   'append',
   'append-reply',
@@ -147,7 +147,7 @@ export function drawChased(seed: number, faults: readonly string[]): SwarmConfig
     clientsAfterMs: chance(size(9), 300_000) ? between(size(10), 0, 400) : null,
     founders,
     spares:
-      // Even clusters always get a spare: adding one node and removing one give configurations with disjoint majorities.
+      // Give clusters of even size a spare node. Adding one node and removing one then yield configurations with disjoint majorities.
       founders % 2 === 0 ||
       chance(size(11), 500_000) ||
       others.some((name) => ['membership', 'wipe', 'flip'].includes(name))
@@ -193,7 +193,7 @@ export function drawChased(seed: number, faults: readonly string[]): SwarmConfig
   };
 }
 
-/** `snapshots`: snapshots are so frequent that some are always in flight; faults then target them more often. */
+/** If `snapshots` is set, some snapshot is always in flight, and faults target snapshots more often. */
 function drawNetwork(draw: Draw, latencyMax: number, electionNs: number, snapshots: boolean): NetworkOptions {
   const drawn = shuffled(draw, 0, FRAMES).slice(0, pick(draw(1), [1, 1, 2, 3]));
   const focused = snapshots && chance(draw(14), 250_000) ? [...new Set([...drawn, 'snapshot'])] : drawn;

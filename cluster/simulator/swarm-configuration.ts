@@ -8,9 +8,9 @@ export interface SwarmConfiguration {
   readonly kind: 'broad' | 'chased' | 'gentle' | 'lagging';
   /** The trial's virtual duration, as a fraction of the usual one. */
   readonly timeShare: number;
-  /** Faults start with the nodes, and clients start after this delay. Null: faults wait until clients are being served. */
+  /** If set, faults start as soon as the nodes do, and clients start after this delay. If null, faults wait until clients are served. */
   readonly clientsAfterMs: number | null;
-  /** Founding members, and nodes beyond them that may be added. */
+  /** The numbers of initial members and of spare nodes that may be added later. */
   readonly founders: number;
   readonly spares: number;
   readonly clients: number;

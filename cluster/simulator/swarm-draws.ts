@@ -1,4 +1,4 @@
-/** Draws that the swarm's configurations share: numbers whose order of magnitude matters. */
+/** Helpers that draw the swarm's random settings, for which the order of magnitude matters most. */
 
 import { below, pick } from '../../seed/draw.ts';
 import type { NetworkOptions, Range } from './options.ts';
@@ -11,7 +11,7 @@ export function usualLatencyMaxNs({ latencyNs, reorderPpm, reorderNs }: NetworkO
   return latencyNs.max + (reorderPpm > USUAL_PPM ? reorderNs.max : 0);
 }
 
-/** Three to eight heartbeats per election timeout; usually few, because idle heartbeats are the most common event. */
+/** Picks three to eight heartbeats per election timeout. Favours few, because idle heartbeats are the most common event. */
 export function heartbeatTicksOf(drawn: number, electionTicks: number): number {
   return Math.max(1, Math.round(electionTicks / pick(drawn, [3, 3, 3, 3, 3, 4, 4, 8])));
 }

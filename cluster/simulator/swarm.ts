@@ -31,7 +31,7 @@ import {
 const US = 1_000;
 const MS = 1_000_000;
 
-/** Twenty equally likely slots, weighted by how many planted bugs each kind finds, while keeping some variety. */
+/** Each seed picks one of twenty slots. Kinds of world that find more planted bugs get more slots, while the rest add variety. */
 const KINDS = (
   [
     [drawBroad, 4],
@@ -49,7 +49,7 @@ export function drawSwarm(seed: number, faults: readonly string[]): SwarmConfigu
   return pick(draws(seed, 'swarm.kind')(), KINDS)(seed, faults);
 }
 
-/** Limits that no trial would reach at their usual size: each is small in one seed in ten. */
+/** Shrinks limits that a trial would otherwise never reach. Each limit is shrunk in one seed out of ten. */
 export function drawSmallLimits(seed: number, clients: number): Partial<ReplicaOptions['limits']> {
   const draw = draws(seed, 'swarm.limits');
   const small = { sessionsMax: Math.max(2, clients - 1), pendingMax: 4, uncommittedMax: 4, appendBytesMax: 300 };

@@ -17,7 +17,7 @@ export const EVENT = {
   callback: 8,
   requestTimeout: 9,
   crash: 10,
-  // Not on the heap, but in the trace: effects that happen within another event.
+  // These effects happen within another event, so they appear in the trace but never on the heap.
   sent: 20,
   status: 21,
   killed: 22,
@@ -73,7 +73,7 @@ export class TraceHash {
     this.b = b ^ (b >>> 15) ^ this.a;
   }
 
-  /** 16 hexadecimal digits. */
+  /** Formats the hash as 16 hexadecimal digits. */
   digits(): string {
     return hex(this.a) + hex(this.b);
   }
@@ -107,8 +107,8 @@ export function digestOfName(name: string): number {
 }
 
 /**
- * Digest of plain data two levels deep: scalars by value, lists by length, first and last element. Field names are omitted, since values of
- * the same type have the same fields in the same order.
+ * Hashes plain data two levels deep. A list contributes only its length and its first and last elements. Field names are omitted, since
+ * values of the same type have the same fields in the same order.
  */
 export function digestOfData(value: unknown, depth = 2): number {
   switch (typeof value) {
@@ -155,7 +155,7 @@ export function digestOfFrame(frame: PeerFrame): number {
   return Math.imul(digestOfName(type) ^ term, 0x85ebca6b) ^ Math.imul((round ?? 0) + 31 * (index ?? 0), 0x01000193);
 }
 
-/** The first event in which two traces differ, as a sentence; null if they are the same. */
+/** Describes the first event in which two traces differ. Returns null if they are identical. */
 export function firstDifference(left: readonly TraceEvent[], right: readonly TraceEvent[]): string | null {
   const shown = (event: TraceEvent | undefined) =>
     event === undefined ? 'nothing' : `${event.kind} at ${event.at} ns of node ${event.node} (${event.text})`;

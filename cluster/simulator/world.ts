@@ -92,7 +92,7 @@ export class SimulatedWorld implements ReplicaWorld {
     return this.core.events;
   }
 
-  /** Invariants found broken, in order; one record for each invariant. */
+  /** The first violation of each invariant, in the order in which they occurred. */
   get violations(): readonly InvariantViolation[] {
     return this.core.violations;
   }
@@ -126,7 +126,7 @@ export class SimulatedWorld implements ReplicaWorld {
     this.core.heap.clear();
   }
 
-  /** 16 hexadecimal digits over all events so far. */
+  /** Returns a hash of all events so far, as 16 hexadecimal digits. */
   traceHash(): string {
     return this.core.hash.digits();
   }
@@ -280,8 +280,8 @@ export class SimulatedWorld implements ReplicaWorld {
   }
 
   /**
-   * Plans a crash in the node's current or next life: before its k-th operation on the disk or its k-th event, counted from the start of
-   * that life. The node restarts automatically after `process.downNs`.
+   * Schedules a crash just before the node's k-th disk operation or k-th event. The count starts at the beginning of its current or next
+   * run. The node restarts automatically after `process.downNs`.
    */
   crashBefore(id: NodeId, point: { readonly diskOperation: number } | { readonly event: number }): void {
     const node = this.node(id);

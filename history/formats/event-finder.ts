@@ -242,7 +242,7 @@ export class EventFinder {
     return LIST.test(name) || (this.#reader.json && this.#names.makeRecords(jsonNames(list)));
   }
 
-  /** One event, one line of other text, or the beginning or end of a vector around events. */
+  /** Reads the next item: an event, a line of other text, or a bracket that opens or closes a vector of events. */
   #item(first: number, since: number): void {
     const reader = this.#reader;
     const start = reader.position;

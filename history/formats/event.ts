@@ -36,7 +36,7 @@ const plain = (word: string): string =>
 export const isNoError = (error: Json): boolean =>
   error === false || /^(?:|-|0|none|nil|null|no|false|ok)$/i.test(String(error));
 
-/** Whether a field such as `timeout` signals a failure. Durations and numbers other than 1 don't: they may be the configured limit. */
+/** Whether a field such as `timeout` signals a failure. A duration, or any number except 1, may just be the configured limit. */
 export const saysFailed = (value: Json | undefined): boolean =>
   /^(?:true|t|yes|y|1)$/i.test(String(value)) || (typeof value === 'string' && UNSURE.test(value.toLowerCase()));
 

@@ -13,7 +13,7 @@ import type { Operation } from '../operation.ts';
 export interface OrderedEvent {
   readonly operation: Operation;
   readonly invokes: boolean;
-  /** The number of the client in this sequence: a process has at most one operation open. */
+  /** The client's process number in the output, chosen so that no process has two operations open at once. */
   readonly process: number;
 }
 

@@ -231,7 +231,7 @@ export function parseColumns(text: string): Columns {
   return columns;
 }
 
-/** Formats a --columns option for pasting into any shell. Special characters can be dropped, as only letters and digits are matched. */
+/** Formats a --columns option that is safe in any shell. Dropping special characters is harmless, because matching ignores them. */
 export function columnsOption(names: Iterable<readonly [field: string, name: string]>): string {
   const pairs = [...names]
     .map(([field, name]) => `${field}=${name.replace(/[^\p{L}\p{N}_.:-]+/gu, ' ').trim()}`)

@@ -16,7 +16,7 @@ export class HistoryError extends Error {
 /** Limits that guard against malformed or hostile files. */
 export const READ_LIMITS = {
   operationsMax: 20_000_000,
-  /** Bytes of one line of text, or of one value. */
+  /** The maximum size of one line or value, in bytes. */
   itemCharsMax: 16 << 20,
   nestingMax: 200,
 } as const;
@@ -37,7 +37,7 @@ export interface ParserOptions {
 }
 
 export interface HistoryFormat {
-  /** As given to --format. */
+  /** The name that --format accepts. */
   readonly name: string;
   /** One line for --help. */
   readonly summary: string;
@@ -47,7 +47,7 @@ export interface HistoryFormat {
   readonly initialUnknown?: true;
 }
 
-/** Part of a line for an error message: short, and printable. */
+/** Shortens a line and makes it printable for an error message. */
 export function excerpt(text: string): string {
   const short = text.length > 60 ? `${text.slice(0, 57)}…` : text;
   return JSON.stringify(short);

@@ -44,7 +44,7 @@ function isRefused({ f, value, result }: Operation): boolean {
   return findsSomething(f) && !isRead(f) && result === null && value === null;
 }
 
-/** Whether the reads of this history are those of a set. */
+/** Whether the reads in this history return sets. */
 export function readsSets(operations: readonly Operation[]): boolean {
   const SET = ['add', 'remove', 'contains', 'read'];
   if (!operations.some(({ f }) => f === 'add')) return false;
@@ -53,7 +53,7 @@ export function readsSets(operations: readonly Operation[]): boolean {
   );
 }
 
-/** The elements in the order in which our reader returns a set; null if the list has duplicates and so is not a set. */
+/** Sorts the elements as our reader sorts a set. Returns null if the list has duplicates. */
 export function elementsOf(list: readonly Json[]): readonly Json[] | null {
   const byText = new Map(list.map((element) => [canonical(element), element]));
   if (byText.size < list.length) return null;
@@ -61,7 +61,7 @@ export function elementsOf(list: readonly Json[]): readonly Json[] | null {
 }
 
 interface Step {
-  /** A keyword. */
+  /** The step's function, as an EDN keyword. */
   readonly f: string;
   readonly key: Json;
   readonly value: Json;

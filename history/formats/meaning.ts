@@ -144,7 +144,7 @@ function tuplesIn(operations: readonly GrowingOperation[]): 'tuples' | 'ambiguou
   return surely ? 'tuples' : operations.length > 0 ? 'ambiguous' : 'plain';
 }
 
-/** Splits tuples before the whole file is read, if they are unambiguous and hold no transactions or versions. Otherwise false. */
+/** Tries to split tuples before the whole file is read. Returns false if they are ambiguous or hold transactions or versions. */
 export function splitEarly(operations: readonly GrowingOperation[], keys: KeyNames): boolean {
   const isPlain =
     tuplesIn(operations) === 'tuples' && !areTransactions(operations, true) && !versionsIn(operations, true);
@@ -289,7 +289,7 @@ function openEnvelopes(operations: readonly GrowingOperation[]): boolean {
   return some;
 }
 
-/** Some tools record the written value only in the completion. Not applied if a write is info, because its value would be unknown. */
+/** Some tools record a written value only on completion. Use that value, unless some write has an unknown outcome and so lacks one. */
 function writtenLate(operations: readonly GrowingOperation[]): boolean {
   const writes = operations.filter(({ f }) => f === 'write' || f === 'put');
   if (

@@ -10,7 +10,7 @@ const NEMESIS = ':nemesis';
 const TOLD_MAX = 5;
 
 export class NamedClients {
-  /** In order of appearance. */
+  /** Each named client's operations. Clients are listed in order of appearance. */
   readonly #operations = new Map<string, GrowingOperation[]>();
   readonly #bystanders = new Map<string, { events: number; readonly line: number }>();
   #first = 0;

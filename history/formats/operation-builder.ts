@@ -295,7 +295,7 @@ export class OperationBuilder {
     return value[1] as Json;
   }
 
-  /** :read, "read" and read are one function. */
+  /** Normalises a function name, so that :read, "read" and read are the same. */
   #functionName(f: Json | undefined, line: number): string {
     const known = this.#functions.get(f);
     if (known !== undefined) return known;

@@ -8,7 +8,7 @@ const SURE =
 const VERDICT = /[":](?:valid|linearizable)\?*["\s]/;
 const SOMEBODY = /(?:client|worker|thread|process|proc|goroutine|session|user|actor)(?:[\W_]{0,3}id)?[\W_]{0,5}\w*\d/i;
 
-/** A function that is called, `read(x)`, `calls read`, or the value of a field, `op=read`, `"type": "read"`. */
+/** Matches a function name in a call (`read(x)`, `calls read`) or in a field (`op=read`, `"type": "read"`). */
 const doing = (functions: string): RegExp =>
   new RegExp(
     `\\b(?:${functions})\\(|(?:=|["“”]\\s*:\\s*["“”]|\\b(?:op|operation|action|f|func|method|command):\\s*|\\b(?:invok|call|start|beg[ia]n|request|issu)\\w*\\W+)(?:${functions})\\b`,

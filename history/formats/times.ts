@@ -32,7 +32,7 @@ const CLOCK =
 const MONTH = /\b(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)/i;
 /** A duration as Go prints it: 1m2.5s, 250µs. */
 const DURATION = /^(?:(\d+)h)?(?:(\d+)m(?!s))?(?:(\d+(?:\.\d+)?) ?(ns|us|[µμ]s|ms|s))?$/;
-/** Matches 1 000 000 and 1,000,000, but not 1,000, which may be 1 with a decimal comma. */
+/** Matches grouped digits such as 1 000 000 and 1,000,000. Excludes 1,000, where the comma may be a decimal separator. */
 const GROUPED = /^\d{1,3}(?:(?:[ \u00a0\u202f'’]\d{3})+|(?:,\d{3}){2,}|(?:\.\d{3}){2,})$/;
 
 /** Parses times in any notation. Nanoseconds since 1970 exceed the safe integer range, so they are made relative to the first time. */
@@ -41,7 +41,7 @@ export class Clock {
   #base: { readonly high: number; readonly low: number; readonly text: string } | null = null;
   #fractions = false;
   #slashed: string | undefined;
-  /** For times without a date: the previous time in seconds, plus a day for each midnight since the first. */
+  /** Tracks midnight rollover for times without a date. Holds the previous time in seconds, counted from the start of the first day. */
   #last: number | null = null;
 
   /** Returns null for a missing time and undefined for an invalid one. `unit` is nanoseconds per unit of a numeric value, if known. */

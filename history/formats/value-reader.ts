@@ -71,7 +71,7 @@ export class ValueReader {
   #lenient = false;
   /** Whether the last string has escapes. */
   #escaped = false;
-  /** The line, from 1, on which the current position lies. */
+  /** The current line number, starting at 1. */
   line = 1;
   /** Whether the input is JSON, where strings are taken literally and a colon follows each name. */
   json = false;
@@ -508,7 +508,7 @@ function jsonNumber(token: string): number | string | null {
   return isExact(token, number) ? number : numberOf(`${token}M`);
 }
 
-/** Whether the number prints as the literal's digits, at equal precision or in shortest form. The two can differ on 17-digit ties. */
+/** Whether printing the number reproduces the literal's digits. Tries equal precision and shortest form, which differ on 17-digit ties. */
 function isExact(literal: string, number: number): boolean {
   if (!Number.isFinite(number)) return false;
   const digits = significantDigits(literal);
@@ -540,8 +540,8 @@ export function stringMeantBy(image: string): string {
 const MAY_MEAN_EDN = /^(?:[:'\\"#]|[+-]?\d.*[NM/])/s;
 
 /**
- * The EDN that a JSON string encodes: a keyword, symbol, character, number that a double can't hold, or tagged or quoted string. Returns
- * null for an ordinary string, meaning one that does not parse back to the same text.
+ * Recovers the EDN that a JSON string encodes, such as a keyword, a symbol or a number that a double can't hold. Returns null for an
+ * ordinary string, meaning one that does not parse back to the same text.
  */
 export function ednMeantBy(text: string): string | null {
   if (!MAY_MEAN_EDN.test(text)) return null;

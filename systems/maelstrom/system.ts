@@ -148,7 +148,7 @@ class Greeting {
   });
 }
 
-/** Each node has the one before and the one after it as neighbours. */
+/** Builds a line topology, in which each node's neighbours are the previous and the next node. */
 function lineOf(nodes: readonly NodeId[]): { readonly [node: NodeId]: readonly NodeId[] } {
   return Object.fromEntries(
     nodes.map((node, at) => [node, [nodes[at - 1], nodes[at + 1]].filter((other) => other !== undefined)]),

@@ -1,6 +1,6 @@
-/** A load like that of Jepsen's list-append workload, run against a store that is strictly serializable: made as it is read. */
+/** Generates a load like Jepsen's list-append workload on the fly, by default against a strictly serializable store. */
 
-/** Seeded: the same numbers for the same seed. Draws from 0 up to, not including, the limit. */
+/** Returns a seeded generator of random numbers in [0, limit). */
 const drawsFrom = (seed: number): ((limit: number) => number) => {
   let state = seed | 0;
   return (limit) => {
@@ -12,18 +12,18 @@ const drawsFrom = (seed: number): ((limit: number) => number) => {
 export interface Load {
   readonly transactions: number;
   readonly clients: number;
-  /** Keys in use at one time; each is replaced once it has had so many appends. */
+  /** The number of keys in use at a time. A key is replaced after a fixed number of appends. */
   readonly keys?: number;
   readonly appendsPerKey?: number;
   /**
-   * strict: each transaction takes effect at its end. snapshot: reads find what was there at its beginning, and it fails if somebody else appended to
-   * its lists since. lossy: the same, but it never fails, so updates get lost.
+   * strict: a transaction takes effect when it ends. snapshot: it reads the state from when it began, and fails if another transaction has
+   * since appended to its lists. lossy: like snapshot, but transactions never fail, so updates get lost.
    */
   readonly store?: 'strict' | 'snapshot' | 'lossy';
   readonly seed?: number;
 }
 
-/** A read of the first elements of a list, or an append. Of an invocation the length means nothing. */
+/** An append, or a read of a list's first elements. In an invocation, the length is unused. */
 export interface LoadStep {
   readonly isRead: boolean;
   readonly key: number;

@@ -12,7 +12,7 @@ import { type CircleLevel, levelGraph } from './rules.ts';
 
 type CircleKind = 'G0' | 'G1c' | 'G-single' | 'G-nonadjacent' | 'G2-item';
 
-/** no-order: no order explains these transactions, whose values were written more than once. */
+/** "no-order" means that no order explains the transactions. It is used when values were written more than once. */
 export type AnomalyName = 'no-order' | FaultName | CircleKind | `${CircleKind}-process` | `${CircleKind}-realtime`;
 
 export interface Anomaly {
@@ -20,7 +20,7 @@ export interface Anomaly {
   readonly name: AnomalyName;
   /** The weakest level that it breaks. */
   readonly breaks: LevelName;
-  /** Number of occurrences. For a cycle, the number of equally short ones found within the search budget. */
+  /** How often the anomaly occurs. For a cycle, this counts only equally short cycles found within the search budget. */
   readonly count: number;
   /** For a fault: the steps that prove it, the offending step first. */
   readonly steps: readonly StepReference[];
@@ -103,7 +103,7 @@ const exampleOf = (
     kind,
     // Two writes in unknown order: whichever came first, the other transaction missed it.
     { ...kind, name: 'G2-item', walks: 'serializable' },
-    // Or the reads require each write to precede the other.
+    // Alternatively, the reads require each write to precede the other.
     { name: 'G0', walks: 'serializable', closing: WW },
   ];
   for (const attempt of attempts)

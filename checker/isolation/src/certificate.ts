@@ -1,4 +1,4 @@
-/** Proof that a level holds: an order of all snapshots and commits, for anybody to replay (verify.ts). */
+/** A certificate proves that a level holds. It lists all snapshots and commits in an order that verify.ts can replay. */
 
 import { type Edges, WW } from './edges.ts';
 import { componentsOf } from './graph.ts';
@@ -14,7 +14,7 @@ export interface Certificate {
   /** The level it proves. */
   readonly level: OrderedLevel;
   readonly strength: Strength;
-  /** A transaction's number for its snapshot, ~number for its commit. */
+  /** The events in order. Transaction t appears as t for its snapshot and as ~t for its commit. */
   readonly events: Int32Array;
 }
 

@@ -17,7 +17,7 @@ export interface Circle {
   readonly hops: readonly Hop[];
   /** False if the budget was spent before all shorter ones were ruled out. */
   readonly isShortest: boolean;
-  /** Number of transaction sets that form a cycle of this kind and length; a lower bound if the budget ran out. */
+  /** How many sets of transactions form a cycle of this kind and length. If the budget ran out, this is a lower bound. */
   readonly count: number;
 }
 
@@ -82,7 +82,7 @@ class Search {
   wasCut = false;
   private readonly edges: Edges;
   private readonly graph: LevelGraph;
-  /** By node: its predecessor in the search; -1 if not yet reached. */
+  /** For each node, its predecessor in the search; -1 if not yet reached. */
   private readonly cameFrom: Int32Array;
   private readonly cameBy: Int32Array;
   private readonly links = new Map<number, number[]>();

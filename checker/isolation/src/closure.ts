@@ -18,7 +18,7 @@ export class Closure {
     const lastFirst = Int32Array.from(of.keys()).sort((a, b) => of[a]! - of[b]!);
     // Reverse topological order. The closure of a cyclic graph comes out incomplete, but is never needed.
     for (const node of lastFirst) {
-      // Nearest successors first, so that the nodes they reach need not be merged again.
+      // Visit the nearest successors first, so that the nodes they reach need not be merged again.
       const next = targets.slice(offsets[node]!, offsets[node + 1]!).sort((a, b) => of[b]! - of[a]!);
       for (const target of next) if (!this.reaches(node, target)) this.join(node, target);
     }

@@ -5,13 +5,13 @@ import type { Components } from './graph.ts';
 
 export interface Core {
   readonly edges: Edges;
-  /** By node of the core: its number in the whole graph. */
+  /** Maps each core node to its number in the whole graph. */
   readonly original: Int32Array;
-  /** By transaction of the whole graph: its number in the core, or -1. */
+  /** Maps each transaction of the whole graph to its number in the core, or to -1 if it is outside the core. */
   readonly inCore: Int32Array;
 }
 
-/** @param components of the whole graph, its nodes numbered as in `edges` */
+/** @param components the components of the whole graph, with nodes numbered as in `edges` */
 export const coreOf = (edges: Edges, { of, isCircular }: Components): Core =>
   partOf(
     edges,

@@ -7,7 +7,7 @@ import type { Faults } from './faults.ts';
 import { CONTRARY_READ, FAIL, READ, type TransactionHistory, type Value } from './history.ts';
 import type { Writes } from './writes.ts';
 
-/** The history without these elements; the same object if there are none. */
+/** Removes the elements of failed transactions. Returns the same history object if there are none. */
 export const withoutFailedElements = (
   history: TransactionHistory,
   writes: Writes,

@@ -11,18 +11,18 @@ export const WW = 1;
 export const WR = 2;
 /** The first read a version that the second overwrote. */
 export const RW = 4;
-/** The same client, one after the other. */
+/** One client ran the first transaction and then the second. */
 export const PROCESS = 8;
 /** The first was acknowledged before the second began. */
 export const REALTIME = 16;
-/** From a helper to the RW targets that it represents. */
+/** Links a helper node to the RW targets that it represents. */
 export const LINK = 32;
 /** Exclusive upper bound of the edge kinds. */
 export const KINDS_END = 64;
 
 export class Edges {
   readonly transactions: number;
-  /** Transactions and helpers. */
+  /** The number of nodes, counting both transactions and helpers. */
   nodes: number;
   readonly sources = integers();
   readonly targets = integers();

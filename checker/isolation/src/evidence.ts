@@ -1,4 +1,4 @@
-/** Which steps of two transactions prove an edge between them, for people and for the verifier. */
+/** Finds the steps that prove an edge between two transactions. Explanations and the verifier both use them. */
 
 import type { Hop } from './circles.ts';
 import { PROCESS, REALTIME, RW, WR, WW } from './edges.ts';
@@ -6,7 +6,7 @@ import { OK, READ, type TransactionHistory, type Value, WRITE } from './history.
 import type { ListVersions } from './list-versions.ts';
 import type { Writes } from './writes.ts';
 
-/** A step of a transaction, both counted from 0. */
+/** Identifies a step within a transaction. Both indices start at 0. */
 export interface StepReference {
   readonly transaction: number;
   readonly step: number;
@@ -51,7 +51,7 @@ export const listEvidence = (history: TransactionHistory, writes: Writes, versio
       if (stepKey[step] === key && stepKind[step] === READ && stepValue[step]! >= length) return refer(step);
     return undefined;
   };
-  /** If the append comes next after the first `length` elements, the list length that proves it; otherwise null. */
+  /** Returns the list length that proves this append directly follows the first `length` elements, or null if it does not follow them. */
   const shownBy = (append: number, length: number): number | null => {
     const key = stepKey[append]!;
     const next = start[key]! + length === start[key + 1] ? -1 : committedFrom[start[key]! + length]!;

@@ -15,7 +15,7 @@ export type FaultName =
   | 'internal'
   | 'lost-update';
 
-/** The weakest level that each breaks. */
+/** The weakest level that each fault breaks. */
 export const BROKEN_BY_FAULTS: { readonly [name in FaultName]: Level } = {
   'garbage-read': 'read-uncommitted',
   'duplicate-elements': 'read-uncommitted',

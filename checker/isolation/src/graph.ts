@@ -5,7 +5,7 @@ export interface Graph {
   /** Node v has the targets from offsets[v] up to, not including, offsets[v + 1]. */
   readonly offsets: Int32Array;
   readonly targets: Int32Array;
-  /** By index in `targets`: the edge's index in the original list. */
+  /** Maps each index in `targets` to that edge's index in the original list. */
   readonly edges: Int32Array;
 }
 
@@ -39,10 +39,10 @@ export const graphOf = (
 };
 
 export interface Components {
-  /** By node: its component. No edge leads from a lower component to a higher one. */
+  /** For each node, its component. No edge leads from a lower component to a higher one. */
   readonly of: Int32Array;
   readonly count: number;
-  /** By component: whether it has more than one node. */
+  /** For each component, whether it has more than one node. */
   readonly isCircular: Uint8Array;
   readonly anyCircular: boolean;
 }
@@ -51,7 +51,7 @@ export interface Components {
 export const componentsOf = ({ nodes, offsets, targets }: Graph): Components => {
   const of = new Int32Array(nodes).fill(-1);
   const isCircular = new Uint8Array(nodes);
-  /** By node: the lowest discovery index it reaches (lowlink). Indices start at 1; 0 means unvisited. */
+  /** For each node, the lowest discovery index it reaches (lowlink). Indices start at 1; 0 means unvisited. */
   const low = new Int32Array(nodes);
   const next = offsets.slice(0, nodes);
   /** The path from the search root to the current node. */

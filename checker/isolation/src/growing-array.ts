@@ -1,4 +1,4 @@
-/** A list of numbers that grows in place, without an object for each. */
+/** A growable list of numbers, backed by a typed array. */
 export class GrowingArray<T extends Int32Array | Uint8Array> {
   values: T;
   length = 0;

@@ -18,7 +18,7 @@ export type Outcome = 'ok' | 'fail' | 'info';
 /** Kinds of steps. */
 export const READ = 0;
 export const WRITE = 1;
-/** A list that contradicts the longest one of its key. */
+/** A read that contradicts the longest list read from its key. */
 export const CONTRARY_READ = 2;
 /** A read in a transaction that failed or whose outcome is unknown. */
 export const UNKNOWN_READ = 3;
@@ -33,12 +33,12 @@ const CONTRARY_ELEMENTS_MAX = 10_000_000;
 
 export interface TransactionHistory {
   readonly kind: HistoryKind;
-  /** How many transactions. They are numbered by invocation, from 0. */
+  /** The number of transactions. They are numbered from 0 in invocation order. */
   readonly size: number;
   readonly client: Int32Array;
   /** OK, FAIL or INFO. */
   readonly outcome: Uint8Array;
-  /** In recorded order: a transaction's number for its invocation, ~number for its completion. */
+  /** The events in recorded order. Transaction t appears as t for its invocation and as ~t for its completion. */
   readonly events: Int32Array;
   /** Transaction t has the steps from stepsFrom[t] up to, not including, stepsTo[t]. */
   readonly stepsFrom: Int32Array;
@@ -50,9 +50,9 @@ export interface TransactionHistory {
   readonly keys: readonly Value[];
   readonly values: readonly Value[];
   readonly valueNumbers: ReadonlyMap<Value, number>;
-  /** By key: the longest list that was read. */
+  /** For each key, the longest list that was read. */
   readonly lists: readonly (readonly Value[])[];
-  /** By step: the lists that contradict the longest one of their key. There may be more of them than are kept. */
+  /** The reads that contradict their key's longest list, indexed by step. Only a limited number are kept. */
   readonly contrary: ReadonlyMap<number, readonly Value[]>;
 }
 

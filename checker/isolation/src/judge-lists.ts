@@ -29,7 +29,7 @@ export const judgeLists = (history: TransactionHistory): Judgement => {
 
 const brokenByCircles = (core: Core, dependencies: ListDependencies): Record<Level, From> => {
   const circles = circlesIn(core.edges);
-  // These checks are the slowest, so skip them where prefix or parallel snapshot isolation already implies the level.
+  // These checks are the slowest, so skip them where prefix consistency or parallel snapshot isolation already implies the level.
   const held = Math.max(circles.prefix, circles['parallel-snapshot-isolation']) as From;
   const sight = held === NEVER ? null : dependencies.sight(core);
   const seen = (isTransitive: boolean): From =>

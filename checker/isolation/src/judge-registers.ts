@@ -91,7 +91,7 @@ export const judgeRegisters = (history: TransactionHistory): Judgement => {
 interface Problems {
   /** A part can prove that a level is broken, but not that it holds. */
   readonly parts: readonly RegisterProblem[];
-  /** Null if it is too large. */
+  /** The problem for the whole history, or null if it is too large to search. */
   readonly whole: RegisterProblem | null;
 }
 

@@ -77,7 +77,7 @@ const FAMILIAR: readonly LevelName[] = ['strict-serializable', 'strong-session-s
 
 export type From = Strength | typeof NEVER;
 
-/** By level: the least strength at which it is broken; NEVER if it holds in all forms. */
+/** For each level, the lowest strength at which it is broken, or NEVER if it holds at every strength. */
 export type BrokenFrom = { readonly [level in Level]: From };
 
 export const UNBROKEN = Object.fromEntries(LEVELS.map((level) => [level, NEVER])) as BrokenFrom;

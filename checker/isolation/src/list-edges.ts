@@ -78,7 +78,7 @@ export const scanTransactions = (
   const lastOwn = new Int32Array(lists.length);
   /** Whether the transaction's own appends are adjacent in the list. */
   const isTogether = new Uint8Array(lists.length);
-  /** By version, the append of the first transaction that read it and appended to it. */
+  /** For each version, records the append of the first transaction that both read and extended it. */
   const updatedBy = new Int32Array(appends.length + lists.length).fill(-1);
 
   for (let transaction = 0; transaction < history.size; transaction++) {

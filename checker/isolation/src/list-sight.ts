@@ -35,7 +35,7 @@ export const listSight = (
       time.add(core.sources.values[edge]!, core.targets.values[edge]!, core.kinds.values[edge]!);
   const edges = withSessions(time);
 
-  /** By key: the elements appended by core transactions, each with a helper node that sees the list up to that element. */
+  /** The elements that core transactions appended to each key. Each has a helper node that sees the list up to that element. */
   const writersOf = new Map<number, { readonly at: number; readonly writer: number; readonly seen: number }[]>();
   const unreadOf = new Map<number, number[]>();
   for (let key = 0; key < history.lists.length; key++)

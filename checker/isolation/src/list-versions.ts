@@ -8,17 +8,17 @@ import { CONTRARY_READ, INFO, OK, READ, type TransactionHistory, WRITE } from '.
 import type { Writes } from './writes.ts';
 
 export interface ListVersions {
-  /** By transaction: whether it took effect. An unknown outcome counts as committed if one of its elements was read. */
+  /** For each transaction, whether it took effect. An unknown outcome counts as committed if one of its elements was read. */
   readonly isCommitted: Uint8Array;
-  /** By append: its place in the list, from 0; -1 if nobody read it. */
+  /** For each append, its place in the list, from 0; -1 if nobody read it. */
   readonly place: Int32Array;
-  /** By key: where its elements begin in `appends`; one entry more at the end. */
+  /** The offset of each key's elements in `appends`. An extra last entry marks the end. */
   readonly from: Int32Array;
-  /** By element: the step that appended it; -1 if no step did or the element is a duplicate. */
+  /** For each element, the step that appended it; -1 if no step did or the element is a duplicate. */
   readonly appends: Int32Array;
-  /** By element: the nearest committed element at or before it; -1 if there is none. */
+  /** For each element, the nearest committed element at or before it; -1 if there is none. */
   readonly committedUpTo: Int32Array;
-  /** By element: the nearest committed element at or after it; -1 if there is none. */
+  /** For each element, the nearest committed element at or after it; -1 if there is none. */
   readonly committedFrom: Int32Array;
 }
 
@@ -77,7 +77,7 @@ export const firstReadOf = ({ stepKind, stepKey, stepValue }: TransactionHistory
   return stepKind.indexOf(CONTRARY_READ);
 };
 
-/** By append: whether its transaction appended to the same list again, later. */
+/** Flags each append whose transaction later appended to the same list again. */
 export const overwrittenAppends = (history: TransactionHistory): Uint8Array => {
   const { stepsFrom, stepsTo, stepKind, stepKey } = history;
   const isOverwritten = new Uint8Array(stepKind.length);

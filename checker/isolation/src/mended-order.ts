@@ -16,7 +16,7 @@ import type { Writes } from './writes.ts';
 
 /** A repair in one place may create a cycle elsewhere. */
 const ROUNDS_MAX = 20;
-/** Maximum transactions per group. Well below the search's capacity, because the writers they read from are added. */
+/** The maximum group size. It is well below the search's capacity, to leave room for the writers that the group read from. */
 const MEMBERS_MAX = NODES_MAX / 24;
 
 export interface OrderedVersions {
@@ -25,7 +25,7 @@ export interface OrderedVersions {
   readonly components: Components;
 }
 
-/** A version order with its edges and their cycles under strict serializability. */
+/** Computes the edges that a version order implies, and their cycles under strict serializability. */
 export const orderedVersions = (
   history: TransactionHistory,
   writes: Writes,

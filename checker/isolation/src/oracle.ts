@@ -11,7 +11,7 @@ export interface Oracle {
   readonly isBroken: boolean;
   /** Whether adding this edge would break the level. False may also mean unknown. */
   readonly forbids: (source: number, target: number, kind: typeof WW | typeof RW) => boolean;
-  /** Each transaction's position in an order that respects the level's edges and stays as close as possible to numeric order. */
+  /** Sorts the transactions by the level's edges, staying close to numeric order. Returns a lookup for each one's position. */
   readonly order: () => (transaction: number) => number;
 }
 
@@ -46,7 +46,7 @@ const circleOracle = (edges: Edges, level: CircleLevel, strength: Strength): Ora
   };
 };
 
-/** For levels where a transaction must see its predecessors: direct (read atomic), via visibility (causal), or via any path (PSI). */
+/** For levels that require seeing predecessors. Read atomic counts direct ones, causal follows visibility edges, and PSI any path. */
 const sightOracle = (edges: Edges, level: Level, strength: Strength): Oracle => {
   const time = timeKinds(strength);
   const sources = edges.sources.used;

@@ -11,7 +11,7 @@ export interface Piece {
   readonly pairs: readonly OpenPair[];
 }
 
-/** @param pairs of transactions, numbered as in the edges */
+/** @param pairs pairs of transactions, numbered as in `whole` */
 export const piecesOf = (whole: Edges, pairs: readonly OpenPair[]): readonly Piece[] => {
   const { of, count } = componentsOf(levelGraph(whole, 'serializable', STRONG));
   const pieceOf = new Int32Array(count).fill(-1);

@@ -29,7 +29,7 @@ export interface Reached {
   readonly reader: number;
 }
 
-/** The first reader found to follow the writer of a later version; null if there is none. */
+/** Finds a reader that comes after the writer of a newer version than the one it read. Returns null if there is none. */
 export const findReached = (edges: Edges, overwritten: Overwritten, options: ReachOptions): Reached | null => {
   const { transactions, nodes } = edges;
   const sources = edges.sources.used;

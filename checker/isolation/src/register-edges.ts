@@ -8,7 +8,7 @@ import { addTimeEdges } from './time-edges.ts';
 import { NODES_MAX, type OpenPair } from './version-search.ts';
 import type { Writes } from './writes.ts';
 
-/** All edges, if the versions of each register have this order. */
+/** Builds all edges, assuming that each register's versions have the given order. */
 export const orderedEdges = (
   history: TransactionHistory,
   { owner }: Writes,
@@ -37,7 +37,7 @@ export interface RegisterProblem extends Core {
   readonly pairs: readonly OpenPair[];
 }
 
-/** More would take too long. */
+/** Searching more pairs of writes than this would take too long. */
 const PAIRS_MAX = 300_000;
 
 /** Whether the problem is small enough to search. */

@@ -17,7 +17,7 @@ interface Chain {
   isInitial: boolean;
 }
 
-/** By key: its versions in order. */
+/** For each key, its versions in order. */
 export const likelyOrder = (
   history: TransactionHistory,
   { owner }: Writes,
@@ -29,7 +29,7 @@ export const likelyOrder = (
     if (event < 0) end[~event] = at;
     else begin[event] = at;
   }
-  /** By version: the one written by a transaction that read it. */
+  /** Maps each version to its successor: the version written by a transaction that read it. */
   const next = new Map<number, number>();
   const hasBefore = new Set<number>();
   const firstOf = new Map<number, number>();
@@ -114,7 +114,7 @@ const inOrder = (chains: readonly Chain[]): readonly Chain[] => {
     .map(({ chain }) => chain);
 };
 
-/** By key: its versions, in the completion order of their transactions. */
+/** For each key, its versions, in the completion order of their transactions. */
 export const orderOfCompletion = (
   { events, size }: TransactionHistory,
   { owner }: Writes,

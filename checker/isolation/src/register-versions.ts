@@ -22,11 +22,11 @@ export interface RegisterRead {
 
 export interface RegisterVersions {
   readonly isCommitted: Uint8Array;
-  /** By write: its transaction's last write to that register, which identifies the version. */
+  /** Maps each write to its version. A version is identified by the transaction's last write to that register. */
   readonly versionOf: Int32Array;
-  /** By key: the versions of committed transactions, as they were recorded. */
+  /** For each key, the versions of committed transactions, as they were recorded. */
   readonly versions: readonly Int32Array[];
-  /** External reads: those made before the transaction's own write to the key, once per version. */
+  /** The reads that a transaction made before its own write to the key. Repeated reads of one version are listed once. */
   readonly reads: readonly RegisterRead[];
   /** Reads that missed the transaction's own write. They prove that a version was visible, but not that later ones were invisible. */
   readonly strayReads: readonly RegisterRead[];
@@ -61,7 +61,7 @@ export const registerVersions = (
   /** The step that set `expected`. */
   const toldBy = new Int32Array(keys.length);
   const hasWritten = new Uint8Array(keys.length);
-  /** By version: the first transaction that read it and wrote the register. Initial versions come last, by key. */
+  /** For each version, the first transaction that read it and then wrote the register. Initial versions are stored at the end. */
   const updatedBy = new Int32Array(stepKind.length + keys.length).fill(-1);
   for (let transaction = 0; transaction < size; transaction++) {
     if (isCommitted[transaction] === 0) continue;

@@ -39,7 +39,7 @@ export type Search =
   | { readonly outcome: 'unknown' };
 
 const TRIES_MAX = 5_000_000;
-/** Enough for most histories that have an order. */
+/** This many tries are enough to find an order in most valid histories. */
 const QUICK_TRIES_PER_TRANSACTION = 300;
 /** Maximum number of register pairs to check in isolation. */
 const PAIRS_MAX = 200;
@@ -146,7 +146,7 @@ const coreInFewRegisters = (part: readonly Effect[], initial: number): CoreInReg
 const only = (keys: readonly number[], pairs: readonly number[]): readonly number[] =>
   pairs.filter((_, at) => keys.includes(pairs[at - (at % 2)]!));
 
-/** A small set of transactions that has no valid order whatever the others did, plus the writers they may have read from. */
+/** Finds a few transactions that have no valid order, whatever the others did. Adds the writers they may have read from. */
 const coreOf = (all: readonly Effect[], initial: number): readonly number[] => {
   const tries = { left: CORE_TRIES_MAX };
   const isBroken = (core: readonly Effect[]): boolean => {
@@ -172,7 +172,7 @@ const coreOf = (all: readonly Effect[], initial: number): readonly number[] => {
   return [...withWriters].map(({ transaction }) => transaction).sort((a, b) => a - b);
 };
 
-/** For each value read that no core transaction could have written: its latest possible writer. */
+/** Finds the latest possible writer of each value that `reader` read, unless a core transaction could have written it. */
 const possibleWriters = (reader: Effect, core: readonly Effect[], all: readonly Effect[]): readonly Effect[] =>
   reader.found.flatMap((key, at) => {
     if (at % 2 === 1) return [];

@@ -12,7 +12,7 @@ export type Ends = 'commit-commit' | 'commit-snapshot' | 'snapshot-commit';
 
 export type CircleLevel = Exclude<Level, 'parallel-snapshot-isolation' | 'causal' | 'read-atomic'>;
 
-/** By edge kind; the PROCESS entry also covers REALTIME. Unlisted kinds are ignored. */
+/** The nodes that each kind of edge connects. The PROCESS entry also covers REALTIME, and unlisted kinds are ignored. */
 const ENDS: { readonly [level in CircleLevel]: Readonly<Record<number, Ends>> } = {
   'read-uncommitted': { [WW]: 'commit-commit', [PROCESS]: 'commit-commit' },
   'read-committed': { [WW]: 'commit-commit', [WR]: 'commit-commit', [PROCESS]: 'commit-commit' },
@@ -51,7 +51,7 @@ export interface LevelGraph extends Graph {
   readonly snapshot: (node: number) => number;
   readonly commit: (node: number) => number;
   readonly transactionOf: (node: number) => number;
-  /** By kind: whether such an edge begins at the snapshot, and whether it ends there; else at the commit. */
+  /** Whether each kind of edge starts at a snapshot node, and whether it ends at one. Otherwise it uses the commit node. */
   readonly leavesSnapshot: Uint8Array;
   readonly entersSnapshot: Uint8Array;
 }

@@ -5,7 +5,7 @@ import { Edges, PROCESS } from './edges.ts';
 export const withSessions = (edges: Edges): Edges => {
   const sessions = new Edges(edges.transactions);
   while (sessions.nodes < edges.nodes) sessions.helper();
-  /** By transaction: a helper node that sees it and all earlier transactions of its session. */
+  /** Each transaction gets a helper node that sees it and all earlier transactions of its session. */
   const after = new Int32Array(edges.transactions).fill(-1);
   const afterOf = (transaction: number): number => {
     if (after[transaction] === -1) {

@@ -2,7 +2,7 @@
 
 import type { Graph } from './graph.ts';
 
-/** By node: its position, or -1 if it is on a cycle or reachable from one. */
+/** Returns each node's position in the order. Nodes on a cycle, or reachable from one, get -1. */
 export const smoothOrder = ({ nodes, offsets, targets }: Graph, rank: (node: number) => number): Int32Array => {
   const waiting = new Int32Array(nodes);
   for (const target of targets) waiting[target]!++;

@@ -9,9 +9,9 @@ import type { ListVersions } from './list-versions.ts';
  */
 export class UnreadAppends {
   private readonly edges: Edges;
-  /** By key: the distinct transactions with unread appends. */
+  /** For each key, the distinct transactions with unread appends. */
   readonly writers = new Map<number, number[]>();
-  /** By key: the transactions that read the full list. */
+  /** For each key, the transactions that read the full list. */
   private readonly readers = new Map<number, number[]>();
 
   constructor(edges: Edges, history: TransactionHistory, { isCommitted, place }: ListVersions) {
@@ -49,7 +49,7 @@ export class UnreadAppends {
     const { edges } = this;
     const atOf = new Map(writers.map((writer, at) => [writer, at]));
     const last = writers.length - 1;
-    /** By index: a node for the writers from that index to the last (`onwards`) or back to the first (`backwards`). */
+    /** `onwards[i]` is a node that represents the writers from i to the last. `backwards[i]` represents those from the first to i. */
     const onwards: number[] = [];
     const backwards: number[] = [];
     const join = (sets: number[], at: number, next: number): void => {

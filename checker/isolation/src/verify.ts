@@ -9,7 +9,7 @@ export const verify = (history: TransactionHistory, { level, strength, events }:
   const { size, outcome, client, stepsFrom, stepsTo, stepKind, stepKey, stepValue, keys, values, lists } = history;
   const isList = history.kind === 'list-append';
   const [snapshotAt, commitAt] = [new Int32Array(size).fill(-1), new Int32Array(size).fill(-1)];
-  /** By key: the number of elements, or the value of the register; and when it was written last. */
+  /** Track each key's current state (list length or register value) and when it was last written. */
   const state = new Int32Array(keys.length).fill(isList ? 0 : (history.valueNumbers.get(null) ?? -1));
   const writtenAt = new Int32Array(keys.length).fill(-1);
   const own = new Map<number, number>();

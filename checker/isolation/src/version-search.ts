@@ -19,7 +19,7 @@ export interface OpenPair {
 
 export interface Decision {
   readonly outcome: 'holds' | 'broken' | 'unknown';
-  /** If the level is broken: the known edges and the write order they imply. If it holds: an order that satisfies it. */
+  /** If the level holds, these edges give an order that satisfies it. If not, they are the known edges and the write order they imply. */
   readonly edges: Edges;
 }
 

@@ -3,9 +3,9 @@
 import { FAIL, HistoryRefused, type TransactionHistory, WRITE } from './history.ts';
 
 export class Writes {
-  /** By step: its transaction. */
+  /** Maps each step to its transaction. */
   readonly owner: Int32Array;
-  /** Steps, by the hash of their key and value; -1 is an empty place. */
+  /** The hash table of steps, hashed by key and value. -1 marks an empty slot. */
   private readonly slots: Int32Array;
   private readonly mask: number;
   private readonly history: TransactionHistory;

@@ -1,4 +1,4 @@
-/** Generated histories for benchmarks: right by construction, of any length. */
+/** Generates benchmark histories of any length that are linearizable by construction. */
 
 import type { KvInput, KvOutput } from '../src/models/kv.ts';
 import type { QueueInput, QueueOutput } from '../src/models/queues.ts';
@@ -9,13 +9,13 @@ import { createDice, type Dice } from '../test/histories.ts';
 export interface BusyShape {
   readonly operations: number;
   readonly clients: number;
-  /** Of a hundred operations, how many never return; half of them took effect, or nearly so. */
+  /** The percentage of operations that never return. About half of them take effect. */
   readonly openPercent?: number;
   readonly seed?: number;
 }
 
 export interface GeneratedShape extends BusyShape {
-  /** Infinite: each write has a value of its own. */
+  /** The number of distinct values. With Infinity, every write has a unique value. */
   readonly values: number;
   readonly cas?: boolean;
 }
@@ -30,7 +30,7 @@ interface Running<I, O> {
   tookEffect: boolean;
 }
 
-/** All clients are busy most of the time; each event is a call, an effect or a return, drawn by lot. */
+/** Keeps all clients busy most of the time. Each event is a randomly chosen call, effect or return. */
 export const busyHistory = <I, O>(
   shape: BusyShape,
   draw: (dice: Dice) => I,
@@ -85,7 +85,7 @@ export const busyHistory = <I, O>(
   }));
 };
 
-/** Reads, writes and, if asked for, cas, in equal parts. */
+/** Generates equal shares of reads, writes and, optionally, compare-and-sets. */
 export const registerHistory = (shape: GeneratedShape): CheckOperation<RegisterInput, RegisterOutput>[] => {
   let state: RegisterOutput = null;
   let writes = 0;
@@ -112,7 +112,7 @@ export const registerHistory = (shape: GeneratedShape): CheckOperation<RegisterI
   );
 };
 
-/** Half gets, half appends of texts that occur once, and a put now and then; each on a key drawn by lot. */
+/** Generates equal shares of gets and appends on random keys, with an occasional put. Every appended string is unique. */
 export const growingStrings = (shape: GeneratedShape, keys = 1): CheckOperation<KvInput, KvOutput>[] => {
   const states = new Map<string, string>();
   let texts = 0;
@@ -137,7 +137,7 @@ export const growingStrings = (shape: GeneratedShape, keys = 1): CheckOperation<
 
 export type Container = 'queue' | 'stack' | 'priority queue';
 
-/** Half puts, half takes: each value is put once. */
+/** Generates equal shares of puts and takes. Each value is put only once. */
 export const containerHistory = (
   shape: GeneratedShape,
   container: Container,
@@ -156,14 +156,14 @@ export const containerHistory = (
   };
   return busyHistory<QueueInput, QueueOutput>(
     shape,
-    // Not in ascending order: a priority queue would be a queue.
+    // Avoid ascending values, which would make a priority queue behave like a FIFO queue.
     (dice) => (dice.roll(2) === 0 ? { f: 'take' } : { f: 'put', value: dice.roll(1000) * 10_000_000 + next++ }),
     (input) => {
       if (input.f !== 'put') {
         if (container !== 'queue') return held.pop() ?? null;
         return first < held.length ? held[first++]! : null;
       }
-      // The least one last.
+      // Keep the smallest value last.
       if (container === 'priority queue') held.splice(placeOf(input.value as number), 0, input.value as number);
       else held.push(input.value as number);
       return null;
@@ -171,10 +171,10 @@ export const containerHistory = (
   );
 };
 
-/** So far apart that what they found was not brought at the same time. */
+/** The swapped operations are this far apart, so that the values they found were not written concurrently. */
 const APART = 1000;
 
-/** The same with two answers exchanged, in the middle: of reads or takes that found something, one long after the other. */
+/** Corrupts a history by swapping the results of two non-empty reads or takes. They lie near the middle, but well apart. */
 export const withTwoExchanged = <I, O>(operations: readonly CheckOperation<I, O>[]): CheckOperation<I, O>[] => {
   const middle = operations.findIndex(({ id, output }) => id >= operations.length / 2 && typeof output === 'number');
   const one = operations[middle]!;

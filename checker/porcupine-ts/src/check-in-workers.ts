@@ -34,7 +34,7 @@ const FIRST_SHARE = 0.5;
 const GRACE_MS = 250;
 /** How long a worker may overrun its turn, since it may have to load the program first. */
 const TURN_GRACE_MS = 3000;
-/** Worker heap on top of the search tables, for the program and its part of the history. */
+/** Extra heap that a worker needs for its code and its part of the history, besides the search tables. */
 const HEAP_MB = 256;
 
 /**

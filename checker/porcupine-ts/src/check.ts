@@ -20,12 +20,12 @@ import { NO_EFFORT, undecidedPart } from './undecided.ts';
 import { usableModel } from './usable-model.ts';
 import { validateForModel } from './validate-operation.ts';
 
-/** Steps of a key's first turn. Turns grow, so that easy keys do not wait for hard ones. */
+/** The step budget for a key's first turn. Turns start short and grow, so that easy keys do not wait for hard ones. */
 const FIRST_TURN_STEPS = 20_000;
 const TURN_GROWTH = 8;
 /** Approximate memory for a timeline and the initial search tables. */
 const BYTES_PER_OPERATION = 64;
-/** Maximum steps between memory checks and tries of the shortcuts in shortcuts.ts. */
+/** After at most this many steps, the search pauses to check memory and try the shortcuts in shortcuts.ts. */
 const SLICE_STEPS = 3000;
 /** Maximum fraction of the time limit for the first round over all keys. */
 const FIRST_TURNS_SHARE = 0.5;
@@ -46,7 +46,7 @@ export const check = <S, I, O>(
 interface Part<I, O> extends Partition<I, O> {
   result?: PartitionResult;
   rejection?: Rejection<I, O>;
-  /** Why this key can't be decided; absent if it still might be, or if the cause applies to all keys. */
+  /** Why this key can't be decided. Unset while a decision is still possible, or if the cause applies to all keys. */
   cause?: UnknownReason['cause'];
   readonly effort: { method: string; steps: number; ms: number };
 }

@@ -6,7 +6,7 @@ export const DEFAULT_MEMORY_BYTES = 2 ** 30;
 /** Default number of violations to explain. */
 export const EXPLAIN_MAX = 10;
 const EXPLAIN_SHARE = 1 / 5;
-/** Maximum polls between clock reads. The clock is read on every poll if reads are more than CLOCK_EVERY_MS apart. */
+/** The clock is read at least once in this many polls. If reads are more than CLOCK_EVERY_MS apart, every poll reads it. */
 const CLOCK_EVERY_POLLS = 64;
 const CLOCK_EVERY_MS = 2;
 
@@ -59,7 +59,7 @@ export class Limits {
     this.untilClock = 1;
   }
 
-  /** As of the last poll; does not read the clock. */
+  /** Whether a limit had been reached at the last poll. Does not read the clock. */
   get isOver(): boolean {
     return this.exceeded !== null || this.isTurnOver;
   }

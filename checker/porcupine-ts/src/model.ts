@@ -8,7 +8,7 @@ import type { CheckOperation } from './operation.ts';
 import type { Relaxation, Search } from './search/search.ts';
 import type { Timeline } from './timeline.ts';
 
-/** Data as JSON has it: what inputs, outputs and values of the built-in models are made of. */
+/** A JSON value. The built-in models use this type for their inputs, outputs and stored values. */
 export type Value = null | boolean | number | string | readonly Value[] | { readonly [name: string]: Value };
 
 /** Marks a model whose functions are trusted or already wrapped in runtime checks (`usable-model.ts`). */
@@ -27,7 +27,7 @@ export interface Model<State, Input, Output> {
    */
   step(state: State, input: Input, output: Output | undefined): State | undefined;
 
-  /** Equal for equal states, and for no others. */
+  /** Identifies a state. Two states must have the same key if and only if they are equal. */
   key(state: State): string | number;
 
   /**
@@ -58,14 +58,14 @@ export interface Model<State, Input, Output> {
   effect?(input: Input, output: Output | undefined): string | undefined;
 
   /**
-   * For explanations: the value, as text, that the reader may have got from the writer; undefined if there is none. A core that shows a
-   * read also shows one writer for each value read, if the history has one.
+   * Returns, as text, the value that the reader may have got from the writer, or undefined if there is none. Explanations use this to show
+   * a possible writer for each value read in a core.
    */
   provides?(writer: Operand<Input, Output>, reader: Operand<Input, Output>): string | undefined;
 
   /**
-   * For explanations: a smaller projection of the history, onto some elements, keys or values, that is still not linearizable. Null if none
-   * is found.
+   * Shortens an explanation by projecting the history onto a few elements, keys or values. The projection must still be non-linearizable.
+   * Returns null if none is found.
    * @param operations in call order
    * @param stuck index of an operation that no order gets past
    * @param blamed operations that no order explains, whatever the others did; null if unknown
@@ -78,12 +78,12 @@ export interface Model<State, Input, Output> {
   ): Focus<Input, Output> | null;
 
   /**
-   * For explanations of long histories: representative start states for these operations, including the initial state. For any actual start
-   * state, one of them must allow everything that state allows. Undefined if no such list is known.
+   * Lists representative start states, including the initial state, so that an explanation can begin in the middle of a long history.
+   * Whatever the real start state was, one of these must allow everything it allows. Returns undefined if no such list is known.
    */
   cutStates?(operations: readonly CheckOperation<Input, Output>[]): readonly State[] | undefined;
 
-  /** For explanations: the state after an operation with this output, if it is independent of the previous state; otherwise undefined. */
+  /** Returns the state after this operation, or undefined if that depends on the previous state. Used for explanations. */
   stateAfter?(input: Input, output: Output | undefined): State | undefined;
 
   /** A specialised search for histories of a particular shape, or null to use the general search. */
@@ -103,7 +103,7 @@ export interface Model<State, Input, Output> {
 export interface ModelByEquality<State, Input, Output> extends Omit<Model<State, Input, Output>, 'key'> {
   readonly key?: undefined;
 
-  /** Whether two states are the same: whether they allow the same futures. */
+  /** Whether two states are equivalent, meaning that they allow the same future operations. */
   equal(a: State, b: State): boolean;
 
   /** Must be the same for equal states. Without it, each state is compared with every state seen so far. */
@@ -131,7 +131,7 @@ export interface Partition<Input, Output> {
   readonly operations: readonly CheckOperation<Input, Output>[];
 }
 
-/** Partitions by a key that every input has. Order of first appearance. */
+/** Partitions by a key that every input has. Partitions are listed in order of first appearance. */
 export const partitionBy =
   <Input, Output>(keyOf: (input: Input) => string) =>
   (operations: readonly CheckOperation<Input, Output>[]): readonly Partition<Input, Output>[] => {

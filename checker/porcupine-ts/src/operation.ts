@@ -8,7 +8,7 @@ export interface CheckOperation<Input, Output> {
   readonly input: Input;
   /** Undefined if unknown. */
   readonly output: Output | undefined;
-  /** Any unit, one clock. A call at the same instant as a return comes before it: operations that touch are concurrent. */
+  /** Times may use any unit but must come from one clock. A call at the same instant as a return counts as concurrent with it. */
   readonly call: number;
   /** Null: it never returned. It may take effect at any time after its call, or never. */
   readonly return: number | null;
@@ -32,7 +32,7 @@ export class HistoryError extends Error {
 }
 
 /**
- * Operations from events; the position of an event serves as its time. A call without a return never returned.
+ * Pairs call and return events into operations, using each event's position as its time. An unmatched call stays open.
  * @throws HistoryError on a second call or return with one id, and on a return without a call.
  */
 export const operationsFromEvents = <Input, Output>(

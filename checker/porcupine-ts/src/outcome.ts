@@ -17,7 +17,7 @@ export interface PartitionResult {
   /** The search that decided the partition, or was running when the check stopped. */
   readonly method: string;
   readonly operations: number;
-  /** For a pass: ids in an order that explains the history, including open operations that took effect. */
+  /** On a pass, lists the operation ids in an order that explains the history. Includes open operations that took effect. */
   readonly linearization: readonly number[] | null;
   /** Set for a violation, unless the partition was not explained (see `explainMax`). */
   readonly violation: Violation | null;
@@ -32,8 +32,8 @@ export interface PartitionResult {
 
 export interface Violation {
   /**
-   * Ids, in call order, of a few operations that no order explains, whatever the others did. Also includes a possible writer for each value
-   * they read.
+   * The ids of a few operations that no order explains, whatever the others did. Also includes a possible writer for each value they read.
+   * Sorted in call order.
    */
   readonly core: readonly number[];
   /** The independent method that also rejects the core; null if it ran out of time. */
@@ -50,7 +50,7 @@ export interface Violation {
   readonly startsFrom: { readonly operation: number; readonly state: string } | null;
   /** True if no operation can be dropped from the core, apart from writers added for context. */
   readonly minimal: boolean;
-  /** The operation whose return no order of the whole partition gets past. */
+  /** The operation at which the search got stuck: no legal order of the partition extends beyond its return. */
   readonly stuckAt: number;
   /** The longest legal prefixes of an order of the core. */
   readonly longest: readonly LegalPrefix[];
@@ -72,7 +72,7 @@ export interface UnknownReason {
   readonly hardship: string;
   /** Ids of the operations open at peak concurrency. */
   readonly widest: readonly number[];
-  /** Ids of up to 100 operations that never returned or have an unknown output, the usual cause of a hard search. */
+  /** The ids of up to 100 operations that never returned or have an unknown output. These are the usual cause of a hard search. */
   readonly open: readonly number[];
 }
 
@@ -90,7 +90,7 @@ export interface CheckLimits {
   readonly timeMs?: number;
   /** Total memory for all search tables. */
   readonly memoryBytes?: number;
-  /** Configurations visited, over all partitions. */
+  /** The maximum number of configurations to visit across all partitions. */
   readonly stepsMax?: number;
 }
 
@@ -104,7 +104,7 @@ export const validateLimits = (options: CheckOptions): void => {
 };
 
 export interface CheckOptions extends CheckLimits {
-  /** `check` is synchronous: one of its callbacks may abort it, a timer can't. In `checkInWorkers` both can. */
+  /** `check` is synchronous, so only its own callbacks can abort it. `checkInWorkers` can also be aborted from a timer. */
   readonly signal?: AbortSignal;
   /** Called about ten times a second at most. */
   readonly onProgress?: (progress: CheckProgress) => void;

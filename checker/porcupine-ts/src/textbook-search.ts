@@ -44,7 +44,7 @@ export interface TextbookLimits {
 
 const BYTES_PER_STEP = 300;
 
-/** Decides one partition. Time O(n · 2^c · states) at best, memory likewise; `unknown` beyond the limits. */
+/** Decides one partition, or returns `unknown` if a limit is reached. Time and memory are O(n · 2^c · states) at best. */
 export const textbookSearch = <S, I, O>(
   given: GivenModel<S, I, O>,
   operations: readonly CheckOperation<I, O>[],
@@ -90,7 +90,7 @@ export const textbookSearch = <S, I, O>(
       entry = entry.next;
       continue;
     }
-    // A return (or the end): an operation had to take effect before it, and did not.
+    // The search reached the end of the list, or the return of an operation that has not taken effect.
     if (calls.length > longest.length) longest = idsOf();
     if (entry !== null && entry.position > furthest.position) furthest = entry;
     const last = calls.pop();

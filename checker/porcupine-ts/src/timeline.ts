@@ -1,4 +1,4 @@
-/** A partition laid out for a search: operations in order of call, events in order of time, a slot for each open one. */
+/** Prepares a partition for a search: sorts operations by call and events by time, and gives each open operation a slot. */
 
 import type { CheckOperation } from './operation.ts';
 
@@ -18,7 +18,7 @@ export interface Timeline<Input, Output> {
   readonly completed: number;
   /** Largest number of operations open at once, those that never returned included. */
   readonly concurrencyMax: number;
-  /** Event at which that many were open. */
+  /** The event at which concurrency peaked. */
   readonly concurrencyMaxAt: number;
 }
 
@@ -55,7 +55,7 @@ export const layOut = <Input, Output>(given: readonly CheckOperation<Input, Outp
 
 const MOVES_PER_OPERATION = 32;
 
-/** Indexes of the operations that return. They are nearly in order already, so insertion sort goes first, with a budget of moves. */
+/** Sorts the completed operations by return time. They are usually almost sorted, so a bounded insertion sort is tried first. */
 const inOrderOfReturn = (operations: readonly CheckOperation<unknown, unknown>[]): Int32Array => {
   const order = new Int32Array(operations.length);
   let [count, movesLeft] = [0, MOVES_PER_OPERATION * operations.length];

@@ -13,7 +13,7 @@ const CAUSES: { readonly [cause in UnknownReason['cause']]: (options: CheckOptio
   'not reached': () => 'left undecided after a violation elsewhere',
 };
 
-/** "1.02 GB", "512 MB", "2 kB": three digits, in the units of the option that sets it (1 MB is 10^6 bytes). */
+/** Formats a size to three digits, such as "1.02 GB". Uses decimal units (1 MB = 10^6 bytes), like the memory option. */
 const memorySize = (bytes: number): string => {
   const power = [1e3, 1e6, 1e9].filter((size) => bytes >= size).length;
   return `${Number((bytes / 1000 ** power).toPrecision(3))} ${['bytes', 'kB', 'MB', 'GB'][power]}`;

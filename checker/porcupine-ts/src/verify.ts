@@ -5,8 +5,8 @@ import type { CheckOperation } from './operation.ts';
 import { usableModel } from './usable-model.ts';
 
 /**
- * Why the order of ids does not explain the operations, or null if it does: each completed operation occurs once, each
- * open one at most once, none comes before one that returned before its call, and the model allows every step.
+ * Returns why the order is invalid, or null if it is valid. A valid order has each completed operation once and each open one at most once.
+ * It must also respect real time, and the model must allow every step.
  */
 export const verify = <S, I, O>(
   given: GivenModel<S, I, O>,

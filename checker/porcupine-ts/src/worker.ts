@@ -5,7 +5,7 @@ import type { Model, Partition } from './model.ts';
 import type { CheckOptions, PartitionResult } from './outcome.ts';
 import { usableModel } from './usable-model.ts';
 
-/** Where a worker finds the model: functions can't be sent to it. */
+/** Tells a worker where to import the model from, because functions can't be sent between threads. */
 export interface ModelReference {
   /** URL of a module, as `import.meta.resolve` or `pathToFileURL` gives it. */
   readonly module: string;

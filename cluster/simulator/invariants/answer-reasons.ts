@@ -14,12 +14,12 @@ import type { CommittedHistory } from './committed-history.ts';
 import type { Invariant, Shared } from './invariant.ts';
 import type { Observed } from './observed.ts';
 
-/** Election timeouts after which a membership change or transfer must have ended; new voters get 30 to catch up. */
+/** A membership change or transfer must end within this many election timeouts. New voters get 30 of them to catch up. */
 const OVER_TIMEOUTS = 35;
 
 export function answerReasons(shared: Shared, _history: CommittedHistory, core: Core): Invariant {
   const { tickNs, electionTicks } = core.options.replica;
-  /** By node: when it last changed role, advanced a membership change or answered an operator request. */
+  /** For each node, when it last changed role, advanced a membership change or answered an operator request. */
   const busyAt = shared.nodes.map(() => 0);
 
   const checkBusy = ({ id, node, view }: Observed, life: Life | null): void => {

@@ -3,9 +3,9 @@
 import type { NodeId } from '../../raft/types.ts';
 
 export class CommittedHistory {
-  /** By index: term of the entry first committed there, 0 where that is not known. */
+  /** The term of the first entry committed at each index, or 0 if unknown. */
   private readonly terms: number[] = [0];
-  /** By index: term of the node that was first seen to have committed it. Never falls from one index to the next. */
+  /** For each index, the term of the first node seen to commit it. These terms never decrease. */
   private readonly commitTerms: number[] = [0];
   private readonly by: NodeId[] = [''];
 
@@ -22,7 +22,7 @@ export class CommittedHistory {
     };
   }
 
-  /** A node of term `nodeTerm` has committed the entry (index, term); returns an earlier one that differs, or null. */
+  /** Records that a node in term `nodeTerm` committed an entry. Returns any conflicting entry committed earlier, or null. */
   commit(
     index: number,
     term: number,

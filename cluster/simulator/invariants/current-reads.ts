@@ -11,7 +11,7 @@ import type { Invariant, Shared } from './invariant.ts';
 import { missedChanges } from './missed-changes.ts';
 
 export function currentReads(shared: Shared, history: CommittedHistory): Invariant {
-  /** The effect on the client: the answer it got, the correct answer, and the last change that the read missed. */
+  /** Describes the effect on the client: the answer it got, the correct answer, and the last change that the read missed. */
   const told = (command: KvCommand, answer: Json, from: number, to: number): { readonly [name: string]: Json } => {
     if (command.f !== 'get') return {};
     const missed = missedChanges(shared.nodes, command.key, answer, from, to);

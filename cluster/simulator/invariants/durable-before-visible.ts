@@ -50,7 +50,7 @@ export function durableBeforeVisible(shared: Shared): Invariant {
   const quorumHolds = (membership: Membership, index: number, term: number): boolean =>
     isQuorum(membership, (id) => holds(id, index, term));
 
-  /** By node: the last durable index checked. */
+  /** For each node, the last durable index checked. */
   const counted = shared.nodes.map(() => -1);
 
   return {

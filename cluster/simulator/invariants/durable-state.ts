@@ -134,7 +134,7 @@ export class DurableState {
   }
 }
 
-/** Where the batch at an offset ends, if all of it lies before `limit`; else -1. */
+/** Returns where the batch at this offset ends, or -1 if it extends past `limit`. */
 function endOfBatch(bytes: Uint8Array, at: number, limit: number): number {
   if (at + HEADER_BYTES > limit || bytes[at + HEADER_BYTES - 1] !== LINE_END) return -1;
   let length = 0;

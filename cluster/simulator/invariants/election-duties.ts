@@ -26,9 +26,9 @@ export class ElectionDuties {
   private readonly nodes: readonly Observed[];
   private readonly electionNs: number;
   private readonly slackNs: number;
-  /** By node: when it last campaigned, heard the leader of its term, voted, or changed its role. */
+  /** For each node, when it last campaigned, heard the leader of its term, voted, or changed its role. */
   private readonly excusedAt: number[];
-  /** By node: whether it received a removal notice, after which it need not campaign. */
+  /** For each node, whether it received a removal notice, after which it need not campaign. */
   private readonly sentAway: boolean[];
   private nextLookAt = 0;
 

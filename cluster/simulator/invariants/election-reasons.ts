@@ -45,7 +45,7 @@ export function isUpToDate(
   return lastTerm > own.lastTerm || (lastTerm === own.lastTerm && lastIndex >= own.lastIndex);
 }
 
-/** The nodes that granted a vote in the newest term with any grant. */
+/** Tracks which nodes granted a vote. Only the newest term with a grant is kept. */
 class Grants {
   #term = -1;
   readonly #by = new Set<NodeId>();
@@ -66,7 +66,7 @@ export function electionReasons(shared: Shared, _history: CommittedHistory, core
   const votes = shared.nodes.map(() => new Grants());
   const preVotes = shared.nodes.map(() => new Grants());
 
-  /** `own`: whether its own vote counts. */
+  /** `own` says whether the candidate's own vote counts. */
   const backedBy = (grants: readonly Grants[], own: boolean, { id, node, view, membership }: Observed): boolean => {
     const backs = (voter: NodeId): boolean =>
       voter === id ? own : (grants[node.index] as Grants).has(view.term, voter);

@@ -1,4 +1,4 @@
-/** At most one leader is elected in a term (Raft paper, figure 3). History variable: the leader of each term ever. */
+/** At most one leader is elected per term (Raft paper, figure 3). The check remembers the leader of every past term. */
 
 import type { NodeId } from '../../raft/types.ts';
 import type { Invariant, Shared } from './invariant.ts';
@@ -6,7 +6,7 @@ import type { Observed } from './observed.ts';
 
 export function electionSafety(shared: Shared): Invariant {
   const leaders = new Map<number, NodeId>();
-  /** Last term claimed by each node, by its index: most claims repeat. */
+  /** Cache the last term that each node claimed to lead, because most claims are repeats. */
   const lastClaim = shared.nodes.map(() => -1);
 
   const claim = ({ id, node }: Observed, term: number, how: string): void => {

@@ -22,7 +22,7 @@ export type FrameHook = 'hears' | 'heard' | 'sent';
 export interface Invariant {
   /** The name from figure 3 of the Raft paper, if the invariant appears there. */
   readonly name: string;
-  /** The types of frames that `hears`, `heard` and `sent` are called for; by default all. Most frames concern few invariants. */
+  /** Limits `hears`, `heard` and `sent` to these frame types, which saves most calls. By default they see all frames. */
   readonly frames?: { readonly [hook in FrameHook]?: readonly Message['type'][] };
   /** The node has been restored from its disk; `node.durable` still shows the state before the restart. */
   started?(node: Observed): void;
@@ -33,7 +33,7 @@ export interface Invariant {
   /** The log differs from the mirror from index `from` on. */
   logChanged?(node: Observed, from: number, cause: Heard | null): void;
   becameLeader?(node: Observed): void;
-  /** The commit index rose from the mirror's. */
+  /** The commit index has risen since the previous event. */
   committed?(node: Observed, from: number, cause: Heard | null): void;
   /** The applied index changed, or the node has started. */
   applied?(node: Observed): void;
@@ -43,7 +43,7 @@ export interface Invariant {
   statusChanged?(node: Observed, cause: Heard | null): void;
   /** A leader has handled a message: its record of follower progress may have changed. */
   leaderHeard?(node: Observed): void;
-  /** A frame leaves a node; the view may be in the midst of an event. `cause`: the message that the node is handling, if any. */
+  /** The node is sending a frame, possibly in the middle of an event. `cause` is the message being handled, if any. */
   sent?(node: Observed, to: NodeId, frame: PeerFrame, cause: Heard | null): void;
   responded?(node: Observed, request: OpenRequest, response: ClientResponse): void;
   /** The node is stopping, for any reason. If it exited on its own, `node.lastExit` says why. */
@@ -55,6 +55,6 @@ export interface Shared {
   readonly now: number;
   readonly nodes: readonly Observed[];
   find(id: NodeId): Observed | undefined;
-  /** Reports that the invariant does not hold. Called any number of times; the first counts. */
+  /** Reports a violation. Only the first report for each invariant is kept. */
   broken(invariant: string, summary: string, nodes: readonly NodeId[], facts: { readonly [name: string]: Json }): void;
 }

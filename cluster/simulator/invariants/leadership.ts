@@ -21,7 +21,7 @@ import type { Observed } from './observed.ts';
 const MILLION = 1_000_000;
 /** A node whose clock drifts more than this does not count as healthy. */
 const RATE_MAX_PPM = 60_000;
-/** Election timeouts without majority contact before a leader must have stepped down; three always span two full quorum checks. */
+/** A leader must step down after this many election timeouts without majority contact. Three always span two full quorum checks. */
 const CUT_OFF_TIMEOUTS = 3;
 /** A leader must emerge within this many undisturbed election timeouts. An election takes at most two, and may fail many times. */
 const NO_LEADER_TIMEOUTS = 40;
@@ -33,7 +33,7 @@ interface Reign {
   /** Time of the election, or of the last handover or membership change since. */
   since: number;
   membershipIndex: number;
-  /** When a higher term was first seen on any node, i.e. a campaign against this leader. */
+  /** When any node first showed a higher term, which signals a campaign against this leader. */
   exceededAt: number | null;
   /** The node with that higher term. */
   exceededBy: NodeId | null;
@@ -45,13 +45,13 @@ export class Leadership {
   /** The minimum election timeout, in nanoseconds. */
   private readonly electionNs: number;
   private readonly timely: boolean;
-  /** By node: when it last handled a message from each other node. */
+  /** For each node, when it last handled a message from each other node. */
   private readonly heardAt: number[][];
   private readonly leadsSince: number[];
   private readonly leadsTerm: number[];
   private highestTerm = 0;
   private reign: Reign | null = null;
-  /** When a leader with a quorum and a commit of its own term was last seen. */
+  /** The last time a leader had a quorum and had committed an entry in its own term. */
   private servedAt = 0;
   private nextLookAt = 0;
 
@@ -272,7 +272,7 @@ function isTimely({ network, disk, clock, replica }: SimulatorOptions): boolean 
   return (heartbeatTicks + 1) * tickNs + 2 * latency + 4 * disk.syncNs.max <= (tickNs * electionTicks * 6) / 10;
 }
 
-/** A largest fully connected group, by brute force, since clusters are small. */
+/** Finds a largest fully connected group. Brute force is fine, because clusters are small. */
 function largestClique(nodes: readonly Observed[], connected: (a: Observed, b: Observed) => boolean): Observed[] {
   let best: Observed[] = [];
   const grow = (group: Observed[], from: number): void => {

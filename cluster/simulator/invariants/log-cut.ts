@@ -8,7 +8,7 @@ import type { Core } from '../core.ts';
 import type { CommittedHistory } from './committed-history.ts';
 import type { Invariant, Shared } from './invariant.ts';
 
-/** A log may exceed FACTOR times its compaction size (the threshold or last snapshot size) only for LONGEST_NS, ample for a write. */
+/** A log may exceed FACTOR times the snapshot threshold or last snapshot size only for LONGEST_NS, which is ample time to compact. */
 const FACTOR = 8;
 const LONGEST_NS = 300_000_000;
 /** A low estimate of an entry's size. */
@@ -17,15 +17,15 @@ const ENTRY_BYTES = 60;
 export function logCut(shared: Shared, _history: CommittedHistory, core: Core): Invariant {
   const { replica, disk } = core.options;
   const threshold = replica.snapshotThresholdBytes;
-  /** By node: when its log became too long. */
+  /** For each node, when its log became too long. */
   const since = shared.nodes.map(() => Number.POSITIVE_INFINITY);
-  /** By node: where its log began when it last applied entries. */
+  /** For each node, where its log began when it last applied entries. */
   const bases = shared.nodes.map(() => 0);
   return {
     name: 'log cut',
     applied({ id, node, view, durable }) {
       const { index, files, diskFault } = node;
-      // Reset on compaction: a node that catches up twice has a long log both times, although it compacted in between.
+      // Restart the timer on compaction. Otherwise a node that catches up twice would seem to have had a long log all along.
       if (durable.baseIndex > (bases[index] as number)) since[index] = Number.POSITIVE_INFINITY;
       bases[index] = durable.baseIndex;
       const entries = view.applied - durable.baseIndex;

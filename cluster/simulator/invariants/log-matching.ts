@@ -23,7 +23,7 @@ interface Seen {
 const SEEN_MAX = 20_000;
 
 export function logMatching(shared: Shared): Invariant {
-  /** By index; one record for each term. */
+  /** The entries seen at each index, with one record per term. */
   const seen = new Map<number, Seen>();
   let forgetAt = SEEN_MAX;
 

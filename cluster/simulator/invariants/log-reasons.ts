@@ -19,7 +19,7 @@ interface Acknowledged {
 }
 
 export function logReasons(shared: Shared): Invariant {
-  /** By leader: what its followers acknowledged in its term. */
+  /** For each leader, what its followers acknowledged in its term. */
   const acknowledged: Acknowledged[] = shared.nodes.map(() => ({ term: -1, upTo: new Map() }));
 
   return {

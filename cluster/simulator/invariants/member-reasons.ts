@@ -83,7 +83,7 @@ export function memberReasons(shared: Shared, history: CommittedHistory, core: C
       const { membership, membershipIndex, commit } = view;
       if (membershipIndex <= commit && !isMember(membership, id)) return;
       const ownTerm = view.termAt(membershipIndex);
-      // A snapshot dates its membership by its own last entry, so a membership is as new as the last entry committed under it.
+      // A snapshot labels its membership with its own last entry. So compare memberships by the last entry committed under each.
       const isNewer = (one: Committed, next: Committed | undefined): boolean => {
         const index = next === undefined ? Math.max(one.index, history.lastIndex) : next.index - 1;
         const term = Math.max(one.term, history.at(index).committedTerm);

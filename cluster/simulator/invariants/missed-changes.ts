@@ -12,7 +12,7 @@ export interface MissedChange {
 }
 
 export interface Missed {
-  /** In log order. Excludes commands that did not change the key, such as a failed compare-and-set. */
+  /** The missed changes, in log order. Excludes commands that left the key unchanged, such as a failed compare-and-set. */
   readonly changes: readonly MissedChange[];
   /** The read's result had it seen all the changes. */
   readonly wouldBe: Json;

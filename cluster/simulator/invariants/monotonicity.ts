@@ -12,14 +12,14 @@ export function monotonicity(shared: Shared): Invariant {
   const fell = (id: NodeId, what: string, before: number, now: number): void =>
     shared.broken('monotonicity', `the ${what} of ${id} fell from ${before} to ${now}`, [id], { what, before, now });
 
-  /** By node: the term in which it leads, and its followers' last seen match indexes. */
+  /** For each node, the term in which it leads, and its followers' last seen match indexes. */
   interface Matches {
     term: number;
     readonly match: Map<NodeId, number>;
   }
   const matches: Matches[] = shared.nodes.map(() => ({ term: -1, match: new Map() }));
 
-  // Shared state for `look`, to avoid a new closure per call: it runs for each follower on every message to a leader.
+  // `look` runs for each follower on every message to a leader, so it shares this state instead of allocating a closure.
   let leader = shared.nodes[0] as Observed;
   let match = new Map<NodeId, number>();
   const look = (progress: ProgressView, follower: NodeId): void => {

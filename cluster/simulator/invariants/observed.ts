@@ -28,7 +28,7 @@ export class Observed {
   readonly durable = new DurableState();
   /** The disk has been read at least once, so `durable` is valid. */
   started = false;
-  /** Its disk was wiped or damaged on purpose: it may lack what it once promised. */
+  /** Whether a fault wiped or damaged the node's disk, so that it may have lost data it acknowledged. */
   get excused(): boolean {
     return this.node.excused !== null;
   }
@@ -71,7 +71,7 @@ export class Observed {
     );
   }
 
-  /** Whether the log, or how much of it is committed, applied or in a snapshot, differs from the mirror. */
+  /** Whether the log or its commit, applied or snapshot index differs from the mirror. */
   logDiffers(): boolean {
     const { view } = this;
     return (

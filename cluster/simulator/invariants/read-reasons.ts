@@ -15,7 +15,7 @@ import { isQuorum } from './quorum.ts';
 interface LeaderTerm {
   term: number;
   since: number;
-  /** By node: when it sent the newest reply of this term that the leader got. */
+  /** For each node, the send time of its newest reply that reached the leader in this term. */
   readonly repliedAt: number[];
   handedOverAt: number;
   /** When a majority of an earlier membership last confirmed this leader. */

@@ -1,6 +1,6 @@
 /**
- * A state machine that was restored from a snapshot equals one that applied every entry: at equal applied indexes all nodes
- * have equal state hashes. History variable: the hash first seen at each applied index.
+ * Restoring a snapshot must give the same state as applying every entry. The check remembers the first state hash seen at each applied
+ * index, and compares every other node's hash with it.
  */
 
 import type { NodeId } from '../../raft/types.ts';

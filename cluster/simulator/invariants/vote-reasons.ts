@@ -22,7 +22,7 @@ export function voteReasons(shared: Shared, _history: CommittedHistory, core: Co
   const { reads, tickNs, electionTicks } = core.options.replica;
   /** One tick less, because a tick may end just after a message arrives. */
   const nearNs = (electionTicks - 1) * tickNs;
-  /** By node: when it last heard from the leader of its term. */
+  /** For each node, when it last heard from the leader of its term. */
   const heardAt = shared.nodes.map(() => NEVER);
 
   const isNear = ({ node, role }: Observed): boolean => {

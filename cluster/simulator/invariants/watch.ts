@@ -5,12 +5,12 @@ import type { NodeId, PeerFrame } from '../../raft/types.ts';
 import type { ClientResponse } from '../../replica/client-protocol.ts';
 import type { OpenRequest, SimulatedNode } from '../node.ts';
 
-/** A broken invariant: which, where and when, with the facts that show it. */
+/** Records which invariant was violated, where and when, along with the evidence. */
 export interface InvariantViolation {
   readonly invariant: string;
   /** Safety: something forbidden happened. Liveness: something required did not happen in time. */
   readonly kind: 'safety' | 'liveness';
-  /** One sentence for a person. */
+  /** A one-sentence description for the user. */
   readonly summary: string;
   readonly nodes: readonly NodeId[];
   /** Number of the event after which it was seen. */
@@ -28,7 +28,7 @@ export interface Watch {
   onEnd(node: SimulatedNode): void;
   /** The node is about to handle a message from another node. */
   onHear(node: SimulatedNode, from: SimulatedNode, frame: PeerFrame, sentAt: number): void;
-  /** The node has handled an event; `heard`: it was a message from another node. */
+  /** Called after the node has handled an event. `heard` is true if the event was a message from another node. */
   afterEvent(node: SimulatedNode, heard: boolean): void;
   /** A frame is leaving the node. */
   onSend(from: SimulatedNode, to: SimulatedNode, frame: PeerFrame): void;

@@ -13,14 +13,14 @@ import type { CheckOperation } from '../operation.ts';
 import { minimalWitness } from '../search/quick-xplain.ts';
 import { lastOperations, type Operations, type Scope, searchScope } from '../search/relaxed.ts';
 
-/** The start of a core that is independent of earlier history: an operation whose output determines the state. */
+/** An operation whose output determines the state. A core that starts with it does not depend on earlier history. */
 export interface KnownStart<S, I, O> {
   readonly operation: CheckOperation<I, O>;
   readonly state: S;
 }
 
 export interface Core<S, I, O> {
-  /** In call order, excluding the `start` operation. */
+  /** The core's operations in call order, excluding `start`. */
   readonly operations: Operations<I, O>;
   readonly start: KnownStart<S, I, O> | null;
   /** False if time or memory ran out before the core was proven minimal (not counting the added writers). */
@@ -78,7 +78,7 @@ export const findCore = <S, I, O>(
   }
   const candidates = start === null ? operations : scope.bound;
   let shown = withWriters(model, core, candidates);
-  // Now that the writers are there as well, the proof may no longer need some of the others.
+  // With the writers added, some of the other operations may no longer be needed for the proof.
   for (let round = 0; round < ROUNDS_MAX && shown.length > core.length; round++) {
     const members = new Set(core);
     const other = smallest([...shown.filter((one) => !members.has(one)), ...core]);
@@ -110,7 +110,7 @@ const within = <S, I, O>(
   return { scope: { bound, optional, states: [model.init()], unlimited: false }, start: null };
 };
 
-/** The shortest suffix found to be a violation whatever came before it; otherwise the whole history. */
+/** Looks for a short suffix that is a violation regardless of what came before. Falls back to the whole history. */
 const narrowest = <S, I, O>(
   model: Model<S, I, O>,
   operations: Operations<I, O>,

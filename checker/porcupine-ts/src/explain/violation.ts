@@ -18,7 +18,7 @@ const WITNESS_STEPS = 20_000;
 /** A search's findings about a violation. */
 export interface Rejection<I, O> {
   readonly timeline: Timeline<I, O>;
-  /** The return that no order gets past. */
+  /** The return event at which the search got stuck: no legal order extends beyond it. */
   readonly furthestEvent: number;
   /** A few operations that no order explains, whatever the others did; null if unknown. */
   readonly witness: Operations<I, O> | null;

@@ -1,4 +1,4 @@
-/** A counter: add (a negative number subtracts), read, and both at once. */
+/** The counter model supports add, read and an atomic add-and-get. Adding a negative number subtracts. */
 
 import { type Model, VETTED } from '../model.ts';
 import { type Decision, decideFirst } from '../search/decide.ts';
@@ -55,8 +55,8 @@ export const counter = (options: CounterOptions = {}): Model<number, CounterInpu
 });
 
 /**
- * The first operation to return a count outside the range that the additions called so far could produce; -1 if there is none. A search
- * could not prove this in time when many additions never returned.
+ * Finds the first operation whose count is too high or too low for the additions called so far, or returns -1. A search could not prove
+ * this in time when many additions never returned.
  */
 export const impossibleCount = ({ operations, events }: Timeline<CounterInput, CounterOutput>, initial = 0): number => {
   let [least, most] = [initial, initial];

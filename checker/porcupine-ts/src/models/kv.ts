@@ -77,7 +77,7 @@ export const kv = (options: KvOptions = {}): KvModel => {
     return state;
   };
 
-  /** An operation's writes; none if a cas does not match. Undefined if the operation can't have given this output. */
+  /** Returns an operation's writes, which are empty if a cas does not match. Returns undefined if the output is impossible. */
   const writtenBy = (state: KvState, input: KvInput, output: Value | undefined): Writes | undefined => {
     if (input.f !== 'txn') {
       const value = after(valueIn(state, input.key), input, output);
@@ -99,7 +99,7 @@ export const kv = (options: KvOptions = {}): KvModel => {
     return output === ABORTED ? undefined : [...written];
   };
 
-  /** One key alone: its value is the state. */
+  /** The model for a single key, whose value is the whole state. */
   const oneKey: Model<Value, KvStep, KvOutput> = {
     name: 'kv',
     [VETTED]: true,

@@ -72,7 +72,7 @@ export interface SemaphoreInput {
 }
 
 export interface SemaphoreOptions {
-  /** How many can hold it at once. */
+  /** How many clients can hold the semaphore at once. */
   readonly permits: number;
 }
 
@@ -103,7 +103,7 @@ const permitsModel = (permits: number): Model<number, SemaphoreInput, LockOutput
   observes: (_, output) => output === false,
   effect: ({ f }, output) => `${f} ${output ?? '?'}`,
   cutStates: () => Array.from({ length: permits + 1 }, (_, left) => permits - left),
-  // A refused acquire means that no permits were left; a refused release means that all were.
+  // A refused acquire means that no permits were free. A refused release means that all permits were free.
   stateAfter: ({ f }, output) => (output === false ? (f === 'acquire' ? 0 : permits) : undefined),
   describe: ({ f }, output) => `${f}${output === true ? '' : ` → ${output === undefined ? '?' : 'refused'}`}`,
   describeState: (state) => `${state} of ${permits} left`,

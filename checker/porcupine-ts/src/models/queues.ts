@@ -132,7 +132,7 @@ const holdStack = (): Held => {
   return { put: (value) => void values.push(value), first: () => values.at(-1), take: () => void values.pop() };
 };
 
-/** Smallest first: numbers by value, strings by code unit, other values by their JSON text; strings before numbers. */
+/** Takes the smallest first. Strings sort by code unit, numbers by value, and the rest by JSON text. Strings precede numbers. */
 export const priorityQueue = (): QueueModel =>
   ordered(
     'priority-queue',

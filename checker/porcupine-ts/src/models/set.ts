@@ -104,7 +104,7 @@ interface Change {
   readonly adds: boolean;
 }
 
-/** Null if nothing is changed; undefined if the operation can't have given this output. */
+/** Returns the operation's change to the set: null if it changes nothing, undefined if its output is impossible. */
 const changeOf = (
   state: ReadonlySet<string>,
   input: SetInput,
@@ -178,5 +178,5 @@ const isViolation = (operations: readonly CheckOperation<SetStep, Value>[], isOv
     .search(layOut(operations as readonly CheckOperation<SetInput, SetOutput>[]))
     .advance(ELEMENT_STEPS, isOver) === 'violation';
 
-/** Steps that may be spent on one element of a set that is read as a whole. */
+/** The step budget for checking one element in a history with whole-set reads. */
 const ELEMENT_STEPS = 20_000;

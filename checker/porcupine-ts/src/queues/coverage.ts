@@ -10,9 +10,9 @@ export interface Coverage {
 export const createCoverage = (places: number): Coverage => {
   let leaves = 1;
   while (leaves < places) leaves *= 2;
-  /** By node: the number of intervals that cover its whole range, excluding those counted at its ancestors. */
+  /** For each node, the number of intervals that cover its whole range, excluding those counted at its ancestors. */
   const whole = new Int32Array(2 * leaves);
-  /** By node: the minimum coverage in its range, also excluding its ancestors. */
+  /** For each node, the minimum coverage in its range, also excluding its ancestors. */
   const least = new Int32Array(2 * leaves);
 
   const addTo = (node: number, amount: number): void => {
@@ -34,7 +34,7 @@ export const createCoverage = (places: number): Coverage => {
         least[node] = whole[node]! + Math.min(least[2 * node]!, least[2 * node + 1]!);
   };
 
-  /** The first free place from `start` on within the node, which begins at `begin`; -1 if there is none. */
+  /** Finds the first uncovered position at or after `start` under this node, or returns -1. The node's range starts at `begin`. */
   const descend = (node: number, begin: number, size: number, above: number, start: number): number => {
     if (begin + size <= start || above + least[node]! > 0) return -1;
     if (size === 1) return begin;

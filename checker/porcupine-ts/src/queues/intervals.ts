@@ -34,7 +34,7 @@ export type OrderOf = (
 const GUESSES_MIN = 40;
 const GUESSED_OPERATIONS = 400_000;
 
-/** Null if the history is ambiguous. Otherwise a function for `decideFirst`, which returns null if the method gives up. */
+/** Returns a decider for `decideFirst`, or null if the history is ambiguous. The decider itself returns null if it gives up. */
 export const unambiguousDecider = (timeline: Timeline<Step, Value>, orderOf: OrderOf) => {
   const read = readSpans(timeline);
   const run = read && decide(read, orderOf);

@@ -37,7 +37,7 @@ export const priorityQueueOrder =
     return 'witness' in chosen ? chosen : { order: arrange(spans, smallestFirst, empties, chosen.gaps) };
   };
 
-/** For each operation that saw a value or found nothing, by position: the first gap that it may take effect in. */
+/** Finds the earliest possible gap for each operation that saw a value or found nothing. The result is indexed by position. */
 const chooseGaps = (
   spans: Spans,
   smallestFirst: readonly number[],
@@ -128,7 +128,7 @@ const createPoints = (end: number) => {
       others.add(gap, gap, -1);
     },
     after: (gap: number): number => others.nextFree(gap + 1),
-    /** NONE for the first. */
+    /** Returns the previous point, or NONE for the first point. */
     before: (point: number): number => previous[point]!,
   };
 };

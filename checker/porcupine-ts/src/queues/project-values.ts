@@ -77,7 +77,7 @@ const nearest = (values: Int32Array, stuck: number): number[] => {
   return [...near];
 };
 
-/** Each value alone, then up to TRIES_MAX pairs and TRIES_MAX triples, preferring values early in the list. */
+/** Yields each value alone, then up to TRIES_MAX pairs and TRIES_MAX triples. Values early in the list are tried first. */
 function* combinations(values: readonly number[]): Generator<readonly number[], void, void> {
   for (const value of values) yield [value];
   for (let size = 2; size <= Math.min(VALUES_MAX, values.length); size++) {

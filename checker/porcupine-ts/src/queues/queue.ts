@@ -57,12 +57,12 @@ class RepeatedQueue implements Search {
   furthestEvent = 0;
   private readonly timeline: Timeline<Step, Value>;
   private readonly calls: Int32Array;
-  /** As in `numberValues`. */
+  /** Each operation's value number, as assigned by `numberValues`. */
   private readonly values: Int32Array;
   /** Flags of operations that may be left out; null if there are none. */
   private readonly optional: Uint8Array | null;
   private readonly end: number;
-  /** The calls of operations that have not taken effect, and the returns of the required ones among them. */
+  /** Tracks the operations that have not taken effect: all their calls, and the returns of those that are required. */
   private readonly putCalls: EventList;
   private readonly putReturns: EventList;
   private readonly seerCalls: EventList;
@@ -75,7 +75,7 @@ class RepeatedQueue implements Search {
   private readonly failed: ConfigurationSet;
   private readonly record: Int32Array;
   private readonly words: number;
-  /** By slot: the latest put and the latest seer that took effect. `latestBefore` keeps the entry that each operation replaced. */
+  /** For each slot, the latest put and the latest seer that took effect. `latestBefore` keeps the entry that each operation replaced. */
   private readonly putsLatest: Int32Array;
   private readonly seersLatest: Int32Array;
   private readonly latestBefore: Int32Array;
@@ -254,7 +254,7 @@ class RepeatedQueue implements Search {
     return first + (returns[seer]! < this.end ? 1 : 2) * (this.end + 1);
   }
 
-  /** The operations called before event `before`, in call order, except those that another operation can replace. */
+  /** Lists the operations called before event `before`, in call order. Skips any that another operation can replace. */
   private worthTrying(calls: EventList, before: number, moment: number): readonly number[] {
     const { events, returns } = this.timeline;
     const found: number[] = [];

@@ -31,7 +31,7 @@ export const NONE = -1;
 export const NOTHING = -1;
 export const UNKNOWN = -2;
 
-/** By operation, the number of the value that it put or saw, in order of first appearance. */
+/** Numbers the values in order of first appearance. Returns, for each operation, the number of the value that it put or saw. */
 export const numberValues = (operations: readonly CheckOperation<Step, Value>[]): Int32Array => {
   const interner = new Interner();
   return Int32Array.from(operations, ({ input, output }) => {
@@ -53,7 +53,7 @@ export interface Spans {
   readonly looks: readonly (readonly number[])[];
   /** The first return of any of the value's operations. */
   readonly first: Int32Array;
-  /** The last call of any of the value's operations; the number of events for a value that is not taken. */
+  /** The last call among the value's operations. If the value is never taken, this is the number of events. */
   readonly last: Int32Array;
   /** Takes and peeks that found nothing. */
   readonly empties: readonly number[];
@@ -117,7 +117,7 @@ export const readSpans = (timeline: Timeline<Step, Value>): Spans | Contradictio
   });
 };
 
-/** Adds the first return and the last call of each value; a contradiction if a value's operations are in a wrong order. */
+/** Adds each value's first return and last call. Returns a contradiction if a value's operations are in an impossible order. */
 export const withZones = (shape: Omit<Spans, 'first' | 'last'>): Spans | Contradiction => {
   const { timeline, calls, values, put, take } = shape;
   const { returns, events } = timeline;
@@ -139,7 +139,7 @@ export const withZones = (shape: Omit<Spans, 'first' | 'last'>): Spans | Contrad
   return { ...shape, first, last };
 };
 
-/** Whether an operation saw the value. If not, and its put never returned, it need not have been put. */
+/** Whether any operation saw the value. If none did and its put never returned, the put need not have happened. */
 export const isSeen = ({ take, looks }: Spans, id: number): boolean => take[id] !== NONE || looks[id]!.length > 0;
 
 /** Values that must have been put, in order of their puts' calls. */
@@ -158,7 +158,7 @@ export const operationsOf = (spans: Spans, id: number): number[] => [spans.put[i
 export const seersOf = ({ take, looks }: Pick<Spans, 'take' | 'looks'>, id: number): readonly number[] =>
   take[id] === NONE ? looks[id]! : [...looks[id]!, take[id]!];
 
-/** By gap: the first gap at or after it in which none of the values is definitely present; the number of gaps if there is none. */
+/** Maps each gap to the first free gap from there on, or to the gap count. A gap is free if no value is definitely present in it. */
 export const freeGaps = (spans: Spans, ids: readonly number[]): Int32Array => {
   const { first, last, timeline } = spans;
   const gaps = timeline.events.length + 1;
@@ -175,7 +175,7 @@ export const freeGaps = (spans: Spans, ids: readonly number[]): Int32Array => {
   return next;
 };
 
-/** A small subset of `ids` such that one of its values is definitely present in every gap of the range. Such a cover must exist. */
+/** Picks a few of `ids` so that at least one is definitely present in every gap of the range. Such a cover must exist. */
 export const coveringValues = (spans: Spans, ids: readonly number[], from: number, to: number): number[] => {
   const { first, last } = spans;
   const ascending = ids.filter((id) => first[id]! < last[id]! && first[id]! < to && last[id]! >= from);

@@ -83,7 +83,7 @@ const decompose = (spans: Spans, ids: readonly number[], empties: readonly numbe
     return looks.sort((a, b) => a.gap - b.gap);
   };
 
-  /** Removes the bottom value of the component that covers the gaps from + 1 … to and returns its level; null if no value qualifies. */
+  /** Removes the bottom value of the component that covers gaps `from + 1 … to`. Returns its level, or null if no value qualifies. */
   const takeBottom = (from: number, to: number, start: number, end: number): Level | null => {
     for (let at = candidates.find(start, end, from, to); at !== NONE; at = candidates.find(at + 1, end, from, to)) {
       const bottom = forward[at]!;

@@ -1,6 +1,6 @@
 /**
- * The operations that could take effect when an operation returns before it is done (rules 3 and 4 of search.ts), and the heuristic order
- * in which to try them, which avoids most backtracking.
+ * Chooses which operations to try when an operation returns before it has taken effect (rules 3 and 4 of search.ts). A heuristic orders
+ * these candidates to avoid most backtracking.
  */
 
 import { CAS, CAS_UNKNOWN, MISMATCH, READ, WRITE } from './history.ts';
@@ -12,10 +12,10 @@ export const SKIP = -1;
 /** No obvious best candidate: all must be generated. */
 export const NONE = -2;
 
-/** A stack of candidates: those of the latest choice point are on top, the best one topmost. */
+/** A stack of candidates. The best candidate of the latest choice point is on top. */
 export class RegisterCandidates {
   count = 0;
-  /** Limit on the unreturned operations that may take effect at one return without leading directly to the needed value. */
+  /** Limits how many unreturned operations may take effect at one return. Those that lead directly to the needed value are exempt. */
   spendingMax = Number.POSITIVE_INFINITY;
   /** Whether `spendingMax` caused candidates to be skipped. */
   hasSpared = false;
@@ -26,7 +26,7 @@ export class RegisterCandidates {
   private readonly to: Int32Array;
   private readonly returns: Int32Array;
   readonly reach: RegisterReach;
-  /** By value: visit marks for the traversal of open cas operations. */
+  /** For each value, visit marks for the traversal of open cas operations. */
   private readonly visited: Int32Array;
   private visit = 0;
 
@@ -119,7 +119,7 @@ export class RegisterCandidates {
     this.stack[this.count++] = candidate;
   }
 
-  /** Operations that could take effect before the returning one does. Those that lead straight to `goal` are topmost. */
+  /** Pushes the operations that could take effect before the returning one. Those that lead straight to `goal` go on top. */
   private pushVoluntary(returning: number, goal: number): void {
     const { at, kinds, to } = this;
     const { state, words, classes } = at;
@@ -150,7 +150,7 @@ export class RegisterCandidates {
     }
   }
 
-  /** How many operations that never return have taken effect at the present return. */
+  /** Counts the unreturned operations that have taken effect at the current event. */
   private spentHere(): number {
     const { at } = this;
     const { indexes, positions, length } = at.trail;
@@ -221,7 +221,7 @@ export class RegisterCandidates {
     return this.firstToReturn(this.at.writers, value);
   }
 
-  /** Of the open operations that write the value (`writers`) or are a cas that expects it (`finders`), the first to return; or -1. */
+  /** Finds the open operation on this value that returns first, or -1. Pass `writers` for a write, or `finders` for a cas. */
   private firstToReturn(byValue: Int32Array, value: number): number {
     const { words, observers, done } = this.at;
     let first = -1;

@@ -28,7 +28,7 @@ export interface Configuration {
 }
 
 export class DominanceStore {
-  /** Position, state, the words of `done`, those of `free`, the counts. */
+  /** Each record holds the position, the state, the `done` words, the `free` words and the counts. */
   private readonly failed: ConfigurationSet;
   private readonly record: Int32Array;
   private readonly valueCount: number;
@@ -86,7 +86,7 @@ export class DominanceStore {
     const { record } = this;
     record[0] = position;
     record[1] = state;
-    // Loops, because `set` is slower for a few words.
+    // Copy with loops, because `set` is slower for so few words.
     let at = HEADER;
     for (let word = 0; word < done.length; word++) record[at++] = done[word]!;
     for (let word = 0; word < free.length; word++) record[at++] = free[word]!;

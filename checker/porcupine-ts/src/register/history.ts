@@ -25,7 +25,7 @@ export const CAS_UNKNOWN = 5;
 export interface RegisterHistory {
   readonly timeline: Timeline<unknown, unknown>;
   readonly kinds: Int32Array;
-  /** The value that the operation reads or compares against. If there is none, ~ the index of its call event (negative). */
+  /** The value that the operation reads or compares against. If it has none, this holds ~i, where i is the index of its call event. */
   readonly from: Int32Array;
   /** The value it writes; -1 for none. */
   readonly to: Int32Array;
@@ -72,7 +72,7 @@ export const encodeRegister = <I, O>(
   return history;
 };
 
-/** By kind: the kind to use for an optional operation. It allows more than the recorded output does. */
+/** Maps each kind to the more permissive kind that is used when the operation is optional. */
 const WITHOUT_ANSWER = [SILENT, SILENT, WRITE, CAS_UNKNOWN, SILENT, CAS_UNKNOWN];
 
 /** Builds the encoded arrays, one operation at a time. */

@@ -60,7 +60,7 @@ export const certificate = (
   return order;
 };
 
-/** The event of the call of an operation that was left out. */
+/** Finds the call event of an operation that was left out. */
 const callOf = ({ kinds, from, timeline }: RegisterHistory, index: number): number => {
   if (kinds[index] === WRITE) return ~from[index]!;
   let position = timeline.returns[index]! - 1;

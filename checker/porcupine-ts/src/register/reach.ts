@@ -16,14 +16,14 @@ export const OUT_OF_REACH = -3;
 export class RegisterReach {
   private readonly at: RegisterConfiguration;
   private readonly to: Int32Array;
-  /** By value: the last walk that reached it, and the first operation on the path to it. */
+  /** For each value, the last walk that reached it, and the first operation on the path to it. */
   private readonly reached: Int32Array;
   private readonly beginnings: Int32Array;
   /** Values in the order in which they are reached. */
   private readonly queue: Int32Array;
   private length = 0;
   private walk = 0;
-  /** Per value: the last walk in which it led to the goal. */
+  /** For each value, the last walk in which it led to the goal. */
   private readonly leading: Int32Array;
 
   constructor(at: RegisterConfiguration) {

@@ -232,7 +232,7 @@ class RegisterSearch implements Search {
     }
   }
 
-  /** Back to the latest choice point that has a candidate left; false if there is none. */
+  /** Backtracks to the latest choice point with an untried candidate. Returns false if there is none. */
   private backtrack(): boolean {
     const { at, candidates } = this;
     while (this.framesEnd > 0) {

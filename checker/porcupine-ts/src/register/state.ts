@@ -32,13 +32,13 @@ class Trail {
 
 /** Sets of slots are bits in words: slot s is bit s & 31 of word s >>> 5. */
 export class RegisterConfiguration {
-  /** The event up to which everything has happened. */
+  /** The search's current position in the event list. */
   position = 0;
   /** The register's value. */
   state: number;
   readonly done: Int32Array;
   readonly free: Int32Array;
-  /** How many of each class of operations that never return took effect. */
+  /** For each class of unreturned operations, how many have taken effect. */
   readonly used: Int32Array;
   readonly trail: Trail;
 
@@ -52,10 +52,10 @@ export class RegisterConfiguration {
   readonly cas: Int32Array;
   /** Mismatches and cas operations with unknown outcomes: any value other than the expected one satisfies them. */
   readonly avoiders: Int32Array;
-  /** Per value, `words` words each: the reads and cas operations that need it, and the writes that produce it. */
+  /** Each value has two bit sets of `words` words: the reads and cas operations that need it, and the writes that produce it. */
   readonly finders: Int32Array;
   readonly writers: Int32Array;
-  /** How many of each class were called. */
+  /** For each class of unreturned operations, how many have been called. */
   readonly called: Int32Array;
 
   readonly history: RegisterHistory;
@@ -166,7 +166,7 @@ export class RegisterConfiguration {
     this.settleOpen();
   }
 
-  /** The returning operation, which is free, is left out: its return is passed as if it were done. */
+  /** Leaves out the returning operation, which must be free. The search then continues as if it were done. */
   leaveOut(): void {
     const { returning } = this;
     const slot = this.slots[returning]!;

@@ -14,7 +14,7 @@ export type Decision =
       readonly outcome: 'violation';
       /** Operations that no order explains, whatever the others did, plus the writers of the values they read. Null if unknown. */
       readonly witness: readonly number[] | null;
-      /** The values read by the witness that suffice to prove the violation. */
+      /** Of the values that the witness read, these are enough to prove the violation. */
       readonly about?: readonly Value[];
     };
 

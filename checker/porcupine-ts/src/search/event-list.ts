@@ -2,7 +2,7 @@
 
 /** An ordered subset of the events in [0, end). Restore events in reverse order of removal. The sentinel `end` is never removed. */
 export class EventList {
-  /** The event after each; `end` comes after the last and before the first. */
+  /** Each event's successor. The list is circular, with `end` between the last event and the first. */
   readonly next: Int32Array;
   private readonly before: Int32Array;
   private readonly end: number;

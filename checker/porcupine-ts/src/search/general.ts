@@ -217,7 +217,7 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
     return record;
   }
 
-  /** True if another open operation does the same and returns earlier (or, never returning, was called earlier). */
+  /** Whether another open operation has the same effect and returns earlier. If neither returns, the earlier call wins. */
   private hasBetterTwin(index: number): boolean {
     const { effects, occupants, optional } = this;
     const { returns, slotCount } = this.timeline;

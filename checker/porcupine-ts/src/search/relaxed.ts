@@ -26,7 +26,7 @@ export interface Scope<S, I, O> {
   readonly unlimited: boolean;
 }
 
-/** For the tables of one search. */
+/** The memory limit for one search's tables. */
 const MEMORY_MAX = 2 ** 28;
 const SLICE_STEPS = 1000;
 
@@ -77,7 +77,7 @@ export const calledBefore = <I, O>(timeline: Timeline<I, O>, event: number, last
   return called;
 };
 
-/** A scope of the last `length` operations, from any start state. Null if the model can't list the possible start states. */
+/** Builds a scope of the last `length` operations that allows any start state. Returns null if the model can't list those states. */
 export const lastOperations = <S, I, O>(
   model: Pick<Model<S, I, O>, 'cutStates'>,
   operations: Operations<I, O>,

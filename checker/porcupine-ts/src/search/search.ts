@@ -19,7 +19,7 @@ export interface Search {
   readonly furthestEvent: number;
 }
 
-/** Lets a search allow more than the history does: to find cores, and to refute a history by a part of it. */
+/** Loosens a history's constraints. Used to find cores, and to prove a violation from only part of the history. */
 export interface Relaxation<S> {
   /** Flags, by timeline position, the operations that need not take effect. A search may also ignore their outputs. */
   readonly optional?: Uint8Array;

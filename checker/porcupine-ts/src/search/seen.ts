@@ -19,7 +19,7 @@ export class ConfigurationSet {
     this.records = new Int32Array((stride * INITIAL_CAPACITY) >> 1);
   }
 
-  /** Adds the record; false if it was there. */
+  /** Adds the record. Returns false if it was already present. */
   add(record: Int32Array): boolean {
     if (2 * this.size >= this.table.length) this.grow();
     const at = this.locate(record);

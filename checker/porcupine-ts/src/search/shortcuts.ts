@@ -61,7 +61,7 @@ export const shortcutsOf = <S, I, O>(model: Model<S, I, O>, timeline: Timeline<I
   };
 };
 
-/** Whether the last `length` operations called before the return `event` cannot be linearized up to it, whatever came earlier. */
+/** Whether the last `length` operations called before `event` already form a violation at that event, whatever came earlier. */
 export const isRefuted = <S, I, O>(
   model: Model<S, I, O>,
   timeline: Timeline<I, O>,

@@ -18,7 +18,7 @@ export class StepTable<S, I, O> {
   private readonly model: Model<S, I, O>;
   private readonly operations: readonly CheckOperation<I, O>[];
   private readonly states: S[] = [];
-  /** By key: equal states have one number. */
+  /** Maps state keys to numbers, so that equal states share a number. */
   private readonly numbers = new Map<string | number, number>();
   private stateBytes = 0;
   private interrupted: () => boolean = () => false;

@@ -23,7 +23,7 @@ const NONE = -1;
 interface Element {
   readonly value: Value;
   add: number;
-  /** Position, in order of size, of the first read that has it; the number of reads if none has. */
+  /** The index of the smallest read that contains the element, with reads sorted by size. If none does, this is the number of reads. */
   firstRead: number;
   /** The `contains` operations that missed the element, and those that found it. */
   readonly missing: number[];

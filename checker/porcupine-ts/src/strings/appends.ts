@@ -59,9 +59,9 @@ class NextGetCheck<I, O> implements DeadEndCheck<Value> {
   private readonly texts: (string | undefined)[] = [];
   /** The event of each target's call. */
   private readonly calls: Int32Array;
-  /** How many operations that reset are called before each event. */
+  /** For each event, the number of resets called before it. */
   private readonly resetsBefore: Int32Array;
-  /** Targets in order of return, and for each event the first that returns there or later. */
+  /** The targets, sorted by return. Each event is also mapped to the first target that returns at or after it. */
   private readonly targets: number[] = [];
   private readonly firstTarget: Int32Array;
   /** For each event: the last return of a target called before it. */
@@ -122,7 +122,7 @@ class NextGetCheck<I, O> implements DeadEndCheck<Value> {
     return lostBy(lastReturn[end]!);
   }
 
-  /** Called already, and linearized. */
+  /** Whether the target has already been called and linearized. */
   private isDone(target: number, open: OpenSlots): boolean {
     const slot = this.slots[target]!;
     return open.occupants[slot] === target && !open.isOwed(slot);
