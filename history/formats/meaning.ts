@@ -309,7 +309,7 @@ const isResultIgnored = (f: string): boolean => isUpdate(f) && f !== 'write' && 
 /** Returns a note about ignored results. Throws HistoryError for a result that contradicts its invocation. */
 function refuseContradictions(
   operations: readonly GrowingOperation[],
-  { whole, own, exact, answeredOn }: ReadingOf,
+  { whole, own, answeredOn }: ReadingOf,
   hint: string,
 ): string[] {
   let unused = 0;
@@ -326,8 +326,8 @@ function refuseContradictions(
       if (wrong !== null) throw new HistoryError(wrong + hint, answeredOn(operation.index));
     }
   }
-  // Our own exports record such results on purpose.
-  if (first === null || (own && !whole) || exact) return [];
+  // Our own EDN exports record such results on purpose.
+  if (first === null || (own && !whole)) return [];
   const were = unused === 1 ? 'operation was' : 'operations were';
   return [
     `${unused} ${were} completed with a different value: the invoked value is used (the first, ${first.f}, on line ${answeredOn(first.index)})`,
