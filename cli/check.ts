@@ -109,7 +109,7 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
 }
 
 async function check(files: readonly string[], flags: CheckFlags): Promise<number> {
-  // Loading users' files brings in every system and schema, which takes longer than most checks.
+  // Import this only when needed: it loads every system and schema, which takes longer than most checks.
   if (isFileName(flags.model)) await (await import('../trial/user-files.ts')).giveFiles({ model: flags.model });
   const models = ['auto', ...modelNames()];
   const formats = ['auto', ...FORMATS.map(({ name }) => name)];

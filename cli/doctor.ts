@@ -112,7 +112,7 @@ function diskSync(store: string): Finding {
   });
 }
 
-/** The directory itself, or its nearest existing ancestor. */
+/** Returns the directory if it exists, or else its nearest ancestor that does. */
 function existing(directory: string): string {
   const path = resolve(directory);
   return existsSync(path) && statSync(path).isDirectory() ? path : existing(dirname(path));

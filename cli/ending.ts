@@ -1,4 +1,4 @@
-/** Detects a request to shut down: a signal, or the exit of a parent shell that should have forwarded one. */
+/** Detects a request to shut down. That is a signal, or the exit of a parent shell that did not forward its signal. */
 
 import { EXIT_INTERRUPTED } from '../history/outcome.ts';
 
@@ -8,8 +8,8 @@ const SAME_WISH_MS = 1000;
 
 /**
  * Calls back on the first shutdown request and exits immediately on the second. Returns a function that stops listening. npx and `npm run`
- * start the command in a shell and send SIGTERM only to that shell. Its exit therefore counts as a request, too; otherwise the command
- * would run forever.
+ * start the command in a shell and send SIGTERM only to that shell. If the shell's exit did not count as a request, the command would run
+ * forever.
  */
 export function onEnding(callback: () => void, ...more: readonly NodeJS.Signals[]): () => void {
   const signals: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', ...more];

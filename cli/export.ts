@@ -1,4 +1,4 @@
-/** `ordeal export`: a trial's history for other tools, on standard output, or the whole trial as one file. */
+/** `ordeal export`: print a trial's history for other tools, or write the whole trial to one file. */
 
 import { once } from 'node:events';
 import { Command } from 'commander';

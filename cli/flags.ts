@@ -1,4 +1,4 @@
-/** How the values of flags are read. Each error says what was given and what is expected. */
+/** Parses flag values. Each error says what was given and what was expected. */
 
 import { InvalidArgumentError } from 'commander';
 import { parseColumns } from '../history/formats/fields.ts';
@@ -6,7 +6,7 @@ import type { Json } from '../history/operation.ts';
 import { parseDuration } from '../trial/duration.ts';
 import { givenJson } from '../trial/history-reading.ts';
 
-/** "500ms", "30s", "5m", "1.5h" as milliseconds. */
+/** Converts a duration such as "500ms", "30s" or "1.5h" to milliseconds. */
 export function durationFlag(text: string): number {
   const milliseconds = parseDuration(text);
   if (milliseconds === null)
@@ -71,7 +71,7 @@ export function settingFlag(text: string, before: Record<string, string> = {}): 
 
 export const DEFAULT_STORE = 'ordeal-data';
 
-/** The --store arguments for a suggested command; empty for the default store. */
+/** Returns the --store arguments to add to a suggested command. The default store needs none. */
 export function storeWords(directory: string): readonly string[] {
   return directory === DEFAULT_STORE ? [] : ['--store', directory];
 }

@@ -2,7 +2,7 @@
 
 /** Width for pipes and terminals of unknown size; the same default as commander's. */
 const COLUMNS = 80;
-/** A second column that begins further right than this share of the width leaves no room to wrap in. */
+/** Wrapped text is aligned with a second column only if that column starts within this fraction of the width. */
 const HANGING_MAX = 0.7;
 
 /** Wraps text to `columns`. Consecutive unindented lines form one paragraph. */

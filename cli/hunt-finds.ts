@@ -24,7 +24,7 @@ export interface KeptFind {
   readonly small: SmallTrial | null;
 }
 
-/** The stored failures, and any error that prevented storing the rest. All failures are printed either way. */
+/** The failures that were stored. If an error stopped the storing, the remaining failures are still printed. */
 export interface Kept {
   readonly kept: readonly KeptFind[];
   readonly error: Error | null;
@@ -64,7 +64,7 @@ export function checkStore(directory: string): void {
   }
 }
 
-/** Rerunning a failing seed produced a different trace. */
+/** Thrown when rerunning a failing seed produces a different trace. */
 export class NotRepeatable extends Error {
   override readonly name = 'NotRepeatable';
 }

@@ -33,7 +33,7 @@ export interface HuntFlags {
 
 const ROW_INDENT = 30;
 
-/** The progress line: counts so far, with no wording that could be mistaken for a verdict. */
+/** Formats the progress line. It shows only counts, so that nobody mistakes it for a verdict. */
 export function describeProgress({ seeds, wallMs, outcomes, crashes }: HuntTotals): string {
   const { violation } = outcomes;
   return `${counted(seeds, 'seed')} in ${duration(wallMs / 1000)}, ${counted(violation, 'violation')}, ${counted(crashes, 'crash')}`;
@@ -73,7 +73,7 @@ export function asText(
   lines.push(
     `  outcomes ${violation} violation, ${broken} broken, ${unknown} unknown, ${vacuous} vacuous, ${pass} pass`,
   );
-  // Only a planted bug cuts off a corrupt tail.
+  // Leave out 'corrupt-tail', because only a planted bug can reach that state.
   const known = Object.keys({ ...RAFT_MARKS, ...REPLICA_MARKS, ...WORLD_MARKS }).filter(
     (name) => name !== 'corrupt-tail',
   );
@@ -173,8 +173,8 @@ export function asRow(
 }
 
 /**
- * Counts the bugs found and lists those missed, excluding the harmless control. Bugs in `asked` whose hunt was skipped or cut short by an
- * interrupt count as neither.
+ * Counts the bugs that were found and lists those that were missed. The harmless control is left out. A bug does not count as missed if an
+ * interrupt skipped or shortened its hunt.
  */
 export function summaryOfAll(
   hunted: readonly { bugs: readonly string[]; result: HuntResult }[],
@@ -230,7 +230,7 @@ export function asJson(
       const stored = kept.find((candidate) => candidate.find === find);
       return {
         ...find,
-        // Empty since hunts no longer try variants of a seed.
+        // Always empty, because hunts no longer try variants of a seed.
         changes: [],
         sentence: stored?.sentence ?? null,
         trial: stored?.trial.id ?? null,

@@ -16,13 +16,13 @@ import { asJson, asRow, asText, describeProgress, type HuntFlags, summaryOfAll }
 import { complain, print, printJson } from './print.ts';
 
 const DEFAULT_BUDGET_MS = 60_000;
-/** Maximum violations stored with a report per hunt. For the rest, only the seeds are printed. */
+/** A hunt stores at most this many violations with a report. For the rest, it prints only the seeds. */
 const STORED_MAX = 5;
 /** More threads would take gigabytes of memory and exceed any likely core count. */
 const THREADS_MAX = 64;
 const PLAIN_INTERVAL_MS = 5000;
 const SHRINK_BUDGET_MS = 30_000;
-/** Shorter for `--bug all`, which has about fifty failures to shrink. */
+/** `--bug all` gets less time per failure, because it has about fifty to shrink. */
 const SHRINK_BUDGET_ALL_MS = 10_000;
 
 const EXAMPLES = `
@@ -62,7 +62,7 @@ export function huntCommand(finished: (exitCode: number) => void): Command {
     .action(async (flags: HuntFlags) => finished(await huntAll(flags)));
 }
 
-/** One hunt, or with `--bug all` one for each bug. */
+/** Runs one hunt. With `--bug all`, runs a separate hunt for each bug. */
 async function huntAll(flags: HuntFlags): Promise<number> {
   const all = flags.bug?.length === 1 && flags.bug[0] === 'all';
   const hunts = all ? BUGS.map(({ name }) => [name]) : [flags.bug ?? []];

@@ -36,7 +36,7 @@ export function importCommand(finished: (exitCode: number) => void): Command {
     });
 }
 
-/** Also true for an unreadable file, so that the bundle reader reports the error. */
+/** Treats an unreadable file as a possible bundle, so that the bundle reader reports the error. */
 function mayBeBundle(file: string): boolean {
   try {
     const head = Buffer.alloc(BUNDLE.length);

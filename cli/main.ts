@@ -1,4 +1,4 @@
-/** The `ordeal` command: one file per subcommand, exit codes as in docs/outcomes.md. */
+/** The `ordeal` command. Each subcommand has its own file, and docs/outcomes.md lists the exit codes. */
 
 import { Command, CommanderError } from 'commander';
 import { EXIT_USAGE } from '../history/outcome.ts';
@@ -10,7 +10,7 @@ import { wrappedHelp } from './help-text.ts';
 /** Defines a subcommand, which calls `finished` with its exit code. */
 type Define = (finished: (exitCode: number) => void) => Command;
 
-/** Loaded lazily, because subcommands share few dependencies. Listed in help order. */
+/** The subcommands, in the order that help lists them. Each is loaded on demand, because they share few dependencies. */
 const COMMANDS: { readonly [name: string]: () => Promise<Define> } = {
   run: async () => (await import('./run.ts')).runCommand,
   compare: async () => (await import('./compare.ts')).compareCommand,
@@ -73,7 +73,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   }
 }
 
-/** Only the requested subcommand, or all of them when needed for help or a spelling suggestion. */
+/** Selects the subcommands to load. Usually one is enough, but help and spelling suggestions need all of them. */
 function commandsFor([name = '']: readonly string[]): readonly (() => Promise<Define>)[] {
   if (name === '--version' || name === '-V') return [];
   const called = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined;

@@ -2,7 +2,7 @@
 
 import { oneLine, visible } from '../runtime/visible.ts';
 
-/** Keeps newlines. Pass names and messages that may contain their own through `oneLine` first. */
+/** Prints text without escaping newlines. If a name or message might contain a newline, pass it through `oneLine` first. */
 export function print(text: string): void {
   process.stdout.write(visible(text));
 }
@@ -11,12 +11,12 @@ export function printJson(value: unknown): void {
   print(`${JSON.stringify(value)}\n`);
 }
 
-/** On standard error. */
+/** Prints to standard error. */
 export function say(text: string): void {
   process.stderr.write(visible(text));
 }
 
-/** "ordeal: …" on standard error: what went wrong, in one line. */
+/** Prints a one-line error message to standard error, prefixed with "ordeal:". */
 export function complain(message: string): void {
   process.stderr.write(`ordeal: ${oneLine(message)}\n`);
 }

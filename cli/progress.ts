@@ -1,4 +1,4 @@
-/** The live line of a running trial on standard error: rewritten in place on a terminal, a line every five seconds elsewhere. */
+/** Shows a trial's progress on standard error. A terminal gets one updating line; other outputs get a line every five seconds. */
 
 import { oneLine } from '../runtime/visible.ts';
 import type { Progress } from '../trial/driver.ts';
@@ -44,7 +44,7 @@ function describe(progress: Progress, perSecond: number): string {
   return `${elapsed}  ${perSecond} ops/s  ${counts}  leader ${progress.leader ?? '—'}  ${phase}`;
 }
 
-/** A progress line for work other than a trial: updated in place on a terminal, printed periodically elsewhere, hidden if `quiet`. */
+/** A progress line for work other than a trial. It updates in place on a terminal, and is printed periodically elsewhere. */
 export interface PassingLine {
   show(text: () => string): void;
   clear(): void;

@@ -75,7 +75,7 @@ async function reproSubject(reference: string, flags: ReproFlags): Promise<numbe
       for (const change of await giveRecordedFiles(trial.provenance)) complain(change);
       return await repro(store, trial, oracleOf(storedVerdict(trial)), flags);
     }
-    // A spec has no record yet: the first run is what all others are compared with.
+    // A spec has no recorded run, so run it once to get a baseline for the reruns.
     if (!flags.quiet) say('a spec has no record: running it once as the baseline\n');
     const { id, verdict } = await runTrial(subject.spec, { store });
     return await repro(store, store.getTrial(id), subject.oracle ?? oracleOf(verdict), flags);
@@ -193,7 +193,7 @@ function seenNow(outcomes: readonly TrialOutcome[]): TrialOutcome {
   return worst === 'vacuous' && outcomes.length > 0 ? 'pass' : worst;
 }
 
-/** Summarises the reruns that kept all faults. */
+/** Summarises the reruns in which no faults were left out. */
 function headline({ tries, same, other, nearby }: Repetition, wanted: string): string {
   const failed = wanted !== NO_FAILURE;
   if (tries === 0) return `${wanted}; no rerun gave a usable result`;

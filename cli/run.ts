@@ -181,7 +181,7 @@ const FLAG_OF = {
   bugs: '--bug',
 } as const;
 
-/** Flags override a spec file or an earlier trial's spec, which override the defaults. */
+/** Builds the spec. Flags take priority, then a spec file or an earlier trial's spec, then the defaults. */
 function specFromFlags(flags: RunFlags, earlier: Record<string, unknown>): CompleteSpec {
   const base: Record<string, unknown> = {
     ...(flags.spec === undefined ? {} : readSpecFile(flags.spec)),
@@ -257,7 +257,7 @@ async function earlierSpec(flags: RunFlags): Promise<Record<string, unknown>> {
   }
 }
 
-/** A seed short enough to type. This draw can't be keyed, because it creates the seed. */
+/** Picks a random seed that is short enough to type. A keyed draw won't work here, because there is no seed yet. */
 export function freshSeed(): number {
   return Math.floor(Math.random() * Math.min(1e9, SEED_MAX));
 }
@@ -274,7 +274,7 @@ function announce(spec: CompleteSpec): string {
   );
 }
 
-/** Names the most common error if most operations failed, which may point to a mistake in the system file. */
+/** If most operations failed, names the most common error. That error may point to a mistake in the system file. */
 function noteOnErrors({ operations, trial }: TrialData): string | null {
   if (trial.outcome === 'violation') return null;
   const failed = operations.filter(({ outcome }) => outcome !== 'ok').length;
@@ -347,7 +347,7 @@ function counts({ ok, fail, info }: TrialResult['verdict']['statistics']): objec
   return { ok, fail, info };
 }
 
-/** True only for a pass: an empty or interrupted record may be linearizable, but that proves nothing. */
+/** Returns true only for a pass. An empty or interrupted history may be linearizable, but that proves nothing. */
 function validityOf(outcome: TrialOutcome): boolean | 'unknown' {
   if (outcome === 'pass') return true;
   return outcome === 'violation' ? false : 'unknown';

@@ -101,7 +101,7 @@ async function shrinkSpecFile(
   }
 }
 
-/** The original trial of a shrunk history, if it still exists. Only the original records the faults. */
+/** Finds the trial that a history was shrunk from, if it still exists. Only that trial has a record of the faults. */
 function wholeOf(store: Store, trial: TrialRow): TrialRow {
   const { historyOf } = trial.provenance;
   if (typeof historyOf !== 'string') return trial;
@@ -190,7 +190,7 @@ async function shrinkOnProcesses(store: Store, trial: TrialRow, oracle: Oracle, 
   return exitCodeOf('violation');
 }
 
-/** When the clients started; the fault schedule is relative to this time. */
+/** Returns the time at which the clients started. The fault schedule is relative to this time. */
 function firstInvocation(store: Store, id: string): number {
   let first = Number.POSITIVE_INFINITY;
   for (const { invokedAt } of store.readOperations(id)) first = Math.min(first, invokedAt);

@@ -1,4 +1,4 @@
-/** The store that a command takes a trial from. */
+/** Opens the store and finds the trial that a command's argument refers to. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,8 +10,7 @@ import type { Subject } from '../trial/resolve-input.ts';
 type InStore = Exclude<Subject, { kind: 'history' }>;
 
 /**
- * Opens the store for a command's argument. Creates a missing store for a spec or a valid bundle, but not for a trial name or a damaged
- * bundle. Throws StoreError.
+ * Opens the store for a command's argument. A missing store is created only if the argument is a spec or a valid bundle. Throws StoreError.
  */
 export function openStoreFor(directory: string, subject: InStore): Store {
   const there = existsSync(join(directory, STORE_FILE));

@@ -21,7 +21,7 @@ export interface CheckOptions {
   readonly reports?: string;
 }
 
-/** An operation in the form of an NDJSON line. Omitted fields are null, except `index` (its position) and `outcome` ('info'). */
+/** An operation with the fields of an NDJSON line. `index` defaults to its position, `outcome` to 'info', and the rest to null. */
 export type ListedOperation = Pick<Operation, 'process' | 'f' | 'invokedAt'> & Partial<Operation>;
 
 const LEFT_OUT = {
@@ -35,8 +35,8 @@ const LEFT_OUT = {
 } as const;
 
 /**
- * Checks a recorded client's history, or a list of operations. The model is a name (see `ordeal check --help`; detected by default) or a
- * model of your own. Rejects with OrdealError unless the history passes.
+ * Checks a recorded client's history, or a list of operations, and rejects with OrdealError unless it passes. The model is detected by
+ * default. You can also pass your own model, or a name from `ordeal check --help`.
  */
 export async function check(
   history: object | readonly ListedOperation[],

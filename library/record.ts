@@ -5,7 +5,7 @@ import type { Completion, Json, Operation } from '../history/operation.ts';
 import { bodyOf, checkedResult, isNotDone, isResponse, messageOf, NonsenseError } from '../systems/user-client.ts';
 
 export interface RecordOptions {
-  /** False if operations have no key, as on a single queue; all arguments then form the value. Default: true. */
+  /** Set to false if operations have no key, as on a single queue. All arguments then form the value. Default: true. */
   readonly keys?: boolean;
 }
 
@@ -15,7 +15,7 @@ interface Recording {
   readonly operations: Open[];
   /** Answers that are still being read. */
   readonly pending: Set<Promise<void>>;
-  /** An answer that can't be recorded. */
+  /** Set if the client returned an answer that can't be recorded. */
   nonsense: NonsenseError | null;
 }
 
@@ -83,7 +83,7 @@ export function record<C extends object>(client: C, { keys = true }: RecordOptio
           failed(now(), error);
           throw error;
         }
-        // Runs before the test's own handlers for the answer. A response's body is read from a clone.
+        // Record the answer before the test's own handlers run. A response is cloned, so that the test can still read its body.
         const told = Promise.resolve(answer)
           .then(
             (value) => {

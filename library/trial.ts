@@ -1,4 +1,4 @@
-/** `trial`: one whole trial from a test file. */
+/** `trial`: runs a whole trial from a user's test. */
 
 import type { Model } from '../checker/user-model.ts';
 import { openStore } from '../history/store.ts';
@@ -18,7 +18,7 @@ import { modelName } from './check.ts';
 import { OrdealError } from './failure.ts';
 
 export interface TrialOptions {
-  /** A system, the path of its file, or "raft". Paths in a system passed as an object are relative to the working directory. */
+  /** A system object, the path of a system file, or "raft". Paths inside an object are relative to the working directory. */
   readonly system: System | string;
   /** Values for the system's options. */
   readonly options?: { readonly [name: string]: string | number | boolean };

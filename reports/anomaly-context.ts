@@ -1,6 +1,6 @@
 /**
- * A few words after an anomaly's title that describe its circumstances, since two anomalies of one kind can be very different. They
- * state only facts that the record proves, and never claim a cause.
+ * Adds a few words of context to an anomaly's title, because two anomalies of one kind can arise very differently. The words state only
+ * facts that the record proves, and never claim a cause.
  */
 
 import type { Operation } from '../history/operation.ts';
@@ -10,7 +10,7 @@ import { shareOf, sidesAt } from './partition-sides.ts';
 import { ended, type SentenceContext, witnessesOf } from './sentence-context.ts';
 import { isRead } from './wording.ts';
 
-/** "after every node had been killed", "acknowledged by a leader without a majority"; null where nothing of the kind is known. */
+/** Returns a phrase such as "after every node had been killed", or null if the record shows nothing notable. */
 export function contextTitle(context: SentenceContext): string | null {
   const witnesses = witnessesOf(context);
   if (witnesses === null) return null;
@@ -38,7 +38,7 @@ function allKilledBetween({ data }: SentenceContext, written: Operation, seen: O
   });
 }
 
-/** Whether the operation's node was a leader cut off from any majority, from the call to the answer. */
+/** Whether the operation ran entirely on a leader that was cut off from a majority. */
 function ledMinority({ data, spans }: SentenceContext, operation: Operation): boolean {
   const { node, invokedAt } = operation;
   const { call, end, pausedMeanwhile } = attendance(spans, operation);

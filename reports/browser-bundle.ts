@@ -22,7 +22,7 @@ export function pictureStyle(): string {
   return text('picture.css');
 }
 
-/** Used together with `pageStyle`, as are the two below. */
+/** This style sheet and the two below are used in addition to `pageStyle`. */
 export function nightStyle(): string {
   return text('night.css');
 }

@@ -7,7 +7,7 @@ import type { Json, Operation, OperationOutcome } from '../history/operation.ts'
 
 const OUTCOMES: readonly OperationOutcome[] = ['ok', 'fail', 'info'];
 const COLUMNS = 12;
-/** How many recently written values per key are searched for an answer. */
+/** The encoder looks for an answer among this many of its key's most recently written values. */
 const RECENT_MAX = 12;
 
 /** Appends integers of up to 53 bits as LEB128: seven bits a byte, low ones first. */
@@ -29,7 +29,7 @@ class ByteWriter {
     this.#bytes[this.#length++] = rest;
   }
 
-  /** Small magnitudes of either sign stay small: 0, -1, 1, -2, … become 0, 1, 2, 3, … */
+  /** Uses zigzag encoding to keep small negative numbers short: 0, -1, 1, -2, … become 0, 1, 2, 3, … */
   signed(value: number): void {
     this.varint(value < 0 ? -2 * value - 1 : 2 * value);
   }
@@ -140,8 +140,8 @@ function zigzag(value: number): number {
 }
 
 /**
- * State that encoder and decoder both keep, so that values encode as small numbers: an answer is usually one of the values last written
- * to its key, and a client's arguments grow in small steps.
+ * The encoder and decoder both remember recent values, so that new ones can be stored as small numbers. This works because an answer
+ * usually repeats a recent write to its key, and a client's arguments grow in small steps.
  */
 class Memory {
   readonly #recent = new Map<string | null, number[]>();
@@ -182,7 +182,7 @@ function isPair(json: Json): json is readonly [Json, number] {
   );
 }
 
-/** 0 null; 1 integer; 2 JSON text; 3 one of the recent values of the key. */
+/** Writes a value with a tag: 0 for null, 1 for an integer, 2 for JSON text, or 3 for one of the key's recent values. */
 function packJson(
   json: Json,
   recent: readonly number[],
@@ -202,7 +202,10 @@ function packJson(
   }
 }
 
-/** 0 null; 1 integer, as a delta from the client's last argument; 2 JSON text; 4 + the kind of `expected` for [expected, new]. */
+/**
+ * Writes an argument with a tag: 0 for null, 1 for an integer, or 2 for JSON text. An integer is stored as the difference from the client's
+ * last argument. For an [expected, new] pair, the tag is 4 plus the tag of `expected`.
+ */
 function packArgument(
   operation: Operation,
   memory: Memory,

@@ -7,7 +7,7 @@ export interface LeadersAtOnce {
   readonly from: number;
   readonly to: number;
   readonly leaders: readonly NodeSpan[];
-  /** "n2 t4, n1 t5". */
+  /** The leaders and their terms, e.g. "n2 t4, n1 t5". */
   readonly words: string;
 }
 

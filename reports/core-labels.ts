@@ -1,4 +1,4 @@
-/** Places each bar's label at the nearest position inside the plot that avoids other labels and arrows. */
+/** Places each label as close to its bar as possible, inside the plot and clear of other labels and arrows. */
 
 /** A bar in pixels. */
 export interface Bar {
@@ -7,7 +7,7 @@ export interface Bar {
   readonly y: number;
 }
 
-/** An arrow from one bar to another, as a cubic curve: start, two handles, end, each [x, y]. */
+/** An arrow between two bars, as the four [x, y] points of a cubic Bézier curve. */
 export type Curve = readonly (readonly [number, number])[];
 
 export interface Box {
@@ -17,14 +17,14 @@ export interface Box {
   readonly height: number;
 }
 
-/** A label in two lengths, in pixels; the short one leaves out the times. */
+/** The pixel widths of a label's full and short forms. The short form leaves out the times. */
 export interface LabelSize {
   readonly bar: Bar;
   readonly full: number;
   readonly short: number;
 }
 
-/** With the times, without them, or the letter alone. */
+/** A 'full' label includes the times, a 'short' one omits them, and 'letter' shows only the operation's letter. */
 export type LabelForm = 'full' | 'short' | 'letter';
 
 export interface PlacedLabel {
@@ -45,10 +45,10 @@ const FORM_COSTS: { readonly [form in LabelForm]: number } = { full: 0, short: 9
 const SHIFTED = 3;
 const BELOW = 1;
 const ON_BAR = 4;
-/** A letter next to another bar in the same row would seem to label that bar. */
+/** The cost of placing a letter next to another bar in its row, where it would seem to label the wrong bar. */
 const AT_ANOTHER = 20;
 
-/** From the end of one bar to the beginning of another, both at half height. */
+/** Returns a curve from the end of bar `a` to the start of bar `b`. */
 export function curveBetween(a: Bar, b: Bar): Curve {
   const [y1, y2] = [a.y + BAR_HEIGHT / 2, b.y + BAR_HEIGHT / 2];
   const x2 = b.x - 1;
@@ -62,9 +62,9 @@ export function curveBetween(a: Bar, b: Bar): Curve {
 }
 
 /**
- * Places each label above or below its bar, within left..right. The `first` label is placed first, with its text. The others reserve
- * room for their letters, so that no text covers one, and then add their text where it overlaps nothing. If the text fits nowhere, only
- * the letter is drawn, on the bar itself if necessary.
+ * Places each label above or below its bar, within left..right. The `first` label is placed first, with its text. Next come the other
+ * labels' letters, so that no text can cover them. Their texts are then added wherever there is room. If the text fits nowhere, only the
+ * letter is drawn, on the bar itself if necessary.
  */
 export function placeLabels(
   labels: readonly LabelSize[],

@@ -1,6 +1,6 @@
 /**
- * Lays out a core by mapping time to x. The mapping is to scale, except that a long interval in which nothing begins or ends is cut and
- * marked with its length. Order and overlap are always preserved.
+ * Maps a core's times to x positions, always preserving order and overlap. The mapping is mostly to scale. Long intervals in which nothing
+ * begins or ends are shortened and labelled with their real length.
  */
 
 import type { Operation } from '../history/operation.ts';
@@ -20,7 +20,7 @@ export interface TimeMapping {
   readonly x: (at: number) => number;
 }
 
-/** A stretch longer than this many times the median one is cut to that length. */
+/** A stretch is drawn at most this many times as long as the median stretch. */
 const CUT_FACTOR = 4;
 /** Minimum distance between two times, in pixels, so that their order stays visible. */
 const STEP_MIN = 5;
@@ -60,7 +60,7 @@ export function timeMapping(operations: readonly Operation[], left: number, widt
   };
 }
 
-/** Whether a picture of these operations leaves time out. */
+/** Whether a picture of these operations needs a break in its time axis. */
 export function isCut(operations: readonly Operation[]): boolean {
   return timeMapping(operations, 0, 1).stretches.some((stretch) => stretch.cut);
 }
@@ -78,12 +78,12 @@ function knownEnd(operation: Operation): readonly number[] {
   return operation.outcome === 'info' || operation.completedAt === null ? [] : [operation.completedAt];
 }
 
-/** Whether `a` was over before `b` began: the only order a client can rely on. */
+/** Whether `a` ended before `b` began. This is the only ordering that a client can rely on. */
 export function completedBefore(a: Operation, b: Operation): boolean {
   return a.outcome !== 'info' && a.completedAt !== null && a.completedAt < b.invokedAt;
 }
 
-/** The transitive reduction of "completed before", as (earlier, later) positions. Omits pairs from the same client. */
+/** Lists the "completed before" arrows as pairs of positions. Omits arrows that others imply, and those within one client. */
 export function orderArrows(operations: readonly Operation[]): readonly (readonly [number, number])[] {
   const arrows: [number, number][] = [];
   operations.forEach((a, i) => {

@@ -33,10 +33,10 @@ const AXIS = 34;
 /** Space between the last row's labels and the axis, with and without labels for axis breaks. */
 const CUT_ROOM = 22;
 const AXIS_ROOM = 8;
-/** Average width of a character, in pixels: of a label, which is bold, and of the smaller text beside it. */
+/** Average character widths in pixels, for bold labels and for the smaller text beside them. */
 const CHARACTER = 7.5;
 const SMALL_CHARACTER = 6.3;
-/** Where the plot ends: a little after the last moment. */
+/** The plot's edges lie a little outside the first and last times. */
 const PLOT_LEFT = LEFT - 8;
 const PLOT_RIGHT = WIDTH - RIGHT + 20;
 /** More operations than this are unreadable; only those nearest to the anomaly are drawn. */
@@ -44,7 +44,7 @@ const OPERATIONS_MAX = 36;
 /** More arrows than this hide the bars. */
 const ARROWS_MAX = 18;
 
-/** The core operations shown in the picture and tables, in invocation order, and the size of the whole core. */
+/** The core operations that the picture and tables show, in invocation order. `total` also counts those left out. */
 export interface Core {
   readonly operations: readonly Operation[];
   readonly total: number;
@@ -113,7 +113,7 @@ ${labelled(operations, bars, anomaly, spans, mapping, arrows, bottom, scale, lin
 </svg>`;
 }
 
-/** Too many arrows hide the bars. Keeps those of the impossible answer first, then those that span the shortest gaps. */
+/** Limits the arrows so that they don't hide the bars. Prefers arrows that touch the impossible answer, then the shortest. */
 function arrowsShown(operations: readonly Operation[], anomaly: Anomaly): readonly (readonly [number, number])[] {
   const arrows = orderArrows(operations);
   if (arrows.length <= ARROWS_MAX) return arrows;
@@ -133,7 +133,7 @@ function fixed(pixels: number): string {
   return String(Math.round(pixels * 10) / 10);
 }
 
-/** Draws a fault as a background band, labelled with its name and times. An arrow shows that it extends beyond from..to. */
+/** Draws a fault as a band, labelled with its name and times. Adds an arrow if the fault extends beyond from..to. */
 export function faultBand(
   fault: FaultRecord,
   events: readonly NodeEvent[],
@@ -288,7 +288,7 @@ function timesOf(operation: Operation, scale: TimeScale): string {
   return stretch(operation.invokedAt, operation.completedAt, scale, '–');
 }
 
-/** "n2 leader t4"; "n2 leader t4→follower t5" if the role or term changed between call and answer. */
+/** Labels an operation's node, e.g. "n2 leader t4". A change during the operation is shown as "n2 leader t4→follower t5". */
 function nodeLabel(operation: Operation, spans: ReadonlyMap<string, readonly NodeSpan[]>): string {
   if (operation.node === null) return '';
   const { call, end } = attendance(spans, operation);

@@ -29,7 +29,7 @@ export function renderCore(data: TrialData, format: 'svg' | 'md'): string {
 
 const WIDTH = 960;
 const LINE = 19;
-/** Characters of the sentence that fit into a line of the picture. */
+/** How many characters fit on one line of the picture. */
 const CHARACTERS = 128;
 
 function coreAsSvg(data: TrialData): string {

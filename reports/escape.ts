@@ -62,7 +62,7 @@ export function escapeMarkdown(text: string): string {
     .replace(/[\\`*_[\]|~#]/g, '\\$&');
 }
 
-/** Wide content in a box of its own that scrolls, reachable by keyboard and named for a screen reader. */
+/** Wraps wide content in a scrolling box that works with a keyboard and a screen reader. */
 export function scrolling(name: string, content: Markup): Markup {
   return html`<div class="scroll" tabindex="0" role="region" aria-label="${name}">${content}</div>`;
 }

@@ -85,7 +85,7 @@ ${data.trial.outcome === 'violation' ? violation(context) : unproved(context)}
 ${repeat(data)}`;
 }
 
-/** If the anomaly depends on an empty answer, warns that the file may simply not record that answer. */
+/** Warns that an empty answer in the anomaly may only mean that the file did not record the result. */
 function untold({ data, byIndex }: Context, anomaly: Anomaly): Markup | null {
   const note = data.notes?.find(isUntoldNote);
   if (note === undefined) return null;
@@ -103,7 +103,7 @@ function meaningOf(data: TrialData, anomaly: Anomaly): string {
   return stale === null ? kindOf(anomaly).meaning : staleAnswerMeaning(stale);
 }
 
-/** Sets text in parentheses in a lighter weight (but the same colour), so that the main clause stands out. */
+/** Shows text in parentheses in a lighter font weight, so that the main clause stands out. */
 function withAsides(sentence: string): Markup {
   const parts = sentence.split(/(\([^()]*\))/);
   return html`${parts.map((part, i) => (i % 2 === 1 ? html`<span class="aside">${part}</span>` : part))}`;
@@ -147,7 +147,7 @@ ${others.length > 0 && context.data.verdict.isolation === undefined ? html`<p cl
 </section>`;
 }
 
-/** "2 × Stale read, 1 × Lost update". */
+/** Counts anomalies by kind, e.g. "2 × Stale read, 1 × Lost update". */
 function kindsOf(data: TrialData, anomalies: readonly Anomaly[]): string {
   const kinds = new Map<string, number>();
   for (const anomaly of anomalies) {
@@ -157,7 +157,7 @@ function kindsOf(data: TrialData, anomalies: readonly Anomaly[]): string {
   return [...kinds].map(([kind, times]) => `${count(times)} × ${kind}`).join(', ');
 }
 
-/** Operations that contradict each other: the argument, the picture, the table. */
+/** Renders the proof, picture and table for operations that contradict each other. */
 function contradiction(context: Context, anomaly: Anomaly): Markup {
   const core = coreOf(context.byIndex, anomaly);
   const picture = corePicture(context.data, anomaly, core, context.spans, true);
@@ -232,7 +232,7 @@ function reasonList(title: string, reasons: readonly string[]): Markup | null {
   return html`<section><h2>${title}</h2><ul class="reasons">${reasons.map((reason) => html`<li>${asClients(shortened(reason, 600))}</li>`)}</ul></section>`;
 }
 
-/** First screens of the outcomes without an anomaly: what was proved, what was not, and why. */
+/** Renders the first screen when there is no anomaly. It explains what the trial did and did not prove. */
 function unproved(context: Context): Markup {
   switch (context.data.trial.outcome) {
     case 'pass':
@@ -265,7 +265,7 @@ function pass({ data }: Context): Markup {
 ${statistics.overlappingPairs === 0 ? null : html`<li>${plural(statistics.overlappingPairs, 'pair')} of operations on one key overlapped, up to ${plural(statistics.concurrencyMax, 'operation')} at once.</li>`}
 ${data.faults.length === 0 ? null : html`<li>${plural(bit.length, 'fault')} took effect${kinds.length === 0 ? '' : `: ${kinds.join(', ')}`}.</li>`}
 </ul></section><section><h2>What was not tested</h2><ul>
-<li>Other timings: each trial takes one path of many.</li>
+<li>Other timings: a trial tests only one of many possible orders of events.</li>
 ${statistics.overlappingPairs > 0 ? null : html`<li>Concurrency: no two operations on one key overlapped.</li>`}
 ${statistics.info === 0 ? null : html`<li>${plural(statistics.info, 'operation')} (${percent(statistics.info, statistics.operations)}) got no answer; ${statistics.info === 1 ? 'it' : 'they'} may or may not have happened.</li>`}
 ${data.faults.length === 0 ? html`<li>Behaviour under faults: there were none.</li>` : idle === 0 ? null : html`<li>${plural(idle, 'fault')} showed no effect.</li>`}
@@ -287,7 +287,7 @@ function unknown({ data }: Context): Markup {
   }</section><section><h2>What is known</h2><ul>
 <li>No violation was found, but the checker did not finish.</li>
 ${statistics.keys <= 1 ? null : html`<li>${count(Math.max(0, statistics.keys - open.length))} of ${plural(statistics.keys, 'key')} ${statistics.keys - open.length === 1 ? 'was' : 'were'} checked completely, without a violation.</li>`}
-<li>Check it again with more time or memory, or run it with fewer clients on each key. Operations without an answer make checking harder (now ${percent(statistics.info, statistics.operations)}).</li></ul></section></div>`;
+<li>Check it again with more time or memory, or run it with fewer clients on each key. Operations without an answer make checking harder; here they are ${percent(statistics.info, statistics.operations)} of the total.</li></ul></section></div>`;
 }
 
 function broken({ data }: Context): Markup {
@@ -324,7 +324,7 @@ function unbroken(command: string): Markup {
   return html`${parts.map((part, i) => (i % 2 === 1 ? html`<span class="flag">${part}</span>` : part))}`;
 }
 
-/** Anomalies after the first, grouped by shape, each with its sentence. */
+/** Lists the remaining anomalies, grouped by shape, with one sentence for each. */
 export function otherAnomalies(context: Context): Markup | null {
   const { data } = context;
   const others = anomaliesInOrder(data).slice(data.trial.outcome === 'violation' ? 1 : 0);

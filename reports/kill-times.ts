@@ -1,4 +1,4 @@
-/** When a kill fault actually killed its nodes. It may hang their disks first and kill them a little later. */
+/** Works out when a kill fault actually killed its nodes. The fault may stall their disks first and kill them a little later. */
 
 import type { Json } from '../history/operation.ts';
 import type { FaultRecord, NodeEvent } from '../history/trial-records.ts';
@@ -13,7 +13,7 @@ export interface KillTimes {
   readonly deadBy: number | null;
 }
 
-/** Uses the exits recorded during the fault. Without any, assumes that the kill happened when the fault began. */
+/** Derives the times from the exits recorded during the fault. If there are none, uses the time at which the fault began. */
 export function killTimes(
   { targets, startedAt, endedAt, asked }: FaultRecord,
   events: readonly NodeEvent[],

@@ -1,4 +1,4 @@
-/** Finds leaders elected on a side of a partition that has no majority: a split brain that the record alone proves. */
+/** Finds leaders that were elected on the minority side of a partition. Such an election proves a split brain. */
 
 import { type NodeSpan, nodeStateAt } from './node-timeline.ts';
 import { type Share, shareOf, sidesAt } from './partition-sides.ts';
@@ -17,7 +17,7 @@ export interface MinorityLeader {
   readonly share: Share;
   /** When its leadership or the partition ended, whichever came first. */
   readonly until: number;
-  /** Writes that it acknowledged in that time. */
+  /** How many writes it acknowledged while it led the minority. */
   readonly changes: number;
 }
 
@@ -76,7 +76,7 @@ function lastOfTerm(own: readonly NodeSpan[], first: number, term: number): numb
   return end;
 }
 
-/** "n2 became leader of term 3 at 12.976 s with at most 2 of 4 voters reachable; 3 are needed (split brain). It …". */
+/** Describes a split brain: when the leader was elected, how many voters it could reach, and how many it needed. */
 export function minorityLeaderWords(leader: MinorityLeader, scale: TimeScale): string {
   const { node, term, electedAt, share, until, changes } = leader;
   const needed = Math.floor(share.of / 2) + 1;

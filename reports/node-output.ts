@@ -1,4 +1,4 @@
-/** The nodes' log lines around an anomaly, which often name the cause. */
+/** Shows what the nodes logged around an anomaly, because their logs often name the cause. */
 
 import type { Anomaly } from '../checker/verdict.ts';
 import type { Json } from '../history/operation.ts';
@@ -16,7 +16,7 @@ const AROUND_NS = 1e9;
 const LINES_MAX = 12;
 const LINE_CHARS_MAX = 300;
 
-/** The log lines of the nodes involved, near the anomaly's operations; null if there are none. */
+/** Renders the lines that the nodes involved logged around the time of the anomaly. Returns null if there are none. */
 export function nodeOutput(data: TrialData, anomaly: Anomaly): Markup | null {
   const { nodes, lines } = linesAround(data, anomaly);
   if (lines.length === 0) return null;
@@ -45,7 +45,7 @@ export function linesAround(
   return { nodes, lines: lines.sort((a, b) => a.at - b.at) };
 }
 
-/** The node names in one fact of a system-level anomaly. */
+/** Extracts the node names from one of an anomaly's facts. */
 function nodesIn(fact: Json | undefined): readonly string[] {
   if (Array.isArray(fact)) return fact.filter((node) => typeof node === 'string');
   const { node } = (fact ?? {}) as { readonly node?: Json };

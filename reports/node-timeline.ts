@@ -1,4 +1,4 @@
-/** What was going on at a moment: the role and term of a node, whether it was up, and which faults were active. */
+/** Reconstructs the state at any given time: each node's role and term, whether it was up, and which faults were active. */
 
 import type { Json, Operation } from '../history/operation.ts';
 import type { FaultRecord, NodeEvent } from '../history/trial-records.ts';
@@ -111,7 +111,7 @@ export function nodeStateAt(
   return null;
 }
 
-/** "leader, term 5"; "follower of n1, term 4"; "paused leader, term 4"; "down"; empty when nothing is known. */
+/** Describes a node's state, e.g. "follower of n1, term 4" or "down". Returns '' if the state is unknown. */
 export function roleWords(state: NodeState | null): string {
   if (state === null) return '';
   if (!state.up) return 'down';
@@ -126,13 +126,13 @@ export interface Attendance {
   readonly call: NodeState | null;
   /** Same as `call` if nothing changed or the operation never completed. */
   readonly end: NodeState | null;
-  /** Whether a pause of the node began between the two. */
+  /** Whether a pause of the node began between the call and the answer. */
   readonly pausedMeanwhile: boolean;
 }
 
 /**
- * A leader that was deposed while paused answers from its old state as soon as it resumes, and reports being a follower just after. So
- * the state at the call matters most; the state at the answer is shown only if it differs.
+ * The state at the call matters most, so the state at the answer is shown only if it differs. For example, a leader that was deposed during
+ * a pause answers from its old state when it resumes. Only then does it report that it is a follower.
  */
 export function attendance(spans: ReadonlyMap<string, readonly NodeSpan[]>, operation: Operation): Attendance {
   const { node, invokedAt, completedAt } = operation;
@@ -180,7 +180,7 @@ export function faultWords(fault: FaultRecord): string {
 const faultInSentence = (fault: FaultRecord): string =>
   fault.kind === 'chase' ? 'series of attacks on the leader' : faultWords(fault);
 
-/** Names of nodes, n2 before n10. */
+/** Sorts node names so that n2 comes before n10. */
 export function inOrder(nodes: readonly string[]): readonly string[] {
   return [...nodes].sort(byName);
 }
@@ -208,8 +208,8 @@ export function faultsDuring(faults: readonly FaultRecord[], from: number, to: n
 }
 
 /**
- * A closing clause that names the faults active at `at`: ", during the partition …". If none was active, it names the last one that had
- * just ended, or is empty. It states timing only, never a cause.
+ * Returns a clause that names the faults active at `at`, such as ", during the partition …". If none was active, names a fault that had
+ * just ended, if any. The clause never claims that a fault was the cause.
  */
 export function faultClause(faults: readonly FaultRecord[], at: number): string {
   const active = activeWords(faults, at, at);
@@ -219,8 +219,8 @@ export function faultClause(faults: readonly FaultRecord[], at: number): string 
 }
 
 /**
- * Like `faultClause`, but for an interval. It is a separate sentence, because a clause could refer to either of two times: ". The read
- * ran during the partition …". `what` names the operation, and `over` describes its end: "was answered".
+ * Like `faultClause`, but for an interval: ". The read ran during the partition …". It starts a new sentence to make clear which time is
+ * meant. `what` names the operation, and `over` says how it ended, e.g. "was answered".
  */
 export function faultSentence(
   faults: readonly FaultRecord[],
@@ -235,7 +235,7 @@ export function faultSentence(
   return `. The ${faultInSentence(last)} had ended ${duration(to - (last.endedAt as number))} before ${what} ${over}`;
 }
 
-/** "the kill of n1, the pause of n2 and 1 other fault"; null when none was active. */
+/** Lists the active faults, e.g. "the kill of n1, the pause of n2 and 1 other fault". Returns null if there were none. */
 function activeWords(faults: readonly FaultRecord[], at: number, since: number): string | null {
   const active = faultsDuring(faults, since, at);
   const effective = active.filter((fault) => !showsNoEffect(fault));
@@ -257,8 +257,8 @@ function lastEnded(faults: readonly FaultRecord[], at: number): FaultRecord | nu
 }
 
 /**
- * How far a node's clock was ahead of the trial's at an event, in nanoseconds. Uses the measured value (`aheadNs`, or the clock reading
- * `readsNs`) or the configured one (`offsetNs`). Null if the event has neither.
+ * Returns how far a node's clock was ahead of the trial's clock, in nanoseconds. Uses the measurement in `aheadNs` or `readsNs`, or the
+ * configured `offsetNs`. Returns null if the event has none of them.
  */
 export function offsetOf(event: Pick<NodeEvent, 'at' | 'detail'>): number | null {
   const { at, detail } = event;

@@ -1,4 +1,4 @@
-/** The nodes' states at the time of the anomaly, grouped by partition side, and the facts that the record proves about them. */
+/** Shows each node's state at the time of the anomaly. During a partition, the nodes are grouped by side. */
 
 import type { Anomaly } from '../checker/verdict.ts';
 import { html, type Markup } from './escape.ts';
@@ -15,7 +15,7 @@ import { capital, inWords, listed, verb } from './wording.ts';
 /** At most this many nodes are listed. */
 const NODES_MAX = 16;
 
-/** One line of facts, then each node with its role, term and part in the anomaly. Null if nothing is known. */
+/** Renders a line of facts, then lists each node's role, term and part in the anomaly. Returns null if nothing is known. */
 export function nodesThen(
   data: TrialData,
   anomaly: Anomaly,
@@ -45,7 +45,7 @@ export function nodesThen(
   const chip = (node: string): Markup => {
     const state = nodeStateAt(spans, node, at);
     const deed = did(node);
-    // Also show the answering node's state at the answer, because the facts above refer to it.
+    // The facts above refer to the time of the answer, so also show what state the node was in by then.
     const after = node === culprit?.node && answeredAt !== null ? roleWords(nodeStateAt(spans, node, answeredAt)) : '';
     const became = after === '' || after === roleWords(state) ? '' : `; at the answer ${after}`;
     return html`<span class="node-then${deed === '' ? '' : ' concerned'}"><b>${node}</b> ${roleWords(state) || (state === null ? 'not known' : 'starting')}${became}${deed}</span> `;
@@ -69,7 +69,7 @@ export function nodesThen(
   return html`${grave.length === 0 ? null : html`<p class="situation"><strong class="grave">${grave.join(' ')}</strong></p>`}${line}<p class="nodes-then"><span class="then">The nodes ${what}:</span> ${groups}${rivals}</p>`;
 }
 
-/** Leaders without a majority at the times of the anomaly's operations. */
+/** Finds leaders that had no majority while the anomaly's operations ran. */
 export function splitBrainOf(context: SentenceContext): readonly MinorityLeader[] {
   const witnesses = witnessesOf(context);
   if (witnesses === null) return [];
@@ -78,7 +78,7 @@ export function splitBrainOf(context: SentenceContext): readonly MinorityLeader[
   return minorityLeaders(context.data, context.spans, moments);
 }
 
-/** Describes nodes that claim to be leader at the same time, which is a bug only within one term. Ignores paused nodes. */
+/** Describes nodes that claim to be leader at once, ignoring paused nodes. This is a bug only if they have the same term. */
 function leadersThen(
   nodes: readonly string[],
   spans: ReadonlyMap<string, readonly NodeSpan[]>,

@@ -25,7 +25,7 @@ const AROUND_NS = 1e9;
 /** Average width of a character of the label font, in pixels. */
 const CHARACTER = 6.9;
 
-/** Draws roles and terms for a second before and after the anomaly, which a line marks. Null if no node state was recorded. */
+/** Draws roles and terms from a second before the anomaly to a second after. Returns null if no node state was recorded. */
 export function nodesPicture(
   data: TrialData,
   anomaly: Anomaly,
@@ -64,7 +64,7 @@ function bar(span: NodeSpan, x: number, end: number, y: number): Markup {
 }
 
 function tick(at: number, x: number, kind: string, bottom: number, here: number): Markup | null {
-  // The anomaly's time has priority: drop an end label that is too close to it.
+  // Drop the label at the end of the axis if it would collide with the anomaly's label.
   if (kind === '' && Math.abs(x - here) < 70) return null;
   const anchor = x < LEFT + 30 ? 'start' : x > WIDTH - RIGHT - 30 ? 'end' : 'middle';
   return html`<text class="tick-text ${kind}" x="${x.toFixed(1)}" y="${bottom + 21}" text-anchor="${anchor}">${moment(at)}</text>`;

@@ -1,4 +1,4 @@
-/** The data embedded in the page, deflated, for its script to draw and offer for download. */
+/** The compressed data that is embedded in the page. The page's script draws it and offers it for download. */
 
 import type { Json, Operation } from '../history/operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../history/trial-records.ts';
@@ -25,7 +25,7 @@ export interface PageRecord {
     readonly spec: Json;
   };
   readonly anomalies: readonly PageAnomaly[];
-  /** Operations of the first anomaly that its proof calls A, B, …, in this order. */
+  /** Indexes of the operations that the first anomaly's proof calls A, B, and so on. */
   readonly letters: readonly number[];
   /** The time format for the first anomaly. */
   readonly scale: TimeScale;

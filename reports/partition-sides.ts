@@ -1,4 +1,4 @@
-/** Which nodes could reach each other at a moment, as far as the evidence of a partition proves it. */
+/** Works out which nodes could reach each other at a given time, using a partition's recorded evidence. */
 
 import type { Json } from '../history/operation.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
@@ -34,7 +34,7 @@ function hasLinks(effect: Json): boolean {
   return blockedLinks(effect) !== null;
 }
 
-/** Derives groups from the blocked links. Null unless all links between groups are blocked both ways, and none within a group. */
+/** Derives the sides from the blocked links. Returns null unless exactly the links between sides are blocked, in both directions. */
 function sidesOfLinks(effect: Json, nodes: readonly string[]): readonly (readonly string[])[] | null {
   const links = blockedLinks(effect);
   if (links === null) return null;
@@ -51,7 +51,7 @@ function sidesOfLinks(effect: Json, nodes: readonly string[]): readonly (readonl
   return clean && sides.length > 1 ? sides : null;
 }
 
-/** For evidence that counts messages but names no links: uses the requested sides, provided that messages were dropped. */
+/** Falls back to the requested sides when the evidence names no links. The evidence must still show dropped messages. */
 function sidesAsked(fault: FaultRecord, nodes: readonly string[]): readonly (readonly string[])[] | null {
   const summary = field(fault.asked, 'summary');
   const counted = field(field(fault.effect, 'whileItLasted') ?? fault.effect, 'dropped');
@@ -63,7 +63,7 @@ function sidesAsked(fault: FaultRecord, nodes: readonly string[]): readonly (rea
   return named.join() === [...nodes].sort().join() ? sides : null;
 }
 
-/** "2 of 4 voters", using the voters last reported by a node on that side. Counts all nodes if none reported voters. */
+/** The size of one side, e.g. "2 of 4 voters". Uses the voter list last reported on that side, or all nodes if there is none. */
 export interface Share {
   readonly has: number;
   readonly of: number;
@@ -71,7 +71,6 @@ export interface Share {
   readonly majority: boolean;
 }
 
-/** A side's share of the cluster. */
 export function shareOf(data: TrialData, side: readonly string[], at: number): Share {
   let voters: readonly string[] | null = null;
   let told = Number.NEGATIVE_INFINITY;

@@ -1,4 +1,4 @@
-/** The words for one operation in the sentence of an anomaly: who did what and when, via which node, and what was answered. */
+/** Builds the phrases that describe one operation: its client, request, time, node and answer. */
 
 import type { Told } from '../checker/explain/kind.ts';
 import type { Operation } from '../history/operation.ts';
@@ -13,7 +13,7 @@ export interface Phrases extends Told {
 
 export function phrasesOf(context: SentenceContext, scale: TimeScale, operation: Operation): Phrases {
   const where = whereWords(context.spans, operation);
-  // The sentence already names the key with the impossible answer.
+  // Don't repeat the key if the sentence already named it when describing the impossible answer.
   const seen = witnessesOf(context)?.seen;
   const isToldAlready = seen !== undefined && operation.index !== seen.index && operation.key === seen.key;
   const call = `${client(operation)}'s ${asked(operation)} ${when(operation, scale)}${where === '' ? '' : ` (via ${where})`}`;
@@ -37,7 +37,7 @@ export function phrasesOf(context: SentenceContext, scale: TimeScale, operation:
   };
 }
 
-/** "returned 12", "found nothing", "read x = 1". For a longer answer, `aside` says what it contains or lacks. */
+/** Describes an answer, e.g. "returned 12" or "found nothing". For a long answer, `aside` says what it contains or lacks. */
 function answerOf({ anomaly }: SentenceContext, operation: Operation, aside?: string): string {
   const { f, result, value: given } = operation;
   const { of, found, piece } = anomaly.facts;
@@ -54,14 +54,14 @@ function answerOf({ anomaly }: SentenceContext, operation: Operation, aside?: st
   return `returned ${value(answer)}${aside === undefined || !isLonger ? '' : `, ${aside}`}`;
 }
 
-/** "from 8.409 to 8.412 s". */
+/** Says when an operation ran, e.g. "from 8.409 to 8.412 s". */
 function when(operation: Operation, scale: TimeScale): string {
   const { invokedAt } = operation;
   if (ended(operation) === invokedAt) return `at ${moment(invokedAt, scale)}`;
   return `from ${stretch(invokedAt, ended(operation), scale)}`;
 }
 
-/** Which faults were active while the operation with the impossible answer ran, as a sentence of its own. */
+/** Returns a sentence that names the faults that were active during the impossible operation. */
 export function faultsAt(context: SentenceContext): string {
   const { seen, other } = witnessesOf(context) ?? {};
   if (seen === undefined) return '';

@@ -12,8 +12,8 @@ const CLOSE_NS = 1e6;
 const ORDERED_MAX = 36;
 
 /**
- * The record's unit, with enough decimals to show the gap between the two conflicting operations to within 1%. The decimals also
- * distinguish each one's start from its end, both ends of every "completed before" arrow, and a fault from a nearby operation.
+ * Picks enough decimals to show the gap between the two conflicting operations to within 1%. These times must also look different: each
+ * one's start and end, the two ends of each arrow, and a fault and a nearby operation.
  */
 export function scaleFor(data: TrialData, anomaly: Anomaly): TimeScale {
   const context = sentenceContext(data, anomaly);

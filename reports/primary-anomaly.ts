@@ -1,4 +1,4 @@
-/** Picks the anomaly that leads the report: the one that convinces a reader fastest. To the checker they are all equal. */
+/** Picks the most convincing anomaly to open the report with. The checker itself does not rank anomalies. */
 
 import type { Anomaly } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
@@ -18,9 +18,9 @@ const WEIGHED_MAX = 200;
 const orders = new WeakMap<TrialData, readonly Anomaly[]>();
 
 /**
- * All anomalies: the primary one first, the rest in the checker's order. Among missing writes it prefers, in this order: confirmation by
- * a second method; few operations; a write acknowledged well before any fault began; nodes whose state did not change between call and
- * answer; a longer gap between write and read (in powers of two); an answer from a leader.
+ * Moves the most convincing anomaly to the front. Missing writes are ranked by these criteria, in order: (1) a second method confirmed it;
+ * (2) it has few operations; (3) the write was acknowledged well before any fault; (4) no node changed state during a call; (5) the gap
+ * between write and read is long, compared in powers of two; (6) a leader answered.
  */
 export function anomaliesInOrder(data: TrialData): readonly Anomaly[] {
   const known = orders.get(data);
@@ -67,7 +67,7 @@ function weightOf(data: TrialData, anomaly: Anomaly): readonly number[] {
   ];
 }
 
-/** Scores the role changes, term changes and pauses of an operation's node while it ran. */
+/** Scores how much a node changed during an operation. A new role, a new term and a pause each add to the score. */
 function changes({ spans }: SentenceContext, operation: Operation): number {
   const { call, end, pausedMeanwhile } = attendance(spans, operation);
   const stood = Number(pausedMeanwhile || call?.paused === true);

@@ -1,4 +1,4 @@
-/** A trial's report: one self-contained HTML file, byte for byte the same for the same trial. */
+/** Renders a trial's report as one self-contained HTML file. The same trial always gives the same bytes. */
 
 import { createHash } from 'node:crypto';
 import { deflateRawSync } from 'node:zlib';
@@ -23,12 +23,12 @@ import { shortened } from './wording.ts';
 
 /** Anomalies that the timeline can jump between; the record may hold more. */
 const ANOMALIES_MAX = 500;
-/** Shorter records fit into the page whole, whatever their values. */
+/** A record with fewer operations than this always fits in the page, so it needs no density row. */
 const DENSITY_FROM = 10_000;
-/** Leaves enough room for the script, styles and static HTML within a page of two million bytes. */
+/** Limits the embedded data so that the whole page, including script and styles, stays within 2 MB. */
 const PACKED_CHARACTERS_MAX = 1_650_000;
 
-/** The whole page of a trial. Deterministic: no clock, no random number, no environment goes into it. */
+/** Renders the whole page. The result does not depend on the clock, random numbers or the environment. */
 export function renderReport(data: TrialData): string {
   const context = contextOf(data);
   const series = seriesOf(data.operations, data.faults, data.nodeEvents, data.trial.durationNs);
@@ -80,7 +80,7 @@ export function contextOf(data: TrialData): Context {
   };
 }
 
-/** Containers that the page's script fills; hidden without JavaScript. A record without times has no rates to chart. */
+/** Renders empty containers for the page's script to fill. Charts are left out if the record has no times. */
 function interactive({ trial }: TrialData, charted: boolean): Markup {
   return html`<section id="timeline" class="js-only" aria-labelledby="timeline-title"><h2 id="timeline-title">Timeline</h2><div id="timeline-root"></div></section>
 ${charted ? html`<section id="charts" class="js-only" aria-labelledby="charts-title"><h2 id="charts-title">The whole ${trial.world === null ? 'history' : 'trial'} in numbers</h2><div id="charts-root"></div></section>` : null}

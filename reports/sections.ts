@@ -10,7 +10,7 @@ import type { TrialData } from './trial-data.ts';
 import { count, percent, plural, shortened } from './wording.ts';
 
 const WIDTH = 960;
-/** A shorter record has no rates. */
+/** Rates are not shown for records shorter than this. */
 const RATED_MIN_NS = 1e6;
 
 /** Rates and latencies are meaningless if times are event positions or a few ticks of a logical clock. */
@@ -56,7 +56,7 @@ export function glance({ data }: Context, series: Series): Markup | null {
     .slice(0, 50)
     .map(
       (anomaly) => html`<path class="glance-anomaly" d="M${x(anomaly.at)} ${top} v58"/>`,
-    )}<line class="axis" x1="0" x2="${WIDTH}" y1="${top + 56.5}" y2="${top + 56.5}"/>${ticks}</svg><figcaption>The whole ${data.trial.world === null ? 'history' : 'trial'}: operations over time (ok, then info and fail on top), faults above${data.verdict.anomalies.length > 0 ? ', anomalies as lines' : ''}.</figcaption></figure>`;
+    )}<line class="axis" x1="0" x2="${WIDTH}" y1="${top + 56.5}" y2="${top + 56.5}"/>${ticks}</svg><figcaption>The bars count operations over the whole ${data.trial.world === null ? 'history' : 'trial'}, with info and fail stacked on top of ok. Any faults appear above them.${data.verdict.anomalies.length > 0 ? ' Vertical lines mark anomalies.' : ''}</figcaption></figure>`;
 }
 
 /** Shows how much the trial tested: the amount of activity, the faults that took effect, and the checker's effort. */
@@ -119,14 +119,14 @@ function faultTable(faults: Context['data']['faults'], series: Series): Markup |
     .map((fault) => {
       const recovery = recoveries.get(fault.index);
       return html`<tr><th scope="row"><a href="#fault=${fault.index}">${faultWords(fault)}</a></th><td class="n">${moment(fault.startedAt)}</td><td class="n">${fault.endedAt === null ? 'to the end' : duration(fault.endedAt - fault.startedAt)}</td><td>${fault.bit ? '✓ yes' : showsNoEffect(fault) ? '✗ no effect seen' : '– still active'}</td><td class="evidence">${evidence(fault.effect)}</td><td class="n">${recovery === undefined ? '–' : duration(recovery.silenceNs)}</td><td class="n">${recovery === undefined ? '–' : recovery.recoveredAfterNs === null ? 'not in this record' : recovery.recoveredAfterNs === 0 ? 'at once' : duration(recovery.recoveredAfterNs)}</td></tr>`;
-    })}</tbody></table></div>${faults.length > FAULT_ROWS_MAX ? html`<p>showing ${FAULT_ROWS_MAX} of ${count(faults.length)} faults</p>` : null}<p class="note">“Longest silence”: the longest time without an ok answer during the fault. “Recovered after”: the time from the end of the fault until ok answers came at half the usual rate for half a second.</p>`;
+    })}</tbody></table></div>${faults.length > FAULT_ROWS_MAX ? html`<p>showing ${FAULT_ROWS_MAX} of ${count(faults.length)} faults</p>` : null}<p class="note">“Longest silence” is the longest time without an ok answer during the fault. “Recovered after” is measured from the end of the fault. The system counts as recovered once ok answers reach half their usual rate for half a second.</p>`;
 }
 
 /** Process ids and clock readings are evidence, but only clutter a table. The raw record keeps them. */
 const UNTOLD = new Set(['pid', 'trialNs', 'nodeNs', 'readsNs', 'starts']);
 const FACTS_MAX = 6;
 
-/** Evidence in one line: each field name once, with its distinct values. */
+/** Formats evidence on one line, listing the distinct values of each field. */
 export function evidence(effect: Json): string {
   const facts = new Map<string, string[]>();
   const walk = (json: Json, name: string): void => {
@@ -151,7 +151,7 @@ export function evidence(effect: Json): string {
   return words.join('; ');
 }
 
-/** The report's origin, with downloads of the history and the spec. */
+/** Shows where the report came from, and offers the history and the spec for download. */
 export function provenance({ data }: Context): Markup {
   const { trial } = data;
   const rows: (readonly [string, string])[] = [

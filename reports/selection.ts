@@ -1,11 +1,11 @@
-/** Selects the parts of a long record that go into the page, by relevance to its anomalies rather than taking the first N. */
+/** Chooses which parts of a long record go into the page, preferring those that are relevant to its anomalies. */
 
 import type { Verdict } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../history/trial-records.ts';
 import type { TrialData } from './trial-data.ts';
 
-/** Up to this many operations go into the page whole. */
+/** The page includes every operation if there are at most this many. */
 export const OPERATIONS_MAX = 100_000;
 export const MESSAGES_MAX = 12_000;
 export const LOGS_MAX = 6_000;
@@ -19,8 +19,8 @@ export interface Selected<T> {
 }
 
 /**
- * Over the limit, keeps operations in cores, on failed or undecided keys, and near anomalies, then fills up with every k-th of the rest.
- * If even the first group is too large, keeps those nearest in time to an anomaly.
+ * Selects at most `max` operations. Those in cores, on failed or undecided keys, or near anomalies have priority. Any room left is filled
+ * with an even sample of the rest. If too many have priority, those nearest in time to an anomaly win.
  */
 export function selectOperations(data: TrialData, max: number = OPERATIONS_MAX): Selected<Operation> {
   const { operations } = data;
@@ -76,7 +76,7 @@ export function selectNodeEvents(data: TrialData): Selected<NodeEvent> {
   };
 }
 
-/** The times of interest, in nanoseconds: the anomalies, or else the starts of faults, or else the middle of the trial. */
+/** Returns the anomalies' times in nanoseconds. Falls back to the faults' start times, and then to the middle of the trial. */
 export function momentsOf(verdict: Verdict, faults: readonly FaultRecord[], durationNs: number): readonly number[] {
   const moments = verdict.anomalies.slice(0, 200).map((anomaly) => anomaly.at);
   if (moments.length === 0) moments.push(...faults.slice(0, 200).map((fault) => fault.startedAt));

@@ -1,4 +1,4 @@
-/** The inputs of an anomaly's sentence: its operations by role, and the nodes' states over time. */
+/** Gathers the data needed to describe an anomaly: the part that each operation plays, and the nodes' states over time. */
 
 import { kindOf } from '../checker/explain/kinds.ts';
 import type { Anomaly } from '../checker/verdict.ts';
@@ -8,7 +8,7 @@ import { acknowledgedBefore, staleAnswerOf } from './stale-answer.ts';
 import type { TrialData } from './trial-data.ts';
 import { isRead, keyNames } from './wording.ts';
 
-/** Built once for a trial. */
+/** Indexes that are built once per trial. */
 interface Lookup {
   readonly byIndex: ReadonlyMap<number, Operation>;
   readonly byKey: ReadonlyMap<string | null, readonly Operation[]>;
@@ -44,7 +44,7 @@ export function sentenceContext(data: TrialData, anomaly: Anomaly): SentenceCont
   return { ...lookupOf(data), data, anomaly };
 }
 
-/** The impossible answer, and the operation that it contradicts; `other` is null where the sentence names none. */
+/** The impossible answer and the operation that it contradicts. `other` is null if the sentence names no second operation. */
 export interface Witnesses {
   readonly seen: Operation;
   readonly other: Operation | null;

@@ -75,13 +75,12 @@ function unknownSentence(data: TrialData): string {
   return `Unknown: the checker could not decide ${what}: ${why}.${rest}`;
 }
 
-/** The heading of an anomaly. */
 export function anomalyTitle(data: TrialData, anomaly: Anomaly): string {
   const stale = staleAnswerOf(data, anomaly);
   return stale !== null && isWrong(stale) ? 'Stale read' : kindOf(anomaly).title;
 }
 
-/** One anomaly in one sentence; the first of a violation is also its verdict sentence. */
+/** Describes an anomaly in one sentence. The first anomaly's sentence also serves as the trial's verdict. */
 export function anomalySentence(data: TrialData, anomaly: Anomaly): string {
   return `${anomalyTitle(data, anomaly)}: ${told(sentenceContext(data, anomaly), scaleFor(data, anomaly))}.`;
 }
@@ -163,7 +162,7 @@ function noOrder(context: SentenceContext, scale: TimeScale): string {
   return `no order of ${what}${key}${then} explains what they returned${fault}`;
 }
 
-/** The sentence without its heading, capitalised, for places that show the heading separately. */
+/** Removes the heading from a sentence and capitalises the rest. Used where the heading is shown separately. */
 export function sentenceBody(sentence: string): string {
   const colon = sentence.indexOf(': ');
   return colon < 0 ? sentence : capital(sentence.slice(colon + 2));

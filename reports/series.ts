@@ -7,10 +7,10 @@ import { offsetOf } from './node-timeline.ts';
 
 const BINS = 240;
 const DENSITY_BINS = 4000;
-/** Scatter plot cells per factor of ten on the logarithmic latency axis. */
+/** The scatter plot divides each decade of its logarithmic latency axis into this many cells. */
 const CELLS_PER_DECADE = 8;
 const RECOVERY_BIN_NS = 1e8;
-/** Bins averaged to decide that service has recovered: half a second. */
+/** Recovery is judged by the average over this many bins, which cover half a second. */
 const RECOVERY_BINS = 5;
 
 /** A point in milliseconds: [time, value]. */
@@ -21,7 +21,7 @@ export interface Recovery {
   readonly fault: number;
   /** Longest time without any ok answer while the fault lasted. */
   readonly silenceNs: number;
-  /** From the end of the fault until the rate of ok answers was back at half the usual; null if it never came back. */
+  /** How long after the fault ended ok answers returned to half their usual rate. Null if they never did. */
   readonly recoveredAfterNs: number | null;
 }
 
@@ -30,25 +30,25 @@ export interface Series {
   readonly ok: readonly number[];
   readonly fail: readonly number[];
   readonly info: readonly number[];
-  /** ok, and compare-and-sets that failed because they saw another value: the system answered. */
+  /** Counts the operations that the system answered. This includes compare-and-sets that failed because the value differed. */
   readonly answered: readonly number[];
-  /** Latency in milliseconds of the ok operations that ended in each bin; null if there were none. */
+  /** Latency percentiles per bin, in milliseconds. Null if no ok operation ended in the bin. */
   readonly p50: readonly (number | null)[];
   readonly p95: readonly (number | null)[];
   readonly p99: readonly (number | null)[];
   readonly max: readonly (number | null)[];
-  /** One point per occupied cell of the time × log latency grid. */
+  /** Points for the scatter plot. Operations that fall in the same grid cell share one point. */
   readonly latency: { readonly ok: readonly Point[]; readonly fail: readonly Point[]; readonly info: readonly Point[] };
   /** Offset of each node's clock in milliseconds, where it is known. */
   readonly clocks: { readonly [node: string]: readonly Point[] };
-  /** Entries by which each node's commit index is behind the highest known one. */
+  /** How many entries each node's commit index lags behind the highest known index. */
   readonly commitLag: { readonly [node: string]: readonly Point[] };
   readonly recoveries: readonly Recovery[];
   /** Percentiles of all ok answers, in nanoseconds; null without any. */
   readonly overall: { readonly p50: number; readonly p95: number; readonly p99: number; readonly max: number } | null;
 }
 
-/** When an operation counts: at its end, or at its invocation when it never ended. */
+/** An operation is counted at the time it ended. If it never ended, it is counted at its invocation. */
 function countedAt(operation: Operation): number {
   return operation.completedAt ?? operation.invokedAt;
 }
@@ -74,7 +74,7 @@ export function seriesOf(
     counts[operation.outcome][bin] = (counts[operation.outcome][bin] ?? 0) + 1;
     if (operation.outcome === 'ok' || isObservedMismatch(operation)) answered[bin] = (answered[bin] ?? 0) + 1;
     if (operation.completedAt === null) continue;
-    // Zero has no place on a logarithmic axis.
+    // A logarithmic axis cannot show zero.
     const latency = Math.max(1, operation.completedAt - operation.invokedAt);
     if (operation.outcome === 'ok') {
       latencies[bin]?.push(latency);
@@ -113,13 +113,13 @@ export function seriesOf(
   };
 }
 
-/** Completed operations per short time bin. Represents the parts of a long record that the page leaves out. */
+/** Counts completed operations in short time bins, so that the page can show activity even where it omits operations. */
 export interface Density {
   readonly binNs: number;
   readonly ok: readonly number[];
   readonly fail: readonly number[];
   readonly info: readonly number[];
-  /** Most operations in one bin. */
+  /** The largest count in any bin. */
   readonly peak: number;
 }
 

@@ -13,7 +13,7 @@ import { ended, type SentenceContext, type Witnesses, witnessesOf } from './sent
 import { moment, stretch, type TimeScale } from './times.ts';
 import { capital, count, inWords, isRead, listed, shortened, verb } from './wording.ts';
 
-/** More facts than this are too long to read at a glance. */
+/** Readers can't take in more facts than this at a glance. */
 const FACTS_MAX = 4;
 
 /** At most four sentences; empty if nothing is known. `scale` is the time format used throughout this anomaly. */
@@ -27,7 +27,7 @@ export function situationOf(context: SentenceContext, scale: TimeScale): readonl
   ].slice(0, FACTS_MAX);
 }
 
-/** "acknowledged the write", "answered client 3's read". Adds the client's name to tell two reads, or two writes, apart. */
+/** Says what a node did, e.g. "acknowledged the write". Adds the client's name to tell two reads, or two writes, apart. */
 export function deedOf(operation: Operation, { seen, other }: Witnesses): string {
   const alike = other !== null && isRead(other) === isRead(seen) && (isRead(seen) || other.f === seen.f);
   const noun = verb(operation.f);
@@ -60,7 +60,7 @@ function sideFacts(context: SentenceContext, witnesses: Witnesses): string[] {
     }
     const { has, of, unit, majority } = shareOf(data, side, at);
     const { call, end } = attendance(context.spans, operation);
-    // If the node's role or term changed since the call, a majority on its side does not justify the answer.
+    // Don't mention a majority if the node's role or term changed since the call. It would wrongly seem to justify the answer.
     const changed = call !== null && end !== null && (call.role !== end.role || call.term !== end.term);
     const counted = majority ? (changed ? '' : ', a majority') : ', not a majority';
     const share = `${count(has)} of ${count(of)} ${unit}${counted}`;
@@ -77,7 +77,7 @@ function sideFacts(context: SentenceContext, witnesses: Witnesses): string[] {
   return out;
 }
 
-/** Kills and partitions between the acknowledged write and the impossible answer. */
+/** Describes the kills and partitions that happened between the acknowledged write and the impossible answer. */
 function laterFaults({ data }: SentenceContext, { seen, other }: Witnesses, scale: TimeScale): string[] {
   if (other === null || other.outcome !== 'ok' || isRead(other)) return [];
   const acknowledged = ended(other);

@@ -1,6 +1,6 @@
 /**
- * A read that a node answered from stale state, which the simulator detects inside the node. The trial ends at that point, so the
- * history lacks the answer. It is reconstructed from the facts that the simulator reports.
+ * The simulator can detect that a node is answering a read from stale state. The trial ends at that point, so the history lacks the answer.
+ * It is reconstructed from the facts that the simulator reports.
  */
 
 import { KINDS } from '../checker/explain/kinds.ts';
@@ -19,9 +19,9 @@ export interface StaleAnswer {
   readonly wouldBe: Json | undefined;
   /** How many committed log entries the node had not applied. */
   readonly lacks: number;
-  /** The read as it would have been recorded once the client got the answer; null if no client was waiting for it. */
+  /** The read as it would have been recorded if the answer had reached the client. Null if no client was waiting. */
   readonly read: Operation | null;
-  /** The last change to the key that the answer misses; null if no missing entry changed the key. */
+  /** The newest change to the key that the node had not applied. Null if none of the missing entries changed the key. */
   readonly change: MissingChange | null;
 }
 
@@ -96,14 +96,14 @@ export function isWrong({ answer, wouldBe, change }: StaleAnswer): boolean {
   return change !== null && wouldBe !== undefined && JSON.stringify(answer) !== JSON.stringify(wouldBe);
 }
 
-/** The missing write, if it was acknowledged before the read began. In that case the clients alone can prove the anomaly. */
+/** Returns the missed write if it was acknowledged before the read began. The client history alone then proves the anomaly. */
 export function acknowledgedBefore({ read, change }: StaleAnswer): Operation | null {
   const write = change?.operation ?? null;
   if (read === null || write?.outcome !== 'ok' || write.completedAt === null) return null;
   return write.completedAt <= read.invokedAt ? write : null;
 }
 
-/** The promise that was broken, and whether clients could notice. */
+/** Explains which guarantee was broken, and whether clients could have noticed. */
 export function staleAnswerMeaning(stale: StaleAnswer): string {
   const promise = 'A node may answer a read only after applying every entry that was committed when the read arrived.';
   if (stale.wouldBe === undefined)

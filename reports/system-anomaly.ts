@@ -1,4 +1,4 @@
-/** The proof of a system-level anomaly: a broken invariant, lack of progress or a crash. Shows nodes, as there are no operations. */
+/** Renders the proof of a broken invariant, a stall or a crash. These anomalies have no operations, so the proof shows nodes. */
 
 import type { Anomaly } from '../checker/verdict.ts';
 import type { Json } from '../history/operation.ts';
@@ -33,7 +33,7 @@ ${
   picture === null
     ? null
     : html`<figure>${scrolling('Picture of the nodes', picture)}
-<figcaption>The roles that the nodes reported around ${moment(anomaly.at)}, in seconds since the trial began; the line marks the anomaly.</figcaption></figure>`
+<figcaption>The roles that the nodes reported around ${moment(anomaly.at)}. Times are in seconds since the trial began, and the line marks the anomaly.</figcaption></figure>`
 }
 ${factList(anomaly)}`;
 }
@@ -60,7 +60,7 @@ export function stepsOf(data: TrialData, anomaly: Anomaly): string[] {
   return steps;
 }
 
-/** Says whether clients were affected, since an internal error may not have reached them yet. Null if unknown. */
+/** Says whether clients were affected. An error inside a node may not have reached them yet. Returns null if unknown. */
 function whetherNoticed(data: TrialData, anomaly: Anomaly): string | null {
   const { verdict } = data;
   const { event } = anomaly.facts;
@@ -78,7 +78,7 @@ function whetherNoticed(data: TrialData, anomaly: Anomaly): string | null {
 /** Facts already shown in the sentence and the line below it. */
 const TOLD = new Set(['oracle', 'title', 'summary', 'meaning', 'nodes', 'reason']);
 
-/** The facts of an anomaly without operations, as they were recorded. */
+/** Lists the raw facts of an anomaly that has no operations. */
 function factList(anomaly: Anomaly): Markup | null {
   const shown = Object.entries(anomaly.facts).filter(([name, fact]) => fact !== null && fact !== '' && !TOLD.has(name));
   if (shown.length === 0) return null;
@@ -87,7 +87,7 @@ function factList(anomaly: Anomaly): Markup | null {
   )}</dl></details>`;
 }
 
-/** "committedBefore" as "committed before", "waitedNs" as "waited". */
+/** Turns a field name into words: "committedBefore" becomes "committed before", and "waitedNs" becomes "waited". */
 function factName(name: string): string {
   return shortened(
     name.replace(/(Ns|At)$/, '').replace(/([a-z])([A-Z])/g, (_, a: string, b: string) => `${a} ${b.toLowerCase()}`),

@@ -15,18 +15,18 @@ const UNITS = {
   s: { ns: 1e9, least: 3, most: 9, words: 'seconds' },
   µs: { ns: 1e3, least: 0, most: 3, words: 'microseconds' },
   ns: { ns: 1, least: 0, most: 0, words: 'nanoseconds' },
-  /** For records without times, which use event positions (from 0) instead. */
+  /** Records without times use each event's zero-based position instead. */
   event: { ns: 1, least: 0, most: 0, words: 'events' },
 } as const;
 
-/** Records that are longer than this have larger units. */
+/** The longest records that are still shown in nanoseconds and in microseconds. */
 const NANO_MAX = 1e4;
 const MICRO_MAX = 1e6;
 
 /** The scale for trials that Ordeal ran itself. */
 export const SECONDS: TimeScale = { unit: 's', decimals: UNITS.s.least };
 
-/** Picks the unit for a record of this duration, with its minimum decimals. Small units suit records that count ticks. */
+/** Picks a unit that suits the record's duration. The small units are for records whose times are logical clock ticks. */
 export function scaleOf(durationNs: number, timeless: boolean): TimeScale {
   const unit = timeless ? 'event' : durationNs <= NANO_MAX ? 'ns' : durationNs <= MICRO_MAX ? 'µs' : 's';
   return { unit, decimals: UNITS[unit].least };
@@ -42,13 +42,13 @@ export function withDecimals({ unit, decimals }: TimeScale, least: number): Time
   return { unit, decimals: Math.min(UNITS[unit].most, Math.max(decimals, least)) };
 }
 
-/** The scale with enough decimals to tell two moments apart. */
+/** Adds decimals until the two times look different. */
 export function tellingApart(scale: TimeScale, from: number, to: number): TimeScale {
   if (from === to) return scale;
   return withDecimals(scale, Math.ceil(-Math.log10(Math.abs(to - from) / UNITS[scale.unit].ns)));
 }
 
-/** The scale for axis ticks `stepNs` apart, with only as many decimals as they need. */
+/** Picks just enough decimals for axis ticks that are `stepNs` apart. */
 export function axisScale({ unit }: TimeScale, stepNs: number): TimeScale {
   const decimals = Math.ceil(-Math.log10(stepNs / UNITS[unit].ns) - 1e-9);
   return { unit, decimals: Math.max(0, Math.min(UNITS[unit].most, decimals)) };
@@ -65,12 +65,12 @@ export function measuring(scale: TimeScale, from: number, to: number): TimeScale
   return finer;
 }
 
-/** A moment since the start of the trial: "8.412 s", "70 ns"; "event 85" of a record without times. */
+/** Formats a time since the trial began, e.g. "8.412 s". If the record has no times, gives a position such as "event 85". */
 export function moment(ns: number, scale: TimeScale = SECONDS): string {
   return scale.unit === 'event' ? `event ${digits(ns, scale)}` : `${digits(ns, scale)} ${scale.unit}`;
 }
 
-/** From one moment to another: "5.411 to 5.412 s". */
+/** Formats an interval, e.g. "5.411 to 5.412 s". */
 export function stretch(from: number, to: number, scale: TimeScale = SECONDS, between = ' to '): string {
   return scale.unit === 'event'
     ? `${moment(from, scale)}${between}${digits(to, scale)}`
@@ -89,7 +89,7 @@ export function shownBetween(from: number, to: number, { unit, decimals }: TimeS
   return (Math.round(to / step) - Math.round(from / step)) * step;
 }
 
-/** A length of time with three significant digits and the unit that fits: "310 ms", "1.52 s", "2 min 5 s", "5 h", "12 d 3 h". */
+/** Formats a duration to three significant digits in a suitable unit, e.g. "310 ms", "1.52 s" or "2 min 5 s". */
 export function duration(ns: number): string {
   if (ns === 0) return '0 s';
   if (ns < 0) return `−${duration(-ns)}`;
@@ -115,7 +115,7 @@ function significant(value: number): string {
   return withoutZeros(value.toFixed(2));
 }
 
-/** "1.50" as "1.5", "2.00" as "2". */
+/** Drops trailing zeros: "1.50" becomes "1.5", and "2.00" becomes "2". */
 export function withoutZeros(text: string): string {
   return text.replace(/\.?0+$/, '');
 }

@@ -10,7 +10,7 @@ import { html, type Markup } from './escape.ts';
 import type { TrialData } from './trial-data.ts';
 import { capital, count, plural } from './wording.ts';
 
-/** "Snapshot isolation is the strongest level that holds; strict serializability was expected." */
+/** Names the strongest isolation level that holds, and the level that was expected. */
 export function levels({ verdict: { isolation } }: TrialData): Markup | null {
   return isolation === undefined ? null : html`<p class="levels">${capital(levelsSentence(isolation))}.</p>`;
 }
@@ -25,7 +25,7 @@ export function occurrences({ verdict }: TrialData): Markup | null {
   )}.${verdict.anomalies.length > 1 ? html` <a href="#others">An example of each</a>` : null}</p>`;
 }
 
-/** A history of only these transactions that gets the same verdict, to paste into a bug report. */
+/** Renders the anomaly's transactions as a standalone history for a bug report. That history gets the same verdict. */
 export function aloneAsHistory({ verdict, operations }: TrialData, anomaly: Anomaly): Markup | null {
   const example = verdict.isolation?.anomalies[Number(anomaly.facts.example ?? -1)];
   const small = example === undefined ? null : smallHistory(example, operations, verdict);

@@ -19,7 +19,7 @@ export interface TrialSummary {
   /** Everything that determines the trial; null for an imported history. */
   readonly spec: Json;
   readonly seed: number | null;
-  /** "raft", …; null if unknown. */
+  /** The system's name, such as "raft"; null if unknown. */
   readonly system: string | null;
   readonly world: string | null;
   readonly workload: string | null;
@@ -53,7 +53,7 @@ export interface TrialData {
   readonly faults: readonly FaultRecord[];
   readonly nodeEvents: readonly NodeEvent[];
   readonly messages: readonly MessageRecord[];
-  /** The number of recorded messages, if `messages` holds only those that the page shows. */
+  /** The total number of recorded messages. Set when `messages` holds only those that the page shows. */
   readonly messageTotal?: number;
   readonly logs: readonly LogLine[];
   /** Interesting states and how often they were reached. */
@@ -74,7 +74,7 @@ export function asRead(notes: readonly string[]): Pick<TrialData, 'notes' | 'tim
   return { notes, timeless: notes.includes(TIMELESS_NOTE) };
 }
 
-/** The record of a history checked without a trial. `id` is the file name; fields that were not recorded stay empty. */
+/** Builds report data for a history that was checked without a trial. `id` is the file name. Unrecorded fields stay empty. */
 export function trialOfHistory(
   id: string,
   operations: readonly Operation[],

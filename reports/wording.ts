@@ -1,11 +1,11 @@
-/** How the report writes numbers, values and operations. Shared by page, picture, text and browser. */
+/** Formats numbers, values and operations, so that they read the same in every part of a report. */
 
 import type { Json, Operation } from '../history/operation.ts';
 import { hasRole } from '../history/operation-names.ts';
 import { visible } from '../runtime/visible.ts';
 import { withoutZeros } from './times.ts';
 
-/** Longest rendering of a recorded value in running text, in characters. */
+/** A recorded value is shortened to this many characters when it appears in a sentence. */
 const VALUE_CHARACTERS_MAX = 48;
 
 /** Character limits for lists of keys and of transaction steps. Items beyond the limit are only counted. */
@@ -18,22 +18,22 @@ export const STEP_MAX = 480;
 
 const NUMBERS = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'];
 
-/** "two", "nine"; "10" and above in digits. */
+/** Spells out numbers below ten, and uses digits for the rest. */
 export function inWords(value: number): string {
   return NUMBERS[value] ?? count(value);
 }
 
-/** "12,345". */
+/** Adds thousands separators, e.g. "12,345". */
 export function count(value: number): string {
   return String(Math.round(value)).replace(/\B(?=(\d{3})+(?!\d))/g, ',');
 }
 
-/** "1 operation", "3 operations"; "2 entries" with both forms given. */
+/** Formats a count with its noun, e.g. "3 operations". Pass `many` for an irregular plural. */
 export function plural(value: number, noun: string, many = `${noun}s`): string {
   return `${count(value)} ${value === 1 ? noun : many}`;
 }
 
-/** "12%", "0.4%". Never rounds to "0%" or "100%". */
+/** Formats a percentage, e.g. "12%" or "0.4%". Never rounds to "0%" or "100%". */
 export function percent(part: number, whole: number): string {
   if (whole === 0) return '–';
   if (part === 0) return '0%';
@@ -44,7 +44,7 @@ export function percent(part: number, whole: number): string {
   return `${withoutZeros(share.toFixed(1))}%`;
 }
 
-/** A recorded value in running text: JSON, shortened, with hidden characters written out. Null is "nothing". */
+/** Formats a value as shortened JSON for use in a sentence. Hidden characters are escaped, and null becomes "nothing". */
 export function value(recorded: Json): string {
   if (recorded === null) return 'nothing';
   // Quote numeric strings, because they do not behave like numbers: "10" sorts before "9".
@@ -80,20 +80,20 @@ export function keyWords(key: string | null): string {
   return key !== null && /^[-+]?\d[\d.]*$/.test(key) ? `key ${keyName(key)}` : keyName(key);
 }
 
-/** The items that fit in `max` characters (at least one), followed by a count of the rest: "12 more". */
+/** Keeps as many items as fit in `max` characters, but at least one. The rest are replaced by a count such as "12 more". */
 function withMore(items: readonly string[], max: number): readonly string[] {
   let shown = items.length;
   while (shown > 1 && items.slice(0, shown).join(', ').length > max) shown--;
   return shown === items.length ? items : [...items.slice(0, shown), `${items.length - shown} more`];
 }
 
-/** "keys account-0, account-1 and 12 more", from the checker's comma-joined name for keys that transactions touch together. */
+/** Turns the checker's comma-separated name for a group of keys into a phrase: "keys account-0, account-1 and 12 more". */
 export function keyNames(joined: string): string {
   const names = joined.split(', ').map(keyName);
   return `keys ${listed(withMore(names, KEYS_CHARACTERS_MAX))}`;
 }
 
-/** Uniform names across workloads and files: a get is a read, a put is a write. */
+/** Maps operation names to common terms, so that reports call a get a read and a put a write. */
 const VERBS: { readonly [f: string]: string } = {
   get: 'read',
   put: 'write',
@@ -101,7 +101,7 @@ const VERBS: { readonly [f: string]: string } = {
   txn: 'transaction',
 };
 
-/** Formats a transaction's [name, key, …arguments] steps and their results: "w x 1", "get y → 2". Null for other operations. */
+/** Formats each step of a transaction with its result, e.g. "w x 1" or "get y → 2". Returns null for other operations. */
 function stepsOf({ f, value: given, outcome, result }: Operation, answered: boolean): readonly string[] | null {
   if (f !== 'txn' || !Array.isArray(given) || given.length === 0) return null;
   const steps: string[] = [];
@@ -123,14 +123,14 @@ function stepsOf({ f, value: given, outcome, result }: Operation, answered: bool
 /** Placeholder for omitted list elements. */
 export const LEFT_OUT = '…';
 
-/** "[… 5, 6]"; null unless the value is a shortened list. */
+/** Formats a shortened list, e.g. "[… 5, 6]". Returns null for any other value. */
 function partOfList(found: Json): string | null {
   if (!Array.isArray(found) || !found.includes(LEFT_OUT)) return null;
   const elements = found.map((element) => (element === LEFT_OUT ? LEFT_OUT : shortValue(element as Json)));
   return `[${elements.join(', ').replace('…, ', '… ').replace(', …', ' …')}]`;
 }
 
-/** "read", "compare-and-set", "enqueue": what an operation does, as a noun. */
+/** Returns the noun for a type of operation, e.g. "read" or "compare-and-set". */
 export function verb(f: string): string {
   return VERBS[f] ?? shortened(f, 24);
 }
@@ -169,7 +169,7 @@ export function isRead(operation: Operation): boolean {
 
 const returnsValue = hasRole('reads', 'asks', 'takes', 'issues');
 
-/** "read → 12", "write 15", "cas 3→4 ✗", "write 7 ?": a label for a bar. */
+/** Returns a short label for an operation's bar, e.g. "read → 12", "cas 3→4 ✗" or "write 7 ?". */
 export function label(operation: Operation): string {
   const cas = operation.f === 'cas' ? pair(operation.value) : null;
   // Bars are short, so keep the abbreviation. The caption explains "cas".
@@ -203,18 +203,18 @@ function shortValue(recorded: Json): string {
   return shortened(value(recorded), 20);
 }
 
-/** "client 3", from the recorded process number. Each unknown outcome retires a number. */
+/** Names a client by its process number, e.g. "client 3". A client gets a new number after each unknown outcome. */
 export function client(operation: Operation): string {
   return `client ${operation.process}`;
 }
 
-/** "A", "B", …, "Z", "AA": the letter of the n-th operation of a core, from 0. */
+/** Returns the letter for a core's n-th operation, counting from 0: "A", "B", …, "Z", "AA". */
 export function letter(n: number): string {
   const last = String.fromCharCode(65 + (n % 26));
   return n < 26 ? last : letter(Math.floor(n / 26) - 1) + last;
 }
 
-/** "a", "a and b", "a, b and c". */
+/** Joins items into an English list, e.g. "a, b and c". */
 export function listed(items: readonly string[]): string {
   if (items.length <= 1) return items.join('');
   return `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
@@ -226,7 +226,7 @@ export function capital(text: string): string {
   return text.slice(0, 1).toUpperCase() + text.slice(1);
 }
 
-/** The checker says "process 3" for what the page calls client 3. */
+/** Replaces the checker's term "process 3" with the page's term "client 3". */
 export function asClients(text: string): string {
   return text.replace(/\b([Pp])rocess (?=\d+\b)/g, (_, first: string) => (first === 'P' ? 'Client ' : 'client '));
 }

@@ -1,6 +1,6 @@
 /**
- * Validates specs that arrive in requests. Unlike a spec on the command line, they must not refer to anything outside the trial (such as a
- * path or a program), and must finish in reasonable time.
+ * Validates specs that arrive in requests, which have stricter rules than specs on the command line. They must finish in reasonable time,
+ * and must not refer to a path, a program or anything else outside the trial.
  */
 
 import { randomInt } from 'node:crypto';
@@ -29,9 +29,9 @@ export const requestedSpecSchema = specSchema
 /** Matches names of nodes, faults, workloads and bugs, and fault parameters. Excludes path separators. */
 const PLAIN_TEXT = /^[\w .,:;+()→-]{0,200}$/;
 
-/** The complete spec. Throws Problem 400 that names the field. */
+/** Validates and completes a spec. Throws Problem 400 with the name of the invalid field. */
 export function acceptSpec(input: unknown): CompleteSpec {
-  // This draw can't be keyed, because it creates the seed.
+  // A keyed draw won't work here, because there is no seed yet.
   const drawn = { seed: randomInt(Math.min(1e9, SEED_MAX)) };
   let spec: CompleteSpec;
   try {
@@ -49,14 +49,14 @@ export function acceptSpec(input: unknown): CompleteSpec {
   for (const [field, value, max] of tooLong)
     if (value > max) throw refused(`${field}: the service allows at most ${max}, got ${value}`);
   if (systemOf(spec).isElsewhere) throw refused('options.url: a request may not name the address of a cluster');
-  // Already validated: these are either built in or files given when the service started.
+  // These three names are already validated. Each is either built in or a file that the service was started with.
   const { system: _system, workload: _workload, model: _model, ...rest } = spec;
   const odd = oddText(rest, 'spec');
   if (odd !== null) throw refused(`${odd}: a request may not name a path or a program`);
   return spec;
 }
 
-/** The field path of the first string that could refer to something outside the spec, or null. */
+/** Looks for a string that could refer to something outside the spec. Returns the path of its field, or null. */
 function oddText(value: unknown, path: string): string | null {
   if (typeof value === 'string') return PLAIN_TEXT.test(value) ? null : path;
   if (typeof value !== 'object' || value === null) return null;

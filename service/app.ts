@@ -28,7 +28,7 @@ export interface AppParts {
   readonly trialService: TrialService;
   readonly streams: Streams;
   readonly metrics: Metrics;
-  /** Null when all is well, else why the service should not be sent requests. */
+  /** Returns the reason why the service is not ready for requests, or null if it is ready. */
   readonly unready: () => string | null;
 }
 
@@ -100,7 +100,7 @@ function told(assets: Assets): ErrorRequestHandler {
     }
     response.status(problem.status);
     if (problem.retryAfter !== null) response.set('Retry-After', String(problem.retryAfter));
-    // An unread body would be mistaken for the next request.
+    // Close the connection, or the unread body would be mistaken for the next request.
     if (!request.complete) response.set('Connection', 'close');
     const machine = /^\/(api|health|ready|metrics|assets)(\/|$)/.test(request.path);
     if (machine || request.accepts(['html', 'json']) !== 'html')
@@ -119,7 +119,7 @@ function asProblem(error: unknown): Problem {
   return ofExpress(error) ?? unexpected(error);
 }
 
-/** What Express and its body parsers throw for a request that is not well-formed. */
+/** Converts the errors that Express and its body parsers throw for malformed requests. */
 function ofExpress(error: unknown): Problem | null {
   if (!(error instanceof Error) || !('status' in error) || typeof error.status !== 'number') return null;
   const { status, message } = error;

@@ -1,4 +1,4 @@
-/** A README badge: how the latest night (or, without nights, the latest trial) ended, and how long ago. */
+/** A README badge that shows the latest night's outcome and age. If there are no nights, it shows the latest trial's. */
 
 import type { TrialOutcome } from '../history/trial-records.ts';
 import { escapeText } from '../reports/escape.ts';
@@ -14,7 +14,7 @@ export interface Standing {
   readonly name: string | null;
 }
 
-/** The outcome of the latest finished night, or else of the latest judged trial without a planted bug. */
+/** Returns the latest finished night's outcome. Falls back to the latest judged trial that had no planted bug. */
 export function standingOf(trialService: TrialService): Standing {
   const night = trialService.parts.nights.all().findLast(({ endedAt }) => endedAt !== null);
   if (night !== undefined) {
@@ -48,7 +48,7 @@ export function badge(standing: Standing, now: number): string {
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${left + right}" height="20" role="img" aria-label="${title}"><title>${title}</title><rect width="${left + right}" height="20" rx="4" fill="#3a4350"/><path d="M${left} 0h${right - 4}a4 4 0 0 1 4 4v12a4 4 0 0 1-4 4h-${right - 4}z" fill="${colour}"/><g fill="#fff" font-family="Verdana,DejaVu Sans,sans-serif" font-size="11" text-anchor="middle"><text x="${left / 2}" y="14">${label}</text><text x="${left + right / 2}" y="14">${escapeText(text)}</text></g></svg>`;
 }
 
-/** "just now", "5 min ago", "3 h ago", "12 d ago". */
+/** Formats an age, e.g. "just now", "5 min ago" or "12 d ago". */
 export function ageOf(ms: number): string {
   const minutes = Math.floor(ms / 60_000);
   if (minutes < 1) return 'just now';

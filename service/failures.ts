@@ -10,9 +10,9 @@ import { asVerdict } from './work/verdict-schema.ts';
 export interface FailureGroup {
   readonly fingerprint: Fingerprint;
   readonly count: number;
-  /** How many of them had a bug planted. */
+  /** How many of the group's trials had a planted bug. */
   readonly planted: number;
-  /** The latest and the first of them. */
+  /** The group's newest and oldest trials. */
   readonly last: TrialLine;
   readonly first: TrialLine;
   /** The latest few, newest first. */
@@ -21,12 +21,12 @@ export interface FailureGroup {
 
 export interface FailureGroups {
   readonly groups: readonly FailureGroup[];
-  /** False if some trials were left for a later request to group. */
+  /** False if some trials have not been grouped yet. A later request will group them. */
   readonly complete: boolean;
 }
 
 const FRESH_MS = 1000;
-/** Limits on the recent failed trials considered, and on the new fingerprints computed per request. */
+/** Only the last LOOKED_BACK failed trials are grouped. Each request computes at most NEW_MAX new fingerprints. */
 const LOOKED_BACK = 2000;
 const NEW_MAX = 500;
 const SHOWN = 5;

@@ -5,7 +5,7 @@ import { type NightLog, openNights } from '../history/nights.ts';
 
 /** Number of nights shown in trends. */
 const NIGHTS_MAX = 60;
-/** Cache lifetime; another process writes the nights. */
+/** The cache expires after this long, because another process may have written a night. */
 const FRESH_MS = 2000;
 
 export class NightMemory {

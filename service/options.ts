@@ -4,7 +4,7 @@ export interface ServiceOptions {
   /** Directory of the store. */
   readonly store: string;
   readonly host: string;
-  /** 0: any free one. */
+  /** Use 0 to pick any free port. */
   readonly port: number;
   /** Required for non-loopback addresses. Null disables authentication. */
   readonly token: string | null;
@@ -17,17 +17,17 @@ export interface ServiceOptions {
 
 /** Limits that a deployment may want to change. Timeouts that only guard against hangs are defined where they are used. */
 export interface ServiceLimits {
-  /** Trials that run at the same time. */
+  /** How many trials may run at the same time. */
   readonly trialsAtOnce: number;
-  /** Trials waiting in the queue. */
+  /** How many trials may wait in the queue. */
   readonly waitingTrialsMax: number;
-  /** Uploads, and trials to be judged again, waiting in the queue. */
+  /** How many uploads and rechecks may wait in the queue. */
   readonly waitingChecksMax: number;
   /** Size of one uploaded history or bundle. */
   readonly uploadBytesMax: number;
   /** Total size of queued uploads. */
   readonly waitingBytesMax: number;
-  /** Rate limits per client address: for all requests, and for those that change state. */
+  /** Rate limits per client address. One covers all requests; the other covers only requests that change state. */
   readonly requestsPerMinute: number;
   readonly changesPerMinute: number;
   readonly connectionsMax: number;

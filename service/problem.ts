@@ -61,7 +61,7 @@ export class Problem extends Error {
   }
 }
 
-/** A request whose parts do not fit their schemas, with the path of each field. */
+/** Builds the error for a request that fails validation. It lists the path of each invalid field. */
 export function invalidRequest(where: string, error: z.ZodError): Problem {
   const errors = error.issues.slice(0, 20).map((issue) => ({
     path: [where, ...issue.path.map(String)].join('.').slice(0, 200),

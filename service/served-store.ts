@@ -1,4 +1,4 @@
-/** Locks the store against other services or, if it is not writable, serves a read-only copy. */
+/** Locks the store so that no other service can use it. If the store is not writable, serves a read-only copy instead. */
 
 import { accessSync, constants, existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';

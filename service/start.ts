@@ -1,4 +1,4 @@
-/** Starting and stopping the service: the store, the queue and the server, in an order that loses nothing. */
+/** Starts and stops the store, the queue and the server. The order ensures that no work is lost. */
 
 import { mkdirSync, rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
@@ -26,7 +26,7 @@ import { BackgroundTasks } from './work/background-thread.ts';
 export interface Service {
   /** "http://127.0.0.1:7070" */
   readonly url: string;
-  /** The store can't be written to: it is shown as it was when the service started. */
+  /** True if the store is not writable. The service then shows a copy taken at startup. */
   readonly readOnly: boolean;
   /** Refuses new work, stops running jobs, and closes the store. */
   stop(): Promise<void>;
@@ -42,7 +42,7 @@ const HEADERS_BYTES_MAX = 16_384;
 /** Grace period for responses in flight at shutdown. */
 const LAST_ANSWERS_MS = 2_000;
 
-/** Throws InputError for an address it must not listen on, StoreError for a store that can't be used. */
+/** Throws InputError if the service must not listen on the address, and StoreError if the store is unusable. */
 export async function startService(options: ServiceOptions): Promise<Service> {
   refuseUnsafe(options);
   const served = takeStore(resolve(options.store));

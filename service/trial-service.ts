@@ -43,14 +43,14 @@ export class TrialService {
       try {
         return this.parts.store.getTrial(id);
       } catch (error) {
-        // Deleted between the two lookups.
+        // The trial may have been deleted between the two lookups.
         if (!(error instanceof StoreError) || error.code !== 'no-such-trial') throw error;
       }
     }
     throw new Problem(404, 'no-such-trial', `there is no trial "${id.slice(0, 120)}"`);
   }
 
-  /** A trial's verdict in one sentence; null without one. */
+  /** Describes a trial's verdict in one sentence. Returns null if there is no verdict yet. */
   async sentence(trial: TrialRow): Promise<string | null> {
     // Only a violation's sentence needs the operations. There may be many, so load them in the background.
     if (trial.outcome === 'violation') return this.parts.background.sayVerdict(trial.id);
@@ -104,7 +104,7 @@ export class TrialService {
     return this.job(number);
   }
 
-  /** Starts a job's task once more, e.g. one that was interrupted. An upload is gone once its job has ended. */
+  /** Queues a job's task again, e.g. after an interruption. Uploads can't be repeated, because their files have been deleted. */
   repeatJob(number: number): Job {
     const { state, task } = this.job(number);
     if (state === 'waiting' || state === 'running')

@@ -23,7 +23,7 @@ export interface TrialChoices {
 
 export const systemChoices = (): readonly Choice[] => [...SYSTEMS].map(([name, { summary }]) => ({ name, summary }));
 
-/** Names of the systems that have no required options (such as a user's program). */
+/** Lists the systems that can run without extra options, such as the path of a user's program. */
 export const readySystems = (): readonly string[] =>
   [...SYSTEMS].flatMap(([name, { options }]) => (options.safeParse({}).success ? name : []));
 

@@ -1,17 +1,17 @@
-/** The same trial on several systems: one seed, one plan of faults, one cluster size. */
+/** Sets up the same trial on several systems. All get the same seed, fault schedule and cluster size. */
 
 import type { ScheduledFault } from '../nemesis/schedule.ts';
 import { faultsFor } from './fitting.ts';
 import { type CompleteSpec, nodeNames, parseSpec, type SpecInput, systemOf } from './spec.ts';
 
-/** A system with its settings, and how it was named: "redis:wait=1". */
+/** A system and its settings, under the name that the user typed, e.g. "redis:wait=1". */
 export interface Contestant {
   readonly name: string;
   readonly system: string;
   readonly options: { readonly [name: string]: string };
 }
 
-/** "redis:wait=1,min-replicas=1"; a setting's value may have colons and commas itself. */
+/** Parses a name such as "redis:wait=1,min-replicas=1". A setting's value may itself contain colons and commas. */
 export function contestantOf(name: string): Contestant {
   const [, system = name, settings] = /^(.*?)(?::([\w-]+=.*))?$/s.exec(name) ?? [];
   const pairs = (settings ?? '').split(/,(?=[\w-]+=)/).filter((pair) => pair !== '');
@@ -20,8 +20,8 @@ export function contestantOf(name: string): Contestant {
 }
 
 /**
- * One spec per system, otherwise identical. Without `faults` the leader is cut off once, which is easy to follow and enough to tell
- * systems apart. Throws InputError if a system does not support the settings.
+ * Builds specs that differ only in their system. By default, the only fault cuts off the leader once. That is easy to follow and enough to
+ * tell systems apart. Throws InputError if a system does not support the settings.
  */
 export function comparisonSpecs(contestants: readonly Contestant[], common: Partial<SpecInput>): CompleteSpec[] {
   const specs = contestants.map(({ system, options }) => parseSpec({ ...common, system, options, faults: [] }));

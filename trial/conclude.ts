@@ -1,6 +1,6 @@
 /**
- * Derives a trial's outcome from all its evidence. Fails closed: a violation overrides everything else, a broken harness is never a pass,
- * and a trial in which too little happened proves nothing.
+ * Derives a trial's outcome from all its evidence. A violation overrides everything else. A trial never passes if the harness broke or if
+ * too little happened.
  */
 
 import { neverDoneReasons, vacuousReasons } from '../checker/vacuous.ts';
@@ -16,7 +16,7 @@ import type { CompleteSpec } from './spec.ts';
 export const INTERRUPTED = 'the trial was interrupted before its end';
 export const ENDED_EARLY = 'the trial was ended before its time';
 
-/** Something that ended or spoiled the trial, as a world reported it. */
+/** A problem that ended or invalidated the trial, reported by its world. */
 export interface Failure {
   readonly at: number;
   readonly reason: string;
@@ -39,14 +39,13 @@ export interface Evidence {
   readonly interrupted: boolean;
 }
 
-/** The verdict of the trial. */
 export function conclude(evidence: Evidence): Verdict {
   const { spec, judged, failures, drive } = evidence;
   const found: Anomaly[] = [...evidence.anomalies, ...judged.anomalies];
   const reasons: string[] = [];
-  // An unexpected node exit is a finding (the world omits exits that a fault explains). Any other failure is a harness bug.
+  // A node exit is a finding, because the world reports only exits that no fault explains. Any other failure is a harness bug.
   found.push(...failures.filter(isEndOfNode).map(crash));
-  // If the cluster never served, the machine may be at fault on processes; in the simulator only the cluster can be.
+  // A cluster that never served is a finding only in the simulator. With real processes, the machine may be to blame.
   const started = drive !== null && (!drive.neverServed || spec.world === 'simulator');
   if (started && !drive.abandoned && drive.recoveredAfterNs === null) found.push(noProgress(drive, spec.recoveryMs));
 
@@ -56,7 +55,7 @@ export function conclude(evidence: Evidence): Verdict {
     outcome = 'broken';
     reasons.push(...failures.map((failure) => failure.reason));
   } else if (drive?.neverServed && spec.world === 'simulator') {
-    // Random background faults are sometimes too harsh for startup. The cluster did serve once they stopped.
+    // The cluster served only after the random background faults stopped, so they were too harsh for startup.
     outcome = 'vacuous';
     reasons.push('simulated faults kept some clients from connecting within 20 s; without them all connected');
   } else if (drive?.neverServed) {
@@ -85,7 +84,7 @@ export function conclude(evidence: Evidence): Verdict {
   };
 }
 
-/** Converts a simulator invariant violation to an anomaly. For an impossible response, `operation` is the one that awaited it. */
+/** Converts a broken invariant to an anomaly. If a response broke it, `operation` is the request that was being answered. */
 export function brokenInvariant(violation: InvariantViolation, operation: number | null = null): Anomaly {
   const { invariant, kind, summary, nodes, event, at, facts } = violation;
   return {

@@ -37,7 +37,7 @@ export interface CorpusEntry {
   readonly spec: CompleteSpec;
 }
 
-/** All entries in a directory, sorted by name. Throws InputError for an unreadable directory or an invalid file, which it names. */
+/** Reads a directory's entries, sorted by name. Throws InputError if the directory is unreadable or a file is invalid. */
 export function readCorpus(directory: string): CorpusEntry[] {
   const files = namesIn(directory)
     .filter((name) => name.endsWith('.json'))

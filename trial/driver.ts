@@ -24,21 +24,21 @@ export type Phase = 'starting' | 'ordeal' | 'healing' | 'final reads' | 'done';
 
 export interface Progress {
   readonly phase: Phase;
-  /** Since the trial began. */
+  /** Time since the trial began. */
   readonly elapsedNs: number;
   readonly ok: number;
   readonly fail: number;
   readonly info: number;
   readonly leader: NodeId | null;
   readonly faults: readonly string[];
-  /** Each running node's last reported role; for other nodes, their state ("paused", "killed", …). */
+  /** The role that each node last reported. A node that is not running shows its state instead, such as "paused". */
   readonly roles: { readonly [node: NodeId]: string };
 }
 
 export interface DriveResult {
   readonly operations: number;
   readonly ok: number;
-  /** Time from the last heal until an operation succeeded again; null if none did within the spec's recovery time. */
+  /** How long after healing the first operation succeeded. Null if none succeeded within the spec's recovery time. */
   readonly recoveredAfterNs: number | null;
   /** When the clients began and when they were told to stop. */
   readonly ordealBeganAt: number;
@@ -49,7 +49,7 @@ export interface DriveResult {
   readonly neverServed: boolean;
   /** The trial was aborted, so missing results prove nothing. */
   readonly abandoned: boolean;
-  /** The main phase's operations in invocation order, each as a client and its sequence number. Excludes final reads. */
+  /** The main phase's operations in invocation order. Each is a pair of client and sequence number. Final reads are not listed. */
   readonly performed: readonly (readonly [client: number, count: number])[];
 }
 
@@ -62,7 +62,7 @@ const PROBE_PAUSE_NS = 100 * MS;
 const CATCH_UP_PAUSE_NS = 20 * MS;
 const OVERLOAD_PAUSE_NS = 50 * MS;
 const CALM_TIMEOUT_MS = 1000;
-/** Attempts at a final read before its key is left unread. */
+/** How many times to try a final read before giving up on its key. */
 const FINAL_READ_TRIES = 5;
 
 /** One client. It gets a new process number after each unknown outcome. */
@@ -74,7 +74,7 @@ interface Worker {
   count: number;
   /** When its last operation was completed. */
   completedAt: number;
-  /** When its next operation is due, if there is a rate. */
+  /** When its next operation is due. Used only if the rate is limited. */
   dueAt: number;
 }
 
@@ -102,7 +102,7 @@ export class Driver {
   #healedAt = 0;
   #neverServed = false;
   readonly #performed: (readonly [client: number, count: number])[] = [];
-  /** For each client, the ascending sequence numbers of the operations to run; null means all. */
+  /** The operations that each client should run, as sorted sequence numbers. Null means all operations. */
   readonly #chosen: readonly (readonly number[])[] | null;
   #afterLastOpen: (() => void) | null = null;
 
@@ -270,7 +270,7 @@ export class Driver {
       worker.dueAt = now;
       return;
     }
-    // Uniform in half to one and a half times the mean interval. A worker that fell behind does not hurry to catch up.
+    // Wait between 0.5 and 1.5 times the mean interval, chosen uniformly. A worker that falls behind does not try to catch up.
     const intervalNs = Math.round((clients * 1e9) / ratePerSecond);
     const drawn = this.#pacing(worker.number, worker.count);
     worker.dueAt = Math.max(worker.dueAt + Math.floor(intervalNs / 2) + below(drawn, intervalNs), now);
@@ -361,7 +361,7 @@ export class Driver {
       );
   }
 
-  /** An operation whose success shows that the system serves: a final read, if there are any. */
+  /** Picks an operation to test whether the system is serving. Uses one of the workload's final reads if it has any. */
   #probe(worker: Worker): Invocation {
     return this.#workload.last()[0] ?? this.#workload.next(worker.number, worker.count++);
   }

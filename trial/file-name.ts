@@ -3,7 +3,7 @@ export function isFileName(name: string): boolean {
   return name.includes('/') || /\.[cm]?[jt]s$/.test(name);
 }
 
-/** "orders" for "./orders.ts". A name that is not a path is returned unchanged. */
+/** Turns "./orders.ts" into "orders". A name that is not a path is returned unchanged. */
 export function fileStem(name: string): string {
   return isFileName(name) ? name.replace(/^.*\//, '').replace(/\.[cm]?[jt]s$/, '') : name;
 }

@@ -6,13 +6,13 @@ import type { TrialSystem, WorldKind } from '../systems/running-system.ts';
 import { type KnownWorkload, WORKLOADS } from '../workload/registry.ts';
 import { InputError } from './input-error.ts';
 
-/** Names of the workloads that the system supports; all of them if its operations are known only after a client connects. */
+/** Lists the workloads that the system supports. If its operations are unknown until a client connects, lists all workloads. */
 export function workloadsFor({ operations }: TrialSystem): string[] {
   const all = [...WORKLOADS.values()];
   return all.filter((one) => operations === undefined || lacking(one, operations).length === 0).map(({ name }) => name);
 }
 
-/** Names of the faults that the system supports in the given world, or by default in any world. */
+/** Lists the faults that the system supports in `world`. If `world` is omitted, any world counts. */
 export function faultsFor({ worlds }: TrialSystem, world?: WorldKind): string[] {
   const possible = world === undefined ? Object.values(worlds) : [worlds[world] ?? new Set<Capability>()];
   return [...FAULTS.keys()].filter((name) => possible.some((can) => missingFor(name, can).length === 0));

@@ -1,4 +1,4 @@
-/** Stored in place of a spec when a trial is an imported history: its origin, how it was read, and how to judge it. */
+/** An imported history has this record instead of a spec. It says where the history came from, and how to read and judge it. */
 
 import { z } from 'zod';
 import { conventions } from '../checker/check-files.ts';
@@ -12,7 +12,7 @@ export interface HistorySource extends HistoryReading {
   readonly history: string;
   /** Notes from the file's parser. */
   readonly notes: readonly string[];
-  /** The number of operations in the file. Fewer in the store means that the import was cut short. */
+  /** The number of operations in the file. If the store has fewer, the import was cut short. */
   readonly operations: number;
 }
 
@@ -34,7 +34,7 @@ export function historySourceOf({ spec, workload }: Pick<TrialRow, 'spec' | 'wor
   return historySourceSchema.safeParse(spec).data ?? null;
 }
 
-/** Options for judging a stored history. They restore its format's conventions, which the operations do not carry. */
+/** Returns the options for judging a stored history. They supply the file format's conventions, which stored operations lack. */
 export function judgedAs(source: HistorySource): JudgeOptions {
   const { model, initial } = source;
   return { model, ...(initial === undefined ? {} : { initial }), ...conventions(readAs(source), source) };

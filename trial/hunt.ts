@@ -1,6 +1,6 @@
 /**
- * Hunting: runs swarm seeds on all cores until a seed or time limit is reached, or a violation is found. Seeds are dispatched in order,
- * in batches, and a hunt waits for every dispatched batch, so the first failing seed does not depend on core speed.
+ * A hunt runs random simulated trials on all cores until it finds a violation or reaches a limit. It dispatches batches of seeds in order
+ * and waits for all of them. The first failing seed therefore does not depend on which core is fastest.
  */
 
 import { availableParallelism } from 'node:os';
@@ -19,11 +19,11 @@ export interface HuntOptions {
   /** The hunt ends at whichever limit it reaches first; null means no limit. */
   readonly seedsMax: number | null;
   readonly budgetMs: number | null;
-  /** Virtual milliseconds of each trial. */
+  /** The length of each trial, in virtual milliseconds. */
   readonly timeMs: number;
   /** Go on after a violation. */
   readonly keepGoing: boolean;
-  /** CPU time after which no more batches are dispatched, excluding earlier hunts in this process. Default: no limit. */
+  /** The hunt starts no more batches after using this much CPU time. Earlier hunts don't count. Default: no limit. */
   readonly cpuBudgetMs?: number;
   /** Whether to check the replicas' invariants (the default), or only the client history. */
   readonly invariants?: boolean;
@@ -47,16 +47,16 @@ export interface HuntTotals {
 export interface HuntResult extends HuntTotals {
   /** Sorted by seed. */
   readonly finds: readonly SeedFinding[];
-  /** Seeds that ended as unknown or broken, by seed. */
+  /** Seeds whose outcome was unknown or broken, in ascending order. */
   readonly spoiled: readonly SeedFinding[];
   readonly interrupted: boolean;
-  /** The cost of the first find; null if nothing was found. */
+  /** The work it took to find the first violation; null if none was found. */
   readonly firstFind: Effort | null;
-  /** The cost up to the report of each find. */
+  /** The work it took to find each violation. */
   readonly efforts: ReadonlyMap<SeedFinding, Effort>;
 }
 
-/** Trials, and virtual, processor and wall time, until a find was reported. */
+/** The number of trials and the time that a hunt had used when it reported a violation. */
 export interface Effort {
   readonly trials: number;
   readonly virtualNs: number;
@@ -74,7 +74,7 @@ export interface Hunters {
 const SEEDS_PER_BATCH = 8;
 /** Per-thread memory limit, so that a runaway thread fails instead of exhausting the machine. */
 const THREAD_MEMORY_MB = 2000;
-/** A young generation large enough for several trials, which makes minor garbage collections less frequent. */
+/** Makes V8's young generation large enough for several trials, so that minor garbage collections are less frequent. */
 const YOUNG_MEMORY_MB = 96;
 
 export function startHunters(threads = availableParallelism()): Hunters {

@@ -14,11 +14,11 @@ export interface HuntTask {
   readonly from: number;
   readonly count: number;
   readonly bugs: readonly string[];
-  /** Virtual milliseconds of each trial. */
+  /** The length of each trial, in virtual milliseconds. */
   readonly timeMs: number;
   /** Whether to check the replicas' invariants. If false, a violation must show in the client history. */
   readonly invariants: boolean;
-  /** End the batch with the first violation. */
+  /** Whether to stop the batch at its first violation. */
   readonly stopAtFind: boolean;
   /** Shared with the main thread. A nonzero value ends the batch after the current trial. */
   readonly stop?: Int32Array;
@@ -35,14 +35,14 @@ export interface SeedFinding {
   readonly operations: number;
   readonly virtualNs: number;
   readonly traceHash: string;
-  /** Trials of this batch up to and including this one, and their virtual time. */
+  /** How many trials the batch had run when this one ended, and how much virtual time they took. */
   readonly batchSeeds: number;
   readonly batchVirtualNs: number;
 }
 
 export interface HuntBatch {
   readonly task: HuntTask;
-  /** Seeds tried; fewer than asked for if the batch ended with a find. */
+  /** How many seeds were tried. This is fewer than requested if a violation ended the batch. */
   readonly seeds: number;
   readonly operations: number;
   readonly virtualNs: number;
@@ -98,7 +98,7 @@ export async function huntBatch(task: HuntTask): Promise<HuntBatch> {
   return { task, seeds, operations, virtualNs, outcomes, marks, findings };
 }
 
-/** A planted bug's aid disables a second safeguard. If a seed fails the same way with the aid alone, it has not caught the bug. */
+/** Whether the seed fails the same way with only the bug's aid, which disables a second safeguard. If so, the bug was not caught. */
 async function aidAloneFails(seed: number, task: HuntTask, oracle: Oracle): Promise<boolean> {
   const [bug, another] = task.bugs;
   if (bug === undefined || another !== undefined || findBug(bug).aid === undefined) return false;

@@ -10,14 +10,14 @@ export class InputError extends Error {
   }
 }
 
-/** "unknown fault "partion" (did you mean "partition"?); available: …" */
+/** Builds an error for an unknown name. It suggests the closest match and lists the available names. */
 export function unknownName(what: string, name: string, all: readonly string[]): string {
   const near = nearest(name, all);
   const hint = near === null ? '' : ` (did you mean "${near}"?)`;
   return `unknown ${what} "${name}"${hint}; available: ${all.join(', ')}`;
 }
 
-/** The closest name, if its edit distance is at most 3 and less than half its length; else null. */
+/** Finds the closest name, or returns null. The edit distance must be at most 3, and less than half the name's length. */
 function nearest(name: string, all: readonly string[]): string | null {
   let best: string | null = null;
   let bestDistance = 4;

@@ -1,6 +1,6 @@
 /**
- * Runs transactions at each isolation level that a system offers and collects the anomalies. Each trial is judged twice: against the
- * promised level, as usual, and against strict serializability, to reveal the anomalies that the level permits.
+ * Runs transactions at each isolation level that a system offers. Each trial is first judged against the promised level. It is then judged
+ * against strict serializability, to reveal the anomalies that the promised level permits.
  */
 
 import { join } from 'node:path';
@@ -19,7 +19,7 @@ import { type CompleteSpec, parseSpec, systemOf } from './spec.ts';
 import { trialData } from './trial-report.ts';
 import { writeWhole } from './write-file.ts';
 
-/** A few clients on a few lists conflict the most, and expose every anomaly within a second (docs/isolation.md). */
+/** A few clients sharing a few lists cause the most conflicts. They expose every anomaly within a second (docs/isolation.md). */
 const CLIENTS = 10;
 
 export interface SurveyOptions {
@@ -50,7 +50,7 @@ export async function surveySystem(name: string, options: SurveyOptions): Promis
   return { name, title, levels };
 }
 
-/** One for each level, weakest first. */
+/** Builds one spec per isolation level, weakest first. */
 function specsOf(system: string, { seed, timeMs }: SurveyOptions): readonly CompleteSpec[] {
   const shared = {
     ...{ seed, system, timeMs, workload: 'list-append', clients: CLIENTS, ratePerSecond: 0, faults: [] },
@@ -108,7 +108,7 @@ function levelFrom(spec: CompleteSpec, trials: readonly SurveyedTrial[], out: st
   };
 }
 
-/** Strongest first. */
+/** Ranks the levels, strongest first. */
 const placeOf = (level: LevelName | 'none'): number =>
   level === 'none' ? LEVEL_NAMES.length : LEVEL_NAMES.indexOf(level);
 

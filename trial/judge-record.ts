@@ -1,4 +1,4 @@
-/** Judges a stored trial, either again or because its recording was cut short. */
+/** Judges a stored trial. Used to recheck a verdict, or to get one for a trial whose recording was cut short. */
 
 import { judge } from '../checker/judge.ts';
 import type { Verdict } from '../checker/verdict.ts';
@@ -12,9 +12,9 @@ import { judgingOf } from './judging.ts';
 import { parseSpec } from './spec.ts';
 
 /**
- * Judges the record, stores the verdict and marks the trial as finished. Only the client history can be judged again. Findings inside the
- * replicas, harness failures and early endings carry over from the first verdict, so judging again never turns them into a pass. Throws
- * InputError if the history has changed since it was recorded.
+ * Judges the record, stores the verdict and marks the trial as finished. Only the client history can be judged again. The new verdict keeps
+ * any replica findings, harness failures and early endings from the first. Such a trial therefore never becomes a pass. Throws InputError
+ * if the history has changed since it was recorded.
  */
 export async function judgeRecord(store: Store, trial: TrialRow): Promise<Verdict> {
   const change = changeOf(store, trial);

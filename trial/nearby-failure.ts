@@ -1,4 +1,4 @@
-/** Any code change may shift a seed's events, so when a seed no longer fails, we search the following seeds for the failure. */
+/** Searches the next few seeds for a failure that its own seed no longer shows. Any code change can shift a seed's events. */
 
 import { type Oracle, oracleOf, sameOracle } from './oracle.ts';
 import { simulateTrial } from './simulate.ts';
@@ -7,13 +7,13 @@ import type { CompleteSpec } from './spec.ts';
 /** How many seeds to try, starting with the spec's own. */
 export const NEARBY_SEEDS = 30;
 
-/** A variant of the spec that fails with the same oracle, or an invariant; null if none is found before `isOver`. */
+/** Finds a variant of the spec that fails the same check or breaks an invariant. Returns null if none is found in time. */
 export async function nearbyFailure(
   spec: CompleteSpec,
   oracle: Oracle,
   isOver: () => boolean = () => false,
 ): Promise<CompleteSpec | null> {
-  // Shrinking kept only the operations that one order of events needed; another order may need the others.
+  // Also try with all operations restored. A different order of events may need some that shrinking removed.
   for (const operations of new Set([spec.operations, null]))
     for (let seed = spec.seed; seed < spec.seed + NEARBY_SEEDS && !isOver(); seed++) {
       const nearby = { ...spec, seed, operations };

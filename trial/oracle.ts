@@ -23,7 +23,7 @@ export function sameOracle(a: Oracle | null, b: Oracle | null): boolean {
   return a !== null && b !== null && a.violation === b.violation && a.invariant === b.invariant;
 }
 
-/** "invariant election safety", "linearizability", "liveness", "crash". */
+/** Names an oracle for display, e.g. "linearizability" or "invariant election safety". */
 export function describeOracle({ violation, invariant }: Oracle): string {
   return invariant === null ? violation : `${violation} ${invariant}`;
 }

@@ -1,4 +1,4 @@
-/** Where a trial's record comes from: version, commit, machine. Stored with it, so that a difference can be noticed later. */
+/** Records the version, commit and machine that ran a trial, so that a rerun can detect what has changed. */
 
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -9,7 +9,7 @@ import { compiled, ordealDirectory, ordealVersion } from '../runtime/compiled.ts
 
 export interface Provenance {
   readonly version: string;
-  /** Commit of Ordeal itself, with "-dirty" when files were changed; null outside a git checkout. */
+  /** Ordeal's own commit, ending in "-dirty" if there are uncommitted changes. Null outside a git checkout. */
   readonly commit: string | null;
   /** Digest of the code that runs and judges trials. */
   readonly code: string;
@@ -64,7 +64,7 @@ function digestOf(program: string): string {
   return hash.digest('hex').slice(0, 16);
 }
 
-/** The commit as twelve hex digits. Null if git is missing or the folder is not the root of a checkout (an installed package). */
+/** Returns the commit as twelve hex digits. Null if git is missing, or if the folder is not the root of a checkout. */
 function commitOf(directory: string): string | null {
   const git = (...args: string[]): string =>
     execFileSync('git', ['-C', directory, ...args], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }).trim();

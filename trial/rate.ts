@@ -21,7 +21,7 @@ export function wilsonInterval(found: number, tries: number): { readonly low: nu
   return { low: found === 0 ? 0 : centre - half, high: found === tries ? 1 : centre + half };
 }
 
-/** "3 of 20, 15 %, 95 % CI 5–36 %"; with a noun "3 of 20 runs, …". */
+/** Formats a rate with its confidence interval, e.g. "3 of 20 runs, 15 %, 95 % CI 5–36 %". The noun is optional. */
 export function describeRate(found: number, tries: number, noun = ''): string {
   const percent = (share: number): string => String(Math.round(share * 100));
   const { low, high } = wilsonInterval(found, tries);
@@ -56,7 +56,7 @@ export function ratesOf(counts: readonly ReproCount[]): Rate[] {
   return [...rates.values()].reverse();
 }
 
-/** "failed again in 3 of 20 runs, 15 %, 95 % CI 5–36 %; 1 failed otherwise". If the trial did not fail, counts the clean runs. */
+/** Says how often reruns failed in the same way, and how often differently. If the original did not fail, counts clean reruns. */
 export function describeReproRate({ oracle, tries, same, other }: Rate): string {
   const rate = describeRate(same, tries, 'run');
   if (oracle === null) return `no failure again in ${rate}`;

@@ -14,7 +14,7 @@ import { storedVerdict } from './repeat.ts';
 /** The result of judging the client history again. */
 export interface Rejudged {
   readonly agrees: boolean;
-  /** The stored and the new outcome (pass, violation or unknown), each with any detail that differs. */
+  /** The stored outcome and the new one. If the verdicts differ in a detail, both texts include it. */
   readonly recorded: string;
   readonly now: string;
 }
@@ -24,8 +24,8 @@ const UNHURRIED_MS = 1500;
 
 /**
  * Judges a trial's history again and compares the outcome, operation counts and failed keys. With `exact`, also compares each anomaly.
- * That is the default if the code is unchanged and both checks were quick, since another version or a timeout may yield a different core
- * for the same history. An unknown outcome (out of time or memory) agrees with any other. Throws InputError for a trial without a
+ * `exact` is on by default only if the code is unchanged and both checks were quick. Another version or a timeout may yield a different
+ * core for the same history. An unknown outcome (out of time or memory) agrees with any other. Throws InputError for a trial without a
  * verdict.
  */
 export async function rejudge(store: Store, trial: TrialRow, exact?: boolean): Promise<Rejudged> {
@@ -63,7 +63,7 @@ export async function rejudge(store: Store, trial: TrialRow, exact?: boolean): P
     : { agrees: false, recorded: `${recorded} (${other.recorded})`, now: `${now} (${other.now})` };
 }
 
-/** The first difference between two verdicts with compatible outcomes, or null. */
+/** Describes the first difference between two verdicts whose outcomes agree. Returns null if there is none. */
 function differenceOf(
   recorded: Verdict,
   now: Verdict,
@@ -118,7 +118,7 @@ function counted(count: number, what: string): string {
 export function differingOperation(store: Store, recorded: string, again: string): string | null {
   const [first, second] = [[...store.readOperations(recorded)], [...store.readOperations(again)]];
   const ends = new Set(first.map(({ completedAt }) => completedAt));
-  /** Version 0.1.0 had a client's next operation begin in the nanosecond in which its last one ended. */
+  /** Allow a 1 ns shift: in version 0.1.0, a client's next operation began at the very time its last one ended. */
   const isAsOf010 = (was: Operation | undefined, is: Operation | undefined): boolean =>
     was !== undefined && ends.has(was.invokedAt) && isDeepStrictEqual({ ...was, invokedAt: was.invokedAt + 1 }, is);
   for (let at = 0; at < Math.max(first.length, second.length); at++) {

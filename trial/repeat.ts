@@ -49,7 +49,7 @@ export function storedSpec(trial: TrialRow): CompleteSpec {
   }
 }
 
-/** A warning if the trial was recorded by different code, else null. */
+/** Returns a warning if the trial was recorded by a different version of the code, and null otherwise. */
 export function otherVersion({ provenance: recorded }: TrialRow): string | null {
   if (isThisCode(recorded)) return null;
   const name = (commit: unknown): string => (typeof commit === 'string' ? commit : 'an unknown commit');
@@ -69,9 +69,9 @@ export interface Repetition {
   readonly same: number;
   /** Tries that failed in a different way. */
   readonly other: number;
-  /** For an unmodified simulated trial, whether every event was the same; otherwise null. */
+  /** Whether every event repeated exactly. Null unless the trial is simulated and was rerun unchanged. */
   readonly sameTrace: boolean | null;
-  /** The variant that was run because the recorded spec no longer fails; otherwise null. Shrinking may have removed operations it needs. */
+  /** Set if the recorded spec no longer fails and a variant ran instead. The variant may restore operations removed by shrinking. */
   readonly nearby: { readonly seed: number; readonly operationsRestored: boolean } | null;
   readonly trials: readonly TrialResult[];
 }
@@ -88,7 +88,7 @@ export interface RepeatOptions {
   readonly onTry?: (so: { readonly tries: number; readonly same: number }) => void;
 }
 
-/** How long to search other seeds when, after a code change, the recorded seed no longer fails. */
+/** How long to search other seeds if the recorded seed no longer fails after a code change. */
 const NEARBY_MS = 10_000;
 
 /** Runs a spec `tries` times and stores each run. `oracle` is the one that detected the recorded failure, or null. */
@@ -134,8 +134,8 @@ export async function repeat(
 }
 
 /**
- * Stores and returns the reproduction count of a trial on processes, which its own record cannot show. Returns null if the count is
- * meaningless: no try completed, faults were left out, or the trial is simulated and therefore deterministic.
+ * Stores and returns how often a trial on real processes was reproduced. Returns null if no try completed or if faults were left out. Also
+ * returns null for a simulated trial, which always repeats exactly.
  */
 export function keepRate(
   store: Store,

@@ -1,4 +1,4 @@
-/** A search thread's task: run a few of a plan's candidates in sequence, until one fails with the plan's oracle. */
+/** The task of one search thread. It runs a few candidate trials in sequence, until one fails the same check as the original. */
 
 import { oracleOf, sameOracle } from './oracle.ts';
 import { type ReplayPlan, replayCandidate } from './replay-in-simulator.ts';
@@ -13,7 +13,7 @@ export interface ReplayTask {
 }
 
 export interface ReplayBatch {
-  /** Candidates tried; fewer than asked for if one was found. */
+  /** How many candidates were tried. This is fewer than requested if one reproduced the failure. */
   readonly tried: number;
   readonly virtualNs: number;
   /** Number of the first candidate that fails with the plan's oracle; null if none does. */

@@ -1,11 +1,10 @@
 /**
- * Replays a trial from real processes in the simulator, with the same spec, the observed fault times, and a different simulated machine
- * on each attempt. A failure that depended on the operating system's scheduling may then be found with a seed, which makes it
- * reproducible.
+ * Replays a trial from real processes in the simulator. Each attempt keeps the spec and fault times, but simulates a different machine.
+ * A failure that depended on OS scheduling may then recur with a seed, which makes it reproducible.
  *
- * A candidate is a function of the plan and its number. Candidates vary the seed (client operations, latencies), the network and disk
- * speed, and how much of the schedule they keep: the last seconds before the anomaly, if they are enough, reproduce it faster than the
- * whole trial. Every second candidate also shifts the faults' start and end times.
+ * Each candidate trial is determined by the plan and its number. Candidates differ in their seed, their network and disk speed, and how
+ * much of the schedule they keep. Replaying only the last seconds before the anomaly is faster, and may be enough. Every second candidate
+ * also shifts the faults' start and end times.
  */
 
 import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, TRUE_CLOCKS } from '../cluster/simulator/options.ts';
@@ -16,7 +15,7 @@ import { TUNING } from '../systems/raft.ts';
 import type { Oracle } from './oracle.ts';
 import { type CompleteSpec, parseSpec } from './spec.ts';
 
-/** The input for generating candidates. Plain data, because it is sent to threads. */
+/** The input for generating candidates. It must be plain data, because it is sent to threads. */
 export interface ReplayPlan {
   readonly spec: CompleteSpec;
   /** The faults as observed, with times relative to the clients' start. */
@@ -29,13 +28,13 @@ export interface ReplayPlan {
 export interface Candidate {
   readonly which: number;
   readonly spec: CompleteSpec;
-  /** For people: how it differs from the recorded trial. */
+  /** A readable description of how this candidate differs from the recorded trial. */
   readonly how: string;
 }
 
 const MS = 1_000_000;
 const SECOND = 1_000 * MS;
-/** How much time before the anomaly is kept; null: all. */
+/** How much of the schedule before the anomaly a candidate keeps. Null keeps all of it. */
 const WINDOWS_NS = [3 * SECOND, 6 * SECOND, 3 * SECOND, 12 * SECOND, 6 * SECOND, null] as const;
 const AFTER_NS = 1_000 * MS;
 const SHIFT_MAX_MS = 200;
@@ -43,7 +42,7 @@ const SHIFT_MAX_MS = 200;
 const LATENCY_MAX_NS = [MS, MS, 5 * MS, 20 * MS, 40 * MS] as const;
 const SYNC_MAX_NS = [MS, MS, 5 * MS, 20 * MS] as const;
 
-/** The plan for a recorded trial; `beganAtNs`: when its clients began, in the trial's time. */
+/** Plans the replay of a recorded trial. `beganAtNs` is when its clients started, on the trial's clock. */
 export function planReplay(
   spec: CompleteSpec,
   faults: readonly FaultRecord[],
@@ -93,7 +92,7 @@ export function replayCandidate(plan: ReplayPlan, which: number): Candidate {
       process: CALM_PROCESS,
       clock: TRUE_CLOCKS,
     },
-    // A client-visible failure must reach the clients again, so do not let an invariant end the trial first.
+    // If clients saw the original failure, turn invariants off. They could end the trial before clients see it again.
     check: { ...plan.spec.check, invariants: plan.oracle.violation === 'invariant' },
   });
   const part = windowNs === null ? 'all its faults' : `the faults of the ${windowNs / SECOND} s before the anomaly`;

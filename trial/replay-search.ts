@@ -1,4 +1,4 @@
-/** Searches the simulator, on all cores, for an anomaly seen on real processes, until it is found or time runs out. */
+/** Tries to reproduce an anomaly from real processes in the simulator. Uses all cores until it succeeds or time runs out. */
 
 import { availableParallelism } from 'node:os';
 import { Piscina } from 'piscina';
@@ -8,7 +8,7 @@ import { type Candidate, type ReplayPlan, replayCandidate } from './replay-in-si
 
 export interface ReplaySearchOptions {
   readonly budgetMs: number;
-  /** Candidates tried at most; null: no limit but the time. */
+  /** The maximum number of candidates to try. With null, only the time limit applies. */
   readonly candidatesMax: number | null;
   readonly threads?: number;
   readonly onProgress?: (progress: ReplayProgress) => void;

@@ -24,12 +24,12 @@ export function subjectOf(reference: string): Subject {
   return specIn(reference) ?? { kind: 'history', file: reference };
 }
 
-/** Trial names contain no dots or slashes. Requiring one here keeps a file from shadowing a trial of the same name. */
+/** A file name must contain a dot or a slash. Trial names never do, so a file can't shadow a trial. */
 function isFile(reference: string): boolean {
   return /[./]/.test(reference) && existsSync(reference) && statSync(reference).isFile();
 }
 
-/** The spec in a file; null if it holds something else. Throws InputError for a spec that is not valid. */
+/** Reads a spec from a file. Returns null if the file holds something else, and throws InputError if the spec is invalid. */
 function specIn(file: string): Subject | null {
   if (statSync(file).size > SPEC_BYTES_MAX) return null;
   let parsed: unknown;

@@ -1,4 +1,4 @@
-/** Running one trial from its spec to its stored verdict and its page. */
+/** Runs one trial, stores its verdict and writes its report. */
 
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,9 +17,9 @@ import { filesOf } from './user-files.ts';
 
 export interface RunOptions extends DriveOptions {
   readonly store: Store;
-  /** The trial's initiator, stored with its provenance. */
+  /** Says what started the trial. It is stored with the trial's provenance. */
   readonly origin?: { readonly [name: string]: Json };
-  /** Called once the trial is registered in the store, with its name. */
+  /** Called with the trial's name once the trial is registered in the store. */
   readonly onBegan?: (id: string) => void;
 }
 
@@ -41,7 +41,7 @@ type Ended = Pick<TrialResult, 'verdict' | 'traceHash' | 'durationNs' | 'recordi
   readonly marks: { readonly [name: string]: number };
 };
 
-/** Runs a trial. Throws InputError for a fault the world can't do; everything else ends in a stored outcome. */
+/** Runs a trial. Throws InputError if the world does not support a fault. Any other problem is stored as the trial's outcome. */
 export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise<TrialResult> {
   const { store } = options;
   const files = filesOf(spec);

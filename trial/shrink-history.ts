@@ -33,7 +33,7 @@ export interface ShrunkFile extends ShrunkTo {
   readonly model: string;
 }
 
-/** The operations of a verdict's first core, renumbered; null if no anomaly has a core. */
+/** Extracts and renumbers the operations of a verdict's first core. Returns null if no anomaly has a core. */
 function coreOf(verdict: Verdict, operations: readonly Operation[]): Operation[] | null {
   const anomaly = verdict.anomalies.find(({ core }) => core.length > 0);
   if (anomaly === undefined) return null;
@@ -47,8 +47,8 @@ function coreOf(verdict: Verdict, operations: readonly Operation[]): Operation[]
 }
 
 /**
- * Stores the core of a trial's first linearizability violation as a trial of its own, judged again by itself. Null if clients saw
- * no contradiction. Throws InputError if the core alone is not rejected.
+ * Stores the core of a trial's first linearizability violation as a new trial, and judges it separately. Returns null if clients saw no
+ * contradiction. Throws InputError if the core alone is not a violation.
  */
 export async function shrinkHistory(store: Store, trial: TrialRow): Promise<ShrunkHistory | null> {
   const verdict = storedVerdict(trial);
@@ -94,7 +94,6 @@ export async function shrinkHistoryFile(file: string, target: string): Promise<S
   return { file: target, model, before: checked.operations.length, after: core.length };
 }
 
-/** Judges one history file. */
 export async function checkFile(file: string) {
   try {
     return await checkHistory(file, await readHistory(file), {});

@@ -25,11 +25,11 @@ export interface ShrinkProgress {
   readonly trying: string;
 }
 
-/** How large a trial is, for a comparison of before and after. */
+/** A trial's size, used to show how much it was shrunk. */
 export interface TrialSize {
-  /** Operations of clients, final reads included. */
+  /** The number of client operations, including final reads. */
   readonly operations: number;
-  /** Faults of the schedule. */
+  /** The number of scheduled faults. */
   readonly faults: number;
   readonly nodes: number;
   readonly clients: number;

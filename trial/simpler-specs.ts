@@ -1,4 +1,4 @@
-/** The ways in which a spec can be made smaller, each a pass over candidates; the largest savings come first. */
+/** The shrinking passes. Each proposes smaller specs in one way, and those that save the most run first. */
 
 import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, TRUE_CLOCKS } from '../cluster/simulator/options.ts';
 import type { ScheduledFault } from '../nemesis/schedule.ts';
@@ -7,8 +7,8 @@ import type { Simulated } from './simulate.ts';
 import { type CompleteSpec, nodeNames } from './spec.ts';
 
 /**
- * Yields candidates; `next` receives whether the previous one was accepted. Candidates derive from the accepted spec, so each pass keeps
- * its own copy up to date.
+ * Yields candidate specs. The caller tells `next` whether it accepted the previous one. Each pass must track the latest accepted spec,
+ * because further candidates build on it.
  */
 export type Candidates = Generator<CompleteSpec, void, boolean>;
 
@@ -107,7 +107,7 @@ function* fewerOperations(spec: CompleteSpec, { drive }: Simulated): Candidates 
   const performed = (drive?.performed ?? []).map(([client, count]): [number, number] => [client, count]);
   const planned = spec.operations?.length ?? Number.POSITIVE_INFINITY;
   let start = spec;
-  // First list the performed operations explicitly, which already drops those after the end.
+  // Start by listing only the operations that actually ran. This drops those planned for after the trial's end.
   if (performed.length < planned) {
     start = { ...spec, operations: performed };
     if (!(yield start)) return;
@@ -115,13 +115,13 @@ function* fewerOperations(spec: CompleteSpec, { drive }: Simulated): Candidates 
   yield* fewerOf(start.operations ?? [], (operations) => ({ ...start, operations }));
 }
 
-/** The minimum number of operations that justifies trying other seeds, and how many seeds to try. */
+/** Other seeds are worth trying only with at least MANY_OPERATIONS operations. DICE is how many seeds to try. */
 const MANY_OPERATIONS = 10;
 const DICE = 16;
 
 /**
- * Some failures depend on byte offsets in a file, or on the order of two messages. Removing any one operation then shifts everything
- * after it and loses the failure. Half of the operations with a different seed may still fail the same way.
+ * Some failures depend on byte offsets in a file, or on the order of two messages. Removing any one operation then shifts everything after
+ * it and loses the failure. So this pass tries half of the operations with other seeds, which may fail the same way.
  */
 function* otherDice(spec: CompleteSpec): Candidates {
   const { operations } = spec;
@@ -144,7 +144,7 @@ function* fewerNodes(spec: CompleteSpec): Candidates {
 function* fewerClients(spec: CompleteSpec): Candidates {
   for (let clients = 1; clients < spec.clients; clients++) {
     const operations = spec.operations?.filter(([client]) => client < clients) ?? null;
-    // Each client keeps its pace.
+    // Scale the total rate, so that the rate per client stays the same.
     const ratePerSecond = Math.ceil((spec.ratePerSecond * clients) / spec.clients);
     if (yield { ...spec, clients, ratePerSecond, operations }) return;
   }
@@ -209,7 +209,7 @@ function* fewerOf<T>(list: readonly T[], make: (rest: T[]) => CompleteSpec): Can
   }
 }
 
-/** The spec with this schedule, and without the kinds of faults that no longer occur in it. */
+/** Replaces a spec's schedule, and drops the kinds of faults that the new schedule does not use. */
 function withSchedule(spec: CompleteSpec, schedule: readonly ScheduledFault[]): CompleteSpec {
   const faults = spec.faults.filter((name) => schedule.some(({ kind }) => kind === name));
   return { ...spec, faults, schedule: [...schedule] };

@@ -30,15 +30,15 @@ export interface Simulated {
   /** The driver's result; null if the trial could not run. */
   readonly drive: DriveResult | null;
   readonly traceHash: string;
-  /** Events of the world until the end of the trial. */
+  /** How many events the simulator processed during the trial. */
   readonly events: number;
   readonly marks: { readonly [name: string]: number };
   readonly virtualNs: number;
 }
 
 /**
- * Runs a simulated trial. The same spec gives the same trace hash, whatever the options. Throws InputError for a fault the
- * world can't do.
+ * Runs a simulated trial. The same spec gives the same trace hash, whatever the options. Throws InputError if the simulator does not
+ * support a fault.
  */
 export async function simulateTrial(spec: CompleteSpec, options: SimulateOptions = {}): Promise<Simulated> {
   const recorder = options.details === false ? new TerseRecorder() : new MemoryRecorder();

@@ -1,6 +1,6 @@
 /**
- * Everything that determines a trial, as one validated record built from flags, a spec file and defaults. It is stored with the trial and
- * used to rerun it.
+ * A spec is one validated record of everything that determines a trial. It is built from flags, a spec file and defaults. It is stored with
+ * the trial, so that the trial can be rerun.
  */
 
 import { z } from 'zod';
@@ -44,7 +44,7 @@ export const specSchema = z.strictObject({
   /** The system's options, from `--set`. */
   options: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])).optional(),
   nodes: z.number().int().min(1).max(9).default(5),
-  /** Extra running nodes that a membership change can add. Default: one if a fault can lose a node, else none. */
+  /** Extra running nodes that a membership change can add. Defaults to 1 if a fault can destroy a node, and to 0 otherwise. */
   spares: z.number().int().min(0).max(9).optional(),
   workload: known('workload', () => WORKLOADS.keys()).default('register'),
   /** Judges the history in place of the workload's own model. */
@@ -60,13 +60,13 @@ export const specSchema = z.strictObject({
   operationTimeoutMs: z.number().int().min(10).max(600_000).default(1000),
   faults: z.array(known('fault', () => FAULTS.keys())).default(DEFAULT_FAULTS),
   /**
-   * Null: clients and faults start once every client has connected. A number: faults start together with the nodes, and clients start
-   * this many milliseconds later.
+   * If set, faults start together with the nodes, and clients start this many milliseconds later. If null, clients and faults both start
+   * once every client has connected.
    */
   clientsAfterMs: z.number().int().min(0).max(60_000).nullable().default(null),
   /** The fault schedule; null to generate it from the seed. */
   schedule: z.array(scheduledFaultSchema).max(100_000).nullable().default(null),
-  /** Restricts clients to these operations, each a client and a zero-based sequence number. Null: as many as time allows. */
+  /** If set, clients run only these operations. Each is a pair of client and zero-based sequence number. */
   operations: z
     .array(z.tuple([z.number().int().min(0), z.number().int().min(0).max(10_000_000)]))
     .max(1_000_000)
@@ -91,8 +91,8 @@ export type Spec = z.output<typeof specSchema> & { readonly spares: number };
 export type SpecInput = z.input<typeof specSchema>;
 
 /**
- * Parses and completes a spec, generating its schedule if it has none. Throws an InputError that names the invalid field. `nameOf`
- * translates that name, because a user who typed a flag does not know the field.
+ * Parses and completes a spec, generating its schedule if it has none. Throws an InputError that names the invalid field. `nameOf` can
+ * replace that name with the flag that the user typed.
  */
 export function parseSpec(
   input: unknown,
@@ -205,7 +205,7 @@ function drawnSchedule(spec: Spec, kinds: readonly Fault[]): ScheduledFault[] {
   return withinLeases(drawn, spec);
 }
 
-/** With lease reads, limits the schedule's clock faults to the drift that leases assume. */
+/** If reads use leases, keeps clock faults within the drift that leases tolerate. */
 export function withinLeases(
   schedule: readonly ScheduledFault[],
   { reads, maxClockDriftPpm }: Pick<Spec, 'reads' | 'maxClockDriftPpm'>,
@@ -216,12 +216,12 @@ export function withinLeases(
   );
 }
 
-/** Each problem with the path of its field, in one line. */
+/** Lists all validation problems on one line, each with the path of its field. */
 function problemsOf(error: z.ZodError, root = '', nameOf = (field: string): string => field): string {
   const problems = error.issues.map((issue) => {
     const [field, ...rest] = issue.path.map(String);
     const name = field === undefined ? [] : [nameOf(field)];
-    // A flag's list is typed as one word, so omit the index; the message names the invalid element.
+    // Omit the list index for a flag, because the user typed the list as one word. The message names the invalid element.
     const inside = name[0]?.startsWith('--') ? rest.filter((part) => !/^\d+$/.test(part)) : rest;
     const where = [...(root === '' ? [] : [root]), ...name, ...inside].join('.');
     const what = problemOf(issue, field?.endsWith('Ms') ? ' ms' : '');
@@ -240,7 +240,7 @@ function problemOf(issue: z.core.$ZodIssue, unit: string): string {
 
 export type CompleteSpec = ReturnType<typeof parseSpec>;
 
-/** "n1" to "nN". */
+/** Returns the names "n1", "n2", and so on. */
 export function nodeNames(count: number): string[] {
   return Array.from({ length: count }, (_, at) => `n${at + 1}`);
 }

@@ -15,7 +15,7 @@ export type Hunted = Pick<SpecInput, 'system' | 'options' | 'workload' | 'model'
 export interface SwarmOptions {
   readonly hunted?: Hunted;
   readonly bugs: readonly string[];
-  /** Virtual milliseconds that clients and faults run. */
+  /** How long clients and faults run, in virtual milliseconds. */
   readonly timeMs: number;
 }
 
@@ -57,7 +57,7 @@ export function swarmSpec(seed: number, options: SwarmOptions): CompleteSpec {
   });
 }
 
-/** Timed faults at the swarm's pace. In 'chased' and 'lagging' worlds, one chase also runs for most of the trial. */
+/** Schedules faults at the frequency that the swarm chose. 'chased' and 'lagging' worlds also get one long chase fault. */
 function scheduleOf(
   { seed, faults, founders, spares, pace, kind }: SwarmConfiguration,
   timeMs: number,

@@ -24,8 +24,8 @@ export interface WrittenReport {
 }
 
 /**
- * The report data of a judged trial: everything stored, except messages far from the moments of interest. If `bundle` is given, the
- * report's commands use that file, for readers without the store. Throws InputError if there is no verdict yet.
+ * Loads a trial's data for its report, leaving out messages far from the times of interest. If `bundle` is given, the report's commands use
+ * that file, for readers without the store. Throws InputError if there is no verdict yet.
  */
 export function trialData(store: Store, id: string, bundle: string | null = null): TrialData {
   const trial = store.getTrial(id);
@@ -93,7 +93,7 @@ function removeIfThere(path: string): void {
   }
 }
 
-/** Commands need --store for any other store. */
+/** Suggested commands need --store unless they use this store. */
 const DEFAULT_STORE = 'ordeal-data';
 
 /** Uses only the base name, so that a report is byte-identical regardless of the working directory. */
@@ -119,7 +119,7 @@ function repeatCommands(store: Store, id: string, bundle: string | null): Repeat
         : [rate, ...(earlier === undefined ? [] : [earlier])].map(describeReproRateAt).join('; before that, '),
     ...(rate === undefined ? {} : { rate: describeReproRate(rate) }),
   };
-  // A bundle is judged again by repro; there is no store to export a history from.
+  // A bundle needs no check command, because repro judges it again. There is also no store to export its history from.
   const check = bundle === null ? [checkAgain(trial, inStore)] : [];
   if (trial.outcome !== 'violation') return [repro, ...check];
   const shrink: RepeatCommand = {
@@ -136,7 +136,7 @@ const PROCESSES_REPRO = [
   `runs the same plan ${PROCESS_TRIES} times and reports how often this failure recurs; not counted yet. The rate is stored with the trial and shown here (--tries 50 for a better estimate)`,
 ] as const;
 
-/** The command that rechecks the history with the original options and limits. An imported history has no other command. */
+/** Builds the command that rechecks the history with the original settings. For an imported history, it is the only command. */
 function checkAgain(trial: TrialRow, inStore: readonly string[]): RepeatCommand {
   const verdict = trial.verdict as unknown as Verdict | null;
   const expect = expectedOfCheck(verdict);
@@ -168,7 +168,7 @@ function fieldsOf(json: Json): { readonly [name: string]: Json } {
   return json as { readonly [name: string]: Json };
 }
 
-/** Describes the expected result of a recheck. A history holds only client operations, not findings about nodes or the harness. */
+/** Says what a recheck should report. This may differ from the verdict, because a history has no node or harness findings. */
 export function expectedOfCheck(verdict: Verdict | null): string {
   const anomalies = verdict?.anomalies ?? [];
   const ofClients = anomalies.filter(({ violation }) => violation === 'linearizability').length;

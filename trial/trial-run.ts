@@ -1,4 +1,4 @@
-/** A trial in progress on a started world: drives it and gathers the evidence for its outcome. */
+/** Drives a trial in a world that has already started, and gathers the evidence for its outcome. */
 
 import { judge } from '../checker/judge.ts';
 import type { Anomaly, Verdict } from '../checker/verdict.ts';
@@ -21,8 +21,8 @@ export interface DriveOptions {
 
 const PROGRESS_EVERY_MS = 250;
 /**
- * An unconfirmed read is usually followed by a stale one, whose report can show the write that it missed. So this invariant does not end
- * a trial, and is reported only if no other one breaks.
+ * Breaking this invariant does not end a trial, and is reported only if no other invariant breaks. An unconfirmed read is usually followed
+ * by a stale read, which makes a clearer report because it shows the missed write.
  */
 const REPORTED_LAST = 'justified read';
 

@@ -27,12 +27,12 @@ import type { SpecInput } from './spec.ts';
 export const FILE_ROLES = ['system', 'workload', 'model', 'node'] as const;
 export type FileRole = (typeof FILE_ROLES)[number];
 
-/** A file that is in use, as it is stored with a trial. */
+/** The record of a loaded user file. It is stored with the trial. */
 export interface GivenFile {
   readonly role: FileRole;
-  /** The name as typed, which specs also use. */
+  /** The name that the user typed. Specs refer to the file by this name. */
   readonly name: string;
-  /** An absolute path, or for a node program its command. */
+  /** The file's absolute path. For a node program, this is the command that runs it. */
   readonly path: string;
   readonly sha256: string;
 }
@@ -91,7 +91,7 @@ function isExecutable(file: string): boolean {
   }
 }
 
-/** Loads those names that refer to files. */
+/** Loads each name that is a file path, and skips built-in names. */
 export async function giveFiles(names: { readonly [role in FileRole]?: string | undefined }): Promise<void> {
   for (const role of FILE_ROLES) {
     const name = names[role];
@@ -119,7 +119,7 @@ const storedSchema = z.array(
 
 /**
  * Imports the files listed in the provenance of a trial that this store recorded itself. Returns a warning for each file that has changed
- * since. `replaced`: roles for which another file or name was given.
+ * since. Skips the roles in `replaced`, which the user has overridden.
  */
 export async function giveRecordedFiles(
   provenance: { readonly [name: string]: Json },
@@ -171,7 +171,7 @@ const SCHEMAS = {
   model: modelSchema,
 };
 
-/** A system may be the definition of a node (defineNode). */
+/** Whether a system file exports a node made with `defineNode`. */
 function isNode(value: unknown): value is NodeDefinition {
   return typeof value === 'object' && value !== null && 'start' in value;
 }

@@ -37,6 +37,6 @@ function removeIfThere(path: string): void {
   try {
     rmSync(path, { force: true });
   } catch {
-    // Its folder is a file, or can't be written to.
+    // The parent path is not a directory, or is not writable.
   }
 }

@@ -12,7 +12,7 @@ export class ChartOverlay {
     box.append(this.#frame, this.#cursor);
   }
 
-  /** Positions both over a chart that is already drawn. */
+  /** Positions the window and the cursor over a chart that is already drawn. */
   update({ chartArea, scales }: Pick<Chart, 'chartArea' | 'scales'>, { from, to, cursor }: ViewState): void {
     const { x } = scales;
     if (x === undefined) return;

@@ -92,7 +92,7 @@ export function chartsOf(root: HTMLElement, model: Model, view: View): void {
     });
     place();
   };
-  // Draw when the charts are about to scroll into view or the browser is idle, so that the timeline is usable first.
+  // Let the timeline load first. Draw the charts once the browser is idle or they are about to scroll into view.
   let near = false;
   const drawFirst = (): void => {
     if (charts.length > 0 || plots.length === 0) return;
@@ -194,7 +194,7 @@ function configuration(
   };
 }
 
-/** The default Chart.js legend omits dash patterns, which distinguish the lines without colour. */
+/** Builds a legend that shows dash patterns, so that lines can be told apart without colour. Chart.js omits them by default. */
 function legendOf(datasets: readonly Dataset[], palette: Palette): LegendItem[] {
   return datasets.map((dataset, datasetIndex) => ({
     text: dataset.label ?? '',
@@ -214,13 +214,13 @@ function highest(datasets: readonly Dataset[]): number {
   return max;
 }
 
-/** The distance between adjacent axis ticks; with a single tick, its distance from zero. */
+/** Returns the distance between adjacent axis ticks. If there is only one tick, returns its distance from zero. */
 function stepOf(marks: readonly { readonly value: number }[]): number {
   const [first, second] = marks;
   return Math.abs((second?.value ?? 0) - (first?.value ?? 0)) || first?.value || 1;
 }
 
-/** "1,500", "0.0005". Four significant digits are enough to distinguish adjacent ticks. */
+/** Formats an axis tick to four significant digits, which is enough to tell adjacent ticks apart. */
 function rounded(tick: number): string {
   return tick.toLocaleString('en', { maximumSignificantDigits: 4 });
 }
@@ -229,7 +229,7 @@ function powersOfTen(tick: number): string | null {
   return Math.abs(Math.log10(tick) - Math.round(Math.log10(tick))) < 1e-9 ? String(Number(tick.toPrecision(1))) : null;
 }
 
-/** Faults as bands behind the lines, anomalies as strokes. */
+/** Draws faults as background bands and anomalies as vertical lines. */
 function bandsPlugin(model: Model): Plugin<'line' | 'scatter'> {
   return {
     id: 'bands',
@@ -323,7 +323,7 @@ function plotsOf(series: Series): Plot[] {
     },
     {
       title: 'Availability',
-      about: 'share of operations that the system answered: ok, or a compare-and-set that saw another value',
+      about: 'share of operations that the system answered, including compare-and-sets that found a different value',
       unit: '% answered',
       logarithmic: false,
       stacked: false,
@@ -375,7 +375,7 @@ function plotsOf(series: Series): Plot[] {
   if (Object.keys(series.commitLag).length > 0)
     plots.push({
       title: 'Commit lag',
-      about: 'entries by which each node’s commit index is behind the highest',
+      about: 'how many entries each node’s commit index lags behind the highest',
       unit: 'entries',
       logarithmic: false,
       stacked: false,

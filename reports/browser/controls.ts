@@ -7,7 +7,7 @@ import { nextAnomaly, stepOperation } from './navigation.ts';
 import { found } from './search.ts';
 import type { View } from './view.ts';
 
-/** A longer list of keys is too long to scroll. Search still finds the others. */
+/** The key selector lists at most this many keys. Search still finds the others. */
 const KEYS_LISTED_MAX = 2000;
 
 export interface Controls {

@@ -1,4 +1,4 @@
-/** Copy buttons, with a fallback for file: pages that may not use the Clipboard API. */
+/** Sets up the copy buttons. They need a fallback, because pages opened from disk may be denied the Clipboard API. */
 
 export function wireCopyButtons(): void {
   for (const button of document.querySelectorAll<HTMLButtonElement>('button[data-copy]'))
@@ -13,7 +13,7 @@ export function wireCopyButtons(): void {
     });
 }
 
-/** Puts text into the clipboard; false when the browser does not let a page do so. */
+/** Copies text to the clipboard. Returns false if the browser does not allow it. */
 export async function copyText(text: string): Promise<boolean> {
   try {
     await navigator.clipboard.writeText(text);

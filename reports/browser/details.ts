@@ -10,7 +10,7 @@ import { firstAtLeast, type Model } from './model.ts';
 import type { Selection, View } from './view.ts';
 
 const LOG_LINES_MAX = 14;
-/** A log of fewer lines leaves room for the record below it. */
+/** If the log has fewer lines than this, the raw record fits below it. */
 const LOG_SHORT = 5;
 const LOG_AROUND_NS = 1e9;
 
@@ -231,7 +231,7 @@ function lastKnown(
   return null;
 }
 
-/** Describes a message that did not arrive: lost, unless the transport reported it as still in flight. */
+/** Describes a message that did not arrive. It counts as lost unless the transport reported it as still in flight. */
 function fateOf(detail: unknown): string {
   const { loss } = (detail ?? {}) as { readonly loss?: unknown };
   return typeof loss === 'string' && loss.startsWith('under way') ? `– ${loss}` : '✗ lost';

@@ -1,4 +1,4 @@
-/** Draws operations: ok solid, fail outlined, info hatched and fading out. Operations out of focus are dimmed. */
+/** Draws operations as bars: solid for ok, outlined for fail, and hatched for info. Operations out of focus are dimmed. */
 
 import type { Operation } from '../../history/operation.ts';
 import { label } from '../wording.ts';
@@ -9,11 +9,11 @@ import type { TickRaster } from './tick-raster.ts';
 
 /** Bars narrower than this are drawn as plain ticks. */
 const TICK_WIDTH = 2.5;
-/** More bars than this in one lane have no room for labels. */
+/** If a lane has more bars than this, there is no room for labels. */
 const LABELLED_MAX = 400;
 /** Radius of the letter before a bar. */
 const BADGE = 7.5;
-/** A core operation is labelled inside its bar if there are at least this many pixels, truncated if necessary. */
+/** A core operation's bar must be this many pixels wide to hold its label. The label is truncated to fit. */
 const INSIDE_MIN = 60;
 
 export interface Emphasis {
@@ -25,7 +25,7 @@ export interface Emphasis {
   readonly lanes: readonly Uint8Array[];
 }
 
-/** Bits of `Emphasis.lanes`. STANDS_OUT (core or search hit): always drawn as a bar. FOCUSED (focused key or search hit): not dimmed. */
+/** Bits of `Emphasis.lanes`. STANDS_OUT forces a full bar for core operations; FOCUSED prevents dimming. Search hits get both. */
 const STANDS_OUT = 1;
 const FOCUSED = 2;
 
@@ -52,7 +52,7 @@ export function emphasisOf(model: Model, found: readonly Operation[] | null, key
 
 type LaneRow = Row & { readonly kind: 'lane' };
 
-/** Rasterises a lane's visible operations that are too short for a bar, and returns the other visible ones. */
+/** Draws a lane's very short operations as pixels. Returns the remaining visible operations, which need bars. */
 export function rasterLane(
   pen: Pen,
   row: LaneRow,
@@ -112,7 +112,7 @@ export function drawBars(pen: Pen, row: LaneRow, bars: readonly Operation[], emp
   }
 }
 
-/** The centre x of an operation's letter: left of its bar, but inside the plot. */
+/** Returns the x at which to centre an operation's letter. It goes left of the bar, but stays inside the plot. */
 function badgeAt(pen: Pen, invokedAt: number): number {
   return Math.max(pen.left + BADGE, pen.x(invokedAt) - BADGE - 1);
 }

@@ -1,9 +1,9 @@
-/** Draws operation counts for the whole record, for pages that hold only a sample. */
+/** Draws operation counts for the whole record. This is needed when the page holds only a sample of the operations. */
 
 import type { Row } from './layout.ts';
 import type { Pen } from './pen.ts';
 
-/** Stacked bars over time: ok, then info and fail on top, as on the map. Bins narrower than a pixel are merged. */
+/** Draws stacked bars with ok at the bottom and info and fail on top. Bins narrower than a pixel are merged. */
 export function drawDensity(pen: Pen, row: Row): void {
   const { context, model, state, palette } = pen;
   const { density } = model.page;

@@ -13,7 +13,7 @@ const UNDER_WAY_NS = 2e9;
 /** Height of a node's bar, in pixels. */
 const BAR = 16;
 
-/** Faint bands behind everything, so that a reader sees what fell within a fault. */
+/** Shades the background during each fault, so that a reader can see what happened while it was active. */
 export function drawFaultShadows(pen: Pen, layout: Layout): void {
   const { context, model, state, palette } = pen;
   context.fillStyle = palette.fault;
@@ -56,7 +56,7 @@ export function drawNodeRow(pen: Pen, row: Row & { readonly kind: 'node' }): voi
   const y = row.y + row.height / 2 - BAR / 2;
   const height = BAR;
   const spans = model.spans.get(row.node) ?? [];
-  // If the node reports roles at all, a span without one means that it is starting.
+  // In a system that reports roles, a node without a role is still starting.
   const tells = spans.some(({ role }) => role !== null);
   for (let i = firstAtLeast(spans, state.from, (one) => one.to); i < spans.length; i++) {
     const span = spans[i];
@@ -99,7 +99,7 @@ export function drawNodeRow(pen: Pen, row: Row & { readonly kind: 'node' }): voi
   drawNodeMarks(pen, row.node, y);
 }
 
-/** Starts, exits and clock changes as small marks above the bar. */
+/** Draws small marks above a node's bar for starts, exits and clock changes. */
 function drawNodeMarks(pen: Pen, node: string, y: number): void {
   const { context, model, state, palette } = pen;
   const events = model.events.get(node) ?? [];
@@ -125,7 +125,7 @@ function drawNodeMarks(pen: Pen, node: string, y: number): void {
   }
 }
 
-/** Draws a line above the nodes, with their terms, wherever several claim to be leader at once. */
+/** Marks periods in which several nodes claim to be leader. The mark is a line above the nodes, labelled with their terms. */
 export function drawRivalries(pen: Pen, y: number): void {
   const { context, model, state, palette } = pen;
   for (const overlap of model.atOnce) {
@@ -142,7 +142,7 @@ export function drawRivalries(pen: Pen, y: number): void {
 }
 
 export interface MessageView {
-  /** Positions of the messages in the window that pass the filter. */
+  /** Indexes of the messages to draw: those that are in the window and match the filter. */
   readonly positions: readonly number[];
   readonly tooMany: boolean;
 }
@@ -167,7 +167,7 @@ export function messagesInView(model: Model, pen: Pick<Pen, 'state'>): MessageVi
   return { positions, tooMany: false };
 }
 
-/** Where a message is drawn: from the edge of one node's bar to the edge of another's, or half way when it was lost. */
+/** Computes a message's line from the sender's bar to the receiver's. A lost message's line stops halfway. */
 export function messageLine(
   pen: Pick<Pen, 'x'>,
   message: MessageRecord,
@@ -179,7 +179,7 @@ export function messageLine(
   const edge = to > from ? BAR / 2 : -BAR / 2;
   const x1 = pen.x(message.sentAt);
   const lost = message.arrivedAt === null;
-  // Draw a lost message half way, with the slope of a fast one.
+  // A lost message has no arrival time, so give it the slope of a fast message.
   const x2 = lost ? x1 + 6 : pen.x(message.arrivedAt ?? message.sentAt);
   return [x1, from + edge, x2, lost ? (from + to) / 2 : to - edge];
 }

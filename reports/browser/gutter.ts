@@ -58,7 +58,7 @@ function nameOf({ model, state }: Pen, row: Row): string {
 }
 
 /**
- * A lane's label: "client 3". A client gets a new number after each unknown outcome, so this uses the operation nearest to the cursor.
+ * Labels a lane, e.g. "client 3". A client's number changes after each unknown outcome, so the label shows the number in use at the cursor.
  * Without a cursor, it shows the first and last numbers in the window: "client 3 → 19".
  */
 function clientAt(lane: Lane | undefined, { cursor, from, to }: ViewState): string {

@@ -26,7 +26,7 @@ export interface Layout {
 
 type RowPart = Row extends infer R ? (R extends Row ? Omit<R, 'y' | 'height'> : never) : never;
 
-/** Clients that touched the key in focus come first, those of the first anomaly's core before the others. */
+/** Clients that used the focused key come first. Among those, clients in the first anomaly's core go on top. */
 export function layoutOf(model: Model, key: string | null): Layout {
   const rows: Row[] = [];
   let y = AXIS;

@@ -44,7 +44,7 @@ async function start(): Promise<void> {
     if (view.readAddress(hash)) place('timeline').scrollIntoView({ block: 'start' });
   };
   addEventListener('hashchange', ({ newURL }) => {
-    // Use the event's URL, because the page may have overwritten location.hash with its own view since.
+    // Use the event's URL, because the page may already have overwritten location.hash.
     readAddress(new URL(newURL).hash);
     timeline.focus();
   });

@@ -1,4 +1,4 @@
-/** The minimap: a strip that counts all of the trial's operations, with a draggable frame for the timeline's window. */
+/** The minimap shows operation counts over the whole trial. Dragging its frame moves the timeline's window. */
 
 import { showsNoEffect } from '../node-timeline.ts';
 import { element } from './element.ts';

@@ -1,4 +1,4 @@
-/** The record indexed for the timeline: clients in lanes and nodes in spans, sorted for binary search. */
+/** Indexes the record for the timeline. Clients are arranged in lanes and node states in spans, both sorted for binary search. */
 
 import type { Operation } from '../../history/operation.ts';
 import type { MessageRecord, NodeEvent } from '../../history/trial-records.ts';
@@ -14,17 +14,17 @@ const LANES_MAX = 240;
 const LANES_APART_MAX = 64;
 
 /**
- * One timeline row of consecutive, non-overlapping processes, usually one client thread. Times and outcomes are copied into typed
- * arrays, because every frame iterates over all visible operations.
+ * One row of the timeline. It holds processes that ran one after another, usually on the same client thread. Times and outcomes are copied
+ * into typed arrays, because every frame iterates over all visible operations.
  */
 export interface Lane {
-  /** In order of call. */
+  /** Sorted by invocation time. */
   readonly operations: readonly Operation[];
   readonly starts: Float64Array;
   readonly ends: Float64Array;
   /** Running maximum of `ends`, for binary search. */
   readonly reached: Float64Array;
-  /** Positions in OUTCOMES. */
+  /** Each operation's outcome, as an index into OUTCOMES. */
   readonly outcomes: Uint8Array;
   /** The lane's processes in order. A client gets a new process number after each unknown outcome. */
   readonly tenures: readonly Tenure[];
@@ -60,7 +60,7 @@ export interface Model {
   readonly faultKinds: readonly string[];
 }
 
-/** End of a bar: a call without an answer reaches to the end of the record. */
+/** Returns the time at which a bar ends. An unanswered call extends to the end of the record. */
 export function endOf(operation: Operation, end: number): number {
   return operation.completedAt ?? end;
 }
@@ -107,7 +107,7 @@ export function modelOf(page: PageData): Model {
 /** A window's start and end are shown to a precision of 1/50 of its length. */
 export const WINDOW_MOMENTS = 50;
 
-/** A time format precise enough to distinguish `moments` points in the window. The cursor needs one per pixel. */
+/** Picks a time format that can distinguish `moments` points in the window. For the cursor, pass one point per pixel. */
 export function scaleWithin(
   { page }: Model,
   { from, to }: { readonly from: number; readonly to: number },
@@ -117,8 +117,8 @@ export function scaleWithin(
 }
 
 /**
- * Gives each process its own lane, or the lane of a process already retired by an unknown outcome. If that needs too many lanes, each
- * process takes the first lane that is free from its first call to its last answer.
+ * Assigns processes to lanes. Normally a lane is reused only after its process ended with an unknown outcome. If that needs too many lanes,
+ * each process takes the first lane that is free from its first call to its last answer.
  */
 function lanesOf(operations: readonly Operation[], end: number): Pick<Model, 'lanes' | 'laneOf' | 'sharesLanes'> {
   const apart = packed(operations, end, false);

@@ -24,7 +24,7 @@ export function nextAnomaly(model: Model, view: View): void {
   view.window(opening.from, opening.to);
 }
 
-/** Selects the next (1) or previous (-1) fault, starting from the selected fault or else the middle of the window. */
+/** Selects the next (1) or previous (-1) fault. If no fault is selected, starts from the middle of the window. */
 export function stepFault(model: Model, view: View, direction: 1 | -1): void {
   const faults = [...model.page.faults].sort((a, b) => a.startedAt - b.startedAt);
   const { selected, from, to } = view.state;
@@ -41,7 +41,7 @@ export function stepFault(model: Model, view: View, direction: 1 | -1): void {
   view.reveal(next.startedAt, next.endedAt ?? model.end);
 }
 
-/** Selects the next or previous operation among the search results, or else on the focused key, or else among all. */
+/** Selects the next or previous operation. Stays within the search results or, without a search, on the focused key if any. */
 export function stepOperation(model: Model, view: View, direction: 1 | -1): void {
   const { selected, key, search, from, to } = view.state;
   const list = found(model, search) ?? model.page.operations;

@@ -1,14 +1,14 @@
-/** Chooses the time window for an anomaly: its whole core if that fits, otherwise the time around the anomaly. */
+/** Chooses the time window for an anomaly. It shows the whole core if that fits, and otherwise the time around the anomaly. */
 
 import type { PageAnomaly } from '../page-data.ts';
 import type { Model } from './model.ts';
 
-/** Time on both sides of an anomaly. */
+/** How much time to show on each side of an anomaly. */
 const AROUND_NS = 2e9;
-/** Showing a longer core would zoom out too far, unless its operations are similarly long. */
+/** A core longer than this is shown whole only if its operations are long, too. Otherwise they would be too small to see. */
 const CORE_MAX_NS = 8e9;
 const CORE_MAX_OPERATIONS = 5;
-/** A core shorter than this fraction of the window would be invisible, as happens in records that count ticks. */
+/** A core shorter than this fraction of the window would be invisible. That happens when times are logical clock ticks. */
 const CORE_SHARE_MIN = 1 / 1000;
 /** Minimum margin on each side of a core. */
 const MARGIN_NS = 0.5e9;

@@ -1,4 +1,4 @@
-/** Colours of the page's style sheet, for canvases, in the scheme the reader has chosen. */
+/** Reads the style sheet's colours, so that canvases match the reader's light or dark theme. */
 
 const NAMES = [
   'page',
@@ -30,7 +30,7 @@ export function readPalette(): Palette {
   return Object.fromEntries(NAMES.map((name) => [name, style.getPropertyValue(`--${name}`).trim()])) as Palette;
 }
 
-/** Calls back when the reader's scheme changes. */
+/** Calls back when the reader switches between the light and dark themes. */
 export function onSchemeChange(changed: () => void): void {
   matchMedia('(prefers-color-scheme: dark)').addEventListener('change', changed);
 }

@@ -52,8 +52,8 @@ export function widthOf(context: CanvasRenderingContext2D, text: string): number
 }
 
 /**
- * All canvas text must go through here. It includes recorded names and values, so characters that hide or reorder text are escaped, as
- * they are everywhere on the page.
+ * Draws text with the same escaping as the rest of the page. All canvas text must go through here, because recorded names and values may
+ * contain characters that hide or reorder text.
  */
 export function drawText(context: CanvasRenderingContext2D, text: string, x: number, y: number): void {
   context.fillText(visible(text), x, y);

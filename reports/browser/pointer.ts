@@ -3,12 +3,12 @@
 import { GUTTER } from './layout.ts';
 import type { Selection, View } from './view.ts';
 
-/** Pointer movement below this is a click, not a drag, in pixels. */
+/** If the pointer moves fewer pixels than this, the gesture is a click rather than a drag. */
 const CLICK_PIXELS = 4;
 
 /** Maps pointer positions to the timeline. */
 interface Surface {
-  /** How far its rows are scrolled. */
+  /** How far the timeline's rows are scrolled. */
   readonly top: () => number;
   readonly timeWidth: () => number;
   readonly timeAt: (x: number) => number;

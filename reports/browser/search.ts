@@ -4,10 +4,10 @@ import type { Operation } from '../../history/operation.ts';
 import { verb } from '../wording.ts';
 import type { Model } from './model.ts';
 
-/** Caches the last search, which the timeline, the table and navigation all request. */
+/** Caches the last search, because the timeline, the table and navigation all need its results. */
 let last: { readonly model: Model; readonly search: string; readonly hits: readonly Operation[] | null } | null = null;
 
-/** Operations that contain every word of the search, in order of time; null for an empty search. */
+/** Lists the operations that match every word of the search, in time order. Returns null for an empty search. */
 export function found(model: Model, search: string): readonly Operation[] | null {
   if (last === null || last.model !== model || last.search !== search)
     last = { model, search, hits: searched(model, search) };

@@ -1,4 +1,4 @@
-/** The operations in the window as a table: what the canvas shows, for readers who can't see it or want the numbers. */
+/** Lists the window's operations in a table, for readers who can't see the canvas or want exact numbers. */
 
 import type { Operation } from '../../history/operation.ts';
 import { duration, moment, stretch } from '../times.ts';

@@ -1,12 +1,12 @@
 /**
- * Draws operations that are too short for a bar directly as pixels. With 100,000 in view, one rectangle each would take tens of
- * thousands of drawing commands per frame. Instead, each lane is three pixel rows copied down its height, so drawing costs the same
- * however many operations share a pixel.
+ * Draws operations that are too short for a bar directly as pixels. With 100,000 in view, one rectangle each would take tens of thousands
+ * of drawing commands per frame. Instead, we compute three rows of pixels per lane and repeat them to fill its height. The cost is then the
+ * same however many operations share a pixel.
  */
 
 import type { Palette } from './palette.ts';
 
-/** One bit per outcome and emphasis. Its position is the index in OUTCOMES, plus three if dimmed. */
+/** A tick sets the bit at its outcome's index in OUTCOMES. Dimmed ticks add this offset to the index. */
 const DIMMED = 3;
 /** Width of a tick, in CSS pixels. */
 const TICK = 1.6;
@@ -23,7 +23,7 @@ export class TickRaster {
     new Uint32Array(1),
     new Uint32Array(1),
   ];
-  /** Pixel colour for each bit set: one table each for a lane's edges, upper half and lower half. */
+  /** Maps each combination of bits to a pixel colour. A lane's edges, upper half and lower half each have their own table. */
   #tables: readonly [Uint32Array, Uint32Array, Uint32Array] = [
     new Uint32Array(64),
     new Uint32Array(64),
@@ -81,7 +81,7 @@ export class TickRaster {
     this.#columns.fill(0);
   }
 
-  /** Marks a tick of the lane that is being filled; `x` and `width` in CSS pixels. */
+  /** Adds a tick to the current lane. `x` and `width` are in CSS pixels. */
   tick(x: number, width: number, outcome: number, focused: boolean): void {
     const bit = 1 << (focused ? outcome : outcome + DIMMED);
     const ratio = this.#ratio;

@@ -1,6 +1,6 @@
 /** Tick positions for a time axis. */
 
-/** Round tick times in nanoseconds: steps of 1, 2 or 5 times a power of ten, at least 90 pixels apart. */
+/** Picks round tick times in nanoseconds, at least 90 pixels apart. The step is 1, 2 or 5 times a power of ten. */
 export function ticks(
   from: number,
   to: number,

@@ -35,7 +35,7 @@ export class Timeline {
   readonly #canvas: HTMLCanvasElement;
   readonly #context: CanvasRenderingContext2D;
   readonly #scroll: HTMLElement;
-  /** As tall as all rows together. The canvas covers only the visible part, and stays fixed while this element scrolls. */
+  /** This element is as tall as all rows together, and scrolls. The canvas stays fixed and covers only the visible part. */
   readonly #sheet: HTMLElement;
   readonly #raster = new TickRaster();
   readonly #map: TrialMap;
@@ -303,7 +303,7 @@ export class Timeline {
     const { totals } = page;
     if (page.operations.length < totals.operations)
       notes.push(
-        `Showing ${plural(page.operations.length, 'operation')} of ${totals.operations.toLocaleString('en')}: those of failing keys and near anomalies, and a sample of the rest; the map and the row “all operations” count every one`,
+        `Showing ${plural(page.operations.length, 'operation')} of ${totals.operations.toLocaleString('en')}. Operations on failing keys and near anomalies have priority; the rest are sampled. The map and the row “all operations” count every one`,
       );
     if (page.messages.length < totals.messages)
       notes.push(

@@ -20,12 +20,12 @@ export interface ViewState {
   /** The key whose operations stand out; null for all. */
   readonly key: string | null;
   readonly search: string;
-  /** "" for all. */
+  /** The message type to show; "" shows all types. */
   readonly messageType: string;
   readonly messageNode: string;
 }
 
-/** Shortest window, in nanoseconds: some records count events instead of time. */
+/** The shortest window, in nanoseconds. It is this small because some records count events instead of time. */
 const SPAN_MIN = 10;
 const ADDRESS_DELAY_MS = 200;
 /** Changes to these fields update the URL. */
@@ -80,7 +80,7 @@ export class View {
     this.set(this.#clamped(from, to));
   }
 
-  /** Zooms by a factor below 1 (in) or above (out), keeping `around` where it is. */
+  /** Zooms in if `factor` is below 1, and out if it is above. The time `around` keeps its position on screen. */
   zoom(factor: number, around = this.state.cursor ?? (this.state.from + this.state.to) / 2): void {
     const { from, to } = this.state;
     const pivot = around < from || around > to ? (from + to) / 2 : around;
@@ -114,7 +114,7 @@ export class View {
     return { from: start, to: start + span };
   }
 
-  /** "#t=8.100000,8.600000&op=1734&key=k7&search=timeout&type=Heartbeat&with=n2". Unset fields are omitted. */
+  /** Encodes the view as a URL fragment, such as "#t=8.100000,8.600000&op=1734&key=k7". Unset fields are omitted. */
   address(): string {
     const { from, to, selected, key, search, messageType, messageNode } = this.state;
     const decimals = to - from < 1e6 ? 9 : to - from < 1e9 ? 4 : 3;
@@ -160,7 +160,7 @@ export class View {
     if (nodes.includes(node)) change.messageNode = node;
     const { selected, at, until } = this.#selectionOf(fields);
     if (selected !== null) change.selected = selected;
-    // A link to just an operation also focuses its key; otherwise the operation could be among the dimmed ones.
+    // If a link names only an operation, focus its key too, so that the operation is not dimmed.
     if (selected?.kind === 'op' && !timed && key === null)
       change.key = this.#model.byIndex.get(selected.index)?.key ?? null;
     this.set(change);

@@ -11,7 +11,7 @@ import { confirmedWrites } from './lost-writes.ts';
 export const BINS = 120;
 
 export interface ComparedTrial {
-  /** As the user wrote it: "redis:wait=1". */
+  /** The system's name as the user typed it, e.g. "redis:wait=1". */
   readonly system: string;
   /** A one-line description of the system; '' if it has none. */
   readonly summary: string;
@@ -24,9 +24,9 @@ export interface ComparedTrial {
   /** How many confirmed writes were lost; null if the workload cannot show that. */
   readonly lost: number | null;
   readonly operations: number;
-  /** Refused, or never answered. */
+  /** How many operations were refused or never answered. */
   readonly unanswered: number;
-  /** Longest time without any answer to any client. */
+  /** The longest period in which no client got an answer. */
   readonly silenceNs: number;
   readonly latency: { readonly p50: number; readonly p99: number } | null;
   /** When the clients started. `lengthNs` is measured from here. */

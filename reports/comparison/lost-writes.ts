@@ -5,7 +5,7 @@ import { changesState } from '../../history/operation-names.ts';
 
 export interface ConfirmedWrites {
   readonly writes: readonly Operation[];
-  /** Indexes of the lost writes; null if the history cannot show losses, e.g. for a register, whose writes overwrite each other. */
+  /** Indexes of the lost writes. Null if losses can't be detected, as in a register, where writes overwrite each other. */
   readonly lost: ReadonlySet<number> | null;
 }
 
@@ -21,7 +21,7 @@ export function confirmedWrites(operations: readonly Operation[]): ConfirmedWrit
   return { writes, lost: new Set(lost.map(({ index }) => index)) };
 }
 
-/** Set elements missing from the last read, although they were acknowledged before that read began. */
+/** Finds set elements that were acknowledged before the last read began, but are missing from its result. */
 function notRead(operations: readonly Operation[]): Operation[] {
   const read = lastOk(operations, 'read');
   if (read === undefined) return [];
@@ -29,7 +29,7 @@ function notRead(operations: readonly Operation[]): Operation[] {
   return confirmedBefore(read, operations, 'add').filter(({ value }) => !found.has(text(value)));
 }
 
-/** Elements that were never dequeued although the queue was drained. Each unanswered dequeue may have taken one of them. */
+/** Finds elements that never came out of a drained queue. Allows for one missing element per unanswered dequeue. */
 function notTaken(operations: readonly Operation[]): Operation[] {
   const last = lastOk(operations, 'dequeue');
   if (last === undefined || last.result !== null) return [];

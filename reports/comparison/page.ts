@@ -1,4 +1,4 @@
-/** The comparison page: each system's lost writes and outages side by side, in one file without scripts. */
+/** Renders a page that compares the systems' lost writes and outages. The page is a single file without scripts. */
 
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { comparisonStyle, pageStyle } from '../browser-bundle.ts';
@@ -22,7 +22,7 @@ export interface Comparison {
   readonly command: string;
 }
 
-/** Height of the bars, and width of one; the picture is stretched to the width of the page. */
+/** The size of one bar, before the picture is stretched to the width of the page. */
 const HEIGHT = 48;
 const BAR = 6;
 

@@ -3,7 +3,7 @@
 import { count, listed, shortened } from '../wording.ts';
 import type { ComparedTrial } from './compared-trial.ts';
 
-/** "redis with wait=1" for "redis:wait=1". */
+/** Turns "redis:wait=1" into "redis with wait=1". */
 export function systemWords(name: string): string {
   return shortened(name.replace(/:(?=[\w-]+=)/, ' with '), 60);
 }

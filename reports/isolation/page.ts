@@ -1,4 +1,4 @@
-/** The page that compares isolation levels: one HTML file without scripts or requests, with links to the reports of its examples. */
+/** Renders the page that compares isolation levels. It is one self-contained HTML file that links to a report for each example. */
 
 import { isolationStyle, pageStyle } from '../browser-bundle.ts';
 import { html, type Markup } from '../escape.ts';
@@ -27,7 +27,7 @@ export function renderIsolationPage({ systems, date, command }: IsolationPage): 
   const transactions = systems.flatMap(({ levels }) => levels).reduce((sum, level) => sum + level.transactions, 0);
   const body = html`<main class="isolation">
 <header><h1>${title}</h1>
-<p>${count(transactions)} transactions ran concurrently at the levels that each database offers. Each number counts anomalies (results that no serial order explains) and links to an example. An anomaly is either <span class="allowed">allowed</span> by the level, or <span class="forbidden">forbidden</span> by the level’s definition.</p></header>
+<p>${count(transactions)} transactions ran concurrently at the levels that each database offers. An anomaly is a result that no serial order explains. Each number counts anomalies and links to an example. Each kind is either <span class="allowed">allowed</span> by the level, or <span class="forbidden">forbidden</span> by the level’s definition.</p></header>
 ${systems.map((system) => table(system, phenomena))}
 <section aria-labelledby="meanings"><h2 id="meanings">What the columns mean</h2><dl class="meanings">${phenomena.map(
     (phenomenon) => html`<div><dt>${phenomenon.title}</dt><dd>${phenomenon.meaning}</dd></div>`,

@@ -1,11 +1,11 @@
-/** The results of testing some systems' isolation levels, shared by the terminal output and the page. */
+/** The results of an isolation survey. Both the terminal output and the page are built from them. */
 
 import type { KindName } from '../../checker/explain/kinds.ts';
 import type { LevelName } from '../../checker/isolation/src/index.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 
 export interface SurveyedSystem {
-  /** "postgres" */
+  /** The system's name, e.g. "postgres". */
   readonly name: string;
   /** "PostgreSQL 15.18" if the system reported a version; otherwise its name. */
   readonly title: string;
@@ -32,9 +32,9 @@ export interface Finding {
   readonly kind: KindName;
   /** Whether the level promises that this never happens. */
   readonly forbidden: boolean;
-  /** In all trials of the level. */
+  /** How often it occurred across all trials at this level. */
   readonly count: number;
-  /** One example in a sentence, and the path of its report relative to the survey's folder. */
+  /** A sentence that describes one example. The path of its report is relative to the survey's folder. */
   readonly sentence: string;
   readonly report: string;
 }
@@ -85,7 +85,7 @@ const SOMETHING_ELSE: Phenomenon = {
   kinds: [],
 };
 
-/** The columns of a table over these systems. */
+/** Selects the phenomena that get a column in the table for these systems. */
 export function phenomenaOf(systems: readonly SurveyedSystem[]): readonly Phenomenon[] {
   const known = PHENOMENA.flatMap(({ kinds }) => kinds);
   const found = systems.flatMap(({ levels }) => levels.flatMap(({ findings }) => findings.map(({ kind }) => kind)));
@@ -97,7 +97,7 @@ export function countOf({ findings }: SurveyedLevel, { kinds }: Phenomenon): num
   return findings.filter(({ kind }) => kinds.includes(kind)).reduce((sum, { count }) => sum + count, 0);
 }
 
-/** "snapshot isolation". Drops the "strong-" prefix (but not "strong-session"), which makes no difference on a single server. */
+/** Spells out a level's name. Drops "strong-", which makes no difference on a single server, but keeps "strong-session". */
 export function levelWords(level: string): string {
   return level === 'none' ? 'no level' : level.replace(/^strong-(?!session)/, '').replaceAll('-', ' ');
 }

@@ -4,7 +4,7 @@ import type { NightPage } from './night-page.ts';
 import { outcomeOfItem, outcomeOfNight, sentenceOfNight } from './outcome.ts';
 import { describeMemory } from './trends.ts';
 
-/** GitHub shows ten errors and ten warnings of a step, and drops the rest. */
+/** GitHub shows at most ten errors and ten warnings per step. */
 const SHOWN_MAX = 10;
 const MESSAGE_CHARS_MAX = 1500;
 
@@ -36,7 +36,7 @@ function limited(lines: readonly string[], level: 'error' | 'warning'): string[]
   return [...lines.slice(0, SHOWN_MAX - 1), command(level, 'Ordeal', `${rest} more failures: see the summary`)];
 }
 
-/** `::error title=…::…`, escaping every character that would end a value or a command. */
+/** Formats a workflow command such as `::error title=…::…`. Escapes characters that would end a value or the command. */
 function command(level: 'error' | 'warning', title: string, message: string): string {
   const data = (text: string): string => text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
   const property = data(title.slice(0, 200)).replaceAll(':', '%3A').replaceAll(',', '%2C');

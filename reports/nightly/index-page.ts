@@ -1,4 +1,4 @@
-/** A night's index page: one HTML file without scripts or requests, with links to the trials' reports. */
+/** Renders a night's index page. It is one self-contained HTML file that links to the trials' reports. */
 
 import type { Night, NightItem } from '../../history/night-records.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
@@ -22,7 +22,7 @@ import { describeMemory, failureTitle } from './trends.ts';
 
 /** Maximum rows per table. Failures come first. */
 const ROWS_MAX = 3000;
-/** Items listed per fingerprint: before the list is expanded, and in total. */
+/** How many items a failure lists at first, and how many once the reader expands the list. */
 const FIRST_ITEMS = 4;
 const ITEMS_MAX = 200;
 

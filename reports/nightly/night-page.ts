@@ -22,7 +22,7 @@ export interface NightPage {
   readonly trends: readonly Trend[];
 }
 
-/** `earlier` is oldest first. Only its last `nights` entries decide whether a failure is new. */
+/** Pass `earlier` oldest first. A failure counts as new if it is not in the last `nights` of them. */
 export function nightPage(night: Night, earlier: readonly Night[], nights = MEMORY_NIGHTS): NightPage {
   const others = earlier.filter(({ id }) => id !== night.id).slice(-TREND_NIGHTS);
   return {

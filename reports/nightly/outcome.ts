@@ -1,4 +1,4 @@
-/** A night's overall outcome. Fails closed: items that did not run count against it, canaries most of all. */
+/** Derives a night's overall outcome. A night cannot pass if any item was skipped. */
 
 import type { Night, NightItem } from '../../history/night-records.ts';
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../../history/outcome.ts';
@@ -11,7 +11,7 @@ export function outcomeOfItem({ outcome, kind }: NightItem): TrialOutcome {
   return outcome ?? (kind === 'canary' ? 'broken' : 'unknown');
 }
 
-/** The worst outcome of any item. A night with neither trials nor a hunt is vacuous at best. */
+/** Returns the worst outcome of any item. A night that has neither trials nor a hunt cannot pass. */
 export function outcomeOfNight({ items }: Night): TrialOutcome {
   const outcomes = items.map(outcomeOfItem);
   if (!items.some(({ kind }) => kind === 'trial' || kind === 'hunt')) outcomes.push('vacuous');
@@ -33,7 +33,7 @@ export function tallyOf(items: readonly NightItem[]): Tally {
 /** How many skipped items the sentence names; the rest are only counted. */
 const NAMED_MAX = 3;
 
-/** "Night of 2026-11-21: 2 violations. 17 of 18 checks ran; not run: trial/small/kv/partition." Problems come first. */
+/** Summarises a night, problems first: "Night of 2026-11-21: 2 violations. 17 of 18 checks ran; not run: …". */
 export function sentenceOfNight(night: Night): string {
   const { items } = night;
   const tally = tallyOf(items);
@@ -62,7 +62,7 @@ export function sentenceOfNight(night: Night): string {
 /** Introduces the commands that repeat a night's failures. */
 export const WHERE_TO_REPEAT = `Run “repro” in the folder that contains this night’s index.html. Run the other commands below in the tested project. ${WITHOUT_NPX}`;
 
-/** The command that repeats the night, with every flag that affects the plan. The configuration must be unchanged. */
+/** Builds the command that repeats the night. It gives the same plan as long as the configuration has not changed. */
 export function repeatOfNight({ date, shard, budgetMs, bugs, config, system, workload }: Night): string {
   // A shard's budget was rounded to milliseconds, so round the total to a tenth of a second.
   const seconds = Math.round((budgetMs * (shard?.count ?? 1)) / 100) / 10;

@@ -1,4 +1,4 @@
-/** A night as Markdown, for the summary of a CI run: what failed and whether it is new, the canaries, the trends. Kept small. */
+/** Writes a short Markdown summary of a night for CI. It covers new and known failures, canaries and trends. */
 
 import type { NightItem } from '../../history/night-records.ts';
 import { visible } from '../../runtime/visible.ts';
@@ -17,7 +17,7 @@ import {
 } from './outcome.ts';
 import { describeMemory, type Trend } from './trends.ts';
 
-/** GitHub rejects summaries over 1 MiB; even this much is more than anyone reads. */
+/** GitHub allows summaries of up to 1 MiB, but nobody reads that much. */
 const SUMMARY_CHARS_MAX = 60_000;
 const FAILURES_MAX = 40;
 const ITEMS_OF_FAILURE_MAX = 5;

@@ -22,14 +22,14 @@ export interface Memory {
   readonly last: string | null;
 }
 
-/** A failure of an earlier night that this one did not have. */
+/** A failure that occurred on an earlier night, but not on this one. */
 export interface GoneFailure {
   readonly fingerprint: Fingerprint;
   readonly seenOn: number;
   readonly last: string;
 }
 
-/** Groups a night's failures by fingerprint, violations first, each with its history in `earlier` (oldest first). */
+/** Groups a night's failures by fingerprint, violations first. Looks each one up in `earlier`, which must be oldest first. */
 export function failuresOf(night: Night, earlier: readonly Night[], nights = MEMORY_NIGHTS): NightFailure[] {
   const remembered = before(night, earlier, nights);
   const groups = new Map<string, NightItem[]>();
@@ -54,8 +54,8 @@ export function failuresOf(night: Night, earlier: readonly Night[], nights = MEM
 }
 
 /**
- * Failures of earlier nights that this night did not have, most recently seen last. Empty for an incomplete night, which cannot show
- * that a failure is gone.
+ * Lists earlier failures that did not recur this night, ending with the most recently seen. Returns nothing for an incomplete night, which
+ * cannot show that a failure is gone.
  */
 export function goneSince(night: Night, earlier: readonly Night[], nights = MEMORY_NIGHTS): GoneFailure[] {
   if (!isComplete(night)) return [];
@@ -81,7 +81,7 @@ export function failureTitle({ title, outcome }: Fingerprint): string {
   return words.replace(/ \(at least #[^)]*\)/g, '').replaceAll('#', 'N');
 }
 
-/** "new", "seen on 3 of the last 14 nights, first on 2026-11-08". */
+/** Says whether a failure is new or known, e.g. "seen on 3 of the last 14 nights, first on 2026-11-08". */
 export function describeMemory({ nights, seenOn, first }: Memory): string {
   if (nights === 0) return 'new: there is no earlier night to compare with';
   if (seenOn === 0) return `new: not seen on the last ${nights === 1 ? 'night' : `${nights} nights`}`;
@@ -116,7 +116,7 @@ export interface TrendPoint {
   readonly recoveryNs: number | null;
   readonly p99Ns: number | null;
   readonly checkMs: number | null;
-  /** Wall milliseconds until each canary was caught, by its name; null if it was missed. */
+  /** Maps each canary's name to the wall-clock milliseconds it took to catch, or to null if it was missed. */
   readonly canaries: { readonly [name: string]: number | null };
 }
 
@@ -158,7 +158,7 @@ export interface Trend {
   readonly points: readonly { readonly night: string; readonly date: string; readonly value: number | null }[];
 }
 
-/** All trends over these nights (oldest first), including each canary's time to detection. */
+/** Computes all trends, including the time taken to catch each canary. Pass the nights oldest first. */
 export function trendsOf(nights: readonly Night[]): Trend[] {
   const points = nights.map(trendPoint);
   const trend = (name: string, unit: Trend['unit'], of: (point: TrendPoint) => number | null): Trend => ({

@@ -19,7 +19,7 @@ export interface Answer {
 
 export interface Route<P extends Fields | undefined, Q extends Fields | undefined, B extends z.ZodType | undefined> {
   readonly method: 'get' | 'post' | 'delete';
-  /** Below /api/v1, with parameters in braces. */
+  /** The path relative to /api/v1, with parameters in braces. */
   readonly path: string;
   readonly id: string;
   readonly tag: string;
@@ -34,7 +34,7 @@ export interface Route<P extends Fields | undefined, Q extends Fields | undefine
   readonly gives: {
     readonly [status: string]: { readonly description: string; readonly json?: z.ZodType; readonly media?: string };
   };
-  /** Returns the answer, or null after it has written to the response itself. */
+  /** Returns the answer, or null if the handler has written the response itself. */
   handle(request: {
     readonly params: Parsed<P>;
     readonly query: Parsed<Q>;

@@ -76,7 +76,7 @@ export function faultJson(fault: FaultRecord): z.output<typeof faultSchema> {
   };
 }
 
-/** Maximum faults returned with a trial; its report has them all. */
+/** The API returns at most this many faults with a trial. The report has all of them. */
 export const FAULTS_MAX = 500;
 
 export const trialSchema = z
@@ -181,7 +181,7 @@ export function progressJson(progress: NonNullable<Job['progress']>): z.output<t
   return { ...rest, elapsedMs: elapsedNs / 1e6, faults: [...faults], roles: { ...roles } };
 }
 
-/** The location of a job, for a 202. */
+/** Builds the 202 response that tells a client where to find its job. */
 export function jobAnswer(job: Job): { status: 202; json: z.output<typeof jobSchema>; location: string } {
   return { status: 202, json: jobJson(job), location: `/api/v1/queue/${job.number}` };
 }

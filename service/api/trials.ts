@@ -1,4 +1,4 @@
-/** /api/v1/trials: start, list, show, cancel, judge again, run again, delete; verdicts, operations, reports, bundles. */
+/** /api/v1/trials: routes that manage trials and serve their verdicts, operations, reports and bundles. */
 
 import { randomBytes } from 'node:crypto';
 import { createReadStream, mkdirSync, rmSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Uploads of histories to judge and bundles to import. The request body is the file, and is streamed to disk. */
+/** Routes for uploading histories and bundles. The request body is the file, and is streamed to disk. */
 
 import type { Request } from 'express';
 import { z } from 'zod';

@@ -46,7 +46,7 @@ export function watch(panel: HTMLElement): void {
     on('trial', (data) => {
       const { trial } = JSON.parse(data) as { trial: string };
       if (location.pathname.startsWith('/trials/')) return;
-      // Close the stream before going to the trial's page, or an immediate `ended` event would reload the job's page.
+      // Close the stream first. Otherwise an `ended` event could reload this page before the browser leaves it.
       source.close();
       location.replace(`/trials/${encodeURIComponent(trial)}`);
     });

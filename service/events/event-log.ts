@@ -17,7 +17,7 @@ export interface ServiceEvent {
   readonly data: Json;
 }
 
-/** Events of one job or one trial only; without either, all. */
+/** Restricts events to one job or one trial. An empty filter matches all events. */
 export interface EventFilter {
   readonly job?: number | undefined;
   readonly trial?: string | undefined;
@@ -53,7 +53,7 @@ export class EventLog {
     return { oldest, newest };
   }
 
-  /** Events after a number, oldest first. */
+  /** Lists the events that follow `id`, oldest first. */
   after(id: number, filter: EventFilter, limit: number): ServiceEvent[] {
     const rows = this.#db
       .prepare(

@@ -58,7 +58,7 @@ async function compared(trialService: TrialService, left: string, right: string)
           spec.map(({ field, a: x, b: y }) => [html`<code>${field}</code>`, x, y]),
         )
   }</section>
-<section><h2>Latency and rate</h2><div class="charts js-only"><figure class="chart"><figcaption>ok answers per second</figcaption><div class="chart-box"><canvas data-compare="rate" role="img" aria-label="ok answers per second, A and B"></canvas></div></figure><figure class="chart"><figcaption>latency of ok, p99, ms</figcaption><div class="chart-box"><canvas data-compare="p99" role="img" aria-label="99th percentile of latency, A and B"></canvas></div></figure></div><script type="application/json" id="compare-data">${scriptJson(data)}</script>
+<section><h2>Latency and rate</h2><div class="charts js-only"><figure class="chart"><figcaption>ok answers per second</figcaption><div class="chart-box"><canvas data-compare="rate" role="img" aria-label="ok answers per second, A and B"></canvas></div></figure><figure class="chart"><figcaption>p99 latency of ok answers (ms)</figcaption><div class="chart-box"><canvas data-compare="p99" role="img" aria-label="99th percentile of latency, A and B"></canvas></div></figure></div><script type="application/json" id="compare-data">${scriptJson(data)}</script>
 ${measureTable('Numbers', measures)}</section>
 <section><h2>Schedule</h2><p>${sameSchedule ? 'Both had the same schedule of faults.' : 'The schedules of faults differ.'}</p><div class="pair">${faults('A', a.faults)}${faults('B', b.faults)}</div></section>
 ${marks.length === 0 ? null : html`<section><h2>Coverage</h2>${measureTable('Rare states reached', marks)}</section>`}`;

@@ -77,14 +77,14 @@ export function trialLink(id: string): Markup {
   return html`<a href="/trials/${id}">${id}</a>`;
 }
 
-/** "2026-11-21 04:03" in UTC, with its age for tooltips and screen readers. */
+/** Shows a UTC time such as "2026-11-21 04:03". Tooltips and screen readers also get its age. */
 export function when(ms: number | null): Markup {
   if (ms === null) return html`–`;
   const iso = new Date(ms).toISOString();
   return html`<time datetime="${iso}" title="${ageOf(Date.now() - ms)}">${iso.slice(0, 10)} ${iso.slice(11, 16)}</time>`;
 }
 
-/** "1.2 s", "3 min 4 s". */
+/** Formats a duration, e.g. "1.2 s" or "3 min 4 s". */
 export function seconds(ns: number | null): string {
   if (ns === null) return '–';
   const s = ns / 1e9;
@@ -120,7 +120,7 @@ export function table(
   )}</tbody></table></div>`;
 }
 
-/** A button that changes something: a form of its own, so that it works without scripts. */
+/** Renders an action button in its own form, so that it works without JavaScript. */
 export function action(path: string, name: string, fields: Content = null, style = ''): Markup {
   return html`<form class="action" method="post" action="${path}">${fields}<button type="submit" class="${style}">${name}</button></form>`;
 }
@@ -134,7 +134,7 @@ export const JOB_WORDS: { readonly [state in JobState]: string } = {
   interrupted: 'interrupted',
 };
 
-/** Rows of trials as a table; with `pick`, two can be chosen to be compared. */
+/** Renders a table of trials. `pick` adds checkboxes for choosing two trials to compare. */
 export function trialTable(trials: readonly TrialLine[], label: string, pick = false): Markup {
   const chosen = ({ id }: TrialLine): Markup =>
     html`<input type="checkbox" name="t" value="${id}" aria-label="Compare ${id}">`;

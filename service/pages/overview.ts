@@ -50,7 +50,7 @@ function standing({ what, outcome: of, at, name }: Standing, nights: readonly Ni
   return html`<header class="verdict ${of ?? 'none'}"><div class="verdict-line">${outcome(of, 'no result')}</div>${told}</header>`;
 }
 
-/** The latest finished night's failures, and the items that it skipped, with reasons. */
+/** Lists the failures of the latest finished night. Also lists the items that it skipped, and why. */
 function attention(trialService: TrialService, nights: readonly Night[]): Markup | null {
   const night = nights.findLast(({ endedAt }) => endedAt !== null);
   if (night === undefined) return null;
@@ -70,7 +70,7 @@ function attention(trialService: TrialService, nights: readonly Night[]): Markup
       trial === null ? '–' : trialLink(trial),
     ];
   });
-  // An interrupted item has no fingerprint, and still keeps the night from passing.
+  // List interrupted items too. They have no fingerprint, but they keep the night from passing.
   for (const item of night.items)
     if (item.state !== 'not-run' && item.fingerprint === null && item.outcome !== null && item.outcome !== 'pass')
       rows.push([

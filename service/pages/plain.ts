@@ -4,7 +4,7 @@ import { html } from '../../reports/escape.ts';
 import type { ProblemBody } from '../problem.ts';
 import type { Page } from './layout.ts';
 
-/** `to`: the page that was asked for. */
+/** `to` is the page to return to after login. */
 export function loginPage(wrong: boolean, to: string): Page {
   const body = html`<h1>Log in</h1>
 ${wrong ? html`<p class="error" role="alert">Wrong token.</p>` : null}

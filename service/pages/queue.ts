@@ -1,4 +1,4 @@
-/** The queue page and the job page, which shows an upload's progress until its trial exists. */
+/** The queue page and the job page. The job page shows an upload's progress until its trial exists. */
 
 import { html, type Markup } from '../../reports/escape.ts';
 import { shortened } from '../../reports/wording.ts';

@@ -1,4 +1,4 @@
-/** A trial's page: a live view while it runs, then its report with a link to manage the trial. */
+/** A trial's page. It shows a live view while the trial runs, and the report afterwards. */
 
 import type { TrialRow } from '../../history/stored-trial.ts';
 import { html, type Markup } from '../../reports/escape.ts';
@@ -14,7 +14,7 @@ import { action, navigation, outcome, type Page, seconds, trialLink, when } from
 
 const NOTES_SHOWN = 20;
 
-/** Whether to show the report as the trial's page: the trial is finished and has no active job. */
+/** Whether the trial's page should show its report. It does once the trial is finished and has no active job. */
 export function isReported(trialService: TrialService, id: string): boolean {
   const row = trialService.trial(id);
   const job = trialService.parts.jobs.ofTrial(id);
@@ -23,7 +23,7 @@ export function isReported(trialService: TrialService, id: string): boolean {
   );
 }
 
-/** The navigation above a report. The report may not load images, so it has no icon. */
+/** Renders the navigation bar above a report. The bar has no icon, because reports are not allowed to load images. */
 export function reportBar(id: string, readOnly: boolean): Markup {
   const manage = html`<a class="manage" href="/trials/${id}/manage">${readOnly ? 'Download' : 'Run again, download, delete …'}</a>`;
   return navigation('/trials', readOnly, null, manage);
@@ -59,7 +59,7 @@ function head(row: TrialRow, bugs: readonly string[], sentence: string | null, f
       ? row.state === 'running'
         ? 'This trial is running.'
         : source === null
-          ? 'The recording of this trial was cut short. What was recorded can be judged.'
+          ? 'The recording of this trial was cut short. You can still judge the part that was recorded.'
           : failure === null
             ? 'This history has not been judged yet.'
             : `This history could not be judged: ${shortened(failure, 600)}`

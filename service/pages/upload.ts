@@ -16,13 +16,13 @@ export function uploadPage(bytesMax: number): Page {
     ...all.map(({ name, summary }): Choice => [name, `${name}: ${summary}`]),
   ];
   const body = html`<h1>Check a history</h1>
-<p>Submit a history from Jepsen, Knossos, Porcupine or your own tests to get a verdict and a report. You can also import an Ordeal bundle. At most ${Math.floor(bytesMax / 2 ** 20)} MiB; gzip is recognised.</p>
+<p>Submit a history from Jepsen, Knossos, Porcupine or your own tests to get a verdict and a report. You can also import an Ordeal bundle. The file can be up to ${Math.floor(bytesMax / 2 ** 20)} MiB, and may be gzipped.</p>
 <form class="fields js-only" id="upload" data-max="${bytesMax}">
 <label>File<input type="file" name="file" required></label>
 <div class="grid halves">
-${setting('model', 'model', named(OFFERED_MODELS), 'Defines which results are correct. Detected from the operation names.')}
+${setting('model', 'model', named(OFFERED_MODELS), 'Defines which results are correct. By default, it is detected from the operation names.')}
 ${setting('format', 'format', named(FORMATS), 'Detected from the start of the file.')}
-<div><label>initial value<input type="text" name="initial" maxlength="${INITIAL_CHARS_MAX}" placeholder="model default" autocomplete="off" spellcheck="false" aria-describedby="about-initial"></label><p class="about" id="about-initial">What a register, key or counter holds before the first operation, as JSON: <code>0</code>, <code>"text"</code>. For a semaphore: the number of permits.</p></div>
+<div><label>initial value<input type="text" name="initial" maxlength="${INITIAL_CHARS_MAX}" placeholder="model default" autocomplete="off" spellcheck="false" aria-describedby="about-initial"></label><p class="about" id="about-initial">Enter the starting value of a register, key or counter as JSON, such as <code>0</code> or <code>"text"</code>. For a semaphore, enter the number of permits.</p></div>
 ${setting(
   'nilReads',
   'a read that returned nil',
@@ -39,13 +39,13 @@ ${setting(
   [RECOGNISED, ['yes', 'yes: judge each key separately'], ['no', 'no: even if they look like it']],
   html`Jepsen’s independent tests write the key in front of each value: <code>[:x 1]</code> is the value 1 of <code>:x</code>. Choose “no” if your values are themselves two-element lists.`,
 )}
-<div><label>column names<input type="text" name="columns" maxlength="${INITIAL_CHARS_MAX}" placeholder="auto-detect" autocomplete="off" spellcheck="false" aria-describedby="about-columns"></label><p class="about" id="about-columns">For a table or JSON that names its fields differently: <code>process=who,f=verb,key=item</code>.</p></div>
+<div><label>column names<input type="text" name="columns" maxlength="${INITIAL_CHARS_MAX}" placeholder="auto-detect" autocomplete="off" spellcheck="false" aria-describedby="about-columns"></label><p class="about" id="about-columns">If your table or JSON uses other field names, map them like this: <code>process=who,f=verb,key=item</code>.</p></div>
 </div>
 <p><button type="submit" class="primary">Upload</button> <progress max="1" value="0" hidden aria-label="Uploaded"></progress></p>
 <p role="status" id="upload-said"></p>
 </form>
 <section><h2>From the command line</h2><pre class="log" tabindex="0">curl --data-binary @history.edn -H 'Content-Type: application/octet-stream' \\
-  'http://THIS-SERVICE/api/v1/checks?name=history.edn'</pre><p>This returns a job; <code>GET /api/v1/queue/JOB?wait=30</code> waits for it and names the resulting trial. The same options as URL parameters: <code>&model=</code>, <code>&format=</code>, <code>&initial=3</code>, <code>&nilReads=value</code> or <code>any</code>, <code>&tuples=yes</code> or <code>no</code>, and <code>&columns=process=who,f=verb</code>.</p></section>`;
+  'http://THIS-SERVICE/api/v1/checks?name=history.edn'</pre><p>This returns a job; <code>GET /api/v1/queue/JOB?wait=30</code> waits for it and names the resulting trial. You can pass the form’s options as URL parameters: <code>&model=</code>, <code>&format=</code>, <code>&initial=3</code>, <code>&nilReads=value</code> or <code>any</code>, <code>&tuples=yes</code> or <code>no</code>, and <code>&columns=process=who,f=verb</code>.</p></section>`;
   return { title: 'Check a history', under: '/upload', body };
 }
 

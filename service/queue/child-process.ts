@@ -1,4 +1,4 @@
-/** Runs one task in a child process with time and memory limits. The child outlives neither the task nor the service. */
+/** Runs one task in a child process with time and memory limits. The child exits when the task ends or the service stops. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { bornOf } from '../../history/writer-identity.ts';
@@ -90,7 +90,7 @@ function killGroup(pid: number): void {
   try {
     process.kill(-pid, 'SIGKILL');
   } catch {
-    // Gone already.
+    // The process has already exited.
   }
 }
 

@@ -34,7 +34,7 @@ const ERROR_CHARS_MAX = 600;
 interface Running {
   readonly child: TaskProcess;
   ended: Extract<FromChild, { type: 'ended' }> | null;
-  /** Why it was asked to stop, if it was. */
+  /** Why the job was asked to stop; null if it was not. */
   stopping: 'cancelled' | 'interrupted' | null;
   /** How long the service waits for this job on shutdown. */
   readonly graceMs: number;
@@ -151,7 +151,7 @@ export class JobRunner {
     this.#running.delete(number);
     const { ended, stopping } = running;
     if (ended === null) {
-      // Killed, perhaps after its result was stored: then nothing was lost.
+      // The child was killed. If it had already stored its result, nothing was lost.
       const outcome = this.#storedOutcome(number);
       const state = stopping ?? (outcome === null ? 'failed' : 'done');
       this.#end(number, state, outcome, state === 'failed' ? deathOf(code, signal, words) : null);
@@ -173,7 +173,7 @@ export class JobRunner {
     onEnded(job);
   }
 
-  /** A job that was running when the service died. Its process may still be there; its trial may even have finished. */
+  /** Cleans up a job that was running when the service died. Its process may still be alive, or its trial may have finished. */
   #settleLeftover(job: Job): void {
     const { jobs, listing } = this.#parts;
     const process = jobs.processOf(job.number);
@@ -185,7 +185,7 @@ export class JobRunner {
     this.#end(job.number, outcome === null ? 'interrupted' : 'done', outcome, outcome === null ? why : null);
   }
 
-  /** The stored outcome of a job's trial, however its process ended. Null for a rejudge job, whose outcome could be the old one. */
+  /** Reads the outcome of a job's trial from the store. Returns null for a rejudge job, because the stored outcome may be stale. */
   #storedOutcome(number: number): TrialOutcome | null {
     const job = this.#parts.jobs.get(number);
     if (job === null || job.trial === null || job.task.kind === 'judge') return null;
@@ -194,14 +194,14 @@ export class JobRunner {
   }
 }
 
-/** Marks a job's trial in the store, so that it is found even if the service died before it received the trial's name. */
+/** Returns a tag that links a stored trial to its job. It is needed if the service dies before it learns the trial's name. */
 function markOf({ number, queuedAt }: Job): string {
   return `${number}@${queuedAt}`;
 }
 
 /**
- * Milliseconds to wait for a task on shutdown. Simulated trials get less: judging and rendering a long one takes as long as running it, and
- * it can be rerun exactly.
+ * Returns how many milliseconds to wait for a task on shutdown. Simulated trials get less time, because they can be rerun exactly. Besides,
+ * judging and rendering a long one would take as long as running it.
  */
 function graceOf(task: Task): number {
   return task.kind === 'trial' && task.spec.world === 'simulator' ? SIMULATED_GRACE_MS : Number.POSITIVE_INFINITY;

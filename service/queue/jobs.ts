@@ -16,7 +16,7 @@ export interface Job {
   readonly number: number;
   readonly state: JobState;
   readonly task: Task;
-  /** The trial it began or works on, once known. */
+  /** The name of the job's trial, once it is known. */
   readonly trial: string | null;
   readonly outcome: TrialOutcome | null;
   /** A human-readable reason for the failure. */
@@ -28,7 +28,7 @@ export interface Job {
   readonly endedAt: number | null;
 }
 
-/** The process of a running job, to be found again after a restart. */
+/** Identifies a running job's process, so that the service can find it after a restart. */
 export interface JobProcess {
   readonly pid: number;
   readonly born: string | null;

@@ -1,6 +1,6 @@
 /**
- * Limits a store to one service through a file lock, which the kernel releases however the process exits. Process ids and host names are
- * not enough, because containers that share a volume can't see each other's processes.
+ * A file lock ensures that only one service uses a store. The kernel releases it even after a crash. Process ids and host names are not
+ * enough, because containers that share a volume can't see each other's processes.
  */
 
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { asStoreError, StoreError } from '../../history/store-error.ts';
 
 const LOCK_FILE = 'service.lock';
 
-/** Holds the lock until it is closed. Throws StoreError if another service has it. */
+/** Locks the store until the returned handle is closed. Throws StoreError if another service holds the lock. */
 export function lockStore(directory: string): Pick<Database, 'close'> {
   const file = join(directory, LOCK_FILE);
   let lock: Database | null = null;

@@ -8,7 +8,7 @@ import { Problem } from '../problem.ts';
 import { isOurHost } from './loopback.ts';
 import type { Token } from './token.ts';
 
-/** Paths that need no token: the probes, which reveal nothing, and the login page. */
+/** These paths need no token. The health probes are safe to expose because they reveal nothing. */
 const OPEN_PATHS: readonly string[] = ['/health', '/ready', '/login'];
 /** Exempt from rate limits, so that monitoring still works under load. */
 const PROBES: readonly string[] = ['/health', '/ready'];

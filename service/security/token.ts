@@ -3,7 +3,7 @@
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 
 const COOKIE = 'ordeal-session';
-/** Shorter ones can be guessed. */
+/** A shorter token could be guessed. */
 export const TOKEN_CHARS_MIN = 16;
 
 export class Token {
@@ -12,7 +12,7 @@ export class Token {
 
   constructor(token: string) {
     this.#token = token;
-    // Derived from the token without revealing it, so sessions survive a restart and end when the token changes.
+    // Derive the session from the token, so that it survives a restart but ends if the token changes. The HMAC hides the token.
     this.#session = createHmac('sha256', token).update('ordeal session 1').digest('base64url');
   }
 
@@ -29,8 +29,8 @@ export class Token {
   }
 
   /**
-   * The Set-Cookie value, hidden from scripts. SameSite=Lax keeps links from mail and pull requests working, while other sites' forms,
-   * frames and scripts send no cookie.
+   * The Set-Cookie value. Scripts can't read the cookie. With SameSite=Lax, links from mail and pull requests still work, but other sites'
+   * forms, frames and scripts send no cookie.
    */
   get sessionCookie(): string {
     return `${COOKIE}=${this.#session}; Path=/; HttpOnly; SameSite=Lax; Max-Age=${30 * 86_400}`;

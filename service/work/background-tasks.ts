@@ -1,4 +1,4 @@
-/** Store operations that would block the event loop, run on a worker thread. Each opens and closes its own connection. */
+/** These store operations run on a worker thread, because they would block the event loop. Each uses its own connection. */
 
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -40,7 +40,7 @@ export interface TrialSeries {
   readonly ok: readonly number[];
   /** p99 latency of ok operations per bin, in milliseconds; null for an empty bin. */
   readonly p99: readonly (number | null)[];
-  /** The longest time from a fault's end until service was back; null if there was no recovery. */
+  /** The longest time that the system took to recover after a fault ended. Null if it never recovered. */
   readonly recoveryNs: number | null;
   readonly recoveries: number;
   /** Number of operations included; only the first OPERATIONS_MAX are read. */
@@ -72,7 +72,7 @@ export function summarise({ store, trial }: { store: string; trial: string }): T
   }
 }
 
-/** A trial's verdict in one sentence; null without one. */
+/** Describes a trial's verdict in one sentence. Returns null if there is no verdict yet. */
 export function sayVerdict({ store, trial }: { store: string; trial: string }): string | null {
   const opened = openStore(store, 'read');
   try {

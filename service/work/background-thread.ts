@@ -44,13 +44,13 @@ export class BackgroundTasks {
     this.changed(trial);
   }
 
-  /** The time series of a trial, as far as it has run. */
+  /** Returns a trial's time series. For a running trial, they cover the time so far. */
   summarise({ id, state }: TrialRow): Promise<TrialSeries> {
     const find = async () => (await this.#run('summarise', { trial: id })) as TrialSeries;
     return state === 'finished' ? remembered(this.#summaries, id, find) : find();
   }
 
-  /** A trial's verdict in one sentence; null without one. */
+  /** Describes a trial's verdict in one sentence. Returns null if there is no verdict yet. */
   sayVerdict(trial: string): Promise<string | null> {
     return remembered(this.#sentences, trial, async () => (await this.#run('sayVerdict', { trial })) as string | null);
   }

@@ -1,4 +1,4 @@
-/** A trial's verdict in one sentence, without loading more of its record than the sentence needs. */
+/** Describes a trial's verdict in one sentence, loading as little of its record as possible. */
 
 import type { Operation } from '../../history/operation.ts';
 import { exitCodeOf } from '../../history/outcome.ts';
@@ -10,7 +10,7 @@ import { asRead } from '../../reports/trial-data.ts';
 import { historySourceOf } from '../../trial/history-source.ts';
 import { asVerdict } from './verdict-schema.ts';
 
-/** Null without a verdict. Operations and node events are needed only for a violation. */
+/** Returns null if the trial has no verdict. Operations and node events are needed only for a violation. */
 export function sentenceOf(
   store: Store,
   trial: TrialRow,

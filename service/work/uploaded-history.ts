@@ -1,4 +1,4 @@
-/** Stores uploaded histories as trials without a system, world or workload, and judges them like `ordeal check`. */
+/** Judges uploaded histories as `ordeal check` does. Each is stored as a trial that has no system, world or workload. */
 
 import { checkHistory, conventions, objectionWithLine } from '../../checker/check-files.ts';
 import { objectionTo } from '../../checker/judge.ts';
@@ -73,8 +73,8 @@ export async function keepHistory(
 
 /**
  * Judges a stored history, saves the verdict, and marks the trial as finished. Throws HistoryError if the history does not fit its model,
- * was modified in the store, or is incomplete. Unlike a recorder's output, the start of a file need not be a prefix in time, so judging it
- * alone could report a false violation.
+ * was modified in the store, or is incomplete. A file need not be sorted by time, so judging only its first part could report a false
+ * violation.
  */
 export async function judgeHistory(store: Store, trial: TrialRow): Promise<Verdict> {
   const source = historySourceOf(trial);

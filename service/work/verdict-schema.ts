@@ -1,4 +1,4 @@
-/** The Verdict of checker/verdict.ts as a schema: for the API's document, and for verdicts that come in a bundle. */
+/** A schema for the Verdict type in checker/verdict.ts. It documents the API and validates verdicts in uploaded bundles. */
 
 import { z } from 'zod';
 import { STORED_NAMES } from '../../checker/explain/kinds.ts';

@@ -447,7 +447,7 @@ describe('a page of more than 100,000 operations', () => {
     const { page, troubles } = await openFile(browser, path);
     await page.waitForSelector('html[data-ready]');
     expect(await page.locator('#timeline .note').textContent()).toMatch(
-      /^Showing [\d,]+ operations of 110,000: those of failing keys and near anomalies/,
+      /^Showing [\d,]+ operations of 110,000\. Operations on failing keys and near anomalies have priority/,
     );
     // bench/report.ts measures frame time; this test only checks that little is drawn. The charts render first.
     await until(page, "document.querySelectorAll('.chart-window:not([hidden])').length > 3");

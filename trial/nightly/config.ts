@@ -25,7 +25,7 @@ const workload = oneOf(WORKLOADS.keys());
 const fault = oneOf(FAULTS.keys());
 const bug = oneOf(BUGS.map(({ name }) => name));
 const system = oneOf(SYSTEMS.keys());
-/** As `--set` on the command line. */
+/** System options, like those that `--set` gives on the command line. */
 const settings = z
   .record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
   .describe("the system's options, as with --set");
@@ -120,8 +120,8 @@ const canarySchema = oneCanarySchema
   .meta({ oneOf: [{ required: ['bug'] }, { required: ['system'] }] });
 
 /**
- * For each oracle, a bug that only it can find: two for the history, one for invariants, one for liveness. One more runs on real
- * processes, where the record goes through files. Each was caught in well over half of the seeds tried.
+ * Each default canary tests one check: two test the history checker, one the invariants, and one liveness. A fifth runs on real processes,
+ * to test recording through files. Each was caught in well over half of the seeds tried.
  */
 const USUAL_CANARIES: z.input<typeof canarySchema>[] = [
   { bug: 'follower-read' },

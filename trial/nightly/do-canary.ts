@@ -1,6 +1,6 @@
 /**
- * Canaries: planted bugs that must be caught, each by a specified oracle. A missed canary means that part of the harness is not working
- * and a green night would mean nothing, so the outcome is broken rather than a violation.
+ * Canaries are planted bugs that a specified check must catch. If one is missed, part of the harness is not working and a green night would
+ * mean nothing. The outcome is then broken, not a violation.
  */
 
 import { NOTHING_MEASURED } from '../../history/night-records.ts';
@@ -22,7 +22,7 @@ export function doCanary(item: CanaryItem, doing: ItemContext): Promise<ItemResu
   return item.canary.world === 'simulator' ? inSimulator(item, doing) : onProcesses(item, doing);
 }
 
-/** Hunts for the canary. Invariants are off if the history alone must reveal it. */
+/** Hunts for the canary. If it is meant to test the history checker, invariant checks are turned off. */
 async function inSimulator(item: CanaryItem, { hunters, signal, progress }: ItemContext): Promise<ItemResult> {
   const { bug = '', by } = item.canary;
   const began = performance.now();
@@ -144,7 +144,7 @@ function missed(item: CanaryItem, measured: Measured, tried: string, note: strin
   };
 }
 
-/** The canary was stopped before its last attempt. night.ts distinguishes an interrupt from an exhausted budget. */
+/** Builds the result of a canary that was stopped early. night.ts decides whether an interrupt or the budget stopped it. */
 function stopped(item: CanaryItem, measured: Measured, note: string): ItemResult {
   const sentence = `stopped before ${whatIs(item)} was caught by ${item.canary.by}: ${note}`;
   return { ...named(item, measured), outcome: 'unknown', sentence, fingerprint: null };

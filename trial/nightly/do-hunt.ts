@@ -1,4 +1,4 @@
-/** Hunts swarm seeds for the rest of the night. Each find is rerun with full details, shrunk, and stored. */
+/** Runs random simulated trials for the rest of the night. Each failure is rerun with full recording, shrunk, and stored. */
 
 import { NOTHING_MEASURED } from '../../history/night-records.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
@@ -20,10 +20,10 @@ import type { ItemResult } from './worker-messages.ts';
 const SHRINK_MS = 20_000;
 /** Time reserved for closing files after a hunt. */
 const ENDING_MS = 500;
-/** A batch takes a second or two. One still running this long after the hunt's deadline has hung. */
+/** A batch normally takes a second or two. It counts as hung if it runs this far past the hunt's deadline. */
 const HANGING_MS = 10_000;
 
-/** The hunt's own result first, then one for each find. */
+/** Returns a result for the hunt itself, followed by one for each failure that it found. */
 export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemResult[]> {
   const deadline = performance.now() + doing.budgetMs - ENDING_MS;
   const outcomes = { pass: 0, violation: 0, unknown: 0, vacuous: 0, broken: 0 };
@@ -53,7 +53,7 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
       break;
     }
     finds.push(await keep(find, item, doing, Math.min(SHRINK_MS, Math.max(0, left()))));
-    // Resume at the seed after the find, repeating any later seeds that other threads had tried.
+    // Resume right after the failing seed. This may repeat some seeds that other threads have already tried.
     seeds = find.seed + 1 - item.seed;
   }
   const outcome = outcomeOf(outcomes, finds.length, doing.signal.aborted);
@@ -103,7 +103,7 @@ function huntWatched(hunters: Hunters, options: HuntOptions & { readonly budgetM
   });
 }
 
-/** Finds are separate items, so the hunt's own outcome ignores violations. */
+/** The hunt's own outcome ignores violations, because each is reported as a separate item. */
 function outcomeOf(
   outcomes: { readonly [outcome in TrialOutcome]: number },
   finds: number,
@@ -135,7 +135,7 @@ async function keep(find: SeedFinding, item: HuntItem, doing: ItemContext, shrin
   return {
     ...result,
     seed: find.seed,
-    // Its operations are counted with the hunt.
+    // The hunt's own result already counts this trial's operations.
     measures: { ...result.measures, seeds: 0, operations: 0 },
   };
 }

@@ -1,8 +1,8 @@
 /**
- * Decides whether two failures are the same. A fingerprint hashes the properties that stay the same when a bug recurs on another night,
- * seed or machine: the outcome, the system, the kind of violation and, depending on that kind, the invariant's name, the anomaly's shape,
- * or the error text without numbers and names. It omits seeds, keys, times, faults and the size of the core, which differ between
- * occurrences of the same bug.
+ * Decides whether two failures are the same. A fingerprint hashes only properties that stay the same when a bug recurs. These are the
+ * outcome, the system, the kind of violation, and one detail. The detail is the invariant's name, the anomaly's shape, or the error text
+ * without numbers and names. Seeds, keys, times, faults and the size of the core are left out, because they differ between occurrences of
+ * the same bug.
  */
 
 import { createHash } from 'node:crypto';
@@ -14,13 +14,13 @@ import type { TrialOutcome } from '../../history/trial-records.ts';
 import { originalWording } from './original-wording.ts';
 
 export interface FingerprintContext {
-  /** "raft", …; null for an imported history. */
+  /** The system's name, such as "raft"; null for an imported history. */
   readonly system: string | null;
   /** Finds an operation by its index; used for anomalies without a specific shape. */
   readonly operation?: (index: number) => Operation | undefined;
 }
 
-/** The fingerprint of a verdict's first anomaly, or else of its first reason; null for a pass. */
+/** Fingerprints a verdict by its first anomaly, or by its first reason if it has no anomaly. Returns null for a pass. */
 export function fingerprintOf(verdict: Verdict, context: FingerprintContext): Fingerprint | null {
   if (verdict.outcome === 'pass') return null;
   const [anomaly] = verdict.anomalies;
@@ -59,7 +59,7 @@ function ofAnomaly(anomaly: Anomaly, { system, operation }: FingerprintContext):
   }
 }
 
-/** The distinct operation types in a core: "cas", "read", "write?" ("?" marks an unknown outcome). */
+/** Lists the distinct operation types in a core. A "?" marks an unknown outcome, as in "write?". */
 function kindsOf(core: readonly number[], operation: FingerprintContext['operation']): string[] {
   const kinds = core.flatMap((index) => {
     const found = operation?.(index);

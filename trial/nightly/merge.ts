@@ -1,6 +1,6 @@
 /**
- * Merges a night's shards: their items into one record, their reports and bundles into one directory. A missing or unfinished shard
- * counts as broken, because it might have found a failure.
+ * Merges a night's shards into one record, and collects their reports and bundles in one directory. A missing or unfinished shard counts as
+ * broken, because it might have found a failure.
  */
 
 import { cpSync, existsSync, statSync } from 'node:fs';
@@ -22,7 +22,7 @@ export interface ShardResult {
 }
 
 export interface Shards {
-  /** In order of their index. */
+  /** Sorted by shard index. */
   readonly results: readonly ShardResult[];
   /** An error message for each unreadable result. */
   readonly damaged: readonly string[];
@@ -31,9 +31,9 @@ export interface Shards {
 }
 
 /**
- * Reads the results in these directories. Skips directories without a result (a machine that dies early leaves none) and reports damaged
- * results. `count` is the number of shards, if known in advance. Throws InputError if the results are not shards of one night, or if
- * there are no results and `count` is null.
+ * Reads the shards' results and reports any that are damaged. Skips directories without a result, since a machine may die before writing
+ * one. `count` is the expected number of shards, if known. Throws InputError if the results belong to different nights, or if there are no
+ * results and `count` is null.
  */
 export function readShards(directories: readonly string[], count: number | null = null): Shards {
   const damaged: string[] = [];

@@ -16,9 +16,9 @@ import type { ItemResult, Places } from './worker-messages.ts';
 
 export interface NightOptions {
   readonly id: string;
-  /** The part of the plan that is run here; null: all of it. `plan` holds that part only. */
+  /** The shard to run, or null for the whole night. `plan` holds only this shard's items. */
   readonly shard: Shard | null;
-  /** The configuration file that the plan is from; null: the defaults. */
+  /** The configuration file that the plan came from; null if it uses the defaults. */
   readonly config: string | null;
   /** Overrides the systems named in the configuration. */
   readonly own?: Pick<Night, 'system' | 'workload'>;
@@ -29,13 +29,13 @@ export interface NightOptions {
   readonly onProgress: (item: NightItem, text: string) => void;
 }
 
-/** An item that runs past the end of the budget is stopped after this. */
+/** An item may run this far past the end of the budget before it is stopped. */
 const OVERTIME_MS = 15_000;
 /** A hunt does not start with less time than this. */
 const HUNT_MS_MIN = 1000;
 const SENTENCE_CHARS_MAX = 3000;
 
-/** Runs a plan. Resolves with the night, however it went. */
+/** Runs a plan and resolves with the night's record, even if items failed. */
 export async function runNight(plan: Plan, options: NightOptions): Promise<Night> {
   const { shard, signal, onChange } = options;
   const budgetMs = Math.round(plan.budgetMs / (shard?.count ?? 1));
@@ -126,7 +126,7 @@ function usesProcesses(item: PlanItem): boolean {
   return item.kind === 'canary' && item.canary.world === 'processes';
 }
 
-/** Why the remaining budget is too small to start an item, or null if it is enough. Canaries always run. */
+/** Returns the reason to skip an item for lack of time, or null if it can start. Canaries always run. */
 function noTimeFor(item: PlanItem, leftMs: number): string | null {
   const needed =
     item.kind === 'hunt' ? HUNT_MS_MIN : item.kind === 'canary' ? Number.NEGATIVE_INFINITY : item.estimateMs;
@@ -139,7 +139,7 @@ function outcomeOf(planned: PlanItem, { outcome }: ItemResult, interrupted: bool
   return planned.kind === 'canary' && outcome !== 'pass' && !interrupted ? 'broken' : outcome;
 }
 
-/** An item's results. Having none counts as a harness failure, unless the night was interrupted. */
+/** Returns an item's results. A missing result counts as a harness failure, unless the night was interrupted. */
 function resultsOf(planned: PlanItem, done: Done, interrupted: boolean): readonly ItemResult[] {
   if (done.results !== null) return done.results;
   const outcome = interrupted ? 'unknown' : 'broken';

@@ -15,7 +15,7 @@ export const RESULT_FILE = 'result.json';
 /** Everything that a night writes. These entries are removed before the next night. */
 const WRITTEN = [RESULT_FILE, 'junit.xml', 'summary.md', 'index.html', 'reports', 'bundles', 'shards'];
 
-/** Creates the directory or clears an earlier night's output. Throws InputError if it has other files and no earlier result. */
+/** Creates the directory, or clears an earlier night's output. Throws InputError if it is not empty but holds no night's result. */
 export function prepareOut(directory: string): void {
   try {
     makeDirectory(directory);
@@ -60,7 +60,7 @@ export function writeNight(directory: string, page: NightPage): void {
   }
 }
 
-/** The text of a directory's result, or null if a night never got to write one. */
+/** Reads a directory's result file. Returns null if the night never wrote one. */
 export function readResult(directory: string): string | null {
   try {
     return readFileSync(join(directory, RESULT_FILE), 'utf8');

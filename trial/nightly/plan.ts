@@ -55,7 +55,7 @@ export interface HuntItem extends Planned {
   readonly kind: 'hunt';
   readonly seed: number;
   readonly bugs: readonly string[];
-  /** Virtual milliseconds of each trial. */
+  /** The length of each trial, in virtual milliseconds. */
   readonly timeMs: number;
   readonly finds: number;
 }
@@ -85,11 +85,11 @@ const SIMULATED_TRIAL_ESTIMATE_MS = 4000;
 /** How far a trial may exceed its estimate before it counts as hung. */
 const SLACK_MS = 120_000;
 const CANARY_TRIES = { simulator: 200, processes: 3, system: 10 } as const;
-/** Longer than for a planted bug, because other systems fail less reliably. */
+/** A canary on another system runs longer than one with a planted bug, because it fails less reliably. */
 const SYSTEM_CANARY_TRIAL_MS = 12_000;
 /** Keeps seeds short enough to type, like those of `ordeal run`. */
 const SEEDS = 1_000_000_000;
-/** Distance between the shards' first hunt seeds; more than any shard can run. */
+/** The shards start hunting this many seeds apart, so that their ranges never overlap. */
 const SHARD_STRIDE = 100_000_000;
 
 /** Plans a night. Throws InputError for an invalid matrix, or a budget too small for any trial. */
@@ -111,8 +111,8 @@ export function planNight(
 }
 
 /**
- * One machine's share of a plan: every n-th regression and trial, which spreads a matrix evenly; every canary, because a shard's pass
- * means nothing unless its own checkers work; and a hunt over its own range of seeds.
+ * Selects one machine's share of a plan. It gets every n-th regression and trial, which spreads a matrix evenly, and its own range of seeds
+ * to hunt. It runs every canary, because its pass means nothing unless its own checkers work.
  */
 export function shardOf(plan: Plan, { index, count }: Shard): Plan {
   const turns = { corpus: 0, trial: 0 };
@@ -167,7 +167,7 @@ function corpusItems({ corpus }: NightlyConfig): CorpusItem[] {
   }));
 }
 
-/** The corpus in Ordeal's own repository; null where only the package is installed. */
+/** Locates the corpus in Ordeal's own repository. Returns null if Ordeal is installed as a package. */
 function ownCorpus(): string | null {
   const directory = join(ordealDirectory(), CORPUS_DIRECTORY);
   return existsSync(directory) ? directory : null;
@@ -194,7 +194,7 @@ function canaryItems({ canaries }: NightlyConfig, day: number): CanaryItem[] {
   return withoutTwins(items, 'canary');
 }
 
-/** The planted bug, or the system as `ordeal compare` names it: "etcd:reads=serializable". */
+/** Names a canary after its planted bug, or after its system and settings, e.g. "etcd:reads=serializable". */
 export function canaryName({ bug, system, set = {} }: Canary): string {
   const settings = Object.entries(set).map(([name, value]) => `${name}=${value}`);
   return bug ?? `${system}${settings.length === 0 ? '' : `:${settings.join()}`}`;
@@ -257,7 +257,7 @@ function cellsOf(matrix: Matrix, bugs: readonly string[]): Cell[] {
   return cells;
 }
 
-/** Plans one trial per cell per round, reshuffling the cells each round, until the time in `room` is used up. */
+/** Plans rounds of trials until the time in `room` is used up. Each round covers every cell once, in a new random order. */
 function trialItems(matrices: readonly Matrix[], day: number, bugs: readonly string[], room: number): TrialItem[] {
   const cells = withoutTwins(
     matrices

@@ -6,10 +6,10 @@ import type { Night } from '../../history/night-records.ts';
 import type { Store } from '../../history/store.ts';
 import { StoreError } from '../../history/store-error.ts';
 
-/** How many expired nights each cleanup scans. More than one, in case an earlier night skipped its cleanup. */
+/** Each cleanup scans this many expired nights, in case earlier cleanups were skipped. */
 const NIGHTS_BEHIND = 30;
 
-/** Deletes passing trials and their reports from all but the last `keep` of `nights` (oldest first). Returns the number deleted. */
+/** Deletes passing trials and their reports, except in the last `keep` nights. Pass `nights` oldest first. Returns the count. */
 export function forgetPasses(store: Store, nights: readonly Night[], keep: number): number {
   const old = nights.slice(Math.max(0, nights.length - keep - NIGHTS_BEHIND), Math.max(0, nights.length - keep));
   const passed = old.flatMap(({ items }) =>
@@ -18,7 +18,7 @@ export function forgetPasses(store: Store, nights: readonly Night[], keep: numbe
   return passed.filter((trial) => discardTrial(store, trial)).length;
 }
 
-/** Deletes a trial with its page and its nodes' files; false if the store has no such trial (any more). */
+/** Deletes a trial, its report and its nodes' files. Returns false if the trial is not in the store. */
 export function discardTrial(store: Store, id: string): boolean {
   try {
     store.deleteTrial(id);

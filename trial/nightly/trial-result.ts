@@ -36,7 +36,7 @@ export function resultOfTrial(
   const file = fileNameOf(names.id);
   const failed = trial.verdict.outcome !== 'pass';
   const bundle = failed ? bundleOf(store, trial.id, places, file) : null;
-  // A bundle may not load a user's files, so a trial that needs them is repeated by the command that names them.
+  // Bundles are not allowed to load user files. If the trial needs any, offer a command that names them instead.
   const runnable = givenFiles().length === 0 ? bundle : null;
   const data = trialData(store, trial.id, runnable);
   const byIndex = new Map(data.operations.map((operation) => [operation.index, operation]));
@@ -71,7 +71,7 @@ function bundleOf(store: Store, id: string, places: Places, file: string): strin
   return `bundles/${file}.ordeal`;
 }
 
-/** A downloaded night has no store, so without a usable bundle, show a command that runs the trial from scratch. */
+/** Shows a command that runs the trial from scratch. It is needed if there is no usable bundle, since downloads have no store. */
 function withoutStore(data: TrialData, command: string | null): TrialData {
   const repeat = command === null ? [] : [{ name: 'repro', command, expect: null } as const];
   return { ...data, repeat, repeatIn: 'the project in which the night ran' };
@@ -105,7 +105,7 @@ function measuresOf(data: TrialData): Measures {
   };
 }
 
-/** The command line that runs a trial of a matrix again: the same plan, and in the simulator exactly the same trial. */
+/** Builds the command that reruns a matrix trial with the same fault schedule. A simulated trial repeats exactly. */
 export function commandOf(spec: CompleteSpec): string {
   const { system, options = {} } = spec;
   const usual = SYSTEMS.get(system)?.options.safeParse({}).data ?? {};

@@ -58,7 +58,7 @@ process.on('message', (message: ToWorker) => {
     return;
   }
   run(message).catch((error: unknown) => {
-    // The parent reports the end of this output.
+    // The parent includes the last part of this output in its error message.
     console.error(error instanceof Error ? (error.stack ?? error.message) : String(error));
     process.exit(1);
   });

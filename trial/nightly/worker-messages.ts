@@ -29,7 +29,7 @@ export type FromWorker =
   | { readonly type: 'progress'; readonly text: string }
   | { readonly type: 'done'; readonly results: readonly ItemResult[] };
 
-/** An item's result. A hunt has one for itself and one per find, distinguished by `id`. */
+/** An item's result. A hunt also returns an extra result for each failure, with its own `id`. */
 export interface ItemResult {
   readonly id: string;
   readonly title: string;

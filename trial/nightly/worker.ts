@@ -6,9 +6,9 @@ import { givenFiles } from '../user-files.ts';
 import type { PlanItem } from './plan.ts';
 import type { FromWorker, ItemResult, Places, ToWorker } from './worker-messages.ts';
 
-/** How long an item may take to judge and store its partial record after an interrupt. CI systems kill a job soon after that. */
+/** After an interrupt, an item gets this long to judge and store its partial record. CI systems won't wait much longer. */
 const INTERRUPT_GRACE_MS = 6000;
-/** After its time limit, an item gets half that limit as a grace period, up to this cap: a slow machine is not a hang. */
+/** An item that times out gets half its limit again to stop, up to this cap. This allows for slow machines. */
 const GRACE_MS_MAX = 30_000;
 const START_MS = 60_000;
 /** How long to wait for a worker's remaining output after it exits. */
@@ -24,14 +24,14 @@ export interface RunOptions {
   readonly places: Places;
   /** How long a hunt may run. */
   readonly budgetMs: number;
-  /** Wall time after which the item is told to stop, and killed if it does not. */
+  /** After this much wall time, the item is asked to stop. It is killed if it does not. */
   readonly limitMs: number;
   readonly onProgress: (text: string) => void;
   readonly signal: AbortSignal;
 }
 
 export interface Worker {
-  /** Resolves, whatever happens to the process. */
+  /** Never rejects, even if the process crashes. */
   run(item: PlanItem, options: RunOptions): Promise<Done>;
   /** False once the process has exited or been killed. */
   readonly alive: boolean;
@@ -42,7 +42,7 @@ export interface Worker {
 export function startWorker(): Worker {
   const child = spawn(process.execPath, ['--no-warnings', compiled('night-worker.mjs')], {
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
-    // A separate process group, so that Ctrl-C reaches only the parent, which then stops the item cleanly.
+    // Use a separate process group, so that Ctrl-C reaches only the parent. The parent then stops the item cleanly.
     detached: true,
   });
   return new ChildWorker(child);
