@@ -127,13 +127,13 @@ const search = <S, I, O>(model: Model<S, I, O>, part: Part<I, O>, turnSteps: num
   const [stepsBefore, began] = [effort.steps, performance.now() - effort.ms];
   const timeline = layOut(operations);
   const search = model.specialised?.(timeline) ?? generalSearch(model, timeline);
-  const tryShortcuts = shortcutsOf(model, timeline, search);
+  const tryShortcuts = shortcutsOf(model, timeline, search, limits);
   let shortcut: Shortcut | null = null;
   let status: SearchStatus = 'more';
   while (status === 'more' && search.steps < turnSteps && !limits.isOver) {
     const slice = Math.max(1, operations.length, search.steps);
     status = search.advance(Math.min(slice, SLICE_STEPS, limits.stepsLeft), limits.interrupted);
-    if (status === 'more' && !limits.interrupted()) shortcut = tryShortcuts(limits);
+    if (status === 'more' && !limits.interrupted()) shortcut = tryShortcuts();
     if (shortcut !== null) status = shortcut.linearization === null ? 'violation' : 'pass';
     const isAllowed = limits.spend(stepsBefore + search.steps - effort.steps);
     effort.steps = stepsBefore + search.steps;

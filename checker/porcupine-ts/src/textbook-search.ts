@@ -6,7 +6,7 @@
  */
 
 import { Limits } from './limits.ts';
-import type { GivenModel } from './model.ts';
+import type { GivenModel, Model } from './model.ts';
 import type { CheckOperation } from './operation.ts';
 import { usableModel } from './usable-model.ts';
 
@@ -35,8 +35,6 @@ export interface TextbookResult {
 
 export interface TextbookLimits {
   readonly timeMs?: number;
-  /** Replaces `timeMs`: called before each step, returns true to stop. */
-  readonly interrupted?: () => boolean;
   readonly stepsMax?: number;
   /** Limits the cache, which stores a state's key and one bit per operation for each step. */
   readonly memoryBytes?: number;
@@ -50,10 +48,18 @@ export const textbookSearch = <S, I, O>(
   operations: readonly CheckOperation<I, O>[],
   limits: TextbookLimits = {},
 ): TextbookResult => {
-  const model = usableModel(given);
-  const stepsMax = limits.stepsMax ?? Number.POSITIVE_INFINITY;
-  let bytesLeft = limits.memoryBytes ?? Number.POSITIVE_INFINITY;
-  const isLate = limits.interrupted ?? new Limits(limits, performance.now()).interrupted;
+  const { stepsMax = Number.POSITIVE_INFINITY, memoryBytes = Number.POSITIVE_INFINITY } = limits;
+  const { interrupted } = new Limits(limits, performance.now());
+  const isOver = (steps: number, bytes: number): boolean => steps > stepsMax || bytes >= memoryBytes || interrupted();
+  return resumableTextbookSearch(usableModel(given), operations, isOver).next().value;
+};
+
+/** Yields `unknown` whenever `mustPause` returns true for the steps and bytes used so far. */
+export function* resumableTextbookSearch<S, I, O>(
+  model: Model<S, I, O>,
+  operations: readonly CheckOperation<I, O>[],
+  mustPause: (steps: number, bytes: number) => boolean,
+): Generator<TextbookResult, TextbookResult> {
   const { head, completed } = linkedList(operations);
   const linearized = new Int32Array((operations.length + 31) >>> 5);
   const cache: Cache = new Map();
@@ -63,13 +69,13 @@ export const textbookSearch = <S, I, O>(
   let remaining = completed;
   let state = model.init();
   let steps = 0;
+  let bytes = 0;
   let entry = head.next;
   const idsOf = (): number[] => calls.map((call) => operations[call.entry.index]!.id);
 
   while (remaining > 0) {
     if (entry?.match) {
-      if (++steps > stepsMax || bytesLeft <= 0 || isLate())
-        return { outcome: 'unknown', linearization: null, longest, stuckAt: null, steps };
+      if (mustPause(++steps, bytes)) yield { outcome: 'unknown', linearization: null, longest, stuckAt: null, steps };
       const operation = operations[entry.index]!;
       const next = model.step(state, operation.input, operation.output);
       if (next !== undefined) {
@@ -77,7 +83,7 @@ export const textbookSearch = <S, I, O>(
         bits[entry.index >>> 5]! |= 1 << (entry.index & 31);
         const key = model.key(next);
         if (isNew(cache, bits, key)) {
-          bytesLeft -= BYTES_PER_STEP + bits.byteLength + 2 * String(key).length;
+          bytes += BYTES_PER_STEP + bits.byteLength + 2 * String(key).length;
           calls.push({ entry, state });
           state = next;
           linearized.set(bits);
@@ -107,7 +113,7 @@ export const textbookSearch = <S, I, O>(
   }
   const ids = idsOf();
   return { outcome: 'pass', linearization: ids, longest: ids, stuckAt: null, steps };
-};
+}
 
 const linkedList = (operations: readonly CheckOperation<unknown, unknown>[]): { head: Entry; completed: number } => {
   const times: { time: number; isReturn: boolean; index: number }[] = [];

@@ -10,7 +10,7 @@
 
 import type { Limits } from '../limits.ts';
 import type { Model } from '../model.ts';
-import { textbookSearch } from '../textbook-search.ts';
+import { resumableTextbookSearch, type TextbookResult } from '../textbook-search.ts';
 import type { Timeline } from '../timeline.ts';
 import { GENERAL_METHOD } from './general.ts';
 import { calledBefore, lastOperations, searchScope } from './relaxed.ts';
@@ -23,8 +23,6 @@ const WINDOW_SHARE = 1 / 8;
 /** Windows are tried after this many steps without progress. The wait grows after each failed try, which bounds the wasted work. */
 const FIRST_WAIT_STEPS = 3000;
 const WAIT_GROWTH = 4;
-/** Most steps of the textbook search are illegal, and so cheaper than those of the general search. */
-const TEXTBOOK_STEPS_PER_STEP = 2;
 
 export interface Shortcut {
   readonly method: string;
@@ -33,13 +31,27 @@ export interface Shortcut {
 }
 
 /** @returns a function to call between slices of the search: it returns null unless a shortcut decided the history */
-export const shortcutsOf = <S, I, O>(model: Model<S, I, O>, timeline: Timeline<I, O>, search: Search) => {
+export const shortcutsOf = <S, I, O>(
+  model: Model<S, I, O>,
+  timeline: Timeline<I, O>,
+  search: Search,
+  { interrupted, memoryMax }: Limits,
+) => {
   const { operations, events } = timeline;
   let hasProjected = false;
   let stuckAt = -1;
   let stuckSince = 0;
   let wait = FIRST_WAIT_STEPS;
-  return ({ interrupted, memoryMax }: Limits): Shortcut | null => {
+  // It gets as many steps as the search, and is dropped when the two together need too much memory.
+  let textbook: Iterator<TextbookResult, TextbookResult> | null = resumableTextbookSearch(
+    model,
+    operations,
+    (steps, bytes) => {
+      if (bytes + search.memoryBytes > memoryMax) textbook = null;
+      return textbook === null || steps > search.steps || interrupted();
+    },
+  );
+  return (): Shortcut | null => {
     if (search.furthestEvent !== stuckAt) [stuckAt, stuckSince] = [search.furthestEvent, search.steps];
     if (!hasProjected && search.steps >= operations.length) {
       hasProjected = true;
@@ -48,16 +60,16 @@ export const shortcutsOf = <S, I, O>(model: Model<S, I, O>, timeline: Timeline<I
         return { method: 'projection', linearization: null };
     }
     const stuckFor = search.steps - stuckSince;
-    if (stuckFor < wait) return null;
-    wait *= WAIT_GROWTH;
-    const steps = Math.max(WINDOW_STEPS, WINDOW_SHARE * stuckFor);
-    if (WINDOWS.some((length) => isRefuted(model, timeline, stuckAt, length, interrupted, steps)))
-      return { method: 'window of the last operations', linearization: null };
-    const stepsMax = TEXTBOOK_STEPS_PER_STEP * stuckFor;
-    if (search.method !== GENERAL_METHOD || stepsMax < operations.length) return null;
-    const memoryBytes = memoryMax - search.memoryBytes;
-    const { linearization } = textbookSearch(model, operations, { stepsMax, memoryBytes, interrupted });
-    return linearization && { method: 'textbook search', linearization };
+    if (stuckFor >= wait) {
+      wait *= WAIT_GROWTH;
+      const steps = Math.max(WINDOW_STEPS, WINDOW_SHARE * stuckFor);
+      if (WINDOWS.some((length) => isRefuted(model, timeline, stuckAt, length, interrupted, steps)))
+        return { method: 'window of the last operations', linearization: null };
+    }
+    if (search.method !== GENERAL_METHOD || stuckFor < Math.max(FIRST_WAIT_STEPS, operations.length)) return null;
+    const { done, value } = textbook?.next() ?? {};
+    if (done) textbook = null;
+    return value?.linearization ? { method: 'textbook search', linearization: value.linearization } : null;
   };
 };
 
