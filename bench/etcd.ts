@@ -16,8 +16,8 @@ import { readHistory } from '../history/read-history.ts';
 import { ordealDirectory } from '../runtime/compiled.ts';
 
 const ROUNDS = 15;
-/** A warm time is the best of this many calls, as in porcupine/time_test.go. */
-const CALLS = 5;
+/** A warm time is the best of this many calls. Fewer can end before Node's background threads, whose time counts too, fall idle. */
+const CALLS = 30;
 
 const warmMs = async (run: () => unknown): Promise<number> => {
   let best = Number.POSITIVE_INFINITY;
