@@ -6,6 +6,7 @@
 
 import type { Json, Operation } from '../history/operation.ts';
 import { type Functions, namesOf, type Role } from '../history/operation-names.ts';
+import { identity } from './explain/part.ts';
 import { type HistoryModel, plainName } from './history-model.ts';
 import type { Value } from './porcupine-ts/src/model.ts';
 import type { Anomaly, Verdict } from './verdict.ts';
@@ -76,14 +77,14 @@ export function withoutOpening(verdict: Verdict): Verdict {
 export function likelyFirstValues(operations: readonly Operation[], model: Named): FirstValues {
   const objects = new Map<
     string | null,
-    { readonly put: Set<string>; readonly found: Map<string, Json>; changedAt: number; early: Json | undefined }
+    { readonly put: Set<Value>; readonly found: Map<Value, Json>; changedAt: number; early: Json | undefined }
   >();
   const objectOf = (key: string | null) => {
     const known = objects.get(key);
     if (known !== undefined) return known;
     const object = {
-      put: new Set<string>(),
-      found: new Map<string, Json>(),
+      put: new Set<Value>(),
+      found: new Map<Value, Json>(),
       changedAt: Number.POSITIVE_INFINITY,
       early: undefined,
     };
@@ -94,7 +95,7 @@ export function likelyFirstValues(operations: readonly Operation[], model: Named
     if (operation.outcome === 'fail') continue;
     for (const { key, value } of putBy(operation, model.functions?.[operation.f])) {
       const object = objectOf(key);
-      object.put.add(JSON.stringify(value));
+      object.put.add(identity(value));
       if (operation.outcome === 'ok')
         object.changedAt = Math.min(object.changedAt, operation.completedAt ?? Number.POSITIVE_INFINITY);
     }
@@ -105,8 +106,7 @@ export function likelyFirstValues(operations: readonly Operation[], model: Named
     for (const { key, value } of foundBy(operation, model.functions?.[operation.f])) {
       if (value === null) continue;
       const object = objectOf(key);
-      const text = JSON.stringify(value);
-      if (!object.put.has(text)) object.found.set(text, value);
+      if (!object.put.has(identity(value))) object.found.set(identity(value), value);
       if (operation.invokedAt <= object.changedAt) object.early ??= value;
     }
   const values = new Map<string | null, readonly Json[]>();

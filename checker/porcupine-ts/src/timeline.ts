@@ -26,12 +26,15 @@ export interface Timeline<Input, Output> {
 export const layOut = <Input, Output>(given: readonly CheckOperation<Input, Output>[]): Timeline<Input, Output> => {
   const operations = inOrderOfCall(given);
   const returning = inOrderOfReturn(operations);
-  const [n, completed] = [operations.length, returning.length];
+  const n = operations.length;
+  const completed = returning.length;
   const events = new Int32Array(n + completed);
   const slots = new Int32Array(n);
   const returns = new Int32Array(n).fill(events.length);
   const freeSlots: number[] = [];
-  let [slotCount, concurrencyMax, concurrencyMaxAt] = [0, 0, 0];
+  let slotCount = 0;
+  let concurrencyMax = 0;
+  let concurrencyMaxAt = 0;
   for (let at = 0, called = 0, returned = 0; at < events.length; at++) {
     if (
       called === n ||
@@ -45,7 +48,10 @@ export const layOut = <Input, Output>(given: readonly CheckOperation<Input, Outp
     }
     events[at] = called;
     if (operations[called]!.return !== null) slots[called] = freeSlots.pop() ?? slotCount++;
-    if (++called - returned > concurrencyMax) [concurrencyMax, concurrencyMaxAt] = [called - returned, at];
+    if (++called - returned > concurrencyMax) {
+      concurrencyMax = called - returned;
+      concurrencyMaxAt = at;
+    }
   }
   const returningSlots = slotCount;
   for (let index = 0; index < n && completed < n; index++)
@@ -58,7 +64,8 @@ const MOVES_PER_OPERATION = 32;
 /** Sorts the completed operations by return time. They are usually almost sorted, so a bounded insertion sort is tried first. */
 const inOrderOfReturn = (operations: readonly CheckOperation<unknown, unknown>[]): Int32Array => {
   const order = new Int32Array(operations.length);
-  let [count, movesLeft] = [0, MOVES_PER_OPERATION * operations.length];
+  let count = 0;
+  let movesLeft = MOVES_PER_OPERATION * operations.length;
   for (let index = 0; index < operations.length; index++) {
     const end = operations[index]!.return;
     if (end === null) continue;

@@ -41,6 +41,8 @@ const SMALL = 6;
 const ROUNDS_MAX = 3;
 /** Maximum number of writers shown. */
 const WRITERS_MAX = 24;
+/** Maximum number of legal sets remembered. */
+const REMEMBERED_MAX = 32;
 
 /**
  * @param operations a history or prefix that is known to be a violation, in call order
@@ -58,14 +60,21 @@ export const findCore = <S, I, O>(
   const { scope, start } =
     suspects === null ? narrowest(model, operations, isOver) : within(model, operations, suspects);
   let hasGivenUp = false;
+  // Subsets of a legal set are legal, and supersets of a violation are violations, so earlier results save searches.
+  const legal: ReadonlySet<CheckOperation<I, O>>[] = [];
+  let violating = scope.bound;
   const isViolation = (part: Operations<I, O>): boolean => {
     if (hasGivenUp || isOver()) return false;
     const members = new Set(part);
     const bound = scope.bound.filter((one) => members.has(one));
+    if (legal.some((known) => bound.every((one) => known.has(one)))) return false;
+    if (violating.every((one) => members.has(one))) return true;
     const optional = [...scope.optional, ...scope.bound.filter((one) => !members.has(one))];
     const status = searchScope(model, { ...scope, bound, optional }, isOver);
     // Treat a timeout as linearizable, so that nothing more is dropped.
     hasGivenUp = status === 'more';
+    if (status === 'violation') violating = bound;
+    else if (legal.push(members) > REMEMBERED_MAX) legal.shift();
     return status === 'violation';
   };
   const smallest = (list: Operations<I, O>): Operations<I, O> =>

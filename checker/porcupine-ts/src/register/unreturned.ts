@@ -32,7 +32,10 @@ export const openClasses = ({ timeline, kinds, from, to, valueCount }: RegisterH
       idOfEffect.set(effect, id);
       members.push([]);
       if (expected < 0) writes.push(id);
-      else [nextCas[id], firstCas[expected]] = [firstCas[expected]!, id + 1];
+      else {
+        nextCas[id] = firstCas[expected]!;
+        firstCas[expected] = id + 1;
+      }
     }
     members[id]!.push(index);
     classOf[index] = id;
