@@ -10,7 +10,7 @@ import { mutex, semaphore } from './porcupine-ts/src/models/locks.ts';
 export const counterModel: HistoryModel = {
   name: 'counter',
   summary: 'a counter with adds and reads',
-  conventions: 'add n, inc and dec (by n, or 1 without), read → n, add-and-get n → n',
+  conventions: 'add n, inc n, dec n (n defaults to 1), read → n, add-and-get n → n',
   functions: COUNTER,
   recognises: (operations) =>
     answersOf(operations).every((answer) => answer === null || typeof answer === 'number') &&
@@ -53,7 +53,7 @@ const lockMeaning = (operation: Operation): Meaning => {
 export const mutexModel: HistoryModel = {
   name: 'mutex',
   summary: 'a lock that only its owner can release; not reentrant',
-  conventions: 'acquire, release: by the owner given as value, or else by the process; result false if refused',
+  conventions: 'acquire, release; both return false if refused. The value names the owner (default: the process)',
   functions: LOCK,
   initial: null,
   byKey: true,
@@ -65,7 +65,7 @@ export const semaphoreModel: HistoryModel = {
   name: 'semaphore',
   summary: 'a lock with several permits; --initial sets how many',
   conventions:
-    'acquire, release: one permit, by any client (the value, if any, is a name or 1); result false if refused',
+    'acquire, release; both return false if refused. Each moves one permit, so the value must be a name, 1 or empty',
   functions: LOCK,
   initial: null,
   byKey: true,

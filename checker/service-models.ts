@@ -46,7 +46,8 @@ const fencedLock: Model<Lock, LockInput, number | boolean> = {
 export const fencedLockModel: HistoryModel = {
   name: 'fenced-lock',
   summary: 'a lock that gives each new owner a higher fencing token',
-  conventions: 'acquire → the token, release; by the owner given as value, or else by the process; false if refused',
+  conventions:
+    'acquire → the token, release; both return false if refused. The value names the owner (default: the process)',
   functions: LOCK,
   // Some histories echo the argument as the result; that is not a token.
   recognises: (operations) =>

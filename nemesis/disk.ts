@@ -12,7 +12,7 @@ const LOOK_EVERY_NS = 20_000_000;
 
 export const disk: Fault = {
   name: 'disk',
-  summary: 'syncs that take 5 to 300 ms longer, or a full disk that stops the node',
+  summary: 'disk syncs take 5 to 300 ms longer, or a full disk stops the node',
   needs: ['disk'],
   asked: schema,
   draw: (draw: Draw, which, nodes) => ({

@@ -10,8 +10,7 @@ const draw32 = z.number().int().min(0).max(0xffff_ffff);
 
 export const flip = nodeLoss({
   name: 'flip',
-  summary:
-    "one bit in a node's files flips while it is down; the node must detect it, and is then replaced as after a wipe",
+  summary: "one bit in a stopped node's files is corrupted; the node must detect the damage, and is then replaced",
   needs: 'flip',
   draw: (draw, which) => ({ file: draw(which, 2), bit: draw(which, 3) }),
   parameters: z.object({ file: draw32, bit: draw32 }),

@@ -20,8 +20,7 @@ const HELD_NS = 60_000 * MS;
 
 export const kill: Fault = {
   name: 'kill',
-  summary:
-    'nodes crash, lose unsynced data and restart: one, a minority, a majority, all, the leader; usually while their syncs are stalled',
+  summary: 'one, several or all nodes crash, usually during a stalled disk sync; they lose unsynced data and restart',
   needs: ['kill'],
   asked: schema,
   draw: (draw: Draw, which, nodes) => ({

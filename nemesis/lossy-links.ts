@@ -8,7 +8,7 @@ const schema = z.object({ lossPpm: z.number().int(), duplicatePpm: z.number().in
 
 export const lossy = linkTrouble({
   name: 'lossy',
-  summary: 'links that lose 1 to 40 % of the messages and deliver up to 20 % twice',
+  summary: 'links lose 1 to 40 % of the messages and deliver up to 20 % twice',
   needs: ['links', 'messages'],
   draw: (draw: Draw, which) => ({
     lossPpm: between(draw(which, 2), 10_000, 400_000),

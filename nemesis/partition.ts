@@ -30,7 +30,7 @@ const schema = z.object({
 export const partition: Fault = {
   name: 'partition',
   summary:
-    'groups of nodes that cannot reach each other: one, a minority, halves, a ring, a bridge, one direction, the leader',
+    'one node, a minority or the leader is cut off; or the cluster is split into halves, a ring or a bridge; or links work in one direction only',
   needs: ['links'],
   asked: schema,
   draw: (draw: Draw, which, nodes) => ({

@@ -6,7 +6,7 @@ import { drawTarget, forEachOf, resolveTargets, targetSchema } from './targets.t
 
 export const pause: Fault = {
   name: 'pause',
-  summary: 'nodes freeze and later resume: one, a minority, a majority, all, the leader',
+  summary: 'one, several or all nodes freeze and later resume',
   needs: ['pause'],
   asked: targetSchema,
   draw: (draw, which, nodes) => drawTarget(draw, which, nodes),

@@ -14,7 +14,7 @@ const schema = z.object({
 export const slow = linkTrouble({
   name: 'slow',
   needs: ['links', 'delay'],
-  summary: 'links with 5 to 150 ms of delay, jitter, reordering, sometimes limited bandwidth',
+  summary: 'messages are delayed by 5 to 150 ms and reordered; bandwidth is sometimes limited',
   draw: (draw: Draw, which) => ({
     delayNs: between(draw(which, 2), 5, 150) * 1_000_000,
     jitterNs: between(draw(which, 3), 0, 100) * 1_000_000,

@@ -5,7 +5,7 @@ import { nodeLoss } from './node-loss.ts';
 
 export const wipe = nodeLoss({
   name: 'wipe',
-  summary: 'a node loses its disk; it may not rejoin under its name, and is replaced by another or left out',
+  summary: 'a node loses its disk, and is replaced by a new member or left out',
   needs: 'wipe',
   draw: () => ({}),
   parameters: z.object({}),

@@ -75,8 +75,8 @@ ${table(['name', 'what it describes', 'operation → result'], models)}
 
 ## Planted bugs (\`--bug\`)
 
-\`ordeal bugs\` lists ${BUGS.filter(({ breaks }) => breaks.length > 0).length} bugs and a harmless control that can be switched on in the built-in cluster: what the wrong code does, what triggers it, what it breaks, and
-its source. [finding.md](finding.md#planted-bugs) says how soon each is found.
+\`ordeal bugs\` lists ${BUGS.filter(({ breaks }) => breaks.length > 0).length} bugs and a harmless control that can be switched on in the built-in cluster. It shows each bug's behaviour, trigger, effect and
+source. [finding.md](finding.md#planted-bugs) says how soon each is found.
 `;
 }
 

@@ -173,7 +173,7 @@ export function expectedOfCheck(verdict: Verdict | null): string {
   const anomalies = verdict?.anomalies ?? [];
   const ofClients = anomalies.filter(({ violation }) => violation === 'linearizability').length;
   if (verdict?.outcome === 'violation' && ofClients === 0)
-    return 'judges what clients saw, and may pass: this anomaly was detected inside the nodes, and clients may have seen nothing wrong';
+    return 'checks only what clients saw, and may pass: this anomaly was detected inside the nodes';
   if (ofClients < anomalies.length)
     return 'the anomalies that clients saw; a history omits those detected inside the nodes';
   if (verdict?.outcome === 'violation') return 'the same verdict on what clients saw';

@@ -12,7 +12,7 @@ const READ_AND_APPEND_PERCENT = 25;
 
 export const listAppend = {
   name: 'list-append',
-  summary: 'transactions that append to lists and read them; fewer keys for more conflicts',
+  summary: 'transactions that append to lists and read them; fewer keys cause more conflicts',
   model: 'list-append',
   needs: ['txn'],
   keys: 5,

@@ -10,7 +10,7 @@ const WRITE_PERCENT = 40;
 
 export const rwRegister = {
   name: 'rw-register',
-  summary: 'transactions that read registers, and write some of them; fewer keys for more conflicts',
+  summary: 'transactions that read registers, and write some of them; fewer keys cause more conflicts',
   model: 'rw-register',
   needs: ['txn'],
   keys: 5,

@@ -151,8 +151,8 @@ function describeOperation(model: Model, index: number): Described | null {
     rows.push(['answer', value(operation.result)]);
   if (operation.error !== null) rows.push(['error', operation.error]);
   rows.push(
-    ['from', moment(invokedAt, scale)],
-    ['to', completedAt === null ? 'no answer in the record' : moment(completedAt, scale)],
+    ['began', moment(invokedAt, scale)],
+    ['ended', completedAt === null ? 'the client received no answer' : moment(completedAt, scale)],
   );
   if (completedAt !== null && !model.page.trial.timeless) rows.push(['took', duration(completedAt - invokedAt)]);
   if (node !== null) rows.push(['node', whereWords(model.spans, operation)]);

@@ -48,7 +48,7 @@ export function operationsTable(root: HTMLElement, model: Model, view: View): vo
     told.textContent =
       list.length === 0
         ? `No operation${of} in this window.`
-        : `${count(first + 1)} to ${count(first + shown.length)} of ${count(list.length)} operations${of} in the window from ${stretch(from, to, scaleWithin(model, view.state, WINDOW_MOMENTS))}.`;
+        : `${pages > 1 ? `Showing ${count(first + 1)} to ${count(first + shown.length)} of ` : ''}${count(list.length)} operation${list.length === 1 ? '' : 's'}${of} from ${stretch(from, to, scaleWithin(model, view.state, WINDOW_MOMENTS))}.`;
     back.disabled = page === 0;
     on.disabled = page >= pages - 1;
   };

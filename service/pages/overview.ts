@@ -31,7 +31,7 @@ export function overviewPage(trialService: TrialService): Page {
   const body = html`${standing(standingOf(trialService), all)}
 ${attention(trialService, all)}
 <section><h2>Now</h2>${going?.endedAt === null && !going.interrupted ? html`<p>${sentenceOfNight(going)}</p>` : null}${running.length === 0 ? html`<p>Nothing is running${waiting === 0 ? '' : `, ${plural(waiting, 'job')} waiting`}. <a href="/start">Start a trial</a></p>` : html`${jobTable(running)}${waiting === 0 ? null : html`<p><a href="/queue">${plural(waiting, 'job')} waiting</a></p>`}`}</section>
-<section><h2>Latest trials</h2>${latest.total === 0 ? html`<p>None yet: <a href="/start">start one</a>, or run <code>npx ordeal run</code>.</p>` : html`${trialTable(latest.trials, 'Latest trials')}<p><a href="/trials">All ${plural(latest.total, 'trial')}</a></p>`}</section>
+<section><h2>Latest trials</h2>${latest.total === 0 ? html`<p>None yet: <a href="/start">start one</a>, or run <code>npx ordeal run</code>.</p>` : html`${trialTable(latest.trials, 'Latest trials')}<p><a href="/trials">All trials (${latest.total})</a></p>`}</section>
 ${trends(trendsOf(all))}`;
   return { title: 'Overview', under: '/', body };
 }
@@ -45,7 +45,7 @@ function standing({ what, outcome: of, at, name }: Standing, nights: readonly Ni
     night !== undefined
       ? html`<h1>${sentenceOfNight(night)}</h1><p class="note">Ended ${ago}${commit}</p>`
       : name === null
-        ? html`<h1>No night or trial result yet.</h1><p class="note">Runs with planted bugs do not count here.</p>`
+        ? html`<h1>No result yet from a run without planted bugs.</h1>`
         : html`<h1>Latest trial: ${trialLink(name)}, ${ago}</h1>`;
   return html`<header class="verdict ${of ?? 'none'}"><div class="verdict-line">${outcome(of, 'no result')}</div>${told}</header>`;
 }

@@ -33,7 +33,7 @@ export function startPage(given: unknown): Page {
 ${number('nodes', 'nodes', usual.nodes, 1, 9)}
 ${number('seconds', 'seconds', usual.timeMs / 1000, 1, 3600)}
 ${number('clients', 'clients', usual.clients, 1, 1000)}
-${number('rate', 'operations per second (0: as fast as possible)', usual.ratePerSecond, 0, 1_000_000)}
+${number('rate', 'operations/s (0: no limit)', usual.ratePerSecond, 0, 1_000_000)}
 ${number('seed', 'seed (empty: random)', '', 0, Number.MAX_SAFE_INTEGER)}
 ${
   bugs.length === 0
@@ -46,7 +46,7 @@ ${
 </div>
 <fieldset><legend>Faults</legend>${faults.map(
     ({ name, summary }) =>
-      html`<label class="check"><input type="checkbox" name="faults" value="${name}"${usual.faults.includes(name) ? html` checked` : null}><span><b>${name}</b> ${summary}</span></label>`,
+      html`<label class="check"><input type="checkbox" name="faults" value="${name}"${usual.faults.includes(name) ? html` checked` : null}><span><b>${name}</b>: ${summary}</span></label>`,
   )}</fieldset>
 <p><button type="submit" class="primary">Start</button></p>
 </form>

@@ -6,7 +6,7 @@ import type { LegalPrefix, Violation } from '../outcome.ts';
 import type { Operations } from '../search/relaxed.ts';
 import { textbookSearch } from '../textbook-search.ts';
 
-/** A core that could not be shrunk may have 100,000 operations, and the textbook search stores one bit per operation per step. */
+/** Memory limit for the textbook search, whose cache grows quickly on a core that could not be shrunk. */
 const MEMORY_MAX = 2 ** 28;
 
 /** @param timeLeft milliseconds */
