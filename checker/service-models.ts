@@ -93,9 +93,7 @@ export const uniqueIdsModel: HistoryModel = {
   byKey: false,
   checked: () => perKey(uniqueIds),
   meaning(operation) {
-    const { f, key, outcome } = operation;
-    // A table may have one column for arguments and results.
-    const result = operation.result ?? operation.value;
+    const { f, key, result, outcome } = operation;
     if (outcome === 'ok' && result === null) throw wrongOperation(operation, 'answered nothing', 'an id');
     return { input: { f, key }, output: outcome === 'ok' ? result : undefined };
   },

@@ -33,7 +33,8 @@ export function completionOf(o: Operation): Completion {
   if (isRefused(o)) return { type: 'fail', value: valueAsked(o) };
   if (o.f === 'txn') return { type, value: transactionFound(o) };
   if (isRead(o.f)) return { type, value: o.result };
-  const answers = findsSomething(o.f) || (dependsOnState(o.f) && o.f !== 'cas' && o.result !== true);
+  const answers =
+    findsSomething(o.f) || (dependsOnState(o.f) && o.f !== 'cas' && o.f !== 'release' && o.result !== true);
   return { type, value: answers ? (o.result ?? o.value) : o.value };
 }
 

@@ -326,8 +326,7 @@ function refuseContradictions(
       if (wrong !== null) throw new HistoryError(wrong + hint, answeredOn(operation.index));
     }
   }
-  // Our own EDN exports record such results on purpose.
-  if (first === null || (own && !whole)) return [];
+  if (first === null) return [];
   const were = unused === 1 ? 'operation was' : 'operations were';
   return [
     `${unused} ${were} completed with a different value: the invoked value is used (the first, ${first.f}, on line ${answeredOn(first.index)})`,

@@ -43,5 +43,9 @@ it.each([
   [1, 'violation'],
 ])('ids in the value column: 1, then %i is a %s', async (id, outcome) => {
   const table = `client,op,value,start,end\n0,generate,1,0,1\n1,generate,${id},2,3\n`;
-  expect(await checkHistory('ids.csv', await readHistory(Readable.from([table])), {})).toMatchObject({ outcome });
+  const checked = async (options = {}) =>
+    checkHistory('ids.csv', await readHistory(Readable.from([table]), options), {});
+  // The values might be arguments, so they count as ids only if the user says so.
+  expect((await checked()).error).toContain('expected an id');
+  expect(await checked({ columns: 'result=value' })).toMatchObject({ outcome });
 });

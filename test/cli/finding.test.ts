@@ -129,3 +129,9 @@ it('no store is created for a history file, an invalid spec or a damaged bundle'
   expect(await Promise.all(codes)).toEqual([0, 64, 64]);
   expect(existsSync(store)).toBe(false);
 });
+
+it('a wrong bundle path is reported as a missing file', async () => {
+  const { code, err } = await ordeal('repro', 'bundles/none.ordeal', '--store', join(directory, 'none'));
+  expect(code).toBe(64);
+  expect(err).toContain('bundles/none.ordeal: there is no such file');
+});

@@ -124,3 +124,10 @@ describe('the fingerprint of a failure', () => {
     expect(of('the network process ended')?.id).not.toBe(of('the record could not be written')?.id);
   });
 });
+
+it.each([
+  ['at peak concurrency 3 operations were open', 'd2ced41ace8a'],
+  ['the system never served: not every client could connect within 20 s', '0f4de1e59685'],
+])('"%s" has the fingerprint that version 0.1.0 gave its earlier wording', (reason, id) => {
+  expect(fingerprintOfReason('unknown', reason, 'raft').id).toBe(id);
+});

@@ -1,7 +1,12 @@
 import { expect, it } from 'vitest';
 import { registerHistory } from '../bench/histories.ts';
 import { check } from '../src/check.ts';
+import { Limits } from '../src/limits.ts';
 import { casRegister } from '../src/models/register.ts';
+import { GENERAL_METHOD } from '../src/search/general.ts';
+import type { Search } from '../src/search/search.ts';
+import { shortcutsOf } from '../src/search/shortcuts.ts';
+import { layOut } from '../src/timeline.ts';
 import { verify } from '../src/verify.ts';
 import { createDice } from './histories.ts';
 import { longerHistory } from './longer-histories.ts';
@@ -25,4 +30,16 @@ it('passes a stack history by the textbook order when the general search is stuc
   const [part] = check(subject.model, operations, { stepsMax: 250_000 }).partitions;
   expect(part).toMatchObject({ outcome: 'pass', method: 'textbook search' });
   expect(verify(subject.model, operations, part!.linearization!)).toBeNull();
+});
+
+it.each([
+  [0, 'textbook search'],
+  [1e6, undefined],
+])('shares the memory limit with a stuck search that holds %i bytes', (memoryBytes, method) => {
+  const timeline = layOut(registerHistory({ operations: 20, clients: 2, values: 5 }));
+  const stuck = { method: GENERAL_METHOD, steps: 0, furthestEvent: 0, memoryBytes };
+  const tryShortcuts = shortcutsOf(casRegister(), timeline, stuck as Search, new Limits({ memoryBytes: 1e6 }, 0));
+  tryShortcuts();
+  stuck.steps = 10_000;
+  expect(tryShortcuts()?.method).toBe(method);
 });

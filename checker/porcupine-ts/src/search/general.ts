@@ -121,7 +121,7 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
       else {
         if (this.position > this.furthestEvent) this.furthestEvent = this.position;
         if (!this.isPaused && !this.failed.has(this.currentRecord())) this.pushFrame();
-        if (!this.backtrack()) this.status = 'violation';
+        if (!this.chooseNext()) this.status = 'violation';
       }
     }
     return this.status;
@@ -181,8 +181,8 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
     for (let word = 0; word < words; word++) frames[offset++] = done[word]!;
   }
 
-  /** Backtracks to the latest choice point with a candidate left and tries it (or pauses there); false if there is none. */
-  private backtrack(): boolean {
+  /** Tries the next candidate of the latest choice point, backtracking as needed. May pause. False if no candidate is left. */
+  private chooseNext(): boolean {
     while (this.frameCount > 0) {
       this.restoreTopFrame();
       this.isPaused = false;
