@@ -46,7 +46,7 @@ function standing({ what, outcome: of, at, name }: Standing, nights: readonly Ni
       ? html`<h1>${sentenceOfNight(night)}</h1><p class="note">Ended ${ago}${commit}</p>`
       : name === null
         ? html`<h1>No result yet from a run without planted bugs.</h1>`
-        : html`<h1>Latest trial: ${trialLink(name)}, ${ago}</h1>`;
+        : html`<h1>Latest trial without a planted bug: ${trialLink(name)}, ${ago}</h1>`;
   return html`<header class="verdict ${of ?? 'none'}"><div class="verdict-line">${outcome(of, 'no result')}</div>${told}</header>`;
 }
 
