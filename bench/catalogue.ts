@@ -7,11 +7,11 @@
 import type { Bug } from '../cluster/bugs/bug.ts';
 import { BUGS } from '../cluster/bugs/catalogue.ts';
 import { plural } from '../reports/wording.ts';
-import { hunt, startHunters } from '../trial/hunt/hunt.ts';
-import { scenarioSpec } from '../trial/hunt/scenario-spec.ts';
-import type { SeedFinding } from '../trial/hunt/task.ts';
+import { hunt, startHunters } from '../series/hunt/hunt.ts';
+import { scenarioSpec } from '../series/hunt/scenario-spec.ts';
+import type { SeedFinding } from '../series/hunt/task.ts';
+import { shrinkSpec } from '../series/shrink/shrink.ts';
 import { provenance } from '../trial/provenance.ts';
-import { shrinkSpec } from '../trial/shrink/shrink.ts';
 
 const TIME_MS = 5000;
 const seeds = Number(process.argv[2] ?? 1000);

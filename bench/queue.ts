@@ -9,7 +9,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { parseArgs } from 'node:util';
 import { Redis } from 'ioredis';
-import { SEEDS_PER_BATCH } from '../trial/queue/hunt.ts';
+import { SEEDS_PER_BATCH } from '../series/queue/hunt.ts';
 import { reservePort } from '../world/processes/network/bytes/ports.ts';
 import { COMMAND, directory, load, ordeal } from './command.ts';
 

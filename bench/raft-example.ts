@@ -6,8 +6,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { scenarioSpec } from '../series/hunt/scenario-spec.ts';
 import { MISTAKES, writeEdited } from '../test/systems/raft-example/mistakes.ts';
-import { scenarioSpec } from '../trial/hunt/scenario-spec.ts';
 import { simulateTrial } from '../trial/simulate.ts';
 import { giveFile } from '../trial/spec/user-files.ts';
 

@@ -11,8 +11,8 @@ import { comparisonSentence, systemWords } from '../reports/comparison/sentence.
 import { duration } from '../reports/times.ts';
 import { count } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
+import { comparisonSpecs, contestantOf } from '../series/compare/compare.ts';
 import { SYSTEMS } from '../systems/registry.ts';
-import { comparisonSpecs, contestantOf } from '../trial/compare/compare.ts';
 import { InputError } from '../trial/input-error.ts';
 import { runTrial } from '../trial/run.ts';
 import { giveFiles } from '../trial/spec/user-files.ts';

@@ -2,12 +2,12 @@
 
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
+import { type HuntOptions, type HuntResult, type HuntTotals, outcomeOfHunt } from '../series/hunt/hunt.ts';
+import { OVERLOADED } from '../series/hunt/hunters.ts';
+import type { KeptFind, SmallTrial } from '../series/hunt/keep-finds.ts';
+import type { ProcessPlan } from '../series/hunt/processes/plan.ts';
+import type { SeedFinding } from '../series/hunt/task.ts';
 import type { WorldKind } from '../systems/running-system.ts';
-import { type HuntOptions, type HuntResult, type HuntTotals, outcomeOfHunt } from '../trial/hunt/hunt.ts';
-import { OVERLOADED } from '../trial/hunt/hunters.ts';
-import type { KeptFind, SmallTrial } from '../trial/hunt/keep-finds.ts';
-import type { ProcessPlan } from '../trial/hunt/processes/plan.ts';
-import type { SeedFinding } from '../trial/hunt/task.ts';
 import type { ProjectFlags } from '../trial/project/project.ts';
 import { offersOf, plantedBugs } from '../trial/spec/choices.ts';
 import { describeOracle } from '../trial/verdict/oracle.ts';

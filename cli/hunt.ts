@@ -6,13 +6,13 @@ import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
 import { openStore } from '../history/store/store.ts';
 import { StoreError } from '../history/store/store-error.ts';
 import { SEED_MAX } from '../seed/draw.ts';
+import { type HuntOptions, type HuntResult, type HuntTotals, hunt, outcomeOfHunt } from '../series/hunt/hunt.ts';
+import { type LocalHunters, startHunters } from '../series/hunt/hunters.ts';
+import { type KeptFind, keepFinds, NotRepeatable } from '../series/hunt/keep-finds.ts';
+import { planHunt, usualWorld } from '../series/hunt/processes/plan.ts';
+import { processSpec } from '../series/hunt/processes/scenario.ts';
+import { type Hunted, scenarioSpec } from '../series/hunt/scenario-spec.ts';
 import { WORLD_KINDS } from '../systems/running-system.ts';
-import { type HuntOptions, type HuntResult, type HuntTotals, hunt, outcomeOfHunt } from '../trial/hunt/hunt.ts';
-import { type LocalHunters, startHunters } from '../trial/hunt/hunters.ts';
-import { type KeptFind, keepFinds, NotRepeatable } from '../trial/hunt/keep-finds.ts';
-import { planHunt, usualWorld } from '../trial/hunt/processes/plan.ts';
-import { processSpec } from '../trial/hunt/processes/scenario.ts';
-import { type Hunted, scenarioSpec } from '../trial/hunt/scenario-spec.ts';
 import { InputError } from '../trial/input-error.ts';
 import { specFieldsOf, useProject, withoutUndefined } from '../trial/project/project.ts';
 import { offersOf, plantedBugs } from '../trial/spec/choices.ts';
@@ -185,7 +185,7 @@ async function huntOne(flags: HuntFlags, options: Options, local: LocalHunters):
   };
   const { queue: url } = flags;
   const queued =
-    url === undefined ? null : await (await import('../trial/queue/hunt.ts')).queueHunt(options, { url, tell });
+    url === undefined ? null : await (await import('../series/queue/hunt.ts')).queueHunt(options, { url, tell });
   const progress = (totals: HuntTotals): string => {
     const counts = `${bugs.length === 0 ? '' : `${bugs.join(', ')}: `}${describeProgress(totals)}`;
     if (queued !== null) return `${queued.sender.status}; ${describeRest(totals, options)}; ${counts}`;

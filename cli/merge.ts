@@ -5,10 +5,10 @@ import { Command, InvalidArgumentError } from 'commander';
 import { openNights } from '../history/store/nights.ts';
 import { exitCodeOfNight } from '../reports/nightly/outcome.ts';
 import { MEMORY_NIGHTS } from '../reports/nightly/trends.ts';
+import { copyShardFiles, mergeShards, readShards } from '../series/nightly/merge.ts';
+import { prepareOut } from '../series/nightly/out-directory.ts';
+import { startPublisher } from '../series/nightly/publisher.ts';
 import { InputError } from '../trial/input-error.ts';
-import { copyShardFiles, mergeShards, readShards } from '../trial/nightly/merge.ts';
-import { prepareOut } from '../trial/nightly/out-directory.ts';
-import { startPublisher } from '../trial/nightly/publisher.ts';
 import { DEFAULT_STORE } from './flags.ts';
 import { DEFAULT_OUT, report, today } from './nightly.ts';
 

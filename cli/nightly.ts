@@ -11,16 +11,16 @@ import { againFrom, exitCodeOfNight, outcomeOfNight, sentenceOfNight } from '../
 import { renderSummary } from '../reports/nightly/summary.ts';
 import { describeMemory } from '../reports/nightly/trends.ts';
 import { oneLine } from '../runtime/visible.ts';
-import { loadNight } from '../trial/nightly/load-night.ts';
-import { runNight } from '../trial/nightly/night.ts';
-import { prepareOut } from '../trial/nightly/out-directory.ts';
-import { type Plan, planNight, type Shard, shardOf } from '../trial/nightly/plan.ts';
-import { startPublisher } from '../trial/nightly/publisher.ts';
-import { forgetPasses } from '../trial/nightly/retention.ts';
+import { loadNight } from '../series/nightly/load-night.ts';
+import { runNight } from '../series/nightly/night.ts';
+import { prepareOut } from '../series/nightly/out-directory.ts';
+import { type Plan, planNight, type Shard, shardOf } from '../series/nightly/plan.ts';
+import { startPublisher } from '../series/nightly/publisher.ts';
+import { forgetPasses } from '../series/nightly/retention.ts';
+import type { QueuedNight } from '../series/queue/night-sender.ts';
 import type { Config } from '../trial/project/config.ts';
 import { withoutUndefined } from '../trial/project/project.ts';
 import { CONFIG_FILE } from '../trial/project/root.ts';
-import type { QueuedNight } from '../trial/queue/night-sender.ts';
 import { requireEquipment } from '../trial/spec/spec.ts';
 import { onEnding } from './ending.ts';
 import { DEFAULT_STORE, durationFlag, listFlag } from './flags.ts';
@@ -123,7 +123,7 @@ async function nightly(flags: NightlyFlags): Promise<number> {
   let isFinished = false;
   try {
     if (flags.queue !== undefined) {
-      const { queueNight } = await import('../trial/queue/night-sender.ts');
+      const { queueNight } = await import('../series/queue/night-sender.ts');
       queued = await queueNight(plan, { url: flags.queue, tell: complain }, (text) =>
         say(`          queue: ${text}\n`),
       );

@@ -2,9 +2,9 @@
 
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import { oneLine } from '../runtime/visible.ts';
-import { chanceToShow, describeCertainty, type KnownRate } from '../trial/repeat/certainty.ts';
-import { describeRate, wilsonInterval } from '../trial/repeat/rate.ts';
-import type { Repetition } from '../trial/repeat/repeat.ts';
+import { chanceToShow, describeCertainty, type KnownRate } from '../series/repeat/certainty.ts';
+import type { Repetition } from '../series/repeat/repeat.ts';
+import { describeRate, wilsonInterval } from '../trial/repro-rate.ts';
 
 /** The expected result for a trial that had no violation. */
 export const NO_FAILURE = 'no failure';

@@ -3,13 +3,13 @@
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
+import type { ReplayProgress, ReplayResult } from '../series/repeat/replay-search.ts';
+import type { Rerun } from '../series/shrink/processes/shrink.ts';
+import type { Shrunk, TrialSize } from '../series/shrink/shrink.ts';
+import type { ShrunkHistory } from '../series/shrink/shrink-history.ts';
 import type { WorldKind } from '../systems/running-system.ts';
 import type { ProjectFlags } from '../trial/project/project.ts';
-import type { ReplayProgress, ReplayResult } from '../trial/repeat/replay-search.ts';
 import type { TrialResult } from '../trial/run.ts';
-import type { Rerun } from '../trial/shrink/processes/shrink.ts';
-import type { Shrunk, TrialSize } from '../trial/shrink/shrink.ts';
-import type { ShrunkHistory } from '../trial/shrink/shrink-history.ts';
 import { describeOracle, type Oracle } from '../trial/verdict/oracle.ts';
 import { storeWords } from './flags.ts';
 

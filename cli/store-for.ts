@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { readBundle, verifyBundle } from '../history/bundle/bundle.ts';
 import { openStore, STORE_FILE, type Store } from '../history/store/store.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
-import type { Subject } from '../trial/repeat/resolve-input.ts';
+import type { Subject } from '../series/repeat/resolve-input.ts';
 
 type InStore = Exclude<Subject, { kind: 'history' }>;
 

@@ -39,7 +39,7 @@ export function workerCommand(finished: (exitCode: number) => void): Command {
     .addHelpText('after', EXAMPLES)
     .action(async (flags: WorkerFlags) => {
       // Loaded here, so that the list of commands does not wait for BullMQ.
-      const { workForQueue } = await import('../trial/queue/assignments.ts');
+      const { workForQueue } = await import('../series/queue/assignments.ts');
       const interrupt = new AbortController();
       const stopListening = onEnding(() => interrupt.abort());
       const tell = (text: string): void => say(`${oneLine(text)}\n`);

@@ -4,7 +4,7 @@ import { hasReason } from '../history/reasons/reason.ts';
 import type { Fingerprint } from '../history/store/night-records.ts';
 import type { Store } from '../history/store/store.ts';
 import type { TrialLine, TrialListing } from '../history/store/trial-listing.ts';
-import { fingerprintOf } from '../trial/nightly/fingerprint.ts';
+import { fingerprintOf } from '../series/nightly/fingerprint.ts';
 import { asVerdict } from './work/verdict-schema.ts';
 
 export interface FailureGroup {

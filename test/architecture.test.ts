@@ -25,11 +25,28 @@ const MAY_IMPORT: readonly (readonly [room: string, may: readonly string[]])[] =
   ['nemesis', ['world/world.ts', 'world/operator.ts', 'world/machines.ts', 'history', 'seed']],
   ['reports', ['history', 'checker', 'seed', 'runtime']],
   ['trial', ['history', 'checker', 'world', 'systems', 'workload', 'nemesis', 'reports', 'seed', 'runtime']],
-  ['service', ['trial', 'reports', 'history', 'checker', 'seed', 'runtime']],
-  ['library', ['trial', 'reports', 'history', 'checker', 'systems', 'workload', 'nemesis', 'seed', 'runtime']],
+  ['series', ['trial', 'history', 'checker', 'world', 'systems', 'workload', 'nemesis', 'reports', 'seed', 'runtime']],
+  ['service', ['series', 'trial', 'reports', 'history', 'checker', 'seed', 'runtime']],
+  [
+    'library',
+    ['series', 'trial', 'reports', 'history', 'checker', 'systems', 'workload', 'nemesis', 'seed', 'runtime'],
+  ],
   [
     'cli',
-    ['trial', 'reports', 'history', 'checker', 'world', 'systems', 'workload', 'nemesis', 'service', 'seed', 'runtime'],
+    [
+      'series',
+      'trial',
+      'reports',
+      'history',
+      'checker',
+      'world',
+      'systems',
+      'workload',
+      'nemesis',
+      'service',
+      'seed',
+      'runtime',
+    ],
   ],
 ];
 

@@ -17,7 +17,7 @@ import { checkCommandLine } from './imported/check-command-line.ts';
 import { saidOf } from './imported/history-reading.ts';
 import { historySourceOf } from './imported/history-source.ts';
 import { InputError } from './input-error.ts';
-import { describeReproRate, describeReproRateAt, PROCESS_TRIES, ratesOf } from './repeat/rate.ts';
+import { describeReproRate, describeReproRateAt, PROCESS_TRIES, ratesOf } from './repro-rate.ts';
 
 export interface WrittenReport {
   readonly reportPath: string | null;

@@ -24,7 +24,7 @@ const file = z
   .max(500)
   .regex(/^(?!\/)(?!.*(^|\/)\.\.(\/|$))[\w./+@-]+$/);
 
-/** Identifies failures with the same cause: see trial/nightly/fingerprint.ts. */
+/** Identifies failures with the same cause: see series/nightly/fingerprint.ts. */
 export const fingerprintSchema = z
   .strictObject({
     /** Twelve hexadecimal digits of a hash of the fingerprint's components. */

@@ -5,11 +5,11 @@ import { afterAll, describe, expect, it } from 'vitest';
 import type { HuntFlags } from '../../cli/hunt-output.ts';
 import { asRow, asText, summaryOfAll } from '../../cli/hunt-output.ts';
 import { openStore } from '../../history/store/store.ts';
-import { huntBatch } from '../../trial/hunt/batch.ts';
-import type { HuntResult } from '../../trial/hunt/hunt.ts';
-import { keepFinds } from '../../trial/hunt/keep-finds.ts';
-import { TrialPool } from '../../trial/pool/pool.ts';
-import { readCorpus } from '../../trial/repeat/corpus.ts';
+import { huntBatch } from '../../series/hunt/batch.ts';
+import type { HuntResult } from '../../series/hunt/hunt.ts';
+import { keepFinds } from '../../series/hunt/keep-finds.ts';
+import { TrialPool } from '../../series/pool/pool.ts';
+import { readCorpus } from '../../series/repeat/corpus.ts';
 import { ordeal } from './command.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-finding-'));

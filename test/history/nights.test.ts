@@ -3,7 +3,7 @@ import BetterSqlite from 'better-sqlite3';
 import { expect, test } from 'vitest';
 import { openNights } from '../../history/store/nights.ts';
 import { openStore, STORE_FILE } from '../../history/store/store.ts';
-import { failing, item, night } from '../trial/nightly/nights.ts';
+import { failing, item, night } from '../series/nightly/nights.ts';
 import { scratchDirectory } from './scratch.ts';
 
 test('a night is updated in place, listed oldest first, and found by name', () => {

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { openNights } from '../../history/store/nights.ts';
-import { failing, item, night } from '../trial/nightly/nights.ts';
+import { failing, item, night } from '../series/nightly/nights.ts';
 import { runService, scratchStore, stopAndRemove } from './running.ts';
 
 it('the overview lists each failed item once, with or without a fingerprint', async () => {

@@ -5,7 +5,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openNights } from '../../history/store/nights.ts';
 import { launchBrowser } from '../reports/browser.ts';
-import { failing, item, night } from '../trial/nightly/nights.ts';
+import { failing, item, night } from '../series/nightly/nights.ts';
 import { fillStore } from './many-trials.ts';
 import { startProxy } from './proxy.ts';
 import { ENDLESS_SPEC, type Running, runService, scratchStore, stopAndRemove } from './running.ts';

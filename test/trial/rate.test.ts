@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { describeRate, wilsonInterval } from '../../trial/repeat/rate.ts';
+import { describeRate, wilsonInterval } from '../../trial/repro-rate.ts';
 
 describe('a rate', () => {
   it('is shown with its confidence interval', () => {

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { draws, shuffled } from '../../seed/draw.ts';
-import { scenarioSpec } from '../../trial/hunt/scenario-spec.ts';
+import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { firstDifference, type TraceEvent } from '../../world/simulator/trace.ts';
 

@@ -1,6 +1,6 @@
 /** Another process for repeatable.test.ts: prints hashes of seeds (`hashes FROM TO TIME`) or the trace of one (`trace SEED TIME`). */
 
-import { scenarioSpec } from '../../trial/hunt/scenario-spec.ts';
+import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import type { TraceEvent } from '../../world/simulator/trace.ts';
 

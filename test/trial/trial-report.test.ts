@@ -10,9 +10,9 @@ import type { Json } from '../../history/operation.ts';
 import { type ReproCount, readReproCounts, saveReproCount } from '../../history/store/repro-counts.ts';
 import { openStore, type Store } from '../../history/store/store.ts';
 import { renderReport } from '../../reports/trial/report.ts';
+import { keepRate } from '../../series/repeat/repeat.ts';
 import { checkCommandLine } from '../../trial/imported/check-command-line.ts';
-import { describeReproRate, ratesOf } from '../../trial/repeat/rate.ts';
-import { keepRate } from '../../trial/repeat/repeat.ts';
+import { describeReproRate, ratesOf } from '../../trial/repro-rate.ts';
 import type { TrialResult } from '../../trial/run.ts';
 import { expectedOfCheck, trialData } from '../../trial/trial-report.ts';
 

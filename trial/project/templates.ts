@@ -2,10 +2,10 @@
 
 import { stringify } from 'yaml';
 import { oneLine } from '../../runtime/visible.ts';
-import { usualFaults, usualWorkloads } from '../nightly/matrix.ts';
 import { offersOf } from '../spec/choices.ts';
 import { type CompleteSpec, leftOutOfAll, parseSpec, systemOf } from '../spec/spec.ts';
 import { specFieldsOf, type Target, withoutUndefined } from './project.ts';
+import { usualFaults, usualWorkloads } from './usual-trials.ts';
 
 export const SCHEMA_FILE = 'ordeal.schema.json';
 export const WORKFLOW_FILE = '.github/workflows/ordeal.yml';

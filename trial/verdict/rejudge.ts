@@ -8,7 +8,7 @@ import type { Store } from '../../history/store/store.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { historySourceOf, judgedAs } from '../imported/history-source.ts';
 import { isThisCode } from '../provenance.ts';
-import { storedVerdict } from '../repeat/repeat.ts';
+import { storedVerdict } from '../stored.ts';
 import { modelOf } from './model-of.ts';
 
 /** The result of judging the client history again. */

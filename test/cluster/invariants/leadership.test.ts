@@ -1,8 +1,8 @@
 /** Each liveness oracle must fire for its target bug, and stay silent for the correct replica in the same scenario. */
 
 import { describe, expect, it } from 'vitest';
+import { scenarioSpec } from '../../../series/hunt/scenario-spec.ts';
 import { TUNING } from '../../../systems/raft/raft.ts';
-import { scenarioSpec } from '../../../trial/hunt/scenario-spec.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { describeOracle, oracleOf } from '../../../trial/verdict/oracle.ts';

@@ -1,7 +1,7 @@
 /** The real replica in simulated worlds. */
 
 import { describe, expect, it } from 'vitest';
-import { drawScenario } from '../../../trial/hunt/scenarios/draw-scenario.ts';
+import { drawScenario } from '../../../series/hunt/scenarios/draw-scenario.ts';
 import { firstDifference, type TraceEvent } from '../../../world/simulator/trace.ts';
 import { chaos, complaint } from './chaos.ts';
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { scenarioSpec } from '../../../trial/hunt/scenario-spec.ts';
+import { scenarioSpec } from '../../../series/hunt/scenario-spec.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
 import { parseSpec, type SpecInput } from '../../../trial/spec/spec.ts';
 import { giveFile } from '../../../trial/spec/user-files.ts';

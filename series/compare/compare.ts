@@ -1,0 +1,69 @@
+/** Sets up the same trial on several systems. All get the same seed, fault schedule and cluster size. */
+
+import type { ScheduledFault } from '../../nemesis/schedule.ts';
+import { InputError } from '../../trial/input-error.ts';
+import { faultsFor } from '../../trial/spec/fitting.ts';
+import {
+  type CompleteSpec,
+  nodeNames,
+  parseSpec,
+  possibleFaults,
+  type SpecInput,
+  systemOf,
+} from '../../trial/spec/spec.ts';
+import { faultsOf } from '../../trial/spec/system-faults.ts';
+
+/** A system and its settings, under the name that the user typed, e.g. "redis:wait=1". */
+export interface Contestant {
+  readonly name: string;
+  readonly system: string;
+  readonly options: { readonly [name: string]: string };
+}
+
+/** Parses a name such as "redis:wait=1,min-replicas=1". A setting's value may itself contain colons and commas. */
+export function contestantOf(name: string): Contestant {
+  const [, system = name, settings] = /^(.*?)(?::([\w-]+=.*))?$/s.exec(name) ?? [];
+  const pairs = (settings ?? '').split(/,(?=[\w-]+=)/).filter((pair) => pair !== '');
+  const options = pairs.map((pair) => [pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1)]);
+  return { name, system, options: Object.fromEntries(options) };
+}
+
+/**
+ * Builds specs that differ only in their system. By default, the only fault cuts off the leader once. That is easy to follow and enough to
+ * tell systems apart. Throws InputError if a system does not support the settings.
+ */
+export function comparisonSpecs(contestants: readonly Contestant[], common: Partial<SpecInput>): CompleteSpec[] {
+  const specs = contestants.map(({ system, options }) => parseSpec({ ...common, system, options, faults: [] }));
+  const nodes = common.nodes ?? Math.min(...specs.map((spec) => spec.nodes));
+  const faults = sharedFaults(specs, nodes, common.faults ?? (specs.every(canBeCut) ? ['partition'] : []));
+  const timeMs = Math.max(...specs.map((spec) => spec.timeMs));
+  let schedule = common.faults === undefined && faults.length > 0 ? [leaderCutOff(timeMs, nodes)] : null;
+  return specs.map(({ system, options }) => {
+    const spec = parseSpec({ ...common, system, options, nodes, faults, timeMs, schedule });
+    // A fault that waits for a failover would last a different time on each system.
+    schedule = spec.schedule.filter(({ until }) => until === undefined);
+    return { ...spec, schedule };
+  });
+}
+
+/** All systems get one schedule, so each fault must take the same parameters on all of them. */
+function sharedFaults(specs: readonly CompleteSpec[], nodes: number, names: readonly string[]): string[] {
+  const isAlike = (name: string): boolean =>
+    new Set(specs.map((spec) => String(faultsOf(systemOf(spec), spec.world).get(name)?.summary))).size === 1;
+  const unlike = names.find((name) => !isAlike(name));
+  if (unlike !== undefined)
+    throw new InputError(
+      `the fault "${unlike}" is not the same on all of these systems, so they cannot share a schedule`,
+    );
+  if (!names.includes('all')) return [...names];
+  const possible = specs.map((spec) => possibleFaults({ ...spec, nodes }));
+  return (possible[0] ?? []).filter((name) => isAlike(name) && possible.every((list) => list.includes(name)));
+}
+
+const canBeCut = (spec: CompleteSpec): boolean => faultsFor(systemOf(spec), spec.world).includes('partition');
+
+/** Cuts off the leader long enough for the others to elect a new one, even if that takes two attempts. */
+function leaderCutOff(timeMs: number, nodes: number): ScheduledFault {
+  const asked = { shape: 'leader', mode: 'drop', order: nodeNames(nodes) };
+  return { kind: 'partition', at: timeMs * 250_000, durationNs: timeMs * 500_000, asked };
+}

@@ -1,0 +1,110 @@
+/** Stores a hunt's first failures with their reports, and shrinks one of each kind. */
+
+import type { Store } from '../../history/store/store.ts';
+import type { TrialRow } from '../../history/store/stored-trial.ts';
+import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { runTrial } from '../../trial/run.ts';
+import { trialData, writeReport } from '../../trial/trial-report.ts';
+import { sameOracle } from '../../trial/verdict/oracle.ts';
+import { type KeptTrial, keepBundle } from '../pool/keep.ts';
+import type { TrialPool } from '../pool/pool.ts';
+import { shrinkByRerunning } from '../shrink/processes/shrink.ts';
+import { shrinkSpec, type TrialSize } from '../shrink/shrink.ts';
+import { scenarioSpec } from './scenario-spec.ts';
+import type { HuntTask, SeedFinding } from './task.ts';
+
+/** A failing seed, its stored trial, and the shrunk version. */
+export interface KeptFind {
+  readonly find: SeedFinding;
+  readonly trial: KeptTrial;
+  /** The verdict in one sentence, as `ordeal run` prints it. */
+  readonly sentence: string;
+  readonly small: SmallTrial | null;
+}
+
+export interface SmallTrial {
+  readonly trial: KeptTrial;
+  readonly before: TrialSize;
+  readonly after: TrialSize;
+  /** False if time ran out first. */
+  readonly minimal: boolean;
+  /** On processes: what to do, and how often that fails. */
+  readonly scenario?: string;
+}
+
+/** `hunted`, `bugs` and `timeMs` are those of the hunt. */
+export interface KeepOptions extends Pick<HuntTask, 'hunted' | 'bugs' | 'timeMs'> {
+  readonly store: Store;
+  readonly pool: TrialPool;
+  /** Wall time for shrinking each failure; 0 disables shrinking. */
+  readonly shrinkMs: number;
+  /** Stops shrinking and keeps the smallest trial so far. */
+  readonly signal: AbortSignal;
+  /** An earlier command may have stored the same failures. */
+  readonly isResumed?: boolean;
+  /** Called for each stored failure, before it is shrunk. */
+  readonly onStored?: (kept: KeptFind) => void;
+  readonly onProgress?: (text: string) => void;
+}
+
+/** Thrown when rerunning a failing seed produces a different trace. */
+export class NotRepeatable extends Error {
+  override readonly name = 'NotRepeatable';
+}
+
+/** On an error, returns it along with the failures stored so far. Skips failures on processes that came without their trial. */
+export async function keepFinds(
+  finds: readonly SeedFinding[],
+  options: KeepOptions,
+): Promise<{ readonly kept: readonly KeptFind[]; readonly error: Error | null }> {
+  const kept: KeptFind[] = [];
+  try {
+    for (const find of finds.filter(({ traceHash, bundle }) => traceHash !== null || bundle !== undefined)) {
+      const trial = await storeFind(find, options);
+      const whole = { find, trial, sentence: verdictSentence(trialData(options.store, trial.id)), small: null };
+      kept.push(whole);
+      options.onStored?.(whole);
+    }
+    for (const [at, whole] of kept.entries())
+      if (kept.findIndex(({ find }) => sameOracle(find.oracle, whole.find.oracle)) === at)
+        kept[at] = { ...whole, small: await shrinkFind(whole, options) };
+  } catch (error) {
+    return { kept, error: error instanceof Error ? error : new Error(String(error)) };
+  }
+  return { kept, error: null };
+}
+
+/** A simulated seed runs again with full recording, unless a hunt that was killed has stored it already. */
+async function storeFind({ seed, bundle, traceHash }: SeedFinding, options: KeepOptions): Promise<KeptTrial> {
+  const { store, hunted } = options;
+  if (bundle !== undefined) return keepBundle(store, bundle);
+  const spec = scenarioSpec(seed, options);
+  const isSame = (row: TrialRow) => row.traceHash === traceHash && JSON.stringify(row.spec) === JSON.stringify(spec);
+  const known = options.isResumed ? store.listTrials().find(isSame) : undefined;
+  if (known !== undefined) return { id: known.id, ...writeReport(store, known.id) };
+  const trial = await runTrial(spec, { store });
+  if (trial.traceHash === traceHash) return trial;
+  throw new NotRepeatable(
+    `seed ${seed} did not repeat: trace ${trial.traceHash} instead of ${traceHash}; ` +
+      (hunted?.system === undefined
+        ? 'the simulator is not deterministic here, which is a bug in Ordeal'
+        : `perhaps ${hunted.system} keeps state outside "start", where all nodes and trials share it`),
+  );
+}
+
+/** Null if the failure does not recur. */
+async function shrinkFind({ find, trial }: KeptFind, options: KeepOptions): Promise<SmallTrial | null> {
+  const { store, shrinkMs: budgetMs, signal } = options;
+  const { oracle } = find;
+  if (budgetMs <= 0 || oracle === null) return null;
+  if (find.traceHash === null) {
+    const { found, minimal } = await shrinkByRerunning(store, store.getTrial(trial.id), {
+      ...options,
+      oracle,
+      budgetMs,
+    });
+    return found && { ...found, minimal };
+  }
+  const shrunk = await shrinkSpec(scenarioSpec(find.seed, options), { oracle, budgetMs, signal });
+  return shrunk && { ...shrunk, trial: await runTrial(shrunk.spec, { store }) };
+}

@@ -1,0 +1,124 @@
+/** Decides once what a hunt on processes may vary, so that a seed means the same trial on every machine that takes part. */
+
+import { z } from 'zod';
+import { DEFAULT_SYSTEM, SYSTEMS } from '../../../systems/registry.ts';
+import type { WorldKind } from '../../../systems/running-system.ts';
+import { InputError } from '../../../trial/input-error.ts';
+import { workloadsFor } from '../../../trial/spec/fitting.ts';
+import {
+  type CompleteSpec,
+  leftOutOfAll,
+  parseSpec,
+  possibleFaults,
+  requireEquipment,
+  specSchema,
+  systemOf,
+} from '../../../trial/spec/spec.ts';
+import { judgingOf } from '../../../trial/verdict/judging.ts';
+import { isBuiltIn, WORKLOADS } from '../../../workload/registry.ts';
+import type { TrialPool } from '../../pool/pool.ts';
+import type { Hunted } from '../scenario-spec.ts';
+
+const names = z.array(z.string().max(1000)).max(100);
+
+export const planSchema = z.strictObject({
+  /** The first workload and the first size are the usual ones. */
+  workloads: names.min(1),
+  sizes: z.array(z.number().int()).min(1).max(9),
+  faults: names,
+  /** The length of every trial; null lets each scenario choose. */
+  timeMs: z.number().int().nullable(),
+  startMs: specSchema.shape.startMs,
+  recoveryMs: z.number().int().optional(),
+  /** Each fault and workload that the hunt does without, and why. */
+  leftOut: z.record(z.string(), z.string()),
+});
+
+export type ProcessPlan = z.output<typeof planSchema>;
+
+export interface PlanOptions extends Partial<Pick<ProcessPlan, 'timeMs' | 'startMs' | 'recoveryMs'>> {
+  readonly signal?: AbortSignal;
+}
+
+/** Faults that only change timing, which no store may rely on. */
+const TIMING_FAULTS = ['slow', 'pause'];
+/** Workloads that are Maelstrom's variants of others. */
+const ALIASES = ['lin-kv', 'g-counter', 'kafka', 'txn-list-append', 'txn-rw-register'];
+
+/** The simulator, if the system runs there. */
+export function usualWorld({ system = DEFAULT_SYSTEM }: Hunted): WorldKind {
+  return SYSTEMS.get(system)?.worlds.simulator === undefined ? 'processes' : 'simulator';
+}
+
+/** May start the system, to see which operations its client has. Throws InputError. */
+export async function planHunt(hunted: Hunted, pool: TrialPool, options: PlanOptions = {}): Promise<ProcessPlan> {
+  const { timeMs = null, startMs, recoveryMs } = options;
+  const { system = DEFAULT_SYSTEM } = hunted;
+  const named = SYSTEMS.get(system);
+  const workload = hunted.workload ?? (named && workloadsFor(named)[0]);
+  const usual = parseSpec({ ...hunted, workload, startMs, recoveryMs, seed: 0, world: 'processes' });
+  requireEquipment(usual);
+  const leftOut: Record<string, string> = {};
+  // A Maelstrom node is written for one workload, and cannot be asked for which.
+  const isPinned = (hunted.workload ?? usual.model ?? usual.expect) !== undefined || system === 'maelstrom';
+  const workloads = isPinned ? [usual.workload] : await workloadsOf(usual, pool, options.signal, leftOut);
+  const faults = hunted.faults === undefined ? faultsToTake(usual, leftOut) : usual.faults;
+  const varies = hunted.nodes === undefined && usual.nodes >= 3 && !systemOf(usual).hasFixedSize;
+  return { workloads, sizes: varies ? [3, 5] : [usual.nodes], faults, timeMs, startMs, recoveryMs, leftOut };
+}
+
+function faultsToTake(spec: CompleteSpec, leftOut: Record<string, string>): string[] {
+  const possible = possibleFaults(spec);
+  for (const [name, why] of leftOutOfAll(spec))
+    leftOut[name] = why.endsWith('does not support') ? 'not supported by this system' : why;
+  const stated = systemOf(spec).faults?.(spec.workload);
+  if (stated === undefined) return possible;
+  const taken = possible.filter((name) => stated.includes(name) || (stated.length > 0 && TIMING_FAULTS.includes(name)));
+  for (const name of possible.filter((one) => !taken.includes(one)))
+    leftOut[name] = 'this kind of system gets it only with --faults';
+  return taken;
+}
+
+async function workloadsOf(
+  usual: CompleteSpec,
+  pool: TrialPool,
+  signal: AbortSignal | undefined,
+  leftOut: Record<string, string>,
+): Promise<string[]> {
+  const { operations } = systemOf(usual);
+  if (operations !== undefined) return promisedWorkloads(usual, operations);
+  const tryOut = (workload: string, onlyStart: boolean) => {
+    const { keys: _, operationsPerKey: __, ...rest } = usual;
+    const spec = parseSpec({ ...rest, workload, timeMs: 100, faults: [], schedule: [] });
+    return pool.run(spec, { onlyStart, ...(signal && { signal }) });
+  };
+  const methods = (await tryOut(usual.workload, true))?.methods;
+  // The hunt's first trial will show, with a report, why the system does not start.
+  if (methods === undefined) return [usual.workload];
+  const fitting = promisedWorkloads(usual, new Set(methods));
+  if (fitting.length === 1) return fitting;
+  // A method's name does not prove that it serves a workload: `txn` may know lists but no registers.
+  const trials = await Promise.all(fitting.map((workload) => tryOut(workload, false)));
+  const working = fitting.filter((name, at) => name === 'register' || trials[at]?.outcome !== 'broken');
+  if (working.length === 0) return fitting;
+  for (const [at, name] of fitting.entries()) if (!working.includes(name)) leftOut[name] = trials[at]?.summary ?? '';
+  return working;
+}
+
+/** The built-in workloads that fit the client and ask no more than the system promises. */
+export function promisedWorkloads(usual: CompleteSpec, operations: ReadonlySet<string>): string[] {
+  const system = systemOf(usual);
+  const fitting = workloadsFor({ ...system, operations }).filter((name) => isBuiltIn(name) && !ALIASES.includes(name));
+  const withLevels = fitting.filter((workload) => judgingOf({ ...usual, workload }).expect !== undefined);
+  if (withLevels.length > 0) return withLevels;
+  const strict = fitting.filter((name) => WORKLOADS.get(name)?.agreesInMs === undefined);
+  if (strict.includes('register')) return strict;
+  if (fitting.length === 0)
+    throw new InputError(
+      `no built-in workload fits a client with ${[...operations].join(', ') || 'no method'}: name yours with --workload`,
+    );
+  if (strict.length === 0 || strict.length === fitting.length) return fitting;
+  throw new InputError(
+    `the workloads ${fitting.join(', ')} fit, but promise different things: choose one with --workload`,
+  );
+}

@@ -1,0 +1,60 @@
+/** Turns a seed into a trial spec, by drawing its scenario. */
+
+import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
+import { type CompleteSpec, parseSpec, possibleFaults, type SpecInput, systemOf } from '../../trial/spec/spec.ts';
+import { drawScenario, drawSmallLimits } from './scenarios/draw-scenario.ts';
+import { effective, forUserNode } from './scenarios/fitting.ts';
+import { scheduleOf } from './scenarios/schedule.ts';
+
+/** The target of a hunt. Default: the built-in cluster. `nodes` and `faults` pin what seeds would vary. */
+export type Hunted = Pick<SpecInput, 'system' | 'options' | 'workload' | 'model' | 'nodes' | 'faults'>;
+
+export interface ScenarioOptions {
+  readonly hunted?: Hunted;
+  readonly bugs: readonly string[];
+  /** How long clients and faults run, in virtual milliseconds. */
+  readonly timeMs: number;
+}
+
+export function scenarioSpec(seed: number, options: ScenarioOptions): CompleteSpec {
+  const { hunted = {} } = options;
+  const { system = DEFAULT_SYSTEM } = hunted;
+  const possible = possibleFaults({ system, world: 'simulator', nodes: hunted.nodes ?? systemOf({ system }).nodes });
+  const general = drawScenario(seed, hunted.faults ?? possible);
+  const fitted = possible.includes('membership') ? general : forUserNode(general, systemOf({ system }).nodes);
+  const timeMs = Math.max(100, Math.round(options.timeMs * fitted.timeShare));
+  const scenario = effective(fitted, timeMs);
+  // A small cluster that loses a node needs a spare one.
+  const spares = possible.includes('membership') ? Math.max(1, scenario.spares) : 0;
+  const drawn = hunted.nodes === undefined ? scenario : { ...scenario, founders: hunted.nodes, spares };
+  const { reads, maxClockDriftPpm, snapshotThresholdBytes, ...replica } = drawn.replica;
+  const { network, disk, process, clock, clientsAfterMs } = drawn;
+  return parseSpec({
+    ...hunted,
+    seed,
+    world: 'simulator',
+    nodes: drawn.founders,
+    spares: drawn.spares,
+    clients: drawn.clients,
+    keys: drawn.keys,
+    ratePerSecond: drawn.ratePerSecond,
+    operationTimeoutMs: drawn.operationTimeoutMs,
+    attemptTimeoutMs: drawn.attemptTimeoutMs,
+    faults: [...drawn.faults],
+    clientsAfterMs,
+    ...(drawn.clientsMoveOn && { clientsMoveOn: true }),
+    schedule: scheduleOf(drawn, timeMs),
+    bugs: [...options.bugs],
+    timeMs,
+    reads,
+    maxClockDriftPpm,
+    snapshotThresholdBytes,
+    simulation: {
+      replica: { ...replica, limits: drawSmallLimits(seed, drawn.clients) },
+      network,
+      disk,
+      process,
+      clock,
+    },
+  });
+}

@@ -1,0 +1,59 @@
+/** Combines the configuration with the flags of a night, and loads every file that the night needs. */
+
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { SYSTEMS } from '../../systems/registry.ts';
+import { InputError, unknownName } from '../../trial/input-error.ts';
+import type { Config } from '../../trial/project/config.ts';
+import {
+  completed,
+  loadTarget,
+  openProject,
+  type ProjectFlags,
+  respelled,
+  targetsOf,
+} from '../../trial/project/project.ts';
+import { corpusOf, loadCorpus } from '../repeat/corpus.ts';
+import type { Regression } from './plan.ts';
+
+export interface LoadedNight {
+  /** The configuration's path; null if there is none. */
+  readonly file: string | null;
+  readonly config: Config;
+  readonly regressions: readonly Regression[];
+  /** What the flags changed in the configuration. */
+  readonly notes: readonly string[];
+}
+
+/** Throws InputError. */
+export async function loadNight(flags: ProjectFlags & { readonly budget?: number | undefined }): Promise<LoadedNight> {
+  const project = openProject(flags.config);
+  const { config: written, file } = project;
+  const given = respelled(flags, '.');
+  const target = completed(given, written);
+  const follows = ({ system = target.system }: { system?: string | undefined }): boolean => system === target.system;
+  const flag = (['system', 'workload'] as const).find((name) => given[name] !== undefined);
+  if (flag !== undefined && written.matrices.length > 0 && !written.matrices.some(follows))
+    throw new InputError(`--${flag} ${given[flag]} would not be tested: every matrix in ${file} names another system`);
+  const replaced = written.matrices.filter((one) => given.workload !== undefined && follows(one) && one.workloads);
+  const config: Config = {
+    ...written,
+    ...target,
+    budget: flags.budget ?? written.budget,
+    network: target.system === written.system ? written.network : undefined,
+    matrices: written.matrices.map((one) => (replaced.includes(one) ? { ...one, workloads: undefined } : one)),
+  };
+  for (const one of targetsOf(config)) await loadTarget(one);
+  if (target.system !== undefined && !SYSTEMS.has(target.system))
+    throw new InputError(unknownName('system', target.system, [...SYSTEMS.keys()]));
+
+  const directory = path.resolve(corpusOf(project));
+  const hasCorpus = config.corpus === 'default' ? existsSync(directory) : config.corpus !== null;
+  const { entries = [], notes = [] } = hasCorpus ? await loadCorpus(directory, flags) : {};
+  return {
+    file,
+    config,
+    regressions: entries.map((entry) => ({ directory, entry })),
+    notes: [...replaced.map(({ name }) => `--workload replaces the workloads of the matrix "${name}"`), ...notes],
+  };
+}

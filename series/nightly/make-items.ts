@@ -1,0 +1,230 @@
+/** Turns each part of the configuration into items of a plan. */
+
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { NIGHT_ITEMS_MAX } from '../../history/store/night-records.ts';
+import { ordealDirectory } from '../../runtime/compiled.ts';
+import { below, draws, shuffled } from '../../seed/draw.ts';
+import { InputError } from '../../trial/input-error.ts';
+import { type Canary, type Config, canarySchema } from '../../trial/project/config.ts';
+import { specFieldsOf, type Target, targetIn, withoutUndefined } from '../../trial/project/project.ts';
+import { usualWorkloads } from '../../trial/project/usual-trials.ts';
+import { DEFAULT_SYSTEM, offersOf } from '../../trial/spec/choices.ts';
+import { type CompleteSpec, parseSpec, possibleFaults, systemOf } from '../../trial/spec/spec.ts';
+import { longestMs } from '../../trial/spec/time-limit.ts';
+import { usualWorld } from '../hunt/processes/plan.ts';
+import { CORPUS_DIRECTORY, readCorpus } from '../repeat/corpus.ts';
+import { type Cell, cellsOf, configuredSpec, estimateOf } from './matrix.ts';
+import type { CanaryItem, CorpusItem, HuntItem, Regression, TrialItem } from './plan-item.ts';
+
+const CORPUS_ESTIMATE_MS = 1500;
+const SIMULATED_CANARY_ESTIMATE_MS = 5000;
+const CANARY_TRIAL_MS = 8000;
+/** How far a trial may exceed its estimate before it counts as hung. */
+const SLACK_MS = 120_000;
+const CANARY_TRIES = { simulator: 200, processes: 3, system: 10 } as const;
+/** Keeps seeds short enough to type, like those of `ordeal run`. */
+const SEEDS = 1_000_000_000;
+
+export const hashOf = (value: unknown): string =>
+  createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 12);
+
+/** What the hunt and the default canaries test: the project's system, or else the one that the matrices test. */
+function mainTarget(config: Config): Target {
+  const { matrices } = config;
+  const matrix =
+    matrices.find(({ system = config.system }) => system === config.system) ??
+    (config.system === undefined ? matrices[0] : undefined);
+  const target = targetIn(config, matrix ?? {});
+  return { ...target, workload: target.workload ?? matrix?.workloads?.[0] };
+}
+
+export function corpusItems(config: Config, own: readonly Regression[]): CorpusItem[] {
+  const shipped = join(ordealDirectory(), CORPUS_DIRECTORY);
+  const { system = DEFAULT_SYSTEM } = mainTarget(config);
+  const applicable = (config.corpus === 'default' && existsSync(shipped) ? readCorpus(shipped) : [])
+    .filter(({ name, spec }) => spec.system === system && !own.some(({ entry }) => entry.name === name))
+    .map((entry) => ({ directory: shipped, entry }));
+  const items = [...own, ...applicable].map(({ directory, entry }): CorpusItem => {
+    const { name, spec, tries = 1 } = entry;
+    const isSimulated = spec.world === 'simulator';
+    return {
+      id: `corpus/${name}`,
+      kind: 'corpus',
+      system: spec.system,
+      check: hashOf(name),
+      title: spec.bugs.length === 0 ? `stays mended: ${name}` : `is still found: ${name}`,
+      seed: spec.seed,
+      directory,
+      entry: name,
+      regression: entry,
+      estimateMs: isSimulated ? CORPUS_ESTIMATE_MS : tries * estimateOf(spec),
+      limitMs: SLACK_MS + tries * (isSimulated ? estimateOf(spec) : longestMs(spec)),
+    };
+  });
+  return withoutTwins(items, 'regression');
+}
+
+export function canaryItems(config: Config, day: number): CanaryItem[] {
+  const usual = offersOf(mainTarget(config).system).canaries ?? [];
+  const items = (config.canaries ?? usual.map((one) => canarySchema.parse(one))).map((given): CanaryItem => {
+    // Planted bugs test Ordeal's checkers, whatever the project's system is.
+    const target = targetIn(given.bug === undefined ? config : {}, given);
+    const hunted = specFieldsOf({ ...target, workload: usualWorkloads(target)[0] });
+    const { system = DEFAULT_SYSTEM } = hunted;
+    const name = canaryName({ ...given, system });
+    const { worlds } = systemOf(configuredSpec(`the canary ${name}`, { ...hunted, seed: 0 }));
+    const { by, world = worlds.simulator === undefined ? 'processes' : 'simulator' } = given;
+    const canary = { ...given, system, world };
+    const tries = canary.tries ?? CANARY_TRIES[world === 'processes' && given.bug === undefined ? 'system' : world];
+    const seed = below(draws(day, `nightly.canary.${name}`)(), SEEDS);
+    const spec = canarySpec({ canary, hunted, seed }, 0);
+    const id = `canary/${world}/${name.slice(0, 200)}/${by}`;
+    return {
+      id,
+      kind: 'canary',
+      system,
+      check: hashOf(id),
+      title: `${name} must be caught by ${by} (${world})`,
+      canary,
+      hunted,
+      seed,
+      tries,
+      estimateMs: world === 'simulator' ? SIMULATED_CANARY_ESTIMATE_MS : estimateOf(spec),
+      limitMs: world === 'simulator' ? SLACK_MS : tries * estimateOf(spec) + longestMs(spec) + SLACK_MS,
+    };
+  });
+  return withoutTwins(items, 'canary');
+}
+
+/** Names a canary after its planted bug, or after its system and settings, e.g. "etcd:reads=serializable". */
+export function canaryName({ bug, system, node, set = {} }: Canary): string {
+  const settings = Object.entries(set).map(([name, value]) => `${name}=${value}`);
+  return bug ?? `${node ?? system}${settings.length === 0 ? '' : `:${settings.join()}`}`;
+}
+
+/** The spec for one attempt at a canary. */
+export function canarySpec(
+  { canary, hunted, seed }: Pick<CanaryItem, 'canary' | 'hunted' | 'seed'>,
+  attempt: number,
+): CompleteSpec {
+  const { bug, world, by, faults, time } = canary;
+  return configuredSpec(`the canary ${canaryName(canary)}`, {
+    ...hunted,
+    seed: seed + attempt,
+    world,
+    check: { invariants: by !== 'linearizability' },
+    ...(bug !== undefined && { bugs: [bug], faults: [], timeMs: CANARY_TRIAL_MS, nodes: 3, recoveryMs: 10_000 }),
+    ...withoutUndefined({ faults, timeMs: time }),
+  });
+}
+
+/** Plans rounds of trials until the time in `room` is used up. Each round covers every cell once, in a new random order. */
+export function trialItems(config: Config, day: number, bugs: readonly string[], room: number): TrialItem[] {
+  const all = withoutTwins(
+    config.matrices.flatMap((matrix) => cellsOf(config, matrix, bugs)),
+    'matrix cell',
+  );
+  const cells = all.filter(({ matrix, estimateMs }) => matrix.seeds !== null || estimateMs <= room);
+  const starved = all.find(({ matrix }) => !cells.some((cell) => cell.matrix === matrix));
+  if (starved !== undefined)
+    throw new InputError(
+      `the budget leaves no time for a single trial of the matrix "${starved.matrix.name}" after regressions, canaries and the hunt ` +
+        `(${Math.ceil((starved.estimateMs - room) / 1000)} s short): raise --budget, or shorten the time in the matrices`,
+    );
+  const order = draws(day, 'nightly.order');
+  const items: TrialItem[] = [];
+  let [left, isFull] = [room, false];
+  for (let [round, before] = [0, -1]; items.length > before && items.length <= NIGHT_ITEMS_MAX; round++) {
+    before = items.length;
+    for (const cell of shuffled(order, round, cells)) {
+      const { matrix, estimateMs } = cell;
+      isFull ||= matrix.seeds === null && left < estimateMs;
+      if (matrix.seeds === null ? isFull : round >= matrix.seeds) continue;
+      items.push(trialItem(cell, day, round));
+      left -= estimateMs;
+    }
+  }
+  return items;
+}
+
+function trialItem({ id, matrix, spec: unseeded, estimateMs }: Cell, day: number, round: number): TrialItem {
+  const seed = below(draws(day, `nightly.trial.${id}`)(round), SEEDS);
+  const spec = parseSpec({ ...unseeded, seed });
+  const { system, world, workload, model, faults, nodes, reads } = spec;
+  return {
+    id: `trial/${id}/s${seed}`,
+    kind: 'trial',
+    system,
+    check: hashOf([system, unseeded.options, world, workload, model, faults, nodes, reads]),
+    title: `${workload} under ${faults.join(', ') || 'no faults'}`,
+    seed,
+    spec,
+    isSpare: matrix.seeds === null && round > 0,
+    estimateMs,
+    limitMs: longestMs(spec) + SLACK_MS,
+  };
+}
+
+/** Plans no hunt on processes if its share of the budget is too short for one trial. */
+export function huntItems(config: Config, day: number, bugs: readonly string[]): HuntItem[] {
+  const target = mainTarget(config);
+  const { time = null, share, finds, world = usualWorld(target) } = config.hunt;
+  // A user's matrices say which faults and sizes the store is meant to survive.
+  const own = config.matrices.filter(
+    (one) => target.system !== undefined && targetIn(config, one).system === target.system,
+  );
+  const written =
+    own.length > 0 && own.every((one) => one.faults) ? own.flatMap(({ faults = [] }) => faults.flat()) : null;
+  const sizes = [...new Set(own.flatMap(({ nodes }) => nodes))];
+  const [workload] = usualWorkloads(target);
+  const fields = {
+    ...specFieldsOf(target),
+    ...withoutUndefined({ nodes: sizes.length === 1 ? sizes[0] : undefined, faults: config.hunt.faults }),
+  };
+  const spec = configuredSpec('the hunt', {
+    ...fields,
+    workload,
+    world,
+    timeMs: time ?? undefined,
+    seed: 0,
+    bugs: [...bugs],
+  });
+  if (world === 'processes' && config.matrices.length > 0 && share * config.budget < estimateOf(spec)) return [];
+  const hunted = {
+    ...(written !== null && {
+      faults: possibleFaults(spec).filter((name) => written.includes(name) || written.includes('all')),
+    }),
+    ...(world === 'simulator' && { workload: spec.workload }),
+    ...fields,
+  };
+  const item: HuntItem = {
+    id: 'hunt',
+    kind: 'hunt',
+    system: spec.system,
+    world,
+    check: hashOf(['hunt', world, hunted]),
+    title: 'hunting in the time that remains',
+    seed: draws(day, 'nightly.hunt')(),
+    bugs,
+    hunted,
+    timeMs: time,
+    share,
+    finds,
+    estimateMs: 0,
+    limitMs: Number.MAX_SAFE_INTEGER,
+  };
+  return [item];
+}
+
+/** Throws InputError for duplicate IDs, whose results would be indistinguishable. */
+function withoutTwins<T extends { readonly id: string }>(items: readonly T[], what: string): T[] {
+  const seen = new Set<string>();
+  for (const { id } of items) {
+    if (seen.has(id))
+      throw new InputError(`the configuration has the ${what} ${id} twice: give each matrix a unique name`);
+    seen.add(id);
+  }
+  return [...items];
+}

@@ -1,0 +1,66 @@
+/** Expands a matrix into its combinations. What the configuration says is obeyed or refused; what it leaves open suits the system. */
+
+import { InputError } from '../../trial/input-error.ts';
+import type { Matrix } from '../../trial/project/config.ts';
+import { specFieldsOf, type Target, targetIn, withoutUndefined } from '../../trial/project/project.ts';
+import { usualFaults, usualWorkloads } from '../../trial/project/usual-trials.ts';
+import { fileStem } from '../../trial/spec/file-name.ts';
+import { type CompleteSpec, parseSpec, type SpecInput, systemOf } from '../../trial/spec/spec.ts';
+
+/** Overhead of a trial on processes: startup, healing, final reads, judging and the report. */
+const PROCESSES_EXTRA_MS = 7000;
+const SIMULATED_ESTIMATE_MS = 4000;
+
+/** One combination: a trial's spec without the seed. */
+export interface Cell {
+  readonly id: string;
+  readonly matrix: Matrix;
+  readonly spec: Omit<SpecInput, 'seed'>;
+  readonly estimateMs: number;
+}
+
+/** Throws InputError for a combination that the system cannot run. */
+export function cellsOf(project: Target, matrix: Matrix, bugs: readonly string[]): Cell[] {
+  const where = `the matrix "${matrix.name}"`;
+  const cells: Cell[] = [];
+  for (const workload of matrix.workloads ?? usualWorkloads(targetIn(project, matrix))) {
+    const common = {
+      ...specFieldsOf(targetIn({ workload: 'register', ...project }, { ...matrix, workload })),
+      ...withoutUndefined({ timeMs: matrix.time, operationTimeoutMs: matrix.opTimeout }),
+      world: matrix.world,
+      clients: matrix.clients,
+      ratePerSecond: matrix.rate,
+      bugs: [...bugs],
+    };
+    const usual = configuredSpec(where, { ...common, seed: 0, faults: [] });
+    if (matrix.reads.includes('lease') && !systemOf(usual).hasLeaseReads)
+      throw new InputError(
+        `${where}: the system "${usual.system}" has no lease reads; its own options belong in "set"`,
+      );
+    for (const nodes of matrix.nodes ?? [usual.nodes])
+      for (const faults of matrix.faults ?? usualFaults({ ...usual, nodes }))
+        for (const reads of matrix.reads) {
+          const spec = { ...common, faults, nodes, reads };
+          const id = `${matrix.name}/${fileStem(workload)}/${faults.join('+') || 'none'}/${nodes}n${reads === 'lease' ? '/lease' : ''}`;
+          cells.push({ id, matrix, spec, estimateMs: estimateOf(configuredSpec(where, { ...spec, seed: 0 })) });
+        }
+  }
+  return cells;
+}
+
+/** Like `parseSpec`, but an error says which part of the configuration is wrong. */
+export function configuredSpec(where: string, input: SpecInput): CompleteSpec {
+  try {
+    return parseSpec(input);
+  } catch (error) {
+    throw error instanceof InputError ? new InputError(`${where}: ${error.message}`) : error;
+  }
+}
+
+/** The time to plan for a trial. A slow store also needs a failover to start, and one to recover. */
+export function estimateOf(spec: CompleteSpec): number {
+  if (spec.world === 'simulator') return SIMULATED_ESTIMATE_MS;
+  const { failoverMs } = systemOf(spec);
+  const overtimeMs = spec.schedule.some(({ until }) => until !== undefined) ? (spec.overtimeMs ?? 0) : 0;
+  return spec.timeMs + Math.min(overtimeMs, failoverMs ?? overtimeMs) + 2 * (failoverMs ?? 0) + PROCESSES_EXTRA_MS;
+}

@@ -1,0 +1,201 @@
+/**
+ * Merges a night's shards into one record, and collects their reports and bundles in one directory. A missing or unfinished shard counts as
+ * broken, because it might have found a failure.
+ */
+
+import { cpSync, existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { because } from '../../history/reasons/reason.ts';
+import { type Night, type NightItem, NOTHING_MEASURED, nightSchema } from '../../history/store/night-records.ts';
+import { againFrom } from '../../reports/nightly/outcome.ts';
+import { ordealVersion } from '../../runtime/compiled.ts';
+import { InputError } from '../../trial/input-error.ts';
+import { fingerprintOfReason } from './fingerprint.ts';
+import { RESULT_FILE, readResult } from './out-directory.ts';
+
+const RESULT_BYTES_MAX = 200_000_000;
+const PROBLEM_CHARS_MAX = 1000;
+
+export interface ShardResult {
+  readonly directory: string;
+  readonly night: Night;
+}
+
+export interface Shards {
+  /** Sorted by shard index. */
+  readonly results: readonly ShardResult[];
+  /** An error message for each unreadable result. */
+  readonly damaged: readonly string[];
+  /** How many shards the night has. */
+  readonly count: number;
+}
+
+/**
+ * Reads the shards' results and reports any that are damaged. Skips directories without a result, since a machine may die before writing
+ * one. `count` is the expected number of shards, if known. Throws InputError if the results belong to different nights, or if there are no
+ * results and `count` is null.
+ */
+export function readShards(directories: readonly string[], count: number | null = null): Shards {
+  const damaged: string[] = [];
+  const results = directories.flatMap((directory) => {
+    const night = readNight(directory);
+    if (typeof night === 'string') damaged.push(night);
+    return night === null || typeof night === 'string' ? [] : [{ directory, night }];
+  });
+  refuseStrangers(results, count);
+  const known = results[0]?.night.shard?.count ?? count;
+  if (known === null && damaged.length === 0)
+    throw new InputError(
+      `there is no ${RESULT_FILE} in ${directories.join(', ')}: give the --out directories of \`ordeal nightly --shard\`, ` +
+        'and add --shards N to get a result even if all shards are missing',
+    );
+  results.sort((a, b) => (a.night.shard?.index ?? 0) - (b.night.shard?.index ?? 0));
+  return { results, damaged, count: known ?? directories.length };
+}
+
+/** Throws InputError if the shards do not belong to the same night. */
+function refuseStrangers(shards: readonly ShardResult[], count: number | null): void {
+  const [first] = shards;
+  if (first === undefined) return;
+  const seen = new Map<number, string>();
+  for (const { directory, night } of shards) {
+    if (night.shard === null) throw new InputError(`${directory} holds a whole night, not a shard of one`);
+    const twin = seen.get(night.shard.index);
+    if (twin !== undefined)
+      throw new InputError(`${twin} and ${directory} both hold shard ${night.shard.index} of ${night.shard.count}`);
+    seen.set(night.shard.index, directory);
+    for (const field of ['plan', 'date', 'commit'] as const)
+      if (night[field] !== first.night[field])
+        throw new InputError(
+          `${first.directory} and ${directory} are from different nights: their ${field} is ${first.night[field]} and ${night[field]}`,
+        );
+    if (night.shard.count !== first.night.shard?.count)
+      throw new InputError(
+        `${first.directory} is one of ${first.night.shard?.count} shards, ${directory} one of ${night.shard.count}`,
+      );
+  }
+  if (count !== null && first.night.shard?.count !== count)
+    throw new InputError(`--shards says ${count}, but ${first.directory} is one of ${first.night.shard?.count} shards`);
+}
+
+/** Merges all shards into one night. `id` gives its stored name; `today` is its date if no shard left a result. */
+export function mergeShards(
+  { results: shards, damaged, count }: Shards,
+  id: (date: string) => string,
+  today: string,
+): Night {
+  const base = shards[0]?.night ?? unheardOf(today);
+  const items: NightItem[] = damaged.map((problem, at) => brokenItem(`shard/damaged-${at + 1}`, null, problem));
+  for (let index = 1; index <= count; index++) {
+    const shard = shards.find(({ night }) => night.shard?.index === index);
+    if (shard === undefined) {
+      items.push(brokenShard(index, count, 'is missing: it left no result that can be read'));
+      continue;
+    }
+    items.push(...shard.night.items.map((item) => moved(item, index)));
+    if (shard.night.endedAt === null) items.push(brokenShard(index, count, 'did not come to its end: it was killed'));
+    else if (shard.night.interrupted) items.push(brokenShard(index, count, 'was interrupted'));
+  }
+  const kinds = ['corpus', 'canary', 'trial', 'hunt'];
+  const nights = shards.map(({ night }) => night);
+  return {
+    ...base,
+    id: id(base.date),
+    shard: null,
+    host: [...new Set(nights.map(({ host }) => host))].join(', ').slice(0, 500),
+    // Includes the missing shards, because the night was planned with the full budget.
+    budgetMs: base.budgetMs * count,
+    startedAt: Math.min(base.startedAt, ...nights.map(({ startedAt }) => startedAt)),
+    endedAt: Math.max(base.startedAt, ...nights.map(({ startedAt, endedAt }) => endedAt ?? startedAt)),
+    interrupted: false,
+    items: items.sort((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind)),
+  };
+}
+
+/** A placeholder for a night in which no shard left a result. */
+function unheardOf(date: string): Night {
+  return {
+    format: 'ordeal-night 1',
+    id: date,
+    date,
+    shard: null,
+    plan: '0'.repeat(12),
+    version: ordealVersion(),
+    commit: null,
+    host: '',
+    bugs: [],
+    budgetMs: 0,
+    config: null,
+    startedAt: Date.now(),
+    endedAt: null,
+    interrupted: false,
+    items: [],
+  };
+}
+
+/** Copies each shard's reports and bundles into its own subdirectory, because file names may collide. */
+export function copyShardFiles({ results }: Shards, out: string): void {
+  for (const { directory, night } of results)
+    for (const kind of ['reports', 'bundles'])
+      if (existsSync(join(directory, kind)))
+        cpSync(join(directory, kind), join(out, placeOf(night.shard?.index ?? 0), kind), { recursive: true });
+}
+
+function placeOf(index: number): string {
+  return `shards/${index}`;
+}
+
+function moved(item: NightItem, index: number): NightItem {
+  const place = (file: string | null): string | null => (file === null ? null : `${placeOf(index)}/${file}`);
+  const bundle = place(item.bundle);
+  const again = againFrom(placeOf(index), item);
+  return { ...item, shard: index, report: place(item.report), bundle, again };
+}
+
+function brokenShard(index: number, count: number, problem: string): NightItem {
+  return brokenItem(`shard/${index}`, index, `shard ${index} of ${count} ${problem}`);
+}
+
+function brokenItem(id: string, index: number | null, sentence: string): NightItem {
+  return {
+    id,
+    kind: 'trial',
+    title: index === null ? 'a damaged result' : `shard ${index}`,
+    shard: index,
+    state: 'done',
+    outcome: 'broken',
+    sentence,
+    fingerprint: fingerprintOfReason('broken', because('other', { cause: sentence }), null),
+    trial: null,
+    seed: null,
+    report: null,
+    bundle: null,
+    again: null,
+    startedAt: null,
+    wallMs: null,
+    measures: NOTHING_MEASURED,
+  };
+}
+
+/** Returns the night, null if there is no result, or an error message if the result is damaged. */
+export function readNight(directory: string): Night | string | null {
+  if (existsSync(directory) && !statSync(directory).isDirectory())
+    throw new InputError(`${directory} is not a directory: give the --out directories of \`ordeal nightly --shard\``);
+  const file = join(directory, RESULT_FILE);
+  if (existsSync(file) && statSync(file).size > RESULT_BYTES_MAX)
+    return `${file} is larger than ${RESULT_BYTES_MAX} bytes: is it a night's result?`;
+  const text = readResult(directory);
+  if (text === null) return null;
+  let parsed: unknown;
+  try {
+    parsed = JSON.parse(text);
+  } catch (error) {
+    return `${file} is no JSON: ${error instanceof Error ? error.message : String(error)}`.slice(0, PROBLEM_CHARS_MAX);
+  }
+  const result = z.object({ night: nightSchema }).safeParse(parsed);
+  if (result.success) return result.data.night;
+  const [issue] = result.error.issues;
+  const problem = `${file} is no result of a night: ${issue?.path.join('.')}: ${issue?.message}`;
+  return problem.slice(0, PROBLEM_CHARS_MAX);
+}

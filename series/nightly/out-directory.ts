@@ -1,0 +1,71 @@
+/** A night's output directory. Preparing it leaves unrelated files alone, and every write is atomic. */
+
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { makeDirectory } from '../../history/store/directory.ts';
+import { renderIndex } from '../../reports/nightly/index-page.ts';
+import { renderJUnit } from '../../reports/nightly/junit.ts';
+import type { NightPage } from '../../reports/nightly/night-page.ts';
+import { exitCodeOfNight, outcomeOfNight, sentenceOfNight } from '../../reports/nightly/outcome.ts';
+import { renderSummary } from '../../reports/nightly/summary.ts';
+import { InputError } from '../../trial/input-error.ts';
+import { unwritable } from '../../trial/write-file.ts';
+
+export const RESULT_FILE = 'result.json';
+/** Everything that a night writes. These entries are removed before the next night. */
+const WRITTEN = [RESULT_FILE, 'junit.xml', 'summary.md', 'index.html', 'reports', 'bundles', 'shards'];
+
+/** Creates the directory, or clears an earlier night's output. Throws InputError if it is not empty but holds no night's result. */
+export function prepareOut(directory: string): void {
+  try {
+    makeDirectory(directory);
+    const names = readdirSync(directory);
+    const strange = names.find((name) => !WRITTEN.includes(name) && !name.endsWith('.tmp'));
+    if (strange !== undefined && !existsSync(join(directory, RESULT_FILE)))
+      throw new InputError(
+        `${directory} contains files that are not nightly output (${strange}): give --out an empty or a new directory`,
+      );
+    for (const name of WRITTEN) rmSync(join(directory, name), { recursive: true, force: true });
+  } catch (error) {
+    if (error instanceof InputError) throw error;
+    throw unwritable(directory, error, 'give --out another directory');
+  }
+}
+
+/** Writes the JUnit file, summary, page and result, each atomically. The result comes last, as it signals that the others exist. */
+export function writeNight(directory: string, page: NightPage): void {
+  const { night, failures, gone, untested } = page;
+  const result = {
+    outcome: outcomeOfNight(night),
+    exitCode: exitCodeOfNight(night),
+    sentence: sentenceOfNight(night),
+    failures: failures.map(({ fingerprint, memory, items }) => ({
+      ...fingerprint,
+      new: memory.seenOn === 0,
+      memory,
+      items: items.map(({ id }) => id),
+    })),
+    gone,
+    untested,
+    night,
+  };
+  const files: readonly (readonly [name: string, text: string])[] = [
+    ['junit.xml', renderJUnit(night)],
+    ['summary.md', renderSummary(page)],
+    ['index.html', renderIndex(page)],
+    [RESULT_FILE, `${JSON.stringify(result, null, 1)}\n`],
+  ];
+  for (const [name, text] of files) {
+    writeFileSync(join(directory, `${name}.tmp`), text);
+    renameSync(join(directory, `${name}.tmp`), join(directory, name));
+  }
+}
+
+/** Reads a directory's result file. Returns null if the night never wrote one. */
+export function readResult(directory: string): string | null {
+  try {
+    return readFileSync(join(directory, RESULT_FILE), 'utf8');
+  } catch {
+    return null;
+  }
+}

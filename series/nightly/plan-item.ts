@@ -1,0 +1,64 @@
+/** The items of a night's plan. They are plain data, for another process or machine. */
+
+import type { NightItemKind } from '../../history/store/night-records.ts';
+import type { WorldKind } from '../../systems/running-system.ts';
+import type { Canary } from '../../trial/project/config.ts';
+import type { CompleteSpec } from '../../trial/spec/spec.ts';
+import type { Hunted } from '../hunt/scenario-spec.ts';
+import type { CorpusEntry } from '../repeat/corpus.ts';
+
+/** One planned item. `estimateMs` is the time budgeted for it; after `limitMs` it is considered hung and is stopped. */
+export type PlanItem = CorpusItem | CanaryItem | TrialItem | HuntItem;
+
+interface Planned {
+  readonly id: string;
+  readonly kind: NightItemKind;
+  readonly system: string;
+  /** A hash of what the item tests, without its seed. */
+  readonly check: string;
+  readonly title: string;
+  readonly seed: number | null;
+  readonly estimateMs: number;
+  readonly limitMs: number;
+}
+
+export interface CorpusItem extends Planned {
+  readonly kind: 'corpus';
+  readonly directory: string;
+  readonly entry: string;
+  readonly regression: CorpusEntry;
+}
+
+export interface Regression {
+  readonly directory: string;
+  readonly entry: CorpusEntry;
+}
+
+export interface CanaryItem extends Planned {
+  readonly kind: 'canary';
+  readonly canary: Canary & { readonly world: WorldKind };
+  readonly hunted: Hunted;
+  readonly seed: number;
+  readonly tries: number;
+}
+
+export interface TrialItem extends Planned {
+  readonly kind: 'trial';
+  readonly seed: number;
+  readonly spec: CompleteSpec;
+  /** It only fills the budget, so a slow night may leave it out. */
+  readonly isSpare: boolean;
+}
+
+export interface HuntItem extends Planned {
+  readonly kind: 'hunt';
+  readonly seed: number;
+  readonly bugs: readonly string[];
+  readonly hunted: Hunted;
+  readonly world: WorldKind;
+  /** The length of each trial; null for the hunt's default. */
+  readonly timeMs: number | null;
+  /** The part of the budget that spare trials must leave to it. */
+  readonly share: number;
+  readonly finds: number;
+}

@@ -1,0 +1,95 @@
+import { NIGHT_ITEMS_MAX, type NightItem, NOTHING_MEASURED } from '../../history/store/night-records.ts';
+import { InputError } from '../../trial/input-error.ts';
+import type { Config } from '../../trial/project/config.ts';
+import { canaryItems, corpusItems, hashOf, huntItems, trialItems } from './make-items.ts';
+import type { PlanItem, Regression } from './plan-item.ts';
+
+export type { CanaryItem, CorpusItem, HuntItem, PlanItem, Regression, TrialItem } from './plan-item.ts';
+
+export interface Shard {
+  /** One-based. */
+  readonly index: number;
+  readonly count: number;
+}
+
+export interface Plan {
+  readonly date: string;
+  /** The budget of the whole night, divided among its shards. */
+  readonly budgetMs: number;
+  readonly bugs: readonly string[];
+  readonly items: readonly PlanItem[];
+  /** A hash of the fields above, as twelve hexadecimal digits. */
+  readonly hash: string;
+}
+
+/** The shards start hunting this many seeds apart, so that their ranges never overlap. */
+const SHARD_STRIDE = 100_000_000;
+
+/** Plans a night whose files are loaded. Throws InputError for an invalid matrix, or a budget too small for any trial. */
+export function planNight(
+  config: Config,
+  {
+    date,
+    bugs,
+    regressions = [],
+  }: { readonly date: string; readonly bugs: readonly string[]; readonly regressions?: readonly Regression[] },
+): Plan {
+  const day = Number(date.replaceAll('-', ''));
+  const budgetMs = config.budget;
+  const first = [...corpusItems(config, regressions), ...canaryItems(config, day)];
+  const spent = first.reduce((sum, { estimateMs }) => sum + estimateMs, 0);
+  const room = budgetMs * (1 - config.hunt.share) - spent;
+  const items: PlanItem[] = [...first, ...trialItems(config, day, bugs, room)];
+  if (config.hunt.share > 0) items.push(...huntItems(config, day, bugs));
+  if (items.length > NIGHT_ITEMS_MAX)
+    throw new InputError(`the plan has ${items.length} items, more than ${NIGHT_ITEMS_MAX}: give it a smaller budget`);
+  return { date, budgetMs, bugs, items, hash: hashOf([date, budgetMs, bugs, items.map(withoutPaths)]) };
+}
+
+/**
+ * Selects one machine's share of a plan. It gets every n-th regression and trial, which spreads a matrix evenly, and its own range of seeds
+ * to hunt. It runs every canary, because its pass means nothing unless its own checkers work.
+ */
+export function shardOf(plan: Plan, { index, count }: Shard): Plan {
+  const turns = { corpus: 0, trial: 0 };
+  const items = plan.items.flatMap((item): PlanItem[] => {
+    switch (item.kind) {
+      case 'canary':
+        return [item];
+      case 'hunt':
+        return [{ ...item, seed: item.seed + (index - 1) * SHARD_STRIDE }];
+      default:
+        return turns[item.kind]++ % count === index - 1 ? [item] : [];
+    }
+  });
+  return { ...plan, items };
+}
+
+/** The record of a planned item that has not run yet. */
+export function unrun(item: PlanItem, shard: Shard | null): NightItem {
+  return {
+    id: item.id,
+    kind: item.kind,
+    system: item.system,
+    check: item.check,
+    title: item.title,
+    shard: shard?.index ?? null,
+    state: 'waiting',
+    outcome: null,
+    sentence: '',
+    fingerprint: null,
+    trial: null,
+    seed: item.seed,
+    report: null,
+    bundle: null,
+    again: null,
+    startedAt: null,
+    wallMs: null,
+    measures: NOTHING_MEASURED,
+  };
+}
+
+/** Drops paths, so that the hash does not depend on the repository's location. */
+function withoutPaths(item: PlanItem): object {
+  return item.kind === 'corpus' ? { ...item, directory: undefined } : item;
+}

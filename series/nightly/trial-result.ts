@@ -1,0 +1,165 @@
+/** Converts a stored trial to a nightly item: its summary sentence, fingerprint, statistics and saved files. */
+
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { writeBundle } from '../../history/bundle/bundle.ts';
+import type { Measures } from '../../history/store/night-records.ts';
+import type { Store } from '../../history/store/store.ts';
+import { seriesOf } from '../../reports/trial/page-data/series.ts';
+import { renderReport } from '../../reports/trial/report.ts';
+import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import type { TrialData } from '../../reports/trial/trial-data.ts';
+import { ordealCommand, shellWord } from '../../runtime/shell-word.ts';
+import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
+import { openProject, targetsOf } from '../../trial/project/project.ts';
+import type { TrialResult } from '../../trial/run.ts';
+import type { CompleteSpec } from '../../trial/spec/spec.ts';
+import { filesOf } from '../../trial/spec/user-files.ts';
+import { trialData } from '../../trial/trial-report.ts';
+import type { Hunted } from '../hunt/scenario-spec.ts';
+import { fingerprintOf } from './fingerprint.ts';
+import type { ItemResult, Places } from './worker-messages.ts';
+
+const SENTENCE_CHARS_MAX = 2000;
+
+/** `again`: the command that reruns the item if there is no bundle. */
+export interface ItemNames {
+  readonly id: string;
+  readonly title: string;
+  readonly again: string | null;
+}
+
+/** Writes the trial's report to the night's directory, bundles the trial if it failed, and returns its result. */
+export function resultOfTrial(
+  names: ItemNames,
+  trial: Pick<TrialResult, 'id' | 'verdict' | 'reportPath'>,
+  { store, places }: { readonly store: Store; readonly places: Places },
+): ItemResult {
+  const file = fileNameOf(names.id);
+  const failed = trial.verdict.outcome !== 'pass';
+  const bundle = failed ? bundleOf(store, trial.id, places, file) : null;
+  const data = trialData(store, trial.id, bundle);
+  const files = unlistedFiles(data.trial.spec as Hunted);
+  const byIndex = new Map(data.operations.map((operation) => [operation.index, operation]));
+  return {
+    ...names,
+    outcome: trial.verdict.outcome,
+    sentence: verdictSentence(data).slice(0, SENTENCE_CHARS_MAX),
+    fingerprint: fingerprintOf(trial.verdict, {
+      system: data.trial.system,
+      operation: (index) => byIndex.get(index),
+    }),
+    trial: trial.id,
+    seed: data.trial.seed,
+    report:
+      trial.reportPath === null
+        ? null
+        : reportOf(bundle === null ? withoutStore(data, names.again) : withFiles(data, files), places, file),
+    bundle,
+    again: bundle === null ? names.again : ordealCommand('repro', bundle, ...files),
+    measures: measuresOf(data),
+  };
+}
+
+/** Converts an item's ID to a name that is safe for file systems and shells. */
+export function fileNameOf(id: string): string {
+  return id.replace(/[^\w+.-]+/g, '-').slice(0, 150);
+}
+
+function bundleOf(store: Store, id: string, places: Places, file: string): string {
+  mkdirSync(join(places.out, 'bundles'), { recursive: true });
+  writeBundle(store, id, join(places.out, 'bundles', `${file}.ordeal`));
+  return `bundles/${file}.ordeal`;
+}
+
+/** Shows a command that runs the trial from scratch. It is needed if there is no usable bundle, since downloads have no store. */
+function withoutStore(data: TrialData, command: string | null): TrialData {
+  const repeat = command === null ? [] : [{ name: 'repro', command, expect: null } as const];
+  return { ...data, repeat, repeatIn: 'the project in which the night ran' };
+}
+
+/** A bundle may not load files, so its commands name those that the configuration does not. */
+function unlistedFiles(spec: Hunted): string[] {
+  const files = filesOf(spec);
+  const listed = files.length === 0 ? [] : targetsOf(openProject().config);
+  return files.flatMap(({ role, name }) => (listed.some((target) => target[role] === name) ? [] : [`--${role}`, name]));
+}
+
+function withFiles(data: TrialData, files: readonly string[]): TrialData {
+  if (data.trial.provenance.files === undefined) return data;
+  const repeat = data.repeat.map((one) => ({ ...one, command: [one.command, ...files.map(shellWord)].join(' ') }));
+  return {
+    ...data,
+    repeat,
+    repeatNote: 'That folder must be inside a copy of your project, whose code is then tested.',
+  };
+}
+
+/** Writes the trial's page into the night's directory. */
+function reportOf(data: TrialData, { out }: Places, file: string): string {
+  const target = join(out, 'reports', `${file}.html`);
+  mkdirSync(join(out, 'reports'), { recursive: true });
+  writeFileSync(`${target}.tmp`, renderReport(data));
+  renameSync(`${target}.tmp`, target);
+  return `reports/${file}.html`;
+}
+
+function measuresOf(data: TrialData): Measures {
+  const { trial, verdict, operations, faults } = data;
+  const { overall, recoveries } = seriesOf(operations, faults, data.nodeEvents, trial.durationNs);
+  const recovered = recoveries.flatMap(({ recoveredAfterNs }) => recoveredAfterNs ?? []);
+  const simulated = trial.world === 'simulator';
+  return {
+    operations: verdict.statistics.operations,
+    seeds: simulated ? 1 : 0,
+    virtualNs: simulated ? trial.durationNs : null,
+    checkMs: verdict.statistics.ms,
+    p50Ns: overall?.p50 ?? null,
+    p99Ns: overall?.p99 ?? null,
+    recoveryNs: recovered.length === 0 ? null : Math.max(...recovered),
+    detectedMs: null,
+    faults: faults.length,
+    faultsBit: faults.filter(({ bit }) => bit).length,
+  };
+}
+
+/** The flags that name what is tested. They include defaults, which a configuration could otherwise replace. */
+export function targetWords({
+  system = DEFAULT_SYSTEM,
+  options = {},
+  workload,
+  model,
+  nodes,
+  faults,
+}: Hunted): string[] {
+  const settings = Object.entries(options).filter(([, value]) => value !== '');
+  return [
+    ...Object.entries({
+      system,
+      workload,
+      model,
+      nodes: nodes?.toString(),
+      faults: faults && (faults.join() || 'none'),
+    }).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value])),
+    ...settings.flatMap(([name, value]) =>
+      system === 'maelstrom' && name === 'node' ? ['--node', String(value)] : ['--set', `${name}=${value}`],
+    ),
+  ];
+}
+
+/** Builds the command that reruns a matrix trial with the same fault schedule. A simulated trial repeats exactly. */
+export function commandOf(spec: CompleteSpec): string {
+  const flags: readonly (readonly [name: string, value: string])[] = [
+    ['seed', String(spec.seed)],
+    ['world', spec.world],
+    ...(spec.expect === undefined ? [] : [['expect', spec.expect] as const]),
+    // A given time would take away the overtime, and change the schedule.
+    ...(spec.overtimeMs === undefined ? [['time', `${spec.timeMs}ms`] as const] : []),
+    ['op-timeout', `${spec.operationTimeoutMs}ms`],
+    ['clients', String(spec.clients)],
+    ['rate', String(spec.ratePerSecond)],
+    ['reads', spec.reads],
+    ...(spec.bugs.length === 0 ? [] : [['bug', spec.bugs.join(',')] as const]),
+  ];
+  return ordealCommand('run', ...targetWords(spec), ...flags.flatMap(([name, value]) => [`--${name}`, value]));
+}

@@ -1,0 +1,22 @@
+/** Takes a trial that ran in the pool, or on another machine, into the user's store. */
+
+import { readBundle } from '../../history/bundle/bundle.ts';
+import type { Store } from '../../history/store/store.ts';
+import type { SpecInput } from '../../trial/spec/spec.ts';
+import { storedFilesOf } from '../../trial/spec/user-files.ts';
+import { writeReport } from '../../trial/trial-report.ts';
+
+export interface KeptTrial {
+  readonly id: string;
+  readonly reportPath: string | null;
+}
+
+/** A trial that the store already holds is not added again. `annotate` runs before the report is written. */
+export function keepBundle(store: Store, bundle: string, annotate: (id: string) => void = () => {}): KeptTrial {
+  const id = readBundle({ name: "the trial's bundle", bytes: Buffer.from(bundle, 'base64') }, store);
+  // A bundle has no paths. This process has loaded the same files, at the user's request.
+  const files = storedFilesOf(store.getTrial(id).spec as SpecInput);
+  if (files.length > 0) store.addProvenance(id, { files });
+  annotate(id);
+  return { id, reportPath: writeReport(store, id).reportPath };
+}

@@ -1,0 +1,25 @@
+/** The kinds of work that a worker accepts. */
+
+import { z } from 'zod';
+import type { ProjectFlags } from '../../trial/project/project.ts';
+import { acceptHunt, huntWorkSchema } from './hunt.ts';
+import { acceptNight, nightWorkSchema } from './night-worker.ts';
+import { loadOwnProject } from './own-project.ts';
+import { type WorkerOptions, work } from './worker.ts';
+
+const workSchema = z.discriminatedUnion('kind', [huntWorkSchema, nightWorkSchema]);
+
+export async function workForQueue(
+  flags: ProjectFlags & { readonly threads?: number },
+  options: Omit<WorkerOptions, 'accept'>,
+): Promise<void> {
+  const project = await loadOwnProject(flags);
+  await work({
+    ...options,
+    async accept(offered, signal) {
+      const { data, error } = workSchema.safeParse(offered);
+      if (data === undefined) throw new Error(`the offered work is not valid: ${z.prettifyError(error)}`);
+      return data.kind === 'night' ? acceptNight(data, flags, signal) : acceptHunt(data, project, flags.threads);
+    },
+  });
+}

@@ -1,0 +1,60 @@
+/** What a worker must have in common with the sender, so that its passes are about the same code. */
+
+import { createHash } from 'node:crypto';
+import { readFileSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { z } from 'zod';
+import { partsOf } from '../../runtime/user-file.ts';
+import { wordsOf } from '../../systems/maelstrom/node-programs.ts';
+import { CONFIG_FILE, projectRoot } from '../../trial/project/root.ts';
+import { projectCommit, provenance } from '../../trial/provenance.ts';
+import { type GivenFile, givenFiles } from '../../trial/spec/user-files.ts';
+
+export const identitySchema = z.object({
+  version: z.string(),
+  code: z.string(),
+  /** The project's commit; null if it has none, or if none of its files take part. */
+  commit: z.string().nullable(),
+  /** The digest of each file, by its path in the project. */
+  files: z.record(z.string(), z.string()),
+});
+
+export type Identity = z.output<typeof identitySchema>;
+
+const RELATIVE_PATH = /['"`](\.\.?\/[^'"`\n]{1,200})['"`]/g;
+
+/** Covers the user files that this process has loaded, as they are on disk now. */
+export function ownIdentity(): Identity {
+  const { version, code } = provenance();
+  const paths = givenFiles().flatMap(filesBehind).filter(isFile).sort();
+  const digestOf = (file: string): string => createHash('sha256').update(readFileSync(file)).digest('hex');
+  const files = Object.fromEntries(paths.map((file) => [path.relative(projectRoot(), file), digestOf(file)]));
+  const commit = paths.length === 0 ? null : (projectCommit()?.replace('-dirty', '') ?? null);
+  return { version, code, commit, files };
+}
+
+/** A file, what it imports, and the programs that it names, such as the store itself. */
+function filesBehind({ role, path: file }: GivenFile): string[] {
+  const named = (part: string): string[] =>
+    Array.from(readFileSync(part, 'utf8').matchAll(RELATIVE_PATH), ([, name = '']) => path.resolve(part, '..', name));
+  const programs = role === 'node' ? wordsOf(file).filter(path.isAbsolute) : [file, ...partsOf(file).flatMap(named)];
+  return programs.filter(isFile).flatMap((program) => (/\.[cm]?[jt]s$/.test(program) ? partsOf(program) : program));
+}
+
+const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isFile() ?? false;
+
+/** Why a worker cannot do the sender's work; null if it can. The worker may have further files. */
+export function differenceOf(sender: Identity, worker: Identity): string | null {
+  if (sender.version !== worker.version)
+    return `the worker has Ordeal ${worker.version}, and the sender ${sender.version}`;
+  if (sender.code !== worker.code)
+    return `the worker has another build of Ordeal ${worker.version} (${worker.code}) than the sender (${sender.code})`;
+  const names = Object.keys(sender.files).filter((name) => sender.files[name] !== worker.files[name]);
+  const changed = names.filter((name) => Object.hasOwn(worker.files, name));
+  if (changed.length > 0) return `these files differ from the sender's: ${changed.join(', ')}`;
+  if (names.length > 0)
+    return `the worker's project lacks ${names.join(', ')}: name the system, workload and model in its ${CONFIG_FILE} or its flags`;
+  if (sender.commit !== null && worker.commit !== null && sender.commit !== worker.commit)
+    return `the worker's project is at commit ${worker.commit}, and the sender's at ${sender.commit}`;
+  return null;
+}

@@ -1,0 +1,96 @@
+/**
+ * A worker's side of a night. It plans the night from its own configuration, so a job only names an item. It takes no job until it has
+ * caught every canary itself.
+ */
+
+import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { z } from 'zod';
+import type { ProjectFlags } from '../../trial/project/project.ts';
+import { CONFIG_FILE } from '../../trial/project/root.ts';
+import { requireEquipment, specSchema } from '../../trial/spec/spec.ts';
+import { startHunters } from '../hunt/hunters.ts';
+import { planSchema } from '../hunt/processes/plan.ts';
+import { loadNight } from '../nightly/load-night.ts';
+import { type PlanItem, planNight } from '../nightly/plan.ts';
+import { startWorker } from '../nightly/worker.ts';
+import type { ItemResult } from '../nightly/worker-messages.ts';
+import { batchJobSchema, runBatch } from './hunt.ts';
+import { decode, ifSendable } from './payload.ts';
+import type { Assignment } from './worker.ts';
+
+export const nightWorkSchema = z.object({
+  kind: z.literal('night'),
+  date: z.iso.date(),
+  budgetMs: z.number().positive(),
+  bugs: z.array(z.string()),
+  hash: z.string(),
+});
+
+const jobSchema = z.union([
+  z.strictObject({ item: z.string() }),
+  batchJobSchema.extend({ plan: planSchema.optional(), timeMs: specSchema.shape.timeMs }),
+]);
+
+/** Throws if this worker plans another night, or misses a canary. */
+export async function acceptNight(
+  { date, bugs, budgetMs, hash }: z.output<typeof nightWorkSchema>,
+  { config: file, system, node, workload, threads }: ProjectFlags & { readonly threads?: number },
+  signal: AbortSignal,
+): Promise<Assignment> {
+  const { config, regressions } = await loadNight({ config: file, system, node, workload, budget: budgetMs });
+  const { items, ...own } = planNight(config, { date, bugs, regressions });
+  if (own.hash !== hash)
+    throw new Error(
+      `the worker plans another night (${own.hash}) than the sender (${hash}): its ${CONFIG_FILE}, its corpus, its flags or the faults that its machine allows differ`,
+    );
+  for (const item of items) if (item.kind === 'trial') requireEquipment(item.spec);
+  const canaries = new Map<string, SentResult>();
+  for (const item of items.filter(({ kind }) => kind === 'canary')) {
+    const result = await runItem(item, signal);
+    if (result.outcome !== 'pass') throw new Error(`the worker missed ${item.id}: ${result.sentence}`);
+    canaries.set(item.id, result);
+  }
+  const hunters = startHunters(threads);
+  const hunt = items.find((item) => item.kind === 'hunt');
+  let isHunting = false;
+  return {
+    title: `the night of ${date}`,
+    // The trials of a matrix have the machine to themselves, because their latencies are compared from night to night.
+    capacity: () => (isHunting ? hunters.capacity(hunt?.world === 'processes') : 1),
+    async run(data, stop) {
+      const job = decode('job', data, jobSchema);
+      isHunting = 'from' in job;
+      if ('from' in job && hunt !== undefined)
+        return runBatch(hunters, { ...job, hunted: hunt.hunted, bugs, stopAtFind: true, invariants: true }, stop);
+      const item = items.find(({ id, kind }) => 'item' in job && id === job.item && kind !== 'hunt');
+      if (item === undefined) throw new Error('the job is not in the plan of this night');
+      return canaries.get(item.id) ?? runItem(item, stop);
+    },
+    close: hunters.close,
+  };
+}
+
+type SentResult = ItemResult & { readonly packed: string | undefined; readonly wallMs: number };
+
+/** Runs an item as a local night does, in a folder that is deleted afterwards. */
+async function runItem(item: PlanItem, signal: AbortSignal): Promise<SentResult> {
+  signal.throwIfAborted();
+  const began = performance.now();
+  const out = mkdtempSync(join(tmpdir(), 'ordeal-item-'));
+  // A server may run as a user of its own.
+  chmodSync(out, 0o755);
+  const child = startWorker();
+  try {
+    const limits = { budgetMs: item.limitMs, limitMs: item.limitMs, signal };
+    const { results, problem } = await child.run(item, { ...limits, places: { store: out, out }, onProgress() {} });
+    const [result] = results ?? [];
+    if (result === undefined) throw new Error(problem?.text);
+    const packed = result.bundle === null ? undefined : ifSendable(readFileSync(join(out, result.bundle), 'base64'));
+    return { ...result, packed, wallMs: Math.round(performance.now() - began) };
+  } finally {
+    child.kill();
+    rmSync(out, { recursive: true, force: true, maxRetries: 3 });
+  }
+}

@@ -1,0 +1,44 @@
+/** What a night's folder of results tells about repeating its failures. */
+
+import { existsSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { isSameCheck } from '../../reports/nightly/systems.ts';
+import { InputError } from '../../trial/input-error.ts';
+import { foldersUp } from '../../trial/project/root.ts';
+import { readNight } from '../nightly/merge.ts';
+import type { KnownRate } from './certainty.ts';
+
+/** A merged night keeps its bundles in shards/N/bundles. */
+const DEPTH_MAX = 4;
+
+/** One bundle for each different violation of a night. Null if `folder` holds no night. Throws InputError. */
+export function bundlesOfNight(folder: string): string[] | null {
+  const night = existsSync(folder) && statSync(folder).isDirectory() ? readNight(folder) : null;
+  if (night === null) return null;
+  if (typeof night === 'string') throw new InputError(night);
+  const bundles = night.items.flatMap(({ outcome, fingerprint, bundle }) =>
+    outcome === 'violation' && bundle !== null ? [[fingerprint?.id, path.join(folder, bundle)] as const] : [],
+  );
+  if (bundles.length === 0) throw new InputError(`the night in ${folder} has no violation to repeat`);
+  // The last one wins, because the hunt runs last and shrinks what it finds.
+  return [...new Map(bundles).values()];
+}
+
+/** How many of the night's trials with a bundle's workload and faults failed. Null without the night, or with just one such trial. */
+export function rateInNight(bundle: string): KnownRate | null {
+  const file = path.resolve(bundle);
+  for (const folder of foldersUp(path.dirname(file)).slice(0, DEPTH_MAX)) {
+    const night = readNight(folder);
+    if (night === null || typeof night === 'string') continue;
+    const failed = night.items.find((item) => item.kind === 'trial' && item.bundle === path.relative(folder, file));
+    const alike = night.items.filter(
+      (item) => failed !== undefined && item.state === 'done' && isSameCheck(item, failed),
+    );
+    if (alike.length > 1)
+      return {
+        same: alike.filter(({ fingerprint }) => fingerprint?.id === failed?.fingerprint?.id).length,
+        tries: alike.length,
+      };
+  }
+  return null;
+}

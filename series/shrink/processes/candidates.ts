@@ -1,0 +1,121 @@
+/** Smaller versions of a trial on processes. Each list has the most promising first. */
+
+import type { ScheduledFault } from '../../../nemesis/schedule.ts';
+import { type CompleteSpec, nodesOf, systemOf } from '../../../trial/spec/spec.ts';
+import { faultsOf } from '../../../trial/spec/system-faults.ts';
+
+const MS = 1_000_000;
+/** Clients need some time before the first fault to write, and after the last to see the damage. */
+const LEAD_NS = 500 * MS;
+const TAIL_NS = 1500 * MS;
+const GAP_MAX_NS = 3000 * MS;
+const SINGLES_MAX = 4;
+const LENGTH_MIN_NS = 100 * MS;
+const TIME_MIN_MS = 1000;
+const WITHOUT_FAULTS_MS = 5000;
+
+const endOf = ({ at, durationNs }: ScheduledFault): number => at + durationNs;
+
+export function withSchedule(spec: CompleteSpec, schedule: readonly ScheduledFault[]): CompleteSpec {
+  return { ...spec, overtimeMs: 0, faults: [...new Set(schedule.map(({ kind }) => kind))], schedule: [...schedule] };
+}
+
+/** A trial of only these faults, without the idle time around them. */
+function around(spec: CompleteSpec, faults: readonly ScheduledFault[]): CompleteSpec {
+  if (faults.length === 0) return withSchedule({ ...spec, timeMs: Math.min(spec.timeMs, WITHOUT_FAULTS_MS) }, []);
+  let [savedNs, endNs] = [0, LEAD_NS - GAP_MAX_NS];
+  const schedule = faults
+    .toSorted((a, b) => a.at - b.at)
+    .map((fault) => {
+      savedNs += Math.max(0, fault.at - endNs - GAP_MAX_NS);
+      endNs = Math.max(endNs, endOf(fault));
+      return { ...fault, at: fault.at - savedNs };
+    });
+  return withSchedule({ ...spec, timeMs: Math.ceil((endNs - savedNs + TAIL_NS) / MS) }, schedule);
+}
+
+/** Bold guesses: no fault, one fault, then twice as many each time. `suspects` has the likeliest cause first. */
+export function firstGuesses(spec: CompleteSpec, suspects: readonly ScheduledFault[]): CompleteSpec[] {
+  const groups: (readonly ScheduledFault[])[] = [[], ...singles(spec, suspects)];
+  for (let count = 2; count < 2 * suspects.length; count *= 2) groups.push(suspects.slice(0, count));
+  return [...groups.map((faults) => around(spec, faults)), spec];
+}
+
+/**
+ * Earlier faults often matter only because they made some node the leader, or began a timeout. So a fault is also tried alone on the
+ * leader, and for longer.
+ */
+function singles(spec: CompleteSpec, faults: readonly ScheduledFault[]): ScheduledFault[][] {
+  const { hasStatus, failoverMs = 0 } = systemOf(spec);
+  const likeliest = faults.slice(0, SINGLES_MAX);
+  const onePerKind = faults.filter((fault, at) => faults.findIndex(({ kind }) => kind === fault.kind) === at);
+  const aimed = onePerKind.flatMap((fault) => {
+    const atLeader = faultsOf(systemOf(spec), spec.world).get(fault.kind)?.atLeader;
+    if (atLeader === undefined || faults.length === 1) return [];
+    const nodes = nodesOf(spec);
+    // If the nodes do not say who leads, it is usually the first or the last.
+    return (hasStatus ? [nodes] : [nodes, nodes.toReversed()]).map((order) => ({
+      ...fault,
+      durationNs: Math.max(rounded(1.5 * fault.durationNs), 2 * failoverMs * MS),
+      asked: { ...(fault.asked as object), ...atLeader, order },
+    }));
+  });
+  return [...likeliest.slice(0, 1), ...aimed, ...likeliest.slice(1)].map((fault) => [fault]);
+}
+
+/** Delta debugging: single faults, then the schedule without each kind, each half, each quarter, and so on. */
+export function fewerFaults(spec: CompleteSpec): CompleteSpec[] {
+  const { schedule, faults } = spec;
+  if (schedule.length === 0) return [];
+  const rests = faults.map((name) => schedule.filter(({ kind }) => kind !== name));
+  for (let parts = 2; parts < 2 * schedule.length && parts <= 16; parts *= 2) {
+    const size = Math.ceil(schedule.length / parts);
+    for (let from = 0; from < schedule.length; from += size) rests.push(schedule.toSpliced(from, size));
+  }
+  const smaller = [...singles(spec, schedule), ...rests]
+    .filter(({ length }) => length > 0 && length < schedule.length)
+    .sort((a, b) => a.length - b.length);
+  // A store may need the idle time, for example to fill its log.
+  const inPlace = smaller.filter((rest) => rests.includes(rest) && around(spec, rest).timeMs < spec.timeMs / 2);
+  return [
+    withSchedule(spec, []),
+    ...smaller.map((rest) => around(spec, rest)),
+    ...inPlace.map((rest) => withSchedule(spec, rest)),
+  ];
+}
+
+/** What follows a shortened fault moves up with its end. */
+export function shorterFaults(spec: CompleteSpec): CompleteSpec[] {
+  const longest = spec.schedule.toSorted((a, b) => b.durationNs - a.durationNs).slice(0, 2);
+  return [0.25, 0.5, 0.75].flatMap((share) =>
+    longest.flatMap((fault) => {
+      const durationNs = rounded(share * fault.durationNs);
+      const savedNs = fault.durationNs - durationNs;
+      if (savedNs < 2 * LENGTH_MIN_NS || fault.until !== undefined) return [];
+      const moved = (other: ScheduledFault) => (other.at < endOf(fault) ? other : { ...other, at: other.at - savedNs });
+      return around(
+        spec,
+        spec.schedule.map((other) => (other === fault ? { ...fault, durationNs } : moved(other))),
+      );
+    }),
+  );
+}
+
+/** Each client keeps its own rate. */
+export function fewerClients(spec: CompleteSpec): CompleteSpec[] {
+  return [2, spec.nodes, Math.max(spec.nodes, Math.ceil(spec.clients / 2))]
+    .filter((clients) => clients < spec.clients)
+    .sort((a, b) => a - b)
+    .map((clients) => ({ ...spec, clients, ratePerSecond: Math.ceil((spec.ratePerSecond * clients) / spec.clients) }));
+}
+
+export function earlierEnd(spec: CompleteSpec): CompleteSpec[] {
+  const leastMs = Math.max(TIME_MIN_MS, ...spec.schedule.map((fault) => Math.ceil((endOf(fault) + TAIL_NS) / MS)));
+  return [leastMs, Math.max(leastMs, Math.ceil(spec.timeMs / 2))]
+    .filter((timeMs) => timeMs < 0.8 * spec.timeMs)
+    .map((timeMs) => ({ ...spec, timeMs }));
+}
+
+function rounded(ns: number): number {
+  return Math.max(1, Math.round(ns / LENGTH_MIN_NS)) * LENGTH_MIN_NS;
+}

@@ -1,0 +1,205 @@
+/**
+ * Shrinks a failure that recurs only sometimes. One failing run does not accept a candidate, or the search would drift to scenarios that
+ * hardly ever fail; one passing run rejects it only if the failure was nearly certain before. The rates that are reported come from fresh
+ * runs, because the runs that selected a candidate flatter it.
+ */
+
+import { setMaxListeners } from 'node:events';
+import type { ScheduledFault } from '../../../nemesis/schedule.ts';
+import type { CompleteSpec } from '../../../trial/spec/spec.ts';
+import { type Oracle, sameOracle } from '../../../trial/verdict/oracle.ts';
+import type { TrialPool } from '../../pool/pool.ts';
+import { earlierEnd, fewerClients, fewerFaults, firstGuesses, shorterFaults, withSchedule } from './candidates.ts';
+
+export interface SearchOptions {
+  readonly pool: Pick<TrialPool, 'run' | 'capacity'>;
+  readonly oracle: Oracle;
+  readonly budgetMs: number;
+  readonly signal?: AbortSignal | undefined;
+  readonly onProgress?: ((text: string) => void) | undefined;
+}
+
+/** The runs of one spec. Those that were broken or undecided do not count. */
+export interface Tally {
+  readonly spec: CompleteSpec;
+  tries: number;
+  /** The runs that failed like the original, and those that failed in another way. */
+  same: number;
+  other: number;
+  bundle?: string | undefined;
+}
+
+export interface SearchResult {
+  /** Null if the failure never recurred. */
+  readonly smallest: Tally | null;
+  /** The smallest spec without its faults. Null if it has none. */
+  readonly control: Tally | null;
+  readonly tried: number;
+  /** Why the runs were broken or undecided, if all were. */
+  readonly problem: string | null;
+  /** False if time ran out first. */
+  readonly minimal: boolean;
+}
+
+/** `keeps` is the share of the failure rate that a candidate must keep. One fault less is worth more than one client less. */
+const PASSES = [
+  { name: 'fewer faults', candidates: fewerFaults, keeps: 0.45, failures: 3 },
+  { name: 'fewer clients', candidates: fewerClients, keeps: 0.85, failures: 5 },
+  { name: 'shorter faults', candidates: shorterFaults, keeps: 0.85, failures: 5 },
+  { name: 'an earlier end', candidates: earlierEnd, keeps: 0.85, failures: 5 },
+];
+/** The failure rates that the first guesses must reach, in one round after another. */
+const FIRST_RATES = [0.6, 0.3, 0.12];
+const MEASURED_RUNS = 10;
+const SEARCH_SHARE = 0.7;
+
+export async function searchSmaller(
+  spec: CompleteSpec,
+  suspects: readonly ScheduledFault[],
+  options: SearchOptions,
+): Promise<SearchResult> {
+  const whole = following(options.signal);
+  const searching = following(whole.signal);
+  const reruns = new Reruns(options);
+  const timers = [
+    setTimeout(() => whole.abort(), options.budgetMs),
+    // The rest of the time is for measuring, if there is anything to measure.
+    setTimeout(() => reruns.whenFailed(() => searching.abort()), SEARCH_SHARE * options.budgetMs),
+  ];
+  try {
+    const best = await descend(reruns, firstGuesses(spec, suspects), searching.signal);
+    const minimal = !searching.signal.aborted;
+    const measured = best === null ? { smallest: null, control: null } : await reruns.measure(best, whole.signal);
+    return { ...measured, minimal, tried: reruns.tried, problem: reruns.tried === 0 ? reruns.problem : null };
+  } finally {
+    for (const timer of timers) clearTimeout(timer);
+    whole.abort();
+  }
+}
+
+async function descend(reruns: Reruns, guesses: readonly CompleteSpec[], signal: AbortSignal): Promise<Tally | null> {
+  let best: Tally | null = null;
+  for (const rate of FIRST_RATES)
+    best ??= await reruns.firstToFail('the faults nearest to the failure', guesses, { rate, failures: 3 }, signal);
+  best ??= reruns.likeliest();
+  if (best === null) return null;
+  for (const { name, candidates, keeps, failures } of PASSES)
+    while (!signal.aborted) {
+      const bar = { rate: (keeps * best.same) / best.tries, failures };
+      const smaller = await reruns.firstToFail(name, candidates(best.spec), bar, signal);
+      if (smaller === null) break;
+      best = smaller;
+    }
+  return best;
+}
+
+/** A candidate must fail this many times, and never fall clearly behind this rate. */
+interface Bar {
+  readonly rate: number;
+  readonly failures: number;
+}
+
+class Reruns {
+  tried = 0;
+  problem: string | null = null;
+  readonly #options: SearchOptions;
+  readonly #tallies = new Map<string, Tally>();
+  #doing = '';
+  #onFailure = (): void => {};
+
+  constructor(options: SearchOptions) {
+    this.#options = options;
+  }
+
+  /** Tests the candidates side by side, and returns the first in the list that meets the bar. */
+  async firstToFail(
+    name: string,
+    specs: readonly CompleteSpec[],
+    bar: Bar,
+    signal: AbortSignal,
+  ): Promise<Tally | null> {
+    this.#doing = `trying ${name}`;
+    const round = following(signal);
+    const tallies = [...new Set(specs.map((spec) => this.#tallyOf(spec)))];
+    const tests = tallies.map((tally, rank) => this.#meets(tally, bar, rank, round.signal));
+    try {
+      for (const [at, test] of tests.entries()) if (await test) return tallies[at] ?? null;
+      return null;
+    } finally {
+      round.abort();
+    }
+  }
+
+  /** The candidate that failed most often, if any did. */
+  likeliest(): Tally | null {
+    return [...this.#tallies.values()].filter(({ same }) => same > 0).sort((a, b) => b.same - a.same)[0] ?? null;
+  }
+
+  whenFailed(act: () => void): void {
+    if (this.likeliest() === null) this.#onFailure = act;
+    else act();
+  }
+
+  async measure(best: Tally, signal: AbortSignal): Promise<Pick<SearchResult, 'smallest' | 'control'>> {
+    this.#doing = 'measuring how often the result fails';
+    const fresh = { ...newTally(best.spec), bundle: best.bundle };
+    const control = best.spec.schedule.length === 0 ? null : newTally(withSchedule(best.spec, []));
+    const runs = Array.from({ length: MEASURED_RUNS }, () => (control === null ? [fresh] : [fresh, control])).flat();
+    await Promise.all(runs.map((tally) => this.#run(tally, 0, signal)));
+    // The stored trial did fail, so "0 of 10" would mislead. The earlier runs count too, then.
+    const together = { ...best, tries: best.tries + fresh.tries, other: best.other + fresh.other };
+    return { smallest: fresh.same > 0 ? fresh : together, control };
+  }
+
+  async #meets(tally: Tally, { rate, failures }: Bar, rank: number, signal: AbortSignal): Promise<boolean> {
+    while (tally.same < failures) {
+      const left = Math.floor((tally.same + 1) / rate) - tally.tries;
+      if (left <= 0) return false;
+      // Runs end in waves, so that failures, which end sooner, are not overrepresented.
+      const wave = Math.min(
+        tally.same === 0 ? left : Math.max(left, failures - tally.same),
+        this.#options.pool.capacity,
+      );
+      const before = tally.tries;
+      await Promise.all(Array.from({ length: wave }, () => this.#run(tally, rank, signal)));
+      if (tally.tries === before) return false;
+    }
+    return true;
+  }
+
+  async #run(tally: Tally, rank: number, signal: AbortSignal): Promise<void> {
+    const { pool, oracle, onProgress } = this.#options;
+    const trial = await pool.run(tally.spec, { signal, rank });
+    if (trial === null) return;
+    if (trial.outcome === 'broken' || trial.outcome === 'unknown') {
+      this.problem = trial.summary;
+      return;
+    }
+    tally.tries++;
+    if (sameOracle(trial.oracle, oracle)) {
+      tally.same++;
+      tally.bundle = trial.bundle;
+      this.#onFailure();
+    } else if (trial.oracle !== null) tally.other++;
+    this.tried++;
+    onProgress?.(`${this.tried} tried; ${this.#doing}`);
+  }
+
+  #tallyOf(spec: CompleteSpec): Tally {
+    const key = JSON.stringify(spec);
+    const tally = this.#tallies.get(key) ?? newTally(spec);
+    this.#tallies.set(key, tally);
+    return tally;
+  }
+}
+
+const newTally = (spec: CompleteSpec): Tally => ({ spec, tries: 0, same: 0, other: 0 });
+
+/** A controller that is also aborted when `signal` is. */
+function following(signal: AbortSignal | undefined): AbortController {
+  const controller = new AbortController();
+  setMaxListeners(0, controller.signal);
+  if (signal?.aborted) controller.abort();
+  signal?.addEventListener('abort', () => controller.abort(), { signal: controller.signal });
+  return controller;
+}

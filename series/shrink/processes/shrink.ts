@@ -1,0 +1,59 @@
+/** Shrinks a recorded trial by rerunning it on processes, and stores one failing run of the result with its scenario and failure rate. */
+
+import { saveReproCount } from '../../../history/store/repro-counts.ts';
+import type { Store } from '../../../history/store/store.ts';
+import type { TrialRow } from '../../../history/store/stored-trial.ts';
+import type { CompleteSpec } from '../../../trial/spec/spec.ts';
+import { storedSpec, storedVerdict } from '../../../trial/stored.ts';
+import { describeOracle, oracleOfAnomaly, sameOracle } from '../../../trial/verdict/oracle.ts';
+import { type KeptTrial, keepBundle } from '../../pool/keep.ts';
+import type { TrialSize } from '../shrink.ts';
+import { scenarioWords } from './scenario-words.ts';
+import { type SearchOptions, type SearchResult, searchSmaller } from './search.ts';
+import { suspectsOf } from './suspects.ts';
+
+export interface Scenario {
+  readonly trial: KeptTrial;
+  readonly scenario: string;
+  readonly before: TrialSize;
+  readonly after: TrialSize;
+  readonly runs: { readonly tries: number; readonly same: number };
+  readonly withoutFaults: Scenario['runs'] | null;
+}
+
+export interface Rerun extends Pick<SearchResult, 'tried' | 'minimal' | 'problem'> {
+  /** Null if the failure never recurred. */
+  readonly found: Scenario | null;
+}
+
+export async function shrinkByRerunning(store: Store, original: TrialRow, options: SearchOptions): Promise<Rerun> {
+  const spec = storedSpec(original);
+  const anomalies = storedVerdict(original).anomalies.filter((one) => sameOracle(oracleOfAnomaly(one), options.oracle));
+  const operations = [...store.readOperations(original.id)];
+  const suspects = suspectsOf(spec.schedule, store.readFaults(original.id), anomalies, operations);
+  const { smallest, control, ...effort } = await searchSmaller(spec, suspects, options);
+  if (smallest?.bundle === undefined) return { ...effort, found: null };
+  const { tries, same, other } = smallest;
+  let scenario = '';
+  const trial = keepBundle(store, smallest.bundle, (id) => {
+    scenario = scenarioWords(smallest, control, store.readFaults(id));
+    store.addProvenance(id, { scenario, shrunkFrom: original.id });
+    const { commit } = store.getTrial(id).provenance;
+    const code = { commit: typeof commit === 'string' ? commit : null };
+    saveReproCount(store.directory, id, {
+      ...code,
+      at: Date.now(),
+      oracle: describeOracle(options.oracle),
+      tries,
+      same,
+      other,
+    });
+  });
+  const [before, after] = [sizeOf(spec, operations.length), sizeOf(smallest.spec, store.countOperations(trial.id))];
+  const withoutFaults = control && { tries: control.tries, same: control.same };
+  return { ...effort, found: { trial, scenario, before, after, runs: { tries, same }, withoutFaults } };
+}
+
+function sizeOf({ schedule, nodes, spares, clients, keys, timeMs }: CompleteSpec, operations: number): TrialSize {
+  return { operations, faults: schedule.length, nodes: nodes + spares, clients, keys, virtualMs: timeMs };
+}

@@ -1,0 +1,104 @@
+/** Shrinks a history that cannot be replayed exactly, by keeping only the operations of its first core. */
+
+import { checkHistory } from '../../checker/files/check-files.ts';
+import { judge } from '../../checker/judge.ts';
+import { smallHistory } from '../../checker/transactions/small-transactions.ts';
+import type { Verdict } from '../../checker/verdict.ts';
+import { readHistory } from '../../history/files/read-history.ts';
+import { HistoryError } from '../../history/formats/format.ts';
+import { writeNdjson } from '../../history/formats/ndjson-writer.ts';
+import type { Operation } from '../../history/operation.ts';
+import type { Store } from '../../history/store/store.ts';
+import type { TrialRow } from '../../history/store/stored-trial.ts';
+import { historySourceOf, judgedAs } from '../../trial/imported/history-source.ts';
+import { InputError } from '../../trial/input-error.ts';
+import { storedVerdict } from '../../trial/stored.ts';
+import { writeReport } from '../../trial/trial-report.ts';
+import { modelOf } from '../../trial/verdict/model-of.ts';
+import { writeWhole } from '../../trial/write-file.ts';
+
+/** Operation counts of the whole history and of its core. */
+export interface ShrunkTo {
+  readonly before: number;
+  readonly after: number;
+}
+
+export interface ShrunkHistory extends ShrunkTo {
+  readonly id: string;
+  readonly reportPath: string | null;
+}
+
+export interface ShrunkFile extends ShrunkTo {
+  readonly file: string;
+  readonly model: string;
+}
+
+/** Extracts and renumbers the operations of a verdict's first core. Returns null if no anomaly has a core. */
+function coreOf(verdict: Verdict, operations: readonly Operation[]): Operation[] | null {
+  const anomaly = verdict.anomalies.find(({ core }) => core.length > 0);
+  if (anomaly === undefined) return null;
+  const example = verdict.isolation?.anomalies[Number(anomaly.facts.example)];
+  if (example !== undefined) {
+    const small = smallHistory(example, operations, verdict);
+    if (small !== null) return [...small];
+  }
+  const core = new Set(anomaly.core);
+  return operations.filter(({ index }) => core.has(index)).map((operation, index) => ({ ...operation, index }));
+}
+
+/**
+ * Stores the core of a trial's first linearizability violation as a new trial, and judges it separately. Returns null if clients saw no
+ * contradiction. Throws InputError if the core alone is not a violation.
+ */
+export async function shrinkHistory(store: Store, trial: TrialRow): Promise<ShrunkHistory | null> {
+  const verdict = storedVerdict(trial);
+  const all = [...store.readOperations(trial.id)];
+  const operations = coreOf(verdict, all);
+  if (operations === null) return null;
+  const model = modelOf(trial) ?? verdict.model;
+  const source = historySourceOf(trial);
+  const expect = (verdict.isolation ?? verdict.promises)?.expected;
+  const judged = await judge(operations, {
+    ...(source === null ? {} : judgedAs(source)),
+    ...(expect === undefined ? {} : { expect }),
+    model,
+  });
+  if (judged.outcome !== 'violation')
+    throw new InputError(`the core of trial ${trial.id} is not a violation by itself, so the verdict may be wrong`);
+  const spec = source === null ? trial.spec : { ...source, operations: operations.length };
+  const id = store.createTrial({ ...trial, spec, provenance: { ...trial.provenance, historyOf: trial.id } });
+  store.writeOperations(id, operations);
+  store.saveVerdict(id, judged.outcome, judged);
+  store.finishTrial(id, { durationNs: trial.durationNs ?? 0, outcome: judged.outcome });
+  const { reportPath } = writeReport(store, id);
+  return { id, reportPath, before: all.length, after: operations.length };
+}
+
+/**
+ * Writes the core of a history's first violation as a separate history. Throws InputError if the history is unreadable or has no
+ * violation, or if the core alone is not rejected.
+ */
+export async function shrinkHistoryFile(file: string, target: string): Promise<ShrunkFile> {
+  const checked = await checkFile(file);
+  if (checked.verdict === null) throw new InputError(checked.error ?? `${file} can't be judged`);
+  const core = coreOf(checked.verdict, checked.operations);
+  if (core === null) throw new InputError(`${file} has no violation (${checked.outcome}): there is nothing to shrink`);
+  const model = checked.verdict.model;
+  writeWhole(target, [...writeNdjson(core)].join(''), 'give --out another file');
+  const { outcome } = await judge(core, { model });
+  if (outcome !== 'violation')
+    throw new InputError(
+      `${core.length} operations contradict each other only under the conventions of ${checked.format ?? 'its format'} ` +
+        `(the initial value of a key); ${target} contains them, but is not a violation by itself`,
+    );
+  return { file: target, model, before: checked.operations.length, after: core.length };
+}
+
+export async function checkFile(file: string) {
+  try {
+    return await checkHistory(file, await readHistory(file), {});
+  } catch (error) {
+    if (error instanceof HistoryError) throw new InputError(error.message);
+    throw error;
+  }
+}

@@ -1,0 +1,104 @@
+/**
+ * Shrinks a failing simulated trial. Tries smaller specs, one change at a time, and keeps each that still fails with the same oracle,
+ * until no change works. Lists use delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", 2002).
+ * Because random draws are keyed, removing one thing leaves the others unchanged, so small changes usually preserve the failure.
+ */
+
+import { type Simulated, simulateTrial } from '../../trial/simulate.ts';
+import { type CompleteSpec, parseSpec } from '../../trial/spec/spec.ts';
+import { type Oracle, oracleOf, sameOracle } from '../../trial/verdict/oracle.ts';
+import { simplerSpecs } from './simpler-specs.ts';
+
+export interface ShrinkOptions {
+  readonly oracle: Oracle;
+  /** Wall time after which the smallest spec so far is returned. */
+  readonly budgetMs: number;
+  readonly onProgress?: (progress: ShrinkProgress) => void;
+  readonly signal?: AbortSignal;
+}
+
+export interface ShrinkProgress {
+  readonly tried: number;
+  readonly kept: number;
+  readonly size: TrialSize;
+  /** The name of the current pass. */
+  readonly trying: string;
+}
+
+/** A trial's size, used to show how much it was shrunk. */
+export interface TrialSize {
+  /** The number of client operations, including final reads. */
+  readonly operations: number;
+  /** The number of scheduled faults. */
+  readonly faults: number;
+  readonly nodes: number;
+  readonly clients: number;
+  readonly keys: number;
+  readonly virtualMs: number;
+}
+
+export interface Shrunk {
+  readonly spec: CompleteSpec;
+  readonly simulated: Simulated;
+  readonly before: TrialSize;
+  readonly after: TrialSize;
+  readonly tried: number;
+  readonly kept: number;
+  /** True if nothing more could be removed; false if time ran out first. */
+  readonly minimal: boolean;
+}
+
+export function sizeOf(spec: CompleteSpec, simulated: Simulated): TrialSize {
+  return {
+    operations: simulated.recording.operations.length,
+    faults: spec.schedule.length,
+    nodes: spec.nodes + spec.spares,
+    clients: spec.clients,
+    keys: spec.keys,
+    virtualMs: Math.round(simulated.virtualNs / 1e6),
+  };
+}
+
+/** Shrinks the spec of a simulated trial. Returns null if the original spec does not fail with the given oracle. */
+export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Promise<Shrunk | null> {
+  const deadline = performance.now() + options.budgetMs;
+  const fails = async (candidate: CompleteSpec): Promise<Simulated | null> => {
+    const simulated = await simulateTrial(candidate, { details: false });
+    return sameOracle(oracleOf(simulated.verdict), options.oracle) ? simulated : null;
+  };
+  const first = await fails(spec);
+  if (first === null) return null;
+  let [best, simulated] = [spec, first];
+  let [tried, kept] = [0, 0];
+  const over = (): boolean => performance.now() > deadline || (options.signal?.aborted ?? false);
+
+  for (let changed = true; changed && !over(); ) {
+    changed = false;
+    for (const pass of simplerSpecs) {
+      const candidates = pass.begin(best, simulated);
+      // The pass needs to know whether its last candidate was accepted, so that it can continue from there.
+      let accepted = false;
+      for (let step = candidates.next(); !step.done && !over(); step = candidates.next(accepted)) {
+        options.onProgress?.({ tried, kept, size: sizeOf(best, simulated), trying: pass.name });
+        tried++;
+        const candidate = wellFormed(step.value);
+        const failed = candidate === null ? null : await fails(candidate);
+        accepted = failed !== null;
+        if (candidate === null || failed === null) continue;
+        [best, simulated] = [candidate, failed];
+        kept++;
+        changed = true;
+      }
+    }
+  }
+  const minimal = !over();
+  return { spec: best, simulated, before: sizeOf(spec, first), after: sizeOf(best, simulated), tried, kept, minimal };
+}
+
+function wellFormed(candidate: unknown): CompleteSpec | null {
+  try {
+    return parseSpec(candidate);
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,40 @@
+import { describe, expect, it } from 'vitest';
+import { comparisonSpecs, contestantOf } from '../../series/compare/compare.ts';
+
+describe('systems to compare', () => {
+  it('are named with their options after a colon', () => {
+    expect(contestantOf('etcd')).toEqual({ name: 'etcd', system: 'etcd', options: {} });
+    const name = './my store.js:url=redis://a:1,redis://b:2,wait=1';
+    const options = { url: 'redis://a:1,redis://b:2', wait: '1' };
+    expect(contestantOf(name)).toEqual({ name, system: './my store.js', options });
+  });
+
+  const specs = (names: readonly string[], common: Parameters<typeof comparisonSpecs>[1]) =>
+    comparisonSpecs(names.map(contestantOf), { seed: 5, workload: 'set', timeMs: 12_000, ...common });
+
+  it('get the same cluster, load and faults at the same times', () => {
+    for (const common of [{}, { faults: ['partition', 'kill'] }]) {
+      const [redis, raft] = specs(['redis:wait=1', 'raft'], common);
+      expect(redis?.options).toMatchObject({ wait: 1 });
+      expect(redis?.schedule.length).toBeGreaterThan(0);
+      expect({ ...redis, system: 'raft', options: {} }).toEqual(raft);
+    }
+  });
+
+  it('have the leader cut off once by default', () => {
+    const [{ schedule } = { schedule: [] }] = specs(['redis', 'etcd'], {});
+    expect(schedule).toMatchObject([{ kind: 'partition', at: 3e9, durationNs: 6e9, asked: { shape: 'leader' } }]);
+  });
+
+  it('get no faults by default if one of them runs elsewhere', () => {
+    expect(specs(['raft', 'redis:url=redis://127.0.0.1:1,redis://127.0.0.1:2,redis://127.0.0.1:3'], {})).toMatchObject([
+      { faults: [], schedule: [] },
+      { faults: [], schedule: [] },
+    ]);
+  });
+
+  it('must all support the requested faults', () => {
+    expect(() => specs(['raft', 'redis'], { faults: ['lossy'] })).toThrow(/"lossy" needs messages.*"redis"/);
+    expect(() => specs(['raft', 'redis'], { faults: ['clock'] })).toThrow(/"clock" is not the same/);
+  });
+});

@@ -1,0 +1,106 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { planHunt, promisedWorkloads } from '../../../series/hunt/processes/plan.ts';
+import { processSpec } from '../../../series/hunt/processes/scenario.ts';
+import { type Hunted, scenarioSpec } from '../../../series/hunt/scenario-spec.ts';
+import { TrialPool } from '../../../series/pool/pool.ts';
+import { parseSpec } from '../../../trial/spec/spec.ts';
+import { register } from '../../../workload/register.ts';
+import { WorkloadRun } from '../../../workload/run.ts';
+import { ordeal } from '../../cli/command.ts';
+
+const store = mkdtempSync(join(tmpdir(), 'ordeal-hunt-'));
+afterAll(() => rmSync(store, { recursive: true, force: true }));
+const seeds = Array.from({ length: 200 }, (_, at) => at);
+
+async function specsOf(hunted: Hunted, timeMs: number | null = null) {
+  const plan = await planHunt(hunted, new TrialPool(), { timeMs });
+  return { plan, specs: seeds.map((seed) => processSpec(seed, hunted, plan)) };
+}
+
+describe('scenarios on processes', () => {
+  it.each(['raft', 'etcd', 'redis'])(
+    'of %s reach every workload and fault, and one hot key with one slow link',
+    async (system) => {
+      const { plan, specs } = await specsOf({ system });
+      expect(new Set(specs.map(({ workload }) => workload))).toEqual(new Set(plan.workloads));
+      expect(new Set(specs.flatMap(({ faults }) => faults))).toEqual(new Set(plan.faults));
+      const hot = specs
+        .filter(({ keys, faults }) => keys === 1 && faults.join() === 'slow')
+        .flatMap(({ schedule }) => schedule);
+      expect(hot.some(({ asked }) => (asked as { links?: unknown[] }).links?.length === 1)).toBe(true);
+    },
+  );
+
+  it('keep what is pinned, as do simulated ones', async () => {
+    const hunted = { nodes: 4, faults: ['pause'], workload: 'set' };
+    for (const spec of (await specsOf(hunted, 100)).specs) expect(spec).toMatchObject({ ...hunted, timeMs: 100 });
+    const simulated = seeds.map((seed) => scenarioSpec(seed, { hunted, bugs: [], timeMs: 1000 }));
+    expect(new Set(simulated.flatMap(({ nodes, schedule }) => [nodes, ...schedule.map(({ kind }) => kind)]))).toEqual(
+      new Set([4, 'pause']),
+    );
+  });
+
+  it('ask no more of a store than it promises', () => {
+    const fitting = (system: string, ...methods: string[]) =>
+      promisedWorkloads(parseSpec({ seed: 1, system }), new Set(methods));
+    expect(fitting('raft', 'read', 'write', 'add')).toEqual(['register', 'set']);
+    expect(() => fitting('raft', 'read', 'add')).toThrow('choose one with --workload');
+    expect(fitting('postgres', 'read', 'transfer', 'txn')).not.toContain('bank');
+  });
+
+  it.each([20, 85])('make %i percent of the operations reads', (readPercent) => {
+    const run = new WorkloadRun(register, { seed: 1, keys: 1, operationsPerKey: 1e6, readPercent });
+    const reads = Array.from({ length: 2000 }, (_, count) => run.next(0, count)).filter(({ f }) => f === 'read');
+    expect(reads.length / 2000).toBeCloseTo(readPercent / 100, 1);
+  });
+});
+
+describe('a hunt of a system file', () => {
+  const hunt = (...words: string[]) =>
+    ordeal(
+      'hunt',
+      '--system',
+      './test/trial/stores/system.mjs',
+      '--nodes',
+      '1',
+      '--faults',
+      'kill',
+      '--time',
+      '1s',
+      '--no-shrink',
+      '--store',
+      store,
+      ...words,
+    );
+
+  it('ends at once, as broken, if the client is wrong', async () => {
+    const { code, out } = await hunt(
+      '--set',
+      'client=typo',
+      '--workload',
+      'register',
+      '--seeds',
+      '1000',
+      '--threads',
+      '1',
+    );
+    expect({ code, out }).toEqual({
+      code: 4,
+      out: expect.stringMatching(/^BROKEN {2}1 seed .*jsn is not a function.*report/s),
+    });
+  });
+
+  it('finds lost data, which shrinks to a scenario at the top of the report', async () => {
+    expect((await hunt('--set', 'store=amnesia', '--seeds', '20')).code).toBe(1);
+    const shrink = async (budget: string) =>
+      JSON.parse((await ordeal('shrink', 'latest', '--budget', budget, '--json', '--store', store)).out).processes;
+    const brief = await shrink('10s');
+    // A starved machine may not finish a single run in that time.
+    const { scenario, report } = brief.trial === null ? await shrink('90s') : brief;
+    expect(scenario).toMatch(/kill n1 and keep it down for .* Fails in \d+ of/i);
+    expect(readFileSync(report, 'utf8').split('</header>')[0]).toContain(scenario);
+  });
+});

@@ -1,0 +1,37 @@
+/** The workloads and faults that a night tests if the configuration names none. */
+
+import { DEFAULT_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
+import { workloadsFor } from '../spec/fitting.ts';
+import type { CompleteSpec } from '../spec/spec.ts';
+import { possibleFaults, systemOf } from '../spec/spec.ts';
+import type { Target } from './project.ts';
+
+const USUAL_WORKLOADS = ['register', 'kv'];
+const EACH_ALONE_AND_TOGETHER = [
+  ['partition'],
+  ['kill'],
+  ['pause'],
+  ['clock'],
+  ['slow', 'lossy'],
+  ['kill', 'compact'],
+  ['partition', 'transfer'],
+  ['partition', 'kill', 'pause', 'clock'],
+];
+
+export function usualWorkloads({ system = DEFAULT_SYSTEM, workload, model, expect }: Target): string[] {
+  const known = SYSTEMS.get(system);
+  if (workload !== undefined || (model ?? expect) !== undefined || known?.operations === undefined)
+    return [workload ?? 'register'];
+  const possible = workloadsFor(known);
+  const usual = USUAL_WORKLOADS.filter((name) => possible.includes(name));
+  return usual.length > 0 ? usual : [possible[0] ?? 'register'];
+}
+
+/** The usual sets of faults, without those that the system does not support or does not claim to survive. */
+export function usualFaults(spec: CompleteSpec): string[][] {
+  const survived = systemOf(spec).faults?.(spec.workload);
+  const possible = possibleFaults(spec).filter((name) => survived?.includes(name) ?? true);
+  const sets = [...EACH_ALONE_AND_TOGETHER, survived ?? []].map((set) => set.filter((name) => possible.includes(name)));
+  const distinct = new Map(sets.filter((set) => set.length > 0).map((set) => [set.join(), set]));
+  return distinct.size === 0 ? [[]] : [...distinct.values()];
+}
