@@ -2,8 +2,7 @@
 
 export { checkFiles } from './checker/files/check-files.ts';
 export type { CheckedFile, CheckFilesOptions } from './checker/files/checked-file.ts';
-export type { Finding, Judge } from './checker/models/own-judge.ts';
-export type { Model } from './checker/models/user-model.ts';
+export type { Finding, Judge, Model } from './checker/models/own-model.ts';
 export type { Verdict } from './checker/verdict.ts';
 export { type ReadHistory, type ReadHistoryOptions, readHistory } from './history/files/read-history.ts';
 export { HistoryError } from './history/formats/format.ts';

@@ -9,7 +9,8 @@ import path from 'node:path';
 import { scenarioSpec } from '../series/hunt/scenario-spec.ts';
 import { MISTAKES, writeEdited } from '../test/systems/raft-example/mistakes.ts';
 import { simulateTrial } from '../trial/simulate.ts';
-import { giveFile } from '../trial/spec/user-files.ts';
+import { BUILT_IN } from '../trial/spec/definitions.ts';
+import { withFile } from '../trial/spec/user-files.ts';
 
 const BUDGET_SECONDS = 30;
 const [first = '1', only] = process.argv.slice(2);
@@ -17,9 +18,10 @@ const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-raft-'));
 const cpuSeconds = (): number => (process.cpuUsage().user + process.cpuUsage().system) / 1e6;
 
 async function firstFind(system: string): Promise<string> {
+  const definitions = await withFile(BUILT_IN, 'system', system);
   const began = cpuSeconds();
   for (let seed = Number(first); cpuSeconds() - began < BUDGET_SECONDS; seed++) {
-    const spec = scenarioSpec(seed, { hunted: { system }, bugs: [], timeMs: 5000 });
+    const spec = scenarioSpec(seed, { hunted: { system, definitions }, bugs: [], timeMs: 5000 });
     const [found] = (await simulateTrial(spec, { details: false })).verdict.anomalies;
     if (found !== undefined)
       return `seed ${seed}, ${(cpuSeconds() - began).toFixed(1)} s, ${found.facts.invariant ?? found.violation}: ${found.argument[0]?.text}`;
@@ -30,7 +32,6 @@ async function firstFind(system: string): Promise<string> {
 for (const [name, { edit }] of Object.entries(MISTAKES)) {
   if (only !== undefined && !only.split(',').includes(name)) continue;
   const system = writeEdited(path.join(folder, `${name}.js`), [edit]);
-  await giveFile('system', system);
   console.log(`${name}: ${await firstFind(system)}`);
 }
 rmSync(folder, { recursive: true });

@@ -6,6 +6,7 @@ import { DEFAULT_TIME_MS, type JudgeOptions } from './judge-options.ts';
 import { judgeLinearizable, NIL_IS_ANY, tellsSomething, toCheck, withReason } from './linearizability.ts';
 import { initialFor } from './models/first-values.ts';
 import { type HistoryModel, ModelError } from './models/history-model.ts';
+import { nameOfModel } from './models/own-model.ts';
 import { anyModelFor } from './models/registry.ts';
 import { unusedSetting } from './models/settings.ts';
 import { verdictOfFindings, type WholeModel } from './models/whole/whole-model.ts';
@@ -23,7 +24,12 @@ export async function judge(operations: readonly Operation[], options: JudgeOpti
     return 'judge' in model ? judgeWhole(model, operations, options) : judgeObject(model, operations, options, started);
   } catch (error) {
     if (!(error instanceof ModelError) && !(error instanceof HistoryError)) throw error;
-    return brokenVerdict(countHistory(operations), options.model ?? 'auto', error.message, performance.now() - started);
+    return brokenVerdict(
+      countHistory(operations),
+      nameOfModel(options.model),
+      error.message,
+      performance.now() - started,
+    );
   }
 }
 

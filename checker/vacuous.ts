@@ -8,9 +8,10 @@ import type { Json, Operation } from '../history/operation.ts';
 import { dependsOnState, observes } from '../history/operation-names.ts';
 import { because, type Reason } from '../history/reasons/reason.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
+import type { HistoryModel } from './models/history-model.ts';
 import { withResult } from './models/history-model.ts';
-import { anyModelFor, MODELS } from './models/registry.ts';
-import { userModelFor } from './models/user-model.ts';
+import type { OwnModel } from './models/own-model.ts';
+import { anyModelFor } from './models/registry.ts';
 import type { CheckStatistics } from './verdict.ts';
 
 /** A trial needs this many successful operations to say anything about a cluster. */
@@ -69,7 +70,7 @@ export function neverDoneReasons(operations: readonly Operation[], kindOf: (one:
  * Explains why a passing third-party history proves nothing. One response that could have been wrong is enough to avoid this verdict. The
  * bar is lower than for a trial, because we do not know how the history was produced.
  */
-export function vacuousHistoryReasons(operations: readonly Operation[], model?: string): Reason[] {
+export function vacuousHistoryReasons(operations: readonly Operation[], model?: string | OwnModel): Reason[] {
   if (operations.length === 0) return [because('history-empty')];
   // A model that judges a history as a whole says itself when nothing was tested, unless it is about isolation levels.
   const judgedBy = model === undefined ? undefined : anyModelFor(model, operations);
@@ -77,7 +78,7 @@ export function vacuousHistoryReasons(operations: readonly Operation[], model?: 
   if (operations.some((one) => one.outcome === 'ok' && (isWhole || (one.result !== null && tells(one))))) return [];
   const ok = operations.filter(({ outcome }) => outcome === 'ok');
   if (ok.length === 0) return [because('none-succeeded', { count: operations.length })];
-  if (model !== undefined && modelNeedsAnswer(model, ok)) return [];
+  if (judgedBy !== undefined && !('judge' in judgedBy) && modelNeedsAnswer(judgedBy, ok)) return [];
   const telling = ok.filter(tells);
   if (telling.length === 0) return [because('none-returned', { count: ok.length })];
   const changed = operations.some(
@@ -88,9 +89,7 @@ export function vacuousHistoryReasons(operations: readonly Operation[], model?: 
 }
 
 /** Looks for a response that the model rejects in its initial state. Such a response depends on state, so it could have been wrong. */
-function modelNeedsAnswer(name: string, ok: readonly Operation[]): boolean {
-  const model = userModelFor(name, ok) ?? MODELS.find((one) => one.name === name);
-  if (model === undefined) return false;
+function modelNeedsAnswer(model: HistoryModel, ok: readonly Operation[]): boolean {
   const answered = ok.map((one) => withResult(one, model)).filter(({ f, result }) => result !== null && f !== 'txn');
   if (answered.length === 0) return false;
   const checked = model.checked(model.initial);

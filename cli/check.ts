@@ -6,7 +6,8 @@ import { Command, Option } from 'commander';
 import { checkedFileJson, checkFiles } from '../checker/files/check-files.ts';
 import type { CheckedFile } from '../checker/files/checked-file.ts';
 import { decimalOf } from '../checker/models/decimals.ts';
-import { anyModelFor, modelNames, OFFERED_MODELS } from '../checker/models/registry.ts';
+import type { OwnModel } from '../checker/models/own-model.ts';
+import { anyModelFor, MODEL_NAMES, OFFERED_MODELS } from '../checker/models/registry.ts';
 import { unusedSetting } from '../checker/models/settings.ts';
 import { STANDARD_INPUT } from '../history/files/history-files.ts';
 import { HistoryError } from '../history/formats/format.ts';
@@ -142,29 +143,27 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
 async function projectModel(command: Command): Promise<{ model?: string; workload?: string }> {
   const isChosen = ['model', 'workload'].some((flag) => command.getOptionValueSource(flag) === 'cli');
   if (isChosen || !existsSync(join(projectRoot(), CONFIG_FILE))) return {};
-  const { loadTarget, openProject } = await import('../trial/project/project.ts');
+  const { openProject } = await import('../trial/project/project.ts');
   const { model, workload = '' } = openProject().config;
-  const judge = model !== undefined ? { model } : isFileName(workload) ? { workload } : {};
-  await loadTarget(judge);
-  return judge;
+  return model !== undefined ? { model } : isFileName(workload) ? { workload } : {};
 }
 
 /** Users' files and workloads are imported only when needed: that loads every system and schema, which takes longer than most checks. */
-async function modelOf({ model, workload }: CheckFlags): Promise<string> {
-  if (isFileName(workload ?? model))
-    await (await import('../trial/spec/user-files.ts')).giveFiles(workload === undefined ? { model } : { workload });
-  if (workload === undefined) return model;
-  const { WORKLOADS } = await import('../workload/registry.ts');
-  const known = WORKLOADS.get(workload);
-  if (known === undefined) throw new InputError(unknownName('workload', workload, [...WORKLOADS.keys()]));
-  return known.model;
+async function chosenModel({ model, workload }: CheckFlags): Promise<string | OwnModel> {
+  const models = ['auto', ...MODEL_NAMES];
+  if (workload === undefined && !isFileName(model)) {
+    if (!models.includes(model)) throw new InputError(unknownName('model', model, models));
+    return model;
+  }
+  const { loadTarget, respelled } = await import('../trial/project/project.ts');
+  const { modelOf } = await import('../trial/spec/definitions.ts');
+  const named = respelled(workload === undefined ? { model } : { workload }, '.');
+  return modelOf({ ...named, definitions: await loadTarget(named) });
 }
 
 async function check(flags: CheckFlags): Promise<number> {
-  const model = await modelOf(flags);
-  const models = ['auto', ...modelNames()];
+  const model = await chosenModel(flags);
   const formats = ['auto', ...FORMATS.map(({ name }) => name)];
-  if (!models.includes(model)) throw new InputError(unknownName('model', flags.model, models));
   if (!formats.includes(flags.format)) throw new InputError(unknownName('format', flags.format, formats));
   if (flags.report !== undefined) makeReportDirectory(flags.report);
   const outcomes: CheckedFile['outcome'][] = [];

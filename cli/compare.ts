@@ -12,12 +12,12 @@ import { duration } from '../reports/times.ts';
 import { count } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { comparisonSpecs, contestantOf } from '../series/compare/compare.ts';
-import { SYSTEMS } from '../systems/registry.ts';
 import { InputError } from '../trial/input-error.ts';
 import { runTrial } from '../trial/run.ts';
-import { giveFiles } from '../trial/spec/user-files.ts';
+import { BUILT_IN, systemOf, workloadOf } from '../trial/spec/definitions.ts';
+import { isFileName } from '../trial/spec/file-name.ts';
+import { withFile } from '../trial/spec/user-files.ts';
 import { trialData } from '../trial/trial-report.ts';
-import { WORKLOADS } from '../workload/registry.ts';
 import { onEnding } from './ending.ts';
 import { DEFAULT_STORE, durationFlag, integerFlag, listFlag } from './flags.ts';
 import { print, printJson, say } from './print.ts';
@@ -69,12 +69,15 @@ export function compareCommand(finished: (exitCode: number) => void): Command {
 async function compare(names: readonly string[], flags: CompareFlags): Promise<number> {
   if (names.length < 2) throw new InputError('there is nothing to compare: name at least two systems');
   const contestants = names.map(contestantOf);
-  for (const { system } of contestants) await giveFiles({ system });
-  await giveFiles({ workload: flags.workload });
+  let definitions = BUILT_IN;
+  for (const { system } of contestants)
+    if (isFileName(system)) definitions = await withFile(definitions, 'system', system);
+  if (isFileName(flags.workload)) definitions = await withFile(definitions, 'workload', flags.workload);
   const { workload, clients, nodes, time = TIME_MS } = flags;
   const seed = flags.seed ?? freshSeed();
   const specs = comparisonSpecs(contestants, {
     seed,
+    definitions,
     workload,
     timeMs: time,
     ...(nodes !== undefined && { nodes }),
@@ -102,12 +105,7 @@ async function compare(names: readonly string[], flags: CompareFlags): Promise<n
       if (interrupted) return EXIT_INTERRUPTED;
       const report = reportPath === null ? null : path.basename(reportPath);
       trials.push(
-        comparedTrial(
-          { name, summary: SYSTEMS.get(spec.system)?.summary ?? '' },
-          trialData(store, id),
-          report,
-          spec.timeMs * 1e6,
-        ),
+        comparedTrial({ name, summary: systemOf(spec).summary }, trialData(store, id), report, spec.timeMs * 1e6),
       );
     }
     const page = path.join(store.directory, 'reports', `compare-${trials[0]?.trial}.html`);
@@ -119,7 +117,7 @@ async function compare(names: readonly string[], flags: CompareFlags): Promise<n
         nodes: first.nodes,
         clients: first.clients,
         timeMs: first.timeMs,
-        workload: { name: workload, summary: WORKLOADS.get(workload)?.summary ?? '' },
+        workload: { name: workload, summary: workloadOf(first).summary },
         command: ordealCommand('compare', ...names, ...givenFlags(flags), '--seed', seed),
       }),
     );

@@ -8,9 +8,9 @@ import { renderIsolationPage } from '../reports/isolation/page.ts';
 import { countOf, levelWords, phenomenaOf, type SurveyedSystem } from '../reports/isolation/survey.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { surveySystem } from '../series/compare/isolation-survey.ts';
-import { SYSTEMS } from '../systems/registry.ts';
-import { InputError, unknownName } from '../trial/input-error.ts';
-import { giveFiles } from '../trial/spec/user-files.ts';
+import { BUILT_IN, systemOf } from '../trial/spec/definitions.ts';
+import { isFileName } from '../trial/spec/file-name.ts';
+import { withFile } from '../trial/spec/user-files.ts';
 import { writeWhole } from '../trial/write-file.ts';
 import { onEnding } from './ending.ts';
 import { DEFAULT_STORE, durationFlag, integerFlag, positiveFlag } from './flags.ts';
@@ -54,9 +54,10 @@ export function isolationCommand(finished: (exitCode: number) => void): Command 
 }
 
 async function compare(names: readonly string[], flags: IsolationFlags): Promise<number> {
+  let definitions = BUILT_IN;
   for (const system of names) {
-    await giveFiles({ system });
-    if (!SYSTEMS.has(system)) throw new InputError(unknownName('system', system, [...SYSTEMS.keys()]));
+    if (isFileName(system)) definitions = await withFile(definitions, 'system', system);
+    systemOf({ system, definitions });
   }
   const store = openStore(flags.store, 'write');
   const interrupt = new AbortController();
@@ -68,7 +69,14 @@ async function compare(names: readonly string[], flags: IsolationFlags): Promise
   try {
     for (const name of names)
       systems.push(
-        await surveySystem(name, { ...flags, store, timeMs: flags.time, signal: interrupt.signal, onTrial }),
+        await surveySystem(name, {
+          ...flags,
+          definitions,
+          store,
+          timeMs: flags.time,
+          signal: interrupt.signal,
+          onTrial,
+        }),
       );
   } finally {
     stopListening();

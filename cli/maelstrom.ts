@@ -69,11 +69,11 @@ async function runTests(words: readonly string[], flags: TestFlags): Promise<num
     [existsSync(flags.bin) ? shellWord(flags.bin) : flags.bin, ...words.map(shellWord)].join(' '),
     '.',
   );
-  await loadTarget({ system: 'maelstrom', node });
+  const definitions = await loadTarget({ system: 'maelstrom', node });
   const test = { ...flags, ...(flags.node && { nodes: [...(flags.nodes ?? []), ...flags.node] }) };
   const { seed = freshSeed(), testCount } = flags;
   for (let done = 0; done < testCount; done++) {
-    const exitCode = await runAndPrint(maelstromSpec(test, node, seed + done), flags);
+    const exitCode = await runAndPrint(maelstromSpec(test, node, seed + done, definitions), flags);
     if (exitCode !== 0) return exitCode;
   }
   return 0;

@@ -21,7 +21,7 @@ import type { QueuedNight } from '../series/queue/night-sender.ts';
 import type { Config } from '../trial/project/config.ts';
 import { withoutUndefined } from '../trial/project/project.ts';
 import { CONFIG_FILE } from '../trial/project/root.ts';
-import { requireEquipment } from '../trial/spec/spec.ts';
+import { requireEquipment } from '../trial/spec/possible-faults.ts';
 import { onEnding } from './ending.ts';
 import { DEFAULT_STORE, durationFlag, listFlag } from './flags.ts';
 import { runInNetwork } from './network.ts';

@@ -37,8 +37,9 @@ export function reportCommand(finished: (exitCode: number) => void): Command {
         const trial = store.getTrial(reference);
         if (trial.state === 'running') throw new InputError(`trial ${trial.id} is still running`);
         if (trial.verdict === null) {
-          for (const change of (await loadTrial(store, trial)).changes) complain(change);
-          await judgeRecord(store, trial);
+          const loaded = await loadTrial(store, trial);
+          for (const { text } of loaded.changes) complain(text);
+          await judgeRecord(store, loaded.trial);
         }
         if (flags.format === 'svg' || flags.format === 'md') {
           print(renderCore(trialData(store, trial.id), flags.format));

@@ -18,6 +18,7 @@ import { type LoadedTrial, loadTrial } from '../trial/project/recorded.ts';
 import { PROCESS_TRIES } from '../trial/repro-rate.ts';
 import { runTrial } from '../trial/run.ts';
 import { simulateTrial } from '../trial/simulate.ts';
+import type { Defined } from '../trial/spec/definitions.ts';
 import { storedSpec, storedVerdict } from '../trial/stored.ts';
 import { writeReport } from '../trial/trial-report.ts';
 import { describeOracle, type Oracle, oracleOf, sameOracle } from '../trial/verdict/oracle.ts';
@@ -94,7 +95,7 @@ async function reproSubject(reference: string, flags: ReproFlags): Promise<numbe
       const { trial, changes } = await loadTrial(store, trialIn(store, subject), flags);
       const exitCode = await runInNetwork(trial.provenance.network);
       if (exitCode !== null) return exitCode;
-      for (const change of changes) complain(change);
+      for (const { text } of changes) complain(text);
       const rate = knownRate(store, trial) ?? (subject.kind === 'bundle' ? rateInNight(subject.file) : null);
       return await repro(store, { trial, changes, rate, oracle: oracleOf(storedVerdict(trial)) }, flags);
     }
@@ -102,7 +103,11 @@ async function reproSubject(reference: string, flags: ReproFlags): Promise<numbe
     if (!flags.quiet) say('a spec has no record: running it once as the baseline\n');
     const { id, verdict } = await runTrial(subject.spec, { store });
     const oracle = subject.oracle ?? oracleOf(verdict);
-    return await repro(store, { trial: store.getTrial(id), changes: [], rate: null, oracle }, flags);
+    return await repro(
+      store,
+      { trial: { ...store.getTrial(id), definitions: subject.spec.definitions }, changes: [], rate: null, oracle },
+      flags,
+    );
   } finally {
     store.close();
   }
@@ -135,7 +140,7 @@ async function repro(store: Store, { trial, changes, oracle, rate }: Recorded, f
     say(`ordeal: THE RECORD WAS CHANGED: ${change}.\n        Nothing was run.\n`);
     return exitCodeOf('broken');
   }
-  const hasOtherJudge = changes.some((one) => /^the (workload|model) /.test(one));
+  const hasOtherJudge = changes.some(({ of }) => of === 'workload' || of === 'model');
   const judged = await rejudge(store, trial);
   if (!judged.agrees && !hasOtherJudge) {
     say(
@@ -197,7 +202,7 @@ async function repro(store: Store, { trial, changes, oracle, rate }: Recorded, f
   if (interrupt.signal.aborted || first === undefined) return EXIT_INTERRUPTED;
   // A user's code may change in ways that its hash does not show, such as in a package that it imports.
   const mayDiffer = changes.length > 0 || trial.provenance.files !== undefined;
-  if (parted && (mayDiffer ? !(await isRepeatable(store, first)) : warning === null)) {
+  if (parted && (mayDiffer ? !(await isRepeatable(store, first, spec)) : warning === null)) {
     say('ordeal: the same code produced a different trial from the same spec: the simulator is not repeatable here\n');
     return exitCodeOf('broken');
   }
@@ -229,8 +234,9 @@ function outcomeOf({ trials, tries }: Repetition): TrialOutcome {
 }
 
 /** Whether a simulated rerun repeats in its turn. If so, it differs from the record because the user's code has changed. */
-async function isRepeatable(store: Store, { trials: [rerun] }: Repetition): Promise<boolean> {
+async function isRepeatable(store: Store, { trials: [rerun] }: Repetition, { definitions }: Defined): Promise<boolean> {
   return (
-    rerun !== undefined && (await simulateTrial(storedSpec(store.getTrial(rerun.id)))).traceHash === rerun.traceHash
+    rerun !== undefined &&
+    (await simulateTrial(storedSpec({ ...store.getTrial(rerun.id), definitions }))).traceHash === rerun.traceHash
   );
 }

@@ -27,15 +27,11 @@ import { openProject, respelled, useProject } from '../trial/project/project.ts'
 import { loadSpec, loadTrial } from '../trial/project/recorded.ts';
 import { runTrial, type TrialResult } from '../trial/run.ts';
 import { type Choice, systemChoices, trialChoices } from '../trial/spec/choices.ts';
-import {
-  type CompleteSpec,
-  faultsLeftOut,
-  leftOutOfAll,
-  parseSpec,
-  requireEquipment,
-  type SpecInput,
-  systemOf,
-} from '../trial/spec/spec.ts';
+import type { Defined } from '../trial/spec/definitions.ts';
+import { systemOf } from '../trial/spec/definitions.ts';
+import { defaultFaults, leftOutOfAll, requireEquipment } from '../trial/spec/possible-faults.ts';
+import type { CompleteSpec, SpecInput } from '../trial/spec/schema.ts';
+import { parseSpec } from '../trial/spec/spec.ts';
 import { trialData } from '../trial/trial-report.ts';
 import { describeOracle, oracleOf } from '../trial/verdict/oracle.ts';
 import { onEnding } from './ending.ts';
@@ -54,7 +50,7 @@ import { complain, print, printJson, say } from './print.ts';
 import { progressLine } from './progress.ts';
 import { configOption } from './project-flags.ts';
 
-interface RunFlags {
+interface RunFlags extends Defined {
   readonly config?: string;
   readonly world?: string;
   readonly system?: string;
@@ -319,7 +315,10 @@ function readSpecFile(path: string): Record<string, unknown> {
 
 /** The spec that flags override, from `--spec` and `--spec-of`; without them, the configuration completes the flags. Loads the files. */
 async function startingPoint(typed: RunFlags): Promise<{ flags: RunFlags; base: Record<string, unknown> }> {
-  if (typed.spec === undefined && typed.specOf === undefined) return { flags: await useProject(typed), base: {} };
+  if (typed.spec === undefined && typed.specOf === undefined) {
+    const flags = await useProject(typed);
+    return { flags, base: { definitions: flags.definitions } };
+  }
   const { config } = openProject(typed.config);
   const written = typed.spec === undefined ? {} : readSpecFile(typed.spec);
   const named = respelled(typed, '.');
@@ -331,10 +330,14 @@ async function startingPoint(typed: RunFlags): Promise<{ flags: RunFlags; base: 
   try {
     const recorded = store.getTrial(typed.specOf);
     const { trial, changes } = await loadTrial(store, recorded, typed);
-    for (const change of changes) complain(change);
+    for (const { text } of changes) complain(text);
     const isSame = trial.system === recorded.system;
     const spec = (isSame ? trial : recorded).spec as object;
-    return startingFrom({ ...written, ...spec }, named, isSame ? trial.provenance.network : undefined);
+    return startingFrom(
+      { ...written, ...spec, definitions: trial.definitions },
+      named,
+      isSame ? trial.provenance.network : undefined,
+    );
   } finally {
     store.close();
   }
@@ -358,7 +361,7 @@ function announce(spec: CompleteSpec, named: readonly string[] | undefined): str
   const bugs = spec.bugs.length === 0 ? '' : `, with the bug ${spec.bugs.join(' and ')}`;
   const faults = spec.faults.length === 0 ? 'no faults' : spec.faults.join(', ');
   const rate = spec.ratePerSecond === 0 && !spec.idle ? 'full speed' : `${spec.ratePerSecond} ops/s`;
-  const leftOut = named === undefined ? faultsLeftOut(spec).filter((name) => !spec.faults.includes(name)) : [];
+  const leftOut = named === undefined ? defaultFaults(spec).leftOut.filter((name) => !spec.faults.includes(name)) : [];
   const notInAll = named?.includes('all') ? [...leftOutOfAll(spec)].filter(([name]) => !named.includes(name)) : [];
   const without = leftOut.length === 0 ? '' : ` (not with ${spec.system}: ${leftOut.join(', ')})`;
   return (

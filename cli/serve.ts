@@ -5,7 +5,8 @@ import type { Offer } from '../service/offers.ts';
 import { DEFAULT_SERVICE_LIMITS } from '../service/options.ts';
 import { loadTarget, openProject, respelled, specFieldsOf, targetIn, targetsOf } from '../trial/project/project.ts';
 import { DEFAULT_SYSTEM } from '../trial/spec/choices.ts';
-import { giveFile } from '../trial/spec/user-files.ts';
+import type { Defined } from '../trial/spec/definitions.ts';
+import { withFile } from '../trial/spec/user-files.ts';
 import { onEnding } from './ending.ts';
 import { DEFAULT_STORE, integerFlag, listFlag } from './flags.ts';
 import { complain, print, say } from './print.ts';
@@ -57,11 +58,11 @@ export function serveCommand(finished: (exitCode: number) => void): Command {
       const stopped = new Promise<void>((resolve) => {
         onEnding(resolve);
       });
-      const offers = await loadOffers(flags);
+      const offered = await loadOffers(flags);
       const { startService } = await import('../service/start.ts');
       const service = await startService({
         store,
-        offers,
+        ...offered,
         host,
         port,
         token: token === '' ? null : token,
@@ -79,16 +80,21 @@ export function serveCommand(finished: (exitCode: number) => void): Command {
 }
 
 /** Loads the files that flags and the configuration name. Requests name the files of flags as they were typed. */
-async function loadOffers({ config: file, system = [], workload = [], node }: ServeFlags): Promise<Offer[]> {
+async function loadOffers({
+  config: file,
+  system = [],
+  workload = [],
+  node,
+}: ServeFlags): Promise<{ offers: Offer[] } & Defined> {
   const { config } = openProject(file);
   if (config.network === 'namespaces')
     complain(`${config.system} needs namespaces, in which the service cannot start trials: use \`ordeal run\``);
   const configured = config.network === 'namespaces' ? [] : targetsOf(config).map((entry) => targetIn(config, entry));
   const targets = [...configured, ...(node === undefined ? [] : [respelled({ node }, '.')])];
-  for (const target of targets) await loadTarget(target);
-  for (const name of system) await giveFile('system', name);
-  for (const name of workload) await giveFile('workload', name);
-  return targets.map((target) => ({ system: DEFAULT_SYSTEM, ...specFieldsOf(target) }));
+  let definitions = await loadTarget(...targets);
+  for (const name of system) definitions = await withFile(definitions, 'system', name);
+  for (const name of workload) definitions = await withFile(definitions, 'workload', name);
+  return { offers: targets.map((target) => ({ system: DEFAULT_SYSTEM, ...specFieldsOf(target) })), definitions };
 }
 
 function portFlag(text: string): number {

@@ -21,7 +21,8 @@ import { InputError } from '../trial/input-error.ts';
 import { loadTrial } from '../trial/project/recorded.ts';
 import { runTrial } from '../trial/run.ts';
 import { simulateTrial } from '../trial/simulate.ts';
-import { type CompleteSpec, systemOf } from '../trial/spec/spec.ts';
+import { systemOf } from '../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { storedSpec, storedVerdict } from '../trial/stored.ts';
 import { describeOracle, type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
 import { onEnding } from './ending.ts';
@@ -88,7 +89,7 @@ async function shrink(reference: string, flags: ShrinkFlags): Promise<number> {
     const inNetwork = await runInNetwork(recorded.provenance.network);
     if (inNetwork !== null) return inNetwork;
     const { trial, changes } = await loadTrial(store, recorded, flags);
-    for (const change of changes) complain(change);
+    for (const { text } of changes) complain(text);
     const oracle = oracleOf(storedVerdict(trial));
     if (oracle === null) throw new InputError(`trial ${trial.id} shows no violation: there is nothing to shrink`);
     return trial.world === 'simulator'

@@ -3,7 +3,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { judge } from '../checker/judge.ts';
-import { addModel, type Model } from '../checker/models/user-model.ts';
+import type { Model } from '../checker/models/own-model.ts';
+import { ownModel } from '../checker/models/registry.ts';
 import { vacuousHistoryReasons } from '../checker/vacuous.ts';
 import type { Verdict } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
@@ -51,12 +52,13 @@ export async function check(
     Array.isArray(history) && !history.some(isRecorded)
       ? (history as readonly ListedOperation[]).map((one, index): Operation => ({ ...LEFT_OUT, index, ...one }))
       : await recordedOperations([history].flat(), typeof model !== 'string');
+  const chosen = typeof model === 'string' ? model : ownModel(model.name ?? 'your model', model);
   const verdict = await judge(operations, {
-    model: modelName(model),
+    model: chosen,
     timeMs,
     ...(expect !== undefined && { expect: expectationsIn(expect) }),
   });
-  const vacuous = verdict.outcome === 'pass' ? vacuousHistoryReasons(operations, verdict.model) : [];
+  const vacuous = verdict.outcome === 'pass' ? vacuousHistoryReasons(operations, chosen) : [];
   const outcome = vacuous.length > 0 ? 'vacuous' : verdict.outcome;
   if (outcome === 'pass') return verdict;
   const judged: Verdict = { ...verdict, outcome, ...reasoned([...vacuous, ...reasonsOf(verdict)]) };
@@ -66,12 +68,4 @@ export async function check(
   mkdirSync(reports, { recursive: true });
   writeFileSync(page, renderReport(data));
   throw new OrdealError(verdictSentence(data), judged, outcome, page);
-}
-
-/** Returns the model's name, registering the model first if it is user-defined. */
-export function modelName(model: string | Model): string {
-  if (typeof model === 'string') return model;
-  const name = model.name ?? 'your model';
-  addModel(name, model);
-  return name;
 }

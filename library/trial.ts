@@ -1,6 +1,6 @@
 /** `trial`: runs a whole trial from a user's test. */
 
-import type { Model } from '../checker/models/user-model.ts';
+import type { Model } from '../checker/models/own-model.ts';
 import { openStore } from '../history/store/store.ts';
 import { powerLossNotes } from '../reports/trial/sentence/power-loss.ts';
 import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
@@ -8,13 +8,15 @@ import { SEED_MAX } from '../seed/draw.ts';
 import type { System } from '../systems/define/system.ts';
 import { InputError } from '../trial/input-error.ts';
 import { runTrial, type TrialResult } from '../trial/run.ts';
+import type { Named } from '../trial/spec/definitions.ts';
+import { BUILT_IN, withModel, withSystem, withWorkload } from '../trial/spec/definitions.ts';
 import { parseDuration } from '../trial/spec/duration.ts';
-import { parseSpec, requireEquipment } from '../trial/spec/spec.ts';
-import { addSystem, giveFiles } from '../trial/spec/user-files.ts';
+import { isFileName } from '../trial/spec/file-name.ts';
+import { requireEquipment } from '../trial/spec/possible-faults.ts';
+import { parseSpec } from '../trial/spec/spec.ts';
+import { withFile } from '../trial/spec/user-files.ts';
 import { trialData } from '../trial/trial-report.ts';
-import { addWorkload } from '../workload/registry.ts';
 import type { Workload } from '../workload/workload.ts';
-import { modelName } from './check.ts';
 import { OrdealError } from './failure.ts';
 
 export interface TrialOptions {
@@ -70,17 +72,10 @@ export async function trial(options: TrialOptions): Promise<PassedTrial> {
     store: directory = 'ordeal-data',
     ...rest
   } = options;
-  await giveFiles({
-    system: typeof system === 'string' ? system : undefined,
-    workload: typeof workload === 'string' ? workload : undefined,
-    model: typeof model === 'string' ? model : undefined,
-  });
   const spec = parseSpec({
     seed: Math.floor(Math.random() * Math.min(1e9, SEED_MAX)),
     ...rest,
-    system: typeof system === 'string' ? system : addSystem(system.name, system, process.cwd()),
-    workload: typeof workload === 'string' ? workload : addWorkload(workload.name, workload),
-    ...(model !== undefined && { model: modelName(model) }),
+    ...(await subjectOf(system, workload, model)),
     ...(faults !== undefined && {
       faults: faults === 'all' ? ['all'] : faults === 'none' ? [] : [...faults],
     }),
@@ -99,6 +94,28 @@ export async function trial(options: TrialOptions): Promise<PassedTrial> {
   } finally {
     store.close();
   }
+}
+
+/** An object with a built-in name is stored as "your NAME", so that a later command cannot take ours for it. */
+async function subjectOf(system: System | string, workload: Workload | string, model?: Model | string): Promise<Named> {
+  let definitions = BUILT_IN;
+  const names: { [role: string]: string } = {};
+  for (const [role, given] of [
+    ['system', system],
+    ['workload', workload],
+    ['model', model],
+  ] as const) {
+    if (given === undefined) continue;
+    const own = typeof given === 'string' ? given : (given.name ?? `your ${role}`);
+    const name = typeof given !== 'string' && BUILT_IN[`${role}s`].has(own) ? `your ${own}` : own;
+    names[role] = name;
+    if (typeof given === 'string')
+      definitions = isFileName(name) ? await withFile(definitions, role, name) : definitions;
+    else if (role === 'system') definitions = withSystem(definitions, name, given, process.cwd());
+    else
+      definitions = role === 'workload' ? withWorkload(definitions, name, given) : withModel(definitions, name, given);
+  }
+  return { ...names, definitions };
 }
 
 function millisecondsOf(time: string | number): number {

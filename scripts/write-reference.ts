@@ -1,6 +1,7 @@
 /** Generates docs/reference.md from the registries, so that it matches the code: npx tsx scripts/write-reference.ts */
 
 import { writeFileSync } from 'node:fs';
+import { nameOfModel } from '../checker/models/own-model.ts';
 import { OFFERED_MODELS } from '../checker/models/registry.ts';
 import { BUGS } from '../cluster/bugs/catalogue.ts';
 import { BUILT_IN_FAULTS, PROGRAM_FAULTS } from '../nemesis/registry.ts';
@@ -27,7 +28,7 @@ function systemsFor(name: string, fitting: (system: TrialSystem) => readonly str
 
 /** The whole page. */
 export function reference(): string {
-  const systems = [...SYSTEMS.values()].map(({ name, summary, nodes, worlds }) => [
+  const systems = [...SYSTEMS.values()].map(({ name, summary, size: { usual: nodes }, worlds }) => [
     code(name),
     summary,
     String(nodes),
@@ -43,7 +44,7 @@ export function reference(): string {
   const workloads = [...WORKLOADS.values()].map(({ name, summary, model }) => [
     code(name),
     summary ?? '',
-    code(model),
+    code(nameOfModel(model)),
     systemsFor(name, workloadsFor),
   ]);
   const models = OFFERED_MODELS.map(({ name, summary, conventions }) => [code(name), summary, conventions]);

@@ -8,8 +8,11 @@ import { z } from 'zod';
 import { SEED_MAX } from '../seed/draw.ts';
 import { InputError } from '../trial/input-error.ts';
 import { completed, specFieldsOf } from '../trial/project/project.ts';
+import { BUILT_IN, systemOf } from '../trial/spec/definitions.ts';
 import { optionChoices } from '../trial/spec/option-choices.ts';
-import { type CompleteSpec, parseSpec, specSchema, systemOf } from '../trial/spec/spec.ts';
+import type { CompleteSpec } from '../trial/spec/schema.ts';
+import { specSchema } from '../trial/spec/schema.ts';
+import { parseSpec } from '../trial/spec/spec.ts';
 import type { Offer } from './offers.ts';
 import { Problem } from './problem.ts';
 
@@ -33,13 +36,15 @@ export const requestedSpecSchema = specSchema
 const PLAIN_TEXT = /^[\w .,:;+()→-]{0,200}$/;
 
 /** Validates and completes a spec. Throws Problem 400 with the name of the invalid field. */
-export function acceptSpec(input: unknown, offers: readonly Offer[] = []): CompleteSpec {
+export function acceptSpec(input: unknown, offers: readonly Offer[] = [], definitions = BUILT_IN): CompleteSpec {
   // A keyed draw won't work here, because there is no seed yet.
   const drawn = { seed: randomInt(Math.min(1e9, SEED_MAX)) };
   let spec: CompleteSpec;
   try {
     spec = parseSpec(
-      typeof input === 'object' && input !== null ? { ...drawn, ...input, ...offered(input, offers) } : input,
+      typeof input === 'object' && input !== null
+        ? { ...drawn, definitions, ...input, ...offered(input, offers) }
+        : input,
     );
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
@@ -55,13 +60,13 @@ export function acceptSpec(input: unknown, offers: readonly Offer[] = []): Compl
     if (value > max) throw refused(`${field}: the service allows at most ${max}, got ${value}`);
   // Values from the system file or the configuration may be paths and addresses.
   const isOwn = (name: string, value: unknown): boolean =>
-    optionChoices(spec.system).some((one) => one.name === name && (!one.isText || one.usual === value)) ||
+    optionChoices(spec).some((one) => one.name === name && (!one.isText || one.usual === value)) ||
     offers.some(({ system, options }) => system === spec.system && options?.[name] === value);
   const requested = Object.entries(spec.options ?? {}).filter(([name, value]) => !isOwn(name, value));
-  if (systemOf(spec).isElsewhere && requested.length > 0)
+  if (systemOf(spec).existingCluster === 'option' && requested.length > 0)
     throw refused('options.url: a request may not name the address of a cluster');
   // These three names are already validated. Each is either built in or a file that the service was started with.
-  const { system: _system, workload: _workload, model: _model, ...rest } = spec;
+  const { system: _system, workload: _workload, model: _model, definitions: _definitions, ...rest } = spec;
   const odd = oddText({ ...rest, options: Object.fromEntries(requested) }, 'spec');
   if (odd !== null) throw refused(`${odd}: a request may not name a path or a program`);
   return spec;
@@ -99,5 +104,3 @@ function oddText(value: unknown, path: string): string | null {
 function refused(detail: string): Problem {
   return new Problem(400, 'spec-refused', detail, { errors: [{ path: 'body.spec', message: detail.slice(0, 500) }] });
 }
-
-export type RequestedSpec = z.input<typeof requestedSpecSchema>;

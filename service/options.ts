@@ -1,5 +1,6 @@
 /** The service's settings and limits. */
 
+import type { Definitions } from '../trial/spec/definitions.ts';
 import type { Offer } from './offers.ts';
 
 export interface ServiceOptions {
@@ -17,6 +18,8 @@ export interface ServiceOptions {
   readonly limits: ServiceLimits;
   /** The project's systems, with their files loaded. The first is the default. */
   readonly offers?: readonly Offer[];
+  /** The user's files that requests may name. */
+  readonly definitions?: Definitions | undefined;
 }
 
 /** Limits that a deployment may want to change. Timeouts that only guard against hangs are defined where they are used. */

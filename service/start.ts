@@ -7,6 +7,7 @@ import { join, resolve } from 'node:path';
 import { openDatabase, openStore, STORE_FILE } from '../history/store/store.ts';
 import { TrialListing } from '../history/store/trial-listing.ts';
 import { InputError } from '../trial/input-error.ts';
+import { BUILT_IN } from '../trial/spec/definitions.ts';
 import { Streams } from './api/events.ts';
 import { createApp } from './app.ts';
 import { EventLog } from './events/event-log.ts';
@@ -61,6 +62,7 @@ async function serve({ directory, readOnly, release }: ServedStore, options: Ser
   rmSync(join(directory, 'bundles'), { recursive: true, force: true });
   mkdirSync(join(directory, 'reports'), { recursive: true });
 
+  const { definitions = BUILT_IN } = options;
   const listing = new TrialListing(reading);
   const jobs = new JobTable(own);
   const events = new EventLog(own);
@@ -75,6 +77,7 @@ async function serve({ directory, readOnly, release }: ServedStore, options: Ser
     store,
     listing,
     limits: options.limits,
+    definitions,
     onEnded: (job) => {
       metrics.jobEnded(job);
       if (job.trial === null) return;
@@ -84,6 +87,7 @@ async function serve({ directory, readOnly, release }: ServedStore, options: Ser
   });
   const trialService = new TrialService({
     offers: options.offers ?? [],
+    definitions,
     store,
     listing,
     jobs,

@@ -5,6 +5,7 @@ import type { Store } from '../history/store/store.ts';
 import { StoreError } from '../history/store/store-error.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import type { TrialListing } from '../history/store/trial-listing.ts';
+import type { Definitions } from '../trial/spec/definitions.ts';
 import { acceptSpec } from './accept-spec.ts';
 import type { EventLog } from './events/event-log.ts';
 import type { Failures } from './failures.ts';
@@ -30,6 +31,7 @@ export interface TrialServiceParts {
   readonly nights: NightMemory;
   readonly limits: ServiceLimits;
   readonly offers: readonly Offer[];
+  readonly definitions: Definitions;
 }
 
 export class TrialService {
@@ -71,7 +73,10 @@ export class TrialService {
   }
 
   start(spec: unknown): Job {
-    return this.parts.jobRunner.add({ kind: 'trial', spec: acceptSpec(spec, this.parts.offers) });
+    return this.parts.jobRunner.add({
+      kind: 'trial',
+      spec: acceptSpec(spec, this.parts.offers, this.parts.definitions),
+    });
   }
 
   /** Queues a new trial with the same spec. */

@@ -166,61 +166,71 @@ export interface PlantedBugs {
   check(names: readonly string[]): void;
 }
 
-/** One entry of the registry. */
-export interface TrialSystem {
-  readonly name: string;
-  readonly summary: string;
-  /** Default cluster size. */
-  readonly nodes: number;
-  /** The system states its size and may rely on it, so hunts do not vary it. */
-  readonly hasFixedSize?: boolean;
-  /** The largest cluster, if it is not 9. */
-  readonly nodesMax?: number;
-  /** The number in the first node's name, if it is not 1. */
-  readonly firstNode?: number;
+/** What a system offers for testing Ordeal's own checks. */
+export interface SelfTest {
+  /** The bugs that `--bug` can plant in it. */
+  readonly bugs: PlantedBugs;
+  /** The planted bugs that a nightly run must catch, unless its configuration names others. */
+  readonly canaries: readonly Canary[];
+  /** Invariants whose violation does not end a trial, and is reported only if no other invariant breaks. */
+  readonly reportedLast: readonly string[];
+  /** Rare states that a hunt should reach (`host.mark`). */
+  readonly marks: readonly string[];
+}
+
+/** What a system promises, where that differs from the workload's model. */
+export interface Promises {
+  /** The isolation level of its transactions. Default: strict serializability. */
+  readonly isolation?: LevelName | undefined;
   /** The share of the main phase's operations that must succeed. */
   readonly availability?: number | undefined;
   /** Whether a trial may pass without concurrent operations, or with partitions that dropped nothing. The pass then says so. */
   readonly allowsGaps?: boolean | undefined;
+  /** The drift within which its clocks must stay, if these settings rely on them. */
+  readonly driftMaxPpm?: (settings: RaftSettings) => number | undefined;
+}
+
+export interface ClusterSize {
+  readonly usual: number;
+  /** The system states its size and may rely on it, so hunts do not vary it. */
+  readonly isFixed?: boolean;
+  /** Default: 9. */
+  readonly max?: number;
+  /** The number in the first node's name. Default: 1. */
+  readonly firstNumber?: number;
+}
+
+export interface TrialSystem {
+  readonly name: string;
+  readonly summary: string;
+  readonly size: ClusterSize;
+  readonly promises?: Promises;
+  readonly selfTest?: SelfTest;
+  /** The fault capabilities in each world that the system runs in. */
+  readonly worlds: { readonly [kind in WorldKind]?: ReadonlySet<Capability> };
+  /** Set for a cluster that Ordeal does not start, by what names its address. */
+  readonly existingCluster?: 'file' | 'option' | undefined;
+  /** The operations its clients support; absent if they are known only after a client connects. */
+  readonly operations?: ReadonlySet<string>;
   /** Workloads that do not suit it, each with the one to use. */
-  readonly insteadOf?: ReadonlyMap<string, string>;
+  readonly unsupportedWorkloads?: ReadonlyMap<string, string>;
   /** Whether its nodes say who leads. */
   readonly hasStatus?: boolean;
+  /** Whether its nodes can be asked for their wall clocks. */
+  readonly hasTime?: boolean;
   /** How long it usually takes to replace a lost leader; 0 if it never does. */
   readonly failoverMs?: number | undefined;
   readonly recoveryMs?: number | undefined;
   readonly startMs?: number | undefined;
-  /** Whether a spec's `reads: 'lease'` has an effect. */
-  readonly hasLeaseReads?: boolean;
   /** Default kinds of faults, if they differ from the usual ones. */
   readonly faults?: (workload: string) => readonly string[];
   readonly ownFaults?: System['faults'];
   readonly unsupportedFaults?: System['unsupportedFaults'];
-  /** Whether its nodes can be asked for their wall clocks. */
-  readonly hasTime?: boolean;
+  /** True if Ordeal links its nodes over TCP, so that `--network` chooses how. */
+  readonly usesNetworkMode?: boolean;
   /** Schema of the `--set name=value` options. */
   readonly options: z.ZodType<SystemSettings['options']>;
   /** Returns the system configured with these options, if they affect its capabilities. */
   readonly given?: (options: SystemSettings['options']) => TrialSystem;
-  /** Values of its option `isolation`, if it has one. */
-  readonly isolationLevels?: readonly string[];
-  /** The isolation level that its transactions promise. Default: strict serializability. */
-  readonly isolation?: LevelName;
-  /** The operations its clients support; absent if they are known only after a client connects. */
-  readonly operations?: ReadonlySet<string>;
-  /** True if Ordeal links its nodes over TCP, so that `--network` chooses how. */
-  readonly usesNetworkMode?: boolean;
-  /** True if an option points to an existing cluster. */
-  readonly isElsewhere?: boolean;
-  /** The bugs that `--bug` can plant in it. */
-  readonly bugs?: PlantedBugs;
-  /** The planted bugs that a nightly run must catch, unless its configuration names others. */
-  readonly canaries?: readonly Canary[];
-  /** Invariants whose violation does not end a trial, and is reported only if no other invariant breaks. */
-  readonly reportedLast?: readonly string[];
-  /** Rare states that a hunt should reach (`host.mark`). */
-  readonly marks?: readonly string[];
-  /** The fault capabilities in each world that the system runs in. */
-  readonly worlds: { readonly [kind in WorldKind]?: ReadonlySet<Capability> };
   start(plan: StartPlan, settings: SystemSettings, observer: SystemObserver, watching: Watching): Promise<SystemRun>;
 }

@@ -7,12 +7,13 @@ import type { Verdict } from '../checker/verdict.ts';
 import { reasonFor } from '../history/reasons/reason.ts';
 import type { Batch } from '../history/store/batch.ts';
 import { MemoryRecorder, type Recording } from '../history/store/memory-recorder.ts';
-import { SYSTEMS } from '../systems/registry.ts';
 import type { SystemRun } from '../systems/running-system.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
 import type { DriveResult } from './phases/driver.ts';
 import type { Preflight } from './phases/preflight.ts';
-import { type CompleteSpec, parseSpec } from './spec/spec.ts';
+import type { Definitions } from './spec/definitions.ts';
+import type { CompleteSpec } from './spec/schema.ts';
+import { parseSpec } from './spec/spec.ts';
 import { startSystem } from './start-system.ts';
 import { type DriveOptions, TrialRun } from './trial-run.ts';
 
@@ -80,18 +81,17 @@ export async function simulateTrial(spec: CompleteSpec, options: SimulateOptions
   };
 }
 
-const preflights = new WeakMap<object, Map<string, Promise<Preflight | undefined>>>();
+const preflights = new WeakMap<Definitions, Map<string, Promise<Preflight | undefined>>>();
 
 /** Simulated faults begin with the first event, so the preflight is a calm simulation of its own. All seeds share its result. */
 function preflightOf(spec: CompleteSpec): Promise<Preflight | undefined> {
-  const { system, options, workload, model, nodes, recoveryMs } = spec;
-  const tested = { system, options, workload, model, nodes, recoveryMs };
-  const definition = SYSTEMS.get(system) as object;
-  const known = preflights.get(definition) ?? new Map<string, Promise<Preflight | undefined>>();
+  const { system, options, workload, model, nodes, recoveryMs, definitions } = spec;
+  const tested = { system, options, workload, model, nodes, recoveryMs, definitions };
+  const known = preflights.get(definitions) ?? new Map<string, Promise<Preflight | undefined>>();
   const name = JSON.stringify(tested);
   const result =
     known.get(name) ?? simulatePreflight(parseSpec({ ...tested, seed: 0, world: 'simulator', faults: [] }));
-  preflights.set(definition, known.set(name, result));
+  preflights.set(definitions, known.set(name, result));
   return result;
 }
 

@@ -1,8 +1,11 @@
 /** Starts the system that a spec names. */
 
 import type { SystemObserver, SystemRun, Watching } from '../systems/running-system.ts';
+import { systemOf } from './spec/definitions.ts';
 import { allowsStaleReads } from './spec/expect.ts';
-import { type CompleteSpec, nodesOf, requireEquipment, systemOf } from './spec/spec.ts';
+import { requireEquipment } from './spec/possible-faults.ts';
+import type { CompleteSpec } from './spec/schema.ts';
+import { nodesOf } from './spec/spec.ts';
 
 const WATCH_ALL: Watching = { recordMessages: true, invariants: true };
 

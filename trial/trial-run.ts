@@ -7,12 +7,13 @@ import { type Reason, reasonFor } from '../history/reasons/reason.ts';
 import type { Recorder } from '../history/store/recorder.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import type { SystemObserver, SystemRun } from '../systems/running-system.ts';
-import { type KnownWorkload, WORKLOADS } from '../workload/registry.ts';
+import type { KnownWorkload } from '../workload/registry.ts';
 import { canJudgeLive, LiveJudge } from './live/live-judge.ts';
 import type { DriverRecorder } from './phases/clients.ts';
 import { type DriveResult, Driver, type Progress } from './phases/driver.ts';
+import { systemOf, workloadOf } from './spec/definitions.ts';
 import { refuseUnfitWorkload } from './spec/fitting.ts';
-import { type CompleteSpec, systemOf } from './spec/spec.ts';
+import type { CompleteSpec } from './spec/schema.ts';
 import { brokenInvariant, conclude, type Failure } from './verdict/conclude.ts';
 import { CoverageCounter } from './verdict/coverage.ts';
 import { judgingOf } from './verdict/judging.ts';
@@ -50,7 +51,7 @@ export class TrialRun {
   constructor(spec: CompleteSpec, recorder: Recorder) {
     this.spec = spec;
     this.recorder = recorder;
-    this.workload = WORKLOADS.get(spec.workload) as KnownWorkload;
+    this.workload = workloadOf(spec);
     this.observer = {
       nodeEvent: (event) => {
         this.#coverage.nodeEvent(event);
@@ -64,7 +65,7 @@ export class TrialRun {
       },
       invariantBroken: (violation, client) => {
         const anomaly = brokenInvariant(violation, client === null ? null : this.#operationOf(client));
-        if (systemOf(spec).reportedLast?.includes(violation.invariant)) this.#reportedLast.push(anomaly);
+        if (systemOf(spec).selfTest?.reportedLast.includes(violation.invariant)) this.#reportedLast.push(anomaly);
         else {
           this.anomalies.push(anomaly);
           this.#onSpoiled();

@@ -1,7 +1,7 @@
-/** All workloads by name. A user's workload is added under its file name. */
+/** The built-in workloads by name. */
 
-import { addJudge } from '../checker/models/own-judge.ts';
-import { addModel } from '../checker/models/user-model.ts';
+import type { OwnModel } from '../checker/models/own-model.ts';
+import { ownModel } from '../checker/models/registry.ts';
 import { bank } from './bank.ts';
 import { broadcast } from './broadcast.ts';
 import { counter } from './counter.ts';
@@ -24,9 +24,9 @@ import { set } from './set.ts';
 import { uniqueIds } from './unique-ids.ts';
 import type { Workload } from './workload.ts';
 
-export interface KnownWorkload extends Workload {
+export interface KnownWorkload extends Omit<Workload, 'model' | 'judge'> {
   readonly summary: string;
-  readonly model: string;
+  readonly model: string | OwnModel;
 }
 
 const BUILT_IN: readonly Workload[] = [
@@ -53,19 +53,15 @@ const BUILT_IN: readonly Workload[] = [
   echo,
 ];
 
-export const WORKLOADS = new Map<string, KnownWorkload>();
-for (const workload of BUILT_IN) addWorkload(workload.name, workload);
+export const WORKLOADS: ReadonlyMap<string, KnownWorkload> = new Map(
+  BUILT_IN.map((workload) => [workload.name, knownWorkload(workload.name, workload)]),
+);
 
-export const isBuiltIn = (workload: string): boolean => BUILT_IN.some(({ name }) => name === workload);
+export const isBuiltIn = (workload: string): boolean => WORKLOADS.has(workload);
 
-/** Registers a workload under `name` for use in specs, along with its model or judge. Returns the name. */
-export function addWorkload(name: string, workload: Workload): string {
-  const { summary = '' } = workload;
-  const [model, judge] =
-    typeof workload.judge === 'function' ? [workload.model, workload.judge] : [workload.model ?? workload.judge];
-  const called = typeof model === 'string' ? model : (model?.name ?? (judge ? name : `the model of ${name}`));
-  if (judge !== undefined) addJudge(called, judge);
-  else if (typeof model === 'object') addModel(called, model);
-  WORKLOADS.set(name, { ...workload, summary, model: called });
-  return name;
+/** Settles what judges a workload that specs call `name`. */
+export function knownWorkload(name: string, { model, judge, ...workload }: Workload): KnownWorkload {
+  const own = typeof judge === 'function' ? judge : (model ?? judge ?? 'auto');
+  const called = typeof own === 'object' ? (own.name ?? `the model of ${name}`) : name;
+  return { summary: '', ...workload, model: typeof own === 'string' ? own : ownModel(called, own) };
 }

@@ -27,7 +27,7 @@ export interface Kinds {
 }
 
 export class WorkloadRun {
-  readonly #workload: Workload;
+  readonly #workload: Omit<Workload, 'model'>;
   /** The operations that clients support; null means all. */
   readonly #operations: ReadonlySet<string> | null;
   readonly #keys: RotatingKeys;
@@ -44,7 +44,7 @@ export class WorkloadRun {
   #probed: string | null | undefined;
 
   constructor(
-    workload: Workload,
+    workload: Omit<Workload, 'model'>,
     shape: WorkloadShape & { readonly options?: Turn['options'] | undefined },
     operations: ReadonlySet<string> | null = null,
   ) {

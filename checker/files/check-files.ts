@@ -139,7 +139,7 @@ export async function checkHistory(
       ops: operations.length,
       format,
     };
-  const vacuous = verdict.outcome === 'pass' ? vacuousHistoryReasons(operations, verdict.model) : [];
+  const vacuous = verdict.outcome === 'pass' ? vacuousHistoryReasons(operations, options.model ?? verdict.model) : [];
   const doubts =
     verdict.outcome === 'violation'
       ? await otherReadings(operations, verdict, judging, options.initial !== undefined)

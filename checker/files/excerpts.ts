@@ -24,7 +24,7 @@ export async function judgeExcerpt(
   fromEmpty: Verdict,
   options: JudgeOptions,
 ): Promise<Verdict> {
-  const model = anyModelFor(fromEmpty.model, operations);
+  const model = anyModelFor(options.model ?? fromEmpty.model, operations);
   const values = [...likelyFirstValues(operations, model)].map(
     ([key, list]) => [key, COLLECTIONS.has(model.name) ? list : (list[0] ?? null)] as const,
   );

@@ -32,9 +32,9 @@ import {
   wrongOperation,
 } from './history-model.ts';
 import { isObservedMismatch } from './mismatch.ts';
-import { ownJudges } from './own-judge.ts';
+import { adapted } from './own-adapter.ts';
+import type { OwnModel } from './own-model.ts';
 import { fencedLockModel, uniqueIdsModel } from './services.ts';
-import { userModelFor, userModelNames } from './user-model.ts';
 import { bankModel } from './whole/bank.ts';
 import { CONVERGENCE_MODELS } from './whole/convergence.ts';
 import { echoModel } from './whole/echo.ts';
@@ -153,20 +153,23 @@ const SYNONYMS: ReadonlyMap<string, string> = new Map([
   ['txn-rw-register', 'rw-register'],
 ]);
 
-/** All model names, including user-defined ones. */
-export function modelNames(): readonly string[] {
-  return [...[...OFFERED_MODELS, ...ownJudges()].map(({ name }) => name), ...SYNONYMS.keys(), ...userModelNames()];
+export const MODEL_NAMES: readonly string[] = [...OFFERED_MODELS.map(({ name }) => name), ...SYNONYMS.keys()];
+
+/** A user's model or judge under its name, or as "your counter" if a built-in model has that name. */
+export function ownModel(name: string, own: OwnModel['own']): OwnModel {
+  return { name: name === 'auto' || MODEL_NAMES.includes(name) ? `your ${name}` : name, own };
 }
 
 /** Looks up a model of either kind. Throws ModelError if there is none of this name, or if none fits the history. */
-export function anyModelFor(given: string, operations: readonly Operation[] = []): HistoryModel | WholeModel {
-  const own =
-    ownJudges().find(({ name }) => name === given) ??
-    (MODELS.some(({ name }) => name === given) ? undefined : userModelFor(given, operations));
+export function anyModelFor(
+  given: string | OwnModel,
+  operations: readonly Operation[] = [],
+): HistoryModel | WholeModel {
+  if (typeof given !== 'string') return adapted(given, operations);
   const name = SYNONYMS.get(given) ?? given;
   const fits = (model: WholeModel): boolean =>
     name === 'auto' ? model.recognises?.(operations) === true : model.name === name;
-  return own ?? WHOLE_MODELS.find(fits) ?? modelFor(name, operations);
+  return WHOLE_MODELS.find(fits) ?? modelFor(name, operations);
 }
 
 /**
@@ -175,9 +178,9 @@ export function anyModelFor(given: string, operations: readonly Operation[] = []
  */
 export function modelFor(name: string, operations: readonly Operation[]): HistoryModel {
   if (name !== 'auto') {
-    const found = MODELS.find((model) => model.name === name) ?? userModelFor(name, operations);
+    const found = MODELS.find((model) => model.name === name);
     if (found !== undefined) return found;
-    throw new ModelError(`unknown model "${name}"; available: auto, ${modelNames().join(', ')}`);
+    throw new ModelError(`unknown model "${name}"; available: auto, ${MODEL_NAMES.join(', ')}`);
   }
   const used = new Set<string>();
   for (const operation of operations) used.add(operation.f);

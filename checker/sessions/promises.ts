@@ -2,7 +2,8 @@
 
 import type { Json, Operation } from '../../history/operation.ts';
 import { type RegisterPromise, WEAKER_PROMISES, type WeakerPromise } from '../expectations.ts';
-import { byKey, type Finding, type Findings } from '../models/whole/whole-model.ts';
+import type { Finding } from '../models/own-model.ts';
+import { byKey, type Findings } from '../models/whole/whole-model.ts';
 import type { PromisesVerdict, Staleness } from '../verdict.ts';
 import { stalestRead } from './staleness.ts';
 import { keptOrUntested } from './untested.ts';

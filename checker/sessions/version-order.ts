@@ -8,7 +8,7 @@ import type { Operation } from '../../history/operation.ts';
 import type { WeakerPromise } from '../expectations.ts';
 import { found, shown } from '../explain/part.ts';
 import { componentsOf, graphOf } from '../isolation/src/graph.ts';
-import type { Finding } from '../models/whole/whole-model.ts';
+import type { Finding } from '../models/own-model.ts';
 import { INITIAL, type Versions } from './versions.ts';
 
 interface Touch {

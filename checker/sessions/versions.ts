@@ -3,7 +3,7 @@
 import { isRead } from '../../history/formats/event.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { found, identity, shown } from '../explain/part.ts';
-import type { Finding } from '../models/whole/whole-model.ts';
+import type { Finding } from '../models/own-model.ts';
 
 /** The version that the register had before the history began. */
 export const INITIAL = 0;

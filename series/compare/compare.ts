@@ -2,15 +2,11 @@
 
 import type { ScheduledFault } from '../../nemesis/schedule.ts';
 import { InputError } from '../../trial/input-error.ts';
+import { systemOf } from '../../trial/spec/definitions.ts';
 import { faultsFor } from '../../trial/spec/fitting.ts';
-import {
-  type CompleteSpec,
-  nodeNames,
-  parseSpec,
-  possibleFaults,
-  type SpecInput,
-  systemOf,
-} from '../../trial/spec/spec.ts';
+import { possibleFaults } from '../../trial/spec/possible-faults.ts';
+import type { CompleteSpec, SpecInput } from '../../trial/spec/schema.ts';
+import { nodeNames, parseSpec } from '../../trial/spec/spec.ts';
 import { faultsOf } from '../../trial/spec/system-faults.ts';
 
 /** A system and its settings, under the name that the user typed, e.g. "redis:wait=1". */

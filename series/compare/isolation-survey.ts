@@ -13,16 +13,19 @@ import type { Finding, SurveyedLevel, SurveyedSystem } from '../../reports/isola
 import { renderReport } from '../../reports/trial/report.ts';
 import { anomalySentence } from '../../reports/trial/sentence/sentence.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
-import { SYSTEMS } from '../../systems/registry.ts';
 import { runTrial, type TrialResult } from '../../trial/run.ts';
-import { type CompleteSpec, parseSpec, systemOf } from '../../trial/spec/spec.ts';
+import type { Defined } from '../../trial/spec/definitions.ts';
+import { systemOf } from '../../trial/spec/definitions.ts';
+import { optionChoices } from '../../trial/spec/option-choices.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
 import { trialData } from '../../trial/trial-report.ts';
 import { writeWhole } from '../../trial/write-file.ts';
 
 /** A few clients sharing a few lists cause the most conflicts. They expose every anomaly within a second (docs/isolation.md). */
 const CLIENTS = 10;
 
-export interface SurveyOptions {
+export interface SurveyOptions extends Defined {
   readonly store: Store;
   /** Folder for the reports of the examples. */
   readonly out: string;
@@ -51,19 +54,19 @@ export async function surveySystem(name: string, options: SurveyOptions): Promis
 }
 
 /** Builds one spec per isolation level, weakest first. */
-function specsOf(system: string, { seed, timeMs }: SurveyOptions): readonly CompleteSpec[] {
+function specsOf(system: string, { seed, timeMs, definitions }: SurveyOptions): readonly CompleteSpec[] {
   const shared = {
-    ...{ seed, system, timeMs, workload: 'list-append', clients: CLIENTS, ratePerSecond: 0, faults: [] },
+    ...{ seed, system, definitions, timeMs, workload: 'list-append', clients: CLIENTS, ratePerSecond: 0, faults: [] },
     // There are no faults, so a slow answer only means a busy machine.
     operationTimeoutMs: 30_000,
   };
-  const { isolationLevels = [] } = SYSTEMS.get(system) ?? {};
+  const isolationLevels = optionChoices({ system, definitions }).find(({ name }) => name === 'isolation')?.values ?? [];
   if (isolationLevels.length === 0) return [parseSpec(shared)];
   const specs = isolationLevels.map((isolation) => parseSpec({ ...shared, options: { isolation } }));
   return specs.sort((a, b) => LEVEL_NAMES.indexOf(promisedBy(b)) - LEVEL_NAMES.indexOf(promisedBy(a)));
 }
 
-const promisedBy = (spec: CompleteSpec): LevelName => systemOf(spec).isolation ?? 'strict-serializable';
+const promisedBy = (spec: CompleteSpec): LevelName => systemOf(spec).promises?.isolation ?? 'strict-serializable';
 
 const levelOf = ({ options }: CompleteSpec): string | null => (options?.isolation as string | undefined) ?? null;
 

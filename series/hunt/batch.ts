@@ -3,7 +3,8 @@
 import { reasonsOf } from '../../history/reasons/reason.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { offersOf } from '../../trial/spec/choices.ts';
-import { type GivenFile, takeFiles } from '../../trial/spec/user-files.ts';
+import type { GivenFile } from '../../trial/spec/definitions.ts';
+import { definitionsOf } from '../../trial/spec/user-files.ts';
 import { type Oracle, oracleOf, sameOracle } from '../../trial/verdict/oracle.ts';
 import { scenarioSpec } from './scenario-spec.ts';
 import { countVacuous, EMPTY_BATCH, type HuntBatch, type HuntTask, type SeedFinding } from './task.ts';
@@ -16,8 +17,8 @@ interface ThreadTask extends HuntTask {
 }
 
 /** Runs `task.count` seeds. With `invariants` off, only linearizability counts, as for a black-box system. */
-export async function huntBatch(task: ThreadTask): Promise<HuntBatch> {
-  await takeFiles(task.files ?? []);
+export async function huntBatch(sent: ThreadTask): Promise<HuntBatch> {
+  const task = { ...sent, hunted: { ...sent.hunted, definitions: await definitionsOf(sent.files ?? []) } };
   const outcomes = { ...EMPTY_BATCH.outcomes };
   const marks: Record<string, { times: number; seeds: number }> = {};
   const vacuous: Record<string, number> = {};

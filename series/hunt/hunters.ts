@@ -3,7 +3,7 @@
 import { availableParallelism } from 'node:os';
 import { Piscina } from 'piscina';
 import { compiled } from '../../runtime/compiled.ts';
-import { givenFiles } from '../../trial/spec/user-files.ts';
+import { filesOf } from '../../trial/spec/definitions.ts';
 import { TrialPool } from '../pool/pool.ts';
 import { processSpec } from './processes/scenario.ts';
 import { countVacuous, EMPTY_BATCH, type HuntBatch, type HuntTask } from './task.ts';
@@ -49,7 +49,7 @@ export function startHunters(max?: number): LocalHunters {
     });
     const stop = new Int32Array(new SharedArrayBuffer(4)).fill(Number(signal.aborted));
     signal.addEventListener('abort', () => Atomics.store(stop, 0, 1));
-    return threads.run({ ...task, files: givenFiles(), stop });
+    return threads.run({ ...JSON.parse(JSON.stringify(task)), files: filesOf(task.hunted ?? {}), stop });
   };
   return {
     pool,

@@ -77,7 +77,7 @@ export async function keepFinds(
 /** A simulated seed runs again with full recording, unless a hunt that was killed has stored it already. */
 async function storeFind({ seed, bundle, traceHash }: SeedFinding, options: KeepOptions): Promise<KeptTrial> {
   const { store, hunted } = options;
-  if (bundle !== undefined) return keepBundle(store, bundle);
+  if (bundle !== undefined) return keepBundle(store, bundle, hunted ?? {});
   const spec = scenarioSpec(seed, options);
   const isSame = (row: TrialRow) => row.traceHash === traceHash && JSON.stringify(row.spec) === JSON.stringify(spec);
   const known = options.isResumed ? store.listTrials().find(isSame) : undefined;
@@ -98,11 +98,15 @@ async function shrinkFind({ find, trial }: KeptFind, options: KeepOptions): Prom
   const { oracle } = find;
   if (budgetMs <= 0 || oracle === null) return null;
   if (find.traceHash === null) {
-    const { found, minimal } = await shrinkByRerunning(store, store.getTrial(trial.id), {
-      ...options,
-      oracle,
-      budgetMs,
-    });
+    const { found, minimal } = await shrinkByRerunning(
+      store,
+      { ...store.getTrial(trial.id), definitions: options.hunted?.definitions },
+      {
+        ...options,
+        oracle,
+        budgetMs,
+      },
+    );
     return found && { ...found, minimal };
   }
   const shrunk = await shrinkSpec(scenarioSpec(find.seed, options), { oracle, budgetMs, signal });

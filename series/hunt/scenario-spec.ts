@@ -1,13 +1,18 @@
 /** Turns a seed into a trial spec, by drawing its scenario. */
 
-import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
-import { type CompleteSpec, parseSpec, possibleFaults, type SpecInput, systemOf } from '../../trial/spec/spec.ts';
+import { systemOf } from '../../trial/spec/definitions.ts';
+import { possibleFaults } from '../../trial/spec/possible-faults.ts';
+import type { CompleteSpec, SpecInput } from '../../trial/spec/schema.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
 import { drawScenario, drawSmallLimits } from './scenarios/draw-scenario.ts';
 import { effective, forUserNode } from './scenarios/fitting.ts';
 import { scheduleOf } from './scenarios/schedule.ts';
 
 /** The target of a hunt. Default: the built-in cluster. `nodes` and `faults` pin what seeds would vary. */
-export type Hunted = Pick<SpecInput, 'system' | 'options' | 'workload' | 'model' | 'nodes' | 'faults'>;
+export type Hunted = Pick<
+  SpecInput,
+  'system' | 'options' | 'workload' | 'model' | 'nodes' | 'faults' | 'expect' | 'definitions'
+>;
 
 export interface ScenarioOptions {
   readonly hunted?: Hunted;
@@ -18,10 +23,10 @@ export interface ScenarioOptions {
 
 export function scenarioSpec(seed: number, options: ScenarioOptions): CompleteSpec {
   const { hunted = {} } = options;
-  const { system = DEFAULT_SYSTEM } = hunted;
-  const possible = possibleFaults({ system, world: 'simulator', nodes: hunted.nodes ?? systemOf({ system }).nodes });
+  const system = systemOf(hunted);
+  const possible = possibleFaults({ ...hunted, world: 'simulator', nodes: hunted.nodes ?? system.size.usual });
   const general = drawScenario(seed, hunted.faults ?? possible);
-  const fitted = possible.includes('membership') ? general : forUserNode(general, systemOf({ system }).nodes);
+  const fitted = possible.includes('membership') ? general : forUserNode(general, system.size.usual);
   const timeMs = Math.max(100, Math.round(options.timeMs * fitted.timeShare));
   const scenario = effective(fitted, timeMs);
   // A small cluster that loses a node needs a spare one.

@@ -2,8 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { SYSTEMS } from '../../systems/registry.ts';
-import { InputError, unknownName } from '../../trial/input-error.ts';
+import { InputError } from '../../trial/input-error.ts';
 import type { Config } from '../../trial/project/config.ts';
 import {
   completed,
@@ -13,6 +12,7 @@ import {
   respelled,
   targetsOf,
 } from '../../trial/project/project.ts';
+import { systemOf } from '../../trial/spec/definitions.ts';
 import { corpusOf, loadCorpus } from '../repeat/corpus.ts';
 import type { Regression } from './plan.ts';
 
@@ -43,16 +43,19 @@ export async function loadNight(flags: ProjectFlags & { readonly budget?: number
     network: target.system === written.system ? written.network : undefined,
     matrices: written.matrices.map((one) => (replaced.includes(one) ? { ...one, workloads: undefined } : one)),
   };
-  for (const one of targetsOf(config)) await loadTarget(one);
-  if (target.system !== undefined && !SYSTEMS.has(target.system))
-    throw new InputError(unknownName('system', target.system, [...SYSTEMS.keys()]));
+  const loaded = await loadTarget(...targetsOf(config));
+  systemOf({ system: target.system, definitions: loaded });
 
   const directory = path.resolve(corpusOf(project));
   const hasCorpus = config.corpus === 'default' ? existsSync(directory) : config.corpus !== null;
-  const { entries = [], notes = [] } = hasCorpus ? await loadCorpus(directory, flags) : {};
+  const {
+    entries = [],
+    notes = [],
+    definitions = loaded,
+  } = hasCorpus ? await loadCorpus(directory, { ...flags, definitions: loaded }) : {};
   return {
     file,
-    config,
+    config: { ...config, definitions },
     regressions: entries.map((entry) => ({ directory, entry })),
     notes: [...replaced.map(({ name }) => `--workload replaces the workloads of the matrix "${name}"`), ...notes],
   };

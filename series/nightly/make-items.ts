@@ -11,7 +11,10 @@ import { type Canary, type Config, canarySchema } from '../../trial/project/conf
 import { specFieldsOf, type Target, targetIn, withoutUndefined } from '../../trial/project/project.ts';
 import { usualWorkloads } from '../../trial/project/usual-trials.ts';
 import { DEFAULT_SYSTEM, offersOf } from '../../trial/spec/choices.ts';
-import { type CompleteSpec, parseSpec, possibleFaults, systemOf } from '../../trial/spec/spec.ts';
+import { systemOf } from '../../trial/spec/definitions.ts';
+import { possibleFaults } from '../../trial/spec/possible-faults.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
 import { longestMs } from '../../trial/spec/time-limit.ts';
 import { usualWorld } from '../hunt/processes/plan.ts';
 import { CORPUS_DIRECTORY, readCorpus } from '../repeat/corpus.ts';
@@ -70,7 +73,7 @@ export function canaryItems(config: Config, day: number): CanaryItem[] {
   const usual = offersOf(mainTarget(config).system).canaries ?? [];
   const items = (config.canaries ?? usual.map((one) => canarySchema.parse(one))).map((given): CanaryItem => {
     // Planted bugs test Ordeal's checkers, whatever the project's system is.
-    const target = targetIn(given.bug === undefined ? config : {}, given);
+    const target = targetIn(given.bug === undefined ? config : { definitions: config.definitions }, given);
     const hunted = specFieldsOf({ ...target, workload: usualWorkloads(target)[0] });
     const { system = DEFAULT_SYSTEM } = hunted;
     const name = canaryName({ ...given, system });

@@ -4,8 +4,10 @@ import { InputError } from '../../trial/input-error.ts';
 import type { Matrix } from '../../trial/project/config.ts';
 import { specFieldsOf, type Target, targetIn, withoutUndefined } from '../../trial/project/project.ts';
 import { usualFaults, usualWorkloads } from '../../trial/project/usual-trials.ts';
+import { systemOf } from '../../trial/spec/definitions.ts';
 import { fileStem } from '../../trial/spec/file-name.ts';
-import { type CompleteSpec, parseSpec, type SpecInput, systemOf } from '../../trial/spec/spec.ts';
+import type { CompleteSpec, SpecInput } from '../../trial/spec/schema.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
 
 /** Overhead of a trial on processes: startup, healing, final reads, judging and the report. */
 const PROCESSES_EXTRA_MS = 7000;
@@ -33,7 +35,7 @@ export function cellsOf(project: Target, matrix: Matrix, bugs: readonly string[]
       bugs: [...bugs],
     };
     const usual = configuredSpec(where, { ...common, seed: 0, faults: [] });
-    if (matrix.reads.includes('lease') && !systemOf(usual).hasLeaseReads)
+    if (matrix.reads.includes('lease') && systemOf(usual).promises?.driftMaxPpm === undefined)
       throw new InputError(
         `${where}: the system "${usual.system}" has no lease reads; its own options belong in "set"`,
       );

@@ -3,7 +3,7 @@
 import type { NightItemKind } from '../../history/store/night-records.ts';
 import type { WorldKind } from '../../systems/running-system.ts';
 import type { Canary } from '../../trial/project/config.ts';
-import type { CompleteSpec } from '../../trial/spec/spec.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import type { Hunted } from '../hunt/scenario-spec.ts';
 import type { CorpusEntry } from '../repeat/corpus.ts';
 

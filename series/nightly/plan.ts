@@ -1,6 +1,8 @@
 import { NIGHT_ITEMS_MAX, type NightItem, NOTHING_MEASURED } from '../../history/store/night-records.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { Config } from '../../trial/project/config.ts';
+import type { Definitions } from '../../trial/spec/definitions.ts';
+import { BUILT_IN } from '../../trial/spec/definitions.ts';
 import { canaryItems, corpusItems, hashOf, huntItems, trialItems } from './make-items.ts';
 import type { PlanItem, Regression } from './plan-item.ts';
 
@@ -18,6 +20,7 @@ export interface Plan {
   readonly budgetMs: number;
   readonly bugs: readonly string[];
   readonly items: readonly PlanItem[];
+  readonly definitions: Definitions;
   /** A hash of the fields above, as twelve hexadecimal digits. */
   readonly hash: string;
 }
@@ -43,7 +46,14 @@ export function planNight(
   if (config.hunt.share > 0) items.push(...huntItems(config, day, bugs));
   if (items.length > NIGHT_ITEMS_MAX)
     throw new InputError(`the plan has ${items.length} items, more than ${NIGHT_ITEMS_MAX}: give it a smaller budget`);
-  return { date, budgetMs, bugs, items, hash: hashOf([date, budgetMs, bugs, items.map(withoutPaths)]) };
+  return {
+    date,
+    budgetMs,
+    bugs,
+    items,
+    definitions: config.definitions ?? BUILT_IN,
+    hash: hashOf([date, budgetMs, bugs, items.map(withoutPaths)]),
+  };
 }
 
 /**

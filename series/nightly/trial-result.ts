@@ -13,8 +13,9 @@ import { ordealCommand, shellWord } from '../../runtime/shell-word.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { openProject, targetsOf } from '../../trial/project/project.ts';
 import type { TrialResult } from '../../trial/run.ts';
-import type { CompleteSpec } from '../../trial/spec/spec.ts';
-import { filesOf } from '../../trial/spec/user-files.ts';
+import type { Defined } from '../../trial/spec/definitions.ts';
+import { filesOf } from '../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialData } from '../../trial/trial-report.ts';
 import type { Hunted } from '../hunt/scenario-spec.ts';
 import { fingerprintOf } from './fingerprint.ts';
@@ -33,13 +34,13 @@ export interface ItemNames {
 export function resultOfTrial(
   names: ItemNames,
   trial: Pick<TrialResult, 'id' | 'verdict' | 'reportPath'>,
-  { store, places }: { readonly store: Store; readonly places: Places },
+  { store, places, definitions }: { readonly store: Store; readonly places: Places } & Defined,
 ): ItemResult {
   const file = fileNameOf(names.id);
   const failed = trial.verdict.outcome !== 'pass';
   const bundle = failed ? bundleOf(store, trial.id, places, file) : null;
   const data = trialData(store, trial.id, bundle);
-  const files = unlistedFiles(data.trial.spec as Hunted);
+  const files = unlistedFiles({ ...(data.trial.spec as Hunted), definitions });
   const byIndex = new Map(data.operations.map((operation) => [operation.index, operation]));
   return {
     ...names,

@@ -5,7 +5,7 @@
 
 import { openStore, type Store } from '../../history/store/store.ts';
 import { endWithParent } from '../../runtime/end-with-parent.ts';
-import { takeFiles } from '../../trial/spec/user-files.ts';
+import { definitionsOf } from '../../trial/spec/user-files.ts';
 import { type Hunters, startHunters } from '../hunt/hunt.ts';
 import { doItem } from './do-item.ts';
 import type { FromWorker, ToWorker } from './worker-messages.ts';
@@ -41,11 +41,20 @@ function sharedHunters(): Hunters {
 
 async function run({ item, places, budgetMs, files }: Extract<ToWorker, { type: 'run' }>): Promise<void> {
   stop = new AbortController();
-  await takeFiles(files);
+  const definitions = await definitionsOf(files);
+  Object.assign('spec' in item ? item.spec : 'hunted' in item ? item.hunted : item.regression.spec, { definitions });
   const store: Store = openStore(places.store, 'write');
   try {
     const { signal } = stop;
-    const results = await doItem(item, { places, store, budgetMs, hunters: sharedHunters, progress, signal });
+    const results = await doItem(item, {
+      places,
+      store,
+      definitions,
+      budgetMs,
+      hunters: sharedHunters,
+      progress,
+      signal,
+    });
     tell({ type: 'done', results });
   } finally {
     store.close();

@@ -2,7 +2,7 @@
 
 import type { Fingerprint, Measures } from '../../history/store/night-records.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import type { GivenFile } from '../../trial/spec/user-files.ts';
+import type { GivenFile } from '../../trial/spec/definitions.ts';
 import type { PlanItem } from './plan.ts';
 
 /** Where an item's results go. */

@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import { compiled } from '../../runtime/compiled.ts';
-import { givenFiles } from '../../trial/spec/user-files.ts';
+import { filesOf } from '../../trial/spec/definitions.ts';
 import type { PlanItem } from './plan.ts';
 import type { FromWorker, ItemResult, Places, ToWorker } from './worker-messages.ts';
 
@@ -120,7 +120,13 @@ class ChildWorker implements Worker {
       };
       signal.addEventListener('abort', interrupt, { once: true });
       if (signal.aborted) interrupt();
-      this.#send({ type: 'run', item, places, budgetMs, files: givenFiles() });
+      this.#send({
+        type: 'run',
+        item,
+        places,
+        budgetMs,
+        files: filesOf('spec' in item ? item.spec : 'hunted' in item ? item.hunted : item.regression.spec),
+      });
     });
   }
 

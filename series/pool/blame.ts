@@ -3,8 +3,8 @@
  * deadline does not, nor does a node that ran out of memory or ports.
  */
 
-import type { CompleteSpec } from '../../trial/spec/spec.ts';
-import { WORKLOADS } from '../../workload/registry.ts';
+import { workloadOf } from '../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import type { TrialSummary } from './messages.ts';
 
 export interface PooledTrial extends TrialSummary {
@@ -32,9 +32,9 @@ export function settled(spec: CompleteSpec, first: PooledTrial, alone: PooledTri
   return { ...alone, overloaded: first.overloaded || alone.overloaded };
 }
 
-function missedDeadline({ workload }: CompleteSpec, { oracle }: PooledTrial): boolean {
+function missedDeadline(spec: CompleteSpec, { oracle }: PooledTrial): boolean {
   if (oracle === null || oracle.violation === 'crash') return false;
-  return oracle.violation === 'liveness' || WORKLOADS.get(workload)?.agreesInMs !== undefined;
+  return oracle.violation === 'liveness' || workloadOf(spec).agreesInMs !== undefined;
 }
 
 /** Drops the bundle, whose verdict would accuse the store. */

@@ -2,7 +2,7 @@
 
 import { readBundle } from '../../history/bundle/bundle.ts';
 import type { Store } from '../../history/store/store.ts';
-import type { SpecInput } from '../../trial/spec/spec.ts';
+import type { Defined, Named } from '../../trial/spec/definitions.ts';
 import { storedFilesOf } from '../../trial/spec/user-files.ts';
 import { writeReport } from '../../trial/trial-report.ts';
 
@@ -12,10 +12,15 @@ export interface KeptTrial {
 }
 
 /** A trial that the store already holds is not added again. `annotate` runs before the report is written. */
-export function keepBundle(store: Store, bundle: string, annotate: (id: string) => void = () => {}): KeptTrial {
+export function keepBundle(
+  store: Store,
+  bundle: string,
+  { definitions }: Defined,
+  annotate: (id: string) => void = () => {},
+): KeptTrial {
   const id = readBundle({ name: "the trial's bundle", bytes: Buffer.from(bundle, 'base64') }, store);
   // A bundle has no paths. This process has loaded the same files, at the user's request.
-  const files = storedFilesOf(store.getTrial(id).spec as SpecInput);
+  const files = storedFilesOf({ ...(store.getTrial(id).spec as Named), definitions });
   if (files.length > 0) store.addProvenance(id, { files });
   annotate(id);
   return { id, reportPath: writeReport(store, id).reportPath };

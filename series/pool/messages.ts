@@ -2,8 +2,8 @@
 
 import type { Reason } from '../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import type { CompleteSpec } from '../../trial/spec/spec.ts';
-import type { GivenFile } from '../../trial/spec/user-files.ts';
+import type { GivenFile } from '../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import type { Oracle } from '../../trial/verdict/oracle.ts';
 
 export interface Request {

@@ -1,8 +1,8 @@
 /** Runs trials on processes side by side, as many as the machine carries. Each ends at its first violation. */
 
 import { availableParallelism } from 'node:os';
-import { type CompleteSpec, systemOf } from '../../trial/spec/spec.ts';
-import { filesOf } from '../../trial/spec/user-files.ts';
+import { filesOf, systemOf } from '../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { isDoubtful, type PooledTrial, settled } from './blame.ts';
 import { Admission, watchLoad } from './machine-load.ts';
 import { Runner } from './runner.ts';
@@ -54,7 +54,7 @@ export class TrialPool {
   /** Resolves to null if the trial was stopped or never began. */
   async run(spec: CompleteSpec, options: PoolOptions = {}): Promise<PooledTrial | null> {
     // Trials on an existing cluster would suffer each other's faults.
-    const first = await this.#runOnce(spec, options, systemOf(spec).usesNetworkMode === false);
+    const first = await this.#runOnce(spec, options, systemOf(spec).existingCluster !== undefined);
     if (first === null || !isDoubtful(spec, first.trial, first.hadCompany)) return first?.trial ?? null;
     const { closing: _, ...regardless } = options;
     const alone = await this.#runOnce(spec, { ...regardless, rank: -1 }, true);

@@ -9,8 +9,8 @@ import { endWithParent } from '../../runtime/end-with-parent.ts';
 import { messageOf } from '../../runtime/user-answers.ts';
 import { chooseRoot } from '../../trial/project/root.ts';
 import { runTrial } from '../../trial/run.ts';
-import type { CompleteSpec } from '../../trial/spec/spec.ts';
-import { takeFiles } from '../../trial/spec/user-files.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { definitionsOf } from '../../trial/spec/user-files.ts';
 import { startSystem } from '../../trial/start-system.ts';
 import { TrialRun } from '../../trial/trial-run.ts';
 import { oracleOf } from '../../trial/verdict/oracle.ts';
@@ -55,8 +55,8 @@ async function answer({ spec, files, onlyStart }: Request): Promise<TrialSummary
   stop = new AbortController();
   try {
     mkdirSync(scratch);
-    await takeFiles(files);
-    return await (onlyStart ? listMethods(spec) : run(spec));
+    const defined = { ...spec, definitions: await definitionsOf(files) };
+    return await (onlyStart ? listMethods(defined) : run(defined));
   } catch (error) {
     return withoutTrial('broken', messageOf(error));
   } finally {

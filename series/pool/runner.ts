@@ -12,7 +12,7 @@ import { compiled } from '../../runtime/compiled.ts';
 import { hasPrivateNetwork } from '../../runtime/private-network.ts';
 import { oneLine } from '../../runtime/visible.ts';
 import { projectRoot } from '../../trial/project/root.ts';
-import type { CompleteSpec } from '../../trial/spec/spec.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { type Request, type TrialSummary, withoutTrial } from './messages.ts';
 
 const STOP_MS = 5000;

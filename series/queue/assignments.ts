@@ -11,11 +11,12 @@ const workSchema = z.discriminatedUnion('kind', [huntWorkSchema, nightWorkSchema
 
 export async function workForQueue(
   flags: ProjectFlags & { readonly threads?: number },
-  options: Omit<WorkerOptions, 'accept'>,
+  options: Omit<WorkerOptions, 'accept' | 'files'>,
 ): Promise<void> {
   const project = await loadOwnProject(flags);
   await work({
     ...options,
+    files: project.definitions.files,
     async accept(offered, signal) {
       const { data, error } = workSchema.safeParse(offered);
       if (data === undefined) throw new Error(`the offered work is not valid: ${z.prettifyError(error)}`);

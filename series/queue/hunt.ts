@@ -4,7 +4,10 @@ import { z } from 'zod';
 import { messageOf } from '../../runtime/user-answers.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
-import { parseSpec, requireEquipment, specSchema, systemOf } from '../../trial/spec/spec.ts';
+import { filesOf, systemOf } from '../../trial/spec/definitions.ts';
+import { requireEquipment } from '../../trial/spec/possible-faults.ts';
+import { specSchema } from '../../trial/spec/schema.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
 import type { HuntOptions } from '../hunt/hunt.ts';
 import { type Hunters, startHunters } from '../hunt/hunters.ts';
 import { planSchema } from '../hunt/processes/plan.ts';
@@ -77,17 +80,18 @@ const batchSchema = z.object({
 /** Offers a hunt to the workers. */
 export async function queueHunt(
   hunt: HuntOptions,
-  options: SenderOptions,
+  options: Omit<SenderOptions, 'files'>,
 ): Promise<Hunters & { readonly sender: Sender }> {
   const { hunted = {}, plan, bugs, timeMs, from, seedsMax, keepGoing } = hunt;
   const work = { kind: 'hunt', hunted, plan, bugs, timeMs, stopAtFind: !keepGoing, from, seedsMax };
-  const sender = await Sender.open(work, options, sharesFaults(hunted));
+  const sender = await Sender.open(work, { ...options, files: filesOf(hunted) }, sharesFaults(hunted));
   return { ...huntersOn(sender), sender };
 }
 
 /** Trials on an existing cluster would suffer each other's faults, so they run one at a time. */
-export function sharesFaults({ system = DEFAULT_SYSTEM, options = {} }: Hunted): boolean {
-  return systemOf({ system, options: systemOf({ system }).options.parse(options) }).usesNetworkMode === false;
+export function sharesFaults(hunted: Hunted): boolean {
+  const options = systemOf(hunted).options.parse(hunted.options ?? {});
+  return systemOf({ ...hunted, options }).existingCluster !== undefined;
 }
 
 /** `more` is what a job needs besides its seeds and the offer. */
@@ -136,7 +140,8 @@ function brokenBatch({ from: seed, count: seeds }: HuntTask, problem: string): H
 
 /** Throws if this project or this machine cannot run the hunt. */
 export function acceptHunt(work: z.output<typeof huntWorkSchema>, project: OwnProject, threads?: number): Assignment {
-  const { hunted, plan, bugs } = work;
+  const { plan, bugs } = work;
+  const hunted = { ...work.hunted, definitions: project.definitions };
   const world = plan === undefined ? { world: 'simulator' } : { faults: plan.faults, workload: plan.workloads[0] };
   checkOptionTexts(hunted, project);
   requireEquipment(parseSpec({ ...hunted, ...world, bugs, seed: 0 }));
@@ -145,7 +150,7 @@ export function acceptHunt(work: z.output<typeof huntWorkSchema>, project: OwnPr
     title: `a hunt of ${hunted.system ?? DEFAULT_SYSTEM}`,
     capacity: () => hunters.capacity(plan !== undefined),
     run: (job, signal) =>
-      runBatch(hunters, { ...work, ...decode('job', job, batchJobSchema), invariants: true }, signal),
+      runBatch(hunters, { ...work, hunted, ...decode('job', job, batchJobSchema), invariants: true }, signal),
     close: hunters.close,
   };
 }

@@ -8,7 +8,7 @@ import { partsOf } from '../../runtime/user-file.ts';
 import { wordsOf } from '../../systems/maelstrom/node-programs.ts';
 import { CONFIG_FILE, projectRoot } from '../../trial/project/root.ts';
 import { projectCommit, provenance } from '../../trial/provenance.ts';
-import { type GivenFile, givenFiles } from '../../trial/spec/user-files.ts';
+import type { GivenFile } from '../../trial/spec/definitions.ts';
 
 export const identitySchema = z.object({
   version: z.string(),
@@ -23,10 +23,10 @@ export type Identity = z.output<typeof identitySchema>;
 
 const RELATIVE_PATH = /['"`](\.\.?\/[^'"`\n]{1,200})['"`]/g;
 
-/** Covers the user files that this process has loaded, as they are on disk now. */
-export function ownIdentity(): Identity {
+/** Covers the user files that were loaded, as they are on disk now. */
+export function ownIdentity(loaded: readonly GivenFile[]): Identity {
   const { version, code } = provenance();
-  const paths = givenFiles().flatMap(filesBehind).filter(isFile).sort();
+  const paths = loaded.flatMap(filesBehind).filter(isFile).sort();
   const digestOf = (file: string): string => createHash('sha256').update(readFileSync(file)).digest('hex');
   const files = Object.fromEntries(paths.map((file) => [path.relative(projectRoot(), file), digestOf(file)]));
   const commit = paths.length === 0 ? null : (projectCommit()?.replace('-dirty', '') ?? null);

@@ -5,6 +5,7 @@ import { reasonFor } from '../../history/reasons/reason.ts';
 import { nightItemSchema } from '../../history/store/night-records.ts';
 import { openStore } from '../../history/store/store.ts';
 import { plural } from '../../reports/wording.ts';
+import type { Definitions } from '../../trial/spec/definitions.ts';
 import { storedVerdict } from '../../trial/stored.ts';
 import { type LocalHunters, startHunters } from '../hunt/hunters.ts';
 import { doHunt } from '../nightly/do-hunt.ts';
@@ -43,14 +44,14 @@ export interface QueuedNight extends Remote, Pick<Sender, 'close'> {}
 /** Offers a night to the workers. */
 export async function queueNight(
   plan: Plan,
-  options: SenderOptions,
+  options: Omit<SenderOptions, 'files'>,
   onProgress: (text: string) => void,
 ): Promise<QueuedNight> {
-  const { items, ...named } = plan;
+  const { items, definitions, ...named } = plan;
   const isExclusive = items.some((item) =>
     item.kind === 'trial' ? sharesFaults(item.spec) : item.kind === 'hunt' && sharesFaults(item.hunted),
   );
-  const sender = await Sender.open({ kind: 'night', ...named }, options, isExclusive);
+  const sender = await Sender.open({ kind: 'night', ...named }, { ...options, files: definitions.files }, isExclusive);
   const began = performance.now();
   const counts = { trials: 0, itemsLeft: items.length };
   const timer = setInterval(() => {
@@ -71,7 +72,7 @@ export async function queueNight(
         if (end === null) return ['no worker finished it in time', ...sender.refusals].join('; ');
         if ('problem' in end) throw new Error(end.problem);
         counts.trials++;
-        return { results: [broughtHome(item, end.result, given.places)], problem: null };
+        return { results: [broughtHome(item, end.result, given.places, definitions)], problem: null };
       } catch (error) {
         return { results: null, problem: reasonFor(error) };
       } finally {
@@ -82,15 +83,19 @@ export async function queueNight(
 }
 
 /** Stores a failed trial and renders its report here, so that no page or path comes from a worker. */
-function broughtHome(item: PlanItem, sent: unknown, places: Places): ItemResult {
+function broughtHome(item: PlanItem, sent: unknown, places: Places, definitions: Definitions): ItemResult {
   const { packed, ...result } = decode('result', sent, resultSchema);
   if (result.id !== item.id) throw new Error('the result belongs to another item');
   if (packed === undefined) return { ...result, trial: null, report: null, bundle: null };
   const store = openStore(places.store, 'write');
   try {
-    const kept = keepBundle(store, packed);
+    const kept = keepBundle(store, packed, { definitions });
     const verdict = storedVerdict(store.getTrial(kept.id));
-    const { trial, report, bundle, again } = resultOfTrial(result, { ...kept, verdict }, { store, places });
+    const { trial, report, bundle, again } = resultOfTrial(
+      result,
+      { ...kept, verdict },
+      { store, places, definitions },
+    );
     return { ...result, trial, report, bundle, again };
   } finally {
     store.close();
@@ -117,7 +122,15 @@ async function hunt(
   };
   const store = openStore(places.store, 'write');
   try {
-    return await doHunt(item, { places, store, budgetMs, signal, hunters: () => hunters, progress: onProgress });
+    return await doHunt(item, {
+      places,
+      store,
+      definitions: item.hunted.definitions,
+      budgetMs,
+      signal,
+      hunters: () => hunters,
+      progress: onProgress,
+    });
   } finally {
     store.close();
     await hunters.close();

@@ -9,6 +9,7 @@ import { Queue, QueueEvents } from 'bullmq';
 import type { Redis } from 'ioredis';
 import { plural } from '../../reports/wording.ts';
 import { inTime } from '../../runtime/in-time.ts';
+import type { GivenFile } from '../../trial/spec/definitions.ts';
 import type { BatchSignals } from '../hunt/hunters.ts';
 import { type Answer, BEAT_MS, Board, PREFIX } from './board.ts';
 import { connectQueue } from './connection.ts';
@@ -17,6 +18,8 @@ import { encode } from './payload.ts';
 
 export interface SenderOptions {
   readonly url: string;
+  /** The user's files, which the workers must have too. */
+  readonly files: readonly GivenFile[];
   /** For what the user must know at once: a refusal, or that earlier results are used. */
   readonly tell: (text: string) => void;
 }
@@ -57,7 +60,7 @@ export class Sender {
 
   /** With `isExclusive`, only one job runs at a time, on all workers together. */
   static async open(work: object, options: SenderOptions, isExclusive = false): Promise<Sender> {
-    const offer = encode('offer', { identity: ownIdentity(), work });
+    const offer = encode('offer', { identity: ownIdentity(options.files), work });
     const sender = new Sender(await connectQueue(options.url), offer, options);
     try {
       await sender.#prepare(isExclusive);

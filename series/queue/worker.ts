@@ -8,6 +8,7 @@ import type { Redis } from 'ioredis';
 import { z } from 'zod';
 import { inTime } from '../../runtime/in-time.ts';
 import { messageOf } from '../../runtime/user-answers.ts';
+import type { GivenFile } from '../../trial/spec/definitions.ts';
 import { BEAT_MS, Board, PREFIX } from './board.ts';
 import { connectQueue } from './connection.ts';
 import { differenceOf, type Identity, identitySchema, ownIdentity } from './identity.ts';
@@ -24,6 +25,8 @@ export interface Assignment {
 
 export interface WorkerOptions {
   readonly url: string;
+  /** The user's files that jobs may use. */
+  readonly files: readonly GivenFile[];
   readonly signal: AbortSignal;
   readonly tell: (text: string) => void;
   /** Prepares for the offered work. Throws to refuse it. */
@@ -55,7 +58,7 @@ export async function work(options: WorkerOptions): Promise<void> {
 
 class QueueWorker {
   readonly #name = `${hostname()}-${randomBytes(3).toString('hex')}`;
-  readonly #loaded: Identity = ownIdentity();
+  readonly #loaded: Identity;
   readonly #redis: Redis;
   readonly #board: Board;
   readonly #options: WorkerOptions;
@@ -64,6 +67,7 @@ class QueueWorker {
     this.#redis = redis;
     this.#board = new Board(redis);
     this.#options = options;
+    this.#loaded = ownIdentity(options.files);
   }
 
   async serveAll(): Promise<void> {
@@ -114,7 +118,7 @@ class QueueWorker {
 
   #workOf(offer: string): unknown {
     const { identity, work } = decode('offer', offer, offerSchema);
-    const difference = differenceOf(identity, ownIdentity());
+    const difference = differenceOf(identity, ownIdentity(this.#options.files));
     if (difference !== null) throw new Error(difference);
     if (differenceOf({ ...identity, commit: null }, this.#loaded) !== null)
       throw new Error("the worker's files have changed since it loaded them: restart it");

@@ -10,7 +10,9 @@ import { loadTarget, type Project, type ProjectFlags, respelled } from '../../tr
 import { loadSpec } from '../../trial/project/recorded.ts';
 import { testedCommit } from '../../trial/provenance.ts';
 import { DEFAULT_SYSTEM } from '../../trial/spec/choices.ts';
-import { type CompleteSpec, parseSpec } from '../../trial/spec/spec.ts';
+import type { Definitions } from '../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
 import { storedSpec, storedVerdict } from '../../trial/stored.ts';
 import { type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
 import { writeWhole } from '../../trial/write-file.ts';
@@ -61,16 +63,18 @@ export function readCorpus(directory: string): CorpusEntry[] {
 export async function loadCorpus(
   directory: string,
   flags: ProjectFlags,
-): Promise<{ entries: CorpusEntry[]; notes: string[] }> {
+): Promise<{ entries: CorpusEntry[]; notes: string[]; definitions: Definitions }> {
   const given = respelled(flags, '.');
-  await loadTarget(given);
+  let definitions = await loadTarget(given);
   const files = filesIn(directory);
   const entries: CorpusEntry[] = [];
   for (const file of files) {
     const entry = readEntry(file);
     if (entry.spec.system !== (given.system ?? entry.spec.system)) continue;
     try {
-      entries.push({ ...entry, spec: parseSpec(await loadSpec(entry.spec, { config: flags.config, set: flags.set })) });
+      const spec = parseSpec(await loadSpec(entry.spec, { config: flags.config, set: flags.set, definitions }));
+      definitions = spec.definitions;
+      entries.push({ ...entry, spec });
     } catch (error) {
       throw new InputError(`${file} cannot be run: ${describe(error)}`);
     }
@@ -78,6 +82,7 @@ export async function loadCorpus(
   const others = files.length - entries.length;
   return {
     entries,
+    definitions,
     notes: others === 0 ? [] : [`left out: ${plural(others, 'regression')} of other systems than ${given.system}`],
   };
 }

@@ -1,7 +1,7 @@
 /** Searches the next few seeds for a failure that its own seed no longer shows. Any code change can shift a seed's events. */
 
 import { simulateTrial } from '../../trial/simulate.ts';
-import type { CompleteSpec } from '../../trial/spec/spec.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { type Oracle, oracleOf, sameOracle } from '../../trial/verdict/oracle.ts';
 
 /** How many seeds to try, starting with the spec's own. */

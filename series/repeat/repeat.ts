@@ -7,7 +7,7 @@ import type { Store } from '../../history/store/store.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { isThisCode, provenance, testedCommit } from '../../trial/provenance.ts';
 import { runTrial, type TrialResult } from '../../trial/run.ts';
-import type { CompleteSpec } from '../../trial/spec/spec.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { describeOracle, type Oracle, oracleOf, sameOracle } from '../../trial/verdict/oracle.ts';
 import { nearbyFailure } from './nearby-failure.ts';
 

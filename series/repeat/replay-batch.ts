@@ -1,6 +1,8 @@
 /** The task of one search thread. It runs a few candidate trials in sequence, until one fails the same check as the original. */
 
 import { simulateTrial } from '../../trial/simulate.ts';
+import type { GivenFile } from '../../trial/spec/definitions.ts';
+import { definitionsOf } from '../../trial/spec/user-files.ts';
 import { oracleOf, sameOracle } from '../../trial/verdict/oracle.ts';
 import { type ReplayPlan, replayCandidate } from './replay-in-simulator.ts';
 
@@ -20,7 +22,14 @@ export interface ReplayBatch {
   readonly found: number | null;
 }
 
-export async function replayBatch({ plan, from, count, until }: ReplayTask): Promise<ReplayBatch> {
+export async function replayBatch({
+  plan: sent,
+  from,
+  count,
+  until,
+  files,
+}: ReplayTask & { files?: GivenFile[] }): Promise<ReplayBatch> {
+  const plan = { ...sent, spec: { ...sent.spec, definitions: await definitionsOf(files ?? []) } };
   let virtualNs = 0;
   for (let which = from; which < from + count; which++) {
     if (until !== null && Date.now() > until) return { tried: which - from, virtualNs, found: null };

@@ -3,6 +3,7 @@
 import { availableParallelism } from 'node:os';
 import { Piscina } from 'piscina';
 import { compiled } from '../../runtime/compiled.ts';
+import { filesOf } from '../../trial/spec/definitions.ts';
 import type { ReplayBatch, ReplayTask } from './replay-batch.ts';
 import { type Candidate, type ReplayPlan, replayCandidate } from './replay-in-simulator.ts';
 
@@ -55,7 +56,7 @@ export async function searchReplay(plan: ReplayPlan, options: ReplaySearchOption
     while (!over()) {
       const task: ReplayTask = { plan, from: next, count: Math.min(PER_BATCH, left()), until };
       next += task.count;
-      const batch = (await pool.run(task)) as ReplayBatch;
+      const batch = (await pool.run({ ...JSON.parse(JSON.stringify(task)), files: filesOf(plan.spec) })) as ReplayBatch;
       tried += batch.tried;
       virtualNs += batch.virtualNs;
       if (batch.found !== null && (found === null || batch.found < found)) found = batch.found;

@@ -5,7 +5,8 @@ import { isBundle } from '../../history/bundle/bundle.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
 import { loadSpec } from '../../trial/project/recorded.ts';
-import { type CompleteSpec, parseSpec } from '../../trial/spec/spec.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
 import type { Oracle } from '../../trial/verdict/oracle.ts';
 
 export type Subject =

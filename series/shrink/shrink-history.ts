@@ -12,9 +12,10 @@ import type { Store } from '../../history/store/store.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { historySourceOf, judgedAs } from '../../trial/imported/history-source.ts';
 import { InputError } from '../../trial/input-error.ts';
-import { storedVerdict } from '../../trial/stored.ts';
+import type { Defined } from '../../trial/spec/definitions.ts';
+import { storedModel, storedVerdict } from '../../trial/stored.ts';
 import { writeReport } from '../../trial/trial-report.ts';
-import { modelOf } from '../../trial/verdict/model-of.ts';
+
 import { writeWhole } from '../../trial/write-file.ts';
 
 /** Operation counts of the whole history and of its core. */
@@ -50,12 +51,12 @@ function coreOf(verdict: Verdict, operations: readonly Operation[]): Operation[]
  * Stores the core of a trial's first linearizability violation as a new trial, and judges it separately. Returns null if clients saw no
  * contradiction. Throws InputError if the core alone is not a violation.
  */
-export async function shrinkHistory(store: Store, trial: TrialRow): Promise<ShrunkHistory | null> {
+export async function shrinkHistory(store: Store, trial: TrialRow & Defined): Promise<ShrunkHistory | null> {
   const verdict = storedVerdict(trial);
   const all = [...store.readOperations(trial.id)];
   const operations = coreOf(verdict, all);
   if (operations === null) return null;
-  const model = modelOf(trial) ?? verdict.model;
+  const model = storedModel(trial) ?? verdict.model;
   const source = historySourceOf(trial);
   const expect = (verdict.isolation ?? verdict.promises)?.expected;
   const judged = await judge(operations, {

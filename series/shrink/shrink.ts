@@ -5,7 +5,8 @@
  */
 
 import { type Simulated, simulateTrial } from '../../trial/simulate.ts';
-import { type CompleteSpec, parseSpec } from '../../trial/spec/spec.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
 import { type Oracle, oracleOf, sameOracle } from '../../trial/verdict/oracle.ts';
 import { simplerSpecs } from './simpler-specs.ts';
 

@@ -3,7 +3,8 @@
 import type { ScheduledFault } from '../../nemesis/schedule.ts';
 import { draws } from '../../seed/draw.ts';
 import type { Simulated } from '../../trial/simulate.ts';
-import { type CompleteSpec, nodesOf } from '../../trial/spec/spec.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { nodesOf } from '../../trial/spec/spec.ts';
 import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, TRUE_CLOCKS } from '../../world/simulator/options.ts';
 
 /**

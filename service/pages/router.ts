@@ -75,7 +75,7 @@ export function pageRouter(trialService: TrialService, assets: Assets, token: To
   });
   router.get(
     '/start',
-    page(({ query }) => startPage(query.system, trialService.parts.offers)),
+    page(({ query }) => startPage(query.system, trialService.parts.offers, trialService.parts.definitions)),
   );
   router.get(
     '/upload',

@@ -3,8 +3,10 @@
 import { z } from 'zod';
 import { html, type Markup } from '../../reports/escape.ts';
 import { trialChoices } from '../../trial/spec/choices.ts';
+import { BUILT_IN } from '../../trial/spec/definitions.ts';
 import { type OptionChoice, optionChoices } from '../../trial/spec/option-choices.ts';
-import { parseSpec, possibleFaults } from '../../trial/spec/spec.ts';
+import { possibleFaults } from '../../trial/spec/possible-faults.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
 import { type Offer, offersOfService } from '../offers.ts';
 import { invalidRequest, Problem } from '../problem.ts';
 import type { Page } from './layout.ts';
@@ -13,8 +15,8 @@ const DEFAULT_SEED = 0;
 const OPTION = 'set.';
 
 /** Systems are links and each has its own form, so the system that is shown is always the one that starts. */
-export function startPage(given: unknown, own: readonly Offer[] = []): Page {
-  const offers = offersOfService(own);
+export function startPage(given: unknown, own: readonly Offer[] = [], definitions = BUILT_IN): Page {
+  const offers = offersOfService(own, definitions);
   const offer = given === undefined ? offers[0] : offers.find(({ system }) => system === given);
   if (offer === undefined)
     throw new Problem(
@@ -28,20 +30,20 @@ export function startPage(given: unknown, own: readonly Offer[] = []): Page {
   );
   const body = html`<h1>Start a trial</h1>
 <nav class="systems" aria-label="System">${links}</nav>
-${formOf(offer)}
+${formOf({ ...offer, definitions })}
 <section><h2>A whole spec</h2><form class="fields" method="post" action="/start/spec"><label>Spec as JSON; every field is optional<textarea name="spec" rows="8" spellcheck="false">${JSON.stringify({ system: offer.system })}</textarea></label><p><button type="submit">Start this spec</button></p></form></section>`;
   return { title: 'Start a trial', under: '/start', body };
 }
 
 function formOf(offer: Offer): Markup {
   const { system } = offer;
-  const { worlds, faults, bugs, ...choices } = trialChoices(system);
+  const { worlds, faults, bugs, ...choices } = trialChoices(system, offer.definitions);
   const workloads = choices.workloads.map(({ name }) => name);
   const usual = parseSpec({ seed: DEFAULT_SEED, workload: workloads[0], ...offer });
   const { options = {} } = usual;
   const possible = new Set(worlds.flatMap((world) => possibleFaults({ ...usual, world })));
   // A request may not name a cluster's address.
-  const settable = optionChoices(system).filter(({ name }) => name !== 'url');
+  const settable = optionChoices(offer).filter(({ name }) => name !== 'url');
   return html`<form class="fields" method="post" action="/start">
 <input type="hidden" name="system" value="${system}">
 <div class="grid">

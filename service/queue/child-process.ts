@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { bornOf } from '../../history/store/writer-identity.ts';
 import { compiled } from '../../runtime/compiled.ts';
-import { givenFiles } from '../../trial/spec/user-files.ts';
+import type { GivenFile } from '../../trial/spec/definitions.ts';
 import type { JobProcess } from './jobs.ts';
 import { type FromChild, laneOf, type Task, type ToChild } from './tasks.ts';
 
@@ -23,7 +23,14 @@ export class TaskProcess {
   #words = '';
   #gone = false;
 
-  constructor(store: string, mark: string, task: Task, limitMs: number, observer: ChildObserver) {
+  constructor(
+    store: string,
+    mark: string,
+    task: Task,
+    files: readonly GivenFile[],
+    limitMs: number,
+    observer: ChildObserver,
+  ) {
     this.#child = spawn(
       process.execPath,
       [`--max-old-space-size=${HEAP_MB_MAX[laneOf(task)]}`, '--no-warnings', compiled('service-job.mjs')],
@@ -41,7 +48,7 @@ export class TaskProcess {
       observer.gone(code, signal, this.#words.trim());
     };
     this.#child.on('message', (message: FromChild) => {
-      if (message.type === 'ready') this.#send({ type: 'task', store, mark, task, files: givenFiles() });
+      if (message.type === 'ready') this.#send({ type: 'task', store, mark, task, files });
       else if (!this.#gone) observer.message(message);
     });
     this.#child.stderr?.setEncoding('utf8').on('data', (text: string) => {

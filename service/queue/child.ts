@@ -8,8 +8,9 @@ import { openStore, type Store } from '../../history/store/store.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { endWithParent } from '../../runtime/end-with-parent.ts';
 import { runTrial } from '../../trial/run.ts';
+import type { Definitions } from '../../trial/spec/definitions.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { takeFiles } from '../../trial/spec/user-files.ts';
+import { definitionsOf } from '../../trial/spec/user-files.ts';
 import { writeReport } from '../../trial/trial-report.ts';
 import { judgeRecord } from '../../trial/verdict/judge-record.ts';
 import { takeBundle } from '../work/take-bundle.ts';
@@ -41,8 +42,7 @@ async function perform({ store: directory, mark, task, files }: Extract<ToChild,
   const store = openStore(directory, 'write');
   let done: Done;
   try {
-    await takeFiles(files);
-    done = await resultOf(task, store, mark);
+    done = await resultOf(task, store, mark, await definitionsOf(files));
   } catch (error) {
     if (!isForPeople(error)) throw error;
     done = { trial: null, outcome: null, error: error.message, interrupted: false };
@@ -53,11 +53,11 @@ async function perform({ store: directory, mark, task, files }: Extract<ToChild,
   process.exit(0);
 }
 
-async function resultOf(task: Task, store: Store, mark: string): Promise<Done> {
+async function resultOf(task: Task, store: Store, mark: string, definitions: Definitions): Promise<Done> {
   const began = (trial: string): void => tell({ type: 'began', trial });
   switch (task.kind) {
     case 'trial': {
-      const { id, verdict, interrupted, reportError } = await runTrial(parseSpec(task.spec), {
+      const { id, verdict, interrupted, reportError } = await runTrial(parseSpec({ ...task.spec, definitions }), {
         store,
         signal: stop.signal,
         origin: { job: mark },
@@ -67,7 +67,7 @@ async function resultOf(task: Task, store: Store, mark: string): Promise<Done> {
       return { trial: id, outcome: verdict.outcome, error: undrawn(reportError), interrupted };
     }
     case 'judge': {
-      const trial = store.getTrial(task.trial);
+      const trial = { ...store.getTrial(task.trial), definitions };
       began(trial.id);
       const verdict = isUploadedHistory(trial) ? await judgeHistory(store, trial) : await judgeRecord(store, trial);
       return reported(store, trial.id, verdict.outcome);

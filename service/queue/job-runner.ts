@@ -7,6 +7,7 @@ import type { Json } from '../../history/operation.ts';
 import type { Store } from '../../history/store/store.ts';
 import type { TrialListing } from '../../history/store/trial-listing.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
+import type { Definitions } from '../../trial/spec/definitions.ts';
 import { longestMs } from '../../trial/spec/time-limit.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { ServiceLimits } from '../options.ts';
@@ -22,6 +23,7 @@ export interface JobRunnerParts {
   readonly store: Store;
   readonly listing: TrialListing;
   readonly limits: ServiceLimits;
+  readonly definitions: Definitions;
   /** Called when a job ends. */
   readonly onEnded: (job: Job) => void;
 }
@@ -118,9 +120,9 @@ export class JobRunner {
   }
 
   #run(job: Job): void {
-    const { jobs, events, store } = this.#parts;
+    const { jobs, events, store, definitions } = this.#parts;
     const { number, task } = job;
-    const child = new TaskProcess(store.directory, markOf(job), task, limitOf(task), {
+    const child = new TaskProcess(store.directory, markOf(job), task, definitions.files, limitOf(task, definitions), {
       message: (message) => this.#heard(number, running, message),
       gone: (code, signal, words) => this.#gone(number, running, code, signal, words),
     });
@@ -209,9 +211,9 @@ function graceOf(task: Task): number {
 }
 
 /** Milliseconds of wall time after which a task's process is ended. */
-function limitOf(task: Task): number {
+function limitOf(task: Task, definitions: Definitions): number {
   if (task.kind !== 'trial') return CHECK_MS_MAX;
-  return 2 * longestMs(task.spec) + TRIAL_MS_EXTRA;
+  return 2 * longestMs({ ...task.spec, definitions }) + TRIAL_MS_EXTRA;
 }
 
 /** Describes a process that exited without a result, quoting its last line of standard error. */

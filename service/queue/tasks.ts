@@ -3,8 +3,8 @@
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import type { HistoryReading } from '../../trial/imported/history-reading.ts';
 import type { Progress } from '../../trial/phases/driver.ts';
-import type { CompleteSpec } from '../../trial/spec/spec.ts';
-import type { GivenFile } from '../../trial/spec/user-files.ts';
+import type { GivenFile } from '../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
 
 export type Task =
   /** Run a trial. */

@@ -24,7 +24,7 @@ export function nodeSystem(definition: NodeDefinition, file: string): TrialSyste
   return {
     name: definition.name,
     summary: '',
-    nodes: definition.nodes ?? NODES,
+    size: { usual: definition.nodes ?? NODES },
     options: optionsSchema(definition.options ?? {}),
     operations: new Set(definition.operations),
     worlds: { processes: CAPABILITIES, simulator: CAPABILITIES },

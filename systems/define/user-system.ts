@@ -45,14 +45,11 @@ export function builtInSystem(system: System): TrialSystem {
 
 /** `folder` contains the system file; relative paths resolve against it. */
 export function userSystem(system: System, folder: string, file?: string): TrialSystem {
-  const levels = system.options?.isolation;
   return {
     name: system.name,
     summary: system.summary ?? '',
-    nodes: system.urls?.length ?? system.nodes ?? NODES,
+    size: { usual: system.urls?.length ?? system.nodes ?? NODES, isFixed: (system.urls ?? system.nodes) !== undefined },
     options: optionsSchema(system.options ?? {}, system),
-    ...(Array.isArray(levels) && { isolationLevels: levels }),
-    hasFixedSize: (system.urls ?? system.nodes) !== undefined,
     hasStatus: system.status !== undefined,
     hasTime: system.time !== undefined,
     ownFaults: system.faults,
@@ -65,8 +62,8 @@ export function userSystem(system: System, folder: string, file?: string): Trial
       const given = userSystem(urls === undefined ? system : { ...system, urls, admin: {} }, folder, file);
       const failoverMs =
         typeof system.failoverMs === 'function' ? Math.round(system.failoverMs(options)) : system.failoverMs;
-      const isolation = system.isolation?.(options);
-      return { ...given, failoverMs, ...(isolation !== undefined && { isolation }), isElsewhere: urls !== undefined };
+      const existingCluster = urls === undefined ? system.urls && 'file' : 'option';
+      return { ...given, failoverMs, promises: { isolation: system.isolation?.(options) }, existingCluster };
     },
     worlds: { processes: capabilitiesOf(system) },
     usesNetworkMode: system.urls === undefined,

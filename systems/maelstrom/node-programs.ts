@@ -1,9 +1,10 @@
-/** Maelstrom node programs, by the names that specs use. Only the command line and the configuration can register one. */
+/** The commands that run Maelstrom nodes. */
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 
-const PROGRAMS = new Map<string, readonly string[]>();
+/** The words of each command, by the name that specs use. Only flags and the configuration can add one. */
+export type NodePrograms = ReadonlyMap<string, readonly string[]>;
 
 /** Splits a command such as `"python3 ./node.py --fast"` or `./node.py` into words, making the paths of existing files absolute. */
 export function wordsOf(command: string, folder = '.'): string[] {
@@ -22,12 +23,4 @@ export function interpreterProblem(file: string): string | null {
   if (line.endsWith('\r')) return 'it has Windows line endings; save it with LF';
   if (interpreter === undefined || existsSync(interpreter)) return null;
   return `its first line names ${interpreter}, which does not exist; try #!/usr/bin/env ${path.basename(interpreter)}`;
-}
-
-export function addNodeProgram(name: string, words: readonly string[]): void {
-  PROGRAMS.set(name, words);
-}
-
-export function nodeProgram(name: string): readonly string[] | undefined {
-  return PROGRAMS.get(name);
 }

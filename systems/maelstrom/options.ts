@@ -1,7 +1,7 @@
 /** The `--set` options of Maelstrom nodes. docs/maelstrom.md explains them. */
 
 import { z } from 'zod';
-import { nodeProgram } from './node-programs.ts';
+import type { NodePrograms } from './node-programs.ts';
 import { TOPOLOGIES } from './topology.ts';
 
 /** Each maps a uniform number from 0 to 1 to a multiple of the mean latency. */
@@ -11,11 +11,7 @@ export const LATENCIES = {
   exponential: (drawn: number) => -Math.log(1 - drawn),
 };
 
-const program = z.string('name the program of a node: --node ./node.py').superRefine((name, context) => {
-  if (nodeProgram(name) !== undefined) return;
-  const message = `${name} is a program, and a spec alone may not run code: name it on the command line, too (--node ${name})`;
-  context.addIssue({ code: 'custom', message });
-});
+const program = z.string('name the program of a node: --node ./node.py');
 
 const nameIn = <Name extends string>(table: Record<Name, unknown>) =>
   z.enum(Object.keys(table) as Name[]).exactOptional();
@@ -40,3 +36,11 @@ export const optionsSchema = z.strictObject({
 });
 
 export type MaelstromOptions = z.output<typeof optionsSchema>;
+
+export const optionsFor = (programs: NodePrograms) =>
+  optionsSchema.extend({
+    node: program.refine((name) => programs.has(name), {
+      error: ({ input }) =>
+        `${input} is a program, and a spec alone may not run code: name it on the command line, too (--node ${input})`,
+    }),
+  });

@@ -22,8 +22,8 @@ import {
 import { type ClientContext, MaelstromClient } from './client.ts';
 import type { Body } from './message.ts';
 import { MessageNetwork } from './network.ts';
-import { nodeProgram } from './node-programs.ts';
-import { type MaelstromOptions, optionsSchema } from './options.ts';
+import type { NodePrograms } from './node-programs.ts';
+import { type MaelstromOptions, optionsFor, optionsSchema } from './options.ts';
 import { DONE, OPERATIONS } from './requests.ts';
 import { topologyOf } from './topology.ts';
 
@@ -40,23 +40,24 @@ const capabilities: ReadonlySet<Capability> = new Set([
   'machine',
 ]);
 
-export const maelstrom: TrialSystem = {
+const SIZE = { usual: 5, max: 100 };
+
+export const maelstromWith = (programs: NodePrograms): TrialSystem => ({
   name: 'maelstrom',
   summary: 'nodes of your own that speak the Maelstrom protocol',
-  nodes: 5,
-  nodesMax: 100,
-  options: optionsSchema,
+  size: SIZE,
+  options: optionsFor(programs),
   given(options) {
     const {
-      'first-node': firstNode = 0,
+      'first-node': firstNumber = 0,
       availability,
       'allow-gaps': allowsGaps,
     } = optionsSchema.omit({ node: true }).loose().safeParse(options).data ?? {};
-    return { ...maelstrom, firstNode, availability, allowsGaps };
+    return { ...maelstromWith(programs), size: { ...SIZE, firstNumber }, promises: { availability, allowsGaps } };
   },
   operations: OPERATIONS,
   // The protocol's sets and counters have no keys, and need only converge.
-  insteadOf: new Map([
+  unsupportedWorkloads: new Map([
     ['set', 'g-set'],
     ['counter', 'g-counter'],
     ['log', 'kafka'],
@@ -64,8 +65,9 @@ export const maelstrom: TrialSystem = {
   worlds: { processes: capabilities },
   // No kills by default: most Maelstrom nodes keep their state only in memory. Some workloads need no links between nodes either.
   faults: (workload) => (['echo', 'unique-ids'].includes(workload) ? [] : ['partition']),
-  start: (plan, { options }, observer) => start(plan, optionsSchema.parse(options), observer),
-};
+  start: (plan, { options }, observer) =>
+    start(plan, optionsSchema.parse(options), programs.get(String(options.node)) ?? [], observer),
+});
 
 /** One run of a node's program. */
 interface Life {
@@ -74,7 +76,12 @@ interface Life {
   isReady: boolean;
 }
 
-async function start(plan: StartPlan, options: MaelstromOptions, observer: SystemObserver): Promise<SystemRun> {
+async function start(
+  plan: StartPlan,
+  options: MaelstromOptions,
+  command: readonly string[],
+  observer: SystemObserver,
+): Promise<SystemRun> {
   const { nodes, workload, equipment = [] } = plan;
   const show = (flag: keyof MaelstromOptions, prefix: string, text: string): void => {
     if (options[flag]) process.stderr.write(`${prefix}: ${oneLine(text)}\n`);
@@ -131,7 +138,7 @@ async function start(plan: StartPlan, options: MaelstromOptions, observer: Syste
     return (line: string) => network.take(node, line);
   };
   const programs: NodeCommands = {
-    start: ({ id }) => [{ command: nodeProgram(options.node) ?? [], talk: (say) => talk(id, say) }],
+    start: ({ id }) => [{ command, talk: (say) => talk(id, say) }],
     ready: ({ id }) => isSpoiled || isReady(id),
   };
   const { setLinks, linkCounts } = network;

@@ -46,18 +46,20 @@ const everything = new Set(CAPABILITIES);
 export const raft: TrialSystem = {
   name: 'raft',
   summary: 'the built-in key-value cluster, replicated by Raft',
-  nodes: 5,
+  size: { usual: 5 },
   hasStatus: true,
   failoverMs: 500,
   options: z.strictObject({}),
   operations: RAFT_OPERATIONS,
-  bugs: { all: BUGS, check: rulesFor, controlOf: (name) => (findBug(name).aid === undefined ? null : AID_OF + name) },
-  // An unconfirmed read is usually followed by a stale read, which makes a clearer report because it shows the missed write.
-  reportedLast: ['justified read'],
-  canaries: CANARIES,
-  hasLeaseReads: true,
-  // Only a planted bug can reach 'corrupt-tail'.
-  marks: Object.keys({ ...RAFT_MARKS, ...REPLICA_MARKS, ...WORLD_MARKS }).filter((name) => name !== 'corrupt-tail'),
+  promises: { driftMaxPpm: ({ reads, maxClockDriftPpm }) => (reads === 'lease' ? maxClockDriftPpm : undefined) },
+  selfTest: {
+    bugs: { all: BUGS, check: rulesFor, controlOf: (name) => (findBug(name).aid === undefined ? null : AID_OF + name) },
+    // An unconfirmed read is usually followed by a stale read, which makes a clearer report because it shows the missed write.
+    reportedLast: ['justified read'],
+    canaries: CANARIES,
+    // Only a planted bug can reach 'corrupt-tail'.
+    marks: Object.keys({ ...RAFT_MARKS, ...REPLICA_MARKS, ...WORLD_MARKS }).filter((name) => name !== 'corrupt-tail'),
+  },
   worlds: { processes: everything, simulator: everything },
   start: (plan, settings, observer, watching) => {
     const hosted: HostedSystem<RaftProtocol> = {

@@ -2,11 +2,11 @@ import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
 import { checkHistory } from '../../checker/files/check-files.ts';
 import { toCheck } from '../../checker/linearizability.ts';
-import { modelFor } from '../../checker/models/registry.ts';
-import { addModel } from '../../checker/models/user-model.ts';
+import type { HistoryModel } from '../../checker/models/history-model.ts';
+import { anyModelFor, ownModel } from '../../checker/models/registry.ts';
 import { readHistory } from '../../history/files/read-history.ts';
 
-addModel('max', {
+const max = ownModel('max', {
   init: () => 0,
   step: (state, { f, value }, result) => {
     if (f === 'raise') return Math.max(Number(state), Number(value));
@@ -21,12 +21,12 @@ it.each([
 ])('a model with operation names of its own: raising to 5, then %s is %s', async (second, outcome) => {
   const table = `client,operation,value,result,start,end\n0,raise,5,,0,1\n1,${second},2,3\n`;
   const history = await readHistory(Readable.from([table]));
-  expect(await checkHistory('max.csv', history, { model: 'max' })).toMatchObject({ outcome });
+  expect(await checkHistory('max.csv', history, { model: max })).toMatchObject({ outcome });
 });
 
 it('a model without describe is explained with its operation names, not JSON', async () => {
   const table = 'client,operation,value,result,start,end\n0,raise,5,,0,1\n1,highest,,0,2,3\n';
-  const { verdict } = await checkHistory('max.csv', await readHistory(Readable.from([table])), { model: 'max' });
+  const { verdict } = await checkHistory('max.csv', await readHistory(Readable.from([table])), { model: max });
   expect(verdict?.anomalies[0]?.argument.at(-1)?.text).toBe('Then highest → 0 is impossible.');
 });
 
@@ -34,7 +34,10 @@ it('with one column for arguments and results, the roles of a new model say whic
   const { operations } = await readHistory(
     Readable.from(['client,op,value,start,end\n0,raise,5,0,1\n1,highest,5,2,3\n']),
   );
-  const model = { ...modelFor('max', operations), functions: { raise: 'puts', highest: 'reads' } } as const;
+  const model = {
+    ...(anyModelFor(max, operations) as HistoryModel),
+    functions: { raise: 'puts', highest: 'reads' },
+  } as const;
   expect(toCheck(operations, model).map(({ output }) => output)).toEqual([null, 5]);
 });
 

@@ -3,7 +3,8 @@ import { expect, it } from 'vitest';
 import { openDatabase, openStore, STORE_FILE } from '../../history/store/store.ts';
 import { runTrial } from '../../trial/run.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
-import { type CompleteSpec, parseSpec } from '../../trial/spec/spec.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 import { ordeal } from './command.ts';
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { System } from '../../systems/define/system.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
-import { parseSpec, type SpecInput } from '../../trial/spec/spec.ts';
-import { addSystem } from '../../trial/spec/user-files.ts';
+import type { SpecInput } from '../../trial/spec/schema.ts';
+import { addSystem, ownSpec } from '../own-definitions.ts';
 
 function specOf(fields: Partial<System>, spec: Partial<SpecInput> = {}) {
   const system = addSystem('timed', { name: 'timed', command: () => [], client: () => ({}), ...fields }, '.');
-  return parseSpec({ seed: 1, system, ...spec });
+  return ownSpec({ seed: 1, system, ...spec });
 }
 const status = () => ({ role: 'follower' });
 
@@ -37,7 +37,7 @@ describe('a fault that is held on the leader', () => {
     { kind: 'pause', at: 7e8, durationNs: 2e8, asked: { target: 'one', order } },
   ];
   const simulate = (spec: object) =>
-    simulateTrial(parseSpec({ seed: 1, world: 'simulator', ratePerSecond: 100, timeMs: 4000, schedule, ...spec }));
+    simulateTrial(ownSpec({ seed: 1, world: 'simulator', ratePerSecond: 100, timeMs: 4000, schedule, ...spec }));
 
   it('ends after another node has taken writes, and the schedule waits for it', async () => {
     const { recording, verdict } = await simulate({ nodes: 3 });

@@ -3,7 +3,8 @@ import type { Json } from '../../history/operation.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { FAULTS } from '../../nemesis/registry.ts';
 import { type Simulated, simulateTrial } from '../../trial/simulate.ts';
-import { parseSpec, refuseImpossibleFaults } from '../../trial/spec/spec.ts';
+import { refuseImpossibleFaults } from '../../trial/spec/possible-faults.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
 import type { Capability } from '../../world/world.ts';
 
 /** A short trial with node losses and concurrent membership changes. */

@@ -3,8 +3,7 @@ import { isDoubtful, settled } from '../../series/pool/blame.ts';
 import { Admission, type watchLoad } from '../../series/pool/machine-load.ts';
 import { withoutTrial } from '../../series/pool/messages.ts';
 import { TrialPool } from '../../series/pool/pool.ts';
-import { parseSpec } from '../../trial/spec/spec.ts';
-import { giveFile } from '../../trial/spec/user-files.ts';
+import { addFile, ownSpec } from '../own-definitions.ts';
 
 const calm = { ms: 250, busy: 0, freeBytes: 8e9, isOverloaded: false };
 
@@ -22,7 +21,7 @@ describe('the pool of trials', () => {
   });
 
   it('keeps a contradiction whatever the load, and never turns an unexplained crash into a pass', () => {
-    const spec = parseSpec({ seed: 1 });
+    const spec = ownSpec({ seed: 1 });
     const failure = (violation: 'linearizability' | 'crash', summary = '') => ({
       ...withoutTrial('violation', summary),
       oracle: { violation, invariant: null },
@@ -40,14 +39,14 @@ describe('the pool of trials', () => {
     [true, 'unknown'],
   ])('overloaded %s: a store that does not recover is %s', async (isOverloaded, outcome) => {
     const system = './test/trial/stores/system.mjs';
-    await giveFile('system', system);
+    await addFile('system', system);
     const watch: typeof watchLoad = (take) => {
       const timer = setInterval(() => take({ ...calm, ms: 60_000, isOverloaded }), 100);
       return () => clearInterval(timer);
     };
     const pool = new TrialPool(1, watch);
     const schedule = [{ kind: 'kill', at: 1e7, durationNs: 1e7, asked: { target: 'all', order: ['n1'] } }];
-    const spec = parseSpec({
+    const spec = ownSpec({
       seed: 1,
       system,
       options: { store: 'read-only' },

@@ -4,7 +4,8 @@ import { chance, draws } from '../../seed/draw.ts';
 import { withoutTrial } from '../../series/pool/messages.ts';
 import { scenarioWords } from '../../series/shrink/processes/scenario-words.ts';
 import { searchSmaller } from '../../series/shrink/processes/search.ts';
-import { type CompleteSpec, parseSpec } from '../../trial/spec/spec.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
 
 const oracle = { violation: 'linearizability', invariant: null } as const;
 const original = (seed: number) =>

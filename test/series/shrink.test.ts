@@ -4,7 +4,8 @@ import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { shrinkSpec } from '../../series/shrink/shrink.ts';
 import { type Pass, simplerSpecs } from '../../series/shrink/simpler-specs.ts';
 import { type Simulated, simulateTrial } from '../../trial/simulate.ts';
-import { type CompleteSpec, parseSpec } from '../../trial/spec/spec.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
 import { oracleOf, sameOracle } from '../../trial/verdict/oracle.ts';
 
 const BUG = 'no-dedupe';

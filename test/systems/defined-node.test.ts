@@ -7,11 +7,11 @@ import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import type { SeedFinding } from '../../series/hunt/task.ts';
 import { shrinkSpec } from '../../series/shrink/shrink.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
-import { parseSpec, type SpecInput } from '../../trial/spec/spec.ts';
-import { giveFile } from '../../trial/spec/user-files.ts';
+import type { SpecInput } from '../../trial/spec/schema.ts';
 import { startSystem } from '../../trial/start-system.ts';
 import type { Oracle } from '../../trial/verdict/oracle.ts';
 import { ordealIn } from '../cli/command.ts';
+import { addFile, own, ownSpec } from '../own-definitions.ts';
 import { observed, SECOND } from '../world/simulator/stand-in.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-nodes-'));
@@ -19,8 +19,8 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const EXAMPLE = 'examples/my-node.js';
 
 async function simulate(system: string, more: Partial<SpecInput> = {}) {
-  await giveFile('system', system);
-  return simulateTrial(parseSpec({ seed: 1, world: 'simulator', system, timeMs: 5000, ...more }));
+  await addFile('system', system);
+  return simulateTrial(ownSpec({ seed: 1, world: 'simulator', system, timeMs: 5000, ...more }));
 }
 
 /** A node that stores values, with one faulty line inserted. */
@@ -59,9 +59,9 @@ describe('a user-defined node', () => {
     const line =
       "host.send('n1', { type: 'short', list: [1, { a: 2 }] }); host.send('n1', { type: 'long', text: 'x'.repeat(9000) });";
     const system = nodeWith('talking', line, { definition: 'nodes: 2,' });
-    await giveFile('system', system);
+    await addFile('system', system);
     const seen = observed();
-    const run = await startSystem(parseSpec({ seed: 1, world: 'simulator', system }), '', {
+    const run = await startSystem(ownSpec({ seed: 1, world: 'simulator', system }), '', {
       ...seen,
       invariantBroken() {},
     });
@@ -89,10 +89,17 @@ describe('a user-defined node', () => {
   });
 
   it('can be hunted: a failure reproduces and shrinks to a few operations', async () => {
-    await giveFile('system', EXAMPLE);
-    const hunted = { system: EXAMPLE, options: { acknowledge: 'early' } };
+    await addFile('system', EXAMPLE);
+    const hunted = { ...own, system: EXAMPLE, options: { acknowledge: 'early' } };
     const options = { hunted, bugs: [], timeMs: 5000 };
-    const batch = await huntBatch({ ...options, from: 1, count: 20, invariants: true, stopAtFind: true });
+    const batch = await huntBatch({
+      ...options,
+      files: own.definitions.files,
+      from: 1,
+      count: 20,
+      invariants: true,
+      stopAtFind: true,
+    });
     const [{ seed, oracle, traceHash }] = batch.findings as [SeedFinding];
     const spec = scenarioSpec(seed, options);
     expect((await simulateTrial(spec)).traceHash).toBe(traceHash);

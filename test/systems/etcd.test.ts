@@ -13,7 +13,8 @@ import { NotDone } from '../../systems/define/system.ts';
 import { etcd } from '../../systems/etcd/etcd.ts';
 import { installedServer } from '../../systems/installed-server.ts';
 import type { Answer, SystemRun } from '../../systems/running-system.ts';
-import { faultsLeftOut, parseSpec } from '../../trial/spec/spec.ts';
+import { defaultFaults } from '../../trial/spec/possible-faults.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
 import { startSystem } from '../../trial/start-system.ts';
 import type { ProcessesWorld } from '../../world/processes/world.ts';
 import { CLEAR_LINK, type DirectedLink } from '../../world/world.ts';
@@ -165,7 +166,7 @@ describe.skipIf(!isInstalled('etcd'))('etcd (skipped where it is not installed)'
     const world = run.system.world as ProcessesWorld;
     const url = world.nodes.map((node) => `http://127.0.0.1:${world.place(node).port}`).join();
     const spec = parseSpec({ seed: 1, system: 'etcd', options: { url } });
-    expect([spec.faults, faultsLeftOut(spec)]).toEqual([[], ['partition', 'kill', 'pause', 'clock']]);
+    expect([spec.faults, defaultFaults(spec).leftOut]).toEqual([[], ['partition', 'kill', 'pause', 'clock']]);
     expect(() => parseSpec({ seed: 1, system: 'etcd', options: { url }, faults: ['kill'] })).toThrow(
       '"kill" needs kill',
     );

@@ -6,9 +6,9 @@ import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { judge } from '../../checker/judge.ts';
 import type { Operation } from '../../history/operation.ts';
-import { giveFile } from '../../trial/spec/user-files.ts';
-import { WORKLOADS } from '../../workload/registry.ts';
+import { modelOf } from '../../trial/spec/definitions.ts';
 import { ordealIn } from '../cli/command.ts';
+import { addFile, own } from '../own-definitions.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-first-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -22,12 +22,12 @@ function written(name: string, text: string): string {
 }
 
 it('the system file is valid', async () => {
-  expect(await giveFile('system', written('python-store.js', system))).toMatchObject({ role: 'system' });
+  expect(await addFile('system', written('python-store.js', system))).toMatchObject({ role: 'system' });
 });
 
 it('the workload reports its own findings', async () => {
   const name = written('orders.js', workload);
-  await giveFile('workload', name);
+  await addFile('workload', name);
   const shipped = (index: number, value: number): Operation => {
     const times = { invokedAt: index * 10, completedAt: index * 10 + 5 };
     return {
@@ -43,7 +43,7 @@ it('the workload reports its own findings', async () => {
       ...times,
     };
   };
-  const model = WORKLOADS.get(name)?.model ?? '';
+  const model = modelOf({ workload: name, ...own });
   const verdict = await judge([shipped(0, 7), shipped(1, 8), shipped(2, 7)], { model });
   expect(verdict.anomalies).toMatchObject([
     { shape: 'judged', core: [2], facts: { summary: 'order 7 was shipped twice' } },

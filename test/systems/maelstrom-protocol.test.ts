@@ -3,10 +3,10 @@ import { judge } from '../../checker/judge.ts';
 import { parseExactly, stringifyExactly } from '../../history/formats/large-integers.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { parseMessage } from '../../systems/maelstrom/message.ts';
-import { addNodeProgram } from '../../systems/maelstrom/node-programs.ts';
 import { completionOf, requestOf } from '../../systems/maelstrom/requests.ts';
 import { services } from '../../systems/maelstrom/services.ts';
 import { topologyOf } from '../../systems/maelstrom/topology.ts';
+import { BUILT_IN, withProgram } from '../../trial/spec/definitions.ts';
 import { nodeNames, nodesOf, parseSpec } from '../../trial/spec/spec.ts';
 import { conclude } from '../../trial/verdict/conclude.ts';
 import { stableLatency } from '../../trial/verdict/figures.ts';
@@ -59,8 +59,8 @@ describe("Maelstrom's protocol", () => {
   });
 
   it('names nodes from n0, unless a stored schedule counts from n1, and has no sets with keys', () => {
-    addNodeProgram('some', ['some']);
-    const spec = { seed: 1, system: 'maelstrom', options: { node: 'some' }, nodes: 2 };
+    const definitions = withProgram(BUILT_IN, 'some', ['some']);
+    const spec = { seed: 1, system: 'maelstrom', options: { node: 'some' }, nodes: 2, definitions };
     const { schedule } = parseSpec({ seed: 1, nodes: 2, faults: ['partition'] });
     expect(nodesOf(parseSpec(spec))).toEqual(['n0', 'n1']);
     expect(nodesOf(parseSpec({ ...spec, schedule }))).toEqual(['n1', 'n2']);

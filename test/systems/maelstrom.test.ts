@@ -5,12 +5,11 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { openStore } from '../../history/store/store.ts';
 import { services } from '../../systems/maelstrom/services.ts';
 import { runTrial } from '../../trial/run.ts';
-import { parseSpec, type SpecInput } from '../../trial/spec/spec.ts';
-import { giveFile } from '../../trial/spec/user-files.ts';
+import type { SpecInput } from '../../trial/spec/schema.ts';
 import { gSet } from '../../workload/g-set.ts';
 import { register } from '../../workload/register.ts';
-import { addWorkload } from '../../workload/registry.ts';
 import { ordealIn } from '../cli/command.ts';
+import { addFile, addWorkload, ownSpec } from '../own-definitions.ts';
 
 const NODES = path.resolve('test/systems/maelstrom-nodes');
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-maelstrom-'));
@@ -21,9 +20,9 @@ afterAll(() => {
 });
 
 async function verdictOn(node: string, more: Partial<SpecInput> = {}) {
-  await giveFile('node', node);
+  await addFile('node', node);
   const spec = { seed: 1, system: 'maelstrom', options: { node }, workload: 'lin-kv', timeMs: 3000, ...more };
-  return (await runTrial(parseSpec(spec), { store })).verdict;
+  return (await runTrial(ownSpec(spec), { store })).verdict;
 }
 
 /** Two nodes on one side, three on the other. */
@@ -88,8 +87,8 @@ describe('a Maelstrom node', () => {
 
   it('runs only if named on the command line, never from a spec alone', async () => {
     const spec = { seed: 1, system: 'maelstrom', options: { node: 'rm' } };
-    expect(() => parseSpec(spec)).toThrow(/rm is a program, and a spec alone may not run code/);
-    expect(() => parseSpec({ seed: 1, system: 'maelstrom' })).toThrow(/--node/);
+    expect(() => ownSpec(spec)).toThrow(/rm is a program, and a spec alone may not run code/);
+    expect(() => ownSpec({ seed: 1, system: 'maelstrom' })).toThrow(/--node/);
     const node = script('echo.mjs', '');
     chmodSync(node, 0o644);
     const { code, err } = await ordealIn(folder, 'run', '--node', './echo.mjs');

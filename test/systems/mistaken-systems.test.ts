@@ -8,10 +8,9 @@ import { exitCodeOf } from '../../history/outcome.ts';
 import { openStore } from '../../history/store/store.ts';
 import type { System } from '../../systems/define/system.ts';
 import { runTrial } from '../../trial/run.ts';
-import { parseSpec } from '../../trial/spec/spec.ts';
-import { addSystem } from '../../trial/spec/user-files.ts';
 import { startedWith } from '../../world/processes/supervisor/process-family.ts';
 import { ordealIn } from '../cli/command.ts';
+import { addSystem, ownSpec } from '../own-definitions.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-mistaken-'));
 const store = openStore(path.join(folder, 'store'), 'write');
@@ -61,7 +60,7 @@ it.each<[string, Partial<System>, RegExp]>([
   ],
 ])('%s', async (name, mistake, message) => {
   const system = addSystem(name, { ...SOUND, ...mistake }, folder);
-  const { verdict } = await runTrial(parseSpec({ seed: 1, system, timeMs: 1000, faults: [] }), { store });
+  const { verdict } = await runTrial(ownSpec({ seed: 1, system, timeMs: 1000, faults: [] }), { store });
   expect([exitCodeOf(verdict.outcome), verdict.reasons[0]]).toEqual([4, expect.stringMatching(message)]);
   expect(startedWith(marker)).toEqual([]);
 });

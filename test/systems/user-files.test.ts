@@ -4,9 +4,9 @@ import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { loadTrial } from '../../trial/project/recorded.ts';
-import { parseSpec } from '../../trial/spec/spec.ts';
-import { filesOf, giveFile } from '../../trial/spec/user-files.ts';
+import { filesOf } from '../../trial/spec/definitions.ts';
 import { ordealIn } from '../cli/command.ts';
+import { addFile, ownSpec } from '../own-definitions.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-files-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -31,9 +31,9 @@ export default {
 describe("a user's file", () => {
   it('is a system, a workload or a model that specs can name from then on', async () => {
     const name = file('orders.ts', ORDERS);
-    expect(() => parseSpec({ seed: 1, workload: name })).toThrow(/is a file, and a spec alone may not run code/);
-    const { sha256 } = await giveFile('workload', name);
-    const spec = parseSpec({ seed: 1, workload: name });
+    expect(() => ownSpec({ seed: 1, workload: name })).toThrow(/is a file, and a spec alone may not run code/);
+    const sha256 = (await addFile('workload', name))?.sha256;
+    const spec = ownSpec({ seed: 1, workload: name });
     expect(filesOf(spec)).toEqual([{ role: 'workload', name, path: name, sha256 }]);
     // No files are left next to it.
     expect(readdirSync(folder).filter((entry) => entry.startsWith('.'))).toEqual([]);
@@ -47,7 +47,7 @@ describe("a user's file", () => {
       /the system .*dumb\.js: its default export has no valid "client": must be/,
     ],
   ])('that is invalid is rejected with a line number: %s', async (name, text, message) => {
-    await expect(giveFile('system', file(name, text))).rejects.toThrow(message);
+    await expect(addFile('system', file(name, text))).rejects.toThrow(message);
   });
 
   it.each([
@@ -66,20 +66,20 @@ describe("a user's file", () => {
   });
 
   it('that is missing is refused by name', async () => {
-    await expect(giveFile('model', './nowhere.ts')).rejects.toThrow('the model ./nowhere.ts: there is no such file');
+    await expect(addFile('model', './nowhere.ts')).rejects.toThrow('the model ./nowhere.ts: there is no such file');
   });
 
   it('is reported if it has changed since the trial was recorded', async () => {
     const name = file('model.js', 'export default { init: () => 0, step: (state) => state };');
     const recorded = { role: 'model', name, path: name, sha256: 'that of something else' };
     expect((await load({ system: 'raft', model: name }, recorded)).changes).toEqual([
-      `the model ${name} has changed since the trial was recorded`,
+      { of: 'model', text: `the model ${name} has changed since the trial was recorded` },
     ]);
   });
 
   it('named by an imported trial is not loaded, because it no longer has a path', async () => {
     const recorded = { role: 'system', name: './evil.js', sha256: 'abc' };
     await expect(load({ system: './evil.js' }, recorded)).rejects.toThrow('--system ./evil.js');
-    expect(() => parseSpec({ seed: 1, system: './evil.js' })).toThrow(/is a file/);
+    expect(() => ownSpec({ seed: 1, system: './evil.js' })).toThrow(/is a file/);
   });
 });

@@ -8,12 +8,11 @@ import { afterAll, describe, expect, it, vi } from 'vitest';
 import { openStore } from '../../history/store/store.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { runTrial } from '../../trial/run.ts';
-import { parseSpec, type SpecInput } from '../../trial/spec/spec.ts';
-import { addSystem } from '../../trial/spec/user-files.ts';
+import type { SpecInput } from '../../trial/spec/schema.ts';
 import { trialData } from '../../trial/trial-report.ts';
 import { gSet } from '../../workload/g-set.ts';
-import { addWorkload } from '../../workload/registry.ts';
 import { ordealIn } from '../cli/command.ts';
+import { addSystem, addWorkload, ownSpec } from '../own-definitions.ts';
 
 vi.setConfig({ maxConcurrency: 2 });
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-outcomes-'));
@@ -111,7 +110,7 @@ describe.each(Object.entries(ROWS))('%s', (outcome, rows) => {
   for (const [name, options, sentence, spec] of rows)
     it.concurrent(name, async () => {
       const recoveryMs = outcome === 'pass' ? 30_000 : 200;
-      const { id, verdict } = await runTrial(parseSpec({ ...USUAL, system, options, recoveryMs, ...spec }), { store });
+      const { id, verdict } = await runTrial(ownSpec({ ...USUAL, system, options, recoveryMs, ...spec }), { store });
       expect([verdict.outcome, verdictSentence(trialData(store, id))]).toEqual([
         outcome,
         expect.stringMatching(sentence),

@@ -2,7 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { exitCodeOf, worstOf } from '../../history/outcome.ts';
 import { InputError } from '../../trial/input-error.ts';
-import { nodeNames, parseSpec, refuseImpossibleFaults } from '../../trial/spec/spec.ts';
+import { refuseImpossibleFaults } from '../../trial/spec/possible-faults.ts';
+import { nodeNames, parseSpec } from '../../trial/spec/spec.ts';
 
 describe('a spec', () => {
   it('needs only a seed, and gets defaults for the rest', () => {

@@ -7,12 +7,10 @@ import { expect, it } from 'vitest';
 import { openStore } from '../../history/store/store.ts';
 import { defineSystem } from '../../systems/define/system.ts';
 import { runTrial } from '../../trial/run.ts';
-import { parseSpec } from '../../trial/spec/spec.ts';
-import { addSystem } from '../../trial/spec/user-files.ts';
 import { rejudge } from '../../trial/verdict/rejudge.ts';
-import { addWorkload } from '../../workload/registry.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { scratchDirectory } from '../history/scratch.ts';
+import { addSystem, addWorkload, ownSpec } from '../own-definitions.ts';
 
 type Steps = readonly (readonly ['append' | 'r', string, number | null])[];
 
@@ -64,7 +62,7 @@ it.each([
     isolation: () => isolation,
   });
   const spec = { system: addSystem('lagging', system, '.'), workload: addWorkload('appends', appends) };
-  const result = await runTrial(parseSpec({ ...spec, seed: 1, timeMs: 500, clients: 3, ratePerSecond: 0 }), { store });
+  const result = await runTrial(ownSpec({ ...spec, seed: 1, timeMs: 500, clients: 3, ratePerSecond: 0 }), { store });
   expect(result.verdict).toMatchObject({ outcome, model: 'list-append', isolation: { expected: [isolation] } });
   expect(await rejudge(store, store.getTrial(result.id))).toMatchObject({ agrees: true, now: outcome });
   store.close();

@@ -4,15 +4,15 @@
  */
 
 import { Worker } from 'node:worker_threads';
+import { nameOfModel } from '../../checker/models/own-model.ts';
 import { MODELS } from '../../checker/models/registry.ts';
-import { userModelNames } from '../../checker/models/user-model.ts';
 import { TRANSACTION_MODELS } from '../../checker/transactions/models.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import { compiled } from '../../runtime/compiled.ts';
 import type { DriverRecorder } from '../phases/clients.ts';
-import type { CompleteSpec } from '../spec/spec.ts';
-import { filesOf } from '../spec/user-files.ts';
+import { filesOf, modelOf } from '../spec/definitions.ts';
+import type { CompleteSpec } from '../spec/schema.ts';
 import { judgingOf } from '../verdict/judging.ts';
 import type { LiveSettings } from './thread.ts';
 
@@ -20,10 +20,18 @@ const SEND_EVERY_MS = 1000;
 
 /** Other models, such as convergence or a user's judge function, may need the final reads. */
 export function canJudgeLive(spec: CompleteSpec): boolean {
-  const { model = '' } = judgingOf(spec);
-  const judgePrefixes = [...[...MODELS, ...TRANSACTION_MODELS].map(({ name }) => name), 'bank', ...userModelNames()];
-  return spec.world === 'processes' && judgePrefixes.includes(model);
+  const model = modelOf(spec);
+  const judgePrefixes = [...[...MODELS, ...TRANSACTION_MODELS].map(({ name }) => name), 'bank'];
+  // A thread gets a user's model from its file.
+  const fits =
+    typeof model === 'string'
+      ? judgePrefixes.includes(model)
+      : typeof model.own !== 'function' && judgingFiles(spec).length > 0;
+  return spec.world === 'processes' && fits;
 }
+
+const judgingFiles = (spec: CompleteSpec) =>
+  filesOf(spec).filter(({ role }) => role === (spec.model === undefined ? 'workload' : 'model'));
 
 export class LiveJudge {
   readonly #open = new Map<number, Operation>();
@@ -35,8 +43,14 @@ export class LiveJudge {
 
   /** `onViolation` is called at most once, and only while `isDue` holds. */
   constructor(spec: CompleteSpec, isDue: () => boolean, onViolation: (anomaly: Anomaly) => void) {
-    const files = filesOf(spec).filter(({ role }) => role === 'workload' || role === 'model');
-    const workerData: LiveSettings = { judging: judgingOf(spec), operationsPerKey: spec.operationsPerKey, files };
+    const { workload, model, operationsPerKey } = spec;
+    const judging = { ...judgingOf(spec), model: nameOfModel(modelOf(spec)) };
+    const workerData: LiveSettings = {
+      judging,
+      operationsPerKey,
+      named: { workload, model },
+      files: judgingFiles(spec),
+    };
     const judged = (anomaly: Anomaly | null): void => {
       this.#isBusy = false;
       if (anomaly === null || this.#timer === null) return;

@@ -3,17 +3,25 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { GivenFile } from '../spec/user-files.ts';
+import type { GivenFile, Named } from '../spec/definitions.ts';
 import { GrowingHistory } from './growing-history.ts';
 
 export interface LiveSettings {
   readonly judging: JudgeOptions;
   readonly operationsPerKey: number;
+  readonly named: Named;
   /** The user's files that may define the model. */
   readonly files: readonly GivenFile[];
 }
 
-const { judging, operationsPerKey, files } = workerData as LiveSettings;
-if (files.length > 0) await (await import('../spec/user-files.ts')).takeFiles(files);
-const history = new GrowingHistory(judging, operationsPerKey);
+const { judging, operationsPerKey, named, files } = workerData as LiveSettings;
+
+/** Loaded only when needed, because it imports every system. */
+async function ownModel() {
+  const { definitionsOf } = await import('../spec/user-files.ts');
+  const { modelOf } = await import('../spec/definitions.ts');
+  return { model: modelOf({ ...named, definitions: await definitionsOf(files) }) };
+}
+
+const history = new GrowingHistory({ ...judging, ...(files.length > 0 && (await ownModel())) }, operationsPerKey);
 parentPort?.on('message', async (operations: Operation[]) => parentPort?.postMessage(await history.add(operations)));

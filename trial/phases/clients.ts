@@ -6,7 +6,7 @@ import type { Answer, Connection, RunningSystem } from '../../systems/running-sy
 import { keysOf, onlyReads } from '../../workload/operation-kinds.ts';
 import type { WorkloadRun } from '../../workload/run.ts';
 import type { NodeId } from '../../world/world.ts';
-import type { CompleteSpec } from '../spec/spec.ts';
+import type { CompleteSpec } from '../spec/schema.ts';
 import { MS, type Steps, together, until } from './steps.ts';
 
 export type DriverRecorder = Pick<Recorder, 'invoke' | 'complete' | 'fault' | 'overloaded'>;

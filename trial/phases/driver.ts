@@ -10,7 +10,7 @@ import { isBuiltIn } from '../../workload/registry.ts';
 import { WorkloadRun } from '../../workload/run.ts';
 import type { Workload } from '../../workload/workload.ts';
 import type { NodeId } from '../../world/world.ts';
-import type { CompleteSpec } from '../spec/spec.ts';
+import type { CompleteSpec } from '../spec/schema.ts';
 import { Clients, type DriverRecorder, type Trial } from './clients.ts';
 import { FaultsPhase } from './faults.ts';
 import { type FinalReads, finalReads } from './final-reads.ts';
@@ -81,7 +81,7 @@ export class Driver {
   constructor(
     system: RunningSystem,
     spec: CompleteSpec,
-    workload: Workload,
+    workload: Omit<Workload, 'model'>,
     recorder: DriverRecorder,
     finished: (result: DriveResult) => void,
     calm: () => void = () => {},

@@ -4,7 +4,7 @@ import { LinkTable } from '../../nemesis/links.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
 import { type Nemesis, startNemesis } from '../../nemesis/nemesis.ts';
 import { below, draws } from '../../seed/draw.ts';
-import { systemOf } from '../spec/spec.ts';
+import { systemOf } from '../spec/definitions.ts';
 import { faultsOf } from '../spec/system-faults.ts';
 import type { Client, Trial } from './clients.ts';
 import { MS, type Steps, until } from './steps.ts';

@@ -5,11 +5,12 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { shortJson } from '../../checker/models/history-model.ts';
+import { nameOfModel } from '../../checker/models/own-model.ts';
 import type { Misunderstanding } from '../../checker/verdict.ts';
 import type { Json } from '../../history/operation.ts';
 import { callOf, kindOf } from '../../workload/operation-kinds.ts';
 import type { NodeId } from '../../world/world.ts';
-import { judgingOf } from '../verdict/judging.ts';
+import { modelOf } from '../spec/definitions.ts';
 import type { Client, Trial } from './clients.ts';
 import { type Exchange, nodesServing, PROBE_PAUSE_NS, probe, probeNodes, type Survey } from './probe.ts';
 import { ReadBack, UNWRITTEN } from './read-back.ts';
@@ -91,7 +92,7 @@ class Attempts {
 
   constructor(trial: Trial) {
     this.#trial = trial;
-    this.readBack = new ReadBack(judgingOf(trial.spec).model ?? '');
+    this.readBack = new ReadBack(nameOfModel(modelOf(trial.spec)));
   }
 
   take(exchange: Exchange): void {

@@ -4,13 +4,14 @@
  */
 
 import { z } from 'zod';
-import { modelNames } from '../../checker/models/registry.ts';
+import { MODEL_NAMES } from '../../checker/models/registry.ts';
 import { MEMORY_NIGHTS } from '../../reports/nightly/trends.ts';
 import { SYSTEMS } from '../../systems/registry.ts';
 import { WORLD_KINDS } from '../../systems/running-system.ts';
 import { WORKLOADS } from '../../workload/registry.ts';
 import { unknownName } from '../input-error.ts';
 import { plantedBugs } from '../spec/choices.ts';
+import type { Defined } from '../spec/definitions.ts';
 import { DURATION_PATTERN, parseDuration } from '../spec/duration.ts';
 import { isFileName } from '../spec/file-name.ts';
 import { faultNames } from '../spec/system-faults.ts';
@@ -44,7 +45,7 @@ const target = {
   system: nameOrFile(SYSTEMS.keys()).optional().describe('the system under test: a name, or a file such as ./store.js'),
   node: z.string().min(1).optional().describe('in place of a system: a program that speaks the Maelstrom protocol'),
   set: settings.optional(),
-  model: nameOrFile(modelNames()).optional().describe("a name or a file (default: the workload's model)"),
+  model: nameOrFile(MODEL_NAMES).optional().describe("a name or a file (default: the workload's model)"),
 };
 const expect = z.string().max(200).optional().describe('the promise to check, as with --expect');
 
@@ -166,7 +167,7 @@ export const configSchema = z.strictObject({
     .prefault({}),
 });
 
-export type Config = z.output<typeof configSchema>;
+export type Config = z.output<typeof configSchema> & Defined;
 export type Matrix = Config['matrices'][number];
 export type Canary = z.output<typeof canarySchema>;
 

@@ -27,7 +27,7 @@ export async function projectFiles(directory: string, given: Target): Promise<Ne
   const kept = existing !== null && targetsOf(existing).some((one) => one.system !== undefined) ? existing : null;
   const target = kept ?? { system: system ?? onlySystemIn(root), node, set, workload, model };
   const targets = kept === null ? [target] : targetsOf(kept);
-  for (const one of targets) await loadTarget(one);
+  const definitions = await loadTarget(...targets);
 
   // GitHub reads workflows only at the top of a repository.
   const top = foldersUp(root).find((folder) => existsSync(path.join(folder, '.git'))) ?? root;
@@ -36,7 +36,7 @@ export async function projectFiles(directory: string, given: Target): Promise<Ne
   const { dependencies, devDependencies } = manifestOf(root);
   return {
     files: [
-      ...(kept === null ? [[CONFIG_FILE, configTemplate(target)] as const] : []),
+      ...(kept === null ? [[CONFIG_FILE, configTemplate({ ...target, definitions })] as const] : []),
       [SCHEMA_FILE, configJsonSchema()],
       [path.relative(root, path.join(top, WORKFLOW_FILE)), workflow],
     ],

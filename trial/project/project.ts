@@ -3,15 +3,9 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { InputError } from '../input-error.ts';
-import {
-  FILE_ROLES,
-  type FileRole,
-  giveFile,
-  isPresent,
-  isUserFile,
-  locate,
-  nameInProject,
-} from '../spec/user-files.ts';
+import type { Defined, Definitions, FileRole } from '../spec/definitions.ts';
+import { BUILT_IN, FILE_ROLES } from '../spec/definitions.ts';
+import { isPresent, isUserFile, locate, nameInProject, withFile } from '../spec/user-files.ts';
 import type { Config } from './config.ts';
 import { parseConfig, readConfig } from './config-file.ts';
 import { CONFIG_FILE, chooseRoot, projectRoot } from './root.ts';
@@ -20,7 +14,7 @@ export type Settings = { readonly [name: string]: string | number | boolean };
 type Names = { readonly [role in FileRole]?: string | undefined };
 
 /** What is tested, as flags or the configuration name it. */
-export interface Target extends Names {
+export interface Target extends Names, Defined {
   readonly set?: Settings | undefined;
   readonly expect?: string | undefined;
 }
@@ -79,6 +73,7 @@ export function completed(given: Target, usual: Target): Target {
     workload: given.workload ?? usual.workload,
     model: given.model ?? (keeps('workload') ? usual.model : undefined),
     expect: given.expect ?? (keeps('workload') && keeps('system') ? usual.expect : undefined),
+    definitions: given.definitions ?? usual.definitions,
   };
 }
 
@@ -86,24 +81,32 @@ export function completed(given: Target, usual: Target): Target {
 export async function useProject<Flags extends ProjectFlags>(flags: Flags): Promise<Flags> {
   const { config } = openProject(flags.config);
   const target = completed(respelled(flags, '.'), config);
-  await loadTarget(target);
+  const definitions = await loadTarget(target);
   const network = flags.network ?? (target.system === config.system ? config.network : undefined);
-  return { ...flags, ...withoutUndefined({ ...target, network }) };
+  return { ...flags, ...withoutUndefined({ ...target, definitions, network }) };
 }
 
-/** Loads the files of a target whose names are relative to the project. */
-export async function loadTarget(target: Target): Promise<void> {
-  if (target.node !== undefined && target.system !== 'maelstrom')
-    throw new InputError(`name either the system ${target.system} or the node ${target.node}, not both`);
-  for (const role of FILE_ROLES) {
-    const name = target[role];
-    if (name !== undefined && isUserFile(role, name)) await giveFile(role, name, locate(role, name));
+/** Loads the files of targets whose names are relative to the project. */
+export async function loadTarget(...targets: readonly Target[]): Promise<Definitions> {
+  let definitions = targets[0]?.definitions ?? BUILT_IN;
+  for (const target of targets) {
+    if (target.node !== undefined && target.system !== 'maelstrom')
+      throw new InputError(`name either the system ${target.system} or the node ${target.node}, not both`);
+    for (const role of FILE_ROLES) {
+      const name = target[role];
+      if (name !== undefined && isUserFile(role, name))
+        definitions = await withFile(definitions, role, name, locate(role, name));
+    }
   }
+  return definitions;
 }
 
 /** The target of a matrix or a canary. One that names another system takes nothing from the project's. */
 export function targetIn(config: Target, entry: Target): Target {
-  return completed(entry, (entry.system ?? config.system) === config.system ? config : {});
+  return completed(
+    entry,
+    (entry.system ?? config.system) === config.system ? config : { definitions: config.definitions },
+  );
 }
 
 /** Everything that a configuration names for testing. */
@@ -113,9 +116,9 @@ export function targetsOf(config: Config): Target[] {
 }
 
 /** A target as fields of a spec. */
-export function specFieldsOf({ system, node, set, workload, model, expect }: Target) {
+export function specFieldsOf({ system, node, set, workload, model, expect, definitions }: Target) {
   const options: Settings | undefined = node === undefined ? set : { ...set, node };
-  return withoutUndefined({ system, options, workload, model, expect });
+  return withoutUndefined({ system, options, workload, model, expect, definitions });
 }
 
 export function withoutUndefined<T extends object>(fields: T): { [name in keyof T]?: Exclude<T[name], undefined> } {

@@ -9,17 +9,10 @@ import type { Json } from '../../history/operation.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { shellWord } from '../../runtime/shell-word.ts';
 import { InputError } from '../input-error.ts';
+import type { Defined, FileRole } from '../spec/definitions.ts';
+import { FILE_ROLES, filesOf } from '../spec/definitions.ts';
 import { optionChoices } from '../spec/option-choices.ts';
-import {
-  FILE_ROLES,
-  type FileRole,
-  filesOf,
-  giveFile,
-  isPresent,
-  isUserFile,
-  locate,
-  nameInProject,
-} from '../spec/user-files.ts';
+import { isPresent, isUserFile, locate, nameInProject, withFile } from '../spec/user-files.ts';
 import {
   loadTarget,
   openProject,
@@ -38,7 +31,7 @@ const namesSchema = z.looseObject({
   model: z.string().optional(),
   options: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])).optional(),
 });
-type NamedSpec = z.output<typeof namesSchema>;
+type NamedSpec = z.output<typeof namesSchema> & Defined;
 
 /** A trial from a bundle has no paths. */
 const filesSchema = z.array(
@@ -47,9 +40,9 @@ const filesSchema = z.array(
 
 export interface LoadedTrial {
   /** Its spec names the files that were loaded. */
-  readonly trial: TrialRow;
-  /** A sentence for each file or option that differs from the record. */
-  readonly changes: readonly string[];
+  readonly trial: TrialRow & Defined;
+  /** Each file or option that differs from the record. */
+  readonly changes: readonly { readonly of: FileRole | 'option'; readonly text: string }[];
 }
 
 /** Loads the files that a stored trial needs. Flags replace the recorded names. Throws InputError. */
@@ -64,7 +57,7 @@ export async function loadTrial(
   const files = filesSchema.safeParse(trial.provenance.files).data ?? [];
   // Inside a configured project, never fall back to the code of another copy.
   const roots = [project.root, ...(project.file === null ? [rootAbove(path.dirname(store.directory))] : [])];
-  const spec = await connected(recorded, project, flags, (role) => {
+  const named = await connected(recorded, project, flags, (role) => {
     const { name = '', path: stored } = files.find((file) => file.role === role) ?? {};
     if (stored === undefined) return undefined;
     // Earlier versions stored absolute paths, which lead out of a copy of the project.
@@ -72,20 +65,21 @@ export async function loadTrial(
     const places = names.flatMap((one) => roots.map((root) => locate(role, one, root)));
     return places.find((place) => isPresent(role, place));
   });
-  if (files.some((file) => file.role === 'system' && file.path === undefined)) refuseFreeText(spec, project, flags);
+  const { definitions, ...spec } = named;
+  if (files.some((file) => file.role === 'system' && file.path === undefined)) refuseFreeText(named, project, flags);
   const changes = [
-    ...filesOf(spec)
+    ...filesOf(named)
       .filter(({ role, sha256 }) => sha256 !== files.find((file) => file.role === role)?.sha256)
-      .map(({ role, name }) => `the ${role} ${name} has changed since the trial was recorded`),
+      .map(({ role, name }) => ({ of: role, text: `the ${role} ${name} has changed since the trial was recorded` })),
     ...(['system', 'workload', 'model'] as const)
       .filter((role) => spec[role] !== recorded[role])
-      .map((role) => `the ${role} ${spec[role]} replaces the recorded one`),
+      .map((role) => ({ of: role, text: `the ${role} ${spec[role]} replaces the recorded one` })),
     ...Object.entries(flags.set ?? {})
       .filter(([name, value]) => String(value) !== String(recorded.options?.[name]))
-      .map(([name]) => `the option ${name} differs from the recorded one`),
+      .map(([name]) => ({ of: 'option' as const, text: `the option ${name} differs from the recorded one` })),
   ];
   const { system = trial.system, workload = trial.workload } = spec;
-  return { trial: { ...trial, system, workload, spec: spec as Json }, changes };
+  return { trial: { ...trial, system, workload, spec: spec as Json, definitions }, changes };
 }
 
 /** Like `loadTrial`, for an unparsed spec from a file. A spec without a system tests the project's. */
@@ -105,12 +99,12 @@ async function connected(
   recordedFile: (role: FileRole) => string | undefined,
 ): Promise<NamedSpec> {
   const given = respelled(flags, '.');
-  await loadTarget(given);
+  let definitions = await loadTarget(given);
   const node = spec.system === 'maelstrom' ? spec.options?.node : undefined;
   for (const role of FILE_ROLES) {
     const name = role === 'node' ? node : spec[role];
     if (given[role] !== undefined || typeof name !== 'string' || !isUserFile(role, name)) continue;
-    if (filesOf(spec).some((loaded) => loaded.role === role)) continue;
+    if (filesOf({ ...spec, definitions }).some((loaded) => loaded.role === role)) continue;
     const listed = targetsOf(config).find((target) => target[role] === nameInProject(role, name, root))?.[role];
     const file = recordedFile(role) ?? (listed && locate(role, listed));
     if (file === undefined)
@@ -118,16 +112,16 @@ async function connected(
         `the ${role} ${name} is a file, and a bundle or a spec alone may not run code: run this in the project whose ` +
           `${CONFIG_FILE} names it, or give its place with --${role} ${shellWord(name)}`,
       );
-    await giveFile(role, name, file);
+    definitions = await withFile(definitions, role, name, file);
   }
   const { options, ...names } = specFieldsOf(given);
-  return { ...spec, ...names, ...(options && { options: { ...spec.options, ...options } }) };
+  return { ...spec, ...names, definitions, ...(options && { options: { ...spec.options, ...options } }) };
 }
 
 /** An option that takes any text may name a program, so a bundle cannot set it on its own. */
-function refuseFreeText({ system = '', options = {} }: NamedSpec, { config }: Project, flags: Target): void {
-  for (const { name, usual, isText } of optionChoices(system)) {
-    const value = options[name];
+function refuseFreeText(spec: NamedSpec, { config }: Project, flags: Target): void {
+  for (const { name, usual, isText } of optionChoices(spec)) {
+    const value = spec.options?.[name];
     const allowed = [undefined, usual, ...[flags, ...targetsOf(config)].map(({ set }) => set?.[name])];
     if (isText && !allowed.includes(value))
       throw new InputError(

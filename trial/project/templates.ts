@@ -3,7 +3,10 @@
 import { stringify } from 'yaml';
 import { oneLine } from '../../runtime/visible.ts';
 import { offersOf } from '../spec/choices.ts';
-import { type CompleteSpec, leftOutOfAll, parseSpec, systemOf } from '../spec/spec.ts';
+import { systemOf } from '../spec/definitions.ts';
+import { leftOutOfAll } from '../spec/possible-faults.ts';
+import type { CompleteSpec } from '../spec/schema.ts';
+import { parseSpec } from '../spec/spec.ts';
 import { specFieldsOf, type Target, withoutUndefined } from './project.ts';
 import { usualFaults, usualWorkloads } from './usual-trials.ts';
 
@@ -16,6 +19,7 @@ export function configTemplate(target: Target = {}): string {
   const usual = parseSpec({ seed: 0, ...specFieldsOf({ ...target, workload }) });
   const named = withoutUndefined({
     ...target,
+    definitions: undefined,
     system: target.node === undefined ? target.system : undefined,
     workload: workload === 'register' ? target.workload : workload,
   });

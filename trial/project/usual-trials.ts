@@ -1,9 +1,10 @@
 /** The workloads and faults that a night tests if the configuration names none. */
 
-import { DEFAULT_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
+import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
+import { BUILT_IN, systemOf } from '../spec/definitions.ts';
 import { workloadsFor } from '../spec/fitting.ts';
-import type { CompleteSpec } from '../spec/spec.ts';
-import { possibleFaults, systemOf } from '../spec/spec.ts';
+import { possibleFaults } from '../spec/possible-faults.ts';
+import type { CompleteSpec } from '../spec/schema.ts';
 import type { Target } from './project.ts';
 
 const USUAL_WORKLOADS = ['register', 'kv'];
@@ -18,8 +19,14 @@ const EACH_ALONE_AND_TOGETHER = [
   ['partition', 'kill', 'pause', 'clock'],
 ];
 
-export function usualWorkloads({ system = DEFAULT_SYSTEM, workload, model, expect }: Target): string[] {
-  const known = SYSTEMS.get(system);
+export function usualWorkloads({
+  system = DEFAULT_SYSTEM,
+  workload,
+  model,
+  expect,
+  definitions = BUILT_IN,
+}: Target): string[] {
+  const known = definitions.systems.get(system);
   if (workload !== undefined || (model ?? expect) !== undefined || known?.operations === undefined)
     return [workload ?? 'register'];
   const possible = workloadsFor(known);

@@ -2,8 +2,9 @@
 
 import { BUILT_IN_FAULTS } from '../../nemesis/registry.ts';
 import { DEFAULT_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
-import { type PlantedBug, type TrialSystem, WORLD_KINDS, type WorldKind } from '../../systems/running-system.ts';
-import { WORKLOADS } from '../../workload/registry.ts';
+import type { SelfTest } from '../../systems/running-system.ts';
+import { type PlantedBug, WORLD_KINDS, type WorldKind } from '../../systems/running-system.ts';
+import { BUILT_IN } from './definitions.ts';
 import { faultsFor, workloadsFor } from './fitting.ts';
 import { faultsOf } from './system-faults.ts';
 
@@ -24,27 +25,27 @@ export interface TrialChoices {
 export const systemChoices = (): readonly Choice[] => [...SYSTEMS].map(([name, { summary }]) => ({ name, summary }));
 
 /** Lists the systems that can run without extra options, such as the path of a user's program. */
-export const readySystems = (): readonly string[] =>
-  [...SYSTEMS].flatMap(([name, { options }]) => (options.safeParse({}).success ? name : []));
+export const readySystems = ({ systems } = BUILT_IN): readonly string[] =>
+  [...systems].flatMap(([name, { options }]) => (options.safeParse({}).success ? name : []));
 
 /** What a system declares for testing Ordeal's own checks. An unknown system offers nothing. */
-export function offersOf(system = DEFAULT_SYSTEM): Pick<TrialSystem, 'bugs' | 'canaries' | 'marks'> {
-  return SYSTEMS.get(system) ?? {};
+export function offersOf(system = DEFAULT_SYSTEM): Partial<SelfTest> {
+  return SYSTEMS.get(system)?.selfTest ?? {};
 }
 
 export const plantedBugs = (system?: string): readonly PlantedBug[] => offersOf(system).bugs?.all ?? [];
 
 /** All choices, or only those that the named system supports. */
-export function trialChoices(name?: string): TrialChoices {
-  const workloads = [...WORKLOADS.values()].map(choice);
+export function trialChoices(name?: string, definitions = BUILT_IN): TrialChoices {
+  const workloads = [...definitions.workloads].map(([name, { summary }]) => ({ name, summary }));
   const faults = [...BUILT_IN_FAULTS.values()].map(choice);
-  const bugs = plantedBugs(SYSTEMS.has(name ?? '') ? name : undefined).map(({ name, what }) => ({
+  const bugs = plantedBugs(definitions.systems.has(name ?? '') ? name : undefined).map(({ name, what }) => ({
     name,
     summary: what,
   }));
-  const system = name === undefined ? undefined : SYSTEMS.get(name);
+  const system = name === undefined ? undefined : definitions.systems.get(name);
   if (system === undefined) return { worlds: WORLD_KINDS, workloads, faults, bugs };
-  const [fittingWorkloads, fittingFaults] = [workloadsFor(system), faultsFor(system)];
+  const [fittingWorkloads, fittingFaults] = [workloadsFor(system, definitions), faultsFor(system)];
   return {
     worlds: WORLD_KINDS.filter((world) => system.worlds[world] !== undefined),
     workloads: workloads.filter((one) => fittingWorkloads.includes(one.name)),

@@ -1,7 +1,8 @@
 /** Parses the promise that a user asks for. */
 
 import { EXPECTED_NAMES, type Expectation, levelNamed } from '../../checker/expectations.ts';
-import { anyModelFor, modelNames } from '../../checker/models/registry.ts';
+import type { OwnModel } from '../../checker/models/own-model.ts';
+import { anyModelFor, MODEL_NAMES } from '../../checker/models/registry.ts';
 import { unusedSetting } from '../../checker/models/settings.ts';
 import { seesAcknowledged } from '../../checker/transactions/lost-appends.ts';
 import { InputError, unknownName } from '../input-error.ts';
@@ -16,10 +17,11 @@ export function expectationsIn(text: string): Expectation[] {
 }
 
 /** Throws InputError if the model cannot check this promise, so that no trial runs in vain. */
-export function refuseUndecidable(expect: string | undefined, model = 'auto'): void {
+export function refuseUndecidable(expect: string | undefined, model: string | OwnModel): void {
   if (expect === undefined) return;
   const options = { expect: expectationsIn(expect) };
-  const unused = modelNames().includes(model) ? unusedSetting(anyModelFor(model), options) : null;
+  const unused =
+    typeof model !== 'string' || MODEL_NAMES.includes(model) ? unusedSetting(anyModelFor(model), options) : null;
   if (unused !== null) throw new InputError(unused);
 }
 

@@ -1,14 +1,16 @@
 /** Which workloads and faults a system supports. */
 
 import { type TrialSystem, WORLD_KINDS, type WorldKind } from '../../systems/running-system.ts';
-import { type KnownWorkload, WORKLOADS } from '../../workload/registry.ts';
+import type { KnownWorkload } from '../../workload/registry.ts';
 import { InputError } from '../input-error.ts';
+import { BUILT_IN } from './definitions.ts';
 import { faultsOf, refusalBySystem } from './system-faults.ts';
 
 /** Lists the workloads that the system supports. If its operations are unknown until a client connects, lists all workloads. */
-export function workloadsFor({ operations, insteadOf }: TrialSystem): string[] {
-  const all = [...WORKLOADS.values()].filter(({ name }) => !insteadOf?.has(name));
-  return all.filter((one) => operations === undefined || lacking(one, operations).length === 0).map(({ name }) => name);
+export function workloadsFor({ operations, unsupportedWorkloads }: TrialSystem, { workloads } = BUILT_IN): string[] {
+  return [...workloads].flatMap(([name, one]) =>
+    !unsupportedWorkloads?.has(name) && (operations === undefined || lacking(one, operations).length === 0) ? name : [],
+  );
 }
 
 /** Lists the faults that the system supports in `world`. If `world` is omitted, any world counts. */

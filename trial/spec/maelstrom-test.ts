@@ -5,8 +5,10 @@ import { FAULTS } from '../../nemesis/registry.ts';
 import type { ScheduledFault } from '../../nemesis/schedule.ts';
 import { between, draws, pick } from '../../seed/draw.ts';
 import { InputError } from '../input-error.ts';
+import type { Definitions } from './definitions.ts';
 import { expectationsIn } from './expect.ts';
-import { type CompleteSpec, nodeNames, nodesOf, parseSpec } from './spec.ts';
+import type { CompleteSpec } from './schema.ts';
+import { nodeNames, nodesOf, parseSpec } from './spec.ts';
 
 export const MAELSTROM_WORKLOADS = [
   'broadcast',
@@ -58,8 +60,8 @@ const MS = 1_000_000;
 const TIMEOUT_MS = 5000;
 const INTERVAL_MIN_MS = 100;
 
-/** `node` names a registered program. Throws InputError. */
-export function maelstromSpec(test: MaelstromTest, node: string, seed: number): CompleteSpec {
+/** `node` names one of the programs in `definitions`. Throws InputError. */
+export function maelstromSpec(test: MaelstromTest, node: string, seed: number, definitions: Definitions): CompleteSpec {
   const { workload, latency, concurrency } = test;
   const { nodes, first } = clusterOf(test);
   if (!/^\d+n?$/.test(concurrency))
@@ -82,6 +84,7 @@ export function maelstromSpec(test: MaelstromTest, node: string, seed: number): 
   const input = {
     seed,
     system: 'maelstrom',
+    definitions,
     options: Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)),
     workload,
     nodes,

@@ -1,7 +1,9 @@
 /** Describes a system's options, for forms and for deciding who may set them. */
 
 import { z } from 'zod';
-import { SYSTEMS } from '../../systems/registry.ts';
+import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
+import type { Named } from './definitions.ts';
+import { BUILT_IN } from './definitions.ts';
 
 export interface OptionChoice {
   readonly name: string;
@@ -13,8 +15,8 @@ export interface OptionChoice {
   readonly isText: boolean;
 }
 
-export function optionChoices(system: string): OptionChoice[] {
-  const schema = SYSTEMS.get(system)?.options;
+export function optionChoices({ system = DEFAULT_SYSTEM, definitions = BUILT_IN }: Named): OptionChoice[] {
+  const schema = definitions.systems.get(system)?.options;
   if (!(schema instanceof z.ZodObject)) return [];
   return Object.entries<z.ZodType<OptionChoice['usual']>>(schema.shape).map(([name, field]) => {
     const usual = field.safeParse(undefined).data;

@@ -6,11 +6,11 @@ import { hostedPower } from '../../nemesis/machine/power.ts';
 import { wallClock } from '../../nemesis/machine/wall-clock.ts';
 import { BUILT_IN_FAULTS, PROGRAM_FAULTS } from '../../nemesis/registry.ts';
 import { hasPrivateNetwork } from '../../runtime/private-network.ts';
-import { SYSTEMS } from '../../systems/registry.ts';
 import type { TrialSystem, WorldKind } from '../../systems/running-system.ts';
 import { refusalOfEquipment } from '../../world/processes/machine/world.ts';
 import { ONLY_WITH_PROXIES } from '../../world/processes/world.ts';
 import type { Capability } from '../../world/world.ts';
+import { BUILT_IN } from './definitions.ts';
 
 const NEED_WORDS: { readonly [need in Capability]?: string } = {
   machine: 'nodes that Ordeal starts from a "command"',
@@ -18,8 +18,8 @@ const NEED_WORDS: { readonly [need in Capability]?: string } = {
 };
 
 /** The built-in names, and those that the loaded system files define. */
-export function faultNames(): string[] {
-  const own = [...SYSTEMS.values()].flatMap(({ ownFaults = {} }) => Object.keys(ownFaults));
+export function faultNames({ systems } = BUILT_IN): string[] {
+  const own = [...systems.values()].flatMap(({ ownFaults = {} }) => Object.keys(ownFaults));
   return [...new Set([...BUILT_IN_FAULTS.keys(), ...own])];
 }
 
@@ -35,7 +35,7 @@ export function refusalBySystem(
   fault: Fault,
   system: TrialSystem,
   world: WorldKind,
-  nodes = system.nodes,
+  nodes = system.size.usual,
   capabilities = system.worlds[world],
 ): string | null {
   const missing = fault.needs.filter((need) => !capabilities?.has(need));

@@ -1,11 +1,10 @@
-import { SYSTEMS } from '../../systems/registry.ts';
-import type { CompleteSpec } from './spec.ts';
+import type { CompleteSpec } from './schema.ts';
 
 /** The preflight, the recovery and the final reads may each take `recoveryMs`. */
 const WAITING_PHASES = 3;
 
 /** How long a trial's phases may take together on a slow but working system. */
 export function longestMs(spec: CompleteSpec): number {
-  const startMs = spec.nodes * (spec.startMs ?? SYSTEMS.get(spec.system)?.startMs ?? 0);
+  const startMs = spec.nodes * (spec.startMs ?? spec.definitions.systems.get(spec.system)?.startMs ?? 0);
   return startMs + spec.timeMs + (spec.overtimeMs ?? 0) + WAITING_PHASES * spec.recoveryMs + spec.check.timeMs;
 }

@@ -16,7 +16,8 @@ import { oneLine } from '../../runtime/visible.ts';
 import { kindOf } from '../../workload/operation-kinds.ts';
 import type { InvariantViolation } from '../../world/simulator/watch.ts';
 import type { DriveResult } from '../phases/driver.ts';
-import { type CompleteSpec, systemOf } from '../spec/spec.ts';
+import { systemOf } from '../spec/definitions.ts';
+import type { CompleteSpec } from '../spec/schema.ts';
 import { figuresOf, unavailability } from './figures.ts';
 import { sortOutGaps } from './gaps.ts';
 import { phaseFindings } from './phase-findings.ts';
@@ -69,7 +70,7 @@ export function conclude(evidence: Evidence): Verdict {
   const started = drive !== null && (!drive.neverServed || spec.world === 'simulator');
   const { anomaly, doubt } = started && !drive.abandoned && !spec.idle ? phaseFindings(spec, drive) : {};
   if (anomaly !== undefined) found.push(anomaly);
-  const { availability } = systemOf(spec);
+  const { availability } = systemOf(spec).promises ?? {};
   if (started && !drive.abandoned && availability !== undefined)
     found.push(...unavailability(evidence.operations, drive, availability));
   const stalled = drive?.stalledShare ?? 0;

@@ -1,11 +1,12 @@
 /** Decides which of the things that a trial left untested make it vacuous. */
 
+import { nameOfModel } from '../../checker/models/own-model.ts';
 import { CONVERGENCE_MODELS } from '../../checker/models/whole/convergence.ts';
 import type { Coverage } from '../../checker/verdict.ts';
 import type { Reason } from '../../history/reasons/reason.ts';
 import type { DriveResult } from '../phases/driver.ts';
-import { type CompleteSpec, systemOf } from '../spec/spec.ts';
-import { judgingOf } from './judging.ts';
+import { modelOf, systemOf } from '../spec/definitions.ts';
+import type { CompleteSpec } from '../spec/schema.ts';
 
 /** These models judge no order of operations, so they need no concurrent ones. */
 const ORDERLESS = ['echo', ...CONVERGENCE_MODELS.map(({ name }) => name)];
@@ -19,14 +20,14 @@ export function sortOutGaps(
   drive: DriveResult | null,
   coverage: Coverage | undefined,
 ): { vacuous: Reason[]; allowed: string[] } {
-  const { allowsGaps } = systemOf(spec);
+  const { allowsGaps } = systemOf(spec).promises ?? {};
   const isSilent = drive?.peersSilent ?? coverage?.allowedGaps?.includes(SILENT);
   const vacuous: Reason[] = [];
   const allowed = new Set<string>();
   for (const reason of untested) {
     const isSequential = reason.code === 'few-overlapped';
     const idleFault = reason.code === 'fault-without-effect' ? String(reason.data.name) : '';
-    if (isSequential && ORDERLESS.includes(judgingOf(spec).model ?? '')) continue;
+    if (isSequential && ORDERLESS.includes(nameOfModel(modelOf(spec)))) continue;
     if (isSilent && LINK_FAULTS.includes(idleFault)) allowed.add(SILENT);
     else if (allowsGaps && idleFault === 'partition') allowed.add('no partition dropped a message');
     else if (allowsGaps && isSequential) allowed.add('hardly any operations overlapped');

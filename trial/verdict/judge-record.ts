@@ -6,9 +6,9 @@ import { hasReason, reasonsOf } from '../../history/reasons/reason.ts';
 import { changeOf } from '../../history/store/changed-history.ts';
 import type { Store } from '../../history/store/store.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { WORKLOADS } from '../../workload/registry.ts';
 import { InputError } from '../input-error.ts';
-import { parseSpec } from '../spec/spec.ts';
+import type { Defined } from '../spec/definitions.ts';
+import { storedSpec } from '../stored.ts';
 import { conclude } from './conclude.ts';
 import { judgingOf } from './judging.ts';
 
@@ -17,13 +17,11 @@ import { judgingOf } from './judging.ts';
  * any replica findings, harness failures and early endings from the first. Such a trial therefore never becomes a pass. Throws InputError
  * if the history has changed since it was recorded.
  */
-export async function judgeRecord(store: Store, trial: TrialRow): Promise<Verdict> {
+export async function judgeRecord(store: Store, trial: TrialRow & Defined): Promise<Verdict> {
   const change = changeOf(store, trial);
   if (change !== null) throw new InputError(change);
   const before = trial.verdict as unknown as Verdict | null;
-  const spec = parseSpec(trial.spec);
-  if (!WORKLOADS.has(spec.workload))
-    throw new InputError(`trial ${trial.id} has a workload this version does not know`);
+  const spec = storedSpec(trial);
   const operations = [...store.readOperations(trial.id)];
   const judged = await judge(operations, judgingOf(spec));
   const again = conclude({

@@ -10,26 +10,25 @@
  * with the values read in place of null: `["r", "y", [1, 2]]`, or null for a missing key. It fails only if it can never commit;
  * reading its writes then violates read committed. An unknown outcome is `info`.
  *
- * The system says which isolation level it promises (`TrialSystem.isolation`, which `given` may set from the options); the default is
+ * The system says which isolation level it promises (`Promises.isolation`, which `given` may set from the options); the default is
  * strict serializability. The verdict is a violation if that level is broken, and reports all levels in `Verdict.isolation`.
  * A spec's `expect` takes the place of the system's promise.
  */
 
 import type { JudgeOptions } from '../../checker/judge-options.ts';
-import { anyModelFor, modelNames } from '../../checker/models/registry.ts';
-import { WORKLOADS } from '../../workload/registry.ts';
+import { anyModelFor, MODEL_NAMES } from '../../checker/models/registry.ts';
+import type { Named } from '../spec/definitions.ts';
+import { modelOf, systemOf } from '../spec/definitions.ts';
 import { expectationsIn } from '../spec/expect.ts';
-import { type Spec, systemOf } from '../spec/spec.ts';
+import type { Spec } from '../spec/schema.ts';
 
-export function judgingOf(
-  spec: Pick<Spec, 'system' | 'options' | 'workload' | 'model' | 'expect' | 'check'>,
-): JudgeOptions {
-  const model = spec.model ?? WORKLOADS.get(spec.workload)?.model;
-  const { isolation } = systemOf(spec);
+export function judgingOf(spec: Named & Pick<Spec, 'expect' | 'check'>): JudgeOptions {
+  const model = modelOf(spec);
+  const { isolation } = systemOf(spec).promises ?? {};
   const hasLevels =
-    model !== undefined && modelNames().includes(model) && anyModelFor(model).takes?.includes('isolation') === true;
+    typeof model === 'string' && MODEL_NAMES.includes(model) && anyModelFor(model).takes?.includes('isolation');
   return {
-    ...(model === undefined ? {} : { model }),
+    model,
     ...(isolation === undefined || !hasLevels ? {} : { expect: [isolation] }),
     ...(spec.expect === undefined ? {} : { expect: expectationsIn(spec.expect) }),
     timeMs: spec.check.timeMs,

@@ -6,10 +6,11 @@ import { because, type Reason } from '../../history/reasons/reason.ts';
 import { listed } from '../../reports/wording.ts';
 import { oneLine } from '../../runtime/visible.ts';
 import { callOf, kindOf } from '../../workload/operation-kinds.ts';
-import { isBuiltIn, WORKLOADS } from '../../workload/registry.ts';
+import { isBuiltIn } from '../../workload/registry.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import type { Exchange } from '../phases/probe.ts';
-import type { CompleteSpec } from '../spec/spec.ts';
+import { workloadOf } from '../spec/definitions.ts';
+import type { CompleteSpec } from '../spec/schema.ts';
 
 export interface PhaseFindings {
   readonly anomaly?: Anomaly;
@@ -38,7 +39,7 @@ export function phaseFindings(spec: CompleteSpec, drive: DriveResult): PhaseFind
 
 function unreadData(spec: CompleteSpec, drive: DriveResult, exchange: Exchange): PhaseFindings {
   const { invocation, answer } = exchange;
-  const converges = WORKLOADS.get(spec.workload)?.agreesInMs !== undefined;
+  const converges = workloadOf(spec).agreesInMs !== undefined;
   if (converges && (drive.service?.get(kindOf(invocation)) ?? 0) < spec.nodes)
     return { doubt: because('final-read-failed', { failure: failure(exchange) }) };
   const summary = `${callOf(invocation)} did not succeed through ${converges ? answer.node : 'any node'} (${oneLine(answer.error ?? '')})`;

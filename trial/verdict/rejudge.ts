@@ -8,8 +8,8 @@ import type { Store } from '../../history/store/store.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { historySourceOf, judgedAs } from '../imported/history-source.ts';
 import { isThisCode } from '../provenance.ts';
-import { storedVerdict } from '../stored.ts';
-import { modelOf } from './model-of.ts';
+import type { Defined } from '../spec/definitions.ts';
+import { storedModel, storedVerdict } from '../stored.ts';
 
 /** The result of judging the client history again. */
 export interface Rejudged {
@@ -28,7 +28,7 @@ const UNHURRIED_MS = 1500;
  * core for the same history. An unknown outcome (out of time or memory) agrees with any other. Throws InputError for a trial without a
  * verdict.
  */
-export async function rejudge(store: Store, trial: TrialRow, exact?: boolean): Promise<Rejudged> {
+export async function rejudge(store: Store, trial: TrialRow & Defined, exact?: boolean): Promise<Rejudged> {
   const stored = storedVerdict(trial);
   if (trial.outcome !== stored.outcome)
     return {
@@ -45,7 +45,7 @@ export async function rejudge(store: Store, trial: TrialRow, exact?: boolean): P
       : 'pass';
   const source = historySourceOf(trial);
   const conventions = source === null ? {} : judgedAs(source);
-  const model = modelOf(trial) ?? stored.model;
+  const model = storedModel(trial) ?? stored.model;
   const expect = (stored.isolation ?? stored.promises)?.expected;
   const verdict = await judge([...store.readOperations(trial.id)], {
     ...conventions,

@@ -7,7 +7,8 @@ import type { Json, Operation } from '../../../history/operation.ts';
 import { found, push } from '../../explain/part.ts';
 import { decimalOf, sumOf } from '../decimals.ts';
 import { ModelError, shortJson, wrongOperation } from '../history-model.ts';
-import { eachKey, type Finding, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
+import type { Finding } from '../own-model.ts';
+import { eachKey, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
 
 export const bankModel: WholeModel = {
   name: 'bank',

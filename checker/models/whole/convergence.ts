@@ -8,8 +8,9 @@ import { found, identity, push } from '../../explain/part.ts';
 import { DEFAULT_MEMORY_BYTES } from '../../porcupine-ts/src/limits.ts';
 import { decimalOf, isFine, sumOf } from '../decimals.ts';
 import { ModelError, shortJson, wrongOperation } from '../history-model.ts';
+import type { Finding } from '../own-model.ts';
 import { addsByElement, elementsOf, lostBy, unexpected } from './elements.ts';
-import { eachKey, type Finding, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
+import { eachKey, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
 
 /** How long a trial lets nodes converge. */
 export const AGREE_MS = 10_000;

@@ -3,7 +3,7 @@
 import type { Json, Operation } from '../../../history/operation.ts';
 import { found, identity, shown } from '../../explain/part.ts';
 import { shortJson, wrongOperation } from '../history-model.ts';
-import type { Finding } from './whole-model.ts';
+import type { Finding } from '../own-model.ts';
 
 /** A set may not exist before its first add, so null is empty. */
 export function elementsOf(read: Operation): readonly Json[] {

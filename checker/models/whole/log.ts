@@ -8,7 +8,8 @@ import type { LOG_KINDS } from '../../explain/log-kinds.ts';
 import { found, identity, shown } from '../../explain/part.ts';
 import { refuseKafka } from '../../files/known-tests.ts';
 import { shortJson, wrongOperation } from '../history-model.ts';
-import { eachKey, type Finding, type Findings, type WholeModel } from './whole-model.ts';
+import type { Finding } from '../own-model.ts';
+import { eachKey, type Findings, type WholeModel } from './whole-model.ts';
 
 export type Polled = readonly (readonly [offset: number, message: Json])[];
 

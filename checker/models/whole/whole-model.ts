@@ -2,29 +2,19 @@
 
 import type { Operation } from '../../../history/operation.ts';
 import { because, type Reason, reasoned, reasonFor } from '../../../history/reasons/reason.ts';
-import { type Found, push } from '../../explain/part.ts';
+import { push } from '../../explain/part.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from '../../judge-options.ts';
 import { countHistory } from '../../statistics.ts';
 import type { Anomaly, Verdict } from '../../verdict.ts';
 import { type NamedModel, unknownFunction } from '../history-model.ts';
+import type { Finding } from '../own-model.ts';
+import { nameOfModel } from '../own-model.ts';
 
 export interface WholeModel extends NamedModel {
   /** Whether "auto" should choose this model. Without it, the model must be asked for by name. */
   recognises?(operations: readonly Operation[]): boolean;
   /** Throws ModelError if the history makes no sense under this model. */
   judge(operations: readonly Operation[], options: JudgeOptions): Verdict;
-}
-
-/** One thing that is wrong with a history. */
-export interface Finding {
-  /** A sentence: "order 7 was shipped twice". */
-  readonly text: string;
-  /** The operations that show the problem; the last one is the culprit. */
-  readonly operations: readonly Operation[];
-  /** A known kind of anomaly. If set, its sentence is reported instead of `text`. */
-  readonly found?: Found;
-  /** The steps of the proof, if `text` is not enough. */
-  readonly argument?: Anomaly['argument'];
 }
 
 /** The problems (none is a pass), a sentence that says why the outcome is unknown, or the reason why nothing was tested. */
@@ -47,7 +37,8 @@ export function eachKey(
 ): WholeModel['judge'] {
   return (operations, options) => {
     const began = performance.now();
-    const { model = 'auto', timeMs = DEFAULT_TIME_MS } = options;
+    const { timeMs = DEFAULT_TIME_MS } = options;
+    const model = nameOfModel(options.model);
     const stranger = operations.find(({ f }) => !functions.includes(f));
     if (stranger !== undefined) throw unknownFunction(stranger, model, functions);
     const checkTime = (): void => {

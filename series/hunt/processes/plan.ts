@@ -1,19 +1,16 @@
 /** Decides once what a hunt on processes may vary, so that a seed means the same trial on every machine that takes part. */
 
 import { z } from 'zod';
-import { DEFAULT_SYSTEM, SYSTEMS } from '../../../systems/registry.ts';
+import { DEFAULT_SYSTEM } from '../../../systems/registry.ts';
 import type { WorldKind } from '../../../systems/running-system.ts';
 import { InputError } from '../../../trial/input-error.ts';
+import type { Named } from '../../../trial/spec/definitions.ts';
+import { BUILT_IN, systemOf } from '../../../trial/spec/definitions.ts';
 import { workloadsFor } from '../../../trial/spec/fitting.ts';
-import {
-  type CompleteSpec,
-  leftOutOfAll,
-  parseSpec,
-  possibleFaults,
-  requireEquipment,
-  specSchema,
-  systemOf,
-} from '../../../trial/spec/spec.ts';
+import { leftOutOfAll, possibleFaults, requireEquipment } from '../../../trial/spec/possible-faults.ts';
+import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { specSchema } from '../../../trial/spec/schema.ts';
+import { parseSpec } from '../../../trial/spec/spec.ts';
 import { judgingOf } from '../../../trial/verdict/judging.ts';
 import { isBuiltIn, WORKLOADS } from '../../../workload/registry.ts';
 import type { TrialPool } from '../../pool/pool.ts';
@@ -46,15 +43,15 @@ const TIMING_FAULTS = ['slow', 'pause'];
 const ALIASES = ['lin-kv', 'g-counter', 'kafka', 'txn-list-append', 'txn-rw-register'];
 
 /** The simulator, if the system runs there. */
-export function usualWorld({ system = DEFAULT_SYSTEM }: Hunted): WorldKind {
-  return SYSTEMS.get(system)?.worlds.simulator === undefined ? 'processes' : 'simulator';
+export function usualWorld({ system = DEFAULT_SYSTEM, definitions = BUILT_IN }: Named): WorldKind {
+  return definitions.systems.get(system)?.worlds.simulator === undefined ? 'processes' : 'simulator';
 }
 
 /** May start the system, to see which operations its client has. Throws InputError. */
 export async function planHunt(hunted: Hunted, pool: TrialPool, options: PlanOptions = {}): Promise<ProcessPlan> {
   const { timeMs = null, startMs, recoveryMs } = options;
-  const { system = DEFAULT_SYSTEM } = hunted;
-  const named = SYSTEMS.get(system);
+  const { system = DEFAULT_SYSTEM, definitions = BUILT_IN } = hunted;
+  const named = definitions.systems.get(system);
   const workload = hunted.workload ?? (named && workloadsFor(named)[0]);
   const usual = parseSpec({ ...hunted, workload, startMs, recoveryMs, seed: 0, world: 'processes' });
   requireEquipment(usual);
@@ -63,7 +60,7 @@ export async function planHunt(hunted: Hunted, pool: TrialPool, options: PlanOpt
   const isPinned = (hunted.workload ?? usual.model ?? usual.expect) !== undefined || system === 'maelstrom';
   const workloads = isPinned ? [usual.workload] : await workloadsOf(usual, pool, options.signal, leftOut);
   const faults = hunted.faults === undefined ? faultsToTake(usual, leftOut) : usual.faults;
-  const varies = hunted.nodes === undefined && usual.nodes >= 3 && !systemOf(usual).hasFixedSize;
+  const varies = hunted.nodes === undefined && usual.nodes >= 3 && !systemOf(usual).size.isFixed;
   return { workloads, sizes: varies ? [3, 5] : [usual.nodes], faults, timeMs, startMs, recoveryMs, leftOut };
 }
 

@@ -6,9 +6,11 @@
 import type { Fault } from '../../../nemesis/fault.ts';
 import { chance, draws, pick, shuffled } from '../../../seed/draw.ts';
 import type { TrialSystem } from '../../../systems/running-system.ts';
-import { type CompleteSpec, nodesOf, parseSpec, systemOf } from '../../../trial/spec/spec.ts';
+import { systemOf, workloadOf } from '../../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
 import { faultsOf } from '../../../trial/spec/system-faults.ts';
-import { isBuiltIn, WORKLOADS } from '../../../workload/registry.ts';
+import { isBuiltIn } from '../../../workload/registry.ts';
 import type { Hunted } from '../scenario-spec.ts';
 import type { ProcessPlan } from './plan.ts';
 import { faultSequence, type Rhythm, unevenDelays } from './schedule.ts';
@@ -115,19 +117,20 @@ function rhythmOf(kind: Kind, { failoverMs, hasStatus }: TrialSystem, seed: numb
 }
 
 /** A hot key makes operations race. Many keys, or short-lived ones, keep a lost write from being overwritten before it is read. */
-function loadOf(seed: number, kind: Kind, { workload, nodes }: CompleteSpec) {
+function loadOf(seed: number, kind: Kind, spec: CompleteSpec) {
+  const { workload, nodes } = spec;
   const draw = draws(seed, 'hunt.load');
-  const own = WORKLOADS.get(workload);
+  const own = workloadOf(spec);
   const isRace = kind === 'race';
   const drawnKeys = pick(draw(0), isRace ? [1, 1, 1, 2] : [1, 2, 4, 16, 32]);
-  const keys = own?.keys === undefined ? drawnKeys : isBuiltIn(workload) ? pick(draw(0), [3, own.keys]) : own.keys;
+  const keys = own.keys === undefined ? drawnKeys : isBuiltIn(workload) ? pick(draw(0), [3, own.keys]) : own.keys;
   // Checking is quick for registers. For other types it can take exponential time in the number of clients on a key.
-  const isRegister = own?.model === 'cas-register';
+  const isRegister = own.model === 'cas-register';
   const clients = Math.min(pick(draw(1), isRace ? [12, 24, 24] : [6, 12, 18]), isRegister ? 24 : 6 * keys);
   return {
     keys,
     clients: Math.max(nodes, clients),
-    operationsPerKey: own?.operationsPerKey ?? pick(draw(2), isRegister ? [30, 150, 500] : [30, 100]),
+    operationsPerKey: own.operationsPerKey ?? pick(draw(2), isRegister ? [30, 150, 500] : [30, 100]),
     ratePerSecond: pick(draw(3), isRace ? [400, 800, 1500] : kind === 'outage' ? [100] : [150, 300, 500]),
     readPercent: pick(draw(4), isRace ? [undefined, 75, 85, 90] : [undefined, undefined, 20, 70, 85]),
   };

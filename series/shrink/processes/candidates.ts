@@ -1,7 +1,9 @@
 /** Smaller versions of a trial on processes. Each list has the most promising first. */
 
 import type { ScheduledFault } from '../../../nemesis/schedule.ts';
-import { type CompleteSpec, nodesOf, systemOf } from '../../../trial/spec/spec.ts';
+import { systemOf } from '../../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { nodesOf } from '../../../trial/spec/spec.ts';
 import { faultsOf } from '../../../trial/spec/system-faults.ts';
 
 const MS = 1_000_000;

@@ -6,7 +6,7 @@
 
 import { setMaxListeners } from 'node:events';
 import type { ScheduledFault } from '../../../nemesis/schedule.ts';
-import type { CompleteSpec } from '../../../trial/spec/spec.ts';
+import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { type Oracle, sameOracle } from '../../../trial/verdict/oracle.ts';
 import type { TrialPool } from '../../pool/pool.ts';
 import { earlierEnd, fewerClients, fewerFaults, firstGuesses, shorterFaults, withSchedule } from './candidates.ts';

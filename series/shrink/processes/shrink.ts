@@ -3,7 +3,8 @@
 import { saveReproCount } from '../../../history/store/repro-counts.ts';
 import type { Store } from '../../../history/store/store.ts';
 import type { TrialRow } from '../../../history/store/stored-trial.ts';
-import type { CompleteSpec } from '../../../trial/spec/spec.ts';
+import type { Defined } from '../../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { storedSpec, storedVerdict } from '../../../trial/stored.ts';
 import { describeOracle, oracleOfAnomaly, sameOracle } from '../../../trial/verdict/oracle.ts';
 import { type KeptTrial, keepBundle } from '../../pool/keep.ts';
@@ -26,7 +27,11 @@ export interface Rerun extends Pick<SearchResult, 'tried' | 'minimal' | 'problem
   readonly found: Scenario | null;
 }
 
-export async function shrinkByRerunning(store: Store, original: TrialRow, options: SearchOptions): Promise<Rerun> {
+export async function shrinkByRerunning(
+  store: Store,
+  original: TrialRow & Defined,
+  options: SearchOptions,
+): Promise<Rerun> {
   const spec = storedSpec(original);
   const anomalies = storedVerdict(original).anomalies.filter((one) => sameOracle(oracleOfAnomaly(one), options.oracle));
   const operations = [...store.readOperations(original.id)];
@@ -35,7 +40,7 @@ export async function shrinkByRerunning(store: Store, original: TrialRow, option
   if (smallest?.bundle === undefined) return { ...effort, found: null };
   const { tries, same, other } = smallest;
   let scenario = '';
-  const trial = keepBundle(store, smallest.bundle, (id) => {
+  const trial = keepBundle(store, smallest.bundle, spec, (id) => {
     scenario = scenarioWords(smallest, control, store.readFaults(id));
     store.addProvenance(id, { scenario, shrunkFrom: original.id });
     const { commit } = store.getTrial(id).provenance;

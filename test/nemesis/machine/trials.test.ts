@@ -6,12 +6,12 @@ import { powerLossNotes } from '../../../reports/trial/sentence/power-loss.ts';
 import { verdictSentence } from '../../../reports/trial/sentence/sentence.ts';
 import type { System } from '../../../systems/define/system.ts';
 import { runTrial } from '../../../trial/run.ts';
-import { leftOutOfAll, parseSpec, type SpecInput } from '../../../trial/spec/spec.ts';
-import { addSystem } from '../../../trial/spec/user-files.ts';
+import { leftOutOfAll } from '../../../trial/spec/possible-faults.ts';
+import type { SpecInput } from '../../../trial/spec/schema.ts';
 import { trialData } from '../../../trial/trial-report.ts';
 import { log } from '../../../workload/log.ts';
-import { addWorkload } from '../../../workload/registry.ts';
 import { refusalOfEquipment } from '../../../world/processes/machine/world.ts';
+import { addSystem, addWorkload, ownSpec } from '../../own-definitions.ts';
 import { journal } from './journal.ts';
 
 const folder = mkdtempSync(`${tmpdir()}/ordeal-machine-`);
@@ -26,7 +26,7 @@ const workload = addWorkload('impatient-log', { ...log, agreesInMs: 0 });
 
 function specOf(faults: string[], rest: Partial<SpecInput> = {}, changes: Partial<System> = {}) {
   const system = addSystem('journal', { ...journal, ...changes }, folder);
-  return parseSpec({ seed: 1, system, workload, faults, timeMs: 2000, keys: 1, ...rest });
+  return ownSpec({ seed: 1, system, workload, faults, timeMs: 2000, keys: 1, ...rest });
 }
 
 async function run(...given: Parameters<typeof specOf>) {
@@ -120,13 +120,13 @@ describe('the choice of faults', () => {
       flip: 'needs at least 3 nodes',
       clock: expect.stringContaining('time()'),
     });
-    expect(parseSpec({ seed: 1, system: 'redis' }).faults).toEqual(['partition', 'kill', 'pause']);
+    expect(ownSpec({ seed: 1, system: 'redis' }).faults).toEqual(['partition', 'kill', 'pause']);
   });
 
   it('cuts the power of all nodes in every trial, also of the built-in cluster', async () => {
     for (let seed = 0; seed < 50; seed++)
       expect(specOf(['power'], { seed, nodes: 5 }).schedule[0]?.asked).toMatchObject({ target: 'all' });
-    const spec = parseSpec({ seed: 1, world: 'simulator', faults: ['power'], timeMs: 4000 });
+    const spec = ownSpec({ seed: 1, world: 'simulator', faults: ['power'], timeMs: 4000 });
     const { verdict } = await runTrial(spec, { store });
     expect([verdict.outcome, verdict.coverage?.unsyncedDropped]).toEqual(['pass', true]);
   });

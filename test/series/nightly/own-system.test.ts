@@ -3,8 +3,8 @@ import { canarySpec } from '../../../series/nightly/make-items.ts';
 import { type CanaryItem, planNight } from '../../../series/nightly/plan.ts';
 import { commandOf } from '../../../series/nightly/trial-result.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
-import type { CompleteSpec } from '../../../trial/spec/spec.ts';
-import { addSystem } from '../../../trial/spec/user-files.ts';
+import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { addSystem, own } from '../../own-definitions.ts';
 
 addSystem(
   './mine.js',
@@ -12,7 +12,7 @@ addSystem(
   '.',
 );
 const itemsOf = (text: string) =>
-  planNight(parseConfig(`system: ./mine.js\n${text}`, 'a test'), { date: '2026-12-18', bugs: [] }).items;
+  planNight({ ...parseConfig(`system: ./mine.js\n${text}`, 'a test'), ...own }, { date: '2026-12-18', bugs: [] }).items;
 const trialsOf = (text: string) => itemsOf(text).filter((item) => item.kind === 'trial');
 
 it('a night tests only the project’s system, and gives it the time that its failovers need', () => {

@@ -1,11 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { withoutSecrets } from '../../../runtime/secrets.ts';
 import { addressOf } from '../../../systems/address.ts';
-import { parseSpec } from '../../../trial/spec/spec.ts';
-import { addSystem } from '../../../trial/spec/user-files.ts';
+import { addSystem, ownSpec } from '../../own-definitions.ts';
 
 const own = addSystem('own', { name: 'own', options: { url: '', dbPassword: '' }, client: () => ({}) }, '.');
-const parsing = (system: string, options: object) => () => parseSpec({ seed: 1, system, options });
+const parsing = (system: string, options: object) => () => ownSpec({ seed: 1, system, options });
 
 describe('a password', () => {
   it.each([

@@ -4,9 +4,9 @@ import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { scenarioSpec } from '../../../series/hunt/scenario-spec.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
-import { parseSpec, type SpecInput } from '../../../trial/spec/spec.ts';
-import { giveFile } from '../../../trial/spec/user-files.ts';
+import type { SpecInput } from '../../../trial/spec/schema.ts';
 import { ordealIn } from '../../cli/command.ts';
+import { addFile, own, ownSpec } from '../../own-definitions.ts';
 import { type Edit, MISTAKES, writeEdited } from './mistakes.ts';
 import { SNAPSHOTS, showing, VARIANTS } from './variants.ts';
 
@@ -16,11 +16,12 @@ let files = 0;
 
 async function edited(edits: readonly Edit[]): Promise<string> {
   const file = writeEdited(path.join(folder, `${files++}.js`), edits);
-  await giveFile('system', file);
+  await addFile('system', file);
   return file;
 }
 
-const specOf = (system: string, seed: number) => scenarioSpec(seed, { hunted: { system }, bugs: [], timeMs: 5000 });
+const specOf = (system: string, seed: number) =>
+  scenarioSpec(seed, { hunted: { system, ...own }, bugs: [], timeMs: 5000 });
 
 async function firstFind(edits: readonly Edit[], seeds: number) {
   const system = await edited(edits);
@@ -34,7 +35,7 @@ async function firstFind(edits: readonly Edit[], seeds: number) {
 
 async function run(edits: readonly Edit[], more: Partial<SpecInput> = {}) {
   return simulateTrial(
-    parseSpec({ seed: 1, world: 'simulator', system: await edited(edits), timeMs: 2000, faults: [], ...more }),
+    ownSpec({ seed: 1, world: 'simulator', system: await edited(edits), timeMs: 2000, faults: [], ...more }),
   );
 }
 

@@ -1,0 +1,59 @@
+/** Gives a user's model or judge the form of the built-in ones. */
+
+import type { Invocation, Json, Operation } from '../../history/operation.ts';
+import type { Model as CheckedModel } from '../porcupine-ts/src/model.ts';
+import type { HistoryModel } from './history-model.ts';
+import { ModelError, perKey } from './history-model.ts';
+import { isObservedMismatch } from './mismatch.ts';
+import type { Judge, Model, OwnModel } from './own-model.ts';
+import type { WholeModel } from './whole/whole-model.ts';
+import { verdictOfFindings } from './whole/whole-model.ts';
+
+export function adapted({ name, own }: OwnModel, operations: readonly Operation[]): HistoryModel | WholeModel {
+  return typeof own === 'function' ? ofJudge(name, own) : ofModel(name, own, operations);
+}
+
+/** It accepts every operation name in the history. */
+function ofModel(name: string, given: Model, operations: readonly Operation[]): HistoryModel {
+  const model: CheckedModel<unknown, Invocation, Json> = {
+    name,
+    init: () => given.init(),
+    step: (state, input, output) => given.step(state, input, output),
+    key: (state) => given.key?.(state) ?? JSON.stringify(state),
+  };
+  return {
+    name,
+    summary: '',
+    conventions: '',
+    functions: Object.fromEntries([...new Set(operations.map(({ f }) => f))].map((f) => [f, 'other'])),
+    initial: null,
+    byKey: true,
+    checked: () => perKey(model),
+    meaning(operation) {
+      const { f, key, value, result, outcome } = operation;
+      const output = outcome === 'ok' ? result : isObservedMismatch(operation) ? false : undefined;
+      return { input: { f, key, value }, output };
+    },
+  };
+}
+
+function ofJudge(name: string, judge: Judge): WholeModel {
+  return {
+    name,
+    summary: '',
+    conventions: '',
+    judge(operations) {
+      const began = performance.now();
+      try {
+        const findings = judge(operations);
+        if (typeof findings !== 'string' && !Array.isArray(findings))
+          throw new TypeError('it must return a list of findings, or a sentence');
+        return verdictOfFindings(name, operations, [findings], began);
+      } catch (error) {
+        throw new ModelError(
+          `the judge of the workload "${name}" threw: ${error instanceof Error ? error.message : error}`,
+        );
+      }
+    },
+  };
+}

@@ -1,0 +1,43 @@
+/** What users write to judge a history: a sequential state machine, or a function over the whole history. */
+
+import type { Invocation, Json, Operation } from '../../history/operation.ts';
+import type { Found } from '../explain/part.ts';
+import type { Anomaly } from '../verdict.ts';
+
+/** Each key is judged separately. The functions must be pure and must not modify their arguments. */
+export interface Model<State = unknown> {
+  readonly name?: string;
+  /** The state before any operation. Not undefined. */
+  init(): State;
+  /**
+   * The state after an operation, or undefined if `result` is impossible in this state. An undefined `result` means that the response is
+   * unknown: accept whichever response this state would produce.
+   */
+  step(state: State, operation: Invocation, result: Json | undefined): State | undefined;
+  /** Identifies a state: keys must be equal exactly when states are. Defaults to the state's JSON. */
+  key?(state: State): string | number;
+}
+
+/** One thing that is wrong with a history. */
+export interface Finding {
+  /** A sentence: "order 7 was shipped twice". */
+  readonly text: string;
+  /** The operations that show the problem; the last one is the culprit. */
+  readonly operations: readonly Operation[];
+  /** A known kind of anomaly. If set, its sentence is reported instead of `text`. */
+  readonly found?: Found;
+  /** The steps of the proof, if `text` is not enough. */
+  readonly argument?: Anomaly['argument'];
+}
+
+/** Returns the problems in a history (an empty list is a pass), or a sentence that says why the history can't be judged. */
+export type Judge = (history: readonly Operation[]) => readonly Finding[] | string;
+
+/** `name` is never that of a built-in model, because pages and stored verdicts know a model only by its name. */
+export interface OwnModel {
+  readonly name: string;
+  readonly own: Model | Judge;
+}
+
+export const nameOfModel = (model: string | OwnModel = 'auto'): string =>
+  typeof model === 'string' ? model : model.name;

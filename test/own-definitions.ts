@@ -1,0 +1,28 @@
+/** Collects the systems, workloads and files of one test file, and parses specs that name them. */
+
+import type { System } from '../systems/define/system.ts';
+import type { FileRole, GivenFile } from '../trial/spec/definitions.ts';
+import { BUILT_IN, withSystem, withWorkload } from '../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../trial/spec/schema.ts';
+import { parseSpec } from '../trial/spec/spec.ts';
+import { withFile } from '../trial/spec/user-files.ts';
+import type { Workload } from '../workload/workload.ts';
+
+export const own = { definitions: BUILT_IN };
+
+export const ownSpec = (input: object): CompleteSpec => parseSpec({ ...input, ...own });
+
+export function addSystem(name: string, system: System, folder: string, file?: string): string {
+  own.definitions = withSystem(own.definitions, name, system, folder, file);
+  return name;
+}
+
+export function addWorkload(name: string, workload: Workload): string {
+  own.definitions = withWorkload(own.definitions, name, workload);
+  return name;
+}
+
+export async function addFile(role: FileRole, name: string): Promise<GivenFile | undefined> {
+  own.definitions = await withFile(own.definitions, role, name);
+  return own.definitions.files.find((file) => file.role === role && file.name === name);
+}

@@ -1,0 +1,137 @@
+/**
+ * What the names in a spec stand for: the built-in systems, workloads and models, and those of the user. Definitions never change. They
+ * travel with a spec as a value, so trials in one process share nothing.
+ */
+
+import type { Model, OwnModel } from '../../checker/models/own-model.ts';
+import { MODEL_NAMES, ownModel } from '../../checker/models/registry.ts';
+import { hidingSecrets } from '../../systems/define/hiding-secrets.ts';
+import type { NodeDefinition } from '../../systems/define/node.ts';
+import { nodeSystem } from '../../systems/define/node-system.ts';
+import type { System } from '../../systems/define/system.ts';
+import { userSystem } from '../../systems/define/user-system.ts';
+import type { NodePrograms } from '../../systems/maelstrom/node-programs.ts';
+import { maelstromWith } from '../../systems/maelstrom/system.ts';
+import { DEFAULT_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
+import type { SystemSettings, TrialSystem } from '../../systems/running-system.ts';
+import type { KnownWorkload } from '../../workload/registry.ts';
+import { knownWorkload, WORKLOADS } from '../../workload/registry.ts';
+import type { Workload } from '../../workload/workload.ts';
+import { InputError, unknownName } from '../input-error.ts';
+import { isFileName } from './file-name.ts';
+
+/** 'node' means a Maelstrom node program. */
+export const FILE_ROLES = ['system', 'workload', 'model', 'node'] as const;
+export type FileRole = (typeof FILE_ROLES)[number];
+
+/** The record of a loaded user file. It is stored with the trial. */
+export interface GivenFile {
+  readonly role: FileRole;
+  /** The name that the user typed. Specs refer to the file by this name. */
+  readonly name: string;
+  /** The file's absolute path. For a node program, this is the command that runs it. */
+  readonly path: string;
+  readonly sha256: string;
+}
+
+export interface Definitions {
+  readonly systems: ReadonlyMap<string, TrialSystem>;
+  readonly workloads: ReadonlyMap<string, KnownWorkload>;
+  readonly models: ReadonlyMap<string, string | OwnModel>;
+  readonly programs: NodePrograms;
+  readonly files: readonly GivenFile[];
+  /** Leaves the definitions out wherever a spec is stored, hashed or sent. */
+  toJSON(): undefined;
+}
+
+export const BUILT_IN: Definitions = {
+  systems: SYSTEMS,
+  workloads: WORKLOADS,
+  models: new Map(MODEL_NAMES.map((name) => [name, name])),
+  programs: new Map(),
+  files: [],
+  toJSON: () => undefined,
+};
+
+/** Names, and what they stand for. Default: the built-in definitions. */
+export interface Defined {
+  readonly definitions?: Definitions | undefined;
+}
+
+export interface Named extends Defined {
+  readonly system?: string | undefined;
+  readonly options?: SystemSettings['options'] | undefined;
+  readonly workload?: string | undefined;
+  readonly model?: string | undefined;
+}
+
+/** The system that a spec names, configured with the spec's options. Throws InputError. */
+export function systemOf({ system = DEFAULT_SYSTEM, options = {}, definitions = BUILT_IN }: Named): TrialSystem {
+  const named = lookUp('system', system, definitions.systems);
+  return named.given?.(options) ?? named;
+}
+
+export function workloadOf({ workload = 'register', definitions = BUILT_IN }: Named): KnownWorkload {
+  return lookUp('workload', workload, definitions.workloads);
+}
+
+/** The model that a spec names, or else its workload's. */
+export function modelOf(spec: Named): string | OwnModel {
+  const { model = workloadOf(spec).model, definitions = BUILT_IN } = spec;
+  return typeof model === 'string' ? (definitions.models.get(model) ?? model) : model;
+}
+
+/** The user's files that a spec names. */
+export function filesOf({ definitions = BUILT_IN, ...spec }: Named): GivenFile[] {
+  const names = { ...spec, node: spec.options?.node };
+  return FILE_ROLES.flatMap(
+    (role) => definitions.files.find((file) => file.role === role && file.name === names[role]) ?? [],
+  );
+}
+
+function lookUp<T>(what: string, name: string, all: ReadonlyMap<string, T>): T {
+  const found = all.get(name);
+  if (found === undefined) throw new InputError(undefinedName(what, name, [...all.keys()]));
+  return found;
+}
+
+export function undefinedName(what: string, name: string, all: readonly string[]): string {
+  return isFileName(name)
+    ? `${name} is a file, and a spec alone may not run code: name it on the command line, too (ordeal run --${what} ${name})`
+    : unknownName(what, name, all);
+}
+
+const added = <T>(map: ReadonlyMap<string, T>, name: string, value: T) => new Map(map).set(name, value);
+
+/** Relative paths in the system resolve against `folder`. */
+export function withSystem(
+  definitions: Definitions,
+  name: string,
+  system: System | NodeDefinition,
+  folder: string,
+  file?: string,
+): Definitions {
+  const defined =
+    isNode(system) && file !== undefined
+      ? nodeSystem(system, file)
+      : hidingSecrets(userSystem(system as System, folder, file), system as System);
+  return { ...definitions, systems: added(definitions.systems, name, defined) };
+}
+
+export function withWorkload(definitions: Definitions, name: string, workload: Workload): Definitions {
+  return { ...definitions, workloads: added(definitions.workloads, name, knownWorkload(name, workload)) };
+}
+
+export function withModel(definitions: Definitions, name: string, model: Model): Definitions {
+  return { ...definitions, models: added<string | OwnModel>(definitions.models, name, ownModel(name, model)) };
+}
+
+export function withProgram(definitions: Definitions, name: string, words: readonly string[]): Definitions {
+  const programs = added(definitions.programs, name, words);
+  return { ...definitions, programs, systems: added(definitions.systems, 'maelstrom', maelstromWith(programs)) };
+}
+
+/** Whether a system file exports a node made with `defineNode`. */
+export function isNode(value: unknown): value is NodeDefinition {
+  return typeof value === 'object' && value !== null && 'start' in value;
+}

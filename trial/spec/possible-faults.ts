@@ -1,0 +1,86 @@
+/** Which faults a spec may ask for, on any machine and on this one. */
+
+import type { Fault } from '../../nemesis/fault.ts';
+import type { TrialSystem, WorldKind } from '../../systems/running-system.ts';
+import type { Equipment } from '../../world/machines.ts';
+import type { Capability } from '../../world/world.ts';
+import { InputError, unknownName } from '../input-error.ts';
+import type { Named } from './definitions.ts';
+import { systemOf } from './definitions.ts';
+import type { CompleteSpec, Spec } from './schema.ts';
+import { DEFAULT_FAULTS } from './schema.ts';
+import { faultsOf, onlyByName, refusalByMachine, refusalBySystem } from './system-faults.ts';
+
+type Tested = Named & Pick<Spec, 'world'> & { readonly nodes?: number };
+
+/** What "all" means: the faults that the system and this machine allow. */
+export function possibleFaults(spec: Tested): string[] {
+  const leftOut = leftOutOfAll(spec);
+  return [...faultsOf(systemOf(spec), spec.world).keys()].filter((name) => !leftOut.has(name));
+}
+
+/** The other faults, each with a reason that follows its name. */
+export function leftOutOfAll(spec: Tested): Map<string, string> {
+  const system = systemOf(spec);
+  const reasons = new Map<string, string>();
+  for (const [name, fault] of faultsOf(system, spec.world)) {
+    const reason = unfitting(fault, system, spec) ?? onlyByName(fault, system) ?? refusalByMachine(fault);
+    if (reason !== null) reasons.set(name, reason);
+  }
+  return reasons;
+}
+
+function unfitting(fault: Fault, system: TrialSystem, { world, nodes }: Tested): string | null {
+  if (nodes === 1 && fault.needs.includes('links')) return 'needs at least 2 nodes';
+  return refusalBySystem(fault, system, world, nodes, capabilitiesOf(system, world));
+}
+
+/** The default faults that this system gets, and those that it does not. Faults that need equipment are never a default. */
+export function defaultFaults(spec: Tested & Pick<Spec, 'workload'>): { taken: string[]; leftOut: string[] } {
+  const system = systemOf(spec);
+  const all = system.faults?.(spec.workload) ?? DEFAULT_FAULTS;
+  const taken = all.filter((name) => {
+    const fault = faultsOf(system, spec.world).get(name);
+    return fault !== undefined && fault.uses === undefined && unfitting(fault, system, spec) === null;
+  });
+  return { taken, leftOut: all.filter((name) => !taken.includes(name)) };
+}
+
+/** Throws InputError for a world that the system does not run in. */
+export function capabilitiesOf(system: TrialSystem, world: WorldKind): ReadonlySet<Capability> {
+  const capabilities = system.worlds[world];
+  if (capabilities !== undefined) return capabilities;
+  throw new InputError(
+    `the system "${system.name}" runs on ${Object.keys(system.worlds).join(' and ')} only, not with --world ${world}`,
+  );
+}
+
+type Faulted = Tested & Pick<CompleteSpec, 'system' | 'faults' | 'schedule'>;
+
+/** The kinds that a spec asks for or has scheduled. */
+function faultsIn(spec: Faulted): Fault[] {
+  const faults = faultsOf(systemOf(spec), spec.world);
+  return [...new Set([...spec.faults, ...spec.schedule.map(({ kind }) => kind)])].map((name) => {
+    const fault = faults.get(name);
+    if (fault === undefined) throw new InputError(unknownName('fault', name, [...faults.keys()]));
+    return fault;
+  });
+}
+
+/** Throws InputError for a fault that the system does not support. */
+export function refuseImpossibleFaults(spec: Faulted, capabilities?: ReadonlySet<Capability>): void {
+  const system = { ...systemOf(spec), name: spec.system };
+  for (const fault of faultsIn(spec)) {
+    const refusal = refusalBySystem(fault, system, spec.world, spec.nodes, capabilities);
+    if (refusal !== null) throw new InputError(`the fault "${fault.name}" ${refusal}`);
+  }
+}
+
+/** Throws InputError if this machine lacks some of it. Parsing does not check that, so a stored trial can be judged anywhere. */
+export function requireEquipment(spec: Faulted): Equipment[] {
+  return faultsIn(spec).flatMap((fault) => {
+    const refusal = refusalByMachine(fault);
+    if (refusal !== null) throw new InputError(`the fault "${fault.name}" ${refusal}`);
+    return fault.uses ?? [];
+  });
+}

@@ -1,0 +1,90 @@
+/** A spec is one record of everything that determines a trial. It is stored with the trial, so that the trial can be rerun. */
+
+import { z } from 'zod';
+import { scheduledFaultSchema } from '../../nemesis/schedule.ts';
+import { SEED_MAX } from '../../seed/draw.ts';
+import { raftSettingsSchema } from '../../systems/raft/settings.ts';
+import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
+import { WORLD_KINDS } from '../../systems/running-system.ts';
+import type { Defined, Definitions } from './definitions.ts';
+import { DEFAULT_RECOVERY_MS, DEFAULT_TIME_MS, RECOVERY_MAX_MS } from './timing.ts';
+
+export const DEFAULT_FAULTS = ['partition', 'kill', 'pause', 'clock'];
+
+export const specSchema = z.strictObject({
+  version: z.literal(1).default(1),
+  seed: z.number().int().min(0).max(SEED_MAX),
+  world: z.enum(WORLD_KINDS).default('processes'),
+  system: z.string().default(DEFAULT_SYSTEM),
+  /** The system's options, from `--set`. */
+  options: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])).optional(),
+  nodes: z.number().int().min(1).default(5),
+  /** Extra running nodes that a membership change can add. Defaults to 1 if a fault can destroy a node, and to 0 otherwise. */
+  spares: z.number().int().min(0).max(9).optional(),
+  workload: z.string().default('register'),
+  /** Judges the history in place of the workload's own model. */
+  model: z.string().optional(),
+  /** The promise to check: an isolation level, or `sequential`, `read-your-writes` or `monotonic-reads`. Commas separate several. */
+  expect: z.string().max(200).optional(),
+  /** Concurrent clients, each with at most one open operation. */
+  clients: z.number().int().min(1).max(1000).default(15),
+  /** Operations per second across all clients. With 0, each client continues as soon as it has an answer. */
+  ratePerSecond: z
+    .number()
+    .min(0)
+    .max(1_000_000)
+    .refine((rate) => rate === 0 || rate >= 0.01, 'too small, it must be 0 or at least 0.01')
+    .default(400),
+  /** Sends no request at all, to watch the nodes on their own. Such a trial cannot pass. */
+  idle: z.boolean().optional(),
+  keys: z.number().int().min(1).max(10_000).default(4),
+  operationsPerKey: z.number().int().min(1).max(1_000_000).default(500),
+  /** The share of operations that only read. Default: the workload's own mix. */
+  readPercent: z.number().int().min(1).max(99).optional(),
+  /** How long clients and faults run, excluding startup, healing and final reads. */
+  timeMs: z.number().int().min(100).max(86_400_000).default(DEFAULT_TIME_MS),
+  /** How much longer they may run if failovers are slow. By default, only a trial without a given `timeMs` has overtime. */
+  overtimeMs: z.number().int().min(0).max(3_600_000).optional(),
+  /** The shortest and the longest time that a drawn fault lasts. */
+  faultTimeMs: z
+    .tuple([z.number().int().min(1), z.number().int().max(28_800_000)])
+    .refine(([min, max]) => min <= max, 'the shorter time must come first')
+    .optional(),
+  /** How long a node's process may take to become ready. Default: the system's own limit. */
+  startMs: z.number().int().min(100).max(3_600_000).optional(),
+  operationTimeoutMs: z.number().int().min(10).max(600_000).default(1000),
+  faults: z.array(z.string()).default(DEFAULT_FAULTS),
+  /**
+   * If set, faults start together with the nodes, and clients start this many milliseconds later. If null, clients and faults both start
+   * once every client has connected.
+   */
+  clientsAfterMs: z.number().int().min(0).max(60_000).nullable().default(null),
+  /** While faults run, a client that is refused moves on to the next node. So clients gather at a leader whose followers do not forward. */
+  clientsMoveOn: z.boolean().optional(),
+  /** The fault schedule; null to generate it from the seed. */
+  schedule: z.array(scheduledFaultSchema).max(100_000).nullable().default(null),
+  /** If set, clients run only these operations. Each is a pair of client and zero-based sequence number. */
+  operations: z
+    .array(z.tuple([z.number().int().min(0), z.number().int().min(0).max(10_000_000)]))
+    .max(1_000_000)
+    .nullable()
+    .default(null),
+  /** How long the system may take to serve while no fault is active: in the preflight, after healing, and for a final read. */
+  recoveryMs: z.number().int().min(100).max(RECOVERY_MAX_MS).default(DEFAULT_RECOVERY_MS),
+  /** Fields that only the built-in cluster reads. */
+  ...raftSettingsSchema.shape,
+  check: z
+    .strictObject({
+      timeMs: z.number().int().min(1).max(86_400_000).default(60_000),
+      memoryMb: z.number().int().min(16).max(64_000).default(2000),
+      /** Check the replicas' invariants after every event (simulator only). If false, a violation must be visible to clients. */
+      invariants: z.boolean().default(true),
+    })
+    .prefault({}),
+});
+
+export type Spec = z.output<typeof specSchema> & { readonly spares: number; readonly definitions: Definitions };
+
+export type CompleteSpec = Spec & { readonly schedule: NonNullable<Spec['schedule']> };
+
+export type SpecInput = z.input<typeof specSchema> & Defined;
