@@ -24,7 +24,7 @@ describe('a spec', () => {
   });
 
   it.each([
-    [{ seed: 1, faults: ['partion'] }, /faults\.0: unknown fault "partion" \(did you mean "partition"\?\)/],
+    [{ seed: 1, faults: ['partion'] }, /faults: unknown fault "partion" \(did you mean "partition"\?\)/],
     [{ seed: 1, workload: 'registre' }, /did you mean "register"/],
     [{ seed: 1, bugs: ['leader-local-reed'] }, /leader-local-read/],
     [
