@@ -7,10 +7,11 @@
 import type { Bug } from '../cluster/bugs/bug.ts';
 import { BUGS } from '../cluster/bugs/catalogue.ts';
 import { plural } from '../reports/wording.ts';
-import { hunt, startHunters } from '../series/hunt/hunt.ts';
+import { localHunters, runHunt } from '../series/hunt/hunt.ts';
 import { scenarioSpec } from '../series/hunt/scenario-spec.ts';
-import type { SeedFinding } from '../series/hunt/task.ts';
+import { Runner } from '../series/runner.ts';
 import { shrinkSpec } from '../series/shrink/shrink.ts';
+import type { TrialSummary } from '../series/summary.ts';
 import { provenance } from '../trial/provenance.ts';
 
 const TIME_MS = 5000;
@@ -24,14 +25,15 @@ interface Found {
   readonly cpuMs: number;
 }
 
-const hunters = startHunters();
+const runner = new Runner();
 
 /** The first seed that shows the bug itself, or null if none of `seeds` does. */
-async function firstFind(bug: Bug, invariants: boolean): Promise<(Found & { readonly find: SeedFinding }) | null> {
-  const options = { from: 1, seedsMax: seeds, budgetMs: null, timeMs: TIME_MS, keepGoing: false, invariants };
-  const { finds, firstFind: effort } = await hunt(hunters, { ...options, bugs: [bug.name] });
-  const [find] = finds;
-  return find === undefined || effort === null ? null : { bug, seed: find.seed, cpuMs: effort.cpuMs, find };
+async function firstFind(bug: Bug, invariants: boolean): Promise<(Found & { readonly find: TrialSummary }) | null> {
+  const hunt = { hunted: { check: { invariants } }, bugs: [bug.name], timeMs: TIME_MS };
+  const endsAt = ({ oracle }: TrialSummary): boolean => invariants || oracle?.violation === 'linearizability';
+  const { finds } = await runHunt(hunt, localHunters(hunt, runner), { from: 1, seedsMax: seeds, endsAt });
+  const [find, effort] = [...finds].find(([trial]) => endsAt(trial)) ?? [];
+  return find === undefined || effort === undefined ? null : { bug, seed: find.seed, cpuMs: effort.cpuMs, find };
 }
 
 const wanted = BUGS.filter(({ name }) => only === undefined || only.includes(name));
@@ -55,11 +57,11 @@ for (const bug of wanted) {
   const { seed, find } = first;
   if (find.oracle === null) throw new Error(`seed ${seed} of ${bug.name} failed without an oracle`);
   const spec = scenarioSpec(seed, { bugs: [bug.name], timeMs: TIME_MS });
-  const small = await shrinkSpec(spec, { oracle: find.oracle, budgetMs: shrinkMs });
+  const small = await shrinkSpec(spec, { runner, oracle: find.oracle, budgetMs: shrinkMs });
   if (small === null) throw new Error(`seed ${seed} of ${bug.name} did not fail again`);
   sizes.push(small.after);
 }
-await hunters.close();
+await runner.close();
 
 const names = (bugs: readonly { readonly name: string }[]): string => bugs.map(({ name }) => `\`${name}\``).join(', ');
 const median = (numbers: readonly number[]): number =>

@@ -25,8 +25,8 @@ for (const stream of [process.stdout, process.stderr])
     if (error.code !== 'EPIPE') throw error;
     process.exit(141);
   });
-const { main } = await import(await program());
-process.exitCode = await main(process.argv.slice(2));
+const { start } = await import(await program());
+process.exitCode = await start();
 // Timers or sockets that a user's file left open must not keep the process alive after its output is written.
 setInterval(() => process.stdout.writableLength === 0 && process.exit(), 1000).unref();
 

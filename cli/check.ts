@@ -26,8 +26,9 @@ import { InputError, unknownName } from '../trial/input-error.ts';
 import { CONFIG_FILE, projectRoot } from '../trial/project/root.ts';
 import { expectationsIn } from '../trial/spec/expect.ts';
 import { isFileName } from '../trial/spec/file-name.ts';
+import { appendingFlag } from '../trial/spec/flag-values.ts';
 import { unwritable, writeWhole } from '../trial/write-file.ts';
-import { appendingFlag, columnsFlag, jsonFlag, positiveDurationFlag, positiveFlag } from './flags.ts';
+import { columnsFlag, jsonFlag, positiveDurationFlag, positiveFlag } from './flags.ts';
 import { complain, print, printJson, say } from './print.ts';
 
 interface CheckFlags {

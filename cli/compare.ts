@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Command } from 'commander';
-import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
+import type { Store } from '../history/store/store.ts';
 import { openStore } from '../history/store/store.ts';
 import { type ComparedTrial, comparedTrial } from '../reports/comparison/compared-trial.ts';
 import { renderComparison } from '../reports/comparison/page.ts';
@@ -12,26 +12,28 @@ import { duration } from '../reports/times.ts';
 import { count } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { comparisonSpecs, contestantOf } from '../series/compare/compare.ts';
+import type { Runner } from '../series/runner.ts';
+import { runSeries } from '../series/series.ts';
+import type { TrialEvent, TrialSummary } from '../series/summary.ts';
+import { Tally } from '../series/tally.ts';
 import { InputError } from '../trial/input-error.ts';
-import { runTrial } from '../trial/run.ts';
-import { BUILT_IN, systemOf, workloadOf } from '../trial/spec/definitions.ts';
-import { isFileName } from '../trial/spec/file-name.ts';
-import { withFile } from '../trial/spec/user-files.ts';
+import type { ProjectFlags } from '../trial/project/project.ts';
+import { specFieldsOf, useProjectFor } from '../trial/project/project.ts';
+import { systemOf, workloadOf } from '../trial/spec/definitions.ts';
+import { flagsOf } from '../trial/spec/fields.ts';
+import { requireEquipment } from '../trial/spec/possible-faults.ts';
+import type { CompleteSpec } from '../trial/spec/schema.ts';
+import { freshSeed } from '../trial/spec/spec.ts';
 import { trialData } from '../trial/trial-report.ts';
-import { onEnding } from './ending.ts';
-import { DEFAULT_STORE, durationFlag, integerFlag, listFlag } from './flags.ts';
-import { print, printJson, say } from './print.ts';
+import { DEFAULT_STORE, storeWords } from './flags.ts';
+import { interruptible } from './interruptible.ts';
+import { runInNetwork } from './network.ts';
+import { complain, print, printJson, say } from './print.ts';
 import { progressLine } from './progress.ts';
-import { expandFaults, freshSeed } from './run.ts';
+import { configOption } from './project-flags.ts';
+import { givenFields, withFields } from './spec-flags.ts';
 
-interface CompareFlags {
-  readonly workload: string;
-  readonly faults?: string[];
-  readonly time?: number;
-  readonly nodes?: number;
-  readonly clients?: number;
-  readonly rate?: number;
-  readonly seed?: number;
+interface CompareFlags extends ProjectFlags {
   readonly store: string;
   readonly json?: boolean;
   readonly quiet?: boolean;
@@ -49,16 +51,21 @@ Name each system as for ordeal run --system, with any --set options after a colo
 all trials: violation (1), then broken (4), unknown (2), vacuous (3), pass (0).`;
 
 export function compareCommand(finished: (exitCode: number) => void): Command {
-  return new Command('compare')
+  const command = new Command('compare')
     .description('run the same trial on several systems or settings, and show side by side what each lost')
     .argument('<system...>', 'at least two: raft, etcd, redis:wait=1, ./store.js')
-    .option('--workload <name>', 'what clients do: a name or a file of your own', 'set')
-    .option('--faults <list>', 'kinds of faults, "all" or "none" (default: the leader is cut off once)', listFlag)
-    .option('--time <duration>', 'how long clients and faults run (default: 12s)', durationFlag)
-    .option('--nodes <n>', 'size of each cluster (default: the smallest default among the systems)', integerFlag)
-    .option('--clients <n>', 'concurrent clients (default: 15)', integerFlag)
-    .option('--rate <n>', 'total operations per second; 0: as fast as possible (default: 400)', integerFlag)
-    .option('--seed <n>', 'random seed (default: a new one, which is printed)', integerFlag)
+    .addOption(configOption());
+  return withFields(command, {
+    workload: 'what clients do: a name or a file of your own (default: the one in ordeal.yaml, or set)',
+    model: true,
+    expect: 'the promise required to pass, as for run',
+    faults: 'kinds of faults, "all" or "none" (default: the leader is cut off once)',
+    timeMs: 'how long clients and faults run (default: 12s)',
+    nodes: 'size of each cluster (default: the smallest default among the systems)',
+    clients: true,
+    ratePerSecond: true,
+    seed: true,
+  })
     .option('--store <dir>', 'directory of the store and its reports', DEFAULT_STORE)
     .option('--json', 'print one JSON object instead of text')
     .option('--quiet', 'no progress on standard error')
@@ -68,88 +75,69 @@ export function compareCommand(finished: (exitCode: number) => void): Command {
 
 async function compare(names: readonly string[], flags: CompareFlags): Promise<number> {
   if (names.length < 2) throw new InputError('there is nothing to compare: name at least two systems');
-  const contestants = names.map(contestantOf);
-  let definitions = BUILT_IN;
-  for (const { system } of contestants)
-    if (isFileName(system)) definitions = await withFile(definitions, 'system', system);
-  if (isFileName(flags.workload)) definitions = await withFile(definitions, 'workload', flags.workload);
-  const { workload, clients, nodes, time = TIME_MS } = flags;
-  const seed = flags.seed ?? freshSeed();
-  const specs = comparisonSpecs(contestants, {
-    seed,
-    definitions,
-    workload,
-    timeMs: time,
-    ...(nodes !== undefined && { nodes }),
-    ...(clients !== undefined && { clients }),
-    ...(flags.rate !== undefined && { ratePerSecond: flags.rate }),
-    ...(flags.faults !== undefined && { faults: expandFaults(flags.faults) }),
-  });
-  const [first] = specs;
-  if (first === undefined) throw new Error('no specs');
+  const { tested, network } = await useProjectFor(names.map(contestantOf), flags);
+  const inNetwork = await runInNetwork(network);
+  if (inNetwork !== null) return inNetwork;
+  const given = { seed: freshSeed(), ...givenFields(flags), workload: tested[0]?.workload ?? 'set' };
+  const specs = comparisonSpecs(tested.map(specFieldsOf), { timeMs: TIME_MS, ...given });
+  for (const spec of specs) requireEquipment(spec);
+  const [first] = specs as [CompleteSpec];
+  const { seed, workload, nodes, clients, timeMs } = first;
   const store = openStore(flags.store, 'write');
-  const interrupt = new AbortController();
-  const stopListening = onEnding(() => interrupt.abort());
   try {
-    const trials: ComparedTrial[] = [];
-    for (const [at, spec] of specs.entries()) {
-      const name = names[at] as string;
-      const line = progressLine(process.stderr);
-      if (!flags.quiet) say(`${systemWords(name)} (${at + 1} of ${specs.length}), seed ${seed}\n`);
-      const { id, interrupted, reportPath } = await runTrial(spec, {
-        store,
-        signal: interrupt.signal,
-        ...(flags.quiet ? {} : { onProgress: line.update }),
-      });
-      line.clear();
-      if (interrupted) return EXIT_INTERRUPTED;
-      const report = reportPath === null ? null : path.basename(reportPath);
-      trials.push(
-        comparedTrial({ name, summary: systemOf(spec).summary }, trialData(store, id), report, spec.timeMs * 1e6),
-      );
-    }
-    const page = path.join(store.directory, 'reports', `compare-${trials[0]?.trial}.html`);
-    writeFileSync(
-      page,
-      renderComparison({
-        trials,
-        seed,
-        nodes: first.nodes,
-        clients: first.clients,
-        timeMs: first.timeMs,
-        workload: { name: workload, summary: workloadOf(first).summary },
-        command: ordealCommand('compare', ...names, ...givenFlags(flags), '--seed', seed),
-      }),
+    const { tally, trials } = await interruptible({ showsOutput: true }, (runner, signal) =>
+      runAll(names, specs, flags, { runner, signal, store }),
     );
+    if (tally.interrupted || trials.length === 0) return tally.exitCode;
+    const page = path.join(store.directory, 'reports', `compare-${trials[0]?.trial}.html`);
+    const config = flags.config === undefined ? [] : ['--config', flags.config];
+    const command = ordealCommand('compare', ...names, ...flagsOf(given), ...config, ...storeWords(flags.store));
+    const tried = { name: workload, summary: workloadOf(first).summary };
+    writeFileSync(page, renderComparison({ trials, seed, nodes, clients, timeMs, workload: tried, command }));
     if (flags.json) printJson(asJson(trials, page, seed, workload));
     else print(asText(trials, page));
-    return exitCodeOf(worstOf(trials.map(({ outcome }) => outcome)));
+    return tally.exitCode;
   } finally {
-    stopListening();
     store.close();
   }
 }
 
-/** The command-line arguments needed to repeat this comparison. */
-function givenFlags({
-  workload,
-  faults,
-  time,
-  nodes,
-  clients,
-  rate,
-  store,
-}: CompareFlags): readonly (string | number)[] {
-  const given = {
-    '--workload': workload,
-    '--faults': faults?.join(),
-    '--time': time === undefined ? undefined : `${time}ms`,
-    '--nodes': nodes,
-    '--clients': clients,
-    '--rate': rate,
-    '--store': store === DEFAULT_STORE ? undefined : store,
+/** One trial at a time, because their latencies are compared. */
+async function runAll(
+  names: readonly string[],
+  specs: readonly CompleteSpec[],
+  { quiet }: CompareFlags,
+  { runner, signal, store }: { runner: Runner; signal: AbortSignal; store: Store },
+) {
+  const trials: ComparedTrial[] = [];
+  const tally = new Tally({ needed: specs.length });
+  let line = progressLine(process.stderr);
+  function* announced(): Generator<CompleteSpec> {
+    for (const [at, spec] of specs.entries()) {
+      if (!quiet) say(`${systemWords(names[at] as string)} (${at + 1} of ${specs.length}), seed ${spec.seed}\n`);
+      line = progressLine(process.stderr);
+      yield spec;
+    }
+  }
+  const onTrial = ({ stored, summary }: TrialSummary): void => {
+    const [name, spec] = [names[tally.trials - 1] as string, specs[tally.trials - 1] as CompleteSpec];
+    line.clear();
+    if (stored === undefined) complain(`the trial of ${name} is broken: ${summary}`);
+    else {
+      const report = stored.reportPath === null ? null : path.basename(stored.reportPath);
+      trials.push(
+        comparedTrial(
+          { name, summary: systemOf(spec).summary },
+          trialData(store, stored.id),
+          report,
+          spec.timeMs * 1e6,
+        ),
+      );
+    }
   };
-  return Object.entries(given).flatMap(([flag, value]) => (value === undefined ? [] : [flag, value]));
+  const onEvent = (event: TrialEvent): void => void ('progress' in event && !quiet && line.update(event.progress));
+  await runSeries(announced(), runner.executor('processes', { store, onEvent }), { tally, signal, onTrial });
+  return { tally, trials };
 }
 
 function asText(trials: readonly ComparedTrial[], page: string): string {

@@ -12,8 +12,8 @@ import { subjectOf } from '../series/repeat/resolve-input.ts';
 import { InputError } from '../trial/input-error.ts';
 import { openProject, type ProjectFlags } from '../trial/project/project.ts';
 import { loadTrial } from '../trial/project/recorded.ts';
-import { onEnding } from './ending.ts';
 import { DEFAULT_STORE, positiveFlag } from './flags.ts';
+import { interruptible } from './interruptible.ts';
 import { runInNetwork } from './network.ts';
 import { complain, print, say } from './print.ts';
 import { withRerunFlags } from './project-flags.ts';
@@ -91,23 +91,18 @@ async function run(flags: CorpusFlags): Promise<number> {
     opened ??= openStore(flags.store, 'write');
     return opened;
   };
-  const interrupt = new AbortController();
-  const stopListening = onEnding(() => interrupt.abort());
-  const outcomes: TrialOutcome[] = [];
-  try {
+  return interruptible({ showsOutput: true }, async (runner, signal) => {
+    const outcomes: TrialOutcome[] = [];
     for (const entry of entries) {
-      const { outcome, sentence, trial } = await checkEntry(entry, { store, signal: interrupt.signal });
-      if (interrupt.signal.aborted) return EXIT_INTERRUPTED;
+      const { outcome, isMissed, sentence, trial } = await checkEntry(entry, { runner, store, signal });
+      if (signal.aborted && outcome !== 'violation') break;
       // A planted bug that is no longer found exits with 1, too.
-      outcomes.push(outcome === 'broken' && trial === null ? 'violation' : outcome);
+      outcomes.push(isMissed ? 'violation' : outcome);
       print(
         outcome === 'pass' ? `as expected  ${oneLine(entry.name)}: ${sentence}\n` : `WRONG  ${oneLine(sentence)}\n`,
       );
       if (trial?.reportPath) print(`  report  ${trial.reportPath}\n`);
     }
-    return exitCodeOf(worstOf(outcomes));
-  } finally {
-    stopListening();
-    opened?.close();
-  }
+    return signal.aborted && !outcomes.includes('violation') ? EXIT_INTERRUPTED : exitCodeOf(worstOf(outcomes));
+  }).finally(() => opened?.close());
 }

@@ -8,6 +8,17 @@ const LOOKED_EVERY_MS = 250;
 /** Ctrl-C arrives twice, from the terminal and from npm. Signals this close together count as one request. */
 const SAME_WISH_MS = 1000;
 
+/** Names the process that supervises this one. */
+export const SUPERVISOR = 'ORDEAL_SUPERVISOR';
+
+function tellSupervisor(): void {
+  try {
+    if (process.env[SUPERVISOR] !== undefined) process.kill(Number(process.env[SUPERVISOR]), 'SIGUSR2');
+  } catch {
+    // It has already exited.
+  }
+}
+
 /**
  * Calls back on the first shutdown request and exits immediately on the second. Returns a function that stops listening. npx and `npm run`
  * start the command in a shell and send SIGTERM only to that shell. If the shell's exit did not count as a request, the command would run
@@ -22,6 +33,7 @@ export function onEnding(callback: () => void): () => void {
     if (toldAt !== null && now - toldAt > SAME_WISH_MS) process.exit(EXIT_INTERRUPTED);
     if (toldAt !== null) return;
     toldAt = now;
+    tellSupervisor();
     // The terminal or the reader of a pipe may be gone by now, which must not cut the clean-up short.
     for (const stream of [process.stdout, process.stderr]) stream.removeAllListeners('error').on('error', () => {});
     // Node aborts at its exit if it cannot restore the settings of a terminal that it still has open.

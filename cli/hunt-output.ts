@@ -1,25 +1,24 @@
 /** Formats a hunt's results: as text, as one row per planted bug, or as JSON. */
 
+import { plural, shortened } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
-import { type HuntOptions, type HuntResult, type HuntTotals, outcomeOfHunt } from '../series/hunt/hunt.ts';
-import { OVERLOADED } from '../series/hunt/hunters.ts';
+import type { Hunt, HuntLimits } from '../series/hunt/hunt.ts';
+import { huntCommandOf } from '../series/hunt/hunt.ts';
 import type { KeptFind, SmallTrial } from '../series/hunt/keep-finds.ts';
 import type { ProcessPlan } from '../series/hunt/processes/plan.ts';
-import type { SeedFinding } from '../series/hunt/task.ts';
-import type { WorldKind } from '../systems/running-system.ts';
+import type { KeptTrial } from '../series/keep.ts';
+import type { TrialSize } from '../series/shrink/shrink.ts';
+import type { TrialSummary } from '../series/summary.ts';
+import type { Effort, Tally } from '../series/tally.ts';
 import type { ProjectFlags } from '../trial/project/project.ts';
 import { offersOf, plantedBugs } from '../trial/spec/choices.ts';
 import { describeOracle } from '../trial/verdict/oracle.ts';
 import { storeWords } from './flags.ts';
+import { validityOf } from './run-output.ts';
 
 export interface HuntFlags extends ProjectFlags {
-  readonly world?: WorldKind;
   readonly queue?: string;
-  readonly nodes?: number;
-  readonly faults?: string[];
-  readonly startTime?: number;
-  readonly recoveryTime?: number;
   readonly seeds?: number;
   readonly budget?: number;
   readonly from: number;
@@ -35,7 +34,19 @@ export interface HuntFlags extends ProjectFlags {
   readonly quiet?: boolean;
 }
 
+export interface HuntResult {
+  readonly hunt: Hunt;
+  readonly tally: Tally;
+  /** The hunt's work, without storing and shrinking. */
+  readonly effort: Effort;
+  /** Both in the order of their seeds. */
+  readonly finds: readonly TrialSummary[];
+  readonly spoiled: readonly TrialSummary[];
+  readonly kept: readonly KeptFind[];
+}
+
 const ROW_INDENT = 30;
+const SPOILED_SHOWN_MAX = 5;
 
 export function describePlan({ workloads, sizes, faults, leftOut }: ProcessPlan): string {
   const lines = [
@@ -53,28 +64,25 @@ function leftOutLines(leftOut: ProcessPlan['leftOut']): string[] {
 }
 
 /** Formats the progress line. It shows only counts, so that nobody mistakes it for a verdict. */
-export function describeProgress({ seeds, wallMs, outcomes, crashes }: HuntTotals): string {
-  const { violation } = outcomes;
-  return `${counted(seeds, 'seed')} in ${duration(wallMs / 1000)}, ${counted(violation, 'violation')}, ${counted(crashes, 'crash')}`;
+export function describeProgress({ effort: { trials, wallMs }, finds }: Tally): string {
+  const crashes = [...finds.keys()].filter(({ oracle }) => oracle?.violation === 'crash').length;
+  return `${plural(trials, 'seed')} in ${duration(wallMs / 1000)}, ${plural(finds.size, 'violation')}, ${plural(crashes, 'crash', 'crashes')}`;
 }
 
 /** The speed of a hunt on a queue, and the seeds and time that are left. */
-export function describeRest({ seeds, wallMs }: HuntTotals, { seedsMax, budgetMs }: HuntOptions): string {
+export function describeRest({ effort: { trials, wallMs } }: Tally, { seedsMax, budgetMs = null }: HuntLimits): string {
   const left = [
-    ...(seedsMax === null ? [] : [counted(seedsMax - seeds, 'seed')]),
+    ...(seedsMax === null ? [] : [plural(seedsMax - trials, 'seed')]),
     ...(budgetMs === null ? [] : [duration(Math.max(0, budgetMs - wallMs) / 1000)]),
   ];
-  return `${((1000 * seeds) / wallMs).toFixed(1)} trials/s, ${left.join(' or ')} left`;
+  return `${((1000 * trials) / wallMs).toFixed(1)} trials/s, ${left.join(' or ')} left`;
 }
 
-function describeTotals({ seeds, wallMs, virtualNs, operations, outcomes }: HuntTotals, onProcesses: boolean): string {
-  const perSecond = (seeds / Math.max(0.001, wallMs / 1000)).toFixed(1);
-  const work = onProcesses ? counted(operations, 'operation') : `${duration(virtualNs / 1e9)} of virtual time`;
-  return `${counted(seeds, 'seed')} in ${duration(wallMs / 1000)} (${perSecond}/s), ${work}, ${counted(outcomes.violation, 'violation')}`;
-}
-
-function counted(count: number, what: string): string {
-  return `${count} ${what}${count === 1 ? '' : what.endsWith('sh') ? 'es' : 's'}`;
+function describeTotals({ effort: { trials, wallMs, virtualNs }, tally, hunt }: HuntResult): string {
+  const perSecond = (trials / Math.max(0.001, wallMs / 1000)).toFixed(1);
+  const work =
+    hunt.plan === undefined ? `${duration(virtualNs / 1e9)} of virtual time` : plural(tally.operations, 'operation');
+  return `${plural(trials, 'seed')} in ${duration(wallMs / 1000)} (${perSecond}/s), ${work}, ${plural(tally.finds.size, 'violation')}`;
 }
 
 function duration(seconds: number): string {
@@ -82,150 +90,112 @@ function duration(seconds: number): string {
   return seconds < 7200 ? `${(seconds / 60).toFixed(1)} min` : `${(seconds / 3600).toFixed(1)} h`;
 }
 
-export function asText(
-  result: HuntResult,
-  kept: readonly KeptFind[],
-  bugs: readonly string[],
-  flags: HuntFlags,
-  plan?: ProcessPlan,
-): string {
+export function asText(result: HuntResult, flags: HuntFlags): string {
+  const { tally, hunt, finds, spoiled, kept } = result;
+  const { plan } = hunt;
   const lines = [
-    `${outcomeOfHunt(result).toUpperCase()}  ${describeTotals(result, plan !== undefined)}${result.interrupted ? ', interrupted' : ''}`,
+    `${tally.outcome.toUpperCase()}  ${describeTotals(result)}${tally.interrupted ? ', interrupted' : ''}`,
   ];
-  for (const find of result.finds) {
+  if (tally.outcome === 'vacuous' && tally.outcomes.pass > 0)
+    lines.push(
+      `  untested ${tally.untested.join(', ')}: took effect in no trial that passed; hunt longer, or choose the faults with --faults`,
+    );
+  for (const find of finds) {
     const stored = kept.find((candidate) => candidate.find === find);
-    lines.push(...findLines(find, stored, bugs, flags));
+    lines.push(`  seed ${find.seed}: ${stored?.sentence ?? describeFinding(find)}`);
+    lines.push(
+      ...(stored === undefined ? [`    again    ${huntAgain(find, hunt, flags)}`] : trialLines(stored.trial, flags)),
+    );
     if (stored?.small != null) lines.push(...smallLines(stored.small, flags));
   }
-  for (const one of result.spoiled) {
+  for (const one of spoiled.filter((some, at) => at < SPOILED_SHOWN_MAX || kept[0]?.find === some)) {
     const report = kept.find(({ find }) => find === one)?.trial.reportPath;
     lines.push(
       `  seed ${one.seed} ended ${one.outcome}: ${oneLine(one.summary)}`,
       ...(report ? [`    report   ${report}`] : []),
     );
   }
-  if (flags.queue !== undefined && result.seeds === 0) lines.push('  no worker finished a trial');
-  const { pass, vacuous, violation, unknown, broken } = result.outcomes;
+  if (flags.queue !== undefined && tally.trials === 0) lines.push('  no worker finished a trial');
+  const { pass, vacuous, violation, unknown, broken } = tally.outcomes;
   lines.push(
     `  outcomes ${violation} violation, ${broken} broken, ${unknown} unknown, ${vacuous} vacuous, ${pass} pass`,
   );
-  const causes = Object.entries(result.vacuous).sort(([, a], [, b]) => b - a);
-  if (result.finds.length === 0 || flags.keepGoing)
-    for (const [cause, seeds] of causes.slice(0, 3))
-      lines.push(`  vacuous  ${counted(seeds, 'seed')}${seeds > 1 ? ', such as' : ''}: ${oneLine(cause)}`);
-  if (plan !== undefined) return `${[...lines, ...processLines(result, plan)].join('\n')}\n`;
-  const known = offersOf(flags.system).marks ?? [];
-  const missing = known.filter((name) => !result.marks.has(name));
   // Coverage is meaningless if the hunt stopped at its first failure.
-  if (known.length > 0 && (result.finds.length === 0 || flags.keepGoing))
+  const isWhole = finds.length === 0 || flags.keepGoing;
+  for (const { text, trials } of isWhole
+    ? [...tally.vacuous.values()].sort((a, b) => b.trials - a.trials).slice(0, 3)
+    : [])
+    lines.push(`  vacuous  ${plural(trials, 'seed')}${trials > 1 ? ', such as' : ''}: ${oneLine(text)}`);
+  const known = plan === undefined && isWhole ? (offersOf(flags.system).marks ?? []) : [];
+  const missing = known.filter((name) => !tally.marks.has(name));
+  if (known.length > 0)
     lines.push(
       `  reached  ${known.length - missing.length} of ${known.length} rare states of the cluster${missing.length > 0 ? `; not ${missing.join(', ')}` : ''}`,
+    );
+  if (tally.outcome === 'pass') {
+    const untested = [...(plan === undefined ? tally.idle.keys() : [...plan.workloads, ...plan.faults])].filter(
+      (name) => !tally.tested.has(name),
+    );
+    if (untested.length > 0)
+      lines.push(`  untested ${untested.join(', ')}: in no trial that passed; a longer hunt may reach them`);
+    lines.push(...leftOutLines(plan?.leftOut ?? {}));
+  }
+  if (tally.overloaded > 0)
+    lines.push(
+      `  note     the machine was overloaded during ${plural(tally.overloaded, 'trial')}; a missed deadline there counts only if it recurs alone`,
     );
   return `${lines.join('\n')}\n`;
 }
 
-/** What a hunt on processes did not prove. */
-function processLines(result: HuntResult, { workloads, faults, leftOut }: ProcessPlan): string[] {
-  const overloaded = result.marks.get(OVERLOADED)?.seeds ?? 0;
-  const untested = [...workloads, ...faults].filter((name) => !result.marks.has(name));
-  const lines: string[] = [];
-  if (outcomeOfHunt(result) === 'pass' && untested.length > 0)
-    lines.push(`  untested ${untested.join(', ')}: in no trial that passed; a longer hunt may reach them`);
-  if (outcomeOfHunt(result) === 'pass') lines.push(...leftOutLines(leftOut));
-  if (overloaded > 0)
-    lines.push(
-      `  note     the machine was overloaded during ${counted(overloaded, 'trial')}; missed deadlines there do not count as violations`,
-    );
-  return lines;
-}
-
 function smallLines({ trial, before, after, minimal, scenario }: SmallTrial, flags: HuntFlags): string[] {
-  const lines = [
-    `  shrunk from ${counted(before.operations, 'operation')} and ${counted(before.faults, 'fault')} to ` +
-      `${counted(after.operations, 'operation')} and ${counted(after.faults, 'fault')}` +
-      (minimal ? '' : ' (shrinking ran out of time)'),
+  return [
+    `  shrunk from ${describeSize(before)} to ${describeSize(after)}${minimal ? '' : ' (shrinking ran out of time)'}`,
     ...(scenario === undefined ? [] : [`    scenario ${oneLine(scenario)}`]),
-    `    trial    ${trial.id}`,
+    ...trialLines(trial, flags),
   ];
-  if (trial.reportPath !== null) lines.push(`    report   ${trial.reportPath}`);
-  return [...lines, `    again    ${reproCommand(trial.id, flags)}`];
 }
 
-function findLines(
-  find: SeedFinding,
-  stored: KeptFind | undefined,
-  bugs: readonly string[],
-  flags: HuntFlags,
-): string[] {
-  const trial = stored?.trial;
-  const lines = [`  seed ${find.seed}: ${stored?.sentence ?? describeFinding(find)}`];
-  if (trial === undefined) return [...lines, `    again    ${huntAgain(find, bugs, flags)}`];
-  lines.push(`    trial    ${trial.id}`);
-  if (trial.reportPath !== null) lines.push(`    report   ${trial.reportPath}`);
-  return [...lines, `    again    ${reproCommand(trial.id, flags)}`];
+const describeSize = ({ operations, faults }: TrialSize): string =>
+  `${plural(operations, 'operation')} and ${plural(faults, 'fault')}`;
+
+function trialLines({ id, reportPath }: KeptTrial, flags: HuntFlags): string[] {
+  return [
+    `    trial    ${id}`,
+    ...(reportPath === null ? [] : [`    report   ${reportPath}`]),
+    `    again    ${reproCommand(id, flags)}`,
+  ];
 }
 
 /** The command that reruns a failing seed whose trial was not stored. */
-function huntAgain({ seed }: SeedFinding, bugs: readonly string[], flags: HuntFlags): string {
-  const bug = bugs.length === 0 ? [] : ['--bug', bugs.join()];
-  const named = (
-    ['config', 'world', 'system', 'node', 'network', 'nodes', 'faults', 'workload', 'model', 'expect'] as const
-  ).flatMap((name) => {
-    const value = flags[name];
-    return value === undefined ? [] : [`--${name}`, String(value)];
-  });
-  const set = Object.entries(flags.set ?? {}).flatMap(([name, value]) => ['--set', `${name}=${value}`]);
-  const time = flags.time === undefined ? [] : ['--time', `${flags.time}ms`];
-  return ordealCommand(
-    'hunt',
-    '--from',
-    seed,
-    '--seeds',
-    1,
-    ...named,
-    ...set,
-    ...bug,
-    ...time,
-    ...storeWords(flags.store),
+function huntAgain({ seed }: TrialSummary, hunt: Hunt, { config, network, store }: HuntFlags): string {
+  const named = Object.entries({ '--config': config, '--network': network }).flatMap(([flag, value]) =>
+    value ? [flag, value] : [],
   );
-}
-
-function shortened(text: string, length: number): string {
-  return text.length <= length ? text : `${text.slice(0, length - 1)}…`;
+  return huntCommandOf(hunt, seed, 1, ...named, ...storeWords(store));
 }
 
 function reproCommand(trial: string, { store }: HuntFlags): string {
   return ordealCommand('repro', trial, ...storeWords(store));
 }
 
-function describeFinding(find: SeedFinding): string {
+function describeFinding(find: TrialSummary): string {
   const oracle = find.oracle === null ? find.outcome : describeOracle(find.oracle);
   return `${oracle}${find.shape === null || find.oracle?.invariant != null ? '' : ` (${find.shape})`}: ${find.summary}`;
 }
 
 /** One row of the output of `--bug all`. */
-export function asRow(
-  result: HuntResult,
-  kept: readonly KeptFind[],
-  bugs: readonly string[],
-  flags: HuntFlags,
-): string {
-  const [find] = result.finds;
-  const missed = result.interrupted ? 'interrupted before anything was found' : 'not found';
+export function asRow({ hunt, tally, finds: [find], kept: [stored] }: HuntResult, flags: HuntFlags): string {
+  const missed = tally.interrupted ? 'interrupted before anything was found' : 'not found';
   const found = find === undefined ? missed : `seed ${find.seed}, ${shortened(describeFinding(find), 100)}`;
-  const after = result.firstFind === null ? '' : `after ${duration(result.firstFind.wallMs / 1000)}: `;
-  const [stored] = kept;
-  const row = `${bugs.join(',').padEnd(ROW_INDENT)} ${after}${found} (${result.finds.length} of ${counted(result.seeds, 'seed')})\n`;
-  if (stored === undefined)
-    return find === undefined ? row : `${row}${' '.repeat(ROW_INDENT)} again: ${huntAgain(find, bugs, flags)}\n`;
-  const { small: shrunk } = stored;
-  const { trial } = shrunk ?? stored;
+  const [first] = tally.finds.values();
+  const after = first === undefined ? '' : `after ${duration(first.wallMs / 1000)}: `;
+  const row = `${hunt.bugs.join(',').padEnd(ROW_INDENT)} ${after}${found} (${tally.finds.size} of ${plural(tally.trials, 'seed')})\n`;
+  if (find === undefined) return row;
+  const small = stored?.small ?? null;
   const size =
-    shrunk === null
-      ? ''
-      : `, ${counted(shrunk.after.operations, 'operation')} and ${counted(shrunk.after.faults, 'fault')}` +
-        (shrunk.minimal ? '' : ' (shrinking ran out of time)');
-  return `${row}${' '.repeat(ROW_INDENT)} again: ${reproCommand(trial.id, flags)}${size}\n`;
+    small === null ? '' : `, ${describeSize(small.after)}${small.minimal ? '' : ' (shrinking ran out of time)'}`;
+  const again = stored === undefined ? huntAgain(find, hunt, flags) : reproCommand((small ?? stored).trial.id, flags);
+  return `${row}${' '.repeat(ROW_INDENT)} again: ${again}${size}\n`;
 }
 
 /**
@@ -233,23 +203,23 @@ export function asRow(
  * interrupt skipped or shortened its hunt.
  */
 export function summaryOfAll(
-  hunted: readonly { bugs: readonly string[]; result: HuntResult }[],
+  hunted: readonly HuntResult[],
   asked: readonly (readonly string[])[],
   system?: string,
 ): string {
-  const names = (some: typeof hunted): string => some.map(({ bugs }) => bugs.join()).join(', ');
-  const isFound = ({ result }: (typeof hunted)[number]): boolean => result.finds.length > 0;
-  const isControl = ({ bugs }: (typeof hunted)[number]): boolean =>
+  const names = (some: typeof hunted): string => some.map(({ hunt }) => hunt.bugs.join()).join(', ');
+  const isFound = ({ finds }: HuntResult): boolean => finds.length > 0;
+  const isControl = ({ hunt: { bugs } }: HuntResult): boolean =>
     plantedBugs(system).every(({ name, breaks }) => !bugs.includes(name) || breaks.length === 0);
-  const cut = hunted.filter((one) => one.result.interrupted && !isFound(one));
+  const cut = hunted.filter((one) => one.tally.interrupted && !isFound(one));
   const told = hunted.filter((one) => !cut.includes(one));
   const untried = asked.slice(hunted.length);
-  const interrupted = untried.length > 0 || hunted.some(({ result }) => result.interrupted);
+  const interrupted = untried.length > 0 || hunted.some(({ tally }) => tally.interrupted);
   const planted = told.filter((one) => !isControl(one));
   const missed = planted.filter((one) => !isFound(one));
   const controls = told.filter(isControl);
   const lines = [
-    `\n${interrupted ? 'INTERRUPTED: ' : ''}${planted.length - missed.length} of ${counted(planted.length, 'bug')} found`,
+    `\n${interrupted ? 'INTERRUPTED: ' : ''}${planted.length - missed.length} of ${plural(planted.length, 'bug')} found`,
   ];
   if (cut.length > 0) lines.push(`interrupted while hunting: ${names(cut)}`);
   if (untried.length > 0) lines.push(`not tried: ${untried.map((bugs) => bugs.join()).join(', ')}`);
@@ -264,34 +234,35 @@ export function summaryOfAll(
 }
 
 export function asJson(
-  result: HuntResult,
-  kept: readonly KeptFind[],
-  bugs: readonly string[],
+  { hunt: { bugs, plan }, tally, effort, finds, spoiled, kept }: HuntResult,
   flags: HuntFlags,
-  plan?: ProcessPlan,
 ): object {
-  const outcome = outcomeOfHunt(result);
+  const { outcome } = tally;
+  // On processes, the marks are the workloads and faults of passes.
+  const reached = [...tally.tested, ['machine overloaded', tally.overloaded] as const].filter(([, seeds]) => seeds > 0);
+  const marks =
+    plan === undefined ? [...tally.marks] : reached.map(([name, seeds]) => [name, { times: seeds, seeds }] as const);
   return {
     outcome,
-    valid: outcome === 'violation' ? false : outcome === 'pass' ? true : 'unknown',
+    valid: validityOf(outcome),
     bugs,
     world: plan === undefined ? 'simulator' : 'processes',
     plan: plan ?? null,
     from: flags.from,
-    seeds: result.seeds,
-    ms: Math.round(result.wallMs),
-    cpuMs: Math.round(result.cpuMs),
-    virtualMs: Math.round(result.virtualNs / 1e6),
-    ops: result.operations,
-    outcomes: result.outcomes,
-    vacuous: result.vacuous,
-    interrupted: result.interrupted,
-    firstFind: result.firstFind,
-    finds: result.finds.map((find) => {
+    seeds: tally.trials,
+    ms: Math.round(effort.wallMs),
+    cpuMs: Math.round(effort.cpuMs),
+    virtualMs: Math.round(tally.virtualNs / 1e6),
+    ops: tally.operations,
+    outcomes: tally.outcomes,
+    vacuous: Object.fromEntries([...tally.vacuous.values()].map(({ text, trials }) => [text, trials])),
+    untested: tally.untested,
+    interrupted: tally.interrupted,
+    firstFind: [...tally.finds.values()][0] ?? null,
+    finds: finds.map((find) => {
       const stored = kept.find((candidate) => candidate.find === find);
       return {
-        ...find,
-        bundle: undefined,
+        ...seedJson(find),
         // Always empty, because hunts no longer try variants of a seed.
         changes: [],
         sentence: stored?.sentence ?? null,
@@ -301,8 +272,34 @@ export function asJson(
       };
     }),
     shrunk: smallJson(kept[0]?.small ?? null),
-    spoiled: result.spoiled.map((one) => ({ ...one, bundle: undefined })),
-    marks: Object.fromEntries([...result.marks].sort(([a], [b]) => (a < b ? -1 : 1))),
+    spoiled: spoiled.map(seedJson),
+    marks: Object.fromEntries(marks.sort(([a], [b]) => (a < b ? -1 : 1))),
+  };
+}
+
+function seedJson({
+  seed,
+  outcome,
+  oracle,
+  shape,
+  summary,
+  reasons: [reason],
+  operations,
+  virtualNs,
+  traceHash,
+}: TrialSummary): object {
+  return {
+    seed,
+    outcome,
+    oracle,
+    shape,
+    summary,
+    reason,
+    operations,
+    virtualNs,
+    traceHash,
+    batchSeeds: 1,
+    batchVirtualNs: virtualNs,
   };
 }
 

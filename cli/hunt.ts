@@ -1,33 +1,29 @@
 /** `ordeal hunt`: many varied trials, until one shows a violation. */
 
 import { accessSync, constants } from 'node:fs';
-import { Command, Option } from 'commander';
+import { Command } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
 import { openStore } from '../history/store/store.ts';
 import { StoreError } from '../history/store/store-error.ts';
 import { SEED_MAX } from '../seed/draw.ts';
-import { type HuntOptions, type HuntResult, type HuntTotals, hunt, outcomeOfHunt } from '../series/hunt/hunt.ts';
-import { type LocalHunters, startHunters } from '../series/hunt/hunters.ts';
+import type { Hunt } from '../series/hunt/hunt.ts';
+import { askedOf, localHunters, runHunt, specOfSeed } from '../series/hunt/hunt.ts';
+import type { KeepOptions } from '../series/hunt/keep-finds.ts';
 import { type KeptFind, keepFinds, NotRepeatable } from '../series/hunt/keep-finds.ts';
 import { planHunt, usualWorld } from '../series/hunt/processes/plan.ts';
-import { processSpec } from '../series/hunt/processes/scenario.ts';
-import { type Hunted, scenarioSpec } from '../series/hunt/scenario-spec.ts';
-import { WORLD_KINDS } from '../systems/running-system.ts';
+import type { Hunted } from '../series/hunt/scenario-spec.ts';
+import type { Runner } from '../series/runner.ts';
+import { Tally } from '../series/tally.ts';
 import { InputError } from '../trial/input-error.ts';
-import { specFieldsOf, useProject, withoutUndefined } from '../trial/project/project.ts';
+import { useProject } from '../trial/project/project.ts';
 import { offersOf, plantedBugs } from '../trial/spec/choices.ts';
+import { systemOf } from '../trial/spec/definitions.ts';
+import { durationFlag, integerFlag } from '../trial/spec/flag-values.ts';
+import { possibleFaults } from '../trial/spec/possible-faults.ts';
 import { parseSpec } from '../trial/spec/spec.ts';
 import { unwritable } from '../trial/write-file.ts';
-import { onEnding } from './ending.ts';
-import {
-  appendingFlag,
-  DEFAULT_STORE,
-  durationFlag,
-  integerFlag,
-  listFlag,
-  settingFlag,
-  threadsFlag,
-} from './flags.ts';
+import { DEFAULT_STORE, threadsFlag } from './flags.ts';
+import type { HuntResult } from './hunt-output.ts';
 import {
   asJson,
   asRow,
@@ -38,10 +34,12 @@ import {
   type HuntFlags,
   summaryOfAll,
 } from './hunt-output.ts';
+import { interruptible } from './interruptible.ts';
 import { runInNetwork } from './network.ts';
 import { complain, print, printJson, say } from './print.ts';
 import { passingLine } from './progress.ts';
 import { configOption } from './project-flags.ts';
+import { givenFields, networkOption, withFields } from './spec-flags.ts';
 
 const SIMULATED_MS = 5000;
 const DEFAULT_BUDGET_MS = 60_000;
@@ -63,46 +61,33 @@ Examples:
 
 Each seed picks a random scenario: cluster size, faults, latencies, timeouts, clients and
 trial length. In the simulator the same seed gives the same trial, event by event. In some seeds
-a fault has no effect; that is normal, and the hunt is "vacuous" only if no seed passed.`;
+a fault has no effect; that is normal. The hunt is "vacuous" unless each fault that you name took effect in a
+seed that passed.`;
 
 export function huntCommand(finished: (exitCode: number) => void): Command {
-  return new Command('hunt')
+  const command = new Command('hunt')
     .description('run many short, varied trials side by side, and stop at the first violation')
     .option('--seeds <n>', 'how many seeds to try', integerFlag)
     .option('--budget <duration>', 'how long to hunt (default, without --seeds: 60s)', durationFlag)
     .option('--from <seed>', 'the first seed; the next ones count up from it', integerFlag, 1)
-    .option(
-      '--time <duration>',
-      'maximum time per trial (default: 5s; on processes, longer for failovers)',
-      durationFlag,
-    )
-    .addOption(
-      new Option('--world <kind>', 'where trials run (default: simulator, if the system runs there)').choices(
-        WORLD_KINDS,
-      ),
-    )
-    .addOption(configOption())
-    .option('--system <name>', "system under test: a name or a file of your own (default: the project's, or raft)")
-    .option('--node <program>', 'a node that speaks the Maelstrom protocol (./node.py)')
-    .addOption(
-      new Option('--network <kind>', 'how to inject network faults, as for run').choices(['proxies', 'namespaces']),
-    )
-    .option('--nodes <n>', 'size of the cluster (default: varied; a system on processes may set its own)', integerFlag)
-    .option(
-      '--faults <list>',
-      'kinds of faults to choose from, "all" or "none" (default: all that are possible)',
-      listFlag,
-    )
-    .option('--start-time <duration>', 'on processes: how long a node may take to become ready', durationFlag)
-    .option('--recovery-time <duration>', 'on processes: how long the system may take to serve again', durationFlag)
-    .option('--set <name=value>', "set one of the system's options; repeatable", settingFlag)
-    .option(
-      '--workload <name>',
-      'what clients do: a name or a file of your own (default: register; on processes, all that fit)',
-    )
-    .option('--model <name>', "model to check against: a name or a file of your own (default: the workload's)")
-    .option('--expect <level>', 'the consistency or isolation level that the store promises, as for run', appendingFlag)
-    .option('--bug <names>', 'switch planted bugs on; "all": one hunt per bug', listFlag)
+    .addOption(configOption());
+  return withFields(command, {
+    timeMs: 'maximum time per trial (default: 5s; on processes, longer for failovers)',
+    world: 'where trials run: processes or simulator (default: simulator, if the system runs there)',
+    system: true,
+    node: true,
+    options: true,
+    nodes: 'size of the cluster (default: varied; a system on processes may set its own)',
+    faults: 'kinds of faults to choose from, "all" or "none"; each must take effect (default: those that are possible)',
+    startMs: 'on processes: how long a node may take to become ready',
+    recoveryMs: 'on processes: how long the system may take to serve again',
+    workload: 'what clients do: a name or a file of your own (default: register; on processes, all that fit)',
+    model: true,
+    expect: 'the consistency or isolation level that the store promises, as for run',
+    bugs: 'switch planted bugs on; "all": one hunt per bug',
+    check: true,
+  })
+    .addOption(networkOption('how to inject network faults, as for run'))
     .option('--keep-going', 'continue after a violation')
     .option('--learn', 'has no effect; accepted for compatibility')
     .option('--no-shrink', 'keep only the trial that was found; do not look for a smaller one that fails the same way')
@@ -123,93 +108,90 @@ async function huntAll(typed: HuntFlags): Promise<number> {
   const inNetwork = await runInNetwork(flags.network, flags.queue);
   if (inNetwork !== null) return inNetwork;
   if (flags.learn === true) complain('--learn has no effect any more: it did not find violations sooner');
-  const interrupt = new AbortController();
-  const { signal } = interrupt;
-  const stopListening = onEnding(() => interrupt.abort());
-  const local = startHunters(flags.threads);
-  const results: { bugs: readonly string[]; result: HuntResult }[] = [];
-  try {
-    const options = await optionsOf(flags, hunts[0] ?? [], local, signal);
+  return interruptible({ max: flags.threads }, async (runner, signal) => {
+    const { hunt, asked } = await huntOf(flags, hunts[0] ?? [], runner, signal);
     checkStore(flags.store);
-    if (options.plan !== undefined && !flags.quiet) say(describePlan(options.plan));
+    if (hunt.plan !== undefined && !flags.quiet) say(describePlan(hunt.plan));
+    const results: HuntResult[] = [];
     for (const bugs of hunts)
-      if (!signal.aborted) results.push({ bugs, result: await huntOne(flags, { ...options, bugs }, local) });
+      if (!signal.aborted) results.push(await huntOne({ ...hunt, bugs }, new Tally({ asked }), flags, runner, signal));
     if (isAll(flags.bug) && !flags.json) print(summaryOfAll(results, hunts, flags.system));
-  } finally {
-    await local.close();
-    stopListening();
-  }
-  const worst = worstOf(results.map(({ result }) => outcomeOfHunt(result)));
-  return signal.aborted && worst !== 'violation' ? EXIT_INTERRUPTED : exitCodeOf(worst);
+    const worst = worstOf(results.map(({ tally }) => tally.outcome));
+    return signal.aborted && worst !== 'violation' ? EXIT_INTERRUPTED : exitCodeOf(worst);
+  });
 }
-
-type Options = HuntOptions & { readonly signal: AbortSignal; readonly isResumed?: boolean };
 
 /** Also draws the first trial, so that a wrong flag is refused before anything runs. */
-async function optionsOf(
-  flags: HuntFlags,
-  bugs: readonly string[],
-  { pool }: LocalHunters,
-  signal: AbortSignal,
-): Promise<Options> {
-  const faults = isAll(flags.faults) ? undefined : flags.faults?.join() === 'none' ? [] : flags.faults;
-  const hunted: Hunted = { ...specFieldsOf(flags), ...withoutUndefined({ nodes: flags.nodes, faults }) };
-  const options = {
-    hunted,
-    bugs,
-    signal,
-    from: flags.from,
-    seedsMax: flags.seeds ?? null,
-    budgetMs: flags.budget ?? (flags.seeds === undefined ? DEFAULT_BUDGET_MS : null),
-    timeMs: flags.time ?? SIMULATED_MS,
-    keepGoing: flags.keepGoing === true,
-  };
-  const limits = withoutUndefined({ startMs: flags.startTime, recoveryMs: flags.recoveryTime });
-  if ((flags.world ?? usualWorld(hunted)) === 'simulator') {
-    parseSpec({ ...hunted, seed: flags.from, world: 'simulator' });
-    if (Object.keys(limits).length > 0) throw new InputError('--start-time and --recovery-time need --world processes');
-    scenarioSpec(flags.from, options);
-    return options;
+async function huntOf(flags: HuntFlags, bugs: readonly string[], runner: Runner, signal: AbortSignal) {
+  const { world, timeMs, startMs, recoveryMs, bugs: _, faults, ...fields } = givenFields(flags);
+  const hunted: Hunted = { ...fields, ...(faults !== undefined && !isAll(faults) && { faults }) };
+  let hunt: Hunt = { hunted, bugs, timeMs: timeMs ?? SIMULATED_MS };
+  if ((world ?? usualWorld(hunted)) === 'processes')
+    hunt = { ...hunt, plan: await planHunt(hunted, runner, { startMs, recoveryMs, timeMs: timeMs ?? null, signal }) };
+  else {
+    parseSpec({ ...hunted, seed: flags.from, world: world ?? 'simulator' }, (field) =>
+      field === 'world' ? '--world' : field,
+    );
+    if ((startMs ?? recoveryMs) !== undefined)
+      throw new InputError('--start-time and --recovery-time need --world processes');
   }
-  const plan = await planHunt(hunted, pool, { ...limits, timeMs: flags.time ?? null, signal });
-  processSpec(flags.from, hunted, plan, bugs);
-  return { ...options, plan };
+  const first = specOfSeed(flags.from, hunt);
+  const all = hunt.plan?.faults ?? possibleFaults({ ...first, nodes: hunted.nodes ?? systemOf(first).size.usual });
+  return { hunt, asked: askedOf({ ...hunted, faults: faults?.flatMap((name) => (name === 'all' ? all : name)) }) };
 }
 
-async function huntOne(flags: HuntFlags, options: Options, local: LocalHunters): Promise<HuntResult> {
-  const { bugs, plan } = options;
+async function huntOne(
+  hunt: Hunt,
+  tally: Tally,
+  flags: HuntFlags,
+  runner: Runner,
+  signal: AbortSignal,
+): Promise<HuntResult> {
+  const { bugs, plan } = hunt;
+  const { from, seeds: seedsMax = null, queue: url, keepGoing = false } = flags;
+  const limits = {
+    from,
+    seedsMax,
+    keepGoing,
+    budgetMs: flags.budget ?? (seedsMax === null ? DEFAULT_BUDGET_MS : null),
+  };
   const line = passingLine(process.stderr, flags.quiet === true);
   const tell = (text: string): void => {
     line.clear();
     complain(text);
   };
-  const { queue: url } = flags;
   const queued =
-    url === undefined ? null : await (await import('../series/queue/hunt.ts')).queueHunt(options, { url, tell });
-  const progress = (totals: HuntTotals): string => {
-    const counts = `${bugs.length === 0 ? '' : `${bugs.join(', ')}: `}${describeProgress(totals)}`;
-    if (queued !== null) return `${queued.sender.status}; ${describeRest(totals, options)}; ${counts}`;
-    return plan === undefined ? counts : `${counts}; up to ${local.pool.capacity} at once`;
+    url === undefined ? null : await (await import('../series/queue/hunt.ts')).queueHunt(hunt, limits, { url, tell });
+  const progress = (): string => {
+    const counts = `${bugs.length === 0 ? '' : `${bugs.join(', ')}: `}${describeProgress(tally)}`;
+    if (queued !== null) return `${queued.sender.status}; ${describeRest(tally, limits)}; ${counts}`;
+    return plan === undefined ? counts : `${counts}; up to ${runner.capacity('processes')} at once`;
   };
   let isFinished = false;
   try {
-    const result = await hunt(queued ?? local, {
-      ...options,
-      onProgress: (totals) => line.show(() => progress(totals)),
+    await runHunt(hunt, queued ?? localHunters(hunt, runner), {
+      ...limits,
+      tally,
+      signal,
+      onProgress: () => line.show(progress),
     });
+    const { effort } = tally;
     line.clear();
     await queued?.sender.withdraw();
-    const { kept, error } = await keep(
-      result,
-      flags,
-      { ...options, isResumed: queued?.sender.isResumed ?? false },
-      local,
-    );
-    if (flags.json) printJson(asJson(result, kept, bugs, flags, plan));
-    else print(isAll(flags.bug) ? asRow(result, kept, bugs, flags) : asText(result, kept, bugs, flags, plan));
+    const finds = [...tally.finds.keys()].sort((a, b) => a.seed - b.seed);
+    const spoiled = tally.spoiled.toSorted((a, b) => a.seed - b.seed);
+    const { kept, error } = await keep({ finds, spoiled }, flags, {
+      ...hunt,
+      runner,
+      signal,
+      isResumed: queued?.sender.isResumed ?? false,
+    });
+    const result = { hunt, tally, effort, finds, spoiled, kept };
+    if (flags.json) printJson(asJson(result, flags));
+    else print(isAll(flags.bug) ? asRow(result, flags) : asText(result, flags));
     if (error instanceof NotRepeatable) throw error;
     if (error !== null) complain(`SOME FAILURES COULD NOT BE STORED: ${error.message}`);
-    isFinished = !result.interrupted && error === null;
+    isFinished = !tally.interrupted && error === null;
     if (queued !== null && !isFinished) tell('the results so far stay in Redis: the same command resumes this hunt');
     return result;
   } finally {
@@ -218,7 +200,11 @@ async function huntOne(flags: HuntFlags, options: Options, local: LocalHunters):
 }
 
 /** Stores the first violations, and on processes one trial that was broken or undecided. */
-async function keep({ finds, spoiled }: HuntResult, flags: HuntFlags, options: Options, { pool }: LocalHunters) {
+async function keep(
+  { finds, spoiled }: Pick<HuntResult, 'finds' | 'spoiled'>,
+  flags: HuntFlags,
+  options: Hunt & Omit<KeepOptions, 'store' | 'shrinkMs'>,
+) {
   const all = isAll(flags.bug);
   const world = options.plan === undefined ? 'simulator' : 'processes';
   const recorded = (some: typeof finds) => some.filter(({ bundle }) => bundle !== undefined);
@@ -234,9 +220,7 @@ async function keep({ finds, spoiled }: HuntResult, flags: HuntFlags, options: O
   };
   try {
     const store = openStore(flags.store, 'write');
-    return await keepFinds(wanted, { ...options, store, pool, shrinkMs, onStored, onProgress }).finally(() =>
-      store.close(),
-    );
+    return await keepFinds(wanted, { ...options, store, shrinkMs, onStored, onProgress }).finally(() => store.close());
   } catch (error) {
     return { kept: [], error: error as Error };
   } finally {

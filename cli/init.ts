@@ -10,8 +10,8 @@ import { InputError } from '../trial/input-error.ts';
 import { type NewFiles, projectFiles } from '../trial/project/init.ts';
 import type { Target } from '../trial/project/project.ts';
 import { CONFIG_FILE } from '../trial/project/root.ts';
+import { settingFlag } from '../trial/spec/flag-values.ts';
 import { writeWhole } from '../trial/write-file.ts';
-import { settingFlag } from './flags.ts';
 import { print, say } from './print.ts';
 
 interface InitFlags extends Omit<Target, 'system'> {

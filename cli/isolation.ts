@@ -1,25 +1,27 @@
 /** `ordeal isolation`: what the isolation levels of databases really allow. */
 
 import { join } from 'node:path';
-import { Command, Option } from 'commander';
+import { Command } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
 import { openStore } from '../history/store/store.ts';
 import { renderIsolationPage } from '../reports/isolation/page.ts';
 import { countOf, levelWords, phenomenaOf, type SurveyedSystem } from '../reports/isolation/survey.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
-import { surveySystem } from '../series/compare/isolation-survey.ts';
-import { BUILT_IN, systemOf } from '../trial/spec/definitions.ts';
-import { isFileName } from '../trial/spec/file-name.ts';
-import { withFile } from '../trial/spec/user-files.ts';
+import { levelSpecs, surveySystem } from '../series/compare/isolation-survey.ts';
+import { InputError } from '../trial/input-error.ts';
+import type { ProjectFlags } from '../trial/project/project.ts';
+import { specFieldsOf, useProjectFor } from '../trial/project/project.ts';
+import { flagsOf } from '../trial/spec/fields.ts';
 import { writeWhole } from '../trial/write-file.ts';
-import { onEnding } from './ending.ts';
-import { DEFAULT_STORE, durationFlag, integerFlag, positiveFlag } from './flags.ts';
+import { DEFAULT_STORE, positiveFlag } from './flags.ts';
+import { interruptible } from './interruptible.ts';
+import { runInNetwork } from './network.ts';
 import { print, printJson, say } from './print.ts';
+import { configOption } from './project-flags.ts';
+import { givenFields, withFields } from './spec-flags.ts';
 
-interface IsolationFlags {
-  readonly time: number;
+interface IsolationFlags extends ProjectFlags {
   readonly trials: number;
-  readonly seed: number;
   readonly out: string;
   readonly store: string;
   readonly json?: boolean;
@@ -35,16 +37,16 @@ Examples:
 Each level is checked against the guarantee that its name implies. The exit code is 1 if any level is weaker.`;
 
 export function isolationCommand(finished: (exitCode: number) => void): Command {
-  return new Command('isolation')
+  const command = new Command('isolation')
     .description('show which anomalies each isolation level of a database allows, in a table and on a page')
-    .argument('<system...>', 'postgres, mariadb, or files of your own')
-    .addOption(
-      new Option('--time <duration>', 'how long transactions run at each level')
-        .argParser(durationFlag)
-        .default(5000, '5s'),
-    )
+    .argument('[system...]', 'postgres, mariadb, or files of your own (default: the one in ordeal.yaml)')
+    .addOption(configOption());
+  return withFields(command, {
+    options: true,
+    timeMs: 'how long transactions run at each level (default: 5s)',
+    seed: 'random seed (default: 1)',
+  })
     .option('--trials <n>', 'trials per level', positiveFlag, 1)
-    .option('--seed <n>', 'random seed', integerFlag, 1)
     .option('--out <dir>', 'directory of the page and its reports', DEFAULT_OUT)
     .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
     .option('--json', 'print one JSON object per system')
@@ -54,42 +56,37 @@ export function isolationCommand(finished: (exitCode: number) => void): Command 
 }
 
 async function compare(names: readonly string[], flags: IsolationFlags): Promise<number> {
-  let definitions = BUILT_IN;
-  for (const system of names) {
-    if (isFileName(system)) definitions = await withFile(definitions, 'system', system);
-    systemOf({ system, definitions });
-  }
+  const { tested, network } = await useProjectFor(
+    names.length === 0 ? [{}] : names.map((system) => ({ system })),
+    flags,
+  );
+  if (tested[0]?.system === undefined) throw new InputError('name the systems to test, or one in ordeal.yaml');
+  const inNetwork = await runInNetwork(network);
+  if (inNetwork !== null) return inNetwork;
+  const given = givenFields(flags);
+  const { seed = 1, timeMs = 5000 } = given;
+  const levels = tested.map((target) => levelSpecs({ ...specFieldsOf(target), seed, timeMs }));
   const store = openStore(flags.store, 'write');
-  const interrupt = new AbortController();
-  const stopListening = onEnding(() => interrupt.abort());
   const onTrial = (system: string, level: string | null): void => {
     if (!flags.quiet) say(`${system}${level === null ? '' : `, ${levelWords(level)}`} …\n`);
   };
   const systems: SurveyedSystem[] = [];
-  try {
-    for (const name of names)
-      systems.push(
-        await surveySystem(name, {
-          ...flags,
-          definitions,
-          store,
-          timeMs: flags.time,
-          signal: interrupt.signal,
-          onTrial,
-        }),
-      );
-  } finally {
-    stopListening();
-    store.close();
-  }
+  const interrupted = await interruptible({ showsOutput: true }, async (runner, signal) => {
+    for (const specs of levels) systems.push(await surveySystem(specs, { ...flags, store, runner, signal, onTrial }));
+    return signal.aborted;
+  }).finally(() => store.close());
   const page = join(flags.out, 'index.html');
-  const command = ordealCommand('isolation', ...names);
+  const more = [
+    ...(flags.trials === 1 ? [] : ['--trials', flags.trials]),
+    ...(flags.config === undefined ? [] : ['--config', flags.config]),
+  ];
+  const command = ordealCommand('isolation', ...names, ...flagsOf(given), ...more);
   const date = new Date().toISOString().slice(0, 10);
   writeWhole(page, renderIsolationPage({ systems, date, command }), 'give --out another directory');
   if (flags.json) for (const system of systems) printJson({ ...system, page });
   else print(`${systems.map((system) => asTable(system, systems)).join('\n')}\n  page  ${page}\n`);
-  const outcomes = systems.flatMap(({ levels }) => levels.map(({ outcome }) => outcome));
-  return interrupt.signal.aborted ? EXIT_INTERRUPTED : exitCodeOf(worstOf(outcomes));
+  const worst = worstOf(systems.flatMap((system) => system.levels.map(({ outcome }) => outcome)));
+  return interrupted && worst !== 'violation' ? EXIT_INTERRUPTED : exitCodeOf(worst);
 }
 
 function asTable(system: SurveyedSystem, systems: readonly SurveyedSystem[]): string {

@@ -1,15 +1,17 @@
 /** `ordeal maelstrom test`: Maelstrom's command line, with its defaults. */
 
 import { existsSync } from 'node:fs';
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command, Option } from 'commander';
 import { shellWord } from '../runtime/shell-word.ts';
 import { LATENCIES } from '../systems/maelstrom/options.ts';
 import { TOPOLOGIES } from '../systems/maelstrom/topology.ts';
 import { loadTarget } from '../trial/project/project.ts';
+import { integerFlag, listFlag, numberFlag } from '../trial/spec/flag-values.ts';
 import { MAELSTROM_WORKLOADS, type MaelstromTest, maelstromSpec } from '../trial/spec/maelstrom-test.ts';
+import { freshSeed } from '../trial/spec/spec.ts';
 import { nameInProject } from '../trial/spec/user-files.ts';
-import { DEFAULT_STORE, integerFlag, listFlag, positiveFlag } from './flags.ts';
-import { freshSeed, type OutputFlags, runAndPrint } from './run.ts';
+import { DEFAULT_STORE, positiveFlag } from './flags.ts';
+import { type OutputFlags, runAndPrint } from './run.ts';
 
 interface TestFlags extends MaelstromTest, OutputFlags {
   readonly bin: string;
@@ -72,15 +74,6 @@ async function runTests(words: readonly string[], flags: TestFlags): Promise<num
   const definitions = await loadTarget({ system: 'maelstrom', node });
   const test = { ...flags, ...(flags.node && { nodes: [...(flags.nodes ?? []), ...flags.node] }) };
   const { seed = freshSeed(), testCount } = flags;
-  for (let done = 0; done < testCount; done++) {
-    const exitCode = await runAndPrint(maelstromSpec(test, node, seed + done, definitions), flags);
-    if (exitCode !== 0) return exitCode;
-  }
-  return 0;
-}
-
-function numberFlag(text: string): number {
-  if (!/^\d*\.?\d+$/.test(text))
-    throw new InvalidArgumentError(`"${text}" is not a number; write for example 10 or 0.5.`);
-  return Number(text);
+  const specs = Array.from({ length: testCount }, (_, done) => maelstromSpec(test, node, seed + done, definitions));
+  return runAndPrint(specs, flags);
 }

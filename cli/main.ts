@@ -6,6 +6,7 @@ import { ordealVersion } from '../runtime/compiled.ts';
 import { visible } from '../runtime/visible.ts';
 import { tellFailure } from './failure.ts';
 import { wrappedHelp } from './help-text.ts';
+import { runSupervised } from './supervisor.ts';
 
 /** Defines a subcommand, which calls `finished` with its exit code. */
 type Define = (finished: (exitCode: number) => void) => Command;
@@ -42,6 +43,12 @@ Data goes to standard output, progress to standard error; --json prints one JSON
   ordeal run --bug follower-read                the same with a planted bug: see what a violation looks like
   ordeal check history.edn                      judge a history recorded by Jepsen or by your own tests
 `;
+
+/** Runs this process's command line; returns the exit code. */
+export async function start(): Promise<number> {
+  const argv = process.argv.slice(2);
+  return (await runSupervised(argv)) ?? main(argv);
+}
 
 /** Runs one command line; returns the exit code. */
 export async function main(argv: readonly string[]): Promise<number> {

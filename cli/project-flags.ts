@@ -2,7 +2,7 @@
 
 import { type Command, Option } from 'commander';
 import { CONFIG_FILE } from '../trial/project/root.ts';
-import { settingFlag } from './flags.ts';
+import { settingFlag } from '../trial/spec/flag-values.ts';
 
 export const configOption = (): Option =>
   new Option('--config <file>', `the project's configuration (default: the nearest ${CONFIG_FILE})`);

@@ -30,15 +30,17 @@ function cleanRuns({ trial, wanted, rows: [first] }: Repeated): number {
 }
 
 /** Summarises the reruns in which no faults were left out. */
-function headline({ tries, same, other, nearby, sameTrace }: Repetition, wanted: string): string {
+function headline({ tries, same, other, nearby, sameTrace, tally }: Repetition, wanted: string): string {
   const failed = wanted !== NO_FAILURE;
-  if (tries === 0) return `${wanted}; no rerun gave a usable result`;
+  if (tally.outcome !== 'pass' && tally.outcome !== 'violation')
+    return `${tally.outcome.toUpperCase()}: ${tally.interrupted ? 'interrupted' : tries === 0 ? 'no rerun gave a usable result' : 'not all reruns gave a usable result'}; before: ${wanted}`;
   if (nearby !== null) {
     const variant = `seed ${nearby.seed}${nearby.operationsRestored ? ' with all its operations' : ''}`;
     const found = same > 0 ? `the same violation, ${wanted}` : `a different violation; the original was ${wanted}`;
     return `no longer fails as recorded, but ${variant} does: ${found}`;
   }
-  if (same === tries) return failed ? `violation, the same as before: ${wanted}` : 'no violation, the same as before';
+  if (same === tries && tries > 0)
+    return failed ? `violation, the same as before: ${wanted}` : 'no violation, the same as before';
   if (same > 0) return `${failed ? `violation (${wanted})` : 'no violation'} in ${same} of ${tries} runs`;
   if (other > 0)
     return failed ? `a different violation; the original was ${wanted}` : 'violation, where there was none before';
@@ -57,7 +59,7 @@ export function asText(repeated: Repeated): string {
     const withAll = row.nearby === null ? 'as it was' : `seed ${row.nearby.seed}`;
     const what = row.without.length === 0 ? withAll : `without ${row.without.join(', ')}`;
     const other = row.other === 0 ? '' : ` (${row.other} failed differently)`;
-    const exact = trial.world === 'simulator' && row.tries === 1;
+    const exact = trial.world === 'simulator' && row.trials.length === 1;
     if (exact && row === asRecorded) continue;
     const result = exact ? (row.same === 1 ? 'again' : 'not again') : describeRate(row.same, row.tries);
     const broken = row.broken === 0 ? '' : ` (${row.broken} more were broken and are not counted)`;
@@ -72,10 +74,15 @@ export function asText(repeated: Repeated): string {
         ? `  trace     ${trial.traceHash}: the same trial, event by event`
         : `  trace     ${asRecorded.trials[0]?.traceHash} instead of ${trial.traceHash}: differs from the recorded trial`,
     );
-  const last = rows[0]?.trials.at(-1);
-  if (last !== undefined && asRecorded?.tries === 0)
-    lines.push(`  why       ${oneLine(last.verdict.reasons.join('; '))}`);
-  if (last !== undefined && last.reportPath !== null) lines.push(`  report    ${last.reportPath}, of the last run`);
+  // The run that explains the outcome.
+  const { outcome } = asRecorded?.tally ?? {};
+  const last =
+    asRecorded?.trials.findLast((run) => run.outcome === outcome) ??
+    asRecorded?.tally.spoiled[0] ??
+    asRecorded?.trials.at(-1);
+  if (last !== undefined && outcome !== 'pass' && (outcome !== 'violation' || last.shape === 'crash'))
+    lines.push(`  why       seed ${last.seed}: ${oneLine(last.summary)}`);
+  if (last?.stored?.reportPath) lines.push(`  report    ${last.stored.reportPath}, of the last such run`);
   if (page !== null) lines.push(`  kept      the rate is stored with the trial and shown in its report: ${page}`);
   return `${lines.join('\n')}\n`;
 }
@@ -85,6 +92,7 @@ export function asJson(repeated: Repeated): object {
   const clean = cleanRuns(repeated);
   return {
     trial: trial.id,
+    outcome: rows[0]?.tally.outcome ?? 'unknown',
     oracle: wanted,
     record: judged.now,
     knownRate: rate,
@@ -100,7 +108,7 @@ export function asJson(repeated: Repeated): object {
       interval: wilsonInterval(row.same, row.tries),
       sameTrace: row.sameTrace,
       nearby: row.nearby,
-      trials: row.trials.map(({ id }) => id),
+      trials: row.trials.flatMap(({ stored }) => stored?.id ?? []),
     })),
   };
 }

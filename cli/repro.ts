@@ -2,10 +2,9 @@
 
 import { Command } from 'commander';
 import { checkedFileJson } from '../checker/files/check-files.ts';
-import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
+import { EXIT_INTERRUPTED, exitCodeOf } from '../history/outcome.ts';
 import { changeOf } from '../history/store/changed-history.ts';
 import type { Store } from '../history/store/store.ts';
-import type { TrialOutcome } from '../history/trial-records.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { type KnownRate, knownRate, triesFor } from '../series/repeat/certainty.ts';
 import { bundlesOfNight, rateInNight } from '../series/repeat/downloaded-night.ts';
@@ -16,15 +15,13 @@ import { InputError, unknownName } from '../trial/input-error.ts';
 import { openProject, type ProjectFlags } from '../trial/project/project.ts';
 import { type LoadedTrial, loadTrial } from '../trial/project/recorded.ts';
 import { PROCESS_TRIES } from '../trial/repro-rate.ts';
-import { runTrial } from '../trial/run.ts';
-import { simulateTrial } from '../trial/simulate.ts';
-import type { Defined } from '../trial/spec/definitions.ts';
+import { integerFlag, listFlag } from '../trial/spec/flag-values.ts';
 import { storedSpec, storedVerdict } from '../trial/stored.ts';
 import { writeReport } from '../trial/trial-report.ts';
 import { describeOracle, type Oracle, oracleOf, sameOracle } from '../trial/verdict/oracle.ts';
 import { differingOperation, rejudge } from '../trial/verdict/rejudge.ts';
-import { onEnding } from './ending.ts';
-import { DEFAULT_STORE, integerFlag, listFlag } from './flags.ts';
+import { DEFAULT_STORE, threadsFlag } from './flags.ts';
+import { interruptible } from './interruptible.ts';
 import { runInNetwork } from './network.ts';
 import { complain, print, printJson, say } from './print.ts';
 import { withRerunFlags } from './project-flags.ts';
@@ -33,6 +30,7 @@ import { openStoreFor, trialIn } from './store-for.ts';
 
 interface ReproFlags extends ProjectFlags {
   readonly tries?: number;
+  readonly threads?: number;
   readonly without?: string[];
   readonly store: string;
   readonly json?: boolean;
@@ -50,7 +48,8 @@ Examples:
   ordeal repro history.edn                   a history: judged again, there is nothing to run
 
 The exit code is 1 if the trial failed again and 0 if it did not. It is 4 if the record was modified, its verdict
-has changed, or a simulated trial did not repeat with the same code.`;
+has changed, or a simulated trial did not repeat with the same code. Runs that prove nothing are replaced, up to the
+same number; if too few remain, it is 3.`;
 
 export function reproCommand(finished: (exitCode: number) => void): Command {
   return withRerunFlags(new Command('repro'))
@@ -68,6 +67,7 @@ export function reproCommand(finished: (exitCode: number) => void): Command {
       'run it without these kinds of faults too, one at a time; "each": all of them',
       listFlag,
     )
+    .option('--threads <n>', 'the most runs at once (default: 1)', threadsFlag)
     .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
     .option('--json', 'print one JSON object')
     .option('--quiet', 'no progress on standard error')
@@ -101,8 +101,12 @@ async function reproSubject(reference: string, flags: ReproFlags): Promise<numbe
     }
     // A spec has no recorded run, so run it once to get a baseline for the reruns.
     if (!flags.quiet) say('a spec has no record: running it once as the baseline\n');
-    const { id, verdict } = await runTrial(subject.spec, { store });
-    const oracle = subject.oracle ?? oracleOf(verdict);
+    const baseline = await interruptible({ showsOutput: true }, (runner, signal) =>
+      runner.record(subject.spec, { store, signal }),
+    );
+    const { id, interrupted } = baseline.stored;
+    if (interrupted) return EXIT_INTERRUPTED;
+    const oracle = subject.oracle ?? baseline.oracle;
     return await repro(
       store,
       { trial: { ...store.getTrial(id), definitions: subject.spec.definitions }, changes: [], rate: null, oracle },
@@ -163,51 +167,57 @@ async function repro(store: Store, { trial, changes, oracle, rate }: Recorded, f
   for (const kind of without)
     if (!kinds.includes(kind)) throw new InputError(unknownName('fault of this trial', kind, kinds));
 
-  const interrupt = new AbortController();
-  const stopListening = onEnding(() => interrupt.abort());
+  // A user's code may change in ways that its hash does not show, such as in a package that it imports.
+  const mayDiffer = changes.length > 0 || trial.provenance.files !== undefined;
   const rows: Repetition[] = [];
-  for (const left of [[], ...without.map((kind) => [kind])]) {
-    if (interrupt.signal.aborted) break;
-    const what = left.length === 0 ? '' : ` without ${left}`;
-    let done = 0;
-    const onTry = ({ tries: sound, same }: { readonly tries: number; readonly same: number }): void => {
-      done++;
-      if (!flags.quiet) say(`run ${done} of ${tries}${what}: ${same} of ${sound} the same as before\n`);
-    };
-    const { signal } = interrupt;
-    rows.push(
-      await repeat(store, spec, oracle, {
-        tries,
-        enough: flags.tries ?? PROCESS_TRIES,
-        traceHash: trial.traceHash,
-        of: trial.id,
-        without: left,
+  const { interrupted, isUnrepeatable } = await interruptible(
+    { max: flags.threads, showsOutput: true },
+    async (runner, signal) => {
+      const { traceHash, id: of } = trial;
+      const options = {
+        runner,
         signal,
-        onTry,
-      }),
-    );
-  }
-  stopListening();
+        tries,
+        traceHash,
+        of,
+        enough: flags.tries ?? PROCESS_TRIES,
+        atOnce: flags.threads,
+      };
+      for (const left of [[], ...without.map((kind) => [kind])]) {
+        const what = left.length === 0 ? '' : ` without ${left}`;
+        let done = 0;
+        const onTry = ({ tries: sound, same }: { readonly tries: number; readonly same: number }): void => {
+          done++;
+          if (!flags.quiet)
+            say(`run ${done} of ${Math.max(done, tries)}${what}: ${same} of ${sound} the same as before\n`);
+        };
+        if (!signal.aborted) rows.push(await repeat(store, spec, oracle, { ...options, without: left, onTry }));
+      }
+      const [{ sameTrace = null, nearby = null, trials = [] } = {}] = rows;
+      // If the rerun repeats in its turn, it differs from the record because the user's code has changed.
+      const again = sameTrace === false && mayDiffer && nearby === null ? await runner.run(spec, { signal }) : null;
+      const differs = mayDiffer ? again !== null && again.traceHash !== trials[0]?.traceHash : warning === null;
+      return { interrupted: signal.aborted, isUnrepeatable: sameTrace === false && differs };
+    },
+  );
 
   const [first] = rows;
   if (first?.nearby && without.length > 0)
     complain('--without used the recorded trial, which no longer fails, so it does not show which faults are needed');
   const kept = first === undefined || flags.set !== undefined ? null : keepRate(store, trial, oracle, first);
   const page = kept === null ? null : writeReport(store, trial.id).reportPath;
-  const parted = first?.sameTrace === false;
   const wanted = oracle === null ? NO_FAILURE : describeOracle(oracle);
   const repeated = { trial, wanted, judged, warning, rate, rows, page };
   if (flags.json) printJson(asJson(repeated));
   else print(asText(repeated));
-  if (interrupt.signal.aborted || first === undefined) return EXIT_INTERRUPTED;
-  // A user's code may change in ways that its hash does not show, such as in a package that it imports.
-  const mayDiffer = changes.length > 0 || trial.provenance.files !== undefined;
-  if (parted && (mayDiffer ? !(await isRepeatable(store, first, spec)) : warning === null)) {
+  if (first === undefined || (interrupted && first.tally.finds.size === 0)) return EXIT_INTERRUPTED;
+  if (isUnrepeatable) {
     say('ordeal: the same code produced a different trial from the same spec: the simulator is not repeatable here\n');
     return exitCodeOf('broken');
   }
-  if (mayDiffer) return exitCodeOf(outcomeOf(first));
-  const other = first?.sameTrace === true ? differingOperation(store, trial.id, first.trials[0]?.id ?? trial.id) : null;
+  if (mayDiffer) return first.tally.exitCode;
+  const other =
+    first?.sameTrace === true ? differingOperation(store, trial.id, first.trials[0]?.stored?.id ?? trial.id) : null;
   if (other !== null) {
     say(
       `ordeal: THE RECORD OF ${trial.id} IS NOT WHAT HAPPENED: the same trial, event by event; ${other}.\n` +
@@ -216,7 +226,7 @@ async function repro(store: Store, { trial, changes, oracle, rate }: Recorded, f
     return exitCodeOf('broken');
   }
   if (first?.sameTrace === true && first.same < first.tries) {
-    const seen = first.trials.map(({ verdict }) => oracleOf(verdict));
+    const seen = first.trials.map((one) => one.oracle);
     const now = seen.find((other) => (oracle === null ? other !== null : !sameOracle(other, oracle))) ?? null;
     say(
       `ordeal: THE SAME TRIAL, EVENT BY EVENT, IS JUDGED DIFFERENTLY: ${wanted} then, ${now === null ? 'no failure' : describeOracle(now)} now.\n` +
@@ -224,19 +234,5 @@ async function repro(store: Store, { trial, changes, oracle, rate }: Recorded, f
     );
     return exitCodeOf('broken');
   }
-  return exitCodeOf(outcomeOf(first));
-}
-
-/** Runs that proved nothing decide the outcome only if no run proved anything. */
-function outcomeOf({ trials, tries }: Repetition): TrialOutcome {
-  const worst = worstOf(trials.map(({ verdict }) => verdict.outcome));
-  return worst === 'vacuous' && tries > 0 ? 'pass' : worst;
-}
-
-/** Whether a simulated rerun repeats in its turn. If so, it differs from the record because the user's code has changed. */
-async function isRepeatable(store: Store, { trials: [rerun] }: Repetition, { definitions }: Defined): Promise<boolean> {
-  return (
-    rerun !== undefined &&
-    (await simulateTrial(storedSpec({ ...store.getTrial(rerun.id), definitions }))).traceHash === rerun.traceHash
-  );
+  return first.tally.exitCode;
 }

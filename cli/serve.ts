@@ -6,9 +6,10 @@ import { DEFAULT_SERVICE_LIMITS } from '../service/options.ts';
 import { loadTarget, openProject, respelled, specFieldsOf, targetIn, targetsOf } from '../trial/project/project.ts';
 import { DEFAULT_SYSTEM } from '../trial/spec/choices.ts';
 import type { Defined } from '../trial/spec/definitions.ts';
+import { integerFlag, listFlag } from '../trial/spec/flag-values.ts';
 import { withFile } from '../trial/spec/user-files.ts';
 import { onEnding } from './ending.ts';
-import { DEFAULT_STORE, integerFlag, listFlag } from './flags.ts';
+import { DEFAULT_STORE } from './flags.ts';
 import { complain, print, say } from './print.ts';
 import { configOption } from './project-flags.ts';
 

@@ -7,8 +7,9 @@ import type { TrialRow } from '../history/store/stored-trial.ts';
 import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
+import { integerFlag } from '../trial/spec/flag-values.ts';
 import { trialData } from '../trial/trial-report.ts';
-import { DEFAULT_STORE, integerFlag, storeWords } from './flags.ts';
+import { DEFAULT_STORE, storeWords } from './flags.ts';
 import { print, printJson, say } from './print.ts';
 
 interface ShowFlags {

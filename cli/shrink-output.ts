@@ -1,15 +1,17 @@
 /** Formats the results of `ordeal shrink`, as text or as JSON. */
 
 import type { TrialRow } from '../history/store/stored-trial.ts';
+import { plural } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
-import type { ReplayProgress, ReplayResult } from '../series/repeat/replay-search.ts';
+import type { ReplayResult } from '../series/repeat/replay-in-simulator.ts';
+import type { RecordedTrial } from '../series/runner.ts';
 import type { Rerun } from '../series/shrink/processes/shrink.ts';
 import type { Shrunk, TrialSize } from '../series/shrink/shrink.ts';
 import type { ShrunkHistory } from '../series/shrink/shrink-history.ts';
+import type { Effort } from '../series/tally.ts';
 import type { WorldKind } from '../systems/running-system.ts';
 import type { ProjectFlags } from '../trial/project/project.ts';
-import type { TrialResult } from '../trial/run.ts';
 import { describeOracle, type Oracle } from '../trial/verdict/oracle.ts';
 import { storeWords } from './flags.ts';
 
@@ -25,7 +27,7 @@ export interface ShrinkFlags extends ProjectFlags {
 
 export interface Small {
   readonly shrunk: Shrunk;
-  readonly kept: TrialResult;
+  readonly kept: RecordedTrial;
 }
 
 export function historyText(trial: TrialRow, oracle: Oracle, history: ShrunkHistory | null): string {
@@ -53,25 +55,34 @@ export function searchText(
   );
 }
 
-export function effort({ tried, virtualNs, wallMs }: ReplayProgress): string {
+export function effort({ trials: tried, virtualNs, wallMs }: Effort): string {
   return `${tried} tried in ${(wallMs / 1000).toFixed(1)} s (${(virtualNs / 60e9).toFixed(1)} min of virtual time)`;
 }
 
-export function smallText({ before, after, tried, minimal }: Shrunk, kept: TrialResult, flags: ShrinkFlags): string {
+export function smallText({ before, after, tried, minimal }: Shrunk, kept: RecordedTrial, flags: ShrinkFlags): string {
   return (
     `${minimal ? 'nothing more can be removed' : 'shrinking ran out of time'} (${tried} tries)\n` +
-    `  before  ${describeSize(before)}\n  after   ${describeSize(after)}\n  trial   ${kept.id}\n` +
-    (kept.reportPath === null ? '' : `  report  ${kept.reportPath}\n`) +
-    `  again   ${ordealCommand('repro', kept.id, ...storeWords(flags.store))}\n`
+    (kept.shape === 'crash' ? `  crash   seed ${kept.seed}: ${oneLine(kept.summary)}\n` : '') +
+    `  before  ${describeSize(before)}\n  after   ${describeSize(after)}\n  trial   ${kept.stored.id}\n` +
+    (kept.stored.reportPath === null ? '' : `  report  ${kept.stored.reportPath}\n`) +
+    `  again   ${ordealCommand('repro', kept.stored.id, ...storeWords(flags.store))}\n`
   );
 }
 
-export function smallJson({ before, after, tried, minimal }: Shrunk, kept: TrialResult): object {
-  return { trial: kept.id, before, after, tried, minimal, traceHash: kept.traceHash, report: kept.reportPath };
+export function smallJson({ before, after, tried, minimal }: Shrunk, kept: RecordedTrial): object {
+  return {
+    trial: kept.stored.id,
+    before,
+    after,
+    tried,
+    minimal,
+    traceHash: kept.traceHash,
+    report: kept.stored.reportPath,
+  };
 }
 
 export function replayJson(search: ReplayResult, small: Small | null) {
-  const { tried, virtualNs, wallMs, found } = search;
+  const { trials: tried, virtualNs, wallMs, found } = search;
   return {
     search: { tried, virtualMs: Math.round(virtualNs / 1e6), ms: Math.round(wallMs), how: found?.how ?? null },
     simulated: small === null ? null : smallJson(small.shrunk, small.kept),
@@ -79,13 +90,13 @@ export function replayJson(search: ReplayResult, small: Small | null) {
 }
 
 export function rerunText({ found, tried, minimal, problem }: Rerun, flags: ShrinkFlags): string {
-  if (problem !== null) return `processes  NOT shrunk, because no run came to a verdict: ${oneLine(problem)}\n`;
+  if (problem !== null) return `processes  NOT shrunk, because no run proved anything: ${oneLine(problem)}\n`;
   if (found === null)
-    return `processes  NOT shrunk: the failure did not recur in ${count(tried, 'run')}; ${minimal ? 'it is rare, or it has been fixed' : 'a longer --budget allows more'}\n`;
+    return `processes  NOT shrunk: the failure did not recur in ${plural(tried, 'run')}; ${minimal ? 'it is rare, or it has been fixed' : 'a longer --budget allows more'}\n`;
   const { scenario, before, after, trial } = found;
   return (
     `scenario   ${oneLine(scenario)}\n` +
-    `  search  ${minimal ? 'no smaller trial failed about as often' : 'ran out of time'} (${count(tried, 'run')})\n` +
+    `  search  ${minimal ? 'no smaller trial failed about as often' : 'ran out of time'} (${plural(tried, 'run')})\n` +
     `  before  ${describeSize(before, '')}\n  after   ${describeSize(after, '')}\n  trial   ${trial.id}\n` +
     (trial.reportPath === null ? '' : `  report  ${trial.reportPath}\n`) +
     `  again   ${ordealCommand('repro', trial.id, ...storeWords(flags.store))}\n`
@@ -102,15 +113,11 @@ export function describeSize(
 ): string {
   const seconds = (virtualMs / 1000).toFixed(2);
   const counts = [
-    count(operations, 'operation'),
-    count(faults, 'fault'),
-    count(nodes, 'node'),
-    count(clients, 'client'),
-    count(keys, 'key'),
+    plural(operations, 'operation'),
+    plural(faults, 'fault'),
+    plural(nodes, 'node'),
+    plural(clients, 'client'),
+    plural(keys, 'key'),
   ];
   return `${counts.join(', ')}, ${seconds} s${clock}`;
-}
-
-function count(number: number, what: string): string {
-  return `${number} ${what}${number === 1 ? '' : 's'}`;
 }

@@ -2,31 +2,30 @@
 
 import { basename } from 'node:path';
 import { Command, Option } from 'commander';
-import { exitCodeOf } from '../history/outcome.ts';
+import { EXIT_INTERRUPTED, exitCodeOf } from '../history/outcome.ts';
 import type { Store } from '../history/store/store.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
-import { TrialPool } from '../series/pool/pool.ts';
-import { planReplay } from '../series/repeat/replay-in-simulator.ts';
-import { type ReplayProgress, searchReplay } from '../series/repeat/replay-search.ts';
-import { type Subject, subjectOf } from '../series/repeat/resolve-input.ts';
-import { type Rerun, shrinkByRerunning } from '../series/shrink/processes/shrink.ts';
+import { planReplay, searchReplay } from '../series/repeat/replay-in-simulator.ts';
+import { subjectOf } from '../series/repeat/resolve-input.ts';
+import type { Runner } from '../series/runner.ts';
+import { shrinkByRerunning } from '../series/shrink/processes/shrink.ts';
 import { type ShrinkProgress, shrinkSpec } from '../series/shrink/shrink.ts';
 import { shrinkHistory, shrinkHistoryFile } from '../series/shrink/shrink-history.ts';
+import { Tally } from '../series/tally.ts';
 import { WORLD_KINDS } from '../systems/running-system.ts';
 import { checkCommandLine } from '../trial/imported/check-command-line.ts';
 import { historySourceOf } from '../trial/imported/history-source.ts';
 import { InputError } from '../trial/input-error.ts';
 import { loadTrial } from '../trial/project/recorded.ts';
-import { runTrial } from '../trial/run.ts';
-import { simulateTrial } from '../trial/simulate.ts';
 import { systemOf } from '../trial/spec/definitions.ts';
+import { durationFlag } from '../trial/spec/flag-values.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { storedSpec, storedVerdict } from '../trial/stored.ts';
 import { describeOracle, type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
-import { onEnding } from './ending.ts';
-import { DEFAULT_STORE, durationFlag, threadsFlag } from './flags.ts';
+import { DEFAULT_STORE, threadsFlag } from './flags.ts';
+import { interruptible } from './interruptible.ts';
 import { runInNetwork } from './network.ts';
 import { complain, print, printJson } from './print.ts';
 import { passingLine } from './progress.ts';
@@ -66,11 +65,7 @@ export function shrinkCommand(finished: (exitCode: number) => void): Command {
     .argument('<trial>', 'name of a trial, "latest", a bundle, a spec file, or a history file')
     .option('--budget <duration>', 'time limit for each step (default: 60s; 5m for reruns on processes)', durationFlag)
     .addOption(new Option('--world <kind>', 'shrink a trial on processes in this world only').choices(WORLD_KINDS))
-    .option(
-      '--threads <n>',
-      'the most reruns on processes at once (default: all that the machine carries)',
-      threadsFlag,
-    )
+    .option('--threads <n>', 'the most reruns at once (default: all that the machine carries)', threadsFlag)
     .option('--out <file>', 'output file for a shrunk history (default: the input name plus .core.ndjson)')
     .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
     .option('--json', 'print one JSON object')
@@ -82,9 +77,16 @@ export function shrinkCommand(finished: (exitCode: number) => void): Command {
 async function shrink(reference: string, flags: ShrinkFlags): Promise<number> {
   const subject = await subjectOf(reference, flags);
   if (subject.kind === 'history') return shrinkFile(subject.file, flags);
-  if (subject.kind === 'spec') return shrinkSpecFile(subject, reference, flags);
+  if (subject.kind === 'spec' && subject.spec.world !== 'simulator')
+    throw new InputError(
+      `${reference} is a spec of a trial on processes, which does not repeat exactly: run it (${ordealCommand('run', '--spec', reference)}), then shrink that trial`,
+    );
   const store = openStoreFor(flags.store, subject);
+  const shrinking = (act: (context: Context) => Promise<number>): Promise<number> =>
+    interruptible({ max: flags.threads }, (runner, signal) => act({ store, flags, runner, signal }));
   try {
+    if (subject.kind === 'spec')
+      return await shrinking((context) => shrinkSimulated(subject.spec, subject.oracle, reference, context));
     const recorded = wholeOf(store, trialIn(store, subject));
     const inNetwork = await runInNetwork(recorded.provenance.network);
     if (inNetwork !== null) return inNetwork;
@@ -92,32 +94,22 @@ async function shrink(reference: string, flags: ShrinkFlags): Promise<number> {
     for (const { text } of changes) complain(text);
     const oracle = oracleOf(storedVerdict(trial));
     if (oracle === null) throw new InputError(`trial ${trial.id} shows no violation: there is nothing to shrink`);
-    return trial.world === 'simulator'
-      ? await shrinkSimulated(store, storedSpec(trial), oracle, `trial ${trial.id}`, flags)
-      : await shrinkOnProcesses(store, trial, oracle, flags);
+    return await shrinking((context) =>
+      trial.world === 'simulator'
+        ? shrinkSimulated(storedSpec(trial), oracle, `trial ${trial.id}`, context)
+        : shrinkOnProcesses(trial, oracle, context),
+    );
   } finally {
     store.close();
   }
 }
 
-async function shrinkSpecFile(
-  subject: Extract<Subject, { kind: 'spec' }>,
-  file: string,
-  flags: ShrinkFlags,
-): Promise<number> {
-  const { spec } = subject;
-  if (spec.world !== 'simulator')
-    throw new InputError(
-      `${file} is a spec of a trial on processes, which does not repeat exactly: run it (${ordealCommand('run', '--spec', file)}), then shrink that trial`,
-    );
-  const oracle = subject.oracle ?? oracleOf((await simulateTrial(spec, { details: false })).verdict);
-  if (oracle === null) throw new InputError(`${file} shows no violation: there is nothing to shrink`);
-  const store = openStoreFor(flags.store, subject);
-  try {
-    return await shrinkSimulated(store, spec, oracle, file, flags);
-  } finally {
-    store.close();
-  }
+interface Context {
+  readonly store: Store;
+  readonly flags: ShrinkFlags;
+  readonly runner: Runner;
+  /** Ends the search, and keeps the smallest trial so far. */
+  readonly signal: AbortSignal;
 }
 
 /** Finds the trial that a history was shrunk from, if it still exists. Only that trial has a record of the faults. */
@@ -138,15 +130,19 @@ async function shrinkFile(file: string, flags: ShrinkFlags): Promise<number> {
   return exitCodeOf('violation');
 }
 
+/** Without `known`, the spec's own failure is shrunk. */
 async function shrinkSimulated(
-  store: Store,
   spec: CompleteSpec,
-  oracle: Oracle,
+  known: Oracle | null,
   name: string,
-  flags: ShrinkFlags,
+  context: Context,
 ): Promise<number> {
+  const { flags, runner, signal } = context;
   if (flags.world === 'processes') throw new InputError(`--world processes: ${name} is simulated`);
-  const small = await shrinkAndKeep(store, spec, oracle, flags);
+  const oracle = known ?? (await runner.run(spec, { signal }))?.oracle ?? null;
+  const small = oracle === null ? null : await shrinkAndKeep(spec, oracle, context);
+  if (small === null && signal.aborted) return EXIT_INTERRUPTED;
+  if (oracle === null) throw new InputError(`${name} shows no violation: there is nothing to shrink`);
   if (small === null) {
     complain(`${name} no longer shows the same failure (${describeOracle(oracle)}): \`ordeal repro\` says why`);
     return exitCodeOf('broken');
@@ -159,27 +155,31 @@ async function shrinkSimulated(
 
 /** Shrinks a spec and stores the result. Null if the spec does not fail the given oracle. */
 async function shrinkAndKeep(
-  store: Store,
   spec: CompleteSpec,
   oracle: Oracle,
-  flags: ShrinkFlags,
+  { store, flags, runner, signal }: Context,
 ): Promise<Small | null> {
   const line = passingLine(process.stderr, flags.quiet === true);
   const onProgress = ({ tried, size, trying }: ShrinkProgress): void =>
     line.show(() => `${tried} tried: ${describeSize(size)}; trying ${trying}`);
-  const shrunk = await shrinkSpec(spec, { oracle, budgetMs: flags.budget ?? BUDGET_MS.simulator, onProgress });
+  const shrunk = await shrinkSpec(spec, {
+    runner,
+    signal,
+    oracle,
+    budgetMs: flags.budget ?? BUDGET_MS.simulator,
+    onProgress,
+  });
   line.clear();
   if (shrunk === null) return null;
-  const kept = await runTrial(shrunk.spec, { store });
-  if (kept.traceHash !== shrunk.simulated.traceHash)
-    throw new Error(
-      `the shrunk trial did not repeat: trace ${kept.traceHash} instead of ${shrunk.simulated.traceHash}`,
-    );
+  const kept = await runner.record(shrunk.spec, { store });
+  if (kept.traceHash !== shrunk.traceHash)
+    throw new Error(`the shrunk trial did not repeat: trace ${kept.traceHash} instead of ${shrunk.traceHash}`);
   return { shrunk, kept };
 }
 
 /** Shrinks the history to its core, then the faults: in the simulator if the failure shows there, else on processes. */
-async function shrinkOnProcesses(store: Store, trial: TrialRow, oracle: Oracle, flags: ShrinkFlags): Promise<number> {
+async function shrinkOnProcesses(trial: TrialRow, oracle: Oracle, context: Context): Promise<number> {
+  const { store, flags, signal } = context;
   const history = await shrinkHistory(store, trial);
   if (!flags.json) print(historyText(trial, oracle, history));
   if (trial.spec === null || historySourceOf(trial) !== null) {
@@ -191,52 +191,37 @@ async function shrinkOnProcesses(store: Store, trial: TrialRow, oracle: Oracle, 
   const canSimulate = systemOf(storedSpec(trial)).worlds.simulator !== undefined;
   if (flags.world === 'simulator' && !canSimulate)
     throw new InputError(`--world simulator: the system "${trial.system}" runs on processes only`);
-  const replayed = canSimulate && flags.world !== 'processes' ? await replay(store, trial, oracle, flags) : null;
-  const rerun =
-    replayed?.simulated || flags.world === 'simulator' ? null : await rerunOnProcesses(store, trial, oracle, flags);
+  const replayed = canSimulate && flags.world !== 'processes' ? await replay(trial, oracle, context) : null;
+  const line = passingLine(process.stderr, flags.quiet === true);
+  const limits = { budgetMs: flags.budget ?? BUDGET_MS.processes, onProgress: (text: string) => line.show(() => text) };
+  const isDone = replayed?.simulated || flags.world === 'simulator' || signal.aborted;
+  const rerun = isDone
+    ? null
+    : await shrinkByRerunning(store, trial, { ...context, ...limits, oracle }).finally(line.clear);
   const parts = { history: history && { ...history, report: history.reportPath }, search: null, simulated: null };
   if (flags.json) printJson({ from: trial.id, oracle, ...parts, ...replayed, processes: rerun && rerunJson(rerun) });
   else if (rerun !== null) print(rerunText(rerun, flags));
   return exitCodeOf('violation');
 }
 
-async function rerunOnProcesses(store: Store, trial: TrialRow, oracle: Oracle, flags: ShrinkFlags): Promise<Rerun> {
-  const interrupt = new AbortController();
-  const stopListening = onEnding(() => interrupt.abort());
-  const line = passingLine(process.stderr, flags.quiet === true);
-  const pool = new TrialPool(flags.threads);
-  try {
-    const limits = { budgetMs: flags.budget ?? BUDGET_MS.processes, signal: interrupt.signal };
-    return await shrinkByRerunning(store, trial, {
-      pool,
-      oracle,
-      ...limits,
-      onProgress: (text) => line.show(() => text),
-    });
-  } finally {
-    line.clear();
-    await pool.close();
-    stopListening();
-  }
-}
-
 /** Replays the faults in the simulator over many seeds, and shrinks a trial that fails in the same way. */
-async function replay(store: Store, trial: TrialRow, oracle: Oracle, flags: ShrinkFlags) {
-  const spec = storedSpec(trial);
+async function replay(trial: TrialRow, oracle: Oracle, context: Context) {
+  const { store, flags, runner, signal } = context;
   const [anomaly] = storedVerdict(trial).anomalies;
-  const beganAtNs = firstInvocation(store, trial.id);
-  const plan = planReplay(spec, store.readFaults(trial.id), oracle, { beganAtNs, shownAtNs: anomaly?.at ?? null });
+  const moments = { beganAtNs: firstInvocation(store, trial.id), shownAtNs: anomaly?.at ?? null };
+  const plan = planReplay(storedSpec(trial), store.readFaults(trial.id), oracle, moments);
   const line = passingLine(process.stderr, flags.quiet === true);
-  const onProgress = (progress: ReplayProgress): void =>
-    line.show(() => `searching the simulator: ${effort(progress)}`);
-  const search = await searchReplay(plan, {
+  const tally = new Tally();
+  const onProgress = (): void => line.show(() => `searching the simulator: ${effort(tally.effort)}`);
+  const search = await searchReplay(plan, runner, {
+    tally,
+    signal,
     budgetMs: flags.budget ?? BUDGET_MS.simulator,
-    candidatesMax: null,
     onProgress,
   });
   line.clear();
-  const small = search.found === null ? null : await shrinkAndKeep(store, search.found.spec, oracle, flags);
-  if (search.found !== null && small === null)
+  const small = search.found === null ? null : await shrinkAndKeep(search.found.spec, oracle, context);
+  if (search.found !== null && small === null && !signal.aborted)
     throw new Error(`candidate ${search.found.which} did not repeat: the simulator is not repeatable here`);
   if (!flags.json) print(searchText(trial, oracle, search, small, flags));
   return replayJson(search, small);

@@ -3,8 +3,9 @@
 import { Command } from 'commander';
 import { oneLine } from '../runtime/visible.ts';
 import type { ProjectFlags } from '../trial/project/project.ts';
+import { settingFlag } from '../trial/spec/flag-values.ts';
 import { onEnding } from './ending.ts';
-import { settingFlag, threadsFlag } from './flags.ts';
+import { threadsFlag } from './flags.ts';
 import { say } from './print.ts';
 import { configOption } from './project-flags.ts';
 

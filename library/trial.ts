@@ -4,24 +4,27 @@ import type { Model } from '../checker/models/own-model.ts';
 import { openStore } from '../history/store/store.ts';
 import { powerLossNotes } from '../reports/trial/sentence/power-loss.ts';
 import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
-import { SEED_MAX } from '../seed/draw.ts';
+import { hasPrivateNetwork } from '../runtime/private-network.ts';
+import { withRunner } from '../series/runner.ts';
 import type { System } from '../systems/define/system.ts';
 import { InputError } from '../trial/input-error.ts';
-import { runTrial, type TrialResult } from '../trial/run.ts';
-import type { Named } from '../trial/spec/definitions.ts';
+import type { ProjectFlags } from '../trial/project/project.ts';
+import { specFieldsOf, useProject } from '../trial/project/project.ts';
+import type { TrialResult } from '../trial/run.ts';
+import type { Definitions } from '../trial/spec/definitions.ts';
 import { BUILT_IN, withModel, withSystem, withWorkload } from '../trial/spec/definitions.ts';
 import { parseDuration } from '../trial/spec/duration.ts';
-import { isFileName } from '../trial/spec/file-name.ts';
+import { fileStem, isFileName } from '../trial/spec/file-name.ts';
 import { requireEquipment } from '../trial/spec/possible-faults.ts';
-import { parseSpec } from '../trial/spec/spec.ts';
-import { withFile } from '../trial/spec/user-files.ts';
+import { freshSeed, parseSpec } from '../trial/spec/spec.ts';
 import { trialData } from '../trial/trial-report.ts';
 import type { Workload } from '../workload/workload.ts';
 import { OrdealError } from './failure.ts';
 
+/** As for `ordeal run`, ordeal.yaml supplies the system, its options, the workload, the model and the promise that are left open. */
 export interface TrialOptions {
-  /** A system object, the path of a system file, or "raft". Paths inside an object are relative to the working directory. */
-  readonly system: System | string;
+  /** A system object, the path of a system file, or a built-in name. Paths inside an object are relative to the working directory. */
+  readonly system?: System | string;
   /** Values for the system's options. */
   readonly options?: { readonly [name: string]: string | number | boolean };
   /** Default: "register". */
@@ -44,7 +47,7 @@ export interface TrialOptions {
   readonly rate?: number;
   /** Determines every random choice. Default: random. */
   readonly seed?: number;
-  /** Only the built-in cluster runs in the simulator. */
+  /** The built-in cluster and files made with `defineNode` also run in the simulator. */
   readonly world?: 'processes' | 'simulator';
   /** Directory of the store. Default: "ordeal-data". */
   readonly store?: string;
@@ -59,23 +62,12 @@ export interface PassedTrial extends Pick<TrialResult, 'verdict'> {
 }
 
 /** Runs a trial and resolves if it passes. Rejects with OrdealError for any other outcome, and InputError for wrong options. */
-export async function trial(options: TrialOptions): Promise<PassedTrial> {
-  const {
-    system,
-    workload = 'register',
-    model,
-    faults,
-    time,
-    faultTime,
-    failFast = false,
-    rate,
-    store: directory = 'ordeal-data',
-    ...rest
-  } = options;
+export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
+  const { faults, time, faultTime, failFast, rate, store: directory = 'ordeal-data', ...rest } = options;
   const spec = parseSpec({
-    seed: Math.floor(Math.random() * Math.min(1e9, SEED_MAX)),
+    seed: freshSeed(),
     ...rest,
-    ...(await subjectOf(system, workload, model)),
+    ...(await testedBy(options)),
     ...(faults !== undefined && {
       faults: faults === 'all' ? ['all'] : faults === 'none' ? [] : [...faults],
     }),
@@ -86,8 +78,10 @@ export async function trial(options: TrialOptions): Promise<PassedTrial> {
   requireEquipment(spec);
   const store = openStore(directory, 'write');
   try {
-    const { id, verdict, reportPath } = await runTrial(spec, { store, failFast });
+    const { stored } = await withRunner({ inProcess: true }, (runner) => runner.record(spec, { store, failFast }));
+    const { id, reportPath } = stored;
     const data = trialData(store, id);
+    const { verdict } = data;
     const sentence = [verdictSentence(data), ...powerLossNotes(data)].join(' ');
     if (verdict.outcome !== 'pass') throw new OrdealError(sentence, verdict, verdict.outcome, reportPath);
     return { trial: id, seed: spec.seed, sentence, report: reportPath, verdict };
@@ -96,26 +90,31 @@ export async function trial(options: TrialOptions): Promise<PassedTrial> {
   }
 }
 
-/** An object with a built-in name is stored as "your NAME", so that a later command cannot take ours for it. */
-async function subjectOf(system: System | string, workload: Workload | string, model?: Model | string): Promise<Named> {
+async function testedBy({ system, workload, model, options: set, expect }: TrialOptions) {
   let definitions = BUILT_IN;
-  const names: { [role: string]: string } = {};
-  for (const [role, given] of [
-    ['system', system],
-    ['workload', workload],
-    ['model', model],
-  ] as const) {
-    if (given === undefined) continue;
-    const own = typeof given === 'string' ? given : (given.name ?? `your ${role}`);
-    const name = typeof given !== 'string' && BUILT_IN[`${role}s`].has(own) ? `your ${own}` : own;
-    names[role] = name;
-    if (typeof given === 'string')
-      definitions = isFileName(name) ? await withFile(definitions, role, name) : definitions;
-    else if (role === 'system') definitions = withSystem(definitions, name, given, process.cwd());
-    else
-      definitions = role === 'workload' ? withWorkload(definitions, name, given) : withModel(definitions, name, given);
-  }
-  return { ...names, definitions };
+  /** An object with a built-in name is stored as "your NAME", so that a later command cannot take ours for it. */
+  const named = <T extends { readonly name?: string }>(
+    role: 'system' | 'workload' | 'model',
+    given: T | string | undefined,
+    define: (name: string, value: T) => Definitions,
+  ): string | undefined => {
+    if (typeof given !== 'object') return given;
+    const own = given.name ?? `your ${role}`;
+    const name = BUILT_IN[`${role}s`].has(own) || isFileName(own) ? `your ${fileStem(own)}` : own;
+    definitions = define(name, given);
+    return name;
+  };
+  const names = {
+    system: named('system', system, (name, value) => withSystem(definitions, name, value, process.cwd())),
+    workload: named('workload', workload, (name, value) => withWorkload(definitions, name, value)),
+    model: named('model', model, (name, value) => withModel(definitions, name, value)),
+  };
+  const target = await useProject<ProjectFlags>({ ...names, set, expect, definitions });
+  if (target.network === 'namespaces' && !hasPrivateNetwork())
+    throw new InputError(
+      `ordeal.yaml runs ${target.system} in network namespaces, which trial() cannot enter: use \`ordeal run\``,
+    );
+  return specFieldsOf(target);
 }
 
 function millisecondsOf(time: string | number): number {

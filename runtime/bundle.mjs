@@ -19,13 +19,12 @@ const PROGRAMS = {
   'recording-thread': 'history/store/recording-thread.ts',
   // checker/porcupine-ts expects this name.
   'worker-start': 'checker/porcupine-ts/src/worker.ts',
-  'hunting-batch': 'series/hunt/batch.ts',
-  'pool-runner': 'series/pool/runner-main.ts',
+  'trial-thread': 'series/executors/thread-main.ts',
+  'trial-child': 'series/executors/child-main.ts',
   'live-judge': 'trial/live/thread.ts',
-  'replay-batch': 'series/repeat/replay-batch.ts',
-  'night-worker': 'series/nightly/worker-main.ts',
   'service-job': 'service/queue/child.ts',
   'background-tasks': 'service/work/background-tasks.ts',
+  'stuck-watch': 'runtime/stuck-watch.ts',
   'parent-watch': 'runtime/parent-watch.ts',
 };
 /** Nodes restart constantly, so each program is bundled as a single file, which starts fastest. */

@@ -3,16 +3,14 @@
  * and must not refer to a path, a program or anything else outside the trial.
  */
 
-import { randomInt } from 'node:crypto';
 import { z } from 'zod';
-import { SEED_MAX } from '../seed/draw.ts';
 import { InputError } from '../trial/input-error.ts';
 import { completed, specFieldsOf } from '../trial/project/project.ts';
 import { BUILT_IN, systemOf } from '../trial/spec/definitions.ts';
 import { optionChoices } from '../trial/spec/option-choices.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { specSchema } from '../trial/spec/schema.ts';
-import { parseSpec } from '../trial/spec/spec.ts';
+import { freshSeed, parseSpec } from '../trial/spec/spec.ts';
 import type { Offer } from './offers.ts';
 import { Problem } from './problem.ts';
 
@@ -37,13 +35,11 @@ const PLAIN_TEXT = /^[\w .,:;+()→-]{0,200}$/;
 
 /** Validates and completes a spec. Throws Problem 400 with the name of the invalid field. */
 export function acceptSpec(input: unknown, offers: readonly Offer[] = [], definitions = BUILT_IN): CompleteSpec {
-  // A keyed draw won't work here, because there is no seed yet.
-  const drawn = { seed: randomInt(Math.min(1e9, SEED_MAX)) };
   let spec: CompleteSpec;
   try {
     spec = parseSpec(
       typeof input === 'object' && input !== null
-        ? { ...drawn, definitions, ...input, ...offered(input, offers) }
+        ? { seed: freshSeed(), definitions, ...input, ...offered(input, offers) }
         : input,
     );
   } catch (error) {

@@ -5,6 +5,7 @@ import { compiled } from '../runtime/compiled.ts';
 import type { HostedWorld, Protocol } from '../world/hosted-node.ts';
 import { startHostedProcesses } from '../world/processes/hosted/world.ts';
 import type { SimulatorParts } from '../world/simulator/core.ts';
+import { LoopGuard } from '../world/simulator/loop-guard.ts';
 import {
   CALM_DISK,
   CALM_NETWORK,
@@ -16,8 +17,6 @@ import type { InvariantViolation } from '../world/simulator/watch.ts';
 import { SimulatedWorld } from '../world/simulator/world.ts';
 import { inRealTime, type RunningSystem, type SystemRun, type TrialSystem } from './running-system.ts';
 
-/** Simulated time between checks for signals and progress. */
-const SLICE_NS = 200_000_000;
 const CALM = { network: CALM_NETWORK, disk: CALM_DISK, process: CALM_PROCESS, clock: TRUE_CLOCKS };
 
 export interface HostedSystem<P extends Protocol>
@@ -33,7 +32,9 @@ export interface HostedSystem<P extends Protocol>
 
 export async function startHosted<P extends Protocol>(
   hosted: HostedSystem<P>,
-  ...[plan, { simulation }, observer, { invariants, recordMessages, trace }]: Parameters<TrialSystem['start']>
+  ...[plan, { simulation }, observer, { invariants, recordMessages, trace, guard = new LoopGuard(null) }]: Parameters<
+    TrialSystem['start']
+  >
 ): Promise<SystemRun> {
   const { settings, frames, createNode, createWatch, around = (simulate) => simulate() } = hosted;
   if (plan.world === 'processes') {
@@ -56,7 +57,7 @@ export async function startHosted<P extends Protocol>(
     system,
     async advance(over, slice) {
       while (!over()) {
-        around(() => world.runUntil(over, world.now + SLICE_NS));
+        around(() => guard.slice(world, over));
         if (!over()) slice();
         await nextTurn();
       }

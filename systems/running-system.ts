@@ -8,6 +8,7 @@ import type { LevelName } from '../checker/isolation/src/index.ts';
 import type { Completion, Invocation } from '../history/operation.ts';
 import type { ClientLinks, Equipment, OwnFaults } from '../world/machines.ts';
 import type { Operator } from '../world/operator.ts';
+import type { LoopGuard } from '../world/simulator/loop-guard.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
 import type { InvariantViolation } from '../world/simulator/watch.ts';
 import type { Capability, NodeId, World, WorldObserver } from '../world/world.ts';
@@ -116,6 +117,7 @@ export interface Watching {
   /** Whether the expected promise allows stale reads, so that no invariant may forbid them. */
   readonly staleReads?: boolean;
   readonly trace?: (event: TraceEvent) => void;
+  readonly guard?: LoopGuard;
 }
 
 export const WORLD_KINDS = ['processes', 'simulator'] as const;

@@ -93,6 +93,18 @@ describe('the architecture', () => {
     expect(wrong).toEqual([]);
   });
 
+  it('lets only the executors of series/ start a trial, so that every command gets the same rules', () => {
+    const starting = files.filter((path) =>
+      importsOf(path).some((target) => /^trial\/(run|simulate)\.ts$/.test(target)),
+    );
+    const calling = starting.filter((path) =>
+      /\b(runTrial|simulateTrial)\b/.test(readFileSync(join(root, path), 'utf8')),
+    );
+    expect(calling.filter((path) => !path.startsWith('series/executors/'))).toEqual(['trial/run.ts']);
+    const executing = files.filter((path) => importsOf(path).some((target) => target.startsWith('series/executors/')));
+    expect(executing.filter((path) => !path.startsWith('series/executors/'))).toEqual(['series/runner.ts']);
+  });
+
   it('has no import cycles', () => {
     const sourceFiles = files.filter((path) => !path.includes('/test/') && !path.includes('/bench/'));
     const needs = new Map(sourceFiles.map((path) => [path, importsOf(path)]));

@@ -4,7 +4,6 @@ import type { Verdict } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
 import { emptyBatch } from '../history/store/batch.ts';
 import type { Store } from '../history/store/store.ts';
-import { StoreError } from '../history/store/store-error.ts';
 import { diagramMoments } from '../reports/trial/messages/focus.ts';
 import { MESSAGES_MAX, nearest } from '../reports/trial/page-data/selection.ts';
 import { trialOfHistory } from '../reports/trial/trial-data.ts';
@@ -32,8 +31,7 @@ export function keepMessages(
       return nearest(lines, max, ({ sentAt }) => Math.min(...moments.map((moment) => Math.abs(moment - sentAt))));
     });
     if (messages.length > 0) store.writeBatch(id, { ...emptyBatch(), messages });
-  } catch (error) {
-    // A store that has no room for messages may still take the verdict.
-    if (!(error instanceof StoreError)) throw error;
+  } catch {
+    // The verdict is stored, and the report can do without messages.
   }
 }

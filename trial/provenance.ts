@@ -44,9 +44,9 @@ export function isThisCode(recorded: { readonly code?: unknown; readonly commit?
 
 let digest: string | null = null;
 
-/** Digest of the compiled hunting program and its imports. That covers running, recording and judging trials, but not rendering. */
+/** Digest of the compiled simulating thread and its imports. That covers running, recording and judging trials, but not rendering. */
 function trialCode(): string {
-  digest ??= digestOf(compiled('hunting-batch.mjs'));
+  digest ??= digestOf(compiled('trial-thread.mjs'));
   return digest;
 }
 

@@ -40,11 +40,13 @@ export interface TrialResult {
   /** The trial's duration on its world's clock, and the time spent recording. */
   readonly durationNs: number;
   readonly recordingNs: number;
+  readonly marks: { readonly [name: string]: number };
 }
 
 /** A trial's result before its report is written. */
-type Ended = Pick<TrialResult, 'verdict' | 'traceHash' | 'durationNs' | 'recordingNs'> & {
-  readonly marks: { readonly [name: string]: number };
+type Ended = Pick<TrialResult, 'verdict' | 'traceHash' | 'durationNs' | 'recordingNs' | 'marks'> & {
+  /** Runs once the verdict is stored. */
+  readonly tidyUp?: () => void;
 };
 
 /** Runs a trial. Throws InputError if the world does not support a fault. Any other problem is stored as the trial's outcome. */
@@ -77,9 +79,10 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
   const { verdict, traceHash, durationNs, recordingNs, marks } = ended;
   store.saveVerdict(id, verdict.outcome, verdict);
   store.finishTrial(id, { durationNs, outcome: verdict.outcome, traceHash, marks });
+  ended.tidyUp?.();
   const report = options.report === false ? { reportPath: null, reportError: null } : writeReport(store, id);
   const interrupted = options.signal?.aborted ?? false;
-  return { id, verdict, ...report, interrupted, traceHash, durationNs, recordingNs };
+  return { id, verdict, ...report, interrupted, traceHash, durationNs, recordingNs, marks };
 }
 
 async function simulate(spec: CompleteSpec, id: string, options: RunOptions): Promise<Ended> {
@@ -121,7 +124,9 @@ async function perform(spec: CompleteSpec, id: string, options: RunOptions): Pro
   }
   const operations = [...store.readOperations(id)];
   const verdict = await running.conclude(operations, options.signal?.aborted ?? false);
-  keepMessages(store, id, nodeDirectory, operations, verdict);
-  if (verdict.outcome === 'pass') rmSync(nodeDirectory, { recursive: true, force: true });
-  return { verdict, traceHash: null, marks: {}, durationNs, recordingNs: recorder.busyNs };
+  const tidyUp = (): void => {
+    keepMessages(store, id, nodeDirectory, operations, verdict);
+    if (verdict.outcome === 'pass') rmSync(nodeDirectory, { recursive: true, force: true });
+  };
+  return { verdict, traceHash: null, marks: {}, durationNs, recordingNs: recorder.busyNs, tidyUp };
 }

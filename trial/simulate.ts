@@ -3,15 +3,22 @@
  * the interesting ones.
  */
 
+import path from 'node:path';
 import type { Verdict } from '../checker/verdict.ts';
-import { reasonFor } from '../history/reasons/reason.ts';
+import { because, reasonFor } from '../history/reasons/reason.ts';
 import type { Batch } from '../history/store/batch.ts';
 import { MemoryRecorder, type Recording } from '../history/store/memory-recorder.ts';
-import type { SystemRun } from '../systems/running-system.ts';
+import type { FaultRecord } from '../history/trial-records.ts';
+import { watchForStuck } from '../runtime/stuck.ts';
+import type { RunningSystem, SystemRun } from '../systems/running-system.ts';
+import { LoopGuard } from '../world/simulator/loop-guard.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
-import type { DriveResult } from './phases/driver.ts';
+import { InputError } from './input-error.ts';
+import type { DriveResult, Driver } from './phases/driver.ts';
 import type { Preflight } from './phases/preflight.ts';
+import { projectRoot } from './project/root.ts';
 import type { Definitions } from './spec/definitions.ts';
+import { filesOf } from './spec/definitions.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { parseSpec } from './spec/spec.ts';
 import { startSystem } from './start-system.ts';
@@ -22,8 +29,6 @@ export interface SimulateOptions extends DriveOptions {
   readonly trace?: (event: TraceEvent) => void;
   /** Keep messages, logs and node events for a report. Like `trace`, this does not affect the trial. Default: true. */
   readonly details?: boolean;
-  /** False disables invariant checks, even if the spec enables them. */
-  readonly invariants?: boolean;
 }
 
 export interface Simulated {
@@ -33,6 +38,7 @@ export interface Simulated {
   batch(): Batch;
   /** The driver's result; null if the trial could not run. */
   readonly drive: DriveResult | null;
+  readonly faults: readonly FaultRecord[];
   readonly traceHash: string;
   /** How many events the simulator processed during the trial. */
   readonly events: number;
@@ -45,40 +51,73 @@ export interface Simulated {
  * support a fault.
  */
 export async function simulateTrial(spec: CompleteSpec, options: SimulateOptions = {}): Promise<Simulated> {
-  const recorder = options.details === false ? new TerseRecorder() : new MemoryRecorder();
-  const running = new TrialRun(spec, recorder);
-  let run: SystemRun | null = null;
-  let virtualNs = 0;
-  try {
-    run = await startSystem(spec, '', running.observer, {
-      recordMessages: options.details !== false,
-      invariants: spec.check.invariants && options.invariants !== false,
-      ...(options.trace && { trace: options.trace }),
-    });
+  const { running, recorder, ...ran } = await pastStandstills(spec, options, async (system) => {
     // Where connecting proves service, the start phase has the preflight's job.
-    const preflight = run.system.provesService ? undefined : await preflightOf(spec);
-    await running.drive(run, options, (driver) => driver.start(preflight));
-  } catch (error) {
-    if (error instanceof Error && error.name === 'InputError') throw error;
-    running.failed(virtualNs, reasonFor(error));
-  }
-  virtualNs = run?.system.world.clock.now() ?? 0;
-  const traceHash = run?.simulated?.traceHash() ?? '';
-  const events = run?.simulated?.events() ?? 0;
-  await run?.stop();
+    const preflight = system.provesService ? undefined : await preflightOf(spec);
+    return (driver) => driver.start(preflight);
+  });
   const recording = recorder.recording();
   const verdict = await running.conclude(recording.operations, options.signal?.aborted ?? false);
-  const marks = run?.simulated?.marks() ?? {};
   return {
+    ...ran,
     verdict,
     recording,
     batch: () => recorder.batch(),
     drive: running.result,
-    traceHash,
-    events,
-    marks,
-    virtualNs,
+    faults: [...running.faults.values()],
   };
+}
+
+type Start = (system: RunningSystem) => Promise<(driver: Driver) => void>;
+
+const ATTEMPTS_MAX = 5;
+const LOOK_AFTER_MS = 300;
+
+/** Simulates again if time stood still. If it does so twice at the same moment, some code loops forever. */
+async function pastStandstills(spec: CompleteSpec, options: SimulateOptions, start: Start) {
+  const own = filesOf(spec).map((file) => path.dirname(file.path));
+  const folders = own.length > 0 ? own : [projectRoot()];
+  let suspectedAt: number | null = null;
+  for (let attempt = 1; ; attempt++) {
+    const guard: LoopGuard = new LoopGuard(suspectedAt);
+    const watch = attempt === 1 ? null : watchForStuck({ afterMs: LOOK_AFTER_MS, folders, isFatal: false });
+    await watch?.ready;
+    const ran = await simulateOnce(spec, options, guard, start).finally(watch?.stop);
+    const { standstill } = guard;
+    if (standstill === null || attempt === ATTEMPTS_MAX) return ran;
+    if (standstill.at === suspectedAt) {
+      const { at, node } = standstill;
+      const place = watch?.place() ?? 'an unknown line';
+      const reason = node === null ? because('code-looped', { place }) : because('node-looped', { node, place });
+      // This replaces the error with which the guard broke out.
+      ran.running.failures.splice(-1, 1, { at, reason, detail: node === null ? null : { node } });
+      return { ...ran, traceHash: guard.traceBefore };
+    }
+    suspectedAt = standstill.at;
+  }
+}
+
+async function simulateOnce(spec: CompleteSpec, options: SimulateOptions, guard: LoopGuard, start: Start) {
+  const recorder = options.details === false ? new TerseRecorder() : new MemoryRecorder();
+  const running = new TrialRun(spec, recorder);
+  let run: SystemRun | null = null;
+  try {
+    run = await startSystem(spec, '', running.observer, {
+      recordMessages: options.details !== false,
+      invariants: spec.check.invariants,
+      guard,
+      ...(options.trace && { trace: options.trace }),
+    });
+    await running.drive(run, options, await start(run.system));
+  } catch (error) {
+    if (error instanceof InputError) throw error;
+    running.failed(0, reasonFor(error));
+  }
+  const virtualNs = run?.system.world.clock.now() ?? 0;
+  const traceHash = run?.simulated?.traceHash() ?? '';
+  const events = run?.simulated?.events() ?? 0;
+  await run?.stop();
+  return { running, recorder, traceHash, events, virtualNs, marks: run?.simulated?.marks() ?? {} };
 }
 
 const preflights = new WeakMap<Definitions, Map<string, Promise<Preflight | undefined>>>();
@@ -90,16 +129,19 @@ function preflightOf(spec: CompleteSpec): Promise<Preflight | undefined> {
   const known = preflights.get(definitions) ?? new Map<string, Promise<Preflight | undefined>>();
   const name = JSON.stringify(tested);
   const result =
-    known.get(name) ?? simulatePreflight(parseSpec({ ...tested, seed: 0, world: 'simulator', faults: [] }));
+    known.get(name) ??
+    simulatePreflight(parseSpec({ ...tested, seed: 0, world: 'simulator', faults: [], check: { invariants: false } }));
   preflights.set(definitions, known.set(name, result));
   return result;
 }
 
 /** Returns nothing if a node crashed. The trial itself then shows that. */
 async function simulatePreflight(spec: CompleteSpec): Promise<Preflight | undefined> {
-  const running = new TrialRun(spec, new TerseRecorder());
-  const run = await startSystem(spec, '', running.observer, { recordMessages: false, invariants: false });
-  await running.drive(run, {}, (driver) => driver.startPreflightOnly()).finally(run.stop);
+  const { running } = await pastStandstills(
+    spec,
+    { details: false },
+    async () => (driver) => driver.startPreflightOnly(),
+  );
   const { service, misunderstanding } = running.result ?? {};
   return misunderstanding === undefined ? service && { service } : { misunderstanding };
 }

@@ -25,7 +25,7 @@ export interface DriveOptions {
   /** Ends a trial on processes at its first violation. */
   readonly failFast?: boolean;
   /** Ends the trial early; the partial record is still judged and reported. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 const PROGRESS_EVERY_MS = 250;
@@ -94,6 +94,7 @@ export class TrialRun {
     const { spec } = this;
     refuseUnfitWorkload(this.workload, spec.system, system.operations);
     this.#now = () => world.clock.now();
+    const listening = new AbortController();
     await new Promise<void>((resolve) => {
       const finished = (outcome: DriveResult): void => {
         this.#drive = outcome;
@@ -105,7 +106,7 @@ export class TrialRun {
       this.#onSpoiled = () => {
         if (spec.bugs.length === 0 || this.anomalies.length > 0) driver.abandon();
       };
-      options.signal?.addEventListener('abort', () => driver.abandon(), { once: true });
+      options.signal?.addEventListener('abort', () => driver.abandon(), { signal: listening.signal });
       const report = (): void => options.onProgress?.(driver.progress());
       const reporting = options.onProgress === undefined ? undefined : setInterval(report, PROGRESS_EVERY_MS);
       this.#judgeLive(driver, options);
@@ -119,6 +120,7 @@ export class TrialRun {
         })
         .finally(() => clearInterval(reporting));
     });
+    listening.abort();
     this.#live?.stop();
     if (this.#drive === null) throw new Error('the trial ended without a result: the world stopped before the driver');
     if (this.failures.length === 0) await this.#coverage.inspect(world);

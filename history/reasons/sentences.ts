@@ -20,6 +20,7 @@ export const SENTENCES = {
   'node-halted': ({ node, name, cause }: Texts<'node' | 'name' | 'cause'>) => `node ${node} halted (${name}): ${cause}`,
   'node-ended': ({ node, name, said }: Texts<'node' | 'name' | 'said'>) => `${node} ended by itself: ${name}: ${said}`,
   'node-threw': ({ node, cause }: Texts<'node' | 'cause'>) => `${node} threw: ${cause}`,
+  'node-looped': ({ node, place }: Texts<'node' | 'place'>) => `${node} loops forever at ${place}`,
   'node-not-started': ({ node, cause }: Texts<'node' | 'cause'>) => `node ${node} could not be started: ${cause}`,
   'node-not-ready': ({ node, why, output }: Texts<'node' | 'why' | 'output'>) => `node ${node} ${why}; ${output}`,
   'node-escaped': ({ node, how }: Texts<'node' | 'how'>) =>
@@ -40,6 +41,7 @@ export const SENTENCES = {
     `the fault "${name}" has a mistake in ${place}: ${cause}`,
   'error-unhandled': ({ place, what, cause }: Texts<'place' | 'what' | 'cause'>) =>
     `${place} left ${what} unhandled, so its answers cannot be trusted: ${cause}`,
+  'code-looped': ({ place }: Texts<'place'>) => `code outside the nodes loops forever at ${place}`,
   'method-missing': ({ name }: Texts<'name'>) => `the system's client has no method "${name}"`,
   'cas-not-boolean': ({ answer }: Texts<'answer'>) =>
     `client.cas answered ${answer}: it must return true, or false if the value did not match`,
@@ -101,7 +103,10 @@ export const SENTENCES = {
   'searches-disagree': ({ part, replay }: Texts<'part' | 'replay'>) =>
     `one search rejected ${part}, and another found an order, ${replay}: a defect of the checker`,
 
-  // Nightly runs
+  // Series of trials
+  'machine-overloaded': ({ why }: Texts<'why'>) => why,
+  'aid-alone-fails': () => "the bug's aid alone fails in the same way",
+  'never-tested': ({ name }: Texts<'name'>) => `${name} took effect in no trial that passed`,
   'canary-missed': ({ name, cause }: Texts<'name' | 'cause'>) => `the canary ${name} was not caught by ${cause}`,
   'corpus-regressed': ({ name, problem }: Texts<'name' | 'problem'>) => `corpus ${name}: ${problem}`,
   'item-hung': ({ why }: Texts<'why'>) => `it was killed: ${why}, and it did not stop`,

@@ -2,40 +2,35 @@
 
 import type { ScheduledFault } from '../../nemesis/schedule.ts';
 import { InputError } from '../../trial/input-error.ts';
+import type { Settings } from '../../trial/project/project.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
+import type { Fields } from '../../trial/spec/fields.ts';
 import { faultsFor } from '../../trial/spec/fitting.ts';
 import { possibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec, SpecInput } from '../../trial/spec/schema.ts';
 import { nodeNames, parseSpec } from '../../trial/spec/spec.ts';
 import { faultsOf } from '../../trial/spec/system-faults.ts';
 
-/** A system and its settings, under the name that the user typed, e.g. "redis:wait=1". */
-export interface Contestant {
-  readonly name: string;
-  readonly system: string;
-  readonly options: { readonly [name: string]: string };
-}
-
 /** Parses a name such as "redis:wait=1,min-replicas=1". A setting's value may itself contain colons and commas. */
-export function contestantOf(name: string): Contestant {
+export function contestantOf(name: string): { readonly system: string; readonly set: Settings } {
   const [, system = name, settings] = /^(.*?)(?::([\w-]+=.*))?$/s.exec(name) ?? [];
   const pairs = (settings ?? '').split(/,(?=[\w-]+=)/).filter((pair) => pair !== '');
   const options = pairs.map((pair) => [pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1)]);
-  return { name, system, options: Object.fromEntries(options) };
+  return { system, set: Object.fromEntries(options) };
 }
 
 /**
  * Builds specs that differ only in their system. By default, the only fault cuts off the leader once. That is easy to follow and enough to
  * tell systems apart. Throws InputError if a system does not support the settings.
  */
-export function comparisonSpecs(contestants: readonly Contestant[], common: Partial<SpecInput>): CompleteSpec[] {
-  const specs = contestants.map(({ system, options }) => parseSpec({ ...common, system, options, faults: [] }));
+export function comparisonSpecs(contestants: readonly Fields[], common: Partial<SpecInput>): CompleteSpec[] {
+  const specs = contestants.map((tested) => parseSpec({ ...common, ...tested, faults: [] }));
   const nodes = common.nodes ?? Math.min(...specs.map((spec) => spec.nodes));
   const faults = sharedFaults(specs, nodes, common.faults ?? (specs.every(canBeCut) ? ['partition'] : []));
   const timeMs = Math.max(...specs.map((spec) => spec.timeMs));
   let schedule = common.faults === undefined && faults.length > 0 ? [leaderCutOff(timeMs, nodes)] : null;
-  return specs.map(({ system, options }) => {
-    const spec = parseSpec({ ...common, system, options, nodes, faults, timeMs, schedule });
+  return contestants.map((tested) => {
+    const spec = parseSpec({ ...common, ...tested, nodes, faults, timeMs, schedule });
     // A fault that waits for a failover would last a different time on each system.
     schedule = spec.schedule.filter(({ until }) => until === undefined);
     return { ...spec, schedule };

@@ -7,62 +7,82 @@ import { join } from 'node:path';
 import { isAtLeast, LEVEL_NAMES, type LevelName } from '../../checker/isolation/src/index.ts';
 import { judge } from '../../checker/judge.ts';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
-import { exitCodeOf, worstOf } from '../../history/outcome.ts';
+import { exitCodeOf } from '../../history/outcome.ts';
 import type { Store } from '../../history/store/store.ts';
 import type { Finding, SurveyedLevel, SurveyedSystem } from '../../reports/isolation/survey.ts';
 import { renderReport } from '../../reports/trial/report.ts';
 import { anomalySentence } from '../../reports/trial/sentence/sentence.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
-import { runTrial, type TrialResult } from '../../trial/run.ts';
-import type { Defined } from '../../trial/spec/definitions.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
+import type { Fields } from '../../trial/spec/fields.ts';
 import { optionChoices } from '../../trial/spec/option-choices.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { trialData } from '../../trial/trial-report.ts';
 import { writeWhole } from '../../trial/write-file.ts';
+import type { Runner } from '../runner.ts';
+import { runSeries } from '../series.ts';
+import type { TrialSummary } from '../summary.ts';
+import { Tally } from '../tally.ts';
 
 /** A few clients sharing a few lists cause the most conflicts. They expose every anomaly within a second (docs/isolation.md). */
 const CLIENTS = 10;
 
-export interface SurveyOptions extends Defined {
+export interface SurveyOptions {
+  readonly runner: Runner;
   readonly store: Store;
   /** Folder for the reports of the examples. */
   readonly out: string;
-  readonly seed: number;
   /** Trials per level. */
   readonly trials: number;
-  readonly timeMs: number;
   readonly signal: AbortSignal;
   /** Called before each trial. */
   readonly onTrial: (system: string, level: string | null) => void;
 }
 
-export async function surveySystem(name: string, options: SurveyOptions): Promise<SurveyedSystem> {
+/** `specs` are those of one system's levels. */
+export async function surveySystem(specs: readonly CompleteSpec[], options: SurveyOptions): Promise<SurveyedSystem> {
+  const { runner, store, signal } = options;
+  const { system: name } = specs[0] as CompleteSpec;
   const levels: SurveyedLevel[] = [];
   let title = name;
-  for (const spec of specsOf(name, options)) {
+  for (const spec of specs) {
+    function* seeds(): Generator<CompleteSpec> {
+      for (let which = 0; which < options.trials; which++) {
+        options.onTrial(name, levelOf(spec));
+        yield { ...spec, seed: spec.seed + which };
+      }
+    }
+    const ran: TrialSummary[] = [];
+    const tally = new Tally({ needed: options.trials });
+    await runSeries(seeds(), runner.executor('processes', { store }), {
+      tally,
+      signal,
+      onTrial: (trial) => ran.push(trial),
+    });
     const trials: SurveyedTrial[] = [];
-    for (let which = 0; which < options.trials && !options.signal.aborted; which++) {
-      options.onTrial(name, levelOf(spec));
-      trials.push(await surveyTrial({ ...spec, seed: options.seed + which }, options));
+    for (const { stored } of ran) {
+      const data = stored && trialData(store, stored.id);
+      if (data)
+        trials.push({ data, strictly: await judge(data.operations, { model: 'list-append', everyKind: true }) });
     }
     title = trials.map(({ data }) => versionIn(data)).find((version) => version !== null) ?? title;
-    if (trials.length > 0) levels.push(levelFrom(spec, trials, options.out));
+    const reasons = [...new Set(ran.flatMap((trial) => trial.reasons.map(({ text }) => text)))];
+    if (ran.length > 0) levels.push({ ...levelFrom(spec, trials, options.out), outcome: tally.outcome, reasons });
   }
   return { name, title, levels };
 }
 
-/** Builds one spec per isolation level, weakest first. */
-function specsOf(system: string, { seed, timeMs, definitions }: SurveyOptions): readonly CompleteSpec[] {
+/** Builds one spec per isolation level, weakest first. The levels take the place of a model and a promise. */
+export function levelSpecs({ model: _model, expect: _expect, ...given }: Fields): readonly CompleteSpec[] {
   const shared = {
-    ...{ seed, system, definitions, timeMs, workload: 'list-append', clients: CLIENTS, ratePerSecond: 0, faults: [] },
+    ...{ ...given, workload: 'list-append', clients: CLIENTS, ratePerSecond: 0, faults: [] },
     // There are no faults, so a slow answer only means a busy machine.
     operationTimeoutMs: 30_000,
   };
-  const isolationLevels = optionChoices({ system, definitions }).find(({ name }) => name === 'isolation')?.values ?? [];
-  if (isolationLevels.length === 0) return [parseSpec(shared)];
-  const specs = isolationLevels.map((isolation) => parseSpec({ ...shared, options: { isolation } }));
+  const levels = optionChoices(given).find(({ name }) => name === 'isolation')?.values ?? [];
+  if (levels.length === 0) return [parseSpec(shared)];
+  const specs = levels.map((isolation) => parseSpec({ ...shared, options: { ...given.options, isolation } }));
   return specs.sort((a, b) => LEVEL_NAMES.indexOf(promisedBy(b)) - LEVEL_NAMES.indexOf(promisedBy(a)));
 }
 
@@ -71,20 +91,15 @@ const promisedBy = (spec: CompleteSpec): LevelName => systemOf(spec).promises?.i
 const levelOf = ({ options }: CompleteSpec): string | null => (options?.isolation as string | undefined) ?? null;
 
 interface SurveyedTrial {
-  readonly result: TrialResult;
   readonly data: TrialData;
   readonly strictly: Verdict;
 }
 
-async function surveyTrial(spec: CompleteSpec, { store, signal }: SurveyOptions): Promise<SurveyedTrial> {
-  // Give each trial its own signal, because Node warns when one signal has many listeners.
-  const result = await runTrial(spec, { store, signal: AbortSignal.any([signal]) });
-  const data = trialData(store, result.id);
-  const strictly = await judge(data.operations, { model: 'list-append', everyKind: true });
-  return { result, data, strictly };
-}
-
-function levelFrom(spec: CompleteSpec, trials: readonly SurveyedTrial[], out: string): SurveyedLevel {
+function levelFrom(
+  spec: CompleteSpec,
+  trials: readonly SurveyedTrial[],
+  out: string,
+): Omit<SurveyedLevel, 'outcome' | 'reasons'> {
   const promised = promisedBy(spec);
   const found = new Map<Anomaly['shape'], Finding>();
   for (const { data, strictly } of trials)
@@ -103,9 +118,7 @@ function levelFrom(spec: CompleteSpec, trials: readonly SurveyedTrial[], out: st
     name: levelOf(spec),
     promised,
     held: held.sort((a, b) => placeOf(b) - placeOf(a))[0] ?? 'none',
-    outcome: worstOf(trials.map(({ result }) => result.verdict.outcome)),
-    reasons: [...new Set(trials.flatMap(({ result }) => result.verdict.reasons))],
-    trials: trials.map(({ result }) => result.id),
+    trials: trials.map(({ data }) => data.trial.id),
     transactions: trials.reduce((sum, { strictly }) => sum + strictly.statistics.ok, 0),
     findings: [...found.values()],
   };

@@ -3,19 +3,20 @@
 import type { Store } from '../../history/store/store.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
-import { runTrial } from '../../trial/run.ts';
 import { trialData, writeReport } from '../../trial/trial-report.ts';
 import { sameOracle } from '../../trial/verdict/oracle.ts';
-import { type KeptTrial, keepBundle } from '../pool/keep.ts';
-import type { TrialPool } from '../pool/pool.ts';
+import type { KeptTrial } from '../keep.ts';
+import { keepBundle } from '../keep.ts';
+import type { Runner } from '../runner.ts';
 import { shrinkByRerunning } from '../shrink/processes/shrink.ts';
 import { shrinkSpec, type TrialSize } from '../shrink/shrink.ts';
+import type { TrialSummary } from '../summary.ts';
+import type { ScenarioOptions } from './scenario-spec.ts';
 import { scenarioSpec } from './scenario-spec.ts';
-import type { HuntTask, SeedFinding } from './task.ts';
 
 /** A failing seed, its stored trial, and the shrunk version. */
 export interface KeptFind {
-  readonly find: SeedFinding;
+  readonly find: TrialSummary;
   readonly trial: KeptTrial;
   /** The verdict in one sentence, as `ordeal run` prints it. */
   readonly sentence: string;
@@ -33,9 +34,9 @@ export interface SmallTrial {
 }
 
 /** `hunted`, `bugs` and `timeMs` are those of the hunt. */
-export interface KeepOptions extends Pick<HuntTask, 'hunted' | 'bugs' | 'timeMs'> {
+export interface KeepOptions extends ScenarioOptions {
   readonly store: Store;
-  readonly pool: TrialPool;
+  readonly runner: Runner;
   /** Wall time for shrinking each failure; 0 disables shrinking. */
   readonly shrinkMs: number;
   /** Stops shrinking and keeps the smallest trial so far. */
@@ -54,7 +55,7 @@ export class NotRepeatable extends Error {
 
 /** On an error, returns it along with the failures stored so far. Skips failures on processes that came without their trial. */
 export async function keepFinds(
-  finds: readonly SeedFinding[],
+  finds: readonly TrialSummary[],
   options: KeepOptions,
 ): Promise<{ readonly kept: readonly KeptFind[]; readonly error: Error | null }> {
   const kept: KeptFind[] = [];
@@ -75,15 +76,15 @@ export async function keepFinds(
 }
 
 /** A simulated seed runs again with full recording, unless a hunt that was killed has stored it already. */
-async function storeFind({ seed, bundle, traceHash }: SeedFinding, options: KeepOptions): Promise<KeptTrial> {
+async function storeFind({ seed, bundle, traceHash }: TrialSummary, options: KeepOptions): Promise<KeptTrial> {
   const { store, hunted } = options;
   if (bundle !== undefined) return keepBundle(store, bundle, hunted ?? {});
   const spec = scenarioSpec(seed, options);
   const isSame = (row: TrialRow) => row.traceHash === traceHash && JSON.stringify(row.spec) === JSON.stringify(spec);
   const known = options.isResumed ? store.listTrials().find(isSame) : undefined;
   if (known !== undefined) return { id: known.id, ...writeReport(store, known.id) };
-  const trial = await runTrial(spec, { store });
-  if (trial.traceHash === traceHash) return trial;
+  const trial = await options.runner.record(spec, { store });
+  if (trial.traceHash === traceHash) return trial.stored;
   throw new NotRepeatable(
     `seed ${seed} did not repeat: trace ${trial.traceHash} instead of ${traceHash}; ` +
       (hunted?.system === undefined
@@ -94,7 +95,7 @@ async function storeFind({ seed, bundle, traceHash }: SeedFinding, options: Keep
 
 /** Null if the failure does not recur. */
 async function shrinkFind({ find, trial }: KeptFind, options: KeepOptions): Promise<SmallTrial | null> {
-  const { store, shrinkMs: budgetMs, signal } = options;
+  const { store, runner, shrinkMs: budgetMs, signal } = options;
   const { oracle } = find;
   if (budgetMs <= 0 || oracle === null) return null;
   if (find.traceHash === null) {
@@ -109,6 +110,6 @@ async function shrinkFind({ find, trial }: KeptFind, options: KeepOptions): Prom
     );
     return found && { ...found, minimal };
   }
-  const shrunk = await shrinkSpec(scenarioSpec(find.seed, options), { oracle, budgetMs, signal });
-  return shrunk && { ...shrunk, trial: await runTrial(shrunk.spec, { store }) };
+  const shrunk = await shrinkSpec(scenarioSpec(find.seed, options), { runner, oracle, budgetMs, signal });
+  return shrunk && { ...shrunk, trial: (await runner.record(shrunk.spec, { store })).stored };
 }

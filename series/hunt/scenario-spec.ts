@@ -1,6 +1,6 @@
 /** Turns a seed into a trial spec, by drawing its scenario. */
 
-import { systemOf } from '../../trial/spec/definitions.ts';
+import { namedSystem } from '../../trial/spec/definitions.ts';
 import { possibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec, SpecInput } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -11,7 +11,7 @@ import { scheduleOf } from './scenarios/schedule.ts';
 /** The target of a hunt. Default: the built-in cluster. `nodes` and `faults` pin what seeds would vary. */
 export type Hunted = Pick<
   SpecInput,
-  'system' | 'options' | 'workload' | 'model' | 'nodes' | 'faults' | 'expect' | 'definitions'
+  'system' | 'options' | 'workload' | 'model' | 'nodes' | 'faults' | 'expect' | 'check' | 'definitions'
 >;
 
 export interface ScenarioOptions {
@@ -23,7 +23,7 @@ export interface ScenarioOptions {
 
 export function scenarioSpec(seed: number, options: ScenarioOptions): CompleteSpec {
   const { hunted = {} } = options;
-  const system = systemOf(hunted);
+  const system = namedSystem(hunted);
   const possible = possibleFaults({ ...hunted, world: 'simulator', nodes: hunted.nodes ?? system.size.usual });
   const general = drawScenario(seed, hunted.faults ?? possible);
   const fitted = possible.includes('membership') ? general : forUserNode(general, system.size.usual);

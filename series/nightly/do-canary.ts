@@ -4,18 +4,27 @@
  */
 
 import { because } from '../../history/reasons/reason.ts';
+import type { Measures } from '../../history/store/night-records.ts';
 import { NOTHING_MEASURED } from '../../history/store/night-records.ts';
+import type { TrialOutcome } from '../../history/trial-records.ts';
 import { plural } from '../../reports/wording.ts';
-import { ordealCommand } from '../../runtime/shell-word.ts';
-import { runTrial } from '../../trial/run.ts';
-import { hunt } from '../hunt/hunt.ts';
+import { runCommandOf } from '../../trial/spec/fields.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { storedVerdict } from '../../trial/stored.ts';
+import type { Oracle } from '../../trial/verdict/oracle.ts';
+import { describeOracle } from '../../trial/verdict/oracle.ts';
+import type { Hunt } from '../hunt/hunt.ts';
+import { huntCommandOf, localHunters, runHunt } from '../hunt/hunt.ts';
+import { runSeries } from '../series.ts';
+import type { TrialSummary } from '../summary.ts';
+import { Tally } from '../tally.ts';
 import { fingerprintOfReason } from './fingerprint.ts';
-import type { ItemContext } from './item-context.ts';
+import type { ItemContext, ItemResult } from './item.ts';
+import { bareResult } from './item.ts';
 import { canaryName, canarySpec } from './make-items.ts';
 import type { CanaryItem } from './plan.ts';
 import { discardTrial } from './retention.ts';
-import { commandOf, resultOfTrial, targetWords } from './trial-result.ts';
-import type { ItemResult } from './worker-messages.ts';
+import { resultOfTrial } from './trial-result.ts';
 
 const VIRTUAL_MS = 5000;
 
@@ -25,114 +34,77 @@ export function doCanary(item: CanaryItem, doing: ItemContext): Promise<ItemResu
 }
 
 /** Hunts for the canary. If it is meant to test the history checker, invariant checks are turned off. */
-async function byHunting(item: CanaryItem, { hunters, signal, progress }: ItemContext): Promise<ItemResult> {
-  const { bug, by, time = VIRTUAL_MS } = item.canary;
-  const began = performance.now();
-  let [seeds, operations, virtualNs, others] = [0, 0, 0, 0];
-  while (seeds < item.tries && !signal.aborted) {
-    const result = await hunt(hunters(), {
-      hunted: item.hunted,
-      bugs: bug === undefined ? [] : [bug],
-      from: item.seed + seeds,
-      seedsMax: item.tries - seeds,
-      budgetMs: null,
-      timeMs: time,
-      keepGoing: false,
-      invariants: by !== 'linearizability',
-      signal,
-      onProgress: (totals) => progress(plural(seeds + totals.seeds, 'seed')),
-    });
-    seeds += Math.max(1, result.seeds);
-    operations += result.operations;
-    virtualNs += result.virtualNs;
-    const find = result.finds.find(({ oracle }) => oracle?.violation === by);
-    others += result.finds.length;
-    if (find === undefined) continue;
-    const detectedMs = performance.now() - began;
-    return {
-      ...named(item, { seeds, operations, virtualNs, detectedMs }),
-      outcome: 'pass',
-      sentence: `caught after ${(detectedMs / 1000).toFixed(1)} s by ${describe(find.oracle?.invariant ?? null, by)}, seed ${find.seed}`,
-    };
-  }
-  const measures = { seeds, operations, virtualNs, detectedMs: null };
-  return signal.aborted
-    ? stopped(item, measures, `it was looked for in ${seeds} seeds`)
-    : missed(
-        item,
-        measures,
-        `${seeds} seeds`,
-        others === 0 ? null : `it was caught only by other checks, ${others} times`,
-      );
+async function byHunting(item: CanaryItem, { runner, signal, onProgress }: ItemContext): Promise<ItemResult> {
+  const { by } = item.canary;
+  const hunt = huntOf(item);
+  const tally = new Tally();
+  const endsAt = ({ oracle }: TrialSummary): boolean => oracle?.violation === by;
+  const limits = { from: item.seed, seedsMax: item.tries, tally, endsAt, signal };
+  await runHunt(hunt, localHunters(hunt, runner), {
+    ...limits,
+    onProgress: () => onProgress(plural(tally.trials, 'seed')),
+  });
+  const { trials: seeds, operations, virtualNs, finds } = tally;
+  const find = [...finds.keys()].find(endsAt);
+  const measures = { seeds, operations, virtualNs, detectedMs: find === undefined ? null : tally.effort.wallMs };
+  if (find !== undefined) return caught(item, measures, `${describeOracle(find.oracle as Oracle)}, seed ${find.seed}`);
+  if (signal.aborted) return stopped(item, measures, `it was looked for in ${seeds} seeds`);
+  const note = finds.size > 0 ? `it was caught only by other checks, ${finds.size} times` : tally.spoiled[0]?.summary;
+  return missed(item, measures, `${seeds} seeds`, note ?? null);
 }
 
-function describe(invariant: string | null, by: string): string {
-  return invariant === null ? by : `${by} ${invariant}`;
+function huntOf({ canary: { bug, by, time = VIRTUAL_MS }, hunted }: CanaryItem): Hunt {
+  const check = { invariants: by !== 'linearizability' };
+  return { hunted: { ...hunted, check }, bugs: bug === undefined ? [] : [bug], timeMs: time };
 }
 
 async function byTrials(item: CanaryItem, doing: ItemContext): Promise<ItemResult> {
-  const { store, signal } = doing;
-  const { by } = item.canary;
-  const began = performance.now();
-  let [operations, attempt] = [0, 0];
-  let last: ItemResult | null = null;
-  for (; attempt < item.tries && !signal.aborted; attempt++) {
-    const spec = canarySpec(item, attempt);
-    doing.progress(`try ${attempt + 1}`);
-    const trial = await runTrial(spec, { store, signal, failFast: by === 'linearizability' });
-    operations += trial.verdict.statistics.operations;
-    const caught = trial.verdict.anomalies.some(({ violation }) => violation === by);
-    if (!caught) {
-      // Prefer an earlier complete attempt to an interrupted one.
-      if (last === null || !trial.interrupted)
-        last = resultOfTrial({ id: item.id, title: item.title, again: commandOf(spec) }, trial, doing);
-      continue;
+  const { runner, store, signal } = doing;
+  const { by, world } = item.canary;
+  const tally = new Tally();
+  const runs: TrialSummary[] = [];
+  function* specs(): Generator<CompleteSpec> {
+    for (let attempt = 0; attempt < item.tries; attempt++) {
+      doing.onProgress(`try ${attempt + 1}`);
+      yield canarySpec(item, attempt);
     }
+  }
+  const endsAt = ({ stored }: TrialSummary): boolean =>
+    stored !== undefined &&
+    storedVerdict(store.getTrial(stored.id)).anomalies.some(({ violation }) => violation === by);
+  const executor = runner.executor(world, { store, failFast: by === 'linearizability' });
+  await runSeries(specs(), executor, { tally, signal, endsAt, onTrial: (run) => runs.push(run) });
+  const measures = { seeds: 0, operations: tally.operations, virtualNs: null, detectedMs: null };
+  // Prefer an earlier complete attempt to an interrupted one.
+  const run = runs.find(endsAt) ?? runs.findLast(({ stored }) => !stored?.interrupted) ?? runs.at(-1);
+  const again = runCommandOf(canarySpec(item, (run?.seed ?? item.seed) - item.seed));
+  if (run?.stored !== undefined && endsAt(run)) {
     // A caught canary is expected, so its trial is not kept as a failure.
-    discardTrial(store, trial.id);
-    const detectedMs = performance.now() - began;
+    discardTrial(store, run.stored.id);
     return {
-      ...named(item, { seeds: 0, operations, virtualNs: null, detectedMs }),
-      outcome: 'pass',
-      sentence: `caught after ${(detectedMs / 1000).toFixed(1)} s by ${by}, on try ${attempt + 1}`,
-      again: commandOf(spec),
+      ...caught(item, { ...measures, detectedMs: tally.effort.wallMs }, `${by}, on try ${tally.trials}`),
+      again,
     };
   }
-  const measures = { seeds: 0, operations, virtualNs: null, detectedMs: null };
-  const said = last === null ? null : `the last one says: ${last.sentence}`;
+  const last = run?.stored && resultOfTrial({ ...item, again }, run.stored, doing);
+  const said = run === undefined ? null : `the last one says: ${last?.sentence ?? run.summary}`;
   const failed = signal.aborted
     ? stopped(item, measures, said ?? 'no try came to its end')
-    : missed(item, measures, `${attempt} trials`, said);
-  if (last === null) return failed;
-  const { trial, report, bundle, again } = last;
-  return { ...failed, trial, report, bundle, again };
+    : missed(item, measures, `${tally.trials} trials`, said);
+  return last === undefined
+    ? { ...failed, again }
+    : { ...failed, trial: last.trial, report: last.report, bundle: last.bundle, again: last.again };
 }
 
-type Measured = Pick<typeof NOTHING_MEASURED, 'seeds' | 'operations' | 'virtualNs' | 'detectedMs'>;
+type Measured = Pick<Measures, 'seeds' | 'operations' | 'virtualNs' | 'detectedMs'>;
 
-function named({ id, title, seed, canary, hunted, tries }: CanaryItem, measured: Measured) {
-  return {
-    id,
-    title,
-    fingerprint: null,
-    trial: null,
-    seed,
-    report: null,
-    bundle: null,
-    again:
-      canary.world === 'simulator'
-        ? ordealCommand(
-            'hunt',
-            ...targetWords(hunted),
-            ...(canary.bug === undefined ? [] : ['--bug', canary.bug]),
-            '--from',
-            seed,
-            '--seeds',
-            tries,
-          )
-        : null,
-    measures: { ...NOTHING_MEASURED, ...measured },
-  } as const;
+function resultOf(item: CanaryItem, measured: Measured, outcome: TrialOutcome, sentence: string): ItemResult {
+  const again = huntCommandOf(huntOf(item), item.seed, item.tries);
+  return { ...bareResult(item, outcome, sentence), again, measures: { ...NOTHING_MEASURED, ...measured } };
+}
+
+function caught(item: CanaryItem, measured: Measured, how: string): ItemResult {
+  return resultOf(item, measured, 'pass', `caught after ${((measured.detectedMs ?? 0) / 1000).toFixed(1)} s by ${how}`);
 }
 
 function missed(item: CanaryItem, measured: Measured, tried: string, note: string | null): ItemResult {
@@ -141,12 +113,9 @@ function missed(item: CanaryItem, measured: Measured, tried: string, note: strin
     bug === undefined
       ? 'either a checker is broken, or the system no longer fails'
       : 'either a checker is broken, or a change to the replica hides this bug';
+  const sentence = `${whatIs(item)} was NOT caught by ${by} in ${tried}, so this night's passes cannot be trusted: ${note ?? cause}`;
   return {
-    ...named(item, measured),
-    outcome: 'broken',
-    sentence:
-      `${whatIs(item)} was NOT caught by ${by} in ${tried}, so this night's passes cannot be trusted: ` +
-      `${note ?? cause}`,
+    ...resultOf(item, measured, 'broken', sentence),
     fingerprint: fingerprintOfReason(
       'broken',
       because('canary-missed', { name: canaryName(item.canary), cause: `${by} (${world})` }),
@@ -158,7 +127,7 @@ function missed(item: CanaryItem, measured: Measured, tried: string, note: strin
 /** Builds the result of a canary that was stopped early. night.ts decides whether an interrupt or the budget stopped it. */
 function stopped(item: CanaryItem, measured: Measured, note: string): ItemResult {
   const sentence = `stopped before ${whatIs(item)} was caught by ${item.canary.by}: ${note}`;
-  return { ...named(item, measured), outcome: 'unknown', sentence, fingerprint: null };
+  return resultOf(item, measured, 'unknown', sentence);
 }
 
 function whatIs({ canary }: CanaryItem): string {

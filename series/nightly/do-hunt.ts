@@ -1,21 +1,21 @@
 /** Runs random trials for the rest of the night. Each failure is stored and shrunk. */
 
-import { reasonFor } from '../../history/reasons/reason.ts';
+import { because } from '../../history/reasons/reason.ts';
 import { NOTHING_MEASURED } from '../../history/store/night-records.ts';
-import type { TrialOutcome } from '../../history/trial-records.ts';
 import { duration } from '../../reports/times.ts';
 import { plural } from '../../reports/wording.ts';
-import { ordealCommand } from '../../runtime/shell-word.ts';
-import { storedVerdict } from '../../trial/stored.ts';
-import { type Hunters, type HuntOptions, hunt, outcomeOfHunt } from '../hunt/hunt.ts';
-import { keepFinds } from '../hunt/keep-finds.ts';
+import { abortAfter } from '../../runtime/abort-after.ts';
+import type { Hunt } from '../hunt/hunt.ts';
+import { huntCommandOf, localHunters, runHunt } from '../hunt/hunt.ts';
+import { keepFinds, NotRepeatable } from '../hunt/keep-finds.ts';
 import { planHunt } from '../hunt/processes/plan.ts';
-import type { HuntTask, SeedFinding } from '../hunt/task.ts';
+import type { TrialSummary } from '../summary.ts';
+import { Tally } from '../tally.ts';
 import { fingerprintOfReason } from './fingerprint.ts';
-import type { ItemContext } from './item-context.ts';
+import type { ItemContext, ItemResult } from './item.ts';
+import { bareResult } from './item.ts';
 import type { HuntItem } from './plan.ts';
-import { resultOfTrial, targetWords } from './trial-result.ts';
-import type { ItemResult } from './worker-messages.ts';
+import { resultOfTrial } from './trial-result.ts';
 
 const VIRTUAL_MS = 5000;
 const SHRINK_MS = { simulator: 20_000, processes: 120_000 };
@@ -23,147 +23,97 @@ const SHRINK_MS = { simulator: 20_000, processes: 120_000 };
 const ENDING_MS = 500;
 /** Trials on processes that are under way at the deadline get this long to finish. */
 const FINISHING_MS = 5000;
-/** A simulated batch normally takes a second or two. It counts as hung if it runs this far past the hunt's deadline. */
-const HANGING_MS = 10_000;
+/** A simulated trial normally takes less than a second. It counts as hung if it runs this far past the hunt's deadline. */
+const HANGING_MS = 15_000;
 
 /** Returns a result for the hunt itself, followed by one for each failure that it found. */
 export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemResult[]> {
+  const { runner } = doing;
   const deadline = performance.now() + doing.budgetMs - ENDING_MS;
-  const outcomes = { pass: 0, violation: 0, unknown: 0, vacuous: 0, broken: 0 };
-  const spoiled: SeedFinding[] = [];
-  const finds: ItemResult[] = [];
-  let [from, seeds, operations, virtualNs] = [item.seed, 0, 0, 0];
   const left = (): number => deadline - performance.now();
   const isSimulated = item.world === 'simulator';
-  const overdue = new AbortController();
-  if (!isSimulated) setTimeout(() => overdue.abort(), left() + FINISHING_MS).unref();
-  const signal = AbortSignal.any([doing.signal, overdue.signal]);
-  const plan = isSimulated
-    ? undefined
-    : await planHunt(item.hunted, doing.hunters().pool, { timeMs: item.timeMs, signal });
-  while (left() > 0 && finds.length < item.finds && !doing.signal.aborted) {
-    const result = await (isSimulated ? huntWatched : hunt)(doing.hunters(), {
-      plan,
-      hunted: item.hunted,
-      bugs: item.bugs,
-      from,
+  const signal =
+    isSimulated && doing.hunters === undefined ? doing.signal : abortAfter(left() + FINISHING_MS, doing.signal);
+  const plan = isSimulated ? undefined : await planHunt(item.hunted, runner, { timeMs: item.timeMs, signal });
+  const hunt: Hunt = { hunted: item.hunted, bugs: item.bugs, timeMs: item.timeMs ?? VIRTUAL_MS, plan };
+  const hunters = doing.hunters?.(hunt) ?? localHunters(hunt, runner, () => Math.max(0, left()) + HANGING_MS);
+  const tally = new Tally({ asked: item.asked });
+  const finds: ItemResult[] = [];
+  let next = item.seed;
+  while (left() > 0 && finds.length < item.finds && !signal.aborted) {
+    const known = tally.finds.size;
+    await runHunt(hunt, hunters, {
+      from: next,
       seedsMax: null,
       budgetMs: left(),
-      timeMs: item.timeMs ?? VIRTUAL_MS,
-      keepGoing: false,
+      tally,
       signal,
-      onProgress: (totals) =>
-        doing.progress(`${plural(seeds + totals.seeds, 'seed')}, ${plural(finds.length, 'find')}`),
+      onTrial: ({ seed }) => {
+        next = Math.max(next, seed + 1);
+      },
+      onProgress: () => doing.onProgress(`${plural(tally.trials, 'seed')}, ${plural(finds.length, 'find')}`),
     });
-    operations += result.operations;
-    virtualNs += result.virtualNs;
-    for (const [outcome, count] of Object.entries(result.outcomes)) outcomes[outcome as TrialOutcome] += count;
-    spoiled.push(...result.spoiled);
-    const [find] = result.finds;
-    seeds += result.seeds;
+    const find = [...tally.finds.keys()][known];
     if (find === undefined) break;
-    finds.push(await keep(find, item, { ...doing, signal }, Math.min(SHRINK_MS[item.world], left())));
-    from = result.next;
+    finds.push(await keep(find, hunt, item, { ...doing, signal }, Math.min(SHRINK_MS[item.world], left())));
   }
-  const outcome = outcomeOf(outcomes, finds.length, doing.signal.aborted);
-  const bad = outcome === 'pass' ? undefined : spoiled.find((one) => one.outcome === outcome);
-  const shown = bad?.bundle === undefined ? null : await keep(bad, item, doing, 0);
+  // Trials that were cut off at the end of the budget are no interruption.
+  tally.interrupted = doing.signal.aborted;
+  // Each violation is an item of its own.
+  const bad = tally.spoiled.find(({ outcome }) => outcome === 'broken') ?? tally.spoiled[0];
+  const outcome = bad?.outcome ?? (finds.length > 0 ? 'pass' : tally.outcome);
+  const shown = bad?.bundle === undefined ? null : await keep(bad, hunt, item, doing, 0);
+  const [untested] = outcome === 'vacuous' ? tally.untested : [];
+  const reason = bad?.reasons[0] ?? (untested === undefined ? undefined : because('never-tested', { name: untested }));
+  const { trials: seeds, operations, virtualNs, outcomes } = tally;
   const sentence =
     `${plural(seeds, 'seed')}, ${duration(virtualNs)} ${isSimulated ? 'of virtual time' : 'on processes'}: ${finds.length === 0 ? 'no violation' : `no violation besides the ${finds.length} listed separately`}` +
     (outcomes.vacuous === 0
       ? ''
       : `, ${outcomes.vacuous} ${isSimulated ? 'seeds in which some fault had no effect' : 'inconclusive'}`) +
     (bad === undefined ? '' : `; seed ${bad.seed} ended ${bad.outcome}: ${bad.summary}`) +
-    (doing.signal.aborted ? '; interrupted' : '');
-  return [
-    {
-      id: item.id,
-      title: item.title,
-      outcome,
-      sentence,
-      fingerprint:
-        bad === undefined ? null : fingerprintOfReason(bad.outcome, bad.reason ?? reasonFor(bad.summary), item.system),
-      trial: shown?.trial ?? null,
-      seed: item.seed,
-      report: shown?.report ?? null,
-      bundle: null,
-      again: huntCommand(item, item.seed, Math.max(1, seeds)),
-      measures: { ...NOTHING_MEASURED, seeds, operations, virtualNs: isSimulated ? virtualNs : null },
-    },
-    ...finds,
-  ];
-}
-
-/** Like `hunt`, but if a batch hangs, rejects with an error that names its seeds. */
-function huntWatched(hunters: Hunters, options: HuntOptions & { readonly budgetMs: number }): ReturnType<typeof hunt> {
-  const out = new Set<HuntTask>();
-  const watched: Hunters = {
-    ...hunters,
-    run: (task, signals) => {
-      out.add(task);
-      return hunters.run(task, signals).finally(() => out.delete(task));
-    },
+    (untested === undefined ? '' : `; ${tally.untested.join(', ')} took effect in no trial that passed`) +
+    (tally.interrupted ? '; interrupted' : '');
+  const own = {
+    ...bareResult(item, outcome, sentence),
+    fingerprint: reason === undefined ? null : fingerprintOfReason(outcome, reason, item.system),
+    trial: shown?.trial ?? null,
+    report: shown?.report ?? null,
+    again: huntCommandOf(hunt, item.seed, Math.max(1, next - item.seed)),
+    measures: { ...NOTHING_MEASURED, seeds, operations, virtualNs: isSimulated ? virtualNs : null },
   };
-  return new Promise((resolve, reject) => {
-    const giveUp = (): void => {
-      const seeds = [...out].map(({ from, count }) => `${from} to ${from + count - 1}`);
-      reject(new Error(`one of the seeds ${seeds.join(' or ')} does not come to an end`));
+  return [own, ...finds];
+}
+
+async function keep(
+  find: TrialSummary,
+  hunt: Hunt,
+  item: HuntItem,
+  doing: ItemContext,
+  shrinkMs: number,
+): Promise<ItemResult> {
+  const { seed, outcome, summary } = find;
+  doing.onProgress(`shrinking seed ${seed}`);
+  const { kept, error } = await keepFinds([find], { ...hunt, ...doing, shrinkMs });
+  const [whole] = kept;
+  const names = { id: `hunt/s${seed}`, title: `found by hunting, seed ${seed}`, again: huntCommandOf(hunt, seed, 1) };
+  if (whole === undefined) {
+    if (error instanceof NotRepeatable) throw error;
+    // The finding stands without its record.
+    const fingerprint = fingerprintOfReason(outcome, because('other', { cause: summary }), item.system);
+    return {
+      ...bareResult(item, outcome, `${summary} (no record: ${error?.message ?? 'it was too large, or one of many'})`),
+      ...names,
+      seed,
+      fingerprint,
     };
-    const timer = setTimeout(giveUp, options.budgetMs + HANGING_MS);
-    hunt(watched, options)
-      .then(resolve, reject)
-      .finally(() => clearTimeout(timer));
-  });
-}
-
-/** The hunt's own outcome ignores violations, because each is reported as a separate item. */
-function outcomeOf(
-  outcomes: { readonly [outcome in TrialOutcome]: number },
-  finds: number,
-  interrupted: boolean,
-): TrialOutcome {
-  const rest = outcomeOfHunt({ outcomes: { ...outcomes, violation: 0 } });
-  if (rest === 'vacuous' && finds > 0) return 'pass';
-  return rest === 'vacuous' && interrupted ? 'unknown' : rest;
-}
-
-async function keep(find: SeedFinding, item: HuntItem, doing: ItemContext, shrinkMs: number): Promise<ItemResult> {
-  const { store, progress, signal } = doing;
-  const { pool } = doing.hunters();
-  progress(`shrinking seed ${find.seed}`);
-  const stored = await keepFinds([find], { ...item, timeMs: item.timeMs ?? VIRTUAL_MS, store, pool, shrinkMs, signal });
-  const [whole] = stored.kept;
-  if (whole === undefined)
-    throw stored.error ?? new Error(`seed ${find.seed} failed, but left no record: ${find.summary}`);
-  const { trial } = whole.small ?? whole;
-  const kept = { ...trial, verdict: storedVerdict(store.getTrial(trial.id)) };
-  const again = huntCommand(item, find.seed, 1);
-  const result = resultOfTrial(
-    { id: `hunt/s${find.seed}`, title: `found by hunting, seed ${find.seed}`, again },
-    kept,
-    doing,
-  );
+  }
+  const result = resultOfTrial(names, (whole.small ?? whole).trial, doing);
   return {
     ...result,
     sentence: [result.sentence, whole.small?.scenario?.slice(0, 1000) ?? []].flat().join(' '),
-    seed: find.seed,
+    seed,
     // The hunt's own result already counts this trial's operations.
     measures: { ...result.measures, seeds: 0, operations: 0 },
   };
-}
-
-function huntCommand({ hunted, world, bugs, timeMs }: HuntItem, from: number, seeds: number): string {
-  const bug = bugs.length === 0 ? [] : ['--bug', bugs.join()];
-  return ordealCommand(
-    'hunt',
-    ...targetWords(hunted),
-    '--world',
-    world,
-    '--from',
-    from,
-    '--seeds',
-    seeds,
-    ...(timeMs === null ? [] : ['--time', `${timeMs}ms`]),
-    ...bug,
-  );
 }

@@ -1,60 +1,55 @@
-/** Runs one item of a plan in the current process and returns its results, whether it passed or failed. */
+/** Runs one item of a plan and returns its results, whether it passed or failed. */
 
-import { because } from '../../history/reasons/reason.ts';
-import { NOTHING_MEASURED } from '../../history/store/night-records.ts';
-import { runTrial } from '../../trial/run.ts';
+import { because, reasonFor } from '../../history/reasons/reason.ts';
+import type { Store } from '../../history/store/store.ts';
+import { openStore } from '../../history/store/store.ts';
+import { abortAfter } from '../../runtime/abort-after.ts';
+import { runCommandOf } from '../../trial/spec/fields.ts';
 import { checkEntry } from '../repeat/check-entry.ts';
+import type { TrialEvent } from '../summary.ts';
 import { doCanary } from './do-canary.ts';
 import { doHunt } from './do-hunt.ts';
 import { fingerprintOfReason } from './fingerprint.ts';
-import type { ItemContext } from './item-context.ts';
-import type { CorpusItem, PlanItem, TrialItem } from './plan.ts';
-import { commandOf, resultOfTrial } from './trial-result.ts';
-import type { ItemResult } from './worker-messages.ts';
+import type { ItemContext, ItemResult } from './item.ts';
+import { bareResult, failedResult } from './item.ts';
+import type { CorpusItem, PlanItem, TrialItem } from './plan-item.ts';
+import { resultOfTrial } from './trial-result.ts';
 
-/** Throws only for a defect of the harness: the night counts that as broken. */
-export async function doItem(item: PlanItem, doing: ItemContext): Promise<ItemResult[]> {
-  switch (item.kind) {
-    case 'corpus':
-      return [await doCorpus(item, doing)];
-    case 'canary':
-      return [await doCanary(item, doing)];
-    case 'trial':
-      return [await doTrial(item, doing)];
-    case 'hunt':
-      return doHunt(item, doing);
+/** Never rejects. Trials run in the runner's threads and processes, so none can take the night down. */
+export async function doItem(item: PlanItem, options: Omit<ItemContext, 'store'>): Promise<ItemResult[]> {
+  let store: Store | undefined;
+  try {
+    store = openStore(options.places.store, 'write');
+    // A hunt keeps its own time.
+    if (item.kind === 'hunt') return await doHunt(item, { ...options, store });
+    const doing = { ...options, store, signal: abortAfter(options.limitMs, options.signal) };
+    if (item.kind === 'canary') return [await doCanary(item, doing)];
+    return [await (item.kind === 'corpus' ? doCorpus(item, doing) : doTrial(item, doing))];
+  } catch (error) {
+    return [failedResult(item, reasonFor(error), options.signal.aborted)];
+  } finally {
+    store?.close();
   }
 }
 
-async function doCorpus({ id, title, system, regression, seed }: CorpusItem, doing: ItemContext): Promise<ItemResult> {
-  const { outcome, sentence, trial } = await checkEntry(regression, { store: () => doing.store, signal: doing.signal });
-  const reason = because('corpus-regressed', { name: regression.name, problem: sentence });
-  const fingerprint = outcome === 'pass' || doing.signal.aborted ? null : fingerprintOfReason(outcome, reason, system);
+async function doCorpus(item: CorpusItem, doing: ItemContext): Promise<ItemResult> {
+  const { regression } = item;
+  const { outcome, sentence, trial } = await checkEntry(regression, { ...doing, store: () => doing.store });
   if (trial !== null) {
-    const result = resultOfTrial({ id, title, again: null }, trial, doing);
+    const result = resultOfTrial({ ...item, again: null }, trial, doing);
     return { ...result, sentence: `${sentence.slice(0, 1000)}. ${result.sentence}` };
   }
-  return {
-    id,
-    title,
-    outcome,
-    sentence,
-    fingerprint,
-    trial: null,
-    seed,
-    report: null,
-    bundle: null,
-    again: 'npx ordeal corpus run',
-    measures: NOTHING_MEASURED,
-  };
+  const reason = because('corpus-regressed', { name: regression.name, problem: sentence });
+  const fingerprint =
+    outcome === 'pass' || doing.signal.aborted ? null : fingerprintOfReason(outcome, reason, item.system);
+  return { ...bareResult(item, outcome, sentence), fingerprint, again: 'npx ordeal corpus run' };
 }
 
-async function doTrial({ id, title, spec }: TrialItem, doing: ItemContext): Promise<ItemResult> {
-  const { store, signal, progress } = doing;
-  const trial = await runTrial(spec, {
-    store,
-    signal,
-    onProgress: ({ ok, elapsedNs }) => progress(`${(elapsedNs / 1e9).toFixed(0)} s, ${ok} ok`),
-  });
-  return resultOfTrial({ id, title, again: commandOf(spec) }, trial, doing);
+async function doTrial(item: TrialItem, doing: ItemContext): Promise<ItemResult> {
+  const { runner, store, signal, onProgress } = doing;
+  const onEvent = (event: TrialEvent): void => {
+    if ('progress' in event) onProgress(`${(event.progress.elapsedNs / 1e9).toFixed(0)} s, ${event.progress.ok} ok`);
+  };
+  const { stored } = await runner.record(item.spec, { store, signal, onEvent });
+  return resultOfTrial({ ...item, again: runCommandOf(item.spec) }, stored, doing);
 }

@@ -12,7 +12,7 @@ import {
   respelled,
   targetsOf,
 } from '../../trial/project/project.ts';
-import { systemOf } from '../../trial/spec/definitions.ts';
+import { namedSystem } from '../../trial/spec/definitions.ts';
 import { corpusOf, loadCorpus } from '../repeat/corpus.ts';
 import type { Regression } from './plan.ts';
 
@@ -44,7 +44,7 @@ export async function loadNight(flags: ProjectFlags & { readonly budget?: number
     matrices: written.matrices.map((one) => (replaced.includes(one) ? { ...one, workloads: undefined } : one)),
   };
   const loaded = await loadTarget(...targetsOf(config));
-  systemOf({ system: target.system, definitions: loaded });
+  namedSystem({ system: target.system, definitions: loaded });
 
   const directory = path.resolve(corpusOf(project));
   const hasCorpus = config.corpus === 'default' ? existsSync(directory) : config.corpus !== null;

@@ -215,6 +215,7 @@ export function huntItems(config: Config, day: number, bugs: readonly string[]):
     timeMs: time,
     share,
     finds,
+    asked: config.hunt.faults && spec.faults,
     estimateMs: 0,
     limitMs: Number.MAX_SAFE_INTEGER,
   };

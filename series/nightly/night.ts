@@ -1,22 +1,22 @@
 /**
- * Runs a night's planned items within the budget: in sequence in a child process, or on a queue. The night continues even if an item
+ * Runs a night's planned items within the budget: in sequence on this machine, or on a queue. The night continues even if an item
  * crashes. Results are written as they arrive, so they survive if the night itself is killed.
  */
 
 import { hostname } from 'node:os';
 import { reasonFor } from '../../history/reasons/reason.ts';
-import { type Night, type NightItem, NOTHING_MEASURED } from '../../history/store/night-records.ts';
+import type { Night, NightItem } from '../../history/store/night-records.ts';
 import { ordealVersion } from '../../runtime/compiled.ts';
 import { projectCommit, provenance } from '../../trial/provenance.ts';
+import { type Runner, withRunner } from '../runner.ts';
+import { doItem } from './do-item.ts';
 import { fingerprintOfReason } from './fingerprint.ts';
+import type { ItemOptions, ItemResult, Places } from './item.ts';
 import { type Plan, type PlanItem, type Shard, unrun } from './plan.ts';
-import { commandOf } from './trial-result.ts';
-import { type Done, type RunOptions, startWorker, type Worker } from './worker.ts';
-import type { ItemResult, Places } from './worker-messages.ts';
 
 /** Runs items on other machines. An item must begin within its `budgetMs`. If nobody runs it, the result is a sentence that says why. */
 export interface Remote {
-  run(item: PlanItem, options: RunOptions): Promise<Done | string>;
+  run(item: PlanItem, options: ItemOptions): Promise<readonly ItemResult[] | string>;
 }
 
 export interface NightOptions {
@@ -90,8 +90,8 @@ export async function runNight(plan: Plan, options: NightOptions): Promise<Night
         onProgress: (text) => options.onProgress(items.get(id) as NightItem, text),
       };
     },
-    end(planned, done, wallMs) {
-      for (const result of resultsOf(planned, done, signal.aborted)) {
+    end(planned, results, wallMs) {
+      for (const result of results) {
         if (!items.has(result.id)) items.set(result.id, { ...unrun(planned, shard), startedAt: Date.now() });
         const outcome = outcomeOf(planned, result, signal.aborted);
         // Failures are listed by fingerprint, so a canary reclassified here as broken needs one too.
@@ -112,7 +112,9 @@ export async function runNight(plan: Plan, options: NightOptions): Promise<Night
   };
 
   publish();
-  await (options.remote ? runRemotely(plan, running, signal, options.remote) : runHere(plan, running, signal));
+  await (options.remote
+    ? runRemotely(plan, running, signal, options.remote)
+    : withRunner({}, (runner) => runHere(plan, running, signal, runner)));
   publish({ endedAt: Date.now(), interrupted: signal.aborted });
   return night;
 }
@@ -124,44 +126,37 @@ interface Running {
   readonly huntMs: number;
   drop(item: PlanItem): void;
   skip(item: PlanItem, reason: string): void;
-  begin(item: PlanItem): Omit<RunOptions, 'budgetMs' | 'limitMs'>;
-  end(item: PlanItem, done: Done, wallMs: number): void;
+  begin(item: PlanItem): Omit<ItemOptions, 'budgetMs' | 'limitMs'>;
+  end(item: PlanItem, results: readonly ItemResult[], wallMs: number): void;
 }
 
 const isSpare = (item: PlanItem): boolean => item.kind === 'trial' && item.isSpare;
 const INTERRUPTED = 'the night was interrupted before this item started';
 
-async function runHere(plan: Plan, night: Running, signal: AbortSignal): Promise<void> {
+async function runHere(
+  { items, definitions }: Plan,
+  night: Running,
+  signal: AbortSignal,
+  runner: Runner,
+): Promise<void> {
   /** How long each check took last time. */
   const tookMs = new Map<string, number>();
-  let worker: Worker | null = null;
-  try {
-    for (const planned of plan.items) {
-      const left = night.leftMs();
-      if (isSpare(planned) && left < night.huntMs + Math.max(planned.estimateMs, tookMs.get(planned.check) ?? 0)) {
-        night.drop(planned);
-        continue;
-      }
-      const reason = signal.aborted ? INTERRUPTED : noTimeFor(planned, left);
-      if (reason !== null) {
-        night.skip(planned, reason);
-        continue;
-      }
-      const began = performance.now();
-      if (!worker?.alive) worker = startWorker();
-      const limitMs = Math.min(planned.limitMs, left + OVERTIME_MS);
-      const done = await worker.run(planned, { ...night.begin(planned), budgetMs: left, limitMs });
-      const wallMs = Math.round(performance.now() - began);
-      tookMs.set(planned.check, wallMs);
-      night.end(planned, done, wallMs);
-      // Replace the worker after a trial on real processes, so that no state leaks into the next item.
-      if (done.results === null || usesProcesses(planned)) {
-        worker.kill();
-        worker = null;
-      }
+  for (const planned of items) {
+    const left = night.leftMs();
+    if (isSpare(planned) && left < night.huntMs + Math.max(planned.estimateMs, tookMs.get(planned.check) ?? 0)) {
+      night.drop(planned);
+      continue;
     }
-  } finally {
-    worker?.kill();
+    const reason = signal.aborted ? INTERRUPTED : noTimeFor(planned, left);
+    if (reason !== null) {
+      night.skip(planned, reason);
+      continue;
+    }
+    const limitMs = Math.min(planned.limitMs, left + OVERTIME_MS);
+    const results = await doItem(planned, { ...night.begin(planned), runner, definitions, budgetMs: left, limitMs });
+    const wallMs = Math.round(left - night.leftMs());
+    tookMs.set(planned.check, wallMs);
+    night.end(planned, results, wallMs);
   }
 }
 
@@ -181,12 +176,6 @@ async function runRemotely({ items }: Plan, night: Running, signal: AbortSignal,
   await Promise.all(items.filter(({ kind }) => kind === 'hunt').map(run));
 }
 
-function usesProcesses(item: PlanItem): boolean {
-  if (item.kind === 'trial') return item.spec.world === 'processes';
-  if (item.kind === 'corpus') return item.regression.spec.world === 'processes';
-  return item.kind === 'canary' && item.canary.world === 'processes';
-}
-
 /** Returns the reason to skip an item for lack of time, or null if it can start. Canaries always run. */
 function noTimeFor(item: PlanItem, leftMs: number): string | null {
   const needed =
@@ -198,25 +187,4 @@ function noTimeFor(item: PlanItem, leftMs: number): string | null {
 /** A canary that ran out of time counts as missed, unless the night was interrupted. */
 function outcomeOf(planned: PlanItem, { outcome }: ItemResult, interrupted: boolean): ItemResult['outcome'] {
   return planned.kind === 'canary' && outcome !== 'pass' && !interrupted ? 'broken' : outcome;
-}
-
-/** Returns an item's results. A missing result counts as a harness failure, unless the night was interrupted. */
-function resultsOf(planned: PlanItem, done: Done, interrupted: boolean): readonly ItemResult[] {
-  if (done.results !== null) return done.results;
-  const outcome = interrupted ? 'unknown' : 'broken';
-  return [
-    {
-      id: planned.id,
-      title: planned.title,
-      outcome,
-      sentence: done.problem.text.slice(0, SENTENCE_CHARS_MAX),
-      fingerprint: interrupted ? null : fingerprintOfReason(outcome, done.problem, planned.system),
-      trial: null,
-      seed: planned.seed,
-      report: null,
-      bundle: null,
-      again: planned.kind === 'trial' ? commandOf(planned.spec) : null,
-      measures: NOTHING_MEASURED,
-    },
-  ];
 }

@@ -1,8 +1,9 @@
-/** The items of a night's plan. They are plain data, for another process or machine. */
+/** The items of a night's plan. */
 
 import type { NightItemKind } from '../../history/store/night-records.ts';
 import type { WorldKind } from '../../systems/running-system.ts';
 import type { Canary } from '../../trial/project/config.ts';
+import type { Named } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import type { Hunted } from '../hunt/scenario-spec.ts';
 import type { CorpusEntry } from '../repeat/corpus.ts';
@@ -61,4 +62,9 @@ export interface HuntItem extends Planned {
   /** The part of the budget that spare trials must leave to it. */
   readonly share: number;
   readonly finds: number;
+  /** The faults that must take effect. Those that it takes from the matrices have trials of their own. */
+  readonly asked?: readonly string[] | undefined;
 }
+
+export const testedBy = (item: PlanItem): Named =>
+  'spec' in item ? item.spec : 'hunted' in item ? item.hunted : item.regression.spec;

@@ -10,16 +10,15 @@ import { renderReport } from '../../reports/trial/report.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { ordealCommand, shellWord } from '../../runtime/shell-word.ts';
-import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { openProject, targetsOf } from '../../trial/project/project.ts';
-import type { TrialResult } from '../../trial/run.ts';
 import type { Defined } from '../../trial/spec/definitions.ts';
 import { filesOf } from '../../trial/spec/definitions.ts';
-import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { storedVerdict } from '../../trial/stored.ts';
 import { trialData } from '../../trial/trial-report.ts';
 import type { Hunted } from '../hunt/scenario-spec.ts';
+import type { KeptTrial } from '../keep.ts';
 import { fingerprintOf } from './fingerprint.ts';
-import type { ItemResult, Places } from './worker-messages.ts';
+import type { ItemResult, Places } from './item.ts';
 
 const SENTENCE_CHARS_MAX = 2000;
 
@@ -32,21 +31,23 @@ export interface ItemNames {
 
 /** Writes the trial's report to the night's directory, bundles the trial if it failed, and returns its result. */
 export function resultOfTrial(
-  names: ItemNames,
-  trial: Pick<TrialResult, 'id' | 'verdict' | 'reportPath'>,
+  { id, title, again }: ItemNames,
+  trial: KeptTrial,
   { store, places, definitions }: { readonly store: Store; readonly places: Places } & Defined,
 ): ItemResult {
-  const file = fileNameOf(names.id);
-  const failed = trial.verdict.outcome !== 'pass';
+  const file = fileNameOf(id);
+  const verdict = storedVerdict(store.getTrial(trial.id));
+  const failed = verdict.outcome !== 'pass';
   const bundle = failed ? bundleOf(store, trial.id, places, file) : null;
   const data = trialData(store, trial.id, bundle);
   const files = unlistedFiles({ ...(data.trial.spec as Hunted), definitions });
   const byIndex = new Map(data.operations.map((operation) => [operation.index, operation]));
   return {
-    ...names,
-    outcome: trial.verdict.outcome,
+    id,
+    title,
+    outcome: verdict.outcome,
     sentence: verdictSentence(data).slice(0, SENTENCE_CHARS_MAX),
-    fingerprint: fingerprintOf(trial.verdict, {
+    fingerprint: fingerprintOf(verdict, {
       system: data.trial.system,
       operation: (index) => byIndex.get(index),
     }),
@@ -55,9 +56,9 @@ export function resultOfTrial(
     report:
       trial.reportPath === null
         ? null
-        : reportOf(bundle === null ? withoutStore(data, names.again) : withFiles(data, files), places, file),
+        : reportOf(bundle === null ? withoutStore(data, again) : withFiles(data, files), places, file),
     bundle,
-    again: bundle === null ? names.again : ordealCommand('repro', bundle, ...files),
+    again: bundle === null ? again : ordealCommand('repro', bundle, ...files),
     measures: measuresOf(data),
   };
 }
@@ -122,45 +123,4 @@ function measuresOf(data: TrialData): Measures {
     faults: faults.length,
     faultsBit: faults.filter(({ bit }) => bit).length,
   };
-}
-
-/** The flags that name what is tested. They include defaults, which a configuration could otherwise replace. */
-export function targetWords({
-  system = DEFAULT_SYSTEM,
-  options = {},
-  workload,
-  model,
-  nodes,
-  faults,
-}: Hunted): string[] {
-  const settings = Object.entries(options).filter(([, value]) => value !== '');
-  return [
-    ...Object.entries({
-      system,
-      workload,
-      model,
-      nodes: nodes?.toString(),
-      faults: faults && (faults.join() || 'none'),
-    }).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value])),
-    ...settings.flatMap(([name, value]) =>
-      system === 'maelstrom' && name === 'node' ? ['--node', String(value)] : ['--set', `${name}=${value}`],
-    ),
-  ];
-}
-
-/** Builds the command that reruns a matrix trial with the same fault schedule. A simulated trial repeats exactly. */
-export function commandOf(spec: CompleteSpec): string {
-  const flags: readonly (readonly [name: string, value: string])[] = [
-    ['seed', String(spec.seed)],
-    ['world', spec.world],
-    ...(spec.expect === undefined ? [] : [['expect', spec.expect] as const]),
-    // A given time would take away the overtime, and change the schedule.
-    ...(spec.overtimeMs === undefined ? [['time', `${spec.timeMs}ms`] as const] : []),
-    ['op-timeout', `${spec.operationTimeoutMs}ms`],
-    ['clients', String(spec.clients)],
-    ['rate', String(spec.ratePerSecond)],
-    ['reads', spec.reads],
-    ...(spec.bugs.length === 0 ? [] : [['bug', spec.bugs.join(',')] as const]),
-  ];
-  return ordealCommand('run', ...targetWords(spec), ...flags.flatMap(([name, value]) => [`--${name}`, value]));
 }

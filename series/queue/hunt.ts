@@ -1,18 +1,22 @@
 /** A hunt on a queue: its batches are the jobs. */
 
 import { z } from 'zod';
+import { because } from '../../history/reasons/reason.ts';
+import { reasonSchema } from '../../history/reasons/schema.ts';
 import { messageOf } from '../../runtime/user-answers.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
-import { filesOf, systemOf } from '../../trial/spec/definitions.ts';
+import type { Named } from '../../trial/spec/definitions.ts';
+import { filesOf, namedSystem, systemOf } from '../../trial/spec/definitions.ts';
 import { requireEquipment } from '../../trial/spec/possible-faults.ts';
 import { specSchema } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import type { HuntOptions } from '../hunt/hunt.ts';
-import { type Hunters, startHunters } from '../hunt/hunters.ts';
+import type { Hunt, Hunters, HuntLimits, Seeds } from '../hunt/hunt.ts';
+import { localHunters, runHunt } from '../hunt/hunt.ts';
 import { planSchema } from '../hunt/processes/plan.ts';
-import type { Hunted } from '../hunt/scenario-spec.ts';
-import { EMPTY_BATCH, type HuntBatch, type HuntTask } from '../hunt/task.ts';
+import { Runner } from '../runner.ts';
+import type { TrialSummary } from '../summary.ts';
+import { withoutVerdict } from '../summary.ts';
 import { checkOptionTexts, type OwnProject } from './own-project.ts';
 import { decode, ifSendable } from './payload.ts';
 import { Sender, type SenderOptions } from './sender.ts';
@@ -25,7 +29,6 @@ const AHEAD = { times: 2, least: 16 };
 
 const count = z.number().int().min(0);
 const name = z.string().max(1000);
-const outcome = z.enum(['pass', 'violation', 'unknown', 'vacuous', 'broken']);
 
 export const huntWorkSchema = z.object({
   kind: z.literal('hunt'),
@@ -38,6 +41,7 @@ export const huntWorkSchema = z.object({
       options: specSchema.shape.options,
       nodes: count,
       faults: z.array(name),
+      check: z.strictObject({ invariants: z.boolean() }),
     })
     .partial(),
   plan: planSchema.optional(),
@@ -48,94 +52,73 @@ export const huntWorkSchema = z.object({
 
 export const batchJobSchema = z.strictObject({ from: count.max(SEED_MAX), count: count.min(1).max(SEEDS_PER_BATCH) });
 
-const findingSchema = z.object({
+const summarySchema = z.object({
   seed: count,
-  outcome,
+  outcome: z.enum(['pass', 'violation', 'unknown', 'vacuous', 'broken']),
   oracle: z
     .object({ violation: z.enum(['linearizability', 'invariant', 'liveness', 'crash']), invariant: name.nullable() })
     .nullable(),
   shape: name.nullable(),
   summary: z.string(),
-  reason: z
-    .object({ code: name, data: z.record(name, z.union([z.string(), z.number()])), text: z.string() })
-    .optional(),
+  reasons: z.array(reasonSchema),
   operations: count,
+  ok: count,
   virtualNs: z.number(),
   traceHash: name.nullable(),
+  marks: z.record(name, count),
+  tested: z.array(name),
+  overloaded: z.boolean().optional(),
   bundle: z.string().optional(),
-  batchSeeds: count,
-  batchVirtualNs: z.number(),
-});
-
-const batchSchema = z.object({
-  seeds: count,
-  operations: count,
-  virtualNs: z.number(),
-  outcomes: z.record(outcome, count),
-  marks: z.record(name, z.object({ times: count, seeds: count })),
-  vacuous: z.record(name, count),
-  findings: z.array(findingSchema).max(SEEDS_PER_BATCH),
 });
 
 /** Offers a hunt to the workers. */
 export async function queueHunt(
-  hunt: HuntOptions,
+  hunt: Hunt,
+  { from, seedsMax, keepGoing }: HuntLimits,
   options: Omit<SenderOptions, 'files'>,
 ): Promise<Hunters & { readonly sender: Sender }> {
-  const { hunted = {}, plan, bugs, timeMs, from, seedsMax, keepGoing } = hunt;
-  const work = { kind: 'hunt', hunted, plan, bugs, timeMs, stopAtFind: !keepGoing, from, seedsMax };
+  const { hunted = {} } = hunt;
+  const work = { kind: 'hunt', ...hunt, hunted, stopAtFind: !keepGoing, from, seedsMax };
   const sender = await Sender.open(work, { ...options, files: filesOf(hunted) }, sharesFaults(hunted));
-  return { ...huntersOn(sender), sender };
+  return { ...huntersOn(sender, hunt), sender };
 }
 
 /** Trials on an existing cluster would suffer each other's faults, so they run one at a time. */
-export function sharesFaults(hunted: Hunted): boolean {
-  const options = systemOf(hunted).options.parse(hunted.options ?? {});
+export function sharesFaults(hunted: Named): boolean {
+  const options = namedSystem(hunted).options.parse(hunted.options ?? {});
   return systemOf({ ...hunted, options }).existingCluster !== undefined;
 }
 
 /** `more` is what a job needs besides its seeds and the offer. */
-export function huntersOn(sender: Sender, more = (_task: HuntTask): object => ({})): Hunters {
+export function huntersOn(sender: Sender, { plan }: Hunt, more: object = {}): Hunters {
   return {
-    seedsPerBatch: SEEDS_PER_BATCH,
+    seedsPerJob: plan === undefined ? SEEDS_PER_BATCH : 1,
     capacity: () => Math.max(AHEAD.least, AHEAD.times * sender.capacity),
-    async run(task, signals) {
-      const end = await sender.run(`seed-${task.from}`, { from: task.from, count: task.count, ...more(task) }, signals);
-      if (end === null) return EMPTY_BATCH;
-      return 'problem' in end ? brokenBatch(task, end.problem) : batchOf(task, end.result);
+    async run(seeds, signals) {
+      const end = await sender.run(`seed-${seeds.from}`, { ...seeds, ...more }, signals);
+      if (end === null) return [];
+      return 'problem' in end ? brokenSeeds(seeds, end.problem) : trialsOf(seeds, end.result);
     },
   };
 }
 
-/** A result that does not account for each of its seeds makes them broken. */
-export function batchOf(task: HuntTask, result: unknown): HuntBatch {
+/** A result that does not account for each of its seeds makes them broken. Only a violation may end a batch early. */
+export function trialsOf(seeds: Seeds, result: unknown): readonly TrialSummary[] {
   try {
-    const batch = decode('result', result, batchSchema);
-    const { seeds, outcomes, findings } = batch;
-    const violations = findings.filter((finding) => finding.outcome === 'violation').length;
-    const isWhole = seeds === task.count || (seeds < task.count && task.stopAtFind && violations > 0);
-    const addsUp =
-      Object.values(outcomes).reduce((sum, one) => sum + one) === seeds && violations === outcomes.violation;
-    if (isWhole && addsUp && findings.every(({ seed }) => seed >= task.from && seed < task.from + seeds)) return batch;
-    return brokenBatch(task, 'the result does not account for its seeds');
+    const trials = decode('result', result, z.array(summarySchema).max(seeds.count));
+    const isWhole = trials.length === seeds.count || trials.at(-1)?.outcome === 'violation';
+    if (isWhole && trials.every(({ seed }, at) => seed === seeds.from + at)) return trials;
+    return brokenSeeds(seeds, 'the result does not account for its seeds');
   } catch (error) {
-    return brokenBatch(task, messageOf(error));
+    return brokenSeeds(seeds, messageOf(error));
   }
 }
 
-function brokenBatch({ from: seed, count: seeds }: HuntTask, problem: string): HuntBatch {
-  const summary = `no worker finished the seeds ${seed} to ${seed + seeds - 1}: ${problem}`;
-  const nothing = {
-    oracle: null,
-    shape: null,
-    traceHash: null,
-    operations: 0,
-    virtualNs: 0,
-    batchSeeds: 0,
-    batchVirtualNs: 0,
-  };
-  const findings = [{ ...nothing, seed, summary, outcome: 'broken' as const }];
-  return { ...EMPTY_BATCH, seeds, outcomes: { ...EMPTY_BATCH.outcomes, broken: seeds }, findings };
+function brokenSeeds({ from, count: length }: Seeds, problem: string): TrialSummary[] {
+  const reason = because('other', {
+    cause: `no worker finished the seeds ${from} to ${from + length - 1}: ${problem}`,
+  });
+  return Array.from({ length }, (_, at) => withoutVerdict(from + at, 'broken', reason));
 }
 
 /** Throws if this project or this machine cannot run the hunt. */
@@ -145,17 +128,30 @@ export function acceptHunt(work: z.output<typeof huntWorkSchema>, project: OwnPr
   const world = plan === undefined ? { world: 'simulator' } : { faults: plan.faults, workload: plan.workloads[0] };
   checkOptionTexts(hunted, project);
   requireEquipment(parseSpec({ ...hunted, ...world, bugs, seed: 0 }));
-  const hunters = startHunters(threads);
+  const runner = new Runner({ max: threads });
   return {
     title: `a hunt of ${hunted.system ?? DEFAULT_SYSTEM}`,
-    capacity: () => hunters.capacity(plan !== undefined),
+    capacity: () => runner.capacity(plan === undefined ? 'simulator' : 'processes'),
     run: (job, signal) =>
-      runBatch(hunters, { ...work, hunted, ...decode('job', job, batchJobSchema), invariants: true }, signal),
-    close: hunters.close,
+      runBatch({ ...work, hunted }, decode('job', job, batchJobSchema), runner, signal, work.stopAtFind),
+    close: () => runner.close(),
   };
 }
 
-export async function runBatch(hunters: Hunters, task: HuntTask, signal: AbortSignal): Promise<HuntBatch> {
-  const batch = await hunters.run(task, { signal, closing: signal });
-  return { ...batch, findings: batch.findings.map((one) => ({ ...one, bundle: ifSendable(one.bundle) })) };
+/** Runs the seeds one after the other, because the worker takes as many jobs at once as its machine carries. */
+export async function runBatch(
+  hunt: Hunt,
+  { from, count: seedsMax }: Seeds,
+  runner: Runner,
+  signal: AbortSignal,
+  stopAtFind = true,
+): Promise<TrialSummary[]> {
+  const trials: TrialSummary[] = [];
+  const onTrial = (trial: TrialSummary): void => void trials.push({ ...trial, bundle: ifSendable(trial.bundle) });
+  await runHunt(
+    hunt,
+    { ...localHunters(hunt, runner), capacity: () => 1 },
+    { from, seedsMax, signal, onTrial, keepGoing: !stopAtFind },
+  );
+  return trials;
 }

@@ -5,22 +5,21 @@ import { reasonFor } from '../../history/reasons/reason.ts';
 import { nightItemSchema } from '../../history/store/night-records.ts';
 import { openStore } from '../../history/store/store.ts';
 import { plural } from '../../reports/wording.ts';
-import type { Definitions } from '../../trial/spec/definitions.ts';
-import { storedVerdict } from '../../trial/stored.ts';
-import { type LocalHunters, startHunters } from '../hunt/hunters.ts';
-import { doHunt } from '../nightly/do-hunt.ts';
+import { abortAfter } from '../../runtime/abort-after.ts';
+import type { Defined, Definitions } from '../../trial/spec/definitions.ts';
+import type { Hunt, Hunters } from '../hunt/hunt.ts';
+import { keepBundle } from '../keep.ts';
+import { doItem } from '../nightly/do-item.ts';
+import type { ItemOptions, ItemResult, Places } from '../nightly/item.ts';
+import { failedResult } from '../nightly/item.ts';
 import type { Remote } from '../nightly/night.ts';
 import type { HuntItem, Plan, PlanItem } from '../nightly/plan.ts';
+import { testedBy } from '../nightly/plan-item.ts';
 import { resultOfTrial } from '../nightly/trial-result.ts';
-import type { RunOptions } from '../nightly/worker.ts';
-import type { ItemResult, Places } from '../nightly/worker-messages.ts';
-import { keepBundle } from '../pool/keep.ts';
+import { withRunner } from '../runner.ts';
 import { huntersOn, sharesFaults } from './hunt.ts';
 import { decode } from './payload.ts';
 import { Sender, type SenderOptions } from './sender.ts';
-
-/** Batches that are still out this long after the budget are not counted. */
-const FINISHING_MS = 5000;
 
 const resultSchema = z.object({
   ...nightItemSchema.pick({
@@ -48,9 +47,7 @@ export async function queueNight(
   onProgress: (text: string) => void,
 ): Promise<QueuedNight> {
   const { items, definitions, ...named } = plan;
-  const isExclusive = items.some((item) =>
-    item.kind === 'trial' ? sharesFaults(item.spec) : item.kind === 'hunt' && sharesFaults(item.hunted),
-  );
+  const isExclusive = items.some((item) => sharesFaults(testedBy(item)));
   const sender = await Sender.open({ kind: 'night', ...named }, { ...options, files: definitions.files }, isExclusive);
   const began = performance.now();
   const counts = { trials: 0, itemsLeft: items.length };
@@ -66,15 +63,15 @@ export async function queueNight(
     },
     async run(item, given) {
       try {
-        if (item.kind === 'hunt') return { results: await hunt(sender, item, given, counts), problem: null };
-        const signals = { closing: after(given.budgetMs), signal: after(given.limitMs, given.signal) };
+        if (item.kind === 'hunt') return await hunt(sender, item, { ...given, definitions }, counts);
+        const signals = { closing: abortAfter(given.budgetMs), signal: abortAfter(given.limitMs, given.signal) };
         const end = await sender.run(`item-${items.indexOf(item)}`, { item: item.id }, signals);
         if (end === null) return ['no worker finished it in time', ...sender.refusals].join('; ');
         if ('problem' in end) throw new Error(end.problem);
         counts.trials++;
-        return { results: [broughtHome(item, end.result, given.places, definitions)], problem: null };
+        return [broughtHome(item, end.result, given.places, definitions)];
       } catch (error) {
-        return { results: null, problem: reasonFor(error) };
+        return [failedResult(item, reasonFor(error), given.signal.aborted)];
       } finally {
         counts.itemsLeft--;
       }
@@ -90,12 +87,7 @@ function broughtHome(item: PlanItem, sent: unknown, places: Places, definitions:
   const store = openStore(places.store, 'write');
   try {
     const kept = keepBundle(store, packed, { definitions });
-    const verdict = storedVerdict(store.getTrial(kept.id));
-    const { trial, report, bundle, again } = resultOfTrial(
-      result,
-      { ...kept, verdict },
-      { store, places, definitions },
-    );
+    const { trial, report, bundle, again } = resultOfTrial(result, kept, { store, places, definitions });
     return { ...result, trial, report, bundle, again };
   } finally {
     store.close();
@@ -103,43 +95,15 @@ function broughtHome(item: PlanItem, sent: unknown, places: Places, definitions:
 }
 
 /** The workers run the batches. This machine stores and shrinks what they find. */
-async function hunt(
-  sender: Sender,
-  item: HuntItem,
-  { places, budgetMs, signal, onProgress }: RunOptions,
-  counts: { trials: number },
-) {
-  const remote = huntersOn(sender, ({ plan, timeMs }) => ({ plan, timeMs }));
-  const overdue = after(budgetMs + FINISHING_MS);
-  const hunters: LocalHunters = {
-    ...startHunters(),
-    ...remote,
-    async run(task, signals) {
-      const batch = await remote.run(task, { ...signals, signal: AbortSignal.any([signals.signal, overdue]) });
-      counts.trials += batch.seeds;
-      return batch;
-    },
+function hunt(sender: Sender, item: HuntItem, options: ItemOptions & Defined, counts: { trials: number }) {
+  const hunters = (planned: Hunt): Hunters => {
+    const remote = huntersOn(sender, planned, { plan: planned.plan, timeMs: planned.timeMs });
+    const run: Hunters['run'] = async (seeds, signals) => {
+      const trials = await remote.run(seeds, signals);
+      counts.trials += trials.length;
+      return trials;
+    };
+    return { ...remote, run };
   };
-  const store = openStore(places.store, 'write');
-  try {
-    return await doHunt(item, {
-      places,
-      store,
-      definitions: item.hunted.definitions,
-      budgetMs,
-      signal,
-      hunters: () => hunters,
-      progress: onProgress,
-    });
-  } finally {
-    store.close();
-    await hunters.close();
-  }
-}
-
-/** On Node 20, `AbortSignal.timeout` never fires inside `any` once it has been garbage-collected. */
-function after(ms: number, ...others: readonly AbortSignal[]): AbortSignal {
-  const late = new AbortController();
-  setTimeout(() => late.abort(), Math.max(0, Math.min(ms, 2 ** 31 - 1))).unref();
-  return AbortSignal.any([late.signal, ...others]);
+  return withRunner({}, (runner) => doItem(item, { ...options, runner, hunters }));
 }

@@ -9,15 +9,16 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { ProjectFlags } from '../../trial/project/project.ts';
 import { CONFIG_FILE } from '../../trial/project/root.ts';
+import type { Definitions } from '../../trial/spec/definitions.ts';
 import { requireEquipment } from '../../trial/spec/possible-faults.ts';
 import { specSchema } from '../../trial/spec/schema.ts';
-import { startHunters } from '../hunt/hunters.ts';
 import { planSchema } from '../hunt/processes/plan.ts';
+import { doItem } from '../nightly/do-item.ts';
+import type { ItemResult } from '../nightly/item.ts';
 import { loadNight } from '../nightly/load-night.ts';
 import { type PlanItem, planNight } from '../nightly/plan.ts';
-import { startWorker } from '../nightly/worker.ts';
-import type { ItemResult } from '../nightly/worker-messages.ts';
-import { batchJobSchema, runBatch } from './hunt.ts';
+import { Runner, withRunner } from '../runner.ts';
+import { batchJobSchema, runBatch, sharesFaults } from './hunt.ts';
 import { decode, ifSendable } from './payload.ts';
 import type { Assignment } from './worker.ts';
 
@@ -41,57 +42,61 @@ export async function acceptNight(
   signal: AbortSignal,
 ): Promise<Assignment> {
   const { config, regressions } = await loadNight({ config: file, system, node, workload, budget: budgetMs });
-  const { items, ...own } = planNight(config, { date, bugs, regressions });
+  const { items, definitions, ...own } = planNight(config, { date, bugs, regressions });
   if (own.hash !== hash)
     throw new Error(
       `the worker plans another night (${own.hash}) than the sender (${hash}): its ${CONFIG_FILE}, its corpus, its flags or the faults that its machine allows differ`,
     );
   for (const item of items) if (item.kind === 'trial') requireEquipment(item.spec);
   const canaries = new Map<string, SentResult>();
-  for (const item of items.filter(({ kind }) => kind === 'canary')) {
-    const result = await runItem(item, signal);
+  // A canary on an existing cluster waits for its turn, as a job.
+  for (const item of items.filter((one) => one.kind === 'canary' && !sharesFaults(one.hunted))) {
+    const result = await runItem(item, definitions, signal);
     if (result.outcome !== 'pass') throw new Error(`the worker missed ${item.id}: ${result.sentence}`);
     canaries.set(item.id, result);
   }
-  const hunters = startHunters(threads);
+  const runner = new Runner({ max: threads });
   const hunt = items.find((item) => item.kind === 'hunt');
   let isHunting = false;
   return {
     title: `the night of ${date}`,
     // The trials of a matrix have the machine to themselves, because their latencies are compared from night to night.
-    capacity: () => (isHunting ? hunters.capacity(hunt?.world === 'processes') : 1),
+    capacity: () => (isHunting && hunt !== undefined ? runner.capacity(hunt.world) : 1),
     async run(data, stop) {
       const job = decode('job', data, jobSchema);
       isHunting = 'from' in job;
       if ('from' in job && hunt !== undefined)
-        return runBatch(hunters, { ...job, hunted: hunt.hunted, bugs, stopAtFind: true, invariants: true }, stop);
+        return runBatch({ ...job, hunted: hunt.hunted, bugs }, job, runner, stop);
       const item = items.find(({ id, kind }) => 'item' in job && id === job.item && kind !== 'hunt');
       if (item === undefined) throw new Error('the job is not in the plan of this night');
-      return canaries.get(item.id) ?? runItem(item, stop);
+      return canaries.get(item.id) ?? runItem(item, definitions, stop);
     },
-    close: hunters.close,
+    close: () => runner.close(),
   };
 }
 
 type SentResult = ItemResult & { readonly packed: string | undefined; readonly wallMs: number };
 
 /** Runs an item as a local night does, in a folder that is deleted afterwards. */
-async function runItem(item: PlanItem, signal: AbortSignal): Promise<SentResult> {
+async function runItem(item: PlanItem, definitions: Definitions, signal: AbortSignal): Promise<SentResult> {
   signal.throwIfAborted();
   const began = performance.now();
   const out = mkdtempSync(join(tmpdir(), 'ordeal-item-'));
   // A server may run as a user of its own.
   chmodSync(out, 0o755);
-  const child = startWorker();
   try {
-    const limits = { budgetMs: item.limitMs, limitMs: item.limitMs, signal };
-    const { results, problem } = await child.run(item, { ...limits, places: { store: out, out }, onProgress() {} });
-    const [result] = results ?? [];
-    if (result === undefined) throw new Error(problem?.text);
+    const options = {
+      budgetMs: item.limitMs,
+      limitMs: item.limitMs,
+      signal,
+      definitions,
+      places: { store: out, out },
+      onProgress() {},
+    };
+    const [result] = (await withRunner({}, (runner) => doItem(item, { ...options, runner }))) as [ItemResult];
     const packed = result.bundle === null ? undefined : ifSendable(readFileSync(join(out, result.bundle), 'base64'));
     return { ...result, packed, wallMs: Math.round(performance.now() - began) };
   } finally {
-    child.kill();
     rmSync(out, { recursive: true, force: true, maxRetries: 3 });
   }
 }

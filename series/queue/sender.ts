@@ -10,7 +10,7 @@ import type { Redis } from 'ioredis';
 import { plural } from '../../reports/wording.ts';
 import { inTime } from '../../runtime/in-time.ts';
 import type { GivenFile } from '../../trial/spec/definitions.ts';
-import type { BatchSignals } from '../hunt/hunters.ts';
+import type { JobSignals } from '../series.ts';
 import { type Answer, BEAT_MS, Board, PREFIX } from './board.ts';
 import { connectQueue } from './connection.ts';
 import { ownIdentity } from './identity.ts';
@@ -27,7 +27,7 @@ export interface SenderOptions {
 /** An encoded result, or why all attempts failed. Null if nobody did the job. */
 export type JobEnd = { readonly result: unknown } | { readonly problem: string } | null;
 
-interface Pending extends BatchSignals {
+interface Pending extends JobSignals {
   readonly data: string;
   resolve(end: JobEnd): void;
   reject(error: unknown): void;
@@ -99,7 +99,7 @@ export class Sender {
   }
 
   /** Rejects if Redis refuses the job, or if no worker comes for a long time. */
-  run(id: string, job: object, signals: BatchSignals): Promise<JobEnd> {
+  run(id: string, job: object, signals: JobSignals): Promise<JobEnd> {
     return new Promise<JobEnd>((resolve, reject) => {
       const pending = { ...signals, data: encode('job', job), resolve, reject };
       this.#pending.set(id, pending);

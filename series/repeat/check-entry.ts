@@ -3,75 +3,95 @@
 import type { Store } from '../../history/store/store.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { plural } from '../../reports/wording.ts';
-import { runTrial, type TrialResult } from '../../trial/run.ts';
-import { simulateTrial } from '../../trial/simulate.ts';
-import { describeOracle, oracleOf } from '../../trial/verdict/oracle.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { describeOracle } from '../../trial/verdict/oracle.ts';
 import { discardTrial } from '../nightly/retention.ts';
+import type { Runner } from '../runner.ts';
+import { runSeries } from '../series.ts';
+import type { StoredTrial, TrialSummary } from '../summary.ts';
+import { isEvidence, Tally } from '../tally.ts';
 import type { CorpusEntry } from './corpus.ts';
 import { NEARBY_SEEDS, nearbyFailure } from './nearby-failure.ts';
-import { isEvidence } from './repeat.ts';
+import { untilCounted } from './repeat.ts';
 
 export interface CheckedEntry {
   /** A planted bug that is no longer caught is `broken`: the harness has become weaker. */
   readonly outcome: TrialOutcome;
+  readonly isMissed?: boolean;
   readonly sentence: string;
   /** The stored run that went wrong, if there is one. */
-  readonly trial: TrialResult | null;
+  readonly trial: StoredTrial | null;
 }
 
 export interface CheckOptions {
+  readonly runner: Runner;
   /** Called only if a run has to be stored. */
   readonly store: () => Store;
   readonly signal?: AbortSignal;
 }
 
 export async function checkEntry(entry: CorpusEntry, options: CheckOptions): Promise<CheckedEntry> {
-  const { spec, name, oracle, tries = 1 } = entry;
+  const { spec, name, oracle } = entry;
   const isPlanted = spec.bugs.length > 0;
   const told = (outcome: TrialOutcome, sentence: string): CheckedEntry => ({ outcome, sentence, trial: null });
-  const caught = told('pass', 'it is still caught');
+  const missed = (how: string): CheckedEntry => ({
+    ...told('broken', `${name} is not found any more${how}`),
+    isMissed: true,
+  });
+  const [caught, interrupted] = [told('pass', 'it is still caught'), told('unknown', `${name} was interrupted`)];
   if (isPlanted && spec.world === 'simulator') {
-    if ((await nearbyFailure(spec, oracle)) !== null) return caught;
-    const seeds = `no seed from ${spec.seed} to ${spec.seed + NEARBY_SEEDS - 1}`;
-    return told('broken', `${name} is not found any more: ${seeds} fails by ${describeOracle(oracle)} or an invariant`);
+    const { isAlike, tally } = await nearbyFailure(spec, oracle, options.runner, { signal: options.signal });
+    if (isAlike || tally.interrupted) return isAlike ? caught : interrupted;
+    return missed(
+      `: no seed from ${spec.seed} to ${spec.seed + NEARBY_SEEDS - 1} fails by ${describeOracle(oracle)} or an invariant`,
+    );
   }
-  const trial = await (spec.world === 'simulator' ? firstBadSeed : firstBadRun)(entry, options);
-  const found = trial === null ? null : oracleOf(trial.verdict);
-  if (found === null && options.signal?.aborted) return told('unknown', `${name} was interrupted`);
-  const runs = plural(tries, spec.world === 'simulator' ? 'seed' : 'run');
-  if (trial === null)
-    return isPlanted ? told('broken', `${name} is not found any more in ${runs}`) : told('pass', `not seen in ${runs}`);
-  const { outcome, reasons } = trial.verdict;
-  if (found === null) return { outcome, sentence: `${name} could not be checked: ${reasons[0] ?? outcome}`, trial };
-  if (!isPlanted) return { outcome, sentence: `${name} fails again: ${describeOracle(found)}`, trial };
-  discardTrial(options.store(), trial.id);
+  const { tally, bad } = await (spec.world === 'simulator' ? simulated : onProcesses)(entry, options);
+  const { outcome } = tally;
+  const trial = bad?.stored ?? null;
+  if (bad?.oracle == null) {
+    if (tally.interrupted) return interrupted;
+    const runs = plural(tally.counted, spec.world === 'simulator' ? 'seed' : 'run');
+    if (outcome === 'pass') return isPlanted ? missed(` in ${runs}`) : told('pass', `not seen in ${runs}`);
+    const few =
+      outcome === 'vacuous' ? `only ${tally.counted} of ${plural(tally.trials, 'run')} proved something: ` : '';
+    return { outcome, sentence: `${name} could not be checked: ${few}${bad?.summary ?? outcome}`, trial };
+  }
+  if (!isPlanted)
+    return {
+      outcome,
+      sentence: `${name} fails again: ${describeOracle(bad.oracle)}${bad.oracle.violation === 'crash' ? `, seed ${bad.seed}: ${bad.summary}` : ''}`,
+      trial,
+    };
+  if (trial !== null) discardTrial(options.store(), trial.id);
   return caught;
 }
 
+const isBad = ({ outcome }: TrialSummary): boolean => outcome !== 'pass' && outcome !== 'vacuous';
+
 /** Any change to the code may shift a seed's events. So further tries use the next seeds, with the operations that shrinking removed. */
-async function firstBadSeed(
-  { spec, tries = 1 }: CorpusEntry,
-  { store, signal }: CheckOptions,
-): Promise<TrialResult | null> {
-  for (let at = 0; at < tries && !signal?.aborted; at++) {
-    const variant = at === 0 ? spec : { ...spec, seed: spec.seed + at, operations: null };
-    const { verdict } = await simulateTrial(variant, { details: false });
-    if (verdict.outcome === 'violation' || !isEvidence(verdict, variant)) return runTrial(variant, { store: store() });
-  }
-  return null;
+async function simulated({ spec, oracle, tries = 1 }: CorpusEntry, { runner, store, signal }: CheckOptions) {
+  const variant = (seed: number): CompleteSpec => (seed === spec.seed ? spec : { ...spec, seed, operations: null });
+  const variants = Array.from({ length: tries }, (_, at) => variant(spec.seed + at));
+  const tally = new Tally({ repeats: oracle });
+  await runSeries(variants, runner.executor('simulator'), { tally, signal, endsAt: isBad, inOrder: true });
+  const [find] = tally.finds.keys();
+  if (find === undefined && tally.outcome !== 'vacuous') return { tally, bad: tally.spoiled[0] };
+  return { tally, bad: await runner.record(variant(find?.seed ?? spec.seed), { store: store() }) };
 }
 
-/** Runs until enough runs were clean. Runs that prove nothing are replaced, up to the same number. */
-async function firstBadRun(
-  { spec, tries = 1 }: CorpusEntry,
-  { store, signal }: CheckOptions,
-): Promise<TrialResult | null> {
-  for (let [clean, wasted] = [0, 0]; clean < tries && !signal?.aborted; ) {
-    const trial = await runTrial(spec, { store: store(), failFast: true, ...(signal && { signal }) });
-    if (['violation', 'broken'].includes(trial.verdict.outcome)) return trial;
-    if (isEvidence(trial.verdict, spec)) clean++;
-    else if (++wasted > tries) return trial;
-    discardTrial(store(), trial.id);
-  }
-  return null;
+/** Keeps only the run that explains the outcome. */
+async function onProcesses({ spec, oracle, tries = 1 }: CorpusEntry, { runner, store, signal }: CheckOptions) {
+  const tally = new Tally({ needed: tries, repeats: oracle });
+  const runs: TrialSummary[] = [];
+  const executor = runner.executor('processes', { store: store(), failFast: true });
+  await runSeries(untilCounted(spec, tally, tries), executor, {
+    tally,
+    signal,
+    endsAt: isBad,
+    onTrial: (run) => runs.push(run),
+  });
+  const bad = runs.findLast((run) => run.outcome === tally.outcome && (isBad(run) || !isEvidence(run, oracle)));
+  for (const { stored } of runs) if (stored !== undefined && stored !== bad?.stored) discardTrial(store(), stored.id);
+  return { tally, bad };
 }

@@ -1,25 +1,39 @@
 /** Searches the next few seeds for a failure that its own seed no longer shows. Any code change can shift a seed's events. */
 
-import { simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { type Oracle, oracleOf, sameOracle } from '../../trial/verdict/oracle.ts';
+import { type Oracle, sameOracle } from '../../trial/verdict/oracle.ts';
+import type { Runner } from '../runner.ts';
+import type { SeriesOptions } from '../series.ts';
+import { runSeries } from '../series.ts';
+import type { TrialSummary } from '../summary.ts';
+import { Tally } from '../tally.ts';
 
 /** How many seeds to try, starting with the spec's own. */
 export const NEARBY_SEEDS = 30;
 
-/** Finds a variant of the spec that fails the same check or breaks an invariant. Returns null if none is found in time. */
+export interface Nearby {
+  readonly tally: Tally;
+  /** The variant that failed, if one did. */
+  readonly spec: CompleteSpec | null;
+  readonly isAlike: boolean;
+}
+
+/** Ends at a variant that fails the same check or breaks an invariant, which may catch the bug before the original symptom appears. */
 export async function nearbyFailure(
   spec: CompleteSpec,
   oracle: Oracle,
-  isOver: () => boolean = () => false,
-): Promise<CompleteSpec | null> {
-  // Also try with all operations restored. A different order of events may need some that shrinking removed.
-  for (const operations of new Set([spec.operations, null]))
-    for (let seed = spec.seed; seed < spec.seed + NEARBY_SEEDS && !isOver(); seed++) {
-      const nearby = { ...spec, seed, operations };
-      const now = oracleOf((await simulateTrial(nearby, { details: false })).verdict);
-      // An invariant may catch the bug before the original symptom appears.
-      if (sameOracle(now, oracle) || now?.violation === 'invariant') return nearby;
-    }
-  return null;
+  runner: Runner,
+  limits: Pick<SeriesOptions, 'budgetMs' | 'signal'> = {},
+): Promise<Nearby> {
+  // A different order of events may need some of the operations that shrinking removed.
+  const variants = [...new Set([spec.operations, null])].flatMap((operations) =>
+    Array.from({ length: NEARBY_SEEDS }, (_, at) => ({ ...spec, seed: spec.seed + at, operations })),
+  );
+  const endsAt = (trial: TrialSummary): boolean =>
+    sameOracle(trial.oracle, oracle) || trial.oracle?.violation === 'invariant';
+  const tally = new Tally({ repeats: oracle });
+  await runSeries(variants, runner.executor('simulator'), { ...limits, tally, endsAt, inOrder: true });
+  const finds = [...tally.finds];
+  const [find, effort] = finds.find(([trial]) => endsAt(trial)) ?? finds[0] ?? [];
+  return { tally, spec: variants[(effort?.trials ?? 0) - 1] ?? null, isAlike: find !== undefined && endsAt(find) };
 }

@@ -1,14 +1,15 @@
 /** Reruns a recorded trial to see whether its outcome recurs. To recheck only its stored verdict, see rejudge.ts. */
 
-import type { Verdict } from '../../checker/verdict.ts';
-import { reasonsOf } from '../../history/reasons/reason.ts';
 import { type ReproCount, saveReproCount } from '../../history/store/repro-counts.ts';
 import type { Store } from '../../history/store/store.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { isThisCode, provenance, testedCommit } from '../../trial/provenance.ts';
-import { runTrial, type TrialResult } from '../../trial/run.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { describeOracle, type Oracle, oracleOf, sameOracle } from '../../trial/verdict/oracle.ts';
+import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
+import type { Runner } from '../runner.ts';
+import { runSeries } from '../series.ts';
+import type { TrialSummary } from '../summary.ts';
+import { Tally } from '../tally.ts';
 import { nearbyFailure } from './nearby-failure.ts';
 
 /** Returns a warning if the trial was recorded by a different version of the code, and null otherwise. */
@@ -36,10 +37,14 @@ export interface Repetition {
   readonly sameTrace: boolean | null;
   /** Set if the recorded spec no longer fails and a variant ran instead. The variant may restore operations removed by shrinking. */
   readonly nearby: { readonly seed: number; readonly operationsRestored: boolean } | null;
-  readonly trials: readonly TrialResult[];
+  readonly trials: readonly TrialSummary[];
+  readonly tally: Tally;
 }
 
 export interface RepeatOptions {
+  readonly runner: Runner;
+  /** How many runs at once. Default: one. */
+  readonly atOnce?: number | undefined;
   readonly tries: number;
   /** Once a run has failed, stop after this many tries. */
   readonly enough?: number;
@@ -56,15 +61,19 @@ export interface RepeatOptions {
 /** How long to search other seeds if the recorded seed no longer fails after a code change. */
 const NEARBY_MS = 10_000;
 
-/**
- * Whether a rerun says something about the failure. A shrunk trial may be too small to pass, and still show that its failure is gone. On
- * processes, it shows nothing if a fault missed or operations did not work.
- */
-export function isEvidence(verdict: Verdict, { world }: CompleteSpec): boolean {
-  if (verdict.outcome !== 'vacuous') return verdict.outcome === 'pass' || verdict.outcome === 'violation';
-  const { ok, operations } = verdict.statistics;
-  const onlySmall = ['few-overlapped', ...(ok > operations / 2 ? ['few-succeeded'] : [])];
-  return world === 'simulator' || reasonsOf(verdict).every(({ code }) => onlySmall.includes(code));
+/** Yields a spec until enough of its runs count. Runs that prove nothing are replaced, up to the same number. */
+export function* untilCounted(
+  spec: CompleteSpec,
+  tally: Tally,
+  tries: number,
+  enough = tries,
+): Generator<CompleteSpec> {
+  // A simulated run would prove nothing again.
+  const runsMax = spec.world === 'simulator' ? tries : 2 * tries;
+  for (let run = 0; run < runsMax && tally.missing > 0; run++) {
+    if (tally.finds.size + tally.spoiled.length > 0 && run >= enough) return;
+    yield spec;
+  }
 }
 
 /** Runs a spec `tries` times and stores each run. `oracle` is the one that detected the recorded failure, or null. */
@@ -74,51 +83,45 @@ export async function repeat(
   oracle: Oracle | null,
   options: RepeatOptions,
 ): Promise<Repetition> {
-  const { without, signal } = options;
+  const { runner, without, signal, atOnce = 1 } = options;
   const schedule = spec.schedule.filter(({ kind }) => !without.includes(kind));
   const faults = spec.faults.filter((name) => !without.includes(name));
-  const trials: TrialResult[] = [];
-  let [same, other, broken, inconclusive] = [0, 0, 0, 0];
-  let sameTrace: boolean | null = null;
-  let nearby: Repetition['nearby'] = null;
-  for (let attempt = 0; attempt < options.tries && !signal?.aborted; attempt++) {
-    if (same + other + broken > 0 && attempt >= (options.enough ?? options.tries)) break;
-    const origin = { repeatOf: options.of };
-    const run = (one: CompleteSpec) => runTrial(one, { store, origin, ...(signal && { signal }) });
-    let trial = await run({ ...spec, schedule, faults });
-    const isShifted = spec.world === 'simulator' && without.length === 0 && trial.traceHash !== options.traceHash;
-    if (isShifted && oracle !== null && ['pass', 'vacuous'].includes(trial.verdict.outcome)) {
-      const until = performance.now() + NEARBY_MS;
-      const variant = await nearbyFailure(spec, oracle, () => signal?.aborted || performance.now() > until);
-      if (variant !== null) {
-        trial = await run(variant);
-        nearby = { seed: variant.seed, operationsRestored: variant.operations !== spec.operations };
-      }
-    }
-    // An interrupted run is no evidence either way.
-    if (trial.interrupted) break;
-    trials.push(trial);
-    const now = oracleOf(trial.verdict);
-    // A run with a broken harness counts neither as a failure nor as a pass.
-    if (trial.verdict.outcome === 'broken') broken++;
-    else if (!isEvidence(trial.verdict, spec)) inconclusive++;
-    else if (oracle === null ? now === null : sameOracle(now, oracle)) same++;
-    else if (now !== null) other++;
-    options.onTry?.({ tries: trials.length - broken - inconclusive, same });
-    if (spec.world === 'simulator' && without.length === 0)
-      sameTrace = (sameTrace ?? true) && trial.traceHash === options.traceHash;
-  }
-  return {
-    without,
-    tries: trials.length - broken - inconclusive,
-    broken,
-    inconclusive,
-    same,
-    other,
-    sameTrace,
-    nearby,
-    trials,
+  const rerun = async (one: CompleteSpec) => {
+    const tally = new Tally({ needed: options.tries, repeats: oracle });
+    const trials: TrialSummary[] = [];
+    const sameAsBefore = (): number => (oracle === null ? tally.outcomes.pass : tally.same);
+    const executor = runner.executor(spec.world, { store, origin: { repeatOf: options.of } }, () =>
+      Math.min(atOnce, tally.missing),
+    );
+    await runSeries(untilCounted(one, tally, options.tries, options.enough), executor, {
+      tally,
+      signal,
+      onTrial(trial) {
+        trials.push(trial);
+        options.onTry?.({ tries: tally.counted, same: sameAsBefore() });
+      },
+    });
+    const { counted: tries, outcomes } = tally;
+    const isExact = spec.world === 'simulator' && without.length === 0 && outcomes.broken === 0 && !tally.interrupted;
+    return {
+      without,
+      tries,
+      broken: outcomes.broken,
+      inconclusive: tally.trials - tries - outcomes.broken,
+      same: sameAsBefore(),
+      other: outcomes.violation - tally.same,
+      sameTrace: isExact ? trials.every(({ traceHash }) => traceHash === options.traceHash) : null,
+      nearby: null,
+      trials,
+      tally,
+    };
   };
+  const again = await rerun({ ...spec, schedule, faults });
+  if (again.sameTrace !== false || oracle === null || !['pass', 'vacuous'].includes(again.tally.outcome)) return again;
+  const { spec: variant, tally } = await nearbyFailure(spec, oracle, runner, { budgetMs: NEARBY_MS, signal });
+  if (variant === null) return { ...again, tally: tally.trials === 0 && !tally.interrupted ? again.tally : tally };
+  const nearby = { seed: variant.seed, operationsRestored: variant.operations !== spec.operations };
+  return { ...(await rerun(variant)), sameTrace: false, nearby };
 }
 
 /**
@@ -129,9 +132,9 @@ export function keepRate(
   store: Store,
   trial: TrialRow,
   oracle: Oracle | null,
-  { without, tries, same, other, trials }: Omit<Repetition, 'nearby' | 'inconclusive'>,
+  { without, tries, same, other, trials }: Omit<Repetition, 'nearby' | 'inconclusive' | 'tally'>,
 ): ReproCount | null {
-  const [first] = trials;
+  const first = trials.find(({ stored }) => stored !== undefined)?.stored;
   if (trial.world === 'simulator' || without.length > 0 || first === undefined || tries === 0) return null;
   const count: ReproCount = {
     at: Date.now(),

@@ -14,9 +14,15 @@ import { TUNING } from '../../systems/raft/raft.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import type { Oracle } from '../../trial/verdict/oracle.ts';
+import { sameOracle } from '../../trial/verdict/oracle.ts';
 import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, TRUE_CLOCKS } from '../../world/simulator/options.ts';
+import type { Runner } from '../runner.ts';
+import type { SeriesOptions } from '../series.ts';
+import { runSeries } from '../series.ts';
+import type { TrialSummary } from '../summary.ts';
+import type { Effort } from '../tally.ts';
 
-/** The input for generating candidates. It must be plain data, because it is sent to threads. */
+/** The input for generating candidates. */
 export interface ReplayPlan {
   readonly spec: CompleteSpec;
   /** The faults as observed, with times relative to the clients' start. */
@@ -109,4 +115,33 @@ function span(plan: ReplayPlan, windowNs: number | null): readonly [from: number
   const wholeNs = plan.spec.timeMs * MS;
   if (windowNs === null || plan.shownAtNs === null) return [0, wholeNs];
   return [Math.max(0, plan.shownAtNs - windowNs), Math.min(wholeNs, plan.shownAtNs + AFTER_NS)];
+}
+
+export interface ReplayResult extends Effort {
+  /** The lowest-numbered candidate that fails with the plan's oracle; null if none was found. */
+  readonly found: Candidate | null;
+}
+
+/** Tries candidates on all cores, until one fails like the original or time runs out. */
+export async function searchReplay(
+  plan: ReplayPlan,
+  runner: Runner,
+  options: Pick<SeriesOptions, 'tally' | 'budgetMs' | 'signal' | 'onProgress'>,
+): Promise<ReplayResult> {
+  const numbers = new Map<number, number>();
+  function* specs(): Generator<CompleteSpec> {
+    for (let which = 0; ; which++) {
+      const { spec } = replayCandidate(plan, which);
+      numbers.set(spec.seed, which);
+      yield spec;
+    }
+  }
+  const endsAt = ({ oracle }: TrialSummary): boolean => sameOracle(oracle, plan.oracle);
+  const { finds, effort } = await runSeries(specs(), runner.executor('simulator'), {
+    ...options,
+    endsAt,
+    inOrder: true,
+  });
+  const find = [...finds.keys()].find(endsAt);
+  return { ...effort, found: find === undefined ? null : replayCandidate(plan, numbers.get(find.seed) ?? 0) };
 }

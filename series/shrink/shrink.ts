@@ -4,13 +4,15 @@
  * Because random draws are keyed, removing one thing leaves the others unchanged, so small changes usually preserve the failure.
  */
 
-import { type Simulated, simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { type Oracle, oracleOf, sameOracle } from '../../trial/verdict/oracle.ts';
+import { type Oracle, sameOracle } from '../../trial/verdict/oracle.ts';
+import type { Runner } from '../runner.ts';
+import type { Course, TrialSummary } from '../summary.ts';
 import { simplerSpecs } from './simpler-specs.ts';
 
 export interface ShrinkOptions {
+  readonly runner: Runner;
   readonly oracle: Oracle;
   /** Wall time after which the smallest spec so far is returned. */
   readonly budgetMs: number;
@@ -40,7 +42,7 @@ export interface TrialSize {
 
 export interface Shrunk {
   readonly spec: CompleteSpec;
-  readonly simulated: Simulated;
+  readonly traceHash: string | null;
   readonly before: TrialSize;
   readonly after: TrialSize;
   readonly tried: number;
@@ -49,23 +51,26 @@ export interface Shrunk {
   readonly minimal: boolean;
 }
 
-export function sizeOf(spec: CompleteSpec, simulated: Simulated): TrialSize {
+export function sizeOf(
+  spec: CompleteSpec,
+  { operations, virtualNs }: Pick<TrialSummary, 'operations' | 'virtualNs'>,
+): TrialSize {
   return {
-    operations: simulated.recording.operations.length,
+    operations,
     faults: spec.schedule.length,
     nodes: spec.nodes + spec.spares,
     clients: spec.clients,
     keys: spec.keys,
-    virtualMs: Math.round(simulated.virtualNs / 1e6),
+    virtualMs: Math.round(virtualNs / 1e6),
   };
 }
 
-/** Shrinks the spec of a simulated trial. Returns null if the original spec does not fail with the given oracle. */
+/** Shrinks the spec of a simulated trial. Returns null if the original spec does not fail with the given oracle, or was stopped. */
 export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Promise<Shrunk | null> {
   const deadline = performance.now() + options.budgetMs;
-  const fails = async (candidate: CompleteSpec): Promise<Simulated | null> => {
-    const simulated = await simulateTrial(candidate, { details: false });
-    return sameOracle(oracleOf(simulated.verdict), options.oracle) ? simulated : null;
+  const fails = async (candidate: CompleteSpec): Promise<TrialSummary | null> => {
+    const trial = await options.runner.run(candidate, { signal: options.signal, withCourse: true });
+    return sameOracle(trial?.oracle ?? null, options.oracle) ? trial : null;
   };
   const first = await fails(spec);
   if (first === null) return null;
@@ -76,7 +81,7 @@ export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Pr
   for (let changed = true; changed && !over(); ) {
     changed = false;
     for (const pass of simplerSpecs) {
-      const candidates = pass.begin(best, simulated);
+      const candidates = pass.begin(best, simulated.course as Course);
       // The pass needs to know whether its last candidate was accepted, so that it can continue from there.
       let accepted = false;
       for (let step = candidates.next(); !step.done && !over(); step = candidates.next(accepted)) {
@@ -93,7 +98,15 @@ export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Pr
     }
   }
   const minimal = !over();
-  return { spec: best, simulated, before: sizeOf(spec, first), after: sizeOf(best, simulated), tried, kept, minimal };
+  return {
+    spec: best,
+    traceHash: simulated.traceHash,
+    before: sizeOf(spec, first),
+    after: sizeOf(best, simulated),
+    tried,
+    kept,
+    minimal,
+  };
 }
 
 function wellFormed(candidate: unknown): CompleteSpec | null {

@@ -2,10 +2,10 @@
 
 import type { ScheduledFault } from '../../nemesis/schedule.ts';
 import { draws } from '../../seed/draw.ts';
-import type { Simulated } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodesOf } from '../../trial/spec/spec.ts';
 import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, TRUE_CLOCKS } from '../../world/simulator/options.ts';
+import type { Course } from '../summary.ts';
 
 /**
  * Yields candidate specs. The caller tells `next` whether it accepted the previous one. Each pass must track the latest accepted spec,
@@ -15,7 +15,7 @@ export type Candidates = Generator<CompleteSpec, void, boolean>;
 
 export interface Pass {
   readonly name: string;
-  begin(spec: CompleteSpec, simulated: Simulated): Candidates;
+  begin(spec: CompleteSpec, course: Course): Candidates;
 }
 
 const MS = 1_000_000;
@@ -35,9 +35,8 @@ export const simplerSpecs: readonly Pass[] = [
 ];
 
 /** Tries ending the trial earlier, for example right after the anomaly. */
-function* earlierEnd(spec: CompleteSpec, { verdict, drive }: Simulated): Candidates {
-  const began = drive?.ordealBeganAt ?? 0;
-  const shown = Math.ceil(((verdict.anomalies[0]?.at ?? Number.MAX_SAFE_INTEGER) - began) / MS) + 1;
+function* earlierEnd(spec: CompleteSpec, { shownAfterNs }: Course): Candidates {
+  const shown = Math.ceil(shownAfterNs / MS) + 1;
   const ends = new Set([shown, Math.ceil(shown * 1.2) + 50]);
   for (const share of [8, 4, 2]) ends.add(Math.ceil(spec.timeMs / share));
   ends.add(Math.ceil((spec.timeMs * 3) / 4));
@@ -104,8 +103,8 @@ function withHops(spec: CompleteSpec, at: number, hops: readonly Hop[]): Complet
   return { ...spec, schedule: spec.schedule.with(at, { ...fault, asked }) };
 }
 
-function* fewerOperations(spec: CompleteSpec, { drive }: Simulated): Candidates {
-  const performed = (drive?.performed ?? []).map(([client, count]): [number, number] => [client, count]);
+function* fewerOperations(spec: CompleteSpec, course: Course): Candidates {
+  const performed = course.performed.map(([client, count]): [number, number] => [client, count]);
   const planned = spec.operations?.length ?? Number.POSITIVE_INFINITY;
   let start = spec;
   // Start by listing only the operations that actually ran. This drops those planned for after the trial's end.

@@ -6,9 +6,9 @@
 import { join } from 'node:path';
 import { openStore, type Store } from '../../history/store/store.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import { endWithParent } from '../../runtime/end-with-parent.ts';
-import { runTrial } from '../../trial/run.ts';
-import type { Definitions } from '../../trial/spec/definitions.ts';
+import { serveTasks } from '../../runtime/child-tasks.ts';
+import { withRunner } from '../../series/runner.ts';
+import type { TrialEvent } from '../../series/summary.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { definitionsOf } from '../../trial/spec/user-files.ts';
 import { writeReport } from '../../trial/trial-report.ts';
@@ -16,88 +16,72 @@ import { judgeRecord } from '../../trial/verdict/judge-record.ts';
 import { takeBundle } from '../work/take-bundle.ts';
 import { isUploadedHistory, judgeHistory, keepHistory } from '../work/uploaded-history.ts';
 import { UPLOADS } from '../work/uploads.ts';
-import type { FromChild, Task, ToChild } from './tasks.ts';
+import type { SentTask, TaskResult } from './tasks.ts';
 
 /** Minimum interval between progress messages. */
 const PROGRESS_EVERY_MS = 1000;
 
-type Done = Omit<Extract<FromChild, { type: 'ended' }>, 'type'>;
+type Tell = (event: TrialEvent) => void;
 
-const parent = Number(process.env.ORDEAL_SERVICE_PID);
-if (!process.connected || process.ppid !== parent) process.exit(0);
-endWithParent(parent);
-process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'));
-// Ctrl-C goes to every process in the terminal, but only the service decides when a task ends.
-process.on('SIGINT', () => {});
-const stop = new AbortController();
-process.on('SIGTERM', () => stop.abort());
-
-process.on('message', (message: ToChild) => {
-  if (message.type === 'stop') stop.abort();
-  else void perform(message);
-});
-tell({ type: 'ready' });
-
-async function perform({ store: directory, mark, task, files }: Extract<ToChild, { type: 'task' }>): Promise<void> {
-  const store = openStore(directory, 'write');
-  let done: Done;
+// The next service marks what this one left unfinished, so nothing is cleaned up here.
+serveTasks<SentTask, TrialEvent, TaskResult>(async (sent, signal, tell) => {
+  const store = openStore(sent.store, 'write');
   try {
-    done = await resultOf(task, store, mark, await definitionsOf(files));
+    return await resultOf(sent, store, signal, tell);
   } catch (error) {
     if (!isForPeople(error)) throw error;
-    done = { trial: null, outcome: null, error: error.message, interrupted: false };
+    return { trial: null, outcome: null, error: error.message, interrupted: false };
   } finally {
     store.close();
   }
-  await new Promise((resolve) => process.send?.({ type: 'ended', ...done } satisfies FromChild, resolve));
-  process.exit(0);
-}
+}, 0);
 
-async function resultOf(task: Task, store: Store, mark: string, definitions: Definitions): Promise<Done> {
-  const began = (trial: string): void => tell({ type: 'began', trial });
+async function resultOf(
+  { task, mark, files }: SentTask,
+  store: Store,
+  signal: AbortSignal,
+  tell: Tell,
+): Promise<TaskResult> {
+  const definitions = await definitionsOf(files);
+  const began = (trial: string): void => tell({ began: trial });
+  const reported = (trial: string, outcome: TrialOutcome | null): TaskResult => ({
+    trial,
+    outcome,
+    error: undrawn(writeReport(store, trial).reportError),
+    interrupted: signal.aborted,
+  });
   switch (task.kind) {
     case 'trial': {
-      const { id, verdict, interrupted, reportError } = await runTrial(parseSpec({ ...task.spec, definitions }), {
-        store,
-        signal: stop.signal,
-        origin: { job: mark },
-        onBegan: began,
-        onProgress: atMostEvery(PROGRESS_EVERY_MS, (progress) => tell({ type: 'progress', progress })),
-      });
-      return { trial: id, outcome: verdict.outcome, error: undrawn(reportError), interrupted };
+      const tellProgress = atMostEvery(PROGRESS_EVERY_MS, tell);
+      const onEvent: Tell = (event) => ('progress' in event ? tellProgress(event) : tell(event));
+      const { outcome, stored } = await withRunner({ inProcess: true }, (runner) =>
+        runner.record(parseSpec({ ...task.spec, definitions }), { store, signal, origin: { job: mark }, onEvent }),
+      );
+      return { trial: stored.id, outcome, error: undrawn(stored.reportError), interrupted: stored.interrupted };
     }
     case 'judge': {
       const trial = { ...store.getTrial(task.trial), definitions };
       began(trial.id);
       const verdict = isUploadedHistory(trial) ? await judgeHistory(store, trial) : await judgeRecord(store, trial);
-      return reported(store, trial.id, verdict.outcome);
+      return reported(trial.id, verdict.outcome);
     }
     case 'check': {
       const trial = await keepHistory(store, join(store.directory, UPLOADS, task.upload), task, mark);
       began(trial.id);
       const verdict = await judgeHistory(store, trial);
-      return reported(store, trial.id, verdict.outcome);
+      return reported(trial.id, verdict.outcome);
     }
     case 'import': {
       const trial = takeBundle(join(store.directory, UPLOADS, task.upload), task.name, store);
       began(trial.id);
-      return reported(store, trial.id, trial.outcome);
+      return reported(trial.id, trial.outcome);
     }
   }
-}
-
-function reported(store: Store, trial: string, outcome: TrialOutcome | null): Done {
-  const { reportError } = writeReport(store, trial);
-  return { trial, outcome, error: undrawn(reportError), interrupted: stop.signal.aborted };
 }
 
 /** A rendering failure is reported as the job's error and does not change the verdict. */
 function undrawn(reportError: string | null): string | null {
   return reportError === null ? null : `the report could not be rendered: ${reportError}`;
-}
-
-function tell(message: FromChild): void {
-  if (process.connected) process.send?.(message, () => {});
 }
 
 /** Errors whose messages are written for users. */

@@ -6,16 +6,20 @@
 import type { Json } from '../../history/operation.ts';
 import type { Store } from '../../history/store/store.ts';
 import type { TrialListing } from '../../history/store/trial-listing.ts';
+import { bornOf } from '../../history/store/writer-identity.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
+import type { TaskEnd } from '../../runtime/child.ts';
+import { Child, killGroup } from '../../runtime/child.ts';
+import type { TrialEvent } from '../../series/summary.ts';
 import type { Definitions } from '../../trial/spec/definitions.ts';
-import { longestMs } from '../../trial/spec/time-limit.ts';
+import { limitMs } from '../../trial/spec/time-limit.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { ServiceLimits } from '../options.ts';
 import { Problem } from '../problem.ts';
 import { removeOtherUploads, removeUpload } from '../work/uploads.ts';
-import { killLeftover, TaskProcess } from './child-process.ts';
 import type { Job, JobState, JobTable } from './jobs.ts';
-import { type FromChild, type Lane, laneOf, type Task } from './tasks.ts';
+import type { SentTask, TaskResult } from './tasks.ts';
+import { type Lane, laneOf, type Task } from './tasks.ts';
 
 export interface JobRunnerParts {
   readonly jobs: JobTable;
@@ -30,13 +34,13 @@ export interface JobRunnerParts {
 
 /** A task that exceeds its limit is assumed to hang and is killed. A trial's limit is derived from its spec. */
 const CHECK_MS_MAX = 10 * 60_000;
-const TRIAL_MS_EXTRA = 5 * 60_000;
+/** Histories that need more memory should be checked with the CLI on a larger machine. */
+const HEAP_MB_MAX = { trials: 3072, checks: 1536 } as const;
 const SIMULATED_GRACE_MS = 8000;
 const ERROR_CHARS_MAX = 600;
 
 interface Running {
-  readonly child: TaskProcess;
-  ended: Extract<FromChild, { type: 'ended' }> | null;
+  readonly child: Child<SentTask, TrialEvent, TaskResult>;
   /** Why the job was asked to stop; null if it was not. */
   stopping: 'cancelled' | 'interrupted' | null;
   /** How long the service waits for this job on shutdown. */
@@ -122,42 +126,42 @@ export class JobRunner {
   #run(job: Job): void {
     const { jobs, events, store, definitions } = this.#parts;
     const { number, task } = job;
-    const child = new TaskProcess(store.directory, markOf(job), task, definitions.files, limitOf(task, definitions), {
-      message: (message) => this.#heard(number, running, message),
-      gone: (code, signal, words) => this.#gone(number, running, code, signal, words),
+    // Children must not inherit the token, or debugger and coverage options.
+    const { ORDEAL_TOKEN: _token, NODE_OPTIONS: _options, NODE_V8_COVERAGE: _coverage, ...env } = process.env;
+    const child: Running['child'] = new Child('service-job.mjs', {
+      nodeFlags: [`--max-old-space-size=${HEAP_MB_MAX[laneOf(task)]}`],
+      env: { ...env, ORDEAL_SERVICE_PID: String(process.pid) },
     });
-    const running: Running = { child, ended: null, stopping: null, graceMs: graceOf(task) };
+    const running: Running = { child, stopping: null, graceMs: graceOf(task) };
     this.#running.set(number, running);
-    jobs.began(number, child.process ?? { pid: 0, born: null }, Date.now());
+    jobs.began(number, { pid: child.pid ?? 0, born: child.pid === undefined ? null : bornOf(child.pid) }, Date.now());
     events.append('began', number, job.trial, { kind: task.kind });
+    const sent = { store: store.directory, mark: markOf(job), task, files: definitions.files };
+    void child
+      .run(sent, limitOf(task, definitions), (event) => this.#heard(number, event))
+      .then((end) => child.close().then(() => this.#gone(number, running, end)));
   }
 
-  #heard(number: number, running: Running, message: FromChild): void {
+  #heard(number: number, event: TrialEvent): void {
     const { jobs, events } = this.#parts;
-    switch (message.type) {
-      case 'began':
-        jobs.trialKnown(number, message.trial);
-        events.append('trial', number, message.trial, {});
-        break;
-      case 'progress':
-        jobs.progressed(number, message.progress);
-        events.append('progress', number, jobs.get(number)?.trial ?? null, message.progress as unknown as Json);
-        break;
-      case 'ended':
-        running.ended = message;
-        if (message.trial !== null) jobs.trialKnown(number, message.trial);
-        break;
+    if ('began' in event) {
+      jobs.trialKnown(number, event.began);
+      events.append('trial', number, event.began, {});
+    } else if ('progress' in event) {
+      jobs.progressed(number, event.progress);
+      events.append('progress', number, jobs.get(number)?.trial ?? null, event.progress as unknown as Json);
     }
   }
 
-  #gone(number: number, running: Running, code: number | null, signal: string | null, words: string): void {
+  #gone(number: number, { stopping }: Running, end: TaskEnd<TaskResult>): void {
     this.#running.delete(number);
-    const { ended, stopping } = running;
-    if (ended === null) {
+    const { result: ended } = end;
+    if (ended?.trial) this.#parts.jobs.trialKnown(number, ended.trial);
+    if (ended === undefined) {
       // The child was killed. If it had already stored its result, nothing was lost.
       const outcome = this.#storedOutcome(number);
       const state = stopping ?? (outcome === null ? 'failed' : 'done');
-      this.#end(number, state, outcome, state === 'failed' ? deathOf(code, signal, words) : null);
+      this.#end(number, state, outcome, state === 'failed' ? deathOf(end) : null);
     } else if (stopping !== null && (ended.interrupted || ended.outcome === null))
       this.#end(number, stopping, ended.outcome, ended.error);
     else this.#end(number, ended.outcome === null ? 'failed' : 'done', ended.outcome, ended.error);
@@ -180,7 +184,8 @@ export class JobRunner {
   #settleLeftover(job: Job): void {
     const { jobs, listing } = this.#parts;
     const process = jobs.processOf(job.number);
-    if (process !== null) killLeftover(process);
+    // Its pid may have been reused.
+    if (process?.born != null && bornOf(process.pid) === process.born) killGroup(process.pid);
     const trial = job.trial ?? listing.startedFor(markOf(job), job.beganAt ?? job.queuedAt);
     if (trial !== null && job.trial === null) jobs.trialKnown(job.number, trial);
     const outcome = this.#storedOutcome(job.number);
@@ -213,12 +218,13 @@ function graceOf(task: Task): number {
 /** Milliseconds of wall time after which a task's process is ended. */
 function limitOf(task: Task, definitions: Definitions): number {
   if (task.kind !== 'trial') return CHECK_MS_MAX;
-  return 2 * longestMs({ ...task.spec, definitions }) + TRIAL_MS_EXTRA;
+  // Under overload, a trial may run twice.
+  return 2 * limitMs({ ...task.spec, definitions });
 }
 
 /** Describes a process that exited without a result, quoting its last line of standard error. */
-function deathOf(code: number | null, signal: string | null, words: string): string {
+function deathOf({ how, words, wasKilled }: Exclude<TaskEnd<TaskResult>, { result: TaskResult }>): string {
+  if (wasKilled) return 'it took longer than its limit, and did not stop';
   if (/heap out of memory|heap limit/.test(words)) return 'it needed more memory than the service allows per job';
-  const how = signal === null ? `with code ${code}` : `by ${signal}`;
-  return `its process ended ${how}${words === '' ? '' : `: ${words.split('\n').at(-1)}`}`;
+  return `its process ended (${how})${words === '' ? '' : `: ${words.split('\n').at(-1)}`}`;
 }

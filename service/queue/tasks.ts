@@ -1,8 +1,7 @@
-/** Tasks for the service's child processes, and their IPC messages. */
+/** Tasks for the service's child processes, and their results. */
 
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import type { HistoryReading } from '../../trial/imported/history-reading.ts';
-import type { Progress } from '../../trial/phases/driver.ts';
 import type { GivenFile } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 
@@ -30,28 +29,18 @@ export function laneOf(task: Task): Lane {
   return task.kind === 'trial' ? 'trials' : 'checks';
 }
 
-export type ToChild =
-  | {
-      readonly type: 'task';
-      readonly store: string;
-      readonly mark: string;
-      readonly task: Task;
-      /** User files that the service was started with. */
-      readonly files: readonly GivenFile[];
-    }
-  /** Finish early with partial results. */
-  | { readonly type: 'stop' };
+export interface SentTask {
+  readonly store: string;
+  readonly mark: string;
+  readonly task: Task;
+  /** User files that the service was started with. */
+  readonly files: readonly GivenFile[];
+}
 
-export type FromChild =
-  | { readonly type: 'ready' }
-  /** The trial is registered in the store. */
-  | { readonly type: 'began'; readonly trial: string }
-  | { readonly type: 'progress'; readonly progress: Progress }
-  /** The result is stored. `error` is a problem that the user can fix, e.g. a file that is not a history. */
-  | {
-      readonly type: 'ended';
-      readonly trial: string | null;
-      readonly outcome: TrialOutcome | null;
-      readonly error: string | null;
-      readonly interrupted: boolean;
-    };
+/** The result is stored. `error` is a problem that the user can fix, e.g. a file that is not a history. */
+export interface TaskResult {
+  readonly trial: string | null;
+  readonly outcome: TrialOutcome | null;
+  readonly error: string | null;
+  readonly interrupted: boolean;
+}

@@ -2,14 +2,13 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { HuntFlags } from '../../cli/hunt-output.ts';
+import type { HuntFlags, HuntResult } from '../../cli/hunt-output.ts';
 import { asRow, asText, summaryOfAll } from '../../cli/hunt-output.ts';
 import { openStore } from '../../history/store/store.ts';
-import { huntBatch } from '../../series/hunt/batch.ts';
-import type { HuntResult } from '../../series/hunt/hunt.ts';
 import { keepFinds } from '../../series/hunt/keep-finds.ts';
-import { TrialPool } from '../../series/pool/pool.ts';
 import { readCorpus } from '../../series/repeat/corpus.ts';
+import { Tally } from '../../series/tally.ts';
+import { hunted, runner } from '../series/shared-runner.ts';
 import { ordeal } from './command.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-finding-'));
@@ -20,20 +19,16 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 const TIME_MS = 2000;
 const flags: HuntFlags = { from: 1, time: TIME_MS, shrink: false, store: join(directory, 'store') };
 
-/** The result of a hunt over a few seeds, run in this thread. */
 async function resultOf(bugs: readonly string[]): Promise<HuntResult> {
-  const batch = await huntBatch({ from: 1, count: 30, bugs, timeMs: TIME_MS, invariants: true, stopAtFind: true });
-  const { seeds, operations, virtualNs, outcomes, findings } = batch;
-  const finds = findings.filter(({ outcome }) => outcome === 'violation');
-  const effort = { firstFind: null, efforts: new Map(), cpuMs: 1, wallMs: 1, crashes: 0 };
-  const totals = { seeds, operations, virtualNs, outcomes, marks: new Map() };
-  return { ...totals, ...effort, finds, spoiled: [], vacuous: {}, interrupted: false };
+  const hunt = { bugs, timeMs: TIME_MS };
+  const tally = await hunted(hunt, { seedsMax: 30 });
+  return { hunt, tally, effort: tally.effort, finds: [...tally.finds.keys()], spoiled: [], kept: [] };
 }
 
 const keeping = {
   bugs: ['ack-at-append'],
   timeMs: TIME_MS,
-  pool: new TrialPool(),
+  runner,
   shrinkMs: 0,
   signal: new AbortController().signal,
 };
@@ -54,10 +49,9 @@ describe('a hunt', () => {
     expect(kept).toEqual([]);
     expect(error).toBeInstanceOf(Error);
     const [find] = result.finds;
-    const again = `npx ordeal hunt --from ${find?.seed} --seeds 1 --bug ack-at-append --time ${TIME_MS}ms`;
-    expect(asText(result, kept, bugs, flags)).toContain(`  seed ${find?.seed}: ${find?.oracle?.violation}`);
-    for (const told of [asText(result, kept, bugs, flags), asRow(result, kept, bugs, flags)])
-      expect(told).toContain(again);
+    const again = `npx ordeal hunt --system raft --world simulator --time 2s --bug ack-at-append --from ${find?.seed} --seeds 1`;
+    expect(asText(result, flags)).toContain(`  seed ${find?.seed}: ${find?.oracle?.violation}`);
+    for (const told of [asText(result, flags), asRow(result, flags)]) expect(told).toContain(again);
   });
 
   it("describes a failure with its trial's summary sentence", async () => {
@@ -68,31 +62,22 @@ describe('a hunt', () => {
     expect(error).toBeNull();
     const [first] = kept;
     expect(first?.sentence).toMatch(/^[A-Z].*\.$/s);
-    expect(asText(result, kept, [], flags)).toContain(`  seed ${first?.find.seed}: ${first?.sentence}\n`);
+    expect(asText({ ...result, kept }, flags)).toContain(`  seed ${first?.find.seed}: ${first?.sentence}\n`);
   });
 
   it('for all bugs reports an interruption, and lists the bugs not tried', async () => {
     const found = await resultOf(['ack-at-append']);
-    const none = { ...found, interrupted: true, finds: [] };
-    const hunted = [
-      { bugs: ['ack-at-append'], result: found },
-      { bugs: ['no-dedupe'], result: none },
-    ];
+    const tally = Object.assign(new Tally(), { interrupted: true });
+    const none = { ...found, hunt: { ...found.hunt, bugs: ['no-dedupe'] }, tally, finds: [] };
+    const results = [found, none];
     const asked = [['ack-at-append'], ['no-dedupe'], ['direct-swap'], ['follower-read']];
-    expect(summaryOfAll(hunted, asked).trim().split('\n')).toEqual([
+    expect(summaryOfAll(results, asked).trim().split('\n')).toEqual([
       'INTERRUPTED: 1 of 1 bug found',
       'interrupted while hunting: no-dedupe',
       'not tried: direct-swap, follower-read',
     ]);
-    expect(asRow(none, [], ['no-dedupe'], flags)).toContain('interrupted before anything was found');
-    expect(summaryOfAll(hunted.slice(0, 1), asked.slice(0, 1))).toBe('\n1 of 1 bug found\n');
-  });
-
-  it('ends after the trial that is running', async () => {
-    const stop = new Int32Array(new SharedArrayBuffer(4));
-    stop[0] = 1;
-    const task = { from: 1, count: 8, bugs: [], timeMs: TIME_MS, invariants: true, stopAtFind: true, stop };
-    expect(await huntBatch(task)).toMatchObject({ seeds: 0, findings: [] });
+    expect(asRow(none, flags)).toContain('interrupted before anything was found');
+    expect(summaryOfAll(results.slice(0, 1), asked.slice(0, 1))).toBe('\n1 of 1 bug found\n');
   });
 });
 

@@ -7,9 +7,12 @@ import { afterAll, describe, expect, it, vi } from 'vitest';
 import { tellFailure } from '../../cli/failure.ts';
 import { asText } from '../../cli/hunt-output.ts';
 import { main } from '../../cli/main.ts';
+import { because } from '../../history/reasons/reason.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import { ordealCommand, shellWord } from '../../runtime/shell-word.ts';
 import { oneLine, visible } from '../../runtime/visible.ts';
+import { withoutVerdict } from '../../series/summary.ts';
+import { Tally } from '../../series/tally.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { COMMAND, type Ended } from './command.ts';
 
@@ -64,21 +67,12 @@ describe('a command that is printed to be pasted', () => {
 
   it("quotes a hunt's store, so that nothing in its name is executed", () => {
     const store = "my store $(touch X) `touch X` it's";
-    const find = { seed: 5, changes: [], outcome: 'violation', oracle: null, shape: null, summary: 'x' };
-    const result = {
-      finds: [find],
-      spoiled: [],
-      marks: new Map(),
-      outcomes: {},
-      vacuous: {},
-      seeds: 1,
-      wallMs: 1,
-      virtualNs: 1,
-    };
-    const flags = { store, from: 1, shrink: false };
-    const text = asText(result as unknown as Parameters<typeof asText>[0], [], [], flags);
+    const tally = new Tally();
+    const finds = [withoutVerdict(5, 'violation', because('interrupted'))];
+    const result = { hunt: { bugs: [], timeMs: 5000 }, tally, effort: tally.effort, finds, spoiled: [], kept: [] };
+    const text = asText(result, { store, from: 1, shrink: false });
     const command = /again {4}(.*)/.exec(text)?.[1] ?? '';
-    expect(wordsOf(command)).toEqual(['npx', 'ordeal', 'hunt', '--from', '5', '--seeds', '1', '--store', store]);
+    expect(wordsOf(command).slice(-6)).toEqual(['--from', '5', '--seeds', '1', '--store', store]);
     expect(readdirSync(directory)).toEqual([]);
   });
 

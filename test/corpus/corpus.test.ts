@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { addToCorpus, readCorpus } from '../../series/repeat/corpus.ts';
 import { checkEntry } from '../../series/repeat/check-entry.ts';
 import { openStore } from '../../history/store/store.ts';
+import { runner } from '../series/shared-runner.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
 const entries = readCorpus(fileURLToPath(new URL('.', import.meta.url)));
@@ -14,7 +15,7 @@ describe('the corpus', () => {
   });
 
   it.each(entries.map((entry) => [entry.name, entry] as const))("%s behaves as expected", async (_name, entry) => {
-    const { outcome, sentence } = await checkEntry(entry, { store: () => openStore(scratchDirectory(), 'write') });
+    const { outcome, sentence } = await checkEntry(entry, { runner, store: () => openStore(scratchDirectory(), 'write') });
     expect(outcome, sentence).toBe('pass');
   });
 

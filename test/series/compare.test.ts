@@ -1,16 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { comparisonSpecs, contestantOf } from '../../series/compare/compare.ts';
+import { specFieldsOf } from '../../trial/project/project.ts';
 
 describe('systems to compare', () => {
   it('are named with their options after a colon', () => {
-    expect(contestantOf('etcd')).toEqual({ name: 'etcd', system: 'etcd', options: {} });
+    expect(contestantOf('etcd')).toEqual({ system: 'etcd', set: {} });
     const name = './my store.js:url=redis://a:1,redis://b:2,wait=1';
     const options = { url: 'redis://a:1,redis://b:2', wait: '1' };
-    expect(contestantOf(name)).toEqual({ name, system: './my store.js', options });
+    expect(contestantOf(name)).toEqual({ system: './my store.js', set: options });
   });
 
   const specs = (names: readonly string[], common: Parameters<typeof comparisonSpecs>[1]) =>
-    comparisonSpecs(names.map(contestantOf), { seed: 5, workload: 'set', timeMs: 12_000, ...common });
+    comparisonSpecs(names.map(contestantOf).map(specFieldsOf), { seed: 5, workload: 'set', timeMs: 12_000, ...common });
 
   it('get the same cluster, load and faults at the same times', () => {
     for (const common of [{}, { faults: ['partition', 'kill'] }]) {

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { nearbyFailure } from '../../series/repeat/nearby-failure.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import { runner } from './shared-runner.ts';
 
 const ORACLE = { violation: 'linearizability', invariant: null } as const;
 const SHRUNK = parseSpec({
@@ -17,9 +18,9 @@ const SHRUNK = parseSpec({
 it('reproduces a failure that needs operations removed by shrinking', async () => {
   const spec = { ...SHRUNK, bugs: ['ack-at-append'] };
   expect((await simulateTrial(spec)).verdict.outcome).toBe('vacuous');
-  expect(await nearbyFailure(spec, ORACLE)).toMatchObject({ operations: null });
+  expect((await nearbyFailure(spec, ORACLE, runner)).spec).toMatchObject({ operations: null });
 });
 
 it('finds none once the bug is gone', async () => {
-  expect(await nearbyFailure(SHRUNK, ORACLE)).toBeNull();
+  expect(await nearbyFailure(SHRUNK, ORACLE, runner)).toMatchObject({ spec: null, tally: { outcome: 'pass' } });
 });

@@ -1,10 +1,12 @@
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { replayBatch } from '../../series/repeat/replay-batch.ts';
-import { planReplay, type ReplayPlan, replayCandidate } from '../../series/repeat/replay-in-simulator.ts';
+import type { Candidate } from '../../series/repeat/replay-in-simulator.ts';
+import { planReplay, type ReplayPlan, replayCandidate, searchReplay } from '../../series/repeat/replay-in-simulator.ts';
+import { Tally } from '../../series/tally.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { oracleOf, sameOracle } from '../../trial/verdict/oracle.ts';
+import { runner } from './shared-runner.ts';
 
 const SECOND = 1_000_000_000;
 
@@ -27,9 +29,9 @@ describe('a trial on processes, replayed in the simulator', () => {
   });
 
   it('fails the same oracle there, and repeats exactly', async () => {
-    const { found } = await replayBatch({ plan, from: 0, count: 60, until: null });
+    const { found } = await searchReplay(plan, runner, { tally: new Tally(), budgetMs: 300_000 });
     expect(found).not.toBeNull();
-    const { spec } = replayCandidate(plan, found as number);
+    const { spec } = found as Candidate;
     const [first, second] = [await simulateTrial(spec), await simulateTrial(spec)];
     expect(sameOracle(oracleOf(first.verdict), plan.oracle)).toBe(true);
     expect(second.traceHash).toBe(first.traceHash);
@@ -37,15 +39,17 @@ describe('a trial on processes, replayed in the simulator', () => {
 
   it('yields no failure if the code is correct', async () => {
     const correct = { ...plan, spec: { ...plan.spec, bugs: [] } };
-    expect(await replayBatch({ plan: correct, from: 0, count: 6, until: null })).toMatchObject({
-      tried: 6,
+    const [tally, enough] = [new Tally(), new AbortController()];
+    const onProgress = (): void => void (tally.trials >= 6 && enough.abort());
+    expect(await searchReplay(correct, runner, { tally, signal: enough.signal, onProgress })).toMatchObject({
       found: null,
     });
+    expect(tally.finds.size).toBe(0);
   });
 
   it('starts no candidate after the time limit', async () => {
-    expect(await replayBatch({ plan, from: 0, count: 6, until: Date.now() - 1 })).toMatchObject({
-      tried: 0,
+    expect(await searchReplay(plan, runner, { tally: new Tally(), budgetMs: 0 })).toMatchObject({
+      trials: 0,
       found: null,
     });
   });

@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { because } from '../../history/reasons/reason.ts';
+import type { TrialOutcome } from '../../history/trial-records.ts';
 import type { ScheduledFault } from '../../nemesis/schedule.ts';
 import { chance, draws } from '../../seed/draw.ts';
-import { withoutTrial } from '../../series/pool/messages.ts';
 import { scenarioWords } from '../../series/shrink/processes/scenario-words.ts';
 import { searchSmaller } from '../../series/shrink/processes/search.ts';
+import { withoutVerdict } from '../../series/summary.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 
@@ -14,18 +16,18 @@ const has = ({ schedule }: CompleteSpec, kind: string, ms = 0) =>
   schedule.some((fault) => fault.kind === kind && fault.durationNs >= ms * 1e6);
 
 /** Shrinks against a stand-in for real trials, whose chance of failing is known. */
-function shrink(seed: number, failsPercent: (spec: CompleteSpec) => number, otherwise: 'pass' | 'broken' = 'pass') {
+function shrink(seed: number, failsPercent: (spec: CompleteSpec) => number, otherwise: TrialOutcome = 'pass') {
   let runs = 0;
   const run = async (spec: CompleteSpec) => {
     const fails = chance(draws(seed, 'fails')(runs++), failsPercent(spec) * 10_000);
     return {
-      ...withoutTrial(fails ? 'violation' : otherwise, 'why'),
+      ...withoutVerdict(spec.seed, fails ? 'violation' : otherwise, because('other', { cause: 'why' })),
       oracle: fails ? oracle : null,
       overloaded: false,
     };
   };
   return searchSmaller(original(seed), original(seed).schedule, {
-    pool: { run, capacity: 8 },
+    runner: { run, capacity: () => 8 },
     oracle,
     budgetMs: 600_000,
   });
@@ -69,8 +71,9 @@ describe('shrinking on processes', () => {
       expect((await shrink(seed, (spec) => (has(spec, 'kill') ? 95 : 3))).smallest?.spec.faults).toEqual(['kill']);
   });
 
-  it('tells a failure that is gone from runs that are broken', async () => {
+  it('tells a failure that is gone from runs that prove nothing', async () => {
     expect(await shrink(1, () => 0)).toMatchObject({ smallest: null, problem: null });
-    expect(await shrink(1, () => 0, 'broken')).toMatchObject({ smallest: null, tried: 0, problem: 'why' });
+    for (const outcome of ['broken', 'unknown', 'vacuous'] as const)
+      expect(await shrink(1, () => 0, outcome)).toMatchObject({ smallest: null, tried: 0, problem: 'why' });
   });
 });

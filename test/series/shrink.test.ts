@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import type { Anomaly } from '../../checker/verdict.ts';
 import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { shrinkSpec } from '../../series/shrink/shrink.ts';
 import { type Pass, simplerSpecs } from '../../series/shrink/simpler-specs.ts';
@@ -7,6 +6,7 @@ import { type Simulated, simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { oracleOf, sameOracle } from '../../trial/verdict/oracle.ts';
+import { runner } from './shared-runner.ts';
 
 const BUG = 'no-dedupe';
 
@@ -24,33 +24,29 @@ describe('shrinking', () => {
     const { spec, simulated } = await failing();
     const oracle = oracleOf(simulated.verdict);
     if (oracle === null) throw new Error('it does not fail');
-    const small = await shrinkSpec(spec, { oracle, budgetMs: 150_000 });
+    const small = await shrinkSpec(spec, { runner, oracle, budgetMs: 150_000 });
     if (small === null) throw new Error('it did not fail again');
     expect(small.after.operations).toBeLessThan(small.before.operations);
     expect(small.after.faults).toBeLessThanOrEqual(small.before.faults);
     const again = await simulateTrial(parseSpec(JSON.parse(JSON.stringify(small.spec))));
-    expect(again.traceHash).toBe(small.simulated.traceHash);
+    expect(again.traceHash).toBe(small.traceHash);
     expect(sameOracle(oracleOf(again.verdict), oracle)).toBe(true);
   });
 
   it('returns null for a trial that does not fail', async () => {
     const spec = parseSpec({ seed: 1, world: 'simulator', faults: [], timeMs: 300 });
     const oracle = { violation: 'linearizability', invariant: null } as const;
-    expect(await shrinkSpec(spec, { oracle, budgetMs: 1000 })).toBeNull();
+    expect(await shrinkSpec(spec, { runner, oracle, budgetMs: 1000 })).toBeNull();
   });
 });
 
 describe('the passes', () => {
   const planned = scenarioSpec(4, { bugs: [], timeMs: 3000 });
   const spec = { ...planned, operations: Array.from({ length: 20 }, (_, count): [number, number] => [0, count]) };
-  const anomaly = { at: 1e9 } as Anomaly;
-  const simulated = {
-    verdict: { anomalies: [anomaly] },
-    drive: { ordealBeganAt: 0, performed: spec.operations },
-  } as unknown as Simulated;
+  const course = { shownAfterNs: 1e9, performed: spec.operations };
 
   function run(pass: Pass, accept: (candidate: CompleteSpec) => boolean): CompleteSpec {
-    const candidates = pass.begin(spec, simulated);
+    const candidates = pass.begin(spec, course);
     let best: CompleteSpec = spec;
     let accepted = false;
     for (let step = candidates.next(); !step.done; step = candidates.next(accepted)) {

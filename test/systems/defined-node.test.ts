@@ -2,16 +2,16 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { huntBatch } from '../../series/hunt/batch.ts';
 import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
-import type { SeedFinding } from '../../series/hunt/task.ts';
 import { shrinkSpec } from '../../series/shrink/shrink.ts';
+import type { TrialSummary } from '../../series/summary.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import type { SpecInput } from '../../trial/spec/schema.ts';
 import { startSystem } from '../../trial/start-system.ts';
 import type { Oracle } from '../../trial/verdict/oracle.ts';
 import { ordealIn } from '../cli/command.ts';
 import { addFile, own, ownSpec } from '../own-definitions.ts';
+import { hunted, runner } from '../series/shared-runner.ts';
 import { observed, SECOND } from '../world/simulator/stand-in.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-nodes-'));
@@ -90,20 +90,11 @@ describe('a user-defined node', () => {
 
   it('can be hunted: a failure reproduces and shrinks to a few operations', async () => {
     await addFile('system', EXAMPLE);
-    const hunted = { ...own, system: EXAMPLE, options: { acknowledge: 'early' } };
-    const options = { hunted, bugs: [], timeMs: 5000 };
-    const batch = await huntBatch({
-      ...options,
-      files: own.definitions.files,
-      from: 1,
-      count: 20,
-      invariants: true,
-      stopAtFind: true,
-    });
-    const [{ seed, oracle, traceHash }] = batch.findings as [SeedFinding];
+    const options = { hunted: { ...own, system: EXAMPLE, options: { acknowledge: 'early' } }, bugs: [], timeMs: 5000 };
+    const [{ seed, oracle, traceHash }] = [...(await hunted(options, { seedsMax: 20 })).finds.keys()] as [TrialSummary];
     const spec = scenarioSpec(seed, options);
     expect((await simulateTrial(spec)).traceHash).toBe(traceHash);
-    const shrunk = await shrinkSpec(spec, { oracle: oracle as Oracle, budgetMs: 10_000 });
+    const shrunk = await shrinkSpec(spec, { runner, oracle: oracle as Oracle, budgetMs: 10_000 });
     expect(shrunk?.after.operations).toBeLessThan(20);
   });
 

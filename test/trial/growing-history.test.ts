@@ -17,8 +17,9 @@ async function judgedLive(workload: string, bugs: string[]): Promise<[boolean, s
     timeMs: 4000,
     operationsPerKey: 50,
     faults: ['partition'],
+    check: { invariants: false },
   });
-  const { recording, verdict, virtualNs } = await simulateTrial(spec, { details: false, invariants: false });
+  const { recording, verdict, virtualNs } = await simulateTrial(spec, { details: false });
   const history = new GrowingHistory(judgingOf(spec), spec.operationsPerKey);
   for (let now = STEP_NS; now < virtualNs; now += STEP_NS) {
     const isNew = (at: number | null): boolean => at !== null && at > now - STEP_NS && at <= now;

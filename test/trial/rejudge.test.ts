@@ -12,6 +12,7 @@ import { storedSpec, storedVerdict } from '../../trial/stored.ts';
 import { judgeRecord } from '../../trial/verdict/judge-record.ts';
 import { oracleOf } from '../../trial/verdict/oracle.ts';
 import { differingOperation, rejudge } from '../../trial/verdict/rejudge.ts';
+import { runner } from '../series/shared-runner.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-rejudge-'));
 const original = join(directory, 'original');
@@ -99,10 +100,12 @@ describe('a record', () => {
     db.close();
     await inStore(changed, async (store) => {
       const trial = store.getTrial('latest');
-      const options = { tries: 1, traceHash: trial.traceHash, without: [], of: trial.id };
+      const options = { runner, tries: 1, traceHash: trial.traceHash, without: [], of: trial.id };
       const again = await repeat(store, storedSpec(trial), oracleOf(storedVerdict(trial)), options);
       expect(again).toMatchObject({ sameTrace: true, same: 1 });
-      expect(differingOperation(store, trial.id, again.trials[0]?.id ?? '')).toMatch(/^operation 0 is recorded as/);
+      expect(differingOperation(store, trial.id, again.trials[0]?.stored?.id ?? '')).toMatch(
+        /^operation 0 is recorded as/,
+      );
       // A rerun does not count as the latest trial.
       expect(store.listTrials()).toHaveLength(2);
       expect(store.getTrial('latest').id).toBe(trial.id);

@@ -11,9 +11,9 @@ import { type ReproCount, readReproCounts, saveReproCount } from '../../history/
 import { openStore, type Store } from '../../history/store/store.ts';
 import { renderReport } from '../../reports/trial/report.ts';
 import { keepRate } from '../../series/repeat/repeat.ts';
+import type { TrialSummary } from '../../series/summary.ts';
 import { checkCommandLine } from '../../trial/imported/check-command-line.ts';
 import { describeReproRate, ratesOf } from '../../trial/repro-rate.ts';
-import type { TrialResult } from '../../trial/run.ts';
 import { expectedOfCheck, trialData } from '../../trial/trial-report.ts';
 
 const SEEN_OF_NODES: Anomaly = {
@@ -127,7 +127,7 @@ describe('the reproduction rate of a trial', () => {
   test('is stored for unmodified reruns on processes, with the code version', async () => {
     const id = await trialOf({ workload: 'register', spec: {} });
     const oracle = { violation: 'linearizability', invariant: null } as const;
-    const trials = [{ id } as TrialResult];
+    const trials = [{ stored: { id } } as TrialSummary];
     const whole = { without: [], tries: 1, broken: 0, same: 1, other: 0, sameTrace: null, trials };
     const trial = store.getTrial(id);
     expect(keepRate(store, trial, oracle, whole)).toMatchObject({ commit: 'c0ffee', oracle: 'linearizability' });

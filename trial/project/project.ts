@@ -124,3 +124,11 @@ export function specFieldsOf({ system, node, set, workload, model, expect, defin
 export function withoutUndefined<T extends object>(fields: T): { [name in keyof T]?: Exclude<T[name], undefined> } {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as object;
 }
+
+/** Like `useProject`, for a command that tests several targets. They need namespaces if one of them does. */
+export async function useProjectFor(targets: readonly Target[], flags: ProjectFlags) {
+  const tested: ProjectFlags[] = [];
+  for (const target of targets)
+    tested.push(await useProject({ ...flags, ...target, definitions: tested.at(-1)?.definitions }));
+  return { tested, network: tested.find(({ network }) => network === 'namespaces')?.network };
+}

@@ -65,10 +65,15 @@ export interface Named extends Defined {
   readonly model?: string | undefined;
 }
 
-/** The system that a spec names, configured with the spec's options. Throws InputError. */
-export function systemOf({ system = DEFAULT_SYSTEM, options = {}, definitions = BUILT_IN }: Named): TrialSystem {
-  const named = lookUp('system', system, definitions.systems);
-  return named.given?.(options) ?? named;
+/** The system that a spec names, before its options apply. Throws InputError. */
+export function namedSystem({ system = DEFAULT_SYSTEM, definitions = BUILT_IN }: Named): TrialSystem {
+  return lookUp('system', system, definitions.systems);
+}
+
+/** The same, configured with the spec's parsed options. */
+export function systemOf(spec: Named): TrialSystem {
+  const named = namedSystem(spec);
+  return named.given?.(spec.options ?? {}) ?? named;
 }
 
 export function workloadOf({ workload = 'register', definitions = BUILT_IN }: Named): KnownWorkload {

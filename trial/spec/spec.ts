@@ -1,5 +1,6 @@
 /** Turns flags, a spec file or a stored spec into a complete spec: parses it, fills in what it leaves open, and refuses what cannot run. */
 
+import { randomInt } from 'node:crypto';
 import { z } from 'zod';
 import { clock, isWithinDrift, withinDrift } from '../../nemesis/clock.ts';
 import type { ScheduledFault } from '../../nemesis/schedule.ts';
@@ -200,3 +201,6 @@ export function nodesOf(spec: Named & Pick<Spec, 'nodes' | 'spares'> & Partial<P
   const scheduled = firstNumber === 1 ? '' : JSON.stringify(spec.schedule ?? []);
   return nodeNames(count, scheduled.includes(`"n${count}"`) && !scheduled.includes('"n0"') ? 1 : firstNumber);
 }
+
+/** A random seed that is short enough to type. A keyed draw won't work here, because there is no seed yet. */
+export const freshSeed = (): number => randomInt(1e9);

@@ -8,3 +8,12 @@ export function longestMs(spec: CompleteSpec): number {
   const startMs = spec.nodes * (spec.startMs ?? spec.definitions.systems.get(spec.system)?.startMs ?? 0);
   return startMs + spec.timeMs + (spec.overtimeMs ?? 0) + WAITING_PHASES * spec.recoveryMs + spec.check.timeMs;
 }
+
+const SLACK_MS = 180_000;
+const SIMULATED = { slackMs: 30_000, slowdown: 10 };
+
+/** A trial that takes longer than this hangs. */
+export function limitMs(spec: CompleteSpec): number {
+  if (spec.world === 'processes') return longestMs(spec) + SLACK_MS;
+  return SIMULATED.slowdown * spec.timeMs + spec.check.timeMs + SIMULATED.slackMs;
+}

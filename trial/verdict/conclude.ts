@@ -3,7 +3,6 @@
  * positive evidence from every phase.
  */
 
-import { CONVERGENCE_MODELS } from '../../checker/models/whole/convergence.ts';
 import { countHistory } from '../../checker/statistics.ts';
 import { neverDoneReasons, vacuousReasons } from '../../checker/vacuous.ts';
 import type { Anomaly, AnomalyShape, Coverage, Misunderstanding, Verdict } from '../../checker/verdict.ts';
@@ -20,6 +19,7 @@ import { systemOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { figuresOf, unavailability } from './figures.ts';
 import { sortOutGaps } from './gaps.ts';
+import { isMissedDeadline } from './missed-deadline.ts';
 import { phaseFindings } from './phase-findings.ts';
 
 /** A problem that ended or invalidated the trial, reported by its world. */
@@ -49,10 +49,6 @@ export interface Evidence {
 /** If Ordeal held up the nodes' messages for more of the trial than this, the nodes are not blamed for being late. */
 const STALLED_SHARE_MAX = 0.4;
 
-const dependsOnTime = ({ violation }: Anomaly, model: string): boolean =>
-  violation === 'liveness' ||
-  (violation === 'linearizability' && CONVERGENCE_MODELS.some(({ name }) => name === model));
-
 export function conclude(evidence: Evidence): Verdict {
   const { spec, judged, failures, drive, coverage } = evidence;
   const misunderstanding = drive?.misunderstanding;
@@ -74,7 +70,7 @@ export function conclude(evidence: Evidence): Verdict {
   if (started && !drive.abandoned && availability !== undefined)
     found.push(...unavailability(evidence.operations, drive, availability));
   const stalled = drive?.stalledShare ?? 0;
-  if (stalled > STALLED_SHARE_MAX && found.length > 0 && found.every((one) => dependsOnTime(one, judged.model)))
+  if (stalled > STALLED_SHARE_MAX && found.length > 0 && found.every((one) => isMissedDeadline(one, spec)))
     return untrusted(judged, [because('messages-stalled', { share: percent(stalled, 1) })]);
   const figures = drive === null ? undefined : figuresOf(evidence.operations, drive, judged.model);
 

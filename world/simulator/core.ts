@@ -39,6 +39,9 @@ export class Core<P extends Protocol = Protocol> {
   now = 0;
   /** Events handled so far. */
   events = 0;
+  /** The node that ran last, and whether its code is running now. */
+  lastNode: NodeId | null = null;
+  isInNode = false;
   network: NetworkOptions;
   disk: DiskOptions;
   process: ProcessOptions;

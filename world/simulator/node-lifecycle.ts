@@ -165,6 +165,7 @@ export class NodeLifecycle implements Surroundings {
     node.life = life;
     node.state = 'running';
     core.report(node, 'started', { start: life.number });
+    [core.lastNode, core.isInNode] = [node.id, true];
     try {
       life.hosted = core.parts.createNode(life, {
         ...core.options.settings,
@@ -175,6 +176,7 @@ export class NodeLifecycle implements Surroundings {
     } catch (error) {
       this.threw(node, life, error);
     }
+    core.isInNode = false;
     node.interrupted = !life.alive;
     if (life.alive) {
       core.watch?.onStart?.(node);
@@ -237,11 +239,14 @@ export class NodeLifecycle implements Surroundings {
       if (kind === EVENT.request) this.clients.broken(subject as OpenRequest);
       return;
     }
+    this.core.lastNode = node.id;
+    this.core.isInNode = true;
     try {
       this.handle(node, life, kind, subject);
     } catch (error) {
       this.threw(node, life, error);
     }
+    this.core.isInNode = false;
     node.interrupted = !life.alive;
     if (life.alive && this.core.watch !== null) this.core.watch.afterEvent(node, kind === EVENT.message);
   }

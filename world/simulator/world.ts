@@ -84,6 +84,11 @@ export class SimulatedWorld<P extends Protocol = Protocol> implements HostedWorl
     return this.core.marks;
   }
 
+  /** The node whose code is running, or with `orEarlier` the one that ran last. */
+  lastNode(orEarlier: boolean): NodeId | null {
+    return this.core.isInNode || orEarlier ? this.core.lastNode : null;
+  }
+
   /** Handles every event up to and including virtual time `untilNs`, then advances the clock to it. */
   run(untilNs: number): void {
     this.runUntil(() => false, untilNs);

@@ -148,7 +148,8 @@ function lostEnd(polls: readonly Operation[], log: readonly Entry[]): Finding | 
     if (messagesOf(poll).length > 0 || lastOfProcess.get(poll.process) !== poll) continue;
     const [first, ...more] = log.filter(({ offset, witness }) => offset >= startOf(poll) && !isAfter(witness, poll));
     const later = more.length > 0 ? `, and without ${more.length} more` : '';
-    if (first !== undefined) return finding('lost-message', poll, `found the end of the log without it${later}`, first);
+    if (first !== undefined)
+      return finding('lost-message', poll, `found the end of the log without it${later}`, first, { isFinal: true });
   }
   return null;
 }
@@ -174,13 +175,14 @@ function finding(
   culprit: Operation,
   claim: string,
   entry: Omit<Entry, 'isPolled'>,
+  more = {},
 ): Finding {
   const { witness, offset } = entry;
   const message = shown(entry.message);
   return {
     text: `Message ${message} is at offset ${offset}, but the ${culprit.f} of process ${culprit.process} ${claim}.`,
     operations: [witness, culprit],
-    found: found(kind, { read: culprit.index, other: witness.index }, { message, offset, claim }),
+    found: found(kind, { read: culprit.index, other: witness.index }, { message, offset, claim, ...more }),
   };
 }
 

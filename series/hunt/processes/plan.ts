@@ -1,6 +1,7 @@
 /** Decides once what a hunt on processes may vary, so that a seed means the same trial on every machine that takes part. */
 
 import { z } from 'zod';
+import { hasPrivateNetwork } from '../../../runtime/private-network.ts';
 import { DEFAULT_SYSTEM } from '../../../systems/registry.ts';
 import type { WorldKind } from '../../../systems/running-system.ts';
 import { InputError } from '../../../trial/input-error.ts';
@@ -11,9 +12,10 @@ import { leftOutOfAll, possibleFaults, requireEquipment } from '../../../trial/s
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { specSchema } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
+import { faultsOf } from '../../../trial/spec/system-faults.ts';
 import { judgingOf } from '../../../trial/verdict/judging.ts';
 import { isBuiltIn, WORKLOADS } from '../../../workload/registry.ts';
-import type { TrialPool } from '../../pool/pool.ts';
+import type { Runner } from '../../runner.ts';
 import type { Hunted } from '../scenario-spec.ts';
 
 const names = z.array(z.string().max(1000)).max(100);
@@ -48,7 +50,7 @@ export function usualWorld({ system = DEFAULT_SYSTEM, definitions = BUILT_IN }: 
 }
 
 /** May start the system, to see which operations its client has. Throws InputError. */
-export async function planHunt(hunted: Hunted, pool: TrialPool, options: PlanOptions = {}): Promise<ProcessPlan> {
+export async function planHunt(hunted: Hunted, runner: Runner, options: PlanOptions = {}): Promise<ProcessPlan> {
   const { timeMs = null, startMs, recoveryMs } = options;
   const { system = DEFAULT_SYSTEM, definitions = BUILT_IN } = hunted;
   const named = definitions.systems.get(system);
@@ -58,7 +60,7 @@ export async function planHunt(hunted: Hunted, pool: TrialPool, options: PlanOpt
   const leftOut: Record<string, string> = {};
   // A Maelstrom node is written for one workload, and cannot be asked for which.
   const isPinned = (hunted.workload ?? usual.model ?? usual.expect) !== undefined || system === 'maelstrom';
-  const workloads = isPinned ? [usual.workload] : await workloadsOf(usual, pool, options.signal, leftOut);
+  const workloads = isPinned ? [usual.workload] : await workloadsOf(usual, runner, options.signal, leftOut);
   const faults = hunted.faults === undefined ? faultsToTake(usual, leftOut) : usual.faults;
   const varies = hunted.nodes === undefined && usual.nodes >= 3 && !systemOf(usual).size.isFixed;
   return { workloads, sizes: varies ? [3, 5] : [usual.nodes], faults, timeMs, startMs, recoveryMs, leftOut };
@@ -66,9 +68,14 @@ export async function planHunt(hunted: Hunted, pool: TrialPool, options: PlanOpt
 
 function faultsToTake(spec: CompleteSpec, leftOut: Record<string, string>): string[] {
   const possible = possibleFaults(spec);
-  for (const [name, why] of leftOutOfAll(spec))
-    leftOut[name] = why.endsWith('does not support') ? 'not supported by this system' : why;
-  const stated = systemOf(spec).faults?.(spec.workload);
+  const system = systemOf(spec);
+  for (const [name, why] of leftOutOfAll(spec)) {
+    const isLacking = faultsOf(system, 'processes')
+      .get(name)
+      ?.needs.some((need) => !system.worlds.processes?.has(need));
+    leftOut[name] = isLacking && spec.nodes > 1 && !hasPrivateNetwork() ? 'not supported by this system' : why;
+  }
+  const stated = system.faults?.(spec.workload);
   if (stated === undefined) return possible;
   const taken = possible.filter((name) => stated.includes(name) || (stated.length > 0 && TIMING_FAULTS.includes(name)));
   for (const name of possible.filter((one) => !taken.includes(one)))
@@ -78,7 +85,7 @@ function faultsToTake(spec: CompleteSpec, leftOut: Record<string, string>): stri
 
 async function workloadsOf(
   usual: CompleteSpec,
-  pool: TrialPool,
+  runner: Runner,
   signal: AbortSignal | undefined,
   leftOut: Record<string, string>,
 ): Promise<string[]> {
@@ -87,7 +94,7 @@ async function workloadsOf(
   const tryOut = (workload: string, onlyStart: boolean) => {
     const { keys: _, operationsPerKey: __, ...rest } = usual;
     const spec = parseSpec({ ...rest, workload, timeMs: 100, faults: [], schedule: [] });
-    return pool.run(spec, { onlyStart, ...(signal && { signal }) });
+    return runner.run(spec, { onlyStart, signal });
   };
   const methods = (await tryOut(usual.workload, true))?.methods;
   // The hunt's first trial will show, with a report, why the system does not start.

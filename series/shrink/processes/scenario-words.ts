@@ -5,7 +5,7 @@ import type { FaultRecord } from '../../../history/trial-records.ts';
 import type { ScheduledFault } from '../../../nemesis/schedule.ts';
 import { field } from '../../../reports/json-field.ts';
 import { capital, listed, plural } from '../../../reports/wording.ts';
-import type { Tally } from './search.ts';
+import type { Runs } from './search.ts';
 
 const STEPS_MAX = 6;
 const NOUNS: { readonly [kind: string]: string } = {
@@ -18,8 +18,8 @@ const NOUNS: { readonly [kind: string]: string } = {
 
 /** `records` are the faults of one failing run, which name the nodes that were hit. */
 export function scenarioWords(
-  { spec, same, tries }: Tally,
-  control: Tally | null,
+  { spec, same, tries }: Runs,
+  control: Runs | null,
   records: readonly FaultRecord[],
 ): string {
   const { schedule, clients, timeMs } = spec;

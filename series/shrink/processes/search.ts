@@ -8,34 +8,37 @@ import { setMaxListeners } from 'node:events';
 import type { ScheduledFault } from '../../../nemesis/schedule.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { type Oracle, sameOracle } from '../../../trial/verdict/oracle.ts';
-import type { TrialPool } from '../../pool/pool.ts';
+import type { Runner } from '../../runner.ts';
+import { isEvidence } from '../../tally.ts';
 import { earlierEnd, fewerClients, fewerFaults, firstGuesses, shorterFaults, withSchedule } from './candidates.ts';
 
 export interface SearchOptions {
-  readonly pool: Pick<TrialPool, 'run' | 'capacity'>;
+  readonly runner: Pick<Runner, 'run' | 'capacity'>;
   readonly oracle: Oracle;
   readonly budgetMs: number;
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((text: string) => void) | undefined;
 }
 
-/** The runs of one spec. Those that were broken or undecided do not count. */
-export interface Tally {
+/** The runs of one spec. Only those that are evidence count. */
+export interface Runs {
   readonly spec: CompleteSpec;
   tries: number;
   /** The runs that failed like the original, and those that failed in another way. */
   same: number;
   other: number;
+  /** The runs that proved nothing. */
+  wasted: number;
   bundle?: string | undefined;
 }
 
 export interface SearchResult {
   /** Null if the failure never recurred. */
-  readonly smallest: Tally | null;
+  readonly smallest: Runs | null;
   /** The smallest spec without its faults. Null if it has none. */
-  readonly control: Tally | null;
+  readonly control: Runs | null;
   readonly tried: number;
-  /** Why the runs were broken or undecided, if all were. */
+  /** Why the runs proved nothing, if none did. */
   readonly problem: string | null;
   /** False if time ran out first. */
   readonly minimal: boolean;
@@ -77,8 +80,8 @@ export async function searchSmaller(
   }
 }
 
-async function descend(reruns: Reruns, guesses: readonly CompleteSpec[], signal: AbortSignal): Promise<Tally | null> {
-  let best: Tally | null = null;
+async function descend(reruns: Reruns, guesses: readonly CompleteSpec[], signal: AbortSignal): Promise<Runs | null> {
+  let best: Runs | null = null;
   for (const rate of FIRST_RATES)
     best ??= await reruns.firstToFail('the faults nearest to the failure', guesses, { rate, failures: 3 }, signal);
   best ??= reruns.likeliest();
@@ -103,7 +106,7 @@ class Reruns {
   tried = 0;
   problem: string | null = null;
   readonly #options: SearchOptions;
-  readonly #tallies = new Map<string, Tally>();
+  readonly #runs = new Map<string, Runs>();
   #doing = '';
   #onFailure = (): void => {};
 
@@ -112,18 +115,13 @@ class Reruns {
   }
 
   /** Tests the candidates side by side, and returns the first in the list that meets the bar. */
-  async firstToFail(
-    name: string,
-    specs: readonly CompleteSpec[],
-    bar: Bar,
-    signal: AbortSignal,
-  ): Promise<Tally | null> {
+  async firstToFail(name: string, specs: readonly CompleteSpec[], bar: Bar, signal: AbortSignal): Promise<Runs | null> {
     this.#doing = `trying ${name}`;
     const round = following(signal);
-    const tallies = [...new Set(specs.map((spec) => this.#tallyOf(spec)))];
-    const tests = tallies.map((tally, rank) => this.#meets(tally, bar, rank, round.signal));
+    const candidates = [...new Set(specs.map((spec) => this.#runsOf(spec)))];
+    const tests = candidates.map((runs, rank) => this.#meets(runs, bar, rank, round.signal));
     try {
-      for (const [at, test] of tests.entries()) if (await test) return tallies[at] ?? null;
+      for (const [at, test] of tests.entries()) if (await test) return candidates[at] ?? null;
       return null;
     } finally {
       round.abort();
@@ -131,8 +129,8 @@ class Reruns {
   }
 
   /** The candidate that failed most often, if any did. */
-  likeliest(): Tally | null {
-    return [...this.#tallies.values()].filter(({ same }) => same > 0).sort((a, b) => b.same - a.same)[0] ?? null;
+  likeliest(): Runs | null {
+    return [...this.#runs.values()].filter(({ same }) => same > 0).sort((a, b) => b.same - a.same)[0] ?? null;
   }
 
   whenFailed(act: () => void): void {
@@ -140,60 +138,60 @@ class Reruns {
     else act();
   }
 
-  async measure(best: Tally, signal: AbortSignal): Promise<Pick<SearchResult, 'smallest' | 'control'>> {
+  async measure(best: Runs, signal: AbortSignal): Promise<Pick<SearchResult, 'smallest' | 'control'>> {
     this.#doing = 'measuring how often the result fails';
-    const fresh = { ...newTally(best.spec), bundle: best.bundle };
-    const control = best.spec.schedule.length === 0 ? null : newTally(withSchedule(best.spec, []));
-    const runs = Array.from({ length: MEASURED_RUNS }, () => (control === null ? [fresh] : [fresh, control])).flat();
-    await Promise.all(runs.map((tally) => this.#run(tally, 0, signal)));
+    const fresh = { ...noRuns(best.spec), bundle: best.bundle };
+    const control = best.spec.schedule.length === 0 ? null : noRuns(withSchedule(best.spec, []));
+    const all = Array.from({ length: MEASURED_RUNS }, () => (control === null ? [fresh] : [fresh, control])).flat();
+    await Promise.all(all.map((runs) => this.#run(runs, 0, signal)));
     // The stored trial did fail, so "0 of 10" would mislead. The earlier runs count too, then.
     const together = { ...best, tries: best.tries + fresh.tries, other: best.other + fresh.other };
     return { smallest: fresh.same > 0 ? fresh : together, control };
   }
 
-  async #meets(tally: Tally, { rate, failures }: Bar, rank: number, signal: AbortSignal): Promise<boolean> {
-    while (tally.same < failures) {
-      const left = Math.floor((tally.same + 1) / rate) - tally.tries;
+  async #meets(runs: Runs, { rate, failures }: Bar, rank: number, signal: AbortSignal): Promise<boolean> {
+    while (runs.same < failures) {
+      const left = Math.floor((runs.same + 1) / rate) - runs.tries;
       if (left <= 0) return false;
       // Runs end in waves, so that failures, which end sooner, are not overrepresented.
       const wave = Math.min(
-        tally.same === 0 ? left : Math.max(left, failures - tally.same),
-        this.#options.pool.capacity,
+        runs.same === 0 ? left : Math.max(left, failures - runs.same),
+        this.#options.runner.capacity('processes'),
       );
-      const before = tally.tries;
-      await Promise.all(Array.from({ length: wave }, () => this.#run(tally, rank, signal)));
-      if (tally.tries === before) return false;
+      await Promise.all(Array.from({ length: wave }, () => this.#run(runs, rank, signal)));
+      if (signal.aborted || runs.wasted > runs.tries + 1) return false;
     }
     return true;
   }
 
-  async #run(tally: Tally, rank: number, signal: AbortSignal): Promise<void> {
-    const { pool, oracle, onProgress } = this.#options;
-    const trial = await pool.run(tally.spec, { signal, rank });
-    if (trial === null) return;
-    if (trial.outcome === 'broken' || trial.outcome === 'unknown') {
+  async #run(runs: Runs, rank: number, signal: AbortSignal): Promise<void> {
+    const { runner, oracle, onProgress } = this.#options;
+    const trial = await runner.run(runs.spec, { signal, rank });
+    if (trial === null || signal.aborted) return;
+    if (!isEvidence(trial, oracle)) {
       this.problem = trial.summary;
+      runs.wasted++;
       return;
     }
-    tally.tries++;
+    runs.tries++;
     if (sameOracle(trial.oracle, oracle)) {
-      tally.same++;
-      tally.bundle = trial.bundle;
+      runs.same++;
+      runs.bundle = trial.bundle;
       this.#onFailure();
-    } else if (trial.oracle !== null) tally.other++;
+    } else if (trial.oracle !== null) runs.other++;
     this.tried++;
     onProgress?.(`${this.tried} tried; ${this.#doing}`);
   }
 
-  #tallyOf(spec: CompleteSpec): Tally {
+  #runsOf(spec: CompleteSpec): Runs {
     const key = JSON.stringify(spec);
-    const tally = this.#tallies.get(key) ?? newTally(spec);
-    this.#tallies.set(key, tally);
-    return tally;
+    const runs = this.#runs.get(key) ?? noRuns(spec);
+    this.#runs.set(key, runs);
+    return runs;
   }
 }
 
-const newTally = (spec: CompleteSpec): Tally => ({ spec, tries: 0, same: 0, other: 0 });
+const noRuns = (spec: CompleteSpec): Runs => ({ spec, tries: 0, same: 0, other: 0, wasted: 0 });
 
 /** A controller that is also aborted when `signal` is. */
 function following(signal: AbortSignal | undefined): AbortController {

@@ -7,8 +7,10 @@ import type { Defined } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { storedSpec, storedVerdict } from '../../../trial/stored.ts';
 import { describeOracle, oracleOfAnomaly, sameOracle } from '../../../trial/verdict/oracle.ts';
-import { type KeptTrial, keepBundle } from '../../pool/keep.ts';
+import type { KeptTrial } from '../../keep.ts';
+import { keepBundle } from '../../keep.ts';
 import type { TrialSize } from '../shrink.ts';
+import { sizeOf } from '../shrink.ts';
 import { scenarioWords } from './scenario-words.ts';
 import { type SearchOptions, type SearchResult, searchSmaller } from './search.ts';
 import { suspectsOf } from './suspects.ts';
@@ -54,11 +56,8 @@ export async function shrinkByRerunning(
       other,
     });
   });
-  const [before, after] = [sizeOf(spec, operations.length), sizeOf(smallest.spec, store.countOperations(trial.id))];
+  const size = (of: CompleteSpec, operations: number) => sizeOf(of, { operations, virtualNs: of.timeMs * 1e6 });
+  const [before, after] = [size(spec, operations.length), size(smallest.spec, store.countOperations(trial.id))];
   const withoutFaults = control && { tries: control.tries, same: control.same };
   return { ...effort, found: { trial, scenario, before, after, runs: { tries, same }, withoutFaults } };
-}
-
-function sizeOf({ schedule, nodes, spares, clients, keys, timeMs }: CompleteSpec, operations: number): TrialSize {
-  return { operations, faults: schedule.length, nodes: nodes + spares, clients, keys, virtualMs: timeMs };
 }

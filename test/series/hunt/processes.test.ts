@@ -5,18 +5,18 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { planHunt, promisedWorkloads } from '../../../series/hunt/processes/plan.ts';
 import { processSpec } from '../../../series/hunt/processes/scenario.ts';
 import { type Hunted, scenarioSpec } from '../../../series/hunt/scenario-spec.ts';
-import { TrialPool } from '../../../series/pool/pool.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { register } from '../../../workload/register.ts';
 import { WorkloadRun } from '../../../workload/run.ts';
 import { ordeal } from '../../cli/command.ts';
+import { runner } from '../shared-runner.ts';
 
 const store = mkdtempSync(join(tmpdir(), 'ordeal-hunt-'));
 afterAll(() => rmSync(store, { recursive: true, force: true }));
 const seeds = Array.from({ length: 200 }, (_, at) => at);
 
 async function specsOf(hunted: Hunted, timeMs: number | null = null) {
-  const plan = await planHunt(hunted, new TrialPool(), { timeMs });
+  const plan = await planHunt(hunted, runner, { timeMs });
   return { plan, specs: seeds.map((seed) => processSpec(seed, hunted, plan)) };
 }
 

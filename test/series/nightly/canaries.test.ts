@@ -1,12 +1,12 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { Verdict } from '../../../checker/verdict.ts';
-import { openStore } from '../../../history/store/store.ts';
-import { huntBatch } from '../../../series/hunt/batch.ts';
-import { startHunters } from '../../../series/hunt/hunters.ts';
+import { simulate } from '../../../series/executors/thread-main.ts';
 import { doItem } from '../../../series/nightly/do-item.ts';
+import type { ItemResult } from '../../../series/nightly/item.ts';
 import { type CanaryItem, planNight } from '../../../series/nightly/plan.ts';
-import type { ItemResult } from '../../../series/nightly/worker-messages.ts';
+import { Runner } from '../../../series/runner.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
+import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 
 const sabotage = vi.hoisted(() => ({ on: false }));
@@ -33,20 +33,13 @@ const canaries = planNight(config, { date: '2026-11-21', bugs: [] }).items.filte
 /** Runs a canary in this thread, where the sabotage applies. */
 async function tried(item: CanaryItem): Promise<ItemResult> {
   const directory = scratchDirectory();
-  const store = openStore(directory, 'write');
-  const hunters = { ...startHunters(1), run: huntBatch };
+  const run = (spec: CompleteSpec) => simulate({ spec: JSON.stringify(spec), files: [], withCourse: false });
+  const runner = Object.assign(new Runner(), { run, capacity: () => 1 });
+  const limits = { budgetMs: 0, limitMs: 600_000, signal: new AbortController().signal };
   const [result] = await doItem(
     { ...item, tries: 12 },
-    {
-      places: { store: directory, out: directory },
-      store,
-      budgetMs: 0,
-      hunters: () => hunters,
-      progress: () => {},
-      signal: new AbortController().signal,
-    },
+    { ...limits, places: { store: directory, out: directory }, runner, onProgress() {} },
   );
-  store.close();
   return result as ItemResult;
 }
 

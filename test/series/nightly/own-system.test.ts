@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { canarySpec } from '../../../series/nightly/make-items.ts';
 import { type CanaryItem, planNight } from '../../../series/nightly/plan.ts';
-import { commandOf } from '../../../series/nightly/trial-result.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
+import { runCommandOf } from '../../../trial/spec/fields.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { addSystem, own } from '../../own-definitions.ts';
 
@@ -23,7 +23,7 @@ it('a night tests only the project’s system, and gives it the time that its fa
     expect(spec).toMatchObject({ nodes: 3, timeMs: 120_000, overtimeMs: 65_000 });
     expect(estimateMs).toBeGreaterThan(spec.timeMs);
     expect(limitMs).toBeGreaterThan(185_000 + spec.recoveryMs);
-    expect(commandOf(spec)).not.toContain('--time');
+    expect(runCommandOf(spec)).not.toContain('--time');
   }
 });
 
@@ -56,7 +56,7 @@ matrices:
   expect(new Set(specs.flatMap(({ faults }) => faults))).toEqual(
     new Set(['partition', 'kill', 'pause', 'slow', 'compact', 'transfer']),
   );
-  expect(commandOf(specs[0] as CompleteSpec)).toMatch(
-    /^npx ordeal run --system etcd --workload register .*--set reads=linearizable /,
+  expect(runCommandOf(specs[0] as CompleteSpec)).toMatch(
+    /^npx ordeal run --system etcd --set reads=linearizable .*--workload register /,
   );
 });

@@ -23,7 +23,7 @@ function workerPid(): number {
       const parent = readFileSync(`/proc/${pid}/stat`, 'utf8')
         .replace(/^.*\) /, '')
         .split(' ')[1];
-      return Number(parent) === process.pid && readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('night-worker');
+      return Number(parent) === process.pid && readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('trial-child');
     } catch {
       return false;
     }
@@ -62,7 +62,7 @@ it('a trial whose process dies, hangs, or takes too long is reported, and the ni
   expect(night.items.map(({ outcome }) => outcome)).toEqual(['broken', 'broken', 'unknown', 'pass']);
   const said = night.items.map(({ sentence }) => sentence);
   expect(said[0]).toContain('its process ended (signal SIGKILL)');
-  expect(said[1]).toContain('it was killed: its time of 12 s was over, and it did not stop');
+  expect(said[1]).toContain('it was killed: it was told to end, and it did not stop');
   expect(said[2]).toMatch(/interrupted|ended before its time/);
   expect(night).toMatchObject({ interrupted: false });
   for (const { again } of night.items.slice(0, 2))

@@ -1,19 +1,23 @@
 import { deflateRawSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
-import { EMPTY_BATCH } from '../../../series/hunt/task.ts';
-import { acceptHunt, batchOf } from '../../../series/queue/hunt.ts';
+import { because } from '../../../history/reasons/reason.ts';
+import { acceptHunt, trialsOf } from '../../../series/queue/hunt.ts';
 import { differenceOf } from '../../../series/queue/identity.ts';
 import { loadOwnProject } from '../../../series/queue/own-project.ts';
 import { decode, encode } from '../../../series/queue/payload.ts';
+import { withoutVerdict } from '../../../series/summary.ts';
 
 it('a result that is damaged or leaves seeds out makes its seeds broken', () => {
-  const task = { from: 1, count: 8, bugs: [], timeMs: 100, invariants: true, stopAtFind: true };
-  const passes = (seeds: number, pass: number) =>
-    encode('result', { ...EMPTY_BATCH, seeds, outcomes: { ...EMPTY_BATCH.outcomes, pass } });
-  expect(batchOf(task, passes(8, 8)).outcomes).toMatchObject({ pass: 8, broken: 0 });
-  for (const result of [passes(7, 7), passes(9, 9), passes(8, 7), encode('result', {}), 'text', null])
-    expect(batchOf(task, result).outcomes).toMatchObject({ pass: 0, broken: 8 });
+  const passes = (...seeds: number[]) =>
+    encode(
+      'result',
+      seeds.map((seed) => withoutVerdict(seed, 'pass', because('interrupted'))),
+    );
+  const outcomes = (result: unknown) => trialsOf({ from: 1, count: 3 }, result).map(({ outcome }) => outcome);
+  expect(outcomes(passes(1, 2, 3))).toEqual(['pass', 'pass', 'pass']);
+  for (const result of [passes(1, 2), passes(1, 2, 3, 4), passes(1, 2, 2), encode('result', {}), 'text', null])
+    expect(outcomes(result)).toEqual(['broken', 'broken', 'broken']);
 });
 
 it('a job over the size limit is neither sent nor read', () => {

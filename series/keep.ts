@@ -1,10 +1,10 @@
-/** Takes a trial that ran in the pool, or on another machine, into the user's store. */
+/** Takes a trial that ran in a scratch store, or on another machine, into the user's store. */
 
-import { readBundle } from '../../history/bundle/bundle.ts';
-import type { Store } from '../../history/store/store.ts';
-import type { Defined, Named } from '../../trial/spec/definitions.ts';
-import { storedFilesOf } from '../../trial/spec/user-files.ts';
-import { writeReport } from '../../trial/trial-report.ts';
+import { readBundle } from '../history/bundle/bundle.ts';
+import type { Store } from '../history/store/store.ts';
+import type { Defined, Named } from '../trial/spec/definitions.ts';
+import { storedFilesOf } from '../trial/spec/user-files.ts';
+import { writeReport } from '../trial/trial-report.ts';
 
 export interface KeptTrial {
   readonly id: string;

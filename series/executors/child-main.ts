@@ -1,0 +1,72 @@
+/** A process that runs one trial at a time: in the user's store, or in a scratch store from which a failure returns as a bundle. */
+
+import { mkdirSync, rmSync } from 'node:fs';
+import { packBundle } from '../../history/bundle/bundle.ts';
+import { because, reasonFor } from '../../history/reasons/reason.ts';
+import { MemoryRecorder } from '../../history/store/memory-recorder.ts';
+import { openStore } from '../../history/store/store.ts';
+import { serveTasks } from '../../runtime/child-tasks.ts';
+import { InputError } from '../../trial/input-error.ts';
+import type { GivenFile } from '../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { definitionsOf } from '../../trial/spec/user-files.ts';
+import { startSystem } from '../../trial/start-system.ts';
+import { TrialRun } from '../../trial/trial-run.ts';
+import type { TrialEvent, TrialSummary } from '../summary.ts';
+import { withoutVerdict } from '../summary.ts';
+import type { RunSettings } from './stored-run.ts';
+import { runStored } from './stored-run.ts';
+
+export interface ChildTask {
+  readonly spec: CompleteSpec;
+  readonly files: readonly GivenFile[];
+  readonly settings: RunSettings;
+  /** The store's directory. */
+  readonly directory: string;
+  readonly isScratch: boolean;
+  /** Only start the system, to learn which operations its client has. */
+  readonly onlyStart: boolean;
+}
+
+/** `refusal` is the message of an InputError. */
+export type ChildResult = TrialSummary | { readonly refusal: string };
+
+/** If the parent is killed, this much time is left to heal the faults, stop the nodes and delete their data. */
+const CLEAN_UP_MS = 3000;
+
+async function run(
+  spec: CompleteSpec,
+  task: ChildTask,
+  signal: AbortSignal,
+  tell: (event: TrialEvent) => void,
+): Promise<TrialSummary> {
+  const store = openStore(task.directory, 'write');
+  try {
+    if (!task.isScratch) return await runStored(spec, { ...task.settings, store, signal }, tell);
+    const { stored, ...trial } = await runStored(spec, { store, signal, failFast: true, report: false }, () => {});
+    const isKept = trial.outcome === 'violation' || !(['pass', 'vacuous'].includes(trial.outcome) || signal.aborted);
+    return { ...trial, ...(isKept && { bundle: packBundle(store, stored.id).toString('base64') }) };
+  } finally {
+    store.close();
+  }
+}
+
+async function listMethods(spec: CompleteSpec, directory: string): Promise<TrialSummary> {
+  const started = await startSystem(spec, directory, new TrialRun(spec, new MemoryRecorder()).observer);
+  await started.stop();
+  return { ...withoutVerdict(spec.seed, 'vacuous', because('no-operations')), methods: [...started.system.operations] };
+}
+
+serveTasks<ChildTask, TrialEvent, ChildResult>(async (task, signal, tell) => {
+  const { directory, isScratch } = task;
+  try {
+    if (isScratch) mkdirSync(directory);
+    const spec = { ...task.spec, definitions: await definitionsOf(task.files) };
+    return await (task.onlyStart ? listMethods(spec, directory) : run(spec, task, signal, tell));
+  } catch (error) {
+    if (error instanceof InputError && !isScratch) return { refusal: error.message };
+    return withoutVerdict(task.spec.seed, 'broken', reasonFor(error));
+  } finally {
+    if (isScratch) rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
+  }
+}, CLEAN_UP_MS);

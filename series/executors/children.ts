@@ -1,0 +1,95 @@
+/**
+ * Runs each trial in a child process: a system file may keep state, hang or leave errors unhandled, and one trial's checker must not stall
+ * another's clients.
+ */
+
+import { randomBytes } from 'node:crypto';
+import { rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { because } from '../../history/reasons/reason.ts';
+import type { Store } from '../../history/store/store.ts';
+import { Child } from '../../runtime/child.ts';
+import { hasPrivateNetwork } from '../../runtime/private-network.ts';
+import { InputError } from '../../trial/input-error.ts';
+import { projectRoot } from '../../trial/project/root.ts';
+import { filesOf } from '../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import type { TrialEvent, TrialSummary } from '../summary.ts';
+import { withoutVerdict } from '../summary.ts';
+import type { ChildResult, ChildTask } from './child-main.ts';
+import type { RunSettings } from './stored-run.ts';
+
+export interface ChildRun extends RunSettings {
+  /** Records the trial here. Without it, a trial ends at its first violation, and only a failure is kept, as a bundle. */
+  readonly store?: Store | undefined;
+  readonly onlyStart?: boolean;
+  readonly signal?: AbortSignal | undefined;
+  readonly onEvent?: (event: TrialEvent) => void;
+}
+
+type TrialChild = Child<ChildTask, TrialEvent, ChildResult>;
+
+/** A process is replaced now and then, in case a client library leaks. */
+const TRIALS_MAX = 100;
+
+export class Children {
+  /** Each living process, and how many trials it has run. */
+  readonly #trials = new Map<TrialChild, number>();
+  readonly #showsOutput: boolean;
+  #idle: TrialChild[] = [];
+
+  constructor(showsOutput: boolean) {
+    this.#showsOutput = showsOutput;
+  }
+
+  /** A trial whose process crashes or hangs is broken. Throws InputError if a trial for the store cannot begin. */
+  async run(spec: CompleteSpec, limitMs: number, options: ChildRun): Promise<TrialSummary> {
+    const { store, signal, onlyStart = false, onEvent = () => {}, failFast, warnsEarly, origin } = options;
+    this.#idle = this.#idle.filter(({ isAlive }) => isAlive);
+    const child = this.#idle.pop() ?? this.#start();
+    const directory = store?.directory ?? join(tmpdir(), `ordeal-trial-${randomBytes(6).toString('hex')}`);
+    const settings = { failFast, warnsEarly, ...(origin && { origin }) };
+    const task = { spec, files: filesOf(spec), settings, directory, isScratch: store === undefined, onlyStart };
+    const stop = (): void => child.stop();
+    const ended = child.run(task, limitMs, onEvent);
+    signal?.addEventListener('abort', stop);
+    if (signal?.aborted) stop();
+    const end = await ended;
+    signal?.removeEventListener('abort', stop);
+
+    const trials = (this.#trials.get(child) ?? 0) + 1;
+    this.#trials.set(child, trials);
+    // A recorded trial on processes leaves nothing to the next one, as if it had been run by hand.
+    const isFresh = spec.world === 'simulator' || (store === undefined && !hasPrivateNetwork());
+    const isSound = end.result !== undefined && 'outcome' in end.result && end.result.outcome !== 'broken';
+    if (isFresh && isSound && trials < TRIALS_MAX) this.#idle.push(child);
+    else await child.close().then(() => this.#trials.delete(child));
+
+    if (end.result !== undefined) {
+      if ('refusal' in end.result) throw new InputError(end.result.refusal);
+      return end.result;
+    }
+    if (store === undefined) await rm(directory, { recursive: true, force: true, maxRetries: 5 }).catch(() => {});
+    const why = signal?.aborted ? 'it was told to end' : `its time of ${Math.round(limitMs / 1000)} s was over`;
+    const reason = end.wasKilled
+      ? because('item-hung', { why })
+      : because('item-exited', { name: end.how, cause: end.words.slice(-1500) });
+    return withoutVerdict(spec.seed, 'broken', reason);
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#trials.keys()].map((child) => child.close()));
+  }
+
+  #start(): TrialChild {
+    const child: TrialChild = new Child('trial-child.mjs', {
+      // Trials in namespaces all use the same addresses, so each needs a network of its own.
+      prefix: hasPrivateNetwork() ? ['unshare', '-nm', '--'] : [],
+      env: { ...process.env, ORDEAL_PROJECT: projectRoot() },
+      showsOutput: this.#showsOutput,
+    });
+    this.#trials.set(child, 0);
+    return child;
+  }
+}

@@ -1,0 +1,29 @@
+/** Runs one trial in this process and records it in a store. */
+
+import type { RunOptions } from '../../trial/run.ts';
+import { runTrial } from '../../trial/run.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import type { StoredTrial, TrialEvent, TrialSummary } from '../summary.ts';
+import { summaryOf } from '../summary.ts';
+
+export interface RunSettings extends Pick<RunOptions, 'origin' | 'report'> {
+  readonly failFast?: boolean | undefined;
+  /** Judges the history while it grows, to tell a violation early. */
+  readonly warnsEarly?: boolean | undefined;
+}
+
+export async function runStored(
+  spec: CompleteSpec,
+  { warnsEarly, failFast = false, ...settings }: RunSettings & Pick<RunOptions, 'store' | 'signal'>,
+  tell: (event: TrialEvent) => void,
+): Promise<TrialSummary & { readonly stored: StoredTrial }> {
+  const { verdict, durationNs, traceHash, marks, ...stored } = await runTrial(spec, {
+    ...settings,
+    failFast,
+    onBegan: (began) => tell({ began }),
+    onProgress: (progress) => tell({ progress }),
+    ...(warnsEarly && { onViolation: (violation) => tell({ violation }) }),
+  });
+  const faults = settings.store.readFaults(stored.id);
+  return { ...summaryOf(spec, { verdict, faults, virtualNs: durationNs, traceHash, marks }), stored };
+}

@@ -1,0 +1,62 @@
+/** Runs simulated trials that nobody records, on threads that start on first use and serve one series after another. */
+
+import type { Piscina } from 'piscina';
+import { because, reasonFor } from '../../history/reasons/reason.ts';
+import { compiled } from '../../runtime/compiled.ts';
+import { filesOf } from '../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import type { TrialSummary } from '../summary.ts';
+import { withoutVerdict } from '../summary.ts';
+import type { ThreadTask } from './thread-main.ts';
+
+/** A runaway thread fails instead of exhausting the machine. The young generation holds several trials, so it is collected less often. */
+const MEMORY = { maxOldGenerationSizeMb: 2000, maxYoungGenerationSizeMb: 96 };
+/** A trial that is no longer wanted may still finish, because ending its thread would throw away the compiled code. */
+const FINISH_MS = 1000;
+
+export class Threads {
+  readonly count: number;
+  #pool: Promise<Piscina> | null = null;
+
+  constructor(count: number) {
+    this.count = count;
+  }
+
+  /** A trial whose thread crashes or hangs is broken. Resolves to null if it was stopped. */
+  async run(
+    spec: CompleteSpec,
+    limitMs: number,
+    signal: AbortSignal | undefined,
+    withCourse = false,
+  ): Promise<TrialSummary | null> {
+    const filename = compiled('trial-thread.mjs');
+    const options = {
+      filename,
+      name: 'simulate',
+      minThreads: 0,
+      maxThreads: this.count,
+      idleTimeout: 60_000,
+      resourceLimits: MEMORY,
+    };
+    this.#pool ??= import('piscina').then(({ Piscina }) => new Piscina(options));
+    const task: ThreadTask = { spec: JSON.stringify(spec), files: filesOf(spec), withCourse };
+    const end = new AbortController();
+    const timers = [setTimeout(() => end.abort(), Math.min(limitMs, 2 ** 31 - 1))];
+    const stop = (): void => void timers.push(setTimeout(() => end.abort(), FINISH_MS));
+    signal?.addEventListener('abort', stop);
+    try {
+      return signal?.aborted ? null : await (await this.#pool).run(task, { signal: end.signal });
+    } catch (error) {
+      if (signal?.aborted) return null;
+      const hung = because('item-hung', { why: `its time of ${Math.round(limitMs / 1000)} s was over` });
+      return withoutVerdict(spec.seed, 'broken', end.signal.aborted ? hung : reasonFor(error));
+    } finally {
+      signal?.removeEventListener('abort', stop);
+      for (const timer of timers) clearTimeout(timer);
+    }
+  }
+
+  async close(): Promise<void> {
+    await (await this.#pool)?.destroy();
+  }
+}

@@ -1,0 +1,171 @@
+/**
+ * Runs trials on this machine for every command. It decides where a trial runs and when it may begin, ends one that hangs, and runs one
+ * again that an overloaded machine may have spoiled.
+ */
+
+import { availableParallelism } from 'node:os';
+import { because, ReasonError } from '../history/reasons/reason.ts';
+import type { Store } from '../history/store/store.ts';
+import type { WorldKind } from '../systems/running-system.ts';
+import { systemOf } from '../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../trial/spec/schema.ts';
+import { limitMs } from '../trial/spec/time-limit.ts';
+import type { ChildRun } from './executors/children.ts';
+import { Children } from './executors/children.ts';
+import { runStored } from './executors/stored-run.ts';
+import { Threads } from './executors/threads.ts';
+import { isDoubtful, settled } from './overload.ts';
+import { Admission, watchLoad } from './pool/machine-load.ts';
+import type { Executor } from './series.ts';
+import type { StoredTrial, TrialSummary } from './summary.ts';
+
+export interface RunnerOptions {
+  /** The most trials at once. Default: all that the machine carries. */
+  readonly max?: number | undefined;
+  /** Runs recorded trials in this process, without a deadline. Systems and models that are objects cannot leave it. */
+  readonly inProcess?: boolean;
+  /** Shows what users' code prints in child processes. */
+  readonly showsOutput?: boolean;
+}
+
+export interface TrialOptions extends ChildRun {
+  /** Once this is aborted, the trial does not begin any more. */
+  readonly closing?: AbortSignal | undefined;
+  /** Waiting trials begin in the order of their rank, lowest first. Default: 0. */
+  readonly rank?: number;
+  /** Shortens the deadline. */
+  readonly limitMs?: number | undefined;
+  readonly withCourse?: boolean;
+  /** Called before the trial runs a second time. */
+  readonly onRerun?: () => void;
+}
+
+interface Waiting extends Pick<TrialOptions, 'signal' | 'closing' | 'rank'> {
+  readonly isAlone: boolean;
+  admit(mayRun: boolean): void;
+}
+
+/** Trials on processes mostly wait, for timeouts and elections. */
+const TRIALS_PER_CORE_MAX = 6;
+const OVERLOADED_SHARE = 0.4;
+
+export class Runner {
+  readonly #threads: Threads;
+  readonly #children: Children;
+  readonly #admission: Admission;
+  readonly #inProcess: boolean;
+  #stopWatching: (() => void) | undefined;
+  #waiting: Waiting[] = [];
+  #running = 0;
+  #begun = 0;
+  #isExclusive = false;
+  #isClosed = false;
+  #overloadedMs = 0;
+
+  constructor({ max, inProcess = false, showsOutput = false }: RunnerOptions = {}) {
+    this.#threads = new Threads(max ?? availableParallelism());
+    this.#children = new Children(showsOutput);
+    this.#admission = new Admission(max ?? TRIALS_PER_CORE_MAX * availableParallelism());
+    this.#inProcess = inProcess;
+  }
+
+  /** How many trials should be under way at present. Each thread has its next trial waiting. */
+  capacity(world: WorldKind): number {
+    return world === 'simulator' ? 2 * this.#threads.count : this.#admission.limit;
+  }
+
+  /** Resolves to null if the trial never began, or was stopped without a record or a contradiction. */
+  async run(spec: CompleteSpec, options: TrialOptions = {}): Promise<TrialSummary | null> {
+    if (spec.world === 'simulator' && options.store === undefined)
+      return this.#threads.run(spec, limitOf(spec, options), options.signal, options.withCourse);
+    // Trials on an existing cluster would suffer each other's faults.
+    const first = await this.#runOnce(spec, options, systemOf(spec).existingCluster !== undefined);
+    const isFinal = first === null || spec.world === 'simulator' || first.trial.stored?.interrupted;
+    if (isFinal || !isDoubtful(first.trial, first.hadCompany)) return first?.trial ?? null;
+    options.onRerun?.();
+    const alone = await this.#runOnce(spec, { ...options, closing: undefined, rank: -1 }, true);
+    return settled(first.trial, alone?.trial ?? null, options.store);
+  }
+
+  /** Runs a trial to its end and records it. Throws if its process crashed or hung. */
+  async record(spec: CompleteSpec, options: TrialOptions & { readonly store: Store }): Promise<RecordedTrial> {
+    const trial = await this.run(spec, options);
+    if (trial?.stored === undefined) {
+      const reason = trial?.reasons[0] ?? because('interrupted');
+      throw new ReasonError({ ...reason, text: `seed ${spec.seed}: ${reason.text}` });
+    }
+    return { ...trial, stored: trial.stored };
+  }
+
+  /** For `runSeries`. Recorded trials run one at a time, unless `atOnce` allows more. */
+  executor(
+    world: WorldKind,
+    options: TrialOptions = {},
+    atOnce = (): number => (options.store ? 1 : Infinity),
+  ): Executor<CompleteSpec> {
+    return {
+      capacity: () => Math.min(atOnce(), this.capacity(world)),
+      run: async (spec, signals) => [(await this.run(spec, { ...options, ...signals })) ?? []].flat(),
+    };
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#stopWatching?.();
+    this.#admitNext();
+    await Promise.all([this.#threads.close(), this.#children.close()]);
+  }
+
+  async #runOnce(spec: CompleteSpec, options: TrialOptions, isAlone: boolean) {
+    this.#stopWatching ??= watchLoad((sample) => {
+      if (sample.isOverloaded) this.#overloadedMs += sample.ms;
+      this.#admission.take(sample, this.#running);
+      this.#admitNext();
+    });
+    const mayRun = await new Promise<boolean>((admit) => {
+      this.#waiting.push({ ...options, isAlone, admit });
+      this.#admitNext();
+    });
+    if (!mayRun) return null;
+    const { store, signal, onEvent = () => {} } = options;
+    const [began, overloadedMs, begun, running] = [performance.now(), this.#overloadedMs, this.#begun, this.#running];
+    try {
+      const trial = await (this.#inProcess && store !== undefined
+        ? runStored(spec, { ...options, store }, onEvent)
+        : this.#children.run(spec, limitOf(spec, options), options));
+      const isContradiction = trial.outcome === 'violation' && trial.doubt === undefined;
+      if ((signal?.aborted || this.#isClosed) && store === undefined && !isContradiction) return null;
+      const overloaded = this.#overloadedMs - overloadedMs > OVERLOADED_SHARE * (performance.now() - began);
+      return { trial: { ...trial, overloaded }, hadCompany: running > 1 || this.#begun > begun };
+    } finally {
+      this.#running--;
+      // The caller first gets the chance to stop other trials, or to ask for a more urgent one.
+      setImmediate(() => this.#admitNext());
+    }
+  }
+
+  #admitNext(): void {
+    const isOff = ({ signal, closing }: Waiting) => this.#isClosed || signal?.aborted || closing?.aborted;
+    for (const waiting of this.#waiting.filter(isOff)) waiting.admit(false);
+    this.#waiting = this.#waiting.filter((waiting) => !isOff(waiting)).sort((a, b) => (a.rank ?? 0) - (b.rank ?? 0));
+    for (let [next] = this.#waiting; next !== undefined; [next] = this.#waiting) {
+      if (this.#running > 0 && (this.#isExclusive || next.isAlone || this.#running >= this.#admission.limit)) return;
+      this.#waiting.shift();
+      this.#isExclusive = next.isAlone;
+      this.#running++;
+      this.#begun++;
+      next.admit(true);
+    }
+  }
+}
+
+export type RecordedTrial = TrialSummary & { readonly stored: StoredTrial };
+
+const limitOf = (spec: CompleteSpec, options: TrialOptions): number =>
+  Math.min(limitMs(spec), options.limitMs ?? Infinity);
+
+/** Lends a runner, and ends its threads and processes afterwards. */
+export async function withRunner<T>(options: RunnerOptions, use: (runner: Runner) => Promise<T>): Promise<T> {
+  const runner = new Runner(options);
+  return use(runner).finally(() => runner.close());
+}

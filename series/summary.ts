@@ -1,0 +1,103 @@
+/** What a series needs to know of one trial. It is plain data, because it comes from a thread, a process or another machine. */
+
+import type { Anomaly, Verdict } from '../checker/verdict.ts';
+import type { Reason } from '../history/reasons/reason.ts';
+import { hasReason, reasonsOf } from '../history/reasons/reason.ts';
+import type { FaultRecord, TrialOutcome } from '../history/trial-records.ts';
+import { oneLine } from '../runtime/visible.ts';
+import type { DriveResult, Progress } from '../trial/phases/driver.ts';
+import type { TrialResult } from '../trial/run.ts';
+import type { CompleteSpec } from '../trial/spec/schema.ts';
+import { isMissedDeadline } from '../trial/verdict/missed-deadline.ts';
+import type { Oracle } from '../trial/verdict/oracle.ts';
+import { oracleOf } from '../trial/verdict/oracle.ts';
+
+export interface TrialSummary {
+  readonly seed: number;
+  readonly outcome: TrialOutcome;
+  /** The check and the kind of the first anomaly. Null unless the outcome is a violation. */
+  readonly oracle: Oracle | null;
+  readonly shape: string | null;
+  readonly summary: string;
+  /** Why the trial was broken, undecided or vacuous. */
+  readonly reasons: readonly Reason[];
+  readonly operations: number;
+  readonly ok: number;
+  /** The trial's length on its own clock, which is real time on processes. */
+  readonly virtualNs: number;
+  /** Null on processes. */
+  readonly traceHash: string | null;
+  /** How often each rare state was reached. */
+  readonly marks: { readonly [name: string]: number };
+  /** The workload, and the kinds of fault that took effect. */
+  readonly tested: readonly string[];
+  /** Set if the trial found nothing that load could not explain. `killed`: by SIGKILL, as when memory runs out. */
+  readonly doubt?: 'late' | 'crashed' | 'killed' | undefined;
+  readonly overloaded?: boolean | undefined;
+  /** A trial on processes that failed and is in no store comes whole, as a bundle in base64. */
+  readonly bundle?: string | undefined;
+  /** Present if the trial is in the user's store. */
+  readonly stored?: StoredTrial;
+  /** Present on request: what shrinking builds on. */
+  readonly course?: Course;
+  /** The answer to `onlyStart`. */
+  readonly methods?: readonly string[];
+}
+
+export type StoredTrial = Pick<TrialResult, 'id' | 'reportPath' | 'reportError' | 'interrupted' | 'recordingNs'>;
+
+/** What a running trial tells. */
+export type TrialEvent = { readonly began: string } | { readonly progress: Progress } | { readonly violation: Anomaly };
+
+export interface Course extends Pick<DriveResult, 'performed'> {
+  /** When the first anomaly showed, from the start of the clients. */
+  readonly shownAfterNs: number;
+}
+
+interface Ran extends Pick<TrialSummary, 'virtualNs' | 'traceHash' | 'marks'> {
+  readonly verdict: Verdict;
+  readonly faults: readonly FaultRecord[];
+}
+
+export function summaryOf(spec: CompleteSpec, { verdict, faults, virtualNs, traceHash, marks }: Ran): TrialSummary {
+  const { outcome, anomalies, statistics } = verdict;
+  return {
+    seed: spec.seed,
+    outcome,
+    oracle: oracleOf(verdict),
+    shape: anomalies[0]?.shape ?? null,
+    summary: anomalies[0]?.argument[0]?.text ?? verdict.reasons.slice(0, 3).join('; '),
+    reasons: reasonsOf(verdict),
+    operations: statistics.operations,
+    ok: statistics.ok,
+    virtualNs,
+    traceHash,
+    marks,
+    tested: [spec.workload, ...new Set(faults.filter(({ bit }) => bit).map(({ kind }) => kind))],
+    doubt: spec.world === 'processes' ? doubtOf(spec, verdict) : undefined,
+  };
+}
+
+function doubtOf(spec: CompleteSpec, verdict: Verdict): TrialSummary['doubt'] {
+  const { anomalies } = verdict;
+  if (anomalies.length === 0) return hasReason(verdict, 'messages-stalled') ? 'late' : undefined;
+  if (!anomalies.every((one) => one.shape === 'crash' || isMissedDeadline(one, spec))) return undefined;
+  const crash = anomalies.find(({ shape }) => shape === 'crash');
+  if (crash === undefined) return 'late';
+  return (crash.facts.detail as { readonly signal?: unknown } | null)?.signal === 'SIGKILL' ? 'killed' : 'crashed';
+}
+
+/** For a trial that came to no verdict, or whose verdict does not count. */
+export function withoutVerdict(seed: number, outcome: TrialOutcome, reason: Reason): TrialSummary {
+  const nothing = {
+    oracle: null,
+    shape: null,
+    operations: 0,
+    ok: 0,
+    virtualNs: 0,
+    traceHash: null,
+    marks: {},
+    tested: [],
+  };
+  return { ...nothing, seed, outcome, summary: oneLine(reason.text), reasons: [reason] };
+}

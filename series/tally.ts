@@ -1,0 +1,148 @@
+/** Adds up the trials of a series. This is the one place that decides which of them are evidence, and what the series proves. */
+
+import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
+import type { TrialOutcome } from '../history/trial-records.ts';
+import { DEFAULT_FAULTS } from '../trial/spec/schema.ts';
+import type { Oracle } from '../trial/verdict/oracle.ts';
+import { sameOracle } from '../trial/verdict/oracle.ts';
+import type { TrialSummary } from './summary.ts';
+
+export interface TallyOptions {
+  /** The faults and workloads that were asked for by name. Each must take effect in a trial that passes. */
+  readonly asked?: readonly string[] | undefined;
+  /** How many trials must count. Default: one. */
+  readonly needed?: number;
+  /** Set if the trials repeat a failure, to the check that found it. */
+  readonly repeats?: Oracle | null;
+}
+
+/** The work that a series had done at some point. */
+export interface Effort {
+  readonly trials: number;
+  readonly virtualNs: number;
+  /** Processor time of this process, with all its threads. */
+  readonly cpuMs: number;
+  readonly wallMs: number;
+}
+
+/** A long hunt may fail thousands of times in the same way. */
+const BUNDLES_PER_SHAPE_MAX = 5;
+/** A default fault that had no effect in this many trials, and an effect in none, cannot reach the system. */
+const IDLE_TRIALS_MAX = 3;
+const IDLE_FAULT = ['fault-without-effect', 'fault-never-happened'];
+
+export class Tally {
+  readonly outcomes = { pass: 0, violation: 0, unknown: 0, vacuous: 0, broken: 0 };
+  trials = 0;
+  operations = 0;
+  virtualNs = 0;
+  overloaded = 0;
+  /** The trials that are evidence, and among them those that failed like the repeated one. */
+  counted = 0;
+  same = 0;
+  interrupted = false;
+  /** The violations, each with the work that it took to find it. */
+  readonly finds = new Map<TrialSummary, Effort>();
+  /** The trials that were broken or undecided. */
+  readonly spoiled: TrialSummary[] = [];
+  /** For each cause of vacuous trials, one of its sentences and their number. */
+  readonly vacuous = new Map<string, { readonly text: string; trials: number }>();
+  readonly marks = new Map<string, { readonly times: number; readonly seeds: number }>();
+  /** In how many passes each workload and fault took effect. */
+  readonly tested = new Map<string, number>();
+  /** In how many trials each fault had no effect. */
+  readonly idle = new Map<string, number>();
+  readonly #effective = new Set<string>();
+  readonly #shapes = new Map<string, number>();
+  readonly #options: TallyOptions;
+  readonly #began = performance.now();
+  readonly #usage = process.cpuUsage();
+
+  constructor(options: TallyOptions = {}) {
+    this.#options = options;
+  }
+
+  add(trial: TrialSummary): void {
+    const { outcome, reasons } = trial;
+    this.trials++;
+    this.outcomes[outcome]++;
+    this.operations += trial.operations;
+    this.virtualNs += trial.virtualNs;
+    if (trial.overloaded) this.overloaded++;
+    const { repeats = null } = this.#options;
+    if (isEvidence(trial, repeats)) this.counted++;
+    if (sameOracle(trial.oracle, repeats)) this.same++;
+    for (const [name, times] of Object.entries(trial.marks)) {
+      const sum = this.marks.get(name) ?? { times: 0, seeds: 0 };
+      this.marks.set(name, { times: sum.times + times, seeds: sum.seeds + 1 });
+    }
+    for (const name of trial.tested) {
+      this.#effective.add(name);
+      if (outcome === 'pass') countUp(this.tested, name);
+    }
+    for (const { code, data } of reasons) if (IDLE_FAULT.includes(code)) countUp(this.idle, String(data.name));
+    if (outcome === 'vacuous') {
+      const { code = '', data, text = '' } = reasons[0] ?? {};
+      const cause = this.vacuous.get(`${code} ${data?.name}`) ?? { text: text.slice(0, 300), trials: 0 };
+      this.vacuous.set(`${code} ${data?.name}`, { ...cause, trials: cause.trials + 1 });
+    } else if (outcome !== 'pass') {
+      const isKept = countUp(this.#shapes, trial.shape ?? outcome) <= BUNDLES_PER_SHAPE_MAX;
+      const kept = isKept ? trial : { ...trial, bundle: undefined };
+      if (outcome === 'violation') this.finds.set(kept, this.effort);
+      else this.spoiled.push(kept);
+    }
+  }
+
+  get effort(): Effort {
+    // Node 20 cannot measure processor time per thread.
+    const { user, system } = process.cpuUsage(this.#usage);
+    const { trials, virtualNs } = this;
+    return { trials, virtualNs, cpuMs: (user + system) / 1000, wallMs: performance.now() - this.#began };
+  }
+
+  /** How many more trials must count. */
+  get missing(): number {
+    return Math.max(0, (this.#options.needed ?? 1) - this.counted);
+  }
+
+  /** The faults and workloads that keep the series from passing. */
+  get untested(): string[] {
+    const idle = DEFAULT_FAULTS.filter(
+      (name) => (this.idle.get(name) ?? 0) >= IDLE_TRIALS_MAX && !this.#effective.has(name),
+    );
+    return [...new Set([...(this.#options.asked ?? []), ...idle])].filter((name) => !this.tested.has(name));
+  }
+
+  get outcome(): TrialOutcome {
+    if (this.finds.size > 0) return 'violation';
+    if (this.spoiled.length > 0) return worstOf(this.spoiled.map(({ outcome }) => outcome));
+    if (this.interrupted) return 'unknown';
+    return this.missing > 0 || this.untested.length > 0 ? 'vacuous' : 'pass';
+  }
+
+  get exitCode(): number {
+    return this.interrupted && this.finds.size === 0 ? EXIT_INTERRUPTED : exitCodeOf(this.outcome);
+  }
+}
+
+/**
+ * Whether a trial says something about the store. A shrunk trial that repeats a failure may be too small to pass, and still show that the
+ * failure is gone. Its faults must have taken effect. On processes, most of its operations must have worked, too; a simulated trial may
+ * have been shrunk to none.
+ */
+export function isEvidence(
+  { outcome, reasons, ok, operations, traceHash }: TrialSummary,
+  repeats: Oracle | null,
+): boolean {
+  if (outcome !== 'vacuous') return outcome === 'pass' || outcome === 'violation';
+  const allowed = ['few-overlapped'];
+  if (traceHash !== null) allowed.push('few-succeeded', 'no-operations', 'kind-never-succeeded');
+  else if (ok > operations / 2) allowed.push('few-succeeded');
+  return repeats !== null && reasons.every(({ code }) => allowed.includes(code));
+}
+
+function countUp(counts: Map<string, number>, name: string): number {
+  const count = (counts.get(name) ?? 0) + 1;
+  counts.set(name, count);
+  return count;
+}

@@ -1,0 +1,69 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, it } from 'vitest';
+import { ordealIn } from '../cli/command.ts';
+import { scratchDirectory } from '../history/scratch.ts';
+import { STATEMENT_LINE, writeSolo } from './solo-node.ts';
+
+const LOOP = "if (host.id === 'n2' && asked === 12) for (;;);";
+const FINDING = new RegExp(`loops forever at solo\\.mjs:${STATEMENT_LINE}:`);
+const SIMULATED = 'run --world simulator --seed 5 --faults none --time 1s';
+
+function projectWith(statement: string, definition = '') {
+  const folder = scratchDirectory();
+  writeSolo(folder, statement, definition);
+  const night = 'matrices: [{ world: simulator, faults: [[]], time: 1s, seeds: 1 }]\nhunt: { share: 0 }';
+  writeFileSync(join(folder, 'ordeal.yaml'), `system: ./solo.mjs\n${night}\n`);
+  return (line: string) => ordealIn(folder, ...line.split(' '));
+}
+
+describe('a node that loops forever', () => {
+  it('is a finding with its seed and its line in every command', async ({ expect }) => {
+    const ordeal = projectWith(LOOP);
+    const first = await ordeal(`${SIMULATED} --json`);
+    const { trial, ...told } = JSON.parse(first.out);
+    expect(told).toMatchObject({ outcome: 'violation', seed: 5, sentence: expect.stringMatching(FINDING) });
+    await ordeal(`corpus add ${trial} --directory regressions`);
+    const lines = [
+      'hunt --budget 3s --no-shrink',
+      `repro ${trial}`,
+      `shrink ${trial} --budget 1ms`,
+      'corpus run --directory regressions',
+      'nightly',
+    ];
+    for (const [at, { code, out }] of (await Promise.all(lines.map(ordeal))).entries()) {
+      expect({ code, out }, lines[at]).toEqual({ code: 1, out: expect.stringMatching(FINDING) });
+      expect(out).toMatch(/seed \d+: |\/s\d+: /);
+    }
+  });
+
+  it.for([
+    ['on processes', LOOP, 'run --faults none --time 8s'],
+    [
+      'by timers without delay',
+      `const again = () => host.after(0, again); ${LOOP.replace('for (;;)', 'again()')}`,
+      SIMULATED,
+    ],
+    ['while it sends', LOOP.replace('for (;;)', "for (;;) host.send('n1', 1)"), SIMULATED],
+  ] as const)('is found %s', async ([, statement, line], { expect }) => {
+    expect(await projectWith(statement)(line)).toMatchObject({ code: 1, out: expect.stringMatching(FINDING) });
+  });
+
+  it('is not blamed for an invariant that loops', async ({ expect }) => {
+    const ordeal = projectWith('', 'invariants: { endless() { for (;;); } },');
+    expect(await ordeal(SIMULATED)).toMatchObject({
+      code: 4,
+      out: expect.stringMatching(/outside the nodes loops forever at solo\.mjs:1:/),
+    });
+  });
+
+  it('is not a node that stalls once, as on a busy machine', async ({ expect }) => {
+    const stall = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1500)';
+    const stalling = projectWith(
+      `if (asked === 12 && !globalThis.hasStalled) { globalThis.hasStalled = true; ${stall}; }`,
+    );
+    const results = await Promise.all([stalling, projectWith('')].map((ordeal) => ordeal(`${SIMULATED} --json`)));
+    const [stalled, calm] = results.map(({ out }) => JSON.parse(out));
+    expect(stalled).toMatchObject({ outcome: calm.outcome, oracle: null, traceHash: calm.traceHash });
+  });
+});

@@ -1,0 +1,65 @@
+import { describe, expect, it } from 'vitest';
+import type { Verdict } from '../../checker/verdict.ts';
+import { isDoubtful, settled } from '../../series/overload.ts';
+import { Admission } from '../../series/pool/machine-load.ts';
+import type { TrialSummary } from '../../series/summary.ts';
+import { summaryOf } from '../../series/summary.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
+
+const calm = { ms: 250, busy: 0, freeBytes: 8e9, isOverloaded: false };
+
+describe('the pool of trials', () => {
+  it('settles at what the processors carry, and backs off when memory is short', () => {
+    const admission = new Admission(100);
+    const settle = (busyPerTrial: number, freeBytes = calm.freeBytes): number => {
+      for (let step = 0; step < 1000; step++)
+        admission.take({ ...calm, freeBytes, busy: Math.min(1, admission.limit * busyPerTrial) }, admission.limit);
+      return admission.limit;
+    };
+    expect([8, 9]).toContain(settle(0.1));
+    expect(settle(0.3)).toBe(3);
+    expect(settle(0.1, 1e8)).toBe(1);
+  });
+});
+
+describe('a failure on a busy machine', () => {
+  const anomaly = (violation: string, shape: string, facts = {}) => ({ violation, shape, facts, argument: [] });
+  const crash = (signal: string | null, reason: string) => anomaly('crash', 'crash', { reason, detail: { signal } });
+  function trialWith(workload: string, overloaded: boolean, ...anomalies: object[]): TrialSummary {
+    const outcome = anomalies.length > 0 ? 'violation' : 'pass';
+    const verdict = { outcome, anomalies, reasons: [], statistics: { operations: 50, ok: 50 } } as unknown as Verdict;
+    const ran = { verdict, faults: [], virtualNs: 0, traceHash: null, marks: {} };
+    return { ...summaryOf({ ...parseSpec({ seed: 1 }), workload }, ran), overloaded };
+  }
+  const [stale, stalled] = [anomaly('linearizability', 'stale-read'), anomaly('liveness', 'no-progress')];
+
+  it.each([
+    ['a stale read', 'register', true, [stale], 'violation'],
+    ['a duplicate message', 'log', true, [anomaly('linearizability', 'duplicate-message')], 'violation'],
+    ['a hole in a log', 'log', true, [anomaly('linearizability', 'lost-message')], 'violation'],
+    ['an element that nobody added', 'g-set', true, [anomaly('linearizability', 'never-added')], 'violation'],
+    ['a stale read besides a crash', 'register', true, [crash(null, ''), stale], 'violation'],
+    [
+      'a crash without overload, whatever it says',
+      'register',
+      false,
+      [crash(null, 'page 12 already in use')],
+      'violation',
+    ],
+    ['no recovery without overload', 'register', false, [stalled], 'violation'],
+    ['no recovery', 'register', true, [stalled], 'unknown'],
+    ['an element that has not arrived', 'g-set', true, [anomaly('linearizability', 'lost-element')], 'unknown'],
+    ['a log that ends early', 'log', true, [anomaly('linearizability', 'lost-message', { isFinal: true })], 'unknown'],
+    ['a crash', 'register', true, [crash(null, 'panic')], 'unknown'],
+    ['a node that was killed beside other trials', 'register', false, [crash('SIGKILL', '')], 'unknown'],
+  ])('then a clean run: %s', (_, workload, overloaded, anomalies, outcome) => {
+    const first = trialWith(workload, overloaded, ...anomalies);
+    expect((isDoubtful(first, true) ? settled(first, trialWith(workload, false)) : first).outcome).toBe(outcome);
+  });
+
+  it('counts if it recurs on a calm machine, and not if the machine stays busy or the second run is stopped', () => {
+    const first = trialWith('register', true, stalled);
+    const seconds = [trialWith('register', false, stalled), first, null];
+    expect(seconds.map((second) => settled(first, second).outcome)).toEqual(['violation', 'unknown', 'unknown']);
+  });
+});

@@ -1,0 +1,13 @@
+/** One runner for a test file. */
+
+import { afterAll } from 'vitest';
+import type { Hunt, HuntLimits } from '../../series/hunt/hunt.ts';
+import { localHunters, runHunt } from '../../series/hunt/hunt.ts';
+import { Runner } from '../../series/runner.ts';
+import type { Tally } from '../../series/tally.ts';
+
+export const runner = new Runner({ max: 2 });
+afterAll(() => runner.close());
+
+export const hunted = (hunt: Hunt, limits: Omit<HuntLimits, 'from'>): Promise<Tally> =>
+  runHunt(hunt, localHunters(hunt, runner), { from: 1, ...limits });
