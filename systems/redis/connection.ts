@@ -22,61 +22,55 @@ export interface RedisConnection {
 
 const REMEDIES: Remedies = [
   [/self.signed|unable to (?:verify|get)/, 'name the certificate of its authority with ?cacert=FILE'],
-  [/timeout|wrong version/, 'check the address, and whether it speaks redis:// or rediss://'],
+  [/ETIMEDOUT|wrong version/, 'check the address, and whether it speaks redis:// or rediss://'],
 ];
 
-/** Loaded on first use, so that other commands and systems do not load the driver. */
-let driver: ReturnType<typeof loadDriver> | undefined;
-const PROTOCOL = { RESP: 2 } as const;
-
-/** The driver's own `createClient` builds a class with every command whenever the address changes, which would starve the clients. */
-async function loadDriver() {
-  const { RedisClient, ErrorReply: Rejection } = await import('@redis/client');
-  return { createClient: RedisClient.factory(PROTOCOL), Rejection };
-}
+/** The driver sends our commands and nothing else, each at most once. The trial times operations out. */
+const BARE = {
+  lazyConnect: true,
+  connectTimeout: 5000,
+  retryStrategy: null,
+  enableOfflineQueue: false,
+  autoResendUnfulfilledCommands: false,
+  enableReadyCheck: false,
+  disableClientInfo: true,
+  maintNotifications: 'disabled',
+  protocol: 2,
+} as const;
 
 /** Rejects with NotDone if the connection fails. */
 export async function openConnection({ scheme, host, port, parameters = {} }: Server): Promise<RedisConnection> {
-  driver ??= loadDriver();
-  const { createClient, Rejection } = await driver;
-  const { cacert: ca, cert, key } = parameters;
-  const socket = { host, port, reconnectStrategy: false } as const;
-  const client = createClient({
-    socket:
-      scheme === 'rediss'
-        ? {
-            ...socket,
-            tls: true,
-            ...(isIP(host) === 0 && { servername: host }),
-            ...readCertificates({ ca, cert, key }),
-          }
-        : socket,
-    ...PROTOCOL,
-    disableOfflineQueue: true,
-    disableClientInfo: true,
-    // The trial times operations out.
-    commandOptions: { timeout: 0 },
-  });
-  // The commands in flight report a broken connection.
-  client.on('error', () => {});
+  // Loaded on first use, so that other commands and systems do not load the driver.
+  const { Redis, ReplyError } = await import('ioredis');
+  const client = new Redis({ ...BARE, host, port, ...(scheme === 'rediss' && { tls: tlsOptions(host, parameters) }) });
+  // The driver rejects with "Connection is closed", and gives the cause only as an event.
+  let cause: unknown;
+  client.on('error', (error) => (cause ??= error));
   await client.connect().catch((error: unknown) => {
-    throw new NotDone(withRemedy(error, REMEDIES));
+    throw new NotDone(withRemedy(cause ?? error, REMEDIES));
   });
-  const send = (command: Command): Promise<Reply> =>
-    client.sendCommand<Reply>(command.map(String)).catch((error: unknown) => {
-      if (error instanceof Rejection) return new ErrorReply(error.message);
-      throw error;
+  // A TLS alert leaves the socket open, and the driver listens for only one error.
+  const socket = client.stream.on('error', () => socket.destroy());
+  const send = ([name, ...words]: Command): Promise<Reply> =>
+    (client.call(String(name), words) as Promise<Reply>).catch((error: Error) => {
+      if (error instanceof ReplyError) return new ErrorReply(error.message);
+      throw cause ?? new Error('the connection was closed unexpectedly');
     });
   return {
     get isOpen() {
-      return client.isReady;
+      return socket.writable;
     },
     ask: (...commands) =>
-      client.isReady ? Promise.all(commands.map(send)) : Promise.reject(new NotDone('the connection is closed')),
-    close() {
-      if (client.isOpen) client.destroy();
-    },
+      socket.writable
+        ? Promise.all(commands.map(send))
+        : Promise.reject(new NotDone(cause ? withRemedy(cause, []) : 'the connection is closed')),
+    close: () => void socket.destroy(),
   };
+}
+
+/** `parameters` are those of the address. */
+export function tlsOptions(host: string, { cacert: ca, cert, key }: Address['parameters']) {
+  return { ...(isIP(host) === 0 && { servername: host }), ...readCertificates({ ca, cert, key }) };
 }
 
 /** Sends one command, and throws if the server rejects it. */

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Json } from '../../history/operation.ts';
 import { NotDone } from '../../systems/define/system.ts';
-import { openConnection } from '../../systems/redis/connection.ts';
+import { ErrorReply, openConnection } from '../../systems/redis/connection.ts';
 import type { Answer, SystemRun } from '../../systems/running-system.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { startSystem } from '../../trial/start-system.ts';
@@ -33,6 +33,29 @@ it('a Redis command whose connection breaks has an unknown outcome, and is never
   await expect((await openConnection(address)).ask(['PING'])).rejects.toThrow();
   expect(received).toEqual(['connection', 'INCR', 'connection', 'PING']);
   server.close();
+});
+
+it.each([
+  ['an error reply', '-OOM no room\r\n', 'fail'],
+  ['half a reply', '$5\r\nab', 'unknown'],
+  ['a reply that is not RESP', 'HTTP/1.1 400\r\n', 'unknown'],
+  ['silence until the client closes', null, 'unknown'],
+])('a Redis command that gets %s', async (_, reply, outcome) => {
+  const server = net.createServer((socket) =>
+    socket.on('error', () => {}).on('data', () => (reply === null ? connection.close() : socket.end(reply))),
+  );
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = { host: '127.0.0.1', port: (server.address() as net.AddressInfo).port };
+  const connection = await openConnection(address);
+  const [end] = await connection.ask(['INCR', 'x']).catch((error: unknown) => [error]);
+  expect(end).toBeInstanceOf(outcome === 'fail' ? ErrorReply : Error);
+  expect(end instanceof NotDone).toBe(outcome === 'fail');
+  connection.close();
+  await expect(connection.ask(['PING'])).rejects.toBeInstanceOf(NotDone);
+  await once(server.close(), 'close');
+  await expect(openConnection(address)).rejects.toSatisfy(
+    (e) => e instanceof NotDone && /ECONNREFUSED/.test(e.message),
+  );
 });
 
 describe.skipIf(!isInstalled('redis-server'))(

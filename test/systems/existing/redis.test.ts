@@ -64,6 +64,7 @@ describe.skipIf(!isInstalled('redis-server'))('an existing Redis (skipped where 
   it('is reached over TLS if its certificate is trusted', async () => {
     await expectWritable('redis', `rediss://127.0.0.1:${tls}?cacert=${cert}&cert=${cert}&key=${key}`);
     await expect(use('redis', `rediss://127.0.0.1:${tls}`)).rejects.toThrow(/self.signed.*cacert/);
+    await expect(use('redis', `rediss://127.0.0.1:${tls}?cacert=${cert}`)).rejects.toThrow('?cert=FILE');
     await expect(use('redis', url(tls))).rejects.toThrow('rediss://');
   });
 
