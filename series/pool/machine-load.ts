@@ -1,13 +1,14 @@
 /** Watches the machine, to decide how many trials it can carry and to tell when it was too busy for timing to mean anything. */
 
 import { readFileSync } from 'node:fs';
-import { availableParallelism, cpus, freemem } from 'node:os';
+import { availableParallelism, cpus, freemem, totalmem } from 'node:os';
 
 export interface LoadSample {
   /** The time since the previous sample. */
   readonly ms: number;
   /** The share of that time in which the processors worked. */
   readonly busy: number;
+  /** An estimate. It limits how many trials start, and is never a reason to doubt one. */
   readonly freeBytes: number;
   readonly isOverloaded: boolean;
 }
@@ -16,7 +17,6 @@ const SAMPLE_EVERY_MS = 250;
 /** A timer this late shows a stall or a container's throttling, which the processors' times do not. */
 const LATE_MS = 150;
 const RUNNABLE_PER_CORE_MAX = 5;
-const FREE_BYTES_MIN = 100e6;
 
 /** Samples the load until the returned function is called. */
 export function watchLoad(take: (sample: LoadSample) => void): () => void {
@@ -24,13 +24,12 @@ export function watchLoad(take: (sample: LoadSample) => void): () => void {
   const timer = setInterval(() => {
     const now = processorTimes();
     const ms = now.at - before.at;
-    const freeBytes = process.availableMemory?.() ?? freemem();
     // This process may be confined to some of the cores, and then the others' idle time is of no use.
     const busy = (now.busyMs - before.busyMs) / (ms * availableParallelism());
     const isCrowded = runnableThreads() > RUNNABLE_PER_CORE_MAX * now.cores;
-    const isOverloaded = ms > SAMPLE_EVERY_MS + LATE_MS || isCrowded || freeBytes < FREE_BYTES_MIN;
+    const isOverloaded = ms > SAMPLE_EVERY_MS + LATE_MS || isCrowded;
     before = now;
-    take({ ms, busy: Math.min(1, busy), freeBytes, isOverloaded });
+    take({ ms, busy: Math.min(1, busy), freeBytes: freeBytes(), isOverloaded });
   }, SAMPLE_EVERY_MS).unref();
   return () => clearInterval(timer);
 }
@@ -43,10 +42,24 @@ function processorTimes() {
 
 /** Only Linux tells. The load average would lag by a minute. */
 function runnableThreads(): number {
+  return Number(/(\d+)\//.exec(textOf('/proc/loadavg'))?.[1] ?? 0);
+}
+
+/** Node counts the page cache as used, in a container and on macOS, although the kernel gives it up on demand. */
+function freeBytes(): number {
+  if (process.platform === 'darwin') return totalmem();
+  const groups = textOf('/proc/self/cgroup');
+  const [, v1 = '', group = ''] = /:(memory):(.*)/.exec(groups) ?? /^0:():(.*)/m.exec(groups) ?? [];
+  const stat = textOf(`/sys/fs/cgroup/${v1}${group}/memory.stat`) || textOf(`/sys/fs/cgroup/${v1}/memory.stat`);
+  const cached = [...stat.matchAll(/^(?:in)?active_file (\d+)/gm)].reduce((sum, [, bytes]) => sum + Number(bytes), 0);
+  return Math.min(freemem(), (process.availableMemory?.() ?? Infinity) + cached);
+}
+
+function textOf(file: string): string {
   try {
-    return Number(/(\d+)\//.exec(readFileSync('/proc/loadavg', 'utf8'))?.[1]);
+    return readFileSync(file, 'utf8');
   } catch {
-    return 0;
+    return '';
   }
 }
 

@@ -1,0 +1,44 @@
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { Admission, type LoadSample, watchLoad } from '../../series/pool/machine-load.ts';
+
+const machine = vi.hoisted(() => ({ files: {} as Record<string, string> }));
+vi.mock('node:fs', () => ({
+  readFileSync: (file: string) => machine.files[file.replace(/\/+/g, '/')] ?? expect.fail('no such file'),
+}));
+vi.mock('node:os', async (real) => ({ ...(await real<object>()), freemem: () => 16e9, totalmem: () => 32e9 }));
+afterEach(() => void vi.useRealTimers().unstubAllGlobals());
+
+/** Node says that 60 MB are available. */
+function sampleOf(platform: string, files: Record<string, string>): LoadSample {
+  machine.files = files;
+  vi.useFakeTimers().stubGlobal('process', { ...process, platform, availableMemory: () => 60e6 });
+  const samples: LoadSample[] = [];
+  const stop = watchLoad((sample) => samples.push(sample));
+  vi.advanceTimersToNextTimer();
+  stop();
+  return { ...(samples[0] as LoadSample), busy: 0 };
+}
+
+function limitAfter(sample: LoadSample): number {
+  const admission = new Admission(8);
+  for (let step = 0; step < 200; step++) admission.take(sample, admission.limit);
+  return admission.limit;
+}
+
+describe('a low figure for free memory', () => {
+  const cache = 'anon 5\ninactive_file 600000000\nactive_file 900000000\n';
+
+  it('holds trials back if memory is really short, but is no overload', () => {
+    const sample = sampleOf('linux', { '/sys/fs/cgroup/memory.stat': 'anon 4000000000\ninactive_file 4096\n' });
+    expect([sample.isOverloaded, limitAfter(sample)]).toEqual([false, 1]);
+  });
+
+  it.each([
+    ['a container', 'linux', '0::/\n', '/sys/fs/cgroup/memory.stat'],
+    ['a service with a limit', 'linux', '0::/ci/job\n', '/sys/fs/cgroup/ci/job/memory.stat'],
+    ['a container with cgroup v1', 'linux', '4:memory:/docker/1\n0::/\n', '/sys/fs/cgroup/memory/memory.stat'],
+    ['macOS', 'darwin', '', ''],
+  ])('holds nothing back where it comes from the page cache: %s', (_, platform, groups, stat) => {
+    expect(limitAfter(sampleOf(platform, { '/proc/self/cgroup': groups, [stat]: cache }))).toBe(8);
+  });
+});
