@@ -6,22 +6,19 @@
 import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Queue, QueueEvents } from 'bullmq';
-import type { Redis } from 'ioredis';
 import { plural } from '../../reports/wording.ts';
 import { inTime } from '../../runtime/in-time.ts';
+import { messageOf } from '../../runtime/user-answers.ts';
 import type { GivenFile } from '../../trial/spec/definitions.ts';
 import type { JobSignals } from '../series.ts';
 import { type Answer, BEAT_MS, Board, PREFIX } from './board.ts';
-import { connectQueue } from './connection.ts';
+import { type Connection, connectQueue, LIMITS, type QueueOptions } from './connection.ts';
 import { ownIdentity } from './identity.ts';
 import { encode } from './payload.ts';
 
-export interface SenderOptions {
-  readonly url: string;
+export interface SenderOptions extends QueueOptions {
   /** The user's files, which the workers must have too. */
   readonly files: readonly GivenFile[];
-  /** For what the user must know at once: a refusal, or that earlier results are used. */
-  readonly tell: (text: string) => void;
 }
 
 /** An encoded result, or why all attempts failed. Null if nobody did the job. */
@@ -34,52 +31,52 @@ interface Pending extends JobSignals {
 }
 
 const RETRIES = { attempts: 3, backoff: { type: 'exponential', delay: 1000 } };
-/** Events can be missed, and a restarted Redis may have lost its last second, so the jobs' states are also read. */
-const CHECK_EVERY_BEATS = 10;
-const ALONE_MAX_MS = 15 * 60_000;
 const REDIS_WAIT_MS = 10_000;
 const LEAVING_MS = 3000;
 
 export class Sender {
   /** Whether Redis held results of an earlier command. */
   isResumed = false;
-  readonly #redis: Redis;
+  readonly #connection: Connection;
+  readonly #options: Required<SenderOptions>;
+  readonly #isExclusive: boolean;
   readonly #board: Board;
   readonly #queue: Queue;
   readonly #events: QueueEvents;
   readonly #offer: string;
-  readonly #tell: SenderOptions['tell'];
   readonly #pending = new Map<string, Pending>();
   readonly refusals = new Set<string>();
   readonly #timer = setInterval(() => this.#beat(), BEAT_MS);
   #answers: readonly Answer[] = [];
   #workerSeenAt = performance.now();
   #heardAt = performance.now();
-  #beats = 0;
+  #checkedAt = performance.now();
   #renewing: Promise<void> | null = null;
 
   /** With `isExclusive`, only one job runs at a time, on all workers together. */
   static async open(work: object, options: SenderOptions, isExclusive = false): Promise<Sender> {
-    const offer = encode('offer', { identity: ownIdentity(options.files), work });
-    const sender = new Sender(await connectQueue(options.url), offer, options);
+    const offer = encode('offer', { identity: ownIdentity(options.files), work, isExclusive });
+    const sender = new Sender(await connectQueue(options), offer, options, isExclusive);
     try {
-      await sender.#prepare(isExclusive);
+      await inTime(sender.#prepare(), 6 * REDIS_WAIT_MS, 'Redis is unavailable');
     } catch (error) {
       await sender.close(false);
-      throw error;
+      throw gaveUp(error);
     }
     return sender;
   }
 
-  private constructor(connection: Redis, offer: string, { tell }: SenderOptions) {
+  private constructor(connection: Connection, offer: string, options: SenderOptions, isExclusive: boolean) {
     const run = createHash('sha256').update(offer).digest('hex').slice(0, 16);
-    this.#redis = connection;
-    this.#board = new Board(connection);
+    const shared = { connection: connection.redis, prefix: PREFIX };
+    this.#connection = connection;
+    this.#options = { limits: LIMITS, ...options };
+    this.#isExclusive = isExclusive;
+    this.#board = new Board(connection.redis);
     this.#offer = offer;
-    this.#tell = tell;
     // A lost connection shows in `status`, and a refused command rejects.
-    this.#queue = new Queue(run, { connection, prefix: PREFIX, defaultJobOptions: RETRIES }).on('error', () => {});
-    this.#events = new QueueEvents(run, { connection, prefix: PREFIX })
+    this.#queue = new Queue(run, { ...shared, defaultJobOptions: RETRIES }).on('error', () => {});
+    this.#events = new QueueEvents(run, { ...shared, blockingTimeout: this.#options.limits.silenceMs / 2 })
       .on('error', () => {})
       .on('completed', ({ jobId, returnvalue }) => this.#pending.get(jobId)?.resolve({ result: returnvalue }));
   }
@@ -91,7 +88,7 @@ export class Sender {
 
   /** For the progress line. */
   get status(): string {
-    if (this.#redis.status !== 'ready') return 'waiting for Redis to come back';
+    if (this.#connection.outage !== null) return 'waiting for Redis to come back';
     const refused = this.#answers.filter(({ refusal }) => refusal !== null).length;
     const workers = this.#answers.length - refused;
     const others = refused === 0 ? '' : ` (${refused} refused)`;
@@ -103,8 +100,12 @@ export class Sender {
     return new Promise<JobEnd>((resolve, reject) => {
       const pending = { ...signals, data: encode('job', job), resolve, reject };
       this.#pending.set(id, pending);
-      this.#check(id, pending).catch(reject);
-    }).finally(() => this.#pending.delete(id));
+      this.#check(id, pending).catch((error) => reject(gaveUp(error)));
+    }).finally(() => {
+      this.#pending.delete(id);
+      // The caller first gets the chance to stop the next job.
+      if (this.#isExclusive) setImmediate(() => this.#checkAll().catch((error) => this.#failAll(error)));
+    });
   }
 
   /** Stops the workers. The results so far stay in Redis. */
@@ -118,24 +119,23 @@ export class Sender {
     await this.withdraw();
     const removing = isFinished ? this.#removeRun() : Promise.resolve();
     const left = (error: Error): void =>
-      this.#tell(`the finished work could not be removed from Redis: ${error.message}`);
-    if (this.#redis.status === 'ready') await inTime(removing, 6 * REDIS_WAIT_MS, 'no answer').catch(left);
+      this.#options.tell(`the finished work could not be removed from Redis: ${error.message}`);
+    if (this.#connection.outage === null) await inTime(removing, 6 * REDIS_WAIT_MS, 'no answer').catch(left);
     else removing.catch(left);
     await inTime(Promise.all([this.#events.close(), this.#queue.close()]), LEAVING_MS, '').catch(() => {});
-    this.#redis.disconnect();
+    this.#connection.redis.disconnect();
   }
 
-  async #prepare(isExclusive: boolean): Promise<void> {
+  async #prepare(): Promise<void> {
     for (const run of await this.#board.abandoned()) {
-      const queue = new Queue(run, { connection: this.#redis, prefix: PREFIX });
+      const queue = new Queue(run, { connection: this.#connection.redis, prefix: PREFIX });
       await queue.obliterate({ force: true }).finally(() => queue.close());
       await this.#board.forget(run);
     }
     await this.#events.waitUntilReady();
-    if (isExclusive) await this.#queue.setGlobalConcurrency(1);
     const done = await this.#queue.getCompletedCount();
     this.isResumed = done > 0;
-    if (this.isResumed) this.#tell(`resuming: ${plural(done, 'job')} of an earlier command had finished`);
+    if (this.isResumed) this.#options.tell(`resuming: ${plural(done, 'job')} of an earlier command had finished`);
     await this.#renew();
   }
 
@@ -153,14 +153,15 @@ export class Sender {
 
   #beat(): void {
     const now = performance.now();
-    if (now - this.#heardAt > REDIS_WAIT_MS && this.#redis.status !== 'ready') this.#answers = [];
+    const { silenceMs, aloneMs } = this.#options.limits;
+    if (now - this.#heardAt > silenceMs) this.#answers = [];
     if (this.#answers.some(({ refusal }) => refusal === null)) this.#workerSeenAt = now;
     for (const [id, { signal, closing, resolve }] of this.#pending) {
       if (signal.aborted) this.#queue.remove(id).catch(() => {});
       if (signal.aborted || (closing.aborted && now - this.#workerSeenAt > LEAVING_MS)) resolve(null);
     }
-    if (now - this.#workerSeenAt > ALONE_MAX_MS)
-      this.#failAll(new Error(`gave up after 15 minutes (${this.status}); the same command resumes the work`));
+    if (now - this.#workerSeenAt > aloneMs)
+      this.#failAll(`${Math.round(aloneMs / 60_000)} minutes without a worker; ${this.status}`);
     this.#renewing ??= this.#renew()
       .catch((error) => this.#failAll(error))
       .finally(() => {
@@ -169,7 +170,7 @@ export class Sender {
   }
 
   #failAll(error: unknown): void {
-    for (const { reject } of this.#pending.values()) reject(error);
+    for (const { reject } of this.#pending.values()) reject(gaveUp(error));
   }
 
   async #renew(): Promise<void> {
@@ -180,20 +181,31 @@ export class Sender {
     for (const [worker, { refusal }] of answers) {
       if (refusal === null || this.refusals.has(refusal)) continue;
       this.refusals.add(refusal);
-      this.#tell(`worker ${worker} refuses: ${refusal}`);
+      this.#options.tell(`worker ${worker} refuses: ${refusal}`);
     }
     const isClosing = [...this.#pending.values()].some(({ closing }) => closing.aborted);
     if (isClosing) await this.#queue.drain(true);
-    if (isClosing || ++this.#beats % CHECK_EVERY_BEATS === 0)
-      await Promise.all([...this.#pending].map(([id, pending]) => this.#check(id, pending)));
+    // Events can be missed, and a restarted Redis may have lost jobs, so the jobs' states are also read.
+    if (!isClosing && this.#heardAt - this.#checkedAt < this.#options.limits.silenceMs / 2) return;
+    this.#checkedAt = this.#heardAt;
+    await this.#checkAll();
   }
 
-  /** Adds the job unless Redis has it, and takes its result if it has ended. */
-  async #check(id: string, { data, closing, resolve }: Pending): Promise<void> {
+  async #checkAll(): Promise<void> {
+    await Promise.all([...this.#pending].map(([id, pending]) => this.#check(id, pending)));
+  }
+
+  /** Adds the job unless Redis has it or it must wait its turn, and takes its result if it has ended. */
+  async #check(id: string, { data, signal, closing, resolve }: Pending): Promise<void> {
+    if (this.#isExclusive && id !== this.#pending.keys().next().value && !closing.aborted) return;
     const job = await this.#queue.getJob(id);
-    if (job === undefined && closing.aborted) resolve(null);
+    if (job === undefined && (closing.aborted || signal.aborted)) resolve(null);
     else if (job === undefined) await this.#queue.add('job', data, { jobId: id });
     else if (job.returnvalue) resolve({ result: job.returnvalue });
     else if (job.finishedOn !== undefined) resolve({ problem: String(job.failedReason).slice(0, 2000) });
   }
+}
+
+function gaveUp(cause: unknown): Error {
+  return new Error(`gave up on the queue (${messageOf(cause)}); the same command resumes the work`);
 }

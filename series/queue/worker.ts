@@ -4,14 +4,14 @@ import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Job, WaitingError, Worker } from 'bullmq';
-import type { Redis } from 'ioredis';
 import { z } from 'zod';
 import { inTime } from '../../runtime/in-time.ts';
 import { messageOf } from '../../runtime/user-answers.ts';
 import type { GivenFile } from '../../trial/spec/definitions.ts';
 import { BEAT_MS, Board, PREFIX } from './board.ts';
-import { connectQueue } from './connection.ts';
+import { type Connection, connectQueue, LIMITS, type QueueOptions } from './connection.ts';
 import { differenceOf, type Identity, identitySchema, ownIdentity } from './identity.ts';
+import { withLease } from './lease.ts';
 import { decode, encode } from './payload.ts';
 
 /** The worker's side of a hunt or a night. */
@@ -19,53 +19,46 @@ export interface Assignment {
   readonly title: string;
   /** How many jobs to take at once at present. */
   capacity(): number;
+  /** Settles only once the trial has ended, at most 7 s after `signal` is aborted. */
   run(job: unknown, signal: AbortSignal): Promise<object>;
   close(): Promise<void>;
 }
 
-export interface WorkerOptions {
-  readonly url: string;
+export interface WorkerOptions extends QueueOptions {
   /** The user's files that jobs may use. */
   readonly files: readonly GivenFile[];
   readonly signal: AbortSignal;
-  readonly tell: (text: string) => void;
   /** Prepares for the offered work. Throws to refuse it. */
   readonly accept: (work: unknown, signal: AbortSignal) => Promise<Assignment>;
 }
 
-/** Jobs run in other threads and processes, so locks are renewed on time and can be short. Losing a machine is not the job's fault. */
-const STALLS = { lockDuration: 10_000, stalledInterval: 3000, maxStalledCount: 10, runRetryDelay: 1000 };
+/** Losing a machine is not the job's fault. */
+const STALLS = { maxStalledCount: 10, runRetryDelay: 1000 };
 const STOP_MS = 15_000;
-const offerSchema = z.object({ identity: identitySchema, work: z.unknown() });
+const offerSchema = z.object({ identity: identitySchema, work: z.unknown(), isExclusive: z.boolean().optional() });
 
 export async function work(options: WorkerOptions): Promise<void> {
-  const { signal, tell } = options;
-  const redis = await connectQueue(options.url);
-  const working = new QueueWorker(redis, options).serveAll();
-  redis.on('reconnecting', () => redis.listeners('ready').includes(back) || lost());
-  const back = (): void => tell('Redis is back');
-  const lost = (): void => {
-    tell('the connection to Redis is lost; waiting for it');
-    redis.once('ready', back);
-  };
+  const { signal } = options;
+  const connection = await connectQueue(options);
+  const working = new QueueWorker(connection, options).serveAll();
   try {
     await Promise.race([working, new Promise((resolve) => signal.addEventListener('abort', resolve))]);
     await inTime(working, STOP_MS, 'stopped without Redis; other workers will take over the unfinished jobs');
   } finally {
-    redis.disconnect();
+    connection.redis.disconnect();
   }
 }
 
 class QueueWorker {
   readonly #name = `${hostname()}-${randomBytes(3).toString('hex')}`;
   readonly #loaded: Identity;
-  readonly #redis: Redis;
+  readonly #connection: Connection;
   readonly #board: Board;
   readonly #options: WorkerOptions;
 
-  constructor(redis: Redis, options: WorkerOptions) {
-    this.#redis = redis;
-    this.#board = new Board(redis);
+  constructor(connection: Connection, options: WorkerOptions) {
+    this.#connection = connection;
+    this.#board = new Board(connection.redis);
     this.#options = options;
     this.#loaded = ownIdentity(options.files);
   }
@@ -99,13 +92,15 @@ class QueueWorker {
     };
     const stop = (): void => over.abort();
     signal.addEventListener('abort', stop);
-    const timer = setInterval(() => this.#redis.status === 'ready' && void answer(), BEAT_MS);
+    const timer = setInterval(() => this.#connection.outage === null && void answer(), BEAT_MS);
     try {
-      assignment = await accept(this.#workOf(offer), over.signal);
+      const { identity, work, isExclusive = false } = decode('offer', offer, offerSchema);
+      this.#expectSameCode(identity);
+      assignment = await accept(work, over.signal);
       await answer();
       if (over.signal.aborted || signal.aborted) return null;
       tell(`joined ${assignment.title}`);
-      tell(`left ${assignment.title}; jobs done: ${await this.#takeJobs(run, assignment, over.signal)}`);
+      tell(`left ${assignment.title}; jobs done: ${await this.#takeJobs(run, assignment, isExclusive, over.signal)}`);
       return null;
     } catch (error) {
       return over.signal.aborted ? null : messageOf(error).slice(0, 2000);
@@ -116,27 +111,38 @@ class QueueWorker {
     }
   }
 
-  #workOf(offer: string): unknown {
-    const { identity, work } = decode('offer', offer, offerSchema);
+  #expectSameCode(identity: Identity): void {
     const difference = differenceOf(identity, ownIdentity(this.#options.files));
     if (difference !== null) throw new Error(difference);
     if (differenceOf({ ...identity, commit: null }, this.#loaded) !== null)
       throw new Error("the worker's files have changed since it loaded them: restart it");
-    return work;
   }
 
-  async #takeJobs(run: string, assignment: Assignment, over: AbortSignal): Promise<number> {
+  async #takeJobs(run: string, assignment: Assignment, isExclusive: boolean, over: AbortSignal): Promise<number> {
+    const { redis } = this.#connection;
+    const { lockMs, silenceMs } = this.#options.limits ?? LIMITS;
     let done = 0;
-    const process = async (job: Job, token?: string, signal: AbortSignal = over): Promise<string> => {
-      const result = over.aborted ? null : await assignment.run(job.data, signal);
-      if (!over.aborted) return encode('result', result);
+    // BullMQ passes a signal only to a function that declares three parameters.
+    const process = async (job: Job, token?: string, cancelled?: AbortSignal): Promise<string> => {
+      const stop = AbortSignal.any([over, cancelled ?? over]);
+      const perform = (signal: AbortSignal) => assignment.run(job.data, signal);
+      try {
+        stop.throwIfAborted();
+        const result = await (isExclusive ? withLease(redis, this.#options, stop, perform) : perform(stop));
+        if (result !== null && !stop.aborted) return encode('result', result);
+      } catch (error) {
+        if (!stop.aborted) throw error;
+      }
       // A job that was cut short goes back whole.
+      if (!over.aborted) this.#options.tell(`job ${job.id} lost its lock, and will run again`);
       await job.moveToWait(token);
       throw new WaitingError();
     };
-    const settings = { ...STALLS, connection: this.#redis, prefix: PREFIX, concurrency: assignment.capacity() };
-    // BullMQ passes a signal only to a function that declares three parameters.
-    const worker = new Worker(run, (job, token, signal) => process(job, token, signal), settings)
+    // A wait for jobs must end before it looks like a silent server.
+    const times = { lockDuration: lockMs, stalledInterval: Math.ceil(0.3 * lockMs), drainDelay: silenceMs / 2000 };
+    const settings = { ...STALLS, ...times, connection: redis, prefix: PREFIX, concurrency: assignment.capacity() };
+    const worker: Worker = new Worker(run, process, settings)
+      .on('lockRenewalFailed', (ids) => ids.map((id) => worker.cancelJob(id)))
       .on('error', () => {})
       .on('completed', () => done++)
       .on('failed', (job, error) => this.#options.tell(`job ${job?.id} failed: ${error.message}`));
@@ -144,8 +150,7 @@ class QueueWorker {
       worker.concurrency = assignment.capacity();
       await sleep(BEAT_MS, null, { signal: over }).catch(() => {});
     }
-    worker.cancelAllJobs();
-    await worker.close(this.#redis.status !== 'ready');
+    await worker.close(this.#connection.outage !== null);
     return done;
   }
 }
