@@ -1,5 +1,4 @@
-import { randomInt } from 'node:crypto';
-import { appendFileSync, cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Night } from '../../../history/store/night-records.ts';
@@ -32,16 +31,14 @@ describe('work on a queue', async () => {
     const hunt = ['hunt', '--bug', 'leader-local-read', '--time', '300ms', '--seeds', '400', '--no-shrink', '--json'];
     const workers = [worker(), worker(), worker(folder, tlsUrl)];
     await Promise.all(workers.map(({ says }) => says('waiting for work')));
-    const replaceOne = (): void => {
-      workers.splice(randomInt(3), 1, worker())[0]?.child.kill('SIGKILL');
-    };
+    const replace = (at: number) => workers.splice(at, 1, worker())[0]?.child.kill('SIGKILL');
     const first = start(folder, ...hunt, '--keep-going', '--queue', url);
     await expect.poll(completedJobs, PATIENTLY).toBeGreaterThan(0);
-    replaceOne();
+    replace(0);
     await restartRedis();
     await expect.poll(completedJobs, PATIENTLY).toBeGreaterThan(3);
     first.child.kill('SIGKILL');
-    replaceOne();
+    replace(1);
     const resumed = start(folder, ...hunt, '--keep-going', '--queue', tlsUrl).ended;
     const local = await start(folder, ...hunt, '--keep-going', '--threads', '1', '--store', 'local').ended;
     expect(await resumed).toMatchObject({ code: 1, err: expect.stringContaining('resuming') });
@@ -72,8 +69,9 @@ describe('work on a queue', async () => {
     expect(code).toBe(1);
     expect(readFileSync(join(home, JSON.parse(out).finds[0].report), 'utf8')).toContain('Violation');
     expect(readdirSync(join(home, 'ordeal-data/reports'))).toHaveLength(1);
-    for (const file of readdirSync(home, { recursive: true, withFileTypes: true }).filter((one) => one.isFile()))
-      expect(readFileSync(join(file.path, file.name), 'latin1')).not.toContain(PASSWORD.slice(0, 7));
+    const paths = readdirSync(home, { recursive: true, encoding: 'utf8' }).map((name) => join(home, name));
+    for (const file of paths.filter((path) => statSync(path).isFile()))
+      expect(readFileSync(file, 'latin1')).not.toContain(PASSWORD.slice(0, 7));
     expect(await redis.keys('*')).toEqual([]);
     able.child.kill('SIGTERM');
     expect((await able.ended).code).toBe(0);
@@ -112,6 +110,13 @@ describe('work on a queue', async () => {
   it('is never green without a worker', async () => {
     const { code, out } = await start(folder, 'hunt', '--budget', '100ms', '--queue', url).ended;
     expect({ code, out }).toEqual({ code: 3, out: expect.stringContaining('no worker finished a trial') });
+  });
+
+  it('ends both a sender and a worker with exit code 64 on a server that cannot hold it', async () => {
+    await redis.call('ACL', 'SETUSER', 'ann', 'on', `>${PASSWORD}`, '~*', '+@all', '-@dangerous');
+    const ends = ['hunt', 'worker'].map((name) => start(folder, name, '--queue', url.replace('//:', '//ann:')).ended);
+    for (const { code, err } of await Promise.all(ends))
+      expect({ code, err }).toEqual({ code: 64, err: expect.stringMatching(/^[^\n]*NOPERM.*\+info/) });
   });
 
   it('names a wrong password without showing it', async () => {
