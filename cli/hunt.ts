@@ -162,6 +162,7 @@ async function huntOne(
   };
   const queued =
     url === undefined ? null : await (await import('../series/queue/hunt.ts')).queueHunt(hunt, limits, { url, tell });
+  if (queued !== null) runner.inTurn = queued.sender.inTurn;
   const progress = (): string => {
     const counts = `${bugs.length === 0 ? '' : `${bugs.join(', ')}: `}${describeProgress(tally)}`;
     if (queued !== null) return `${queued.sender.status}; ${describeRest(tally, limits)}; ${counts}`;

@@ -14,8 +14,8 @@ import type { ChildRun } from './executors/children.ts';
 import { Children } from './executors/children.ts';
 import { runStored } from './executors/stored-run.ts';
 import { Threads } from './executors/threads.ts';
+import { Admission, watchLoad } from './machine-load.ts';
 import { isDoubtful, settled } from './overload.ts';
-import { Admission, watchLoad } from './pool/machine-load.ts';
 import type { Executor } from './series.ts';
 import type { StoredTrial, TrialSummary } from './summary.ts';
 
@@ -40,6 +40,8 @@ export interface TrialOptions extends ChildRun {
   readonly onRerun?: () => void;
 }
 
+export type InTurn = <T>(signal: AbortSignal, run: (signal: AbortSignal) => Promise<T>) => Promise<T | null>;
+
 interface Waiting extends Pick<TrialOptions, 'signal' | 'closing' | 'rank'> {
   readonly isAlone: boolean;
   admit(mayRun: boolean): void;
@@ -50,6 +52,8 @@ const TRIALS_PER_CORE_MAX = 6;
 const OVERLOADED_SHARE = 0.4;
 
 export class Runner {
+  /** Set while other machines may test an existing cluster too. It runs a trial in its turn, or resolves to null. */
+  inTurn: InTurn = (signal, run) => run(signal);
   readonly #threads: Threads;
   readonly #children: Children;
   readonly #admission: Admission;
@@ -127,16 +131,20 @@ export class Runner {
       this.#admitNext();
     });
     if (!mayRun) return null;
-    const { store, signal, onEvent = () => {} } = options;
-    const [began, overloadedMs, begun, running] = [performance.now(), this.#overloadedMs, this.#begun, this.#running];
-    try {
+    const { store, onEvent = () => {} } = options;
+    const run = async (signal: AbortSignal) => {
+      const [began, overloadedMs, begun, running] = [performance.now(), this.#overloadedMs, this.#begun, this.#running];
       const trial = await (this.#inProcess && store !== undefined
         ? runStored(spec, { ...options, store }, onEvent)
-        : this.#children.run(spec, limitOf(spec, options), options));
+        : this.#children.run(spec, limitOf(spec, options), { ...options, signal }));
       const isContradiction = trial.outcome === 'violation' && trial.doubt === undefined;
-      if ((signal?.aborted || this.#isClosed) && store === undefined && !isContradiction) return null;
+      if ((signal.aborted || this.#isClosed) && store === undefined && !isContradiction) return null;
       const overloaded = this.#overloadedMs - overloadedMs > OVERLOADED_SHARE * (performance.now() - began);
       return { trial: { ...trial, overloaded }, hadCompany: running > 1 || this.#begun > begun };
+    };
+    try {
+      const { signal = new AbortController().signal } = options;
+      return await (systemOf(spec).existingCluster === undefined ? run(signal) : this.inTurn(signal, run));
     } finally {
       this.#running--;
       // The caller first gets the chance to stop other trials, or to ask for a more urgent one.

@@ -105,5 +105,8 @@ function hunt(sender: Sender, item: HuntItem, options: ItemOptions & Defined, co
     };
     return { ...remote, run };
   };
-  return withRunner({}, (runner) => doItem(item, { ...options, runner, hunters }));
+  return withRunner({}, (runner) => {
+    runner.inTurn = sender.inTurn;
+    return doItem(item, { ...options, runner, hunters });
+  });
 }

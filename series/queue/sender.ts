@@ -10,10 +10,12 @@ import { plural } from '../../reports/wording.ts';
 import { inTime } from '../../runtime/in-time.ts';
 import { messageOf } from '../../runtime/user-answers.ts';
 import type { GivenFile } from '../../trial/spec/definitions.ts';
+import type { InTurn } from '../runner.ts';
 import type { JobSignals } from '../series.ts';
 import { type Answer, BEAT_MS, Board, PREFIX } from './board.ts';
 import { type Connection, connectQueue, LIMITS, type QueueOptions } from './connection.ts';
 import { ownIdentity } from './identity.ts';
+import { withLease } from './lease.ts';
 import { encode } from './payload.ts';
 
 export interface SenderOptions extends QueueOptions {
@@ -107,6 +109,13 @@ export class Sender {
       if (this.#isExclusive) setImmediate(() => this.#checkAll().catch((error) => this.#failAll(error)));
     });
   }
+
+  /** For this machine's own trials on an existing cluster, such as those of shrinking. */
+  readonly inTurn: InTurn = (signal, run) =>
+    withLease(this.#connection.redis, this.#options, signal, run).catch((error) => {
+      if (signal.aborted) return null;
+      throw error;
+    });
 
   /** Stops the workers. The results so far stay in Redis. */
   async withdraw(): Promise<void> {

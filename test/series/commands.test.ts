@@ -13,7 +13,7 @@ import { COMMAND } from '../cli/command.ts';
 
 const machine = vi.hoisted(() => ({ isOverloaded: false, limitMs: 600_000 }));
 
-vi.mock('../../series/pool/machine-load.ts', async (original) => ({
+vi.mock('../../series/machine-load.ts', async (original) => ({
   ...(await original<object>()),
   watchLoad(take: (sample: object) => void) {
     const timer = setInterval(

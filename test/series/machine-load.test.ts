@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { Admission, type LoadSample, watchLoad } from '../../series/pool/machine-load.ts';
+import { Admission, type LoadSample, watchLoad } from '../../series/machine-load.ts';
 
 const machine = vi.hoisted(() => ({ files: {} as Record<string, string> }));
 vi.mock('node:fs', () => ({

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Verdict } from '../../checker/verdict.ts';
+import { Admission } from '../../series/machine-load.ts';
 import { isDoubtful, settled } from '../../series/overload.ts';
-import { Admission } from '../../series/pool/machine-load.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import { summaryOf } from '../../series/summary.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
