@@ -66,12 +66,13 @@ export class Children {
     if (isFresh && isSound && trials < TRIALS_MAX) this.#idle.push(child);
     else await child.close().then(() => this.#trials.delete(child));
 
+    const why = signal?.aborted ? 'it was told to end' : `its time of ${Math.round(limitMs / 1000)} s was over`;
     if (end.result !== undefined) {
       if ('refusal' in end.result) throw new InputError(end.result.refusal);
-      return end.result;
+      const isOverdue = !signal?.aborted && end.result.reasons[0]?.code === 'interrupted';
+      return isOverdue ? { ...end.result, summary: `the trial was stopped: ${why}` } : end.result;
     }
     if (store === undefined) await rm(directory, { recursive: true, force: true, maxRetries: 5 }).catch(() => {});
-    const why = signal?.aborted ? 'it was told to end' : `its time of ${Math.round(limitMs / 1000)} s was over`;
     const reason = end.wasKilled
       ? because('item-hung', { why })
       : because('item-exited', { name: end.how, cause: end.words.slice(-1500) });

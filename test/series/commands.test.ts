@@ -37,7 +37,7 @@ const TIME = ['--time', '1s'];
 const COMMANDS: { readonly [name: string]: (system: string, folder: string) => string[] } = {
   run: (system) => ['run', '--system', system, ...TIME],
   hunt: (system) => ['hunt', '--system', system, '--workload', 'register', '--seeds', '2', '--from', '2', ...TIME],
-  shrink: (system) => ['shrink', 'latest', '--system', system, '--budget', '15s'],
+  shrink: (system) => ['shrink', 'latest', '--system', system, '--budget', '6s'],
   repro: (system) => ['repro', 'latest', '--system', system, '--tries', '2'],
   corpus: (system, folder) => ['corpus', 'run', '--system', system, '--directory', join(folder, 'corpus')],
   compare: (system) => ['compare', system, system, '--workload', 'register', ...TIME],
@@ -81,10 +81,10 @@ describe.each([
   { trials: 'are vacuous', mood: 'vacuous', exitCode: 3 },
   { trials: 'are broken', mood: 'broken', exitCode: 4 },
   { trials: 'miss a deadline once under overload', mood: 'late', exitCode: 2, isOverloaded: true },
-  { trials: 'hang', mood: 'hanging', exitCode: 4, limitMs: 3000 },
+  { trials: 'hang', mood: 'hanging', exitCode: 4, limitMs: 100 },
 ])('trials that $trials', ({ mood, exitCode, isOverloaded = false, limitMs = 600_000 }) => {
   beforeAll(() => void Object.assign(machine, { isOverloaded, limitMs }));
-  // `run` keeps its trial in its own process, so only Ctrl-C ends a client that loops.
+  // `run` keeps its trial in its own process, so only Ctrl-C ends a system file that loops.
   const names = Object.keys(COMMANDS).filter((name) => name !== 'run' || mood !== 'hanging');
 
   it.concurrent.for(names)('%s', async (name, { expect }) => {
@@ -100,11 +100,11 @@ describe.each([
   });
 });
 
-describe('Ctrl-C, even while a client loops,', () => {
+describe('Ctrl-C, even while a system file loops,', () => {
   it.concurrent.for(Object.keys(COMMANDS))('ends %s', async (name, { expect }) => {
     const { folder, words } = caseOf(name, 'hanging', 'interrupted');
     const command = spawn(process.execPath, [COMMAND, ...words], { stdio: 'ignore' });
-    await expect.poll(() => existsSync(join(folder, 'began')), { timeout: 120_000 }).toBe(true);
+    await expect.poll(() => existsSync(join(folder, 'trials')), { timeout: 120_000 }).toBe(true);
     command.kill('SIGINT');
     expect(await once(command, 'exit')).toEqual([name === 'shrink' ? 1 : 130, null]);
   });

@@ -9,11 +9,8 @@ let trial;
 async function serve(act) {
   const { mood, data, isFirst } = trial;
   const calls = ++trial.calls;
+  await sleep(10);
   if (mood === 'broken') return undefined.answer;
-  if (mood === 'hanging' && calls === 20) {
-    appendFileSync(beside('began'), 'x');
-    for (;;);
-  }
   if (mood === 'late' && isFirst && calls > 30) throw new NotDone('not now');
   if (mood === 'wrong' && calls > 30) data.clear();
   if (mood === 'vacuous' && trial.open > 0) throw new NotDone('one at a time');
@@ -32,6 +29,7 @@ export default {
     appendFileSync(beside('trials'), 'x');
     const isFirst = readFileSync(beside('trials')).length === 1;
     trial = { mood: readFileSync(beside('mood'), 'utf8'), data: new Map(), calls: 0, open: 0, isFirst };
+    while (trial.mood === 'hanging');
   },
   client: () => ({
     read: (key) => serve((data) => data.get(key) ?? null),

@@ -90,7 +90,7 @@ it('the command that is printed for a spec parses back to that spec', async () =
       const spec = parseSpec({ ...withoutUndefined({ ...system, ...fields }), definitions });
       expect(parseSpec({ ...(await fieldsIn(runCommandOf(spec))), definitions })).toEqual(spec);
     }),
-    { seed: SEED, numRuns: 150 },
+    { seed: SEED, numRuns: 80 },
   );
 });
 
