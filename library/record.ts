@@ -1,11 +1,11 @@
 /** Records the calls that a user's test makes to a store, so that `check` can judge them. */
 
 import { recordedAs } from '../checker/models/mismatch.ts';
-import type { Completion, Operation } from '../history/operation.ts';
+import type { Operation } from '../history/operation.ts';
 import { inTime } from '../runtime/in-time.ts';
-import { isResponse, messageOf } from '../runtime/user-answers.ts';
-import { bodyOf, checkedResult, isNotDone, NonsenseError } from '../systems/define/user-client.ts';
-import { type Argument, copied, valueOfCall } from './recorded-arguments.ts';
+import { isResponse } from '../runtime/user-answers.ts';
+import { type CallOutcome, failedCall, NonsenseError, outcomeOfCall } from '../systems/define/call-outcome.ts';
+import { type Argument, copied, keyOf, refuseKey, valueOfCall } from './recorded-arguments.ts';
 
 export interface RecordOptions {
   /** Set to false if operations have no key, as on a single queue. All arguments then form the value. Default: true. */
@@ -19,7 +19,9 @@ const HOUSEKEEPING = /^(?:(?:dis|re)?connect|close|quit|end|destroy|dispose|init
 /** How long `check` waits for calls that have no answer yet. */
 const SETTLE_MS = 1000;
 
-interface Call extends Omit<Operation, 'index' | 'value' | 'node'> {
+interface Call extends Omit<Operation, 'index' | 'key' | 'value' | 'node'> {
+  /** Undefined if the key cannot be recorded. */
+  readonly key: string | null | undefined;
   readonly values: readonly Argument[];
 }
 
@@ -58,7 +60,7 @@ export function record<C extends object>(client: C, { keys = true, operations }:
       return (...given: unknown[]): unknown => {
         const act = (): unknown => method.apply(client, given);
         if (typeof name === 'string' && (operations?.includes(name) ?? !HOUSEKEEPING.test(name)))
-          return recordCall(recording, name, keys ? String(given[0]) : null, given.slice(keys ? 1 : 0), act);
+          return recordCall(recording, name, keys ? given[0] : undefined, given.slice(keys ? 1 : 0), act);
         const result = act();
         return result instanceof Promise ? result.then(wrapped) : wrapped(result);
       };
@@ -71,7 +73,7 @@ export function record<C extends object>(client: C, { keys = true, operations }:
 function recordCall(
   recording: Recording,
   f: string,
-  key: string | null,
+  key: unknown,
   given: readonly unknown[],
   act: () => unknown,
 ): unknown {
@@ -79,7 +81,7 @@ function recordCall(
   const call: Call = {
     process,
     f,
-    key,
+    key: keyOf(key),
     values: given.map(copied),
     outcome: 'info',
     result: null,
@@ -88,36 +90,30 @@ function recordCall(
     completedAt: null,
   };
   recording.calls.push(call);
-  const end = (at: number, answer: Completion): void => {
+  const end = (at: number, answer: CallOutcome): void => {
+    if (answer.thrown instanceof NonsenseError) recording.nonsense ??= answer.thrown;
     const completedAt = Math.max(at, call.invokedAt);
     Object.assign(call, recordedAs(f, answer), { completedAt });
     // Never reuse a process whose operation may still take effect.
     if (call.outcome !== 'info') recording.idle.push({ process, since: completedAt });
   };
-  const failed = (at: number, error: unknown): void => {
-    if (error instanceof NonsenseError) recording.nonsense ??= error;
-    end(at, { outcome: isNotDone(error) ? 'fail' : 'info', result: null, error: messageOf(error) });
-  };
+  const failed = (error: unknown): void => end(now(), failedCall(error));
   const answered = async (value: unknown): Promise<void> => {
     const at = now();
-    try {
-      // A response is cloned, so that the test can still read its body.
-      const result = checkedResult(f, isResponse(value) ? await bodyOf(value.clone()) : value);
-      end(at, { outcome: 'ok', result, error: null });
-    } catch (error) {
-      failed(at, error);
-    }
+    // A response is cloned, so that the test can still read its body.
+    const outcome = outcomeOfCall(f, isResponse(value) ? value.clone() : value);
+    end(at, outcome instanceof Promise ? await outcome : outcome);
   };
   let answer: unknown;
   try {
     answer = act();
   } catch (error) {
-    failed(now(), error);
+    failed(error);
     throw error;
   }
   // Record the answer before the test can change it. Some drivers run a query anew for each `then`, so call it only once.
   const promise = typeof (answer as PromiseLike<unknown> | null)?.then === 'function' ? Promise.resolve(answer) : null;
-  const told = promise?.then(answered, (error: unknown) => failed(now(), error)) ?? answered(answer);
+  const told = (promise?.then(answered, failed) ?? answered(answer)).catch(failed);
   recording.pending.add(told);
   void told.then(() => recording.pending.delete(told));
   return promise ?? answer;
@@ -138,9 +134,10 @@ export async function recordedOperations(clients: readonly object[], isOwnModel:
   return joined
     .flatMap(({ calls }, at) => calls.map((call) => ({ ...call, process: call.process * joined.length + at })))
     .sort((a, b) => a.invokedAt - b.invokedAt)
-    .map(({ values, invokedAt, completedAt, ...call }, index) => ({
+    .map(({ key, values, invokedAt, completedAt, ...call }, index) => ({
       index,
       ...call,
+      key: key === undefined ? refuseKey(call.f) : key,
       value: valueOfCall(call.f, values, isOwnModel),
       invokedAt: invokedAt - start,
       completedAt: completedAt === null ? null : completedAt - start,

@@ -1,5 +1,6 @@
-/** Turns the arguments of a recorded call, after its key, into the operation's value. */
+/** Turns the arguments of a recorded call into the operation's key and value. */
 
+import { isUtf8 } from 'node:buffer';
 import type { Json } from '../history/operation.ts';
 import { hasRole } from '../history/operation-names.ts';
 
@@ -11,6 +12,41 @@ export interface Argument {
 
 const takesAtMostOne = hasRole('puts', 'asks', 'counts');
 const takesNone = hasRole('reads', 'takes');
+
+/**
+ * The text that stands for a key: null if there is no key, and undefined if different keys would look the same. Keys count by value, as
+ * most stores see them, so 1, 1n, "1" and a Buffer that holds "1" are one key.
+ */
+export function keyOf(key: unknown): string | null | undefined {
+  try {
+    if (key === undefined) return null;
+    const plain = plainKey(key);
+    return typeof plain === 'object' ? JSON.stringify(plain) : String(plain);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Throws for a function, a symbol, a cycle, and an instance that shows nothing of its contents, such as a Map. */
+function plainKey(key: unknown): Json {
+  if (typeof key === 'string' || typeof key === 'boolean' || Number.isFinite(key)) return key as Json;
+  if (typeof key === 'function' || typeof key === 'symbol') throw new TypeError();
+  if (typeof key !== 'object' || key === null) return key === null ? null : String(key);
+  if (key instanceof Uint8Array) return isUtf8(key) ? Buffer.from(key).toString() : { bytes: [...key] };
+  if (key instanceof Date) return key.toJSON();
+  if (Array.isArray(key)) return key.map(plainKey);
+  // A class with a text of its own, such as URL or ObjectId.
+  if (typeof key.toString === 'function' && String(key) !== Object.prototype.toString.call(key)) return String(key);
+  const fields = Object.entries(key).sort(([a], [b]) => (a < b ? -1 : 1));
+  if (fields.length === 0 && (key.constructor?.name ?? 'Object') !== 'Object') throw new TypeError();
+  return Object.fromEntries(fields.flatMap(([name, part]) => (part === undefined ? [] : [[name, plainKey(part)]])));
+}
+
+export function refuseKey(f: string): never {
+  throw new TypeError(
+    `${f} was called with a key that cannot be recorded: use a string, a number, bytes, a list or a plain object`,
+  );
+}
 
 export function copied(argument: unknown): Argument {
   const type = typeof argument;

@@ -9,9 +9,9 @@ import { placeIn } from '../../runtime/user-file.ts';
 import { below, draws } from '../../seed/draw.ts';
 import type { Effect, OwnFaults } from '../../world/machines.ts';
 import type { Evidence, World, WorldObserver } from '../../world/world.ts';
+import { bodyOf, isNotDone } from './call-outcome.ts';
 import { isMistake } from './client-mistakes.ts';
 import type { Cluster, FaultAccess, Node, OwnFault, System } from './system.ts';
-import { bodyOf, isNotDone } from './user-client.ts';
 
 const STEP_MS = 60_000;
 /** Another fault may keep a heal from working for a while. */

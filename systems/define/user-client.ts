@@ -2,11 +2,12 @@
 
 import type { Invocation, Json } from '../../history/operation.ts';
 import { findsSomething } from '../../history/operation-names.ts';
-import { because, type Reason, ReasonError } from '../../history/reasons/reason.ts';
-import { isResponse, messageOf } from '../../runtime/user-answers.ts';
+import { because, type Reason } from '../../history/reasons/reason.ts';
+import { messageOf } from '../../runtime/user-answers.ts';
 import { placeIn } from '../../runtime/user-file.ts';
 import type { Clock, NodeId } from '../../world/world.ts';
 import type { Answer, Connection } from '../running-system.ts';
+import { type CallOutcome, failedCall, jsonOf, NonsenseError, outcomeOfCall } from './call-outcome.ts';
 import { isMistake, watchingFetch } from './client-mistakes.ts';
 import type { Client, TransactionStep } from './system.ts';
 
@@ -14,11 +15,6 @@ type Outcome = Omit<Answer, 'node'>;
 
 /** A client that has refused this many operations in a row may have lost its connection, so it is replaced. */
 const REFUSALS_MAX = 10;
-
-/** A client returned an invalid result: a mistake in the system file, not in the system. */
-export class NonsenseError extends ReasonError {
-  override readonly name = 'NonsenseError';
-}
 
 /** Names of the operations that a client can do. */
 export function operationsOf(client: Client): ReadonlySet<string> {
@@ -80,18 +76,11 @@ export class UserConnection implements Connection {
       const answered = answerOf(connected.value, operation, this.#prefix);
       this.#withinTime(answered, deadline - this.#clock.now(), (settled) => {
         if (settled === null) return tell({ outcome: 'info', result: null, error: 'timeout: no answer' });
-        if ('value' in settled) return tell({ outcome: 'ok', ...settled.value, error: null });
-        const { error } = settled;
-        if (error instanceof NonsenseError) this.#onNonsense(error.reason);
-        if (isNotDone(error)) return tell({ outcome: 'fail', result: null, error: messageOf(error) });
-        const place = placeIn(error, this.#folder) ?? undefined;
-        tell({
-          outcome: 'info',
-          result: null,
-          error: messageOf(error),
-          place,
-          ...(isMistake(error) && { isMistake: true }),
-        });
+        const { thrown, ...outcome } = 'value' in settled ? settled.value : failedCall(settled.error);
+        if (thrown instanceof NonsenseError) this.#onNonsense(thrown.reason);
+        if (outcome.outcome !== 'info') return tell(outcome);
+        const place = placeIn(thrown, this.#folder) ?? undefined;
+        tell({ ...outcome, place, ...(isMistake(thrown) && { isMistake: true }) });
       });
     });
   }
@@ -136,12 +125,8 @@ export class UserConnection implements Connection {
   }
 }
 
-/** Calls the client's method and returns its result as JSON. Rejects if the method throws. */
-async function answerOf(
-  client: Client,
-  { f, key, value }: Invocation,
-  prefix: string,
-): Promise<Pick<Answer, 'result' | 'nullFor'>> {
+/** Calls the client's method. Rejects if the method throws. */
+async function answerOf(client: Client, { f, key, value }: Invocation, prefix: string): Promise<CallOutcome> {
   const method = client[f] as ((...given: unknown[]) => unknown) | undefined;
   if (typeof method !== 'function') throw new NonsenseError(because('method-missing', { name: f }));
   const renames = f === 'txn' && prefix !== '';
@@ -149,69 +134,12 @@ async function answerOf(
   const given = renames ? renamed(value, (step) => prefix + step) : jsonOf(value, 'the workload');
   const values = f === 'cas' && Array.isArray(given) ? given : given === null ? [] : [given];
   const call = (): unknown => method.apply(client, key === null ? values : [prefix + key, ...values]);
-  const answer = await watchingFetch(call, findsSomething(f));
-  if (isResponse(answer) && answer.status === 404 && findsSomething(f)) {
-    await answer.text();
-    return { result: null, nullFor: 'HTTP 404' };
-  }
-  const result = checkedResult(f, isResponse(answer) ? await bodyOf(answer) : answer);
-  if (answer === undefined && findsSomething(f)) return { result, nullFor: 'undefined' };
-  return { result: renames ? renamed(result, (step) => step.slice(prefix.length)) : result };
+  const answer = await outcomeOfCall(f, await watchingFetch(call, findsSomething(f)));
+  if (!renames || answer.outcome !== 'ok') return answer;
+  return { ...answer, result: renamed(answer.result, (step) => step.slice(prefix.length)) };
 }
 
 /** Renames the keys in a transaction's steps. */
 function renamed(steps: Json, rename: (key: string) => string): Json {
   return (steps as readonly TransactionStep[]).map(([f, key, value]) => [f, rename(key), value]);
-}
-
-/** Converts a client method's return value to its recorded form. Throws NonsenseError if the value cannot be recorded. */
-export function checkedResult(f: string, answer: unknown): Json {
-  const result = jsonOf(answer, `client.${f}`);
-  if (f === 'cas' && typeof result !== 'boolean')
-    throw new NonsenseError(because('cas-not-boolean', { answer: shown(result) }));
-  return result;
-}
-
-export async function bodyOf(response: Response): Promise<Json> {
-  const text = await response.text();
-  if (!response.ok) throw new Error(`HTTP ${response.status}: ${text.slice(0, 200)}`);
-  if (text === '') return null;
-  try {
-    return JSON.parse(text) as Json;
-  } catch {
-    return text;
-  }
-}
-
-/** Checks the name, because a system file may use its own copy of Ordeal. */
-export function isNotDone(error: unknown): boolean {
-  return error instanceof Error && error.name === 'NotDone';
-}
-
-/** Throws NonsenseError for a value that JSON cannot represent, since it would be recorded as something else. */
-function jsonOf(value: unknown, source: string): Json {
-  switch (typeof value) {
-    case 'undefined':
-      return null;
-    case 'string':
-    case 'boolean':
-      return value;
-    case 'number':
-      if (Number.isFinite(value)) return value;
-      break;
-    case 'object': {
-      if (value === null) return null;
-      if (Array.isArray(value)) return value.map((item) => jsonOf(item, source));
-      const prototype: unknown = Object.getPrototypeOf(value);
-      if (prototype === Object.prototype || prototype === null)
-        return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, jsonOf(item, source)]));
-    }
-  }
-  throw new NonsenseError(because('answer-not-json', { name: source, answer: shown(value) }));
-}
-
-function shown(value: unknown): string {
-  if (typeof value === 'object' && value !== null && !Array.isArray(value))
-    return `an object of the class ${value.constructor?.name ?? 'Object'}`;
-  return typeof value === 'bigint' ? `the bigint ${value}` : typeof value === 'function' ? 'a function' : String(value);
 }

@@ -1,0 +1,92 @@
+/** Turns what a user's client returned or threw into an outcome. System files and `record()` both use it. */
+
+import type { Completion, Json } from '../../history/operation.ts';
+import { findsSomething } from '../../history/operation-names.ts';
+import { because, ReasonError } from '../../history/reasons/reason.ts';
+import { isResponse, messageOf } from '../../runtime/user-answers.ts';
+import type { Answer } from '../running-system.ts';
+
+/** A client returned an invalid result: a mistake in the user's code, not in the system. */
+export class NonsenseError extends ReasonError {
+  override readonly name = 'NonsenseError';
+}
+
+export interface CallOutcome extends Completion, Pick<Answer, 'nullFor'> {
+  readonly thrown?: unknown;
+}
+
+/** Never throws. Only the body of an HTTP response is awaited; any other answer is copied at once, before its owner can change it. */
+export function outcomeOfCall(f: string, answer: unknown): CallOutcome | Promise<CallOutcome> {
+  return isResponse(answer) ? responded(f, answer).catch(failedCall) : returned(f, answer);
+}
+
+/** A call that threw may still have taken effect, unless it threw NotDone. */
+export function failedCall(thrown: unknown): CallOutcome {
+  return { outcome: isNotDone(thrown) ? 'fail' : 'info', result: null, error: messageOf(thrown), thrown };
+}
+
+async function responded(f: string, response: Response): Promise<CallOutcome> {
+  if (response.status !== 404 || !findsSomething(f)) return returned(f, await bodyOf(response));
+  await response.text();
+  return { outcome: 'ok', result: null, error: null, nullFor: 'HTTP 404' };
+}
+
+function returned(f: string, value: unknown): CallOutcome {
+  try {
+    const result = jsonOf(value, `client.${f}`);
+    if (f === 'cas' && typeof result !== 'boolean')
+      throw new NonsenseError(because('cas-not-boolean', { answer: shown(result) }));
+    return {
+      outcome: 'ok',
+      result,
+      error: null,
+      ...(value === undefined && findsSomething(f) && { nullFor: 'undefined' }),
+    };
+  } catch (error) {
+    return failedCall(error);
+  }
+}
+
+export async function bodyOf(response: Response): Promise<Json> {
+  const text = await response.text();
+  if (!response.ok) throw new Error(`HTTP ${response.status}: ${text.slice(0, 200)}`);
+  if (text === '') return null;
+  try {
+    return JSON.parse(text) as Json;
+  } catch {
+    return text;
+  }
+}
+
+/** Checks the name, because a system file may use its own copy of Ordeal. */
+export function isNotDone(error: unknown): boolean {
+  return error instanceof Error && error.name === 'NotDone';
+}
+
+/** Throws NonsenseError for a value that JSON cannot represent, since it would be recorded as something else. */
+export function jsonOf(value: unknown, source: string): Json {
+  switch (typeof value) {
+    case 'undefined':
+      return null;
+    case 'string':
+    case 'boolean':
+      return value;
+    case 'number':
+      if (Number.isFinite(value)) return value;
+      break;
+    case 'object': {
+      if (value === null) return null;
+      if (Array.isArray(value)) return value.map((item) => jsonOf(item, source));
+      const prototype: unknown = Object.getPrototypeOf(value);
+      if (prototype === Object.prototype || prototype === null)
+        return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, jsonOf(item, source)]));
+    }
+  }
+  throw new NonsenseError(because('answer-not-json', { name: source, answer: shown(value) }));
+}
+
+function shown(value: unknown): string {
+  if (typeof value === 'object' && value !== null && !Array.isArray(value))
+    return `an object of the class ${value.constructor?.name ?? 'Object'}`;
+  return typeof value === 'bigint' ? `the bigint ${value}` : typeof value === 'function' ? 'a function' : String(value);
+}
