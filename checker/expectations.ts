@@ -39,7 +39,7 @@ const SYNONYMS: ReadonlyMap<string, Expectation> = new Map([
   ['causal-cerone', 'causal'],
 ]);
 
-const EXPECTATIONS = [
+export const EXPECTATIONS = [
   'linearizable',
   ...WEAKER_PROMISES,
   ...LEVEL_NAMES,

@@ -4,6 +4,7 @@ import type { Expectation } from './expectations.ts';
 import type { OwnModel } from './models/own-model.ts';
 import type { Value } from './porcupine-ts/src/model.ts';
 import type { CheckOptions } from './porcupine-ts/src/outcome.ts';
+import type { Judging } from './verdict.ts';
 
 export const DEFAULT_TIME_MS = 60_000;
 
@@ -31,8 +32,18 @@ export interface JudgeOptions {
   readonly negativeBalances?: true;
   /** What the system promises. Default: linearizability, or strict serializability for transactions. */
   readonly expect?: readonly Expectation[];
+  /** The project's promise. It applies without `expect`, and only if the model can decide it. */
+  readonly usualExpect?: readonly Expectation[];
   /** For list transactions: report long forks and write skews even if another anomaly already violates their levels. */
   readonly everyKind?: boolean;
   readonly signal?: AbortSignal;
   readonly onProgress?: NonNullable<CheckOptions['onProgress']>;
+}
+
+/** What a verdict keeps of the options that it was reached with. */
+export function judgingIn({ model = 'auto', ...options }: JudgeOptions): Judging {
+  const { expect, initial, initialOfFormat, nilReads, total, negativeBalances, timeMs, memoryBytes } = options;
+  const named = typeof model === 'string' ? { model } : { model: model.name, workload: model.workload };
+  const all = { ...named, expect, initial, initialOfFormat, nilReads, total, negativeBalances, timeMs, memoryBytes };
+  return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined)) as Judging;
 }

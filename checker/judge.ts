@@ -2,43 +2,52 @@
 
 import type { Json, Operation } from '../history/operation.ts';
 import { isWeakerPromise, type RegisterPromise } from './expectations.ts';
-import { DEFAULT_TIME_MS, type JudgeOptions } from './judge-options.ts';
+import { DEFAULT_TIME_MS, type JudgeOptions, judgingIn } from './judge-options.ts';
 import { judgeLinearizable, NIL_IS_ANY, tellsSomething, toCheck, withReason } from './linearizability.ts';
 import { initialFor } from './models/first-values.ts';
 import { type HistoryModel, ModelError } from './models/history-model.ts';
-import { nameOfModel } from './models/own-model.ts';
 import { anyModelFor } from './models/registry.ts';
-import { unusedSetting } from './models/settings.ts';
+import { unusedSetting, withUsualExpect } from './models/settings.ts';
 import { verdictOfFindings, type WholeModel } from './models/whole/whole-model.ts';
 import { HistoryError } from './porcupine-ts/src/operation.ts';
-import { validateForModel } from './porcupine-ts/src/validate-operation.ts';
 import { untestedPromises, weakerPromises } from './sessions/promises.ts';
-import { countHistory, type HistoryCounts } from './statistics.ts';
+import { countHistory } from './statistics.ts';
 import type { Verdict } from './verdict.ts';
 
 /** Judges a history. An invalid history never throws: its verdict is `broken`, with the reason. */
-export async function judge(operations: readonly Operation[], options: JudgeOptions = {}): Promise<Verdict> {
+export async function judge(operations: readonly Operation[], asked: JudgeOptions = {}): Promise<Verdict> {
+  const found = verdictOrObjection(operations, asked);
+  if (!(found instanceof Error)) return found;
+  const judging = judgingIn(asked);
+  const statistics = { ...countHistory(operations), concurrencyMax: 0, steps: 0, ms: 0 };
+  const nothing = { anomalies: [], keys: [], statistics };
+  return { outcome: 'broken', valid: 'unknown', model: judging.model, judging, reasons: [found.message], ...nothing };
+}
+
+/** Returns an error if the history makes no sense under its model. The error has the index of the operation at fault, if there is one. */
+export function verdictOrObjection(
+  operations: readonly Operation[],
+  asked: JudgeOptions = {},
+): Verdict | ModelError | HistoryError {
   const started = performance.now();
   try {
-    const model = chosenModel(operations, options);
-    return 'judge' in model ? judgeWhole(model, operations, options) : judgeObject(model, operations, options, started);
+    const model = anyModelFor(asked.model ?? 'auto', operations);
+    // An empty history does not show which model is meant.
+    const options = operations.length === 0 ? asked : settledFor(model, asked);
+    const verdict =
+      'judge' in model ? judgeWhole(model, operations, options) : judgeObject(model, operations, options, started);
+    return { ...verdict, judging: judgingIn(options) };
   } catch (error) {
-    if (!(error instanceof ModelError) && !(error instanceof HistoryError)) throw error;
-    return brokenVerdict(
-      countHistory(operations),
-      nameOfModel(options.model),
-      error.message,
-      performance.now() - started,
-    );
+    if (error instanceof ModelError || error instanceof HistoryError) return error;
+    throw error;
   }
 }
 
-function chosenModel(operations: readonly Operation[], options: JudgeOptions): HistoryModel | WholeModel {
-  const model = anyModelFor(options.model ?? 'auto', operations);
-  // An empty history does not show which model is meant.
-  const unused = operations.length === 0 ? null : unusedSetting(model, options);
+/** Names the model that was detected, and the promise that applies. Throws ModelError for a setting that the model would ignore. */
+function settledFor(model: HistoryModel | WholeModel, asked: JudgeOptions): JudgeOptions {
+  const unused = unusedSetting(model, asked);
   if (unused !== null) throw new ModelError(unused);
-  return model;
+  return { ...withUsualExpect(model, asked), ...(typeof asked.model !== 'object' && { model: model.name }) };
 }
 
 function judgeWhole(model: WholeModel, operations: readonly Operation[], options: JudgeOptions): Verdict {
@@ -85,41 +94,4 @@ function judgeObject(
     started,
   );
   return { ...undecided, promises: { expected: expect, holds: [], broken: [], stalest: null } };
-}
-
-export interface Objection {
-  /** A message for the author of the history. */
-  readonly text: string;
-  /** The index of the offending operation, or null if no single operation is at fault. */
-  readonly operation: number | null;
-}
-
-/** Why a history makes no sense under its model; null if it does. */
-export function objectionTo(operations: readonly Operation[], options: JudgeOptions = {}): Objection | null {
-  try {
-    const model = chosenModel(operations, options);
-    if ('judge' in model) {
-      judgeWhole(model, operations, options);
-      return null;
-    }
-    const judged = options.nilReads === 'any' ? operations.filter(tellsSomething) : operations;
-    validateForModel(model.checked(initialFor(model, operations, options.initial).initial), toCheck(judged, model));
-    return null;
-  } catch (error) {
-    if (error instanceof ModelError || error instanceof HistoryError)
-      return { text: error.message, operation: error.operation };
-    throw error;
-  }
-}
-
-function brokenVerdict(counts: HistoryCounts, model: string, reason: string, ms: number): Verdict {
-  return {
-    outcome: 'broken',
-    valid: 'unknown',
-    model,
-    reasons: [reason],
-    anomalies: [],
-    keys: [],
-    statistics: { ...counts, concurrencyMax: 0, steps: 0, ms: Math.round(ms) },
-  };
 }

@@ -1,16 +1,9 @@
 /** Statistics of a history, for the verdict and for deciding whether the history is vacuous. */
 
 import type { Operation } from '../history/operation.ts';
+import type { CheckStatistics } from './verdict.ts';
 
-export interface HistoryCounts {
-  readonly operations: number;
-  readonly ok: number;
-  readonly fail: number;
-  readonly info: number;
-  readonly keys: number;
-  /** Pairs of concurrent ok operations on the same key. */
-  readonly overlappingPairs: number;
-}
+export type HistoryCounts = Omit<CheckStatistics, 'concurrencyMax' | 'steps' | 'ms'>;
 
 export function countHistory(operations: readonly Operation[]): HistoryCounts {
   let [ok, fail] = [0, 0];

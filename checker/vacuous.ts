@@ -6,13 +6,13 @@
 import { commonError } from '../history/common-error.ts';
 import type { Json, Operation } from '../history/operation.ts';
 import { dependsOnState, observes } from '../history/operation-names.ts';
-import { because, type Reason } from '../history/reasons/reason.ts';
+import { because, type Reason, reasoned, reasonsOf } from '../history/reasons/reason.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import type { HistoryModel } from './models/history-model.ts';
 import { withResult } from './models/history-model.ts';
 import type { OwnModel } from './models/own-model.ts';
 import { anyModelFor } from './models/registry.ts';
-import type { CheckStatistics } from './verdict.ts';
+import type { CheckStatistics, Verdict } from './verdict.ts';
 
 /** A trial needs this many successful operations to say anything about a cluster. */
 export const OK_MIN = 20;
@@ -67,9 +67,20 @@ export function neverDoneReasons(operations: readonly Operation[], kindOf: (one:
 }
 
 /**
- * Explains why a passing third-party history proves nothing. One response that could have been wrong is enough to avoid this verdict. The
- * bar is lower than for a trial, because we do not know how the history was produced.
+ * Makes the pass of a history without a trial vacuous if it proves nothing. One response that could have been wrong is enough for a pass.
+ * The bar is lower than for a trial, because we do not know how the history was produced.
  */
+export function unlessVacuous(
+  verdict: Verdict,
+  operations: readonly Operation[],
+  model: string | OwnModel = 'auto',
+): Verdict {
+  const reasons = verdict.outcome === 'pass' ? vacuousHistoryReasons(operations, model) : [];
+  return reasons.length === 0
+    ? verdict
+    : { ...verdict, outcome: 'vacuous', ...reasoned([...reasons, ...reasonsOf(verdict)]) };
+}
+
 export function vacuousHistoryReasons(operations: readonly Operation[], model?: string | OwnModel): Reason[] {
   if (operations.length === 0) return [because('history-empty')];
   // A model that judges a history as a whole says itself when nothing was tested, unless it is about isolation levels.

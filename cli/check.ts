@@ -1,14 +1,12 @@
 /** `ordeal check`: judge histories recorded elsewhere. */
 
-import { existsSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { Command, Option } from 'commander';
 import { checkedFileJson, checkFiles } from '../checker/files/check-files.ts';
 import type { CheckedFile } from '../checker/files/checked-file.ts';
 import { decimalOf } from '../checker/models/decimals.ts';
-import type { OwnModel } from '../checker/models/own-model.ts';
-import { anyModelFor, MODEL_NAMES, OFFERED_MODELS } from '../checker/models/registry.ts';
-import { unusedSetting } from '../checker/models/settings.ts';
+import { OFFERED_MODELS } from '../checker/models/registry.ts';
 import { STANDARD_INPUT } from '../history/files/history-files.ts';
 import { HistoryError } from '../history/formats/format.ts';
 import { FORMATS } from '../history/formats/registry.ts';
@@ -21,29 +19,23 @@ import { type Provenance, type TrialData, trialOfHistory } from '../reports/tria
 import { capital, clientName } from '../reports/wording.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { CHECK_MEMORY_MB, CHECK_TIME_MS, checkCommandLine } from '../trial/imported/check-command-line.ts';
-import { saidOf } from '../trial/imported/history-reading.ts';
 import { InputError, unknownName } from '../trial/input-error.ts';
-import { CONFIG_FILE, projectRoot } from '../trial/project/root.ts';
-import { expectationsIn } from '../trial/spec/expect.ts';
-import { isFileName } from '../trial/spec/file-name.ts';
 import { unwritable, writeWhole } from '../trial/write-file.ts';
 import { appendingFlag, columnsFlag, jsonFlag, positiveDurationFlag, positiveFlag } from './flags.ts';
+import { type JudgeFlags, judgingFor, withJudgeFlags } from './judge-flags.ts';
 import { complain, print, printJson, say } from './print.ts';
 
-interface CheckFlags {
-  readonly model: string;
+interface CheckFlags extends JudgeFlags {
   readonly format: string;
   readonly time: number;
   readonly memory: number;
   readonly report?: string;
   readonly json?: boolean;
-  readonly initial?: Json;
+  readonly initial?: { readonly value: Json };
   readonly nilReads?: 'value' | 'any';
   readonly tuples?: boolean;
   readonly columns?: string;
-  readonly expect?: string;
   readonly consistencyModels?: string;
-  readonly workload?: string;
   readonly total?: string;
   readonly negativeBalances?: true;
   readonly join?: true;
@@ -69,16 +61,9 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
   const models = OFFERED_MODELS.map(
     ({ name, summary, conventions }) => `  ${name.padEnd(15)} ${summary}\n${' '.repeat(18)}${conventions}`,
   ).join('\n');
-  return new Command('check')
+  return withJudgeFlags(new Command('check'))
     .description('judge histories that were recorded elsewhere: Jepsen, Knossos, Porcupine, or our own NDJSON')
     .argument('<file...>', 'files or folders; - is standard input')
-    .option('--model <name>', 'model to check against: a name, or a file of your own', 'auto')
-    .addOption(
-      new Option(
-        '--workload <name>',
-        'judge as a trial of this workload would: a name, or a file of your own',
-      ).conflicts('model'),
-    )
     .option('--join', 'judge all files together as one run; their times must come from one clock')
     .option(
       '--initial <json>',
@@ -105,11 +90,6 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
     )
     .option('--tuples', "values are [key value] tuples of Jepsen's independent tests (default: auto-detect)")
     .option('--no-tuples', 'never read values as [key value] tuples')
-    .option(
-      '--expect <level>',
-      'promise required to pass. For transactions, an isolation level such as read-committed (default: strict-serializable); for registers, sequential, read-your-writes or monotonic-reads (default: linearizable)',
-      appendingFlag,
-    )
     .option('--consistency-models <levels>', 'like --expect, as in elle-cli: levels separated by commas', appendingFlag)
     .addOption(
       new Option(
@@ -126,68 +106,41 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
       'after',
       `\nFormats (recognised from the content):\n${formats}\n\nModels (operation → result):\n${models}\n${EXAMPLES}`,
     )
-    .action(
-      async (files: string[], { initial, ...flags }: CheckFlags & { initial?: { value: Json } }, command: Command) =>
-        finished(
-          await check({
-            ...flags,
-            ...(await projectModel(command)),
-            files,
-            ...(initial === undefined ? {} : { initial: initial.value }),
-          }),
-        ),
-    );
-}
-
-/** The project's model or workload file judges, unless a flag says otherwise. */
-async function projectModel(command: Command): Promise<{ model?: string; workload?: string }> {
-  const isChosen = ['model', 'workload'].some((flag) => command.getOptionValueSource(flag) === 'cli');
-  if (isChosen || !existsSync(join(projectRoot(), CONFIG_FILE))) return {};
-  const { openProject } = await import('../trial/project/project.ts');
-  const { model, workload = '' } = openProject().config;
-  return model !== undefined ? { model } : isFileName(workload) ? { workload } : {};
-}
-
-/** Users' files and workloads are imported only when needed: that loads every system and schema, which takes longer than most checks. */
-async function chosenModel({ model, workload }: CheckFlags): Promise<string | OwnModel> {
-  const models = ['auto', ...MODEL_NAMES];
-  if (workload === undefined && !isFileName(model)) {
-    if (!models.includes(model)) throw new InputError(unknownName('model', model, models));
-    return model;
-  }
-  const { loadTarget, respelled } = await import('../trial/project/project.ts');
-  const { modelOf } = await import('../trial/spec/definitions.ts');
-  const named = respelled(workload === undefined ? { model } : { workload }, '.');
-  return modelOf({ ...named, definitions: await loadTarget(named) });
+    .action(async (files: string[], flags: CheckFlags) => finished(await check({ ...flags, files })));
 }
 
 async function check(flags: CheckFlags): Promise<number> {
-  const model = await chosenModel(flags);
+  const { model, workload, expect, consistencyModels, config, initial, time, memory, ...settings } = flags;
+  if (flags.total !== undefined && decimalOf(flags.total) === null)
+    throw new InputError(`--total must be a number, not "${flags.total}"`);
+  const { options } = await judgingFor(
+    {
+      model,
+      workload,
+      config,
+      expect: consistencyModels === undefined ? expect : appendingFlag(consistencyModels, expect),
+    },
+    { ...settings, ...(initial && { initial: initial.value }), timeMs: time, memoryBytes: memory * 1e6 },
+  );
   const formats = ['auto', ...FORMATS.map(({ name }) => name)];
   if (!formats.includes(flags.format)) throw new InputError(unknownName('format', flags.format, formats));
   if (flags.report !== undefined) makeReportDirectory(flags.report);
   const outcomes: CheckedFile['outcome'][] = [];
   const written = new Set<string>();
   const skipped: string[] = [];
-  const options = {
-    model,
-    format: flags.format,
-    timeMs: flags.time,
-    memoryBytes: flags.memory * 1e6,
-    ...saidOf(flags),
-    ...promised(flags),
-    join: flags.join === true,
-    onlyVerdict: flags.report === undefined,
-    onSkipped: (path: string, reason: string) => {
-      skipped.push(path);
-      say(`skipped ${oneLine(reason)}\n`);
-    },
+  const onSkipped = (path: string, reason: string): void => {
+    skipped.push(path);
+    say(`skipped ${oneLine(reason)}\n`);
   };
-  const unused = model === 'auto' ? null : unusedSetting(anyModelFor(model), options);
-  if (unused !== null) throw new InputError(unused);
+  const onlyVerdict = flags.report === undefined;
   const clientsByFile: string[][] = [];
   try {
-    for await (const checked of checkFiles(flags.files, options)) {
+    for await (const checked of checkFiles(flags.files, {
+      ...options,
+      join: flags.join === true,
+      onSkipped,
+      onlyVerdict,
+    })) {
       const isAlone = flags.files.length === 1 && checked.file === flags.files[0];
       if (!isAlone && checked.operations.length > 0) clientsByFile.push(clientsOf(checked));
       outcomes.push(checked.outcome);
@@ -218,17 +171,6 @@ function lookLikeOneRun(clientsByFile: readonly (readonly string[])[]): boolean 
   return clientsByFile.length > 1 && (all.length === clientsByFile.length || new Set(all).size === all.length);
 }
 
-function promised({ expect, consistencyModels, total, negativeBalances }: CheckFlags) {
-  const levels = [expect, consistencyModels].flatMap((text) => (text === undefined ? [] : expectationsIn(text)));
-  if (total !== undefined && decimalOf(total) === null)
-    throw new InputError(`--total must be a number, not "${total}"`);
-  return {
-    ...(levels.length > 0 && { expect: [...new Set(levels)] }),
-    ...(total !== undefined && { total }),
-    ...(negativeBalances && { negativeBalances }),
-  };
-}
-
 function describe(checked: CheckedFile, flags: CheckFlags): string {
   const { file, outcome, ops, ms, model, format, error, notes } = checked;
   if (error !== null) return `${outcome.padEnd(10)} ${oneLine(error)}\n`;
@@ -245,16 +187,10 @@ function describe(checked: CheckedFile, flags: CheckFlags): string {
 }
 
 function asTrial(checked: CheckedFile, flags: CheckFlags, from: Provenance): TrialData | null {
-  if (checked.verdict === null) return null;
-  const command = checkCommandLine(flags.join ? flags.files : checked.file, {
-    model: checked.model ?? 'auto',
-    format: flags.format,
-    timeMs: flags.time,
-    memoryMb: flags.memory,
-    ...saidOf(flags),
-    ...promised(flags),
-    ...(flags.workload !== undefined && { workload: flags.workload }),
-  });
+  if (checked.verdict?.judging === undefined) return null;
+  const { format, tuples, columns } = flags;
+  const how = { ...checked.verdict.judging, format, tuples, columns };
+  const command = checkCommandLine(flags.join ? flags.files : checked.file, how, flags.config);
   const expect =
     checked.outcome === 'unknown' ? 'may reach a verdict with more --time or --memory' : 'the same verdict';
   const repeat = [{ name: 'check' as const, command, expect }];

@@ -3,7 +3,7 @@
 import { InvalidArgumentError } from 'commander';
 import { parseColumns } from '../history/formats/fields.ts';
 import type { Json } from '../history/operation.ts';
-import { givenJson } from '../trial/imported/history-reading.ts';
+import { givenJson } from '../trial/imported/given-json.ts';
 import { InputError } from '../trial/input-error.ts';
 import { parseDuration } from '../trial/spec/duration.ts';
 

@@ -13,7 +13,7 @@ export function withRerunFlags(command: Command): Command {
     .addOption(configOption())
     .option('--system <file>', `the trial's system file, unless ${CONFIG_FILE} names it`)
     .option('--node <program>', 'the same for its Maelstrom node')
-    .option('--workload <file>', 'the same for its workload file')
-    .option('--model <file>', 'the same for its model file')
+    .option('--workload <file>', 'the same for its workload file; for a history, the workload that judges it')
+    .option('--model <file>', 'the same for its model file; for a history, a name or a file as in `ordeal check`')
     .option('--set <name=value>', "change one of the system's options; repeatable", settingFlag);
 }

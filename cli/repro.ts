@@ -25,6 +25,7 @@ import { describeOracle, type Oracle, oracleOf, sameOracle } from '../trial/verd
 import { differingOperation, rejudge } from '../trial/verdict/rejudge.ts';
 import { onEnding } from './ending.ts';
 import { DEFAULT_STORE, integerFlag, listFlag } from './flags.ts';
+import { expectOption, judgingFor } from './judge-flags.ts';
 import { runInNetwork } from './network.ts';
 import { complain, print, printJson, say } from './print.ts';
 import { withRerunFlags } from './project-flags.ts';
@@ -68,6 +69,7 @@ export function reproCommand(finished: (exitCode: number) => void): Command {
       'run it without these kinds of faults too, one at a time; "each": all of them',
       listFlag,
     )
+    .addOption(expectOption())
     .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
     .option('--json', 'print one JSON object')
     .option('--quiet', 'no progress on standard error')
@@ -117,7 +119,7 @@ async function reproSubject(reference: string, flags: ReproFlags): Promise<numbe
 async function rejudgeFile(file: string, flags: ReproFlags): Promise<number> {
   if (flags.tries !== undefined || flags.without !== undefined)
     throw new InputError(`${file} is a history: it can be judged again, not run again (--tries, --without)`);
-  const checked = await checkFile(file);
+  const checked = await checkFile(file, (await judgingFor(flags)).options);
   if (flags.json) printJson(checkedFileJson(checked));
   else
     print(

@@ -5,7 +5,6 @@ import type { Offer } from '../service/offers.ts';
 import { DEFAULT_SERVICE_LIMITS } from '../service/options.ts';
 import { loadTarget, openProject, respelled, specFieldsOf, targetIn, targetsOf } from '../trial/project/project.ts';
 import { DEFAULT_SYSTEM } from '../trial/spec/choices.ts';
-import type { Defined } from '../trial/spec/definitions.ts';
 import { withFile } from '../trial/spec/user-files.ts';
 import { onEnding } from './ending.ts';
 import { DEFAULT_STORE, integerFlag, listFlag } from './flags.ts';
@@ -23,6 +22,7 @@ interface ServeFlags {
   readonly publicBadge?: boolean;
   readonly system?: string[];
   readonly workload?: string[];
+  readonly model?: string[];
 }
 
 const DEFAULT_PORT = 7070;
@@ -49,7 +49,8 @@ export function serveCommand(finished: (exitCode: number) => void): Command {
       listFlag,
     )
     .option('--node <program>', 'a Maelstrom node that trials can use')
-    .option('--workload <files>', 'workloads of your own that trials can use', listFlag)
+    .option('--workload <files>', 'workloads of your own that trials and uploads can use', listFlag)
+    .option('--model <files>', 'models of your own that trials and uploads can use', listFlag)
     .option('--trials <n>', 'trials that run at the same time', integerFlag, DEFAULT_SERVICE_LIMITS.trialsAtOnce)
     .addHelpText('after', NOTES)
     .action(async (flags: ServeFlags) => {
@@ -80,21 +81,18 @@ export function serveCommand(finished: (exitCode: number) => void): Command {
 }
 
 /** Loads the files that flags and the configuration name. Requests name the files of flags as they were typed. */
-async function loadOffers({
-  config: file,
-  system = [],
-  workload = [],
-  node,
-}: ServeFlags): Promise<{ offers: Offer[] } & Defined> {
+async function loadOffers({ config: file, node, ...flags }: ServeFlags) {
   const { config } = openProject(file);
   if (config.network === 'namespaces')
     complain(`${config.system} needs namespaces, in which the service cannot start trials: use \`ordeal run\``);
   const configured = config.network === 'namespaces' ? [] : targetsOf(config).map((entry) => targetIn(config, entry));
   const targets = [...configured, ...(node === undefined ? [] : [respelled({ node }, '.')])];
-  let definitions = await loadTarget(...targets);
-  for (const name of system) definitions = await withFile(definitions, 'system', name);
-  for (const name of workload) definitions = await withFile(definitions, 'workload', name);
-  return { offers: targets.map((target) => ({ system: DEFAULT_SYSTEM, ...specFieldsOf(target) })), definitions };
+  const project = { model: config.model, workload: config.workload, expect: config.expect };
+  let definitions = await loadTarget(...targets, project);
+  for (const role of ['system', 'workload', 'model'] as const)
+    for (const name of flags[role] ?? []) definitions = await withFile(definitions, role, name);
+  const offers = targets.map((target): Offer => ({ system: DEFAULT_SYSTEM, ...specFieldsOf(target) }));
+  return { offers, definitions, project };
 }
 
 function portFlag(text: string): number {

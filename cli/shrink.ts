@@ -27,6 +27,7 @@ import { storedSpec, storedVerdict } from '../trial/stored.ts';
 import { describeOracle, type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
 import { onEnding } from './ending.ts';
 import { DEFAULT_STORE, durationFlag, threadsFlag } from './flags.ts';
+import { expectOption, judgingFor } from './judge-flags.ts';
 import { runInNetwork } from './network.ts';
 import { complain, print, printJson } from './print.ts';
 import { passingLine } from './progress.ts';
@@ -72,6 +73,7 @@ export function shrinkCommand(finished: (exitCode: number) => void): Command {
       threadsFlag,
     )
     .option('--out <file>', 'output file for a shrunk history (default: the input name plus .core.ndjson)')
+    .addOption(expectOption())
     .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
     .option('--json', 'print one JSON object')
     .option('--quiet', 'no progress on standard error')
@@ -128,12 +130,13 @@ function wholeOf(store: Store, trial: TrialRow): TrialRow {
 }
 
 async function shrinkFile(file: string, flags: ShrinkFlags): Promise<number> {
-  const small = await shrinkHistoryFile(file, flags.out ?? `${basename(file)}.core.ndjson`);
+  const { options } = await judgingFor(flags);
+  const small = await shrinkHistoryFile(file, flags.out ?? `${basename(file)}.core.ndjson`, options);
   if (flags.json) printJson({ ...small, from: file });
   else
     print(
       `${oneLine(file)}: ${small.before} operations, of which ${small.after} contradict each other\n` +
-        `  history ${oneLine(small.file)}\n  again   ${checkCommandLine(small.file, { model: small.model })}\n`,
+        `  history ${oneLine(small.file)}\n  again   ${checkCommandLine(small.file, small.judging, flags.config)}\n`,
     );
   return exitCodeOf('violation');
 }

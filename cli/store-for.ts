@@ -6,6 +6,7 @@ import { readBundle, verifyBundle } from '../history/bundle/bundle.ts';
 import { openStore, STORE_FILE, type Store } from '../history/store/store.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import type { Subject } from '../series/repeat/resolve-input.ts';
+import { refuseInvalidVerdict } from '../trial/stored.ts';
 
 type InStore = Exclude<Subject, { kind: 'history' }>;
 
@@ -20,5 +21,7 @@ export function openStoreFor(directory: string, subject: InStore): Store {
 
 /** Looks up a trial by name, or imports a bundle and returns its trial. Throws StoreError. */
 export function trialIn(store: Store, subject: Extract<Subject, { kind: 'trial' | 'bundle' }>): TrialRow {
-  return store.getTrial(subject.kind === 'bundle' ? readBundle(subject.file, store) : subject.reference);
+  return store.getTrial(
+    subject.kind === 'bundle' ? readBundle(subject.file, store, refuseInvalidVerdict) : subject.reference,
+  );
 }

@@ -2,8 +2,9 @@
 
 import type { Json } from './operation.ts';
 
-/** The five outcomes of a trial (docs/outcomes.md). */
-export type TrialOutcome = 'pass' | 'violation' | 'unknown' | 'vacuous' | 'broken';
+/** The five outcomes of a trial (docs/outcomes.md), in the order of their exit codes. */
+export const OUTCOMES = ['pass', 'violation', 'unknown', 'vacuous', 'broken'] as const;
+export type TrialOutcome = (typeof OUTCOMES)[number];
 
 /** A fault's requested parameters, together with evidence of its actual effect. */
 export interface FaultRecord {

@@ -5,10 +5,9 @@ import path from 'node:path';
 import { judge } from '../checker/judge.ts';
 import type { Model } from '../checker/models/own-model.ts';
 import { ownModel } from '../checker/models/registry.ts';
-import { vacuousHistoryReasons } from '../checker/vacuous.ts';
+import { unlessVacuous } from '../checker/vacuous.ts';
 import type { Verdict } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
-import { reasoned, reasonsOf } from '../history/reasons/reason.ts';
 import { renderReport } from '../reports/trial/report.ts';
 import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
 import { trialOfHistory } from '../reports/trial/trial-data.ts';
@@ -53,19 +52,13 @@ export async function check(
       ? (history as readonly ListedOperation[]).map((one, index): Operation => ({ ...LEFT_OUT, index, ...one }))
       : await recordedOperations([history].flat(), typeof model !== 'string');
   const chosen = typeof model === 'string' ? model : ownModel(model.name ?? 'your model', model);
-  const verdict = await judge(operations, {
-    model: chosen,
-    timeMs,
-    ...(expect !== undefined && { expect: expectationsIn(expect) }),
-  });
-  const vacuous = verdict.outcome === 'pass' ? vacuousHistoryReasons(operations, chosen) : [];
-  const outcome = vacuous.length > 0 ? 'vacuous' : verdict.outcome;
-  if (outcome === 'pass') return verdict;
-  const judged: Verdict = { ...verdict, outcome, ...reasoned([...vacuous, ...reasonsOf(verdict)]) };
+  const options = { model: chosen, timeMs, ...(expect !== undefined && { expect: expectationsIn(expect) }) };
+  const verdict = unlessVacuous(await judge(operations, options), operations, chosen);
+  if (verdict.outcome === 'pass') return verdict;
   const name = `history-${new Date().toISOString().replace(/\D/g, '').slice(0, 17)}`;
-  const data = trialOfHistory(name, operations, judged, { ...provenance() }, []);
+  const data = trialOfHistory(name, operations, verdict, { ...provenance() }, []);
   const page = path.join(reports, `${name}.html`);
   mkdirSync(reports, { recursive: true });
   writeFileSync(page, renderReport(data));
-  throw new OrdealError(verdictSentence(data), judged, outcome, page);
+  throw new OrdealError(verdictSentence(data), verdict, verdict.outcome, page);
 }

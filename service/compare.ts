@@ -3,9 +3,9 @@
 import type { Json } from '../history/operation.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
+import { asVerdict } from '../trial/stored.ts';
 import type { TrialService } from './trial-service.ts';
 import type { TrialSeries } from './work/background-tasks.ts';
-import { asVerdict } from './work/verdict-schema.ts';
 
 export interface Difference {
   readonly field: string;

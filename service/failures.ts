@@ -4,8 +4,9 @@ import { hasReason } from '../history/reasons/reason.ts';
 import type { Fingerprint } from '../history/store/night-records.ts';
 import type { Store } from '../history/store/store.ts';
 import type { TrialLine, TrialListing } from '../history/store/trial-listing.ts';
+import { OUTCOMES } from '../history/trial-records.ts';
 import { fingerprintOf } from '../series/nightly/fingerprint.ts';
-import { asVerdict } from './work/verdict-schema.ts';
+import { asVerdict } from '../trial/stored.ts';
 
 export interface FailureGroup {
   readonly fingerprint: Fingerprint;
@@ -54,7 +55,7 @@ export class Failures {
   }
 
   #grouped(): FailureGroups {
-    const lines = (['violation', 'broken', 'unknown', 'vacuous'] as const)
+    const lines = OUTCOMES.filter((outcome) => outcome !== 'pass')
       .flatMap((outcome) => this.#listing.page({ outcome }, LOOKED_BACK).trials)
       .sort((a, b) => b.number - a.number)
       .slice(0, LOOKED_BACK);

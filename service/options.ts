@@ -1,5 +1,6 @@
 /** The service's settings and limits. */
 
+import type { JudgeNames } from '../trial/imported/history-reading.ts';
 import type { Definitions } from '../trial/spec/definitions.ts';
 import type { Offer } from './offers.ts';
 
@@ -20,6 +21,8 @@ export interface ServiceOptions {
   readonly offers?: readonly Offer[];
   /** The user's files that requests may name. */
   readonly definitions?: Definitions | undefined;
+  /** What judges an upload that names no model or workload. */
+  readonly project?: JudgeNames;
 }
 
 /** Limits that a deployment may want to change. Timeouts that only guard against hangs are defined where they are used. */

@@ -87,6 +87,7 @@ async function serve({ directory, readOnly, release }: ServedStore, options: Ser
   });
   const trialService = new TrialService({
     offers: options.offers ?? [],
+    project: options.project ?? {},
     definitions,
     store,
     listing,

@@ -5,6 +5,8 @@ import type { Store } from '../history/store/store.ts';
 import { StoreError } from '../history/store/store-error.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import type { TrialListing } from '../history/store/trial-listing.ts';
+import type { JudgeNames } from '../trial/imported/history-reading.ts';
+import { isImportedHistory } from '../trial/imported/history-source.ts';
 import type { Definitions } from '../trial/spec/definitions.ts';
 import { acceptSpec } from './accept-spec.ts';
 import type { EventLog } from './events/event-log.ts';
@@ -18,7 +20,6 @@ import type { Job, JobTable } from './queue/jobs.ts';
 import type { BackgroundTasks } from './work/background-thread.ts';
 import { reportFile } from './work/report-file.ts';
 import { sentenceOf } from './work/sentence.ts';
-import { isUploadedHistory } from './work/uploaded-history.ts';
 
 export interface TrialServiceParts {
   readonly store: Store;
@@ -32,6 +33,7 @@ export interface TrialServiceParts {
   readonly limits: ServiceLimits;
   readonly offers: readonly Offer[];
   readonly definitions: Definitions;
+  readonly project: JudgeNames;
 }
 
 export class TrialService {
@@ -82,7 +84,7 @@ export class TrialService {
   /** Queues a new trial with the same spec. */
   startAgain(id: string): Job {
     const trial = this.trial(id);
-    if (isUploadedHistory(trial) || trial.spec === null)
+    if (isImportedHistory(trial) || trial.spec === null)
       throw new Problem(409, 'not-ours', `trial ${id} is an imported history: it can be judged, but not rerun`);
     return this.start(trial.spec);
   }

@@ -1,28 +1,28 @@
 /** Parses the verdict and the spec of a stored trial. */
 
-import { z } from 'zod';
-import type { OwnModel } from '../checker/models/own-model.ts';
 import type { Verdict } from '../checker/verdict.ts';
-import { reasonSchema } from '../history/reasons/schema.ts';
+import { verdictSchema } from '../checker/verdict-schema.ts';
+import type { Operation } from '../history/operation.ts';
+import type { Store } from '../history/store/store.ts';
+import { StoreError } from '../history/store/store-error.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { historySourceOf } from './imported/history-source.ts';
 import { InputError } from './input-error.ts';
-import type { Defined, Named } from './spec/definitions.ts';
-import { BUILT_IN, modelOf } from './spec/definitions.ts';
+import type { Defined } from './spec/definitions.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { parseSpec } from './spec/spec.ts';
 
-/** The fields that verdicts of all versions share. */
-const verdictSchema = z.looseObject({
-  outcome: z.enum(['pass', 'violation', 'unknown', 'vacuous', 'broken']),
-  model: z.string(),
-  reasons: z.array(z.string()),
-  codedReasons: z.array(reasonSchema).optional(),
-  anomalies: z.array(z.looseObject({ violation: z.string(), core: z.array(z.number()), facts: z.looseObject({}) })),
-  keys: z.array(z.looseObject({})),
-  statistics: z.looseObject({ operations: z.number() }),
-});
+/** A stored verdict as it is, with nothing stripped; null if it is missing or invalid. */
+export function asVerdict(stored: unknown): Verdict | null {
+  return verdictSchema.safeParse(stored).success ? (stored as Verdict) : null;
+}
+
+/** For `readBundle`. Throws StoreError. */
+export function refuseInvalidVerdict(trial: TrialRow): void {
+  if (asVerdict(trial.verdict)?.outcome !== trial.outcome)
+    throw new StoreError('not-a-store', `the bundle's trial ${trial.id} has an invalid verdict`);
+}
 
 /** The verdict of a trial. Throws InputError if it is missing or malformed. */
 export function storedVerdict(trial: TrialRow): Verdict {
@@ -37,6 +37,13 @@ export function storedVerdict(trial: TrialRow): Verdict {
   return trial.verdict as unknown as Verdict;
 }
 
+/** Saves the verdict on a history that was stored first, and marks its trial as finished. By default it lasted until its last event. */
+export function saveJudged(store: Store, id: string, verdict: Verdict, operations: readonly Operation[]): void {
+  const last = operations.reduce((latest, one) => Math.max(latest, one.completedAt ?? one.invokedAt), 0);
+  store.saveVerdict(id, verdict.outcome, verdict);
+  store.finishTrial(id, { durationNs: store.getTrial(id).durationNs ?? last, outcome: verdict.outcome });
+}
+
 /** The complete spec of a recorded trial. Throws InputError if it is missing or this version cannot run it. */
 export function storedSpec(trial: TrialRow & Defined): CompleteSpec {
   if (trial.spec === null || historySourceOf(trial) !== null)
@@ -47,14 +54,4 @@ export function storedSpec(trial: TrialRow & Defined): CompleteSpec {
     if (error instanceof InputError) throw new InputError(`trial ${trial.id} can't be run again: ${error.message}`);
     throw error;
   }
-}
-/** The model of a trial that was run. Undefined for an imported history. */
-export function storedModel({
-  spec,
-  workload,
-  definitions = BUILT_IN,
-}: TrialRow & Defined): string | OwnModel | undefined {
-  const { model } = (spec ?? {}) as Named;
-  if (workload === null || (model === undefined && !definitions.workloads.has(workload))) return undefined;
-  return modelOf({ workload, model, definitions });
 }

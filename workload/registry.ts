@@ -63,5 +63,9 @@ export const isBuiltIn = (workload: string): boolean => WORKLOADS.has(workload);
 export function knownWorkload(name: string, { model, judge, ...workload }: Workload): KnownWorkload {
   const own = typeof judge === 'function' ? judge : (model ?? judge ?? 'auto');
   const called = typeof own === 'object' ? (own.name ?? `the model of ${name}`) : name;
-  return { summary: '', ...workload, model: typeof own === 'string' ? own : ownModel(called, own) };
+  return {
+    summary: '',
+    ...workload,
+    model: typeof own === 'string' ? own : { ...ownModel(called, own), workload: name },
+  };
 }

@@ -20,9 +20,9 @@ import { EXCERPT_NOTE } from '../../history/formats/lone-completions.ts';
 import { missingNote, refuseMissing } from '../../history/formats/missing-columns.ts';
 import { timeInFile } from '../../history/notation.ts';
 import { reasoned, reasonsOf } from '../../history/reasons/reason.ts';
-import { judge, type Objection, objectionTo } from '../judge.ts';
+import { verdictOrObjection } from '../judge.ts';
 import type { JudgeOptions } from '../judge-options.ts';
-import { vacuousHistoryReasons } from '../vacuous.ts';
+import { unlessVacuous } from '../vacuous.ts';
 import { checkScanned } from './check-scanned.ts';
 import type { CheckedFile, CheckFilesOptions } from './checked-file.ts';
 import { judgeExcerpt } from './excerpts.ts';
@@ -110,15 +110,6 @@ async function read({ path, bytes }: HistoryFile, options: CheckFilesOptions): P
   });
 }
 
-/** Formats an objection for the user, with the line number of the offending operation. */
-export function objectionWithLine(
-  { operation, text }: Objection,
-  history: Pick<ReadHistory, 'lineOf' | 'fileOf'>,
-): string {
-  const place = operation === null ? null : placeOf(operation, history);
-  return place === null ? text : `${place}: ${text}`;
-}
-
 /** Judges a parsed history. `file` is the name to use in the result. */
 export async function checkHistory(
   file: string,
@@ -128,36 +119,35 @@ export async function checkHistory(
 ): Promise<CheckedFile> {
   const { operations, format, notes } = history;
   const judging = { ...options, ...conventions(history, options) };
-  const whole = await judge(operations, judging);
+  const whole = verdictOrObjection(operations, judging);
+  // Report an invalid history as an error in the file, not as a checker failure.
+  if (whole instanceof Error) {
+    const place = whole.operation === null ? null : placeOf(whole.operation, history);
+    const error = [file, place ?? [], whole.message].flat().join(': ');
+    return { ...unreadable(file, error, performance.now() - started), ops: operations.length, format };
+  }
   const isExcerpt = notes.includes(EXCERPT_NOTE) && options.initial === undefined;
   const verdict = isExcerpt && whole.outcome === 'violation' ? await judgeExcerpt(operations, whole, judging) : whole;
-  // Report an invalid history as an error in the file, not as a checker failure.
-  const objection = verdict.outcome === 'broken' ? objectionTo(operations, options) : null;
-  if (objection !== null)
-    return {
-      ...unreadable(file, `${file}: ${objectionWithLine(objection, history)}`, performance.now() - started),
-      ops: operations.length,
-      format,
-    };
-  const vacuous = verdict.outcome === 'pass' ? vacuousHistoryReasons(operations, options.model ?? verdict.model) : [];
   const doubts =
     verdict.outcome === 'violation'
       ? await otherReadings(operations, verdict, judging, options.initial !== undefined)
       : verdict.outcome === 'pass'
         ? await limitsOfPass(history, verdict, judging)
         : [];
-  const outcome = vacuous.length > 0 ? 'vacuous' : verdict.outcome;
+  // An excerpt's guessed initial values are not stored, because judging it again guesses them again.
+  const doubted = { ...verdict, judging: whole.judging, ...reasoned([...doubts, ...reasonsOf(verdict)]) };
+  const final = unlessVacuous(doubted, operations, options.model);
   return {
     file,
     valid: verdict.valid,
-    outcome,
+    outcome: final.outcome,
     ops: operations.length,
     ms: Math.round(performance.now() - started),
     model: verdict.model,
     format,
     notes,
     error: null,
-    verdict: { ...verdict, outcome, ...reasoned([...vacuous, ...doubts, ...reasonsOf(verdict)]) },
+    verdict: final,
     operations,
     ...(history.notation && { notation: history.notation }),
     placeOf: (index) => placeOf(index, history),
@@ -167,36 +157,14 @@ export async function checkHistory(
 /** One JSON object for a file, as `--json` prints it. */
 export function checkedFileJson(checked: CheckedFile): object {
   const { file, valid, outcome, ops, ms, model, format, notes, error, verdict } = checked;
-  const told =
-    verdict === null
-      ? {}
-      : {
-          reasons: verdict.reasons,
-          anomalies: verdict.anomalies,
-          keys: verdict.keys,
-          promises: verdict.promises,
-          culprits: culpritsOf(checked),
-        };
-  if (verdict?.isolation !== undefined) {
-    const { anomalies: examples, ...levels } = verdict.isolation;
-    const anomalies = examples.map(({ name }) => name);
-    return {
-      file,
-      valid,
-      outcome,
-      ops,
-      ms,
-      model,
-      format,
-      notes,
-      reasons: verdict.reasons,
-      ...levels,
-      anomalies,
-      examples,
-      culprits: culpritsOf(checked),
-    };
-  }
-  return { file, valid, outcome, ops, ms, model, format, notes, ...(error === null ? {} : { error }), ...told };
+  const head = { file, valid, outcome, ops, ms, model, format, notes };
+  if (verdict === null) return { ...head, error };
+  const { reasons, anomalies, keys, promises, isolation } = verdict;
+  const found =
+    isolation === undefined
+      ? { anomalies, keys, promises }
+      : { ...isolation, anomalies: isolation.anomalies.map(({ name }) => name), examples: isolation.anomalies };
+  return { ...head, reasons, ...found, culprits: culpritsOf(checked) };
 }
 
 /** The operation that each anomaly blames, in the file's own words. */
@@ -215,9 +183,9 @@ function culpritsOf({ verdict, operations, notation, placeOf }: CheckedFile): ob
 }
 
 /** The format's defaults for initial values and nil reads. The caller's options override them. */
-export function conventions(
+function conventions(
   history: Pick<ReadHistory, 'format' | 'initialUnknown'>,
-  options: Pick<CheckFilesOptions, 'initial' | 'nilReads'>,
+  options: Pick<JudgeOptions, 'initial' | 'nilReads'>,
 ): Pick<JudgeOptions, 'initialOfFormat' | 'nilReads'> {
   const nilReads = options.nilReads === undefined ? {} : { nilReads: options.nilReads };
   if (options.initial !== undefined) return nilReads;
@@ -226,7 +194,7 @@ export function conventions(
   return history.initialUnknown && options.nilReads === undefined ? { nilReads: 'any if 0 at first' } : nilReads;
 }
 
-function unreadable(file: string, error: string, ms: number): CheckedFile {
+export function unreadable(file: string, error: string, ms: number): CheckedFile {
   return {
     file,
     valid: 'unknown',

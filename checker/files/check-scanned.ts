@@ -3,6 +3,9 @@
 import { statSync } from 'node:fs';
 import { isRegisterPromise } from '../expectations.ts';
 import { HistoryRefused, OK, READ, type TransactionHistory } from '../isolation/src/index.ts';
+import { judgingIn } from '../judge-options.ts';
+import { anyModelFor } from '../models/registry.ts';
+import { withUsualExpect } from '../models/settings.ts';
 import type { HistoryCounts } from '../statistics.ts';
 import { seesAcknowledged } from '../transactions/lost-appends.ts';
 import { judgeHistory, verdictOf } from '../transactions/verdict.ts';
@@ -15,10 +18,12 @@ const BYTES_MIN = 16e6;
 /** Returns null if the file needs the general reader, or if the result needs more than the isolation verdict. */
 export const checkScanned = async (
   path: string,
-  options: CheckFilesOptions,
+  asked: CheckFilesOptions,
   bytesMin = BYTES_MIN,
 ): Promise<CheckedFile | null> => {
   const started = performance.now();
+  // Both kinds of transactions decide the same promises.
+  const options = { ...asked, ...withUsualExpect(anyModelFor('list-append'), asked) };
   const { model = 'auto', format = 'auto', initial, nilReads, columns, tuples, expect } = options;
   if (expect?.some(isRegisterPromise)) return null;
   const isUsual =
@@ -52,7 +57,7 @@ export const checkScanned = async (
       format: scanned.format,
       notes: scanned.notes,
       error: null,
-      verdict,
+      verdict: { ...verdict, judging: judgingIn({ ...options, model: verdict.model }) },
       operations: [...operations.values()],
       placeOf: (index) => `line ${scanned.invokedOn[index]}`,
     };

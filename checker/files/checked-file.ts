@@ -8,8 +8,6 @@ import type { JudgeOptions } from '../judge-options.ts';
 import type { Verdict } from '../verdict.ts';
 
 export interface CheckFilesOptions extends JudgeOptions, ReadHistoryOptions {
-  /** Whether a nil read means "absent" (`value`) or carries no information (`any`). Default: the format's convention. */
-  readonly nilReads?: 'value' | 'any';
   /** Judge all files together, as one run. */
   readonly join?: boolean;
   /** For a large file, keep only the operations that the verdict refers to. */

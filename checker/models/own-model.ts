@@ -37,6 +37,8 @@ export type Judge = (history: readonly Operation[]) => readonly Finding[] | stri
 export interface OwnModel {
   readonly name: string;
   readonly own: Model | Judge;
+  /** The workload that it came with, if any. */
+  readonly workload?: string;
 }
 
 export const nameOfModel = (model: string | OwnModel = 'auto'): string =>

@@ -155,9 +155,11 @@ const SYNONYMS: ReadonlyMap<string, string> = new Map([
 
 export const MODEL_NAMES: readonly string[] = [...OFFERED_MODELS.map(({ name }) => name), ...SYNONYMS.keys()];
 
+export const isBuiltInModel = (name: string): boolean => name === 'auto' || MODEL_NAMES.includes(name);
+
 /** A user's model or judge under its name, or as "your counter" if a built-in model has that name. */
 export function ownModel(name: string, own: OwnModel['own']): OwnModel {
-  return { name: name === 'auto' || MODEL_NAMES.includes(name) ? `your ${name}` : name, own };
+  return { name: isBuiltInModel(name) ? `your ${name}` : name, own };
 }
 
 /** Looks up a model of either kind. Throws ModelError if there is none of this name, or if none fits the history. */

@@ -27,6 +27,12 @@ export function unusedSetting(model: NamedModel, options: JudgeOptions): string 
   return `${level} cannot be decided with the model ${model.name}, which checks ${instead}`;
 }
 
+/** Makes the project's promise the expected one, as far as the model can decide it. */
+export function withUsualExpect(model: NamedModel, options: JudgeOptions): JudgeOptions {
+  const expect = options.usualExpect?.filter((level) => decides(model, level)) ?? [];
+  return expect.length === 0 ? options : { expect, ...options };
+}
+
 function decides(model: NamedModel, level: Expectation): boolean {
   if ('judge' in model) return model.takes?.includes('isolation') === true && !isRegisterPromise(level);
   // For single operations, strict serializability is linearizability.

@@ -4,7 +4,17 @@
  */
 
 import { createHash } from 'node:crypto';
-import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  readSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
@@ -25,7 +35,11 @@ const UNPACKED_BYTES_MAX = 2 ** 30;
 /** Whether a file starts with the bundle header; false if the file is missing. */
 export function isBundle(file: string): boolean {
   try {
-    return readFileSync(file).subarray(0, MAGIC.length).toString('latin1') === MAGIC;
+    // A history may be too large to read at once.
+    const [head, descriptor] = [Buffer.alloc(MAGIC.length), openSync(file, 'r')];
+    readSync(descriptor, head);
+    closeSync(descriptor);
+    return head.toString('latin1') === MAGIC;
   } catch {
     return false;
   }

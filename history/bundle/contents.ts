@@ -7,6 +7,7 @@ import type { Database } from 'better-sqlite3';
 import { z } from 'zod';
 import { openDatabase } from '../store/store.ts';
 import { asStoreError, StoreError } from '../store/store-error.ts';
+import { OUTCOMES } from '../trial-records.ts';
 
 const integer = z.number().int();
 const time = integer.min(0);
@@ -24,7 +25,7 @@ const json = text.refine((written) => {
 /** A cell holds null, a plain number, or any other value as JSON text. */
 const jsonCell = z.union([z.null(), z.number(), json]);
 const jsonOf = (schema: z.ZodType) => json.refine((written) => schema.safeParse(JSON.parse(written)).success);
-const outcome = z.enum(['pass', 'violation', 'unknown', 'vacuous', 'broken']);
+const outcome = z.enum(OUTCOMES);
 
 const ROWS: { readonly [table: string]: z.ZodType } = {
   trials: z.object({

@@ -63,6 +63,7 @@ export const SENTENCES = {
     `without any fault, ${call} through ${node} ${got}`,
   interrupted: () => 'the trial was interrupted before its end',
   'ended-early': () => 'the trial was ended before its time',
+  'machine-overloaded': ({ why }: Texts<'why'>) => why,
   'recovery-refused': ({ failure }: Texts<'name' | 'failure'>) =>
     `after the faults, ${failure}, so recovery is not proved; if that refusal is correct, let the client return false instead`,
   'final-read-failed': ({ failure }: Texts<'failure'>) =>

@@ -6,6 +6,7 @@
 
 import { z } from 'zod';
 import { migrated } from '../reasons/identity.ts';
+import { OUTCOMES } from '../trial-records.ts';
 
 const TEXT_CHARS_MAX = 4000;
 /** The maximum number of items in a night. A larger matrix is rejected much earlier. */
@@ -16,7 +17,7 @@ const name = z.string().min(1).max(300);
 const count = z.number().int().min(0);
 /** Milliseconds or nanoseconds, as the field's name says. */
 const length = z.number().min(0);
-const outcome = z.enum(['pass', 'violation', 'unknown', 'vacuous', 'broken']);
+const outcome = z.enum(OUTCOMES);
 const calendarDate = z.string().regex(/^\d{4}-\d{2}-\d{2}$/);
 /** A relative path inside the night's directory. */
 const file = z

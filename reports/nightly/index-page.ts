@@ -1,7 +1,7 @@
 /** Renders a night's index page. It is one self-contained HTML file that links to the trials' reports. */
 
+import { WORST_FIRST } from '../../history/outcome.ts';
 import type { Night, NightItem } from '../../history/store/night-records.ts';
-import type { TrialOutcome } from '../../history/trial-records.ts';
 import { nightStyle, pageStyle } from '../browser-bundle.ts';
 import { html, type Markup } from '../escape.ts';
 import { staticPage } from '../static-page.ts';
@@ -107,12 +107,10 @@ const SECTIONS: { readonly [kind in NightItem['kind']]: string } = {
   corpus: 'regressions',
 };
 
-const URGENCY: readonly TrialOutcome[] = ['violation', 'broken', 'unknown', 'vacuous', 'pass'];
-
 function items(night: Night, kind: NightItem['kind'], title: string, note: string): Markup | null {
   const all = night.items.filter((item) => item.kind === kind);
   if (all.length === 0) return null;
-  const rank = (item: NightItem): number => URGENCY.indexOf(outcomeOfItem(item));
+  const rank = (item: NightItem): number => WORST_FIRST.indexOf(outcomeOfItem(item));
   const sorted = [...all].sort((a, b) => rank(a) - rank(b));
   const columns = COLUMNS.filter(({ of }) => all.some((item) => of(item) !== null));
   return html`<section id="${SECTIONS[kind]}" aria-labelledby="${kind}-title"><h2 id="${kind}-title">${title} <span class="count">${all.length}</span></h2><p class="note">${note}</p>

@@ -1,5 +1,6 @@
 /** Compares a night with earlier ones: new failures, failures that stopped, and trends. Pure functions over stored nights. */
 
+import { WORST_FIRST } from '../../history/outcome.ts';
 import type { Fingerprint, Night, NightItem } from '../../history/store/night-records.ts';
 import { isSameCheck, systemOfItem } from './systems.ts';
 
@@ -50,8 +51,9 @@ export function failuresOf(night: Night, earlier: readonly Night[], nights = MEM
       },
     };
   });
-  const urgency = ['violation', 'broken', 'unknown', 'vacuous', 'pass'];
-  return failures.sort((a, b) => urgency.indexOf(a.fingerprint.outcome) - urgency.indexOf(b.fingerprint.outcome));
+  return failures.sort(
+    (a, b) => WORST_FIRST.indexOf(a.fingerprint.outcome) - WORST_FIRST.indexOf(b.fingerprint.outcome),
+  );
 }
 
 /** Earlier failures whose check has run again. Returns nothing for an incomplete night, which cannot show that a failure is gone. */

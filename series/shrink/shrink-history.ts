@@ -1,21 +1,22 @@
 /** Shrinks a history that cannot be replayed exactly, by keeping only the operations of its first core. */
 
-import { checkHistory } from '../../checker/files/check-files.ts';
-import { judge } from '../../checker/judge.ts';
+import { checkHistory, unreadable } from '../../checker/files/check-files.ts';
+import type { CheckedFile } from '../../checker/files/checked-file.ts';
+import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { smallHistory } from '../../checker/transactions/small-transactions.ts';
-import type { Verdict } from '../../checker/verdict.ts';
-import { readHistory } from '../../history/files/read-history.ts';
+import type { Judging, Verdict } from '../../checker/verdict.ts';
+import { readHistory, UnrecognisedError } from '../../history/files/read-history.ts';
 import { HistoryError } from '../../history/formats/format.ts';
 import { writeNdjson } from '../../history/formats/ndjson-writer.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Store } from '../../history/store/store.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { historySourceOf, judgedAs } from '../../trial/imported/history-source.ts';
+import { historySourceOf } from '../../trial/imported/history-source.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { Defined } from '../../trial/spec/definitions.ts';
-import { storedModel, storedVerdict } from '../../trial/stored.ts';
+import { storedVerdict } from '../../trial/stored.ts';
 import { writeReport } from '../../trial/trial-report.ts';
-
+import { judgeAsStored } from '../../trial/verdict/stored-judging.ts';
 import { writeWhole } from '../../trial/write-file.ts';
 
 /** Operation counts of the whole history and of its core. */
@@ -32,6 +33,7 @@ export interface ShrunkHistory extends ShrunkTo {
 export interface ShrunkFile extends ShrunkTo {
   readonly file: string;
   readonly model: string;
+  readonly judging: Judging;
 }
 
 /** Extracts and renumbers the operations of a verdict's first core. Returns null if no anomaly has a core. */
@@ -56,16 +58,10 @@ export async function shrinkHistory(store: Store, trial: TrialRow & Defined): Pr
   const all = [...store.readOperations(trial.id)];
   const operations = coreOf(verdict, all);
   if (operations === null) return null;
-  const model = storedModel(trial) ?? verdict.model;
-  const source = historySourceOf(trial);
-  const expect = (verdict.isolation ?? verdict.promises)?.expected;
-  const judged = await judge(operations, {
-    ...(source === null ? {} : judgedAs(source)),
-    ...(expect === undefined ? {} : { expect }),
-    model,
-  });
+  const judged = await judgeAsStored(trial, operations);
   if (judged.outcome !== 'violation')
     throw new InputError(`the core of trial ${trial.id} is not a violation by itself, so the verdict may be wrong`);
+  const source = historySourceOf(trial);
   const spec = source === null ? trial.spec : { ...source, operations: operations.length };
   const id = store.createTrial({ ...trial, spec, provenance: { ...trial.provenance, historyOf: trial.id } });
   store.writeOperations(id, operations);
@@ -79,27 +75,30 @@ export async function shrinkHistory(store: Store, trial: TrialRow & Defined): Pr
  * Writes the core of a history's first violation as a separate history. Throws InputError if the history is unreadable or has no
  * violation, or if the core alone is not rejected.
  */
-export async function shrinkHistoryFile(file: string, target: string): Promise<ShrunkFile> {
-  const checked = await checkFile(file);
-  if (checked.verdict === null) throw new InputError(checked.error ?? `${file} can't be judged`);
-  const core = coreOf(checked.verdict, checked.operations);
-  if (core === null) throw new InputError(`${file} has no violation (${checked.outcome}): there is nothing to shrink`);
-  const model = checked.verdict.model;
+export async function shrinkHistoryFile(file: string, target: string, options: JudgeOptions = {}): Promise<ShrunkFile> {
+  const { verdict, error, operations, format } = await checkFile(file, options);
+  if (verdict === null) throw new InputError(error ?? `${file} can't be judged`);
+  const core = coreOf(verdict, operations);
+  if (core === null) throw new InputError(`${file} has no violation (${verdict.outcome}): there is nothing to shrink`);
   writeWhole(target, [...writeNdjson(core)].join(''), 'give --out another file');
-  const { outcome } = await judge(core, { model });
-  if (outcome !== 'violation')
+  // The core alone might suggest another model. It is read back, so that the command for it is known to work.
+  const model = typeof options.model === 'object' ? options.model : (verdict.judging?.model ?? verdict.model);
+  const { verdict: small } = await checkFile(target, { ...options, model });
+  if (small?.outcome !== 'violation' || small.judging === undefined)
     throw new InputError(
-      `${core.length} operations contradict each other only under the conventions of ${checked.format ?? 'its format'} ` +
+      `${core.length} operations contradict each other only under the conventions of ${format ?? 'its format'} ` +
         `(the initial value of a key); ${target} contains them, but is not a violation by itself`,
     );
-  return { file: target, model, before: checked.operations.length, after: core.length };
+  return { file: target, model: verdict.model, judging: small.judging, before: operations.length, after: core.length };
 }
 
-export async function checkFile(file: string) {
+/** Judges one file as `ordeal check` does. Throws InputError if it is not a history at all. */
+export async function checkFile(file: string, options: JudgeOptions = {}): Promise<CheckedFile> {
   try {
-    return await checkHistory(file, await readHistory(file), {});
+    return await checkHistory(file, await readHistory(file), options);
   } catch (error) {
-    if (error instanceof HistoryError) throw new InputError(error.message);
+    if (error instanceof UnrecognisedError) throw new InputError(error.message);
+    if (error instanceof HistoryError) return unreadable(file, error.message, 0);
     throw error;
   }
 }

@@ -1,13 +1,13 @@
 /** Routes that aggregate trials: comparisons, failures by fingerprint, nightly trends, and the status badge. */
 
 import { z } from 'zod';
+import { outcomeSchema } from '../../checker/verdict-schema.ts';
 import { systemsOf } from '../../reports/nightly/systems.ts';
 import { trendsOf } from '../../reports/nightly/trends.ts';
 import { badge } from '../badge.ts';
 import { type ComparedTrial, compare } from '../compare.ts';
 import { type Standing, standingOf, standingsOf } from '../standing.ts';
 import type { TrialService } from '../trial-service.ts';
-import { outcomeSchema } from '../work/verdict-schema.ts';
 import { type AnyRoute, route } from './route.ts';
 import {
   FAULTS_MAX,

@@ -1,14 +1,15 @@
 /** The API's response schemas, and conversions from store and queue rows. Durations carry their unit in the name. */
 
 import { z } from 'zod';
+import { outcomeSchema, statisticsSchema } from '../../checker/verdict-schema.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { TrialLine } from '../../history/store/trial-listing.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { faultWords } from '../../reports/trial/nodes/timeline.ts';
+import { isImportedHistory } from '../../trial/imported/history-source.ts';
 import { PHASES } from '../../trial/phases/driver.ts';
+import { asVerdict } from '../../trial/stored.ts';
 import { JOB_STATES, type Job } from '../queue/jobs.ts';
-import { isUploadedHistory } from '../work/uploaded-history.ts';
-import { asVerdict, outcomeSchema, statisticsSchema } from '../work/verdict-schema.ts';
 
 export const moment = z.iso.datetime();
 const length = z.number().min(0);
@@ -40,19 +41,9 @@ export const trialLineSchema = z
   .meta({ id: 'TrialLine' });
 
 export function lineJson(line: TrialLine): z.output<typeof trialLineSchema> {
-  const { id, state, outcome, system, world, workload, seed, bugs, startedAt, durationNs } = line;
-  return {
-    id,
-    state,
-    outcome,
-    system,
-    world,
-    workload,
-    seed,
-    bugs: [...bugs],
-    startedAt: isoOf(startedAt),
-    durationMs: durationNs === null ? null : durationNs / 1e6,
-  };
+  const { number: _cursor, bugs, startedAt, durationNs, ...rest } = line;
+  const durationMs = durationNs === null ? null : durationNs / 1e6;
+  return { ...rest, bugs: [...bugs], startedAt: isoOf(startedAt), durationMs };
 }
 
 export const faultSchema = z
@@ -116,7 +107,7 @@ export function trialJson(line: TrialLine, row: TrialRow, more: TrialMore): z.ou
   return {
     ...lineJson(line),
     spec: row.spec as z.output<typeof trialSchema>['spec'],
-    uploaded: isUploadedHistory(row),
+    uploaded: isImportedHistory(row),
     nodes: [...row.nodes],
     provenance: row.provenance as z.output<typeof trialSchema>['provenance'],
     marks: row.marks,

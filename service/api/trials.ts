@@ -5,11 +5,12 @@ import { createReadStream, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { z } from 'zod';
+import { outcomeSchema, verdictSchema } from '../../checker/verdict-schema.ts';
+import { asVerdict } from '../../trial/stored.ts';
 import { requestedSpecSchema } from '../accept-spec.ts';
 import { Problem } from '../problem.ts';
 import { sendReport } from '../send-report.ts';
 import type { TrialService } from '../trial-service.ts';
-import { asVerdict, outcomeSchema, verdictSchema } from '../work/verdict-schema.ts';
 import { type AnyRoute, route } from './route.ts';
 import {
   accepted,

@@ -3,15 +3,17 @@
 import type { Request } from 'express';
 import { z } from 'zod';
 import { ModelError } from '../../checker/models/history-model.ts';
-import { MODELS, OFFERED_MODELS } from '../../checker/models/registry.ts';
+import { MODELS } from '../../checker/models/registry.ts';
 import { parseColumns } from '../../history/formats/fields.ts';
 import { FORMATS } from '../../history/formats/registry.ts';
 import type { Json } from '../../history/operation.ts';
-import { givenJson } from '../../trial/imported/history-reading.ts';
+import { givenJson } from '../../trial/imported/given-json.ts';
+import { askedFor, type HistoryReading, type JudgeNames } from '../../trial/imported/history-reading.ts';
+import { InputError, unknownName } from '../../trial/input-error.ts';
 import { Problem } from '../problem.ts';
 import type { Job } from '../queue/jobs.ts';
 import type { Task } from '../queue/tasks.ts';
-import type { TrialService } from '../trial-service.ts';
+import type { TrialService, TrialServiceParts } from '../trial-service.ts';
 import { receiveUpload, removeUpload } from '../work/uploads.ts';
 import { type AnyRoute, route } from './route.ts';
 import { accepted, jobAnswer } from './schemas.ts';
@@ -20,15 +22,27 @@ const BINARY = 'application/octet-stream';
 const HISTORY_MEDIA = [BINARY, 'application/x-ndjson', 'application/edn', 'application/gzip', 'text/plain'];
 const BUNDLE_MEDIA = [BINARY];
 
-export const MODEL_NAMES = ['auto', ...OFFERED_MODELS.map(({ name }) => name)] as [string, ...string[]];
-export const FORMAT_NAMES = ['auto', ...FORMATS.map(({ name }) => name)] as [string, ...string[]];
+const FORMAT_NAMES = ['auto', ...FORMATS.map(({ name }) => name)] as [string, ...string[]];
 
 /** No realistic initial value is longer than this. */
 export const INITIAL_CHARS_MAX = 1000;
 
 /** Query parameters for reading and judging a history. They mirror the flags of `ordeal check` and default to auto-detection. */
 const reading = {
-  model: z.enum(MODEL_NAMES).default('auto').meta({ description: 'The model to check against.' }),
+  model: z.string().max(200).optional().meta({
+    description:
+      'The model to check against: "auto", a built-in name, or a file that the service has loaded. Default: as in ordeal.yaml, else "auto".',
+  }),
+  workload: z
+    .string()
+    .max(200)
+    .optional()
+    .meta({ description: 'In place of a model: judge as a trial of this workload would.' }),
+  expect: z
+    .string()
+    .max(200)
+    .optional()
+    .meta({ description: 'The promise required to pass, as for `ordeal check --expect`.' }),
   format: z.enum(FORMAT_NAMES).default('auto').meta({ description: 'The file format.' }),
   initial: z.string().min(1).max(INITIAL_CHARS_MAX).transform(asInitial).optional().meta({
     description:
@@ -71,10 +85,31 @@ function refuseInitial(name: string, initial: Json | undefined): void {
     model.checked(initial ?? model.initial);
   } catch (error) {
     if (!(error instanceof ModelError)) throw error;
-    throw new Problem(400, 'invalid-request', `query.initial: ${error.message}`, {
-      errors: [{ path: 'query.initial', message: error.message }],
-    });
+    throw invalid('initial', error.message);
   }
+}
+
+/** A request may name only what the service has loaded, so it never chooses code to run. Throws Problem 400. */
+function acceptNames(names: JudgeNames, { definitions, project }: TrialServiceParts): HistoryReading {
+  if (names.model !== undefined && names.workload !== undefined)
+    throw invalid('workload', 'name either a model or a workload, not both');
+  const known = { model: ['auto', ...definitions.models.keys()], workload: [...definitions.workloads.keys()] };
+  for (const role of ['model', 'workload'] as const) {
+    const name = names[role];
+    if (name !== undefined && !known[role].includes(name)) throw invalid(role, unknownName(role, name, known[role]));
+  }
+  try {
+    return askedFor(names, project);
+  } catch (error) {
+    throw error instanceof InputError ? invalid('expect', error.message) : error;
+  }
+}
+
+function invalid(parameter: string, message: string): Problem {
+  const path = `query.${parameter}`;
+  return new Problem(400, 'invalid-request', `${path}: ${message}`, {
+    errors: [{ path, message: message.slice(0, 500) }],
+  });
 }
 
 /** The uploader's name for the file. Displayed only, never used as a path. */
@@ -99,15 +134,18 @@ export function uploadRoutes(trialService: TrialService): AnyRoute[] {
       }),
       upload: HISTORY_MEDIA,
       gives: accepted,
-      handle: async ({ http, query: { initial, nilReads, tuples, columns, ...query } }) => {
-        refuseInitial(query.model, initial);
+      handle: async ({ http, query: { name, format, initial, nilReads, tuples, columns, ...names } }) => {
+        const asked = acceptNames(names, trialService.parts);
+        refuseInitial(asked.model, initial);
         const said = {
+          ...asked,
+          format,
           ...(initial === undefined ? {} : { initial }),
           ...(nilReads === 'auto' ? {} : { nilReads }),
           ...(tuples === 'auto' ? {} : { tuples: tuples === 'yes' }),
           ...(columns === undefined ? {} : { columns }),
         };
-        return jobAnswer(await queued(http, HISTORY_MEDIA, (upload) => ({ kind: 'check', upload, ...query, ...said })));
+        return jobAnswer(await queued(http, HISTORY_MEDIA, (upload) => ({ kind: 'check', upload, name, ...said })));
       },
     }),
     route({

@@ -5,11 +5,10 @@ import { html, type Markup } from '../../reports/escape.ts';
 import { sentenceBody } from '../../reports/trial/sentence/sentence.ts';
 import { asRead } from '../../reports/trial/trial-data.ts';
 import { shortened } from '../../reports/wording.ts';
-import { historySourceOf } from '../../trial/imported/history-source.ts';
+import { historySourceOf, isImportedHistory } from '../../trial/imported/history-source.ts';
 import { progressJson } from '../api/schemas.ts';
 import type { Job } from '../queue/jobs.ts';
 import type { TrialService } from '../trial-service.ts';
-import { isUploadedHistory } from '../work/uploaded-history.ts';
 import { action, navigation, outcome, type Page, seconds, trialLink, when } from './layout.ts';
 
 const NOTES_SHOWN = 20;
@@ -91,7 +90,7 @@ function actions(row: TrialRow, busy: Job | null, report: boolean): Markup {
     buttons.push(action(`/queue/${busy.number}/cancel`, busy.state === 'running' ? 'End it now' : 'Cancel'));
   if (row.state !== 'running' && busy === null) {
     buttons.push(action(`${path}/judge`, row.verdict === null || !report ? 'Judge what was recorded' : 'Judge again'));
-    if (!isUploadedHistory(row)) buttons.push(action(`${path}/again`, 'Run again'));
+    if (!isImportedHistory(row)) buttons.push(action(`${path}/again`, 'Run again'));
   }
   const links = [
     ...(row.verdict === null
@@ -111,5 +110,5 @@ function actions(row: TrialRow, busy: Job | null, report: boolean): Markup {
 }
 
 function spec(row: TrialRow): Markup {
-  return html`<section><details class="spec"><summary>${isUploadedHistory(row) ? 'Where it came from' : 'The spec'}</summary><pre tabindex="0">${JSON.stringify(row.spec, null, 2)}</pre></details></section>`;
+  return html`<section><details class="spec"><summary>${isImportedHistory(row) ? 'Where it came from' : 'The spec'}</summary><pre tabindex="0">${JSON.stringify(row.spec, null, 2)}</pre></details></section>`;
 }

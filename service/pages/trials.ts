@@ -1,6 +1,7 @@
 /** The paginated trial list, filtered by query parameters. */
 
 import { z } from 'zod';
+import { OUTCOMES } from '../../history/trial-records.ts';
 import { html, type Markup } from '../../reports/escape.ts';
 import { count } from '../../reports/wording.ts';
 import { trialChoices } from '../../trial/spec/choices.ts';
@@ -44,7 +45,7 @@ function filterForm(given: ReadonlyMap<string, unknown>): Markup {
     )}</select></label>`;
   const field = (name: string, label: string, type: string): Markup =>
     html`<label>${label}<input type="${type}" name="${name}" value="${value(name)}"></label>`;
-  return html`<form class="filters" method="get" action="/trials">${select('outcome', 'outcome', ['pass', 'violation', 'unknown', 'vacuous', 'broken'])}${select('state', 'state', ['finished', 'running', 'unfinished'])}${select('world', 'world', choices.worlds)}${select(
+  return html`<form class="filters" method="get" action="/trials">${select('outcome', 'outcome', OUTCOMES)}${select('state', 'state', ['finished', 'running', 'unfinished'])}${select('world', 'world', choices.worlds)}${select(
     'workload',
     'workload',
     choices.workloads.map(({ name }) => name),

@@ -20,7 +20,7 @@ export function uploadPage(bytesMax: number): Page {
 <form class="fields js-only" id="upload" data-max="${bytesMax}">
 <label>File<input type="file" name="file" required></label>
 <div class="grid halves">
-${setting('model', 'model', named(OFFERED_MODELS), 'Defines which results are correct. By default, it is detected from the operation names.')}
+${setting('model', 'model', [['', 'default'], ...named(OFFERED_MODELS)], 'Defines which results are correct. By default, it comes from ordeal.yaml, or else is detected from the operation names.')}
 ${setting('format', 'format', named(FORMATS), 'Detected from the start of the file.')}
 <div><label>initial value<input type="text" name="initial" maxlength="${INITIAL_CHARS_MAX}" placeholder="model default" autocomplete="off" spellcheck="false" aria-describedby="about-initial"></label><p class="about" id="about-initial">Enter the starting value of a register, key or counter as JSON, such as <code>0</code> or <code>"text"</code>. For a semaphore, enter the number of permits.</p></div>
 ${setting(
@@ -45,7 +45,7 @@ ${setting(
 <p role="status" id="upload-said"></p>
 </form>
 <section><h2>From the command line</h2><pre class="log" tabindex="0">curl --data-binary @history.edn -H 'Content-Type: application/octet-stream' \\
-  'http://THIS-SERVICE/api/v1/checks?name=history.edn'</pre><p>This returns a job; <code>GET /api/v1/queue/JOB?wait=30</code> waits for it and names the resulting trial. You can pass the form’s options as URL parameters: <code>&model=</code>, <code>&format=</code>, <code>&initial=3</code>, <code>&nilReads=value</code> or <code>any</code>, <code>&tuples=yes</code> or <code>no</code>, and <code>&columns=process=who,f=verb</code>.</p></section>`;
+  'http://THIS-SERVICE/api/v1/checks?name=history.edn'</pre><p>This returns a job; <code>GET /api/v1/queue/JOB?wait=30</code> waits for it and names the resulting trial. You can pass the form’s options as URL parameters: <code>&model=</code>, <code>&format=</code>, <code>&initial=3</code>, <code>&nilReads=value</code> or <code>any</code>, <code>&tuples=yes</code> or <code>no</code>, and <code>&columns=process=who,f=verb</code>. <code>&workload=</code> and <code>&expect=</code> work as in <code>ordeal check</code>.</p></section>`;
   return { title: 'Check a history', under: '/upload', body };
 }
 

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { openStore, type Store } from '../../history/store/store.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { endWithParent } from '../../runtime/end-with-parent.ts';
+import { keepHistory } from '../../trial/imported/keep-history.ts';
 import { runTrial } from '../../trial/run.ts';
 import type { Definitions } from '../../trial/spec/definitions.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -14,7 +15,6 @@ import { definitionsOf } from '../../trial/spec/user-files.ts';
 import { writeReport } from '../../trial/trial-report.ts';
 import { judgeRecord } from '../../trial/verdict/judge-record.ts';
 import { takeBundle } from '../work/take-bundle.ts';
-import { isUploadedHistory, judgeHistory, keepHistory } from '../work/uploaded-history.ts';
 import { UPLOADS } from '../work/uploads.ts';
 import type { FromChild, Task, ToChild } from './tasks.ts';
 
@@ -69,14 +69,14 @@ async function resultOf(task: Task, store: Store, mark: string, definitions: Def
     case 'judge': {
       const trial = { ...store.getTrial(task.trial), definitions };
       began(trial.id);
-      const verdict = isUploadedHistory(trial) ? await judgeHistory(store, trial) : await judgeRecord(store, trial);
+      const verdict = await judgeRecord(store, trial);
       return reported(store, trial.id, verdict.outcome);
     }
     case 'check': {
-      const trial = await keepHistory(store, join(store.directory, UPLOADS, task.upload), task, mark);
+      const { kind: _kind, upload, ...asked } = task;
+      const trial = await keepHistory(store, join(store.directory, UPLOADS, upload), { ...asked, definitions }, mark);
       began(trial.id);
-      const verdict = await judgeHistory(store, trial);
-      return reported(store, trial.id, verdict.outcome);
+      return reported(store, trial.id, trial.outcome);
     }
     case 'import': {
       const trial = takeBundle(join(store.directory, UPLOADS, task.upload), task.name, store);

@@ -1,35 +1,33 @@
 /** These store operations run on a worker thread, because they would block the event loop. Each uses its own connection. */
 
-import { existsSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeBundle } from '../../history/bundle/bundle.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openStore, type Store } from '../../history/store/store.ts';
 import { type Series, seriesOf } from '../../reports/trial/page-data/series.ts';
+import { asVerdict } from '../../trial/stored.ts';
 import { reportFile } from './report-file.ts';
 import { sentenceOf } from './sentence.ts';
-import { asVerdict } from './verdict-schema.ts';
 
-/** Writes a trial as a bundle to `file`. Throws StoreError. */
-export function packBundle({ store, trial, file }: { store: string; trial: string; file: string }): number {
-  const opened = openStore(store, 'read');
+function inStore<T>(directory: string, mode: 'read' | 'write', work: (opened: Store) => T): T {
+  const opened = openStore(directory, mode);
   try {
-    return writeBundle(opened, trial, file);
+    return work(opened);
   } finally {
     opened.close();
   }
 }
 
+/** Writes a trial as a bundle to `file`. Throws StoreError. */
+export function packBundle({ store, trial, file }: { store: string; trial: string; file: string }): number {
+  return inStore(store, 'read', (opened) => writeBundle(opened, trial, file));
+}
+
 /** Deletes a trial's rows, report and node files. */
 export function deleteTrial({ store, trial }: { store: string; trial: string }): void {
-  const opened = openStore(store, 'write');
-  try {
-    opened.deleteTrial(trial);
-  } finally {
-    opened.close();
-  }
+  inStore(store, 'write', (opened) => opened.deleteTrial(trial));
   rmSync(reportFile(store, trial), { force: true });
-  const nodes = join(store, 'nodes', trial);
-  if (existsSync(nodes)) rmSync(nodes, { recursive: true, force: true });
+  rmSync(join(store, 'nodes', trial), { recursive: true, force: true });
 }
 
 /** A trial's time series, for comparisons. */
@@ -51,8 +49,7 @@ const OPERATIONS_MAX = 500_000;
 
 /** Latency, throughput and recovery of a trial, from its operations. */
 export function summarise({ store, trial }: { store: string; trial: string }): TrialSeries {
-  const opened = openStore(store, 'read');
-  try {
+  return inStore(store, 'read', (opened) => {
     const operations = [];
     for (const operation of opened.readOperations(trial)) if (operations.push(operation) === OPERATIONS_MAX) break;
     const { durationNs } = opened.getTrial(trial);
@@ -67,20 +64,15 @@ export function summarise({ store, trial }: { store: string; trial: string }): T
       recoveries: recovered.length,
       operations: operations.length,
     };
-  } finally {
-    opened.close();
-  }
+  });
 }
 
 /** Describes a trial's verdict in one sentence. Returns null if there is no verdict yet. */
 export function sayVerdict({ store, trial }: { store: string; trial: string }): string | null {
-  const opened = openStore(store, 'read');
-  try {
+  return inStore(store, 'read', (opened) => {
     const row = opened.getTrial(trial);
     const many = (asVerdict(row.verdict)?.statistics.operations ?? 0) > OPERATIONS_MAX;
     // Without the operations, the sentence is less detailed but still correct.
     return sentenceOf(opened, row, many ? [] : [...opened.readOperations(trial)], opened.readNodeEvents(trial));
-  } finally {
-    opened.close();
-  }
+  });
 }

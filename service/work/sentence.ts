@@ -1,14 +1,12 @@
 /** Describes a trial's verdict in one sentence, loading as little of its record as possible. */
 
 import type { Operation } from '../../history/operation.ts';
-import { exitCodeOf } from '../../history/outcome.ts';
 import type { Store } from '../../history/store/store.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
-import { asRead } from '../../reports/trial/trial-data.ts';
-import { historySourceOf } from '../../trial/imported/history-source.ts';
-import { asVerdict } from './verdict-schema.ts';
+import { asVerdict } from '../../trial/stored.ts';
+import { trialHead } from '../../trial/trial-report.ts';
 
 /** Returns null if the trial has no verdict. Operations and node events are needed only for a violation. */
 export function sentenceOf(
@@ -17,33 +15,6 @@ export function sentenceOf(
   operations: readonly Operation[],
   nodeEvents: readonly NodeEvent[],
 ): string | null {
-  const verdict = asVerdict(trial.verdict);
-  if (verdict === null || trial.outcome === null) return null;
-  const { id, spec, seed, system, world, workload, nodes, provenance, traceHash, outcome } = trial;
-  return verdictSentence({
-    trial: {
-      id,
-      spec,
-      seed,
-      system,
-      world,
-      workload,
-      nodes,
-      startedAt: new Date(trial.startedAt).toISOString(),
-      durationNs: trial.durationNs ?? 0,
-      provenance,
-      traceHash,
-      outcome,
-      exitCode: exitCodeOf(outcome),
-    },
-    verdict,
-    operations,
-    faults: store.readFaults(id),
-    nodeEvents,
-    messages: [],
-    logs: [],
-    marks: trial.marks,
-    repeat: [],
-    ...asRead(historySourceOf(trial)?.notes ?? [], historySourceOf(trial)?.notation),
-  });
+  if (asVerdict(trial.verdict) === null || trial.outcome === null) return null;
+  return verdictSentence({ ...trialHead(store, trial), operations, nodeEvents, messages: [], logs: [], repeat: [] });
 }

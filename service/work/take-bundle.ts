@@ -4,8 +4,8 @@ import { readBundle } from '../../history/bundle/bundle.ts';
 import type { Store } from '../../history/store/store.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { UPLOADED_OPERATIONS_MAX } from './uploaded-history.ts';
-import { asVerdict } from './verdict-schema.ts';
+import { IMPORTED_OPERATIONS_MAX } from '../../trial/imported/keep-history.ts';
+import { refuseInvalidVerdict, storedVerdict } from '../../trial/stored.ts';
 
 /** Returns the stored trial. Throws StoreError, with the uploader's file name in the message. */
 export function takeBundle(path: string, name: string, store: Store): TrialRow {
@@ -18,9 +18,7 @@ export function takeBundle(path: string, name: string, store: Store): TrialRow {
 }
 
 function refuseOddVerdict(trial: TrialRow): void {
-  const verdict = asVerdict(trial.verdict);
-  if (verdict === null || verdict.outcome !== trial.outcome)
-    throw new StoreError('not-a-store', `the bundle's trial ${trial.id} has an invalid verdict`);
-  if (verdict.statistics.operations > UPLOADED_OPERATIONS_MAX)
+  refuseInvalidVerdict(trial);
+  if (storedVerdict(trial).statistics.operations > IMPORTED_OPERATIONS_MAX)
     throw new StoreError('io', `trial ${trial.id} is too large for the service: use \`ordeal import\``);
 }

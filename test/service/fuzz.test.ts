@@ -5,11 +5,12 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { writeBundle } from '../../history/bundle/bundle.ts';
-import { HistoryError } from '../../history/formats/format.ts';
 import { openStore } from '../../history/store/store.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import { takeBundle } from '../../service/work/take-bundle.ts';
-import { judgeHistory, keepHistory } from '../../service/work/uploaded-history.ts';
+import { keepHistory } from '../../trial/imported/keep-history.ts';
+import { InputError } from '../../trial/input-error.ts';
+import { judgeRecord } from '../../trial/verdict/judge-record.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 import { Contract, type Document } from './contract.ts';
 import { anyRequest, megabytesInUse, sendOdd } from './fuzzing.ts';
@@ -77,9 +78,9 @@ describe('an upload', () => {
           writeFileSync(path, (zip ? gzipSync(changed) : changed).subarray(0, cut % 3 === 0 ? cut : undefined));
           try {
             const trial = await keepHistory(store, path, upload, '1');
-            ends.push((await judgeHistory(store, trial)).outcome);
+            ends.push((await judgeRecord(store, trial)).outcome);
           } catch (error) {
-            if (!(error instanceof HistoryError)) throw error;
+            if (!(error instanceof InputError)) throw error;
             expect(error.message).toMatch(/^theirs: /);
             ends.push('refused');
           }

@@ -8,8 +8,9 @@ import { openStore } from '../../history/store/store.ts';
 import { bornOf } from '../../history/store/writer-identity.ts';
 import { JobTable } from '../../service/queue/jobs.ts';
 import { openServiceDatabase } from '../../service/queue/service-database.ts';
-import { judgeHistory, keepHistory } from '../../service/work/uploaded-history.ts';
+import { keepHistory } from '../../trial/imported/keep-history.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import { judgeRecord } from '../../trial/verdict/judge-record.ts';
 import { newTrial } from '../history/sample.ts';
 import { ENDLESS_SPEC, type Job, LONG_SPEC, QUICK_SPEC, runService, scratchStore } from './running.ts';
 
@@ -125,14 +126,14 @@ describe('an uploaded history that was partly stored or later changed', () => {
       JSON.stringify({ process, f, value, result: value, outcome: 'ok', invokedAt: from, completedAt: to });
     writeFileSync(path, [line(0, 'write', 1, 0, 1), line(1, 'read', 2, 2, 9), line(2, 'write', 2, 3, 4)].join('\n'));
     const trial = await keepHistory(store, path, { name: 'mine', model: 'auto', format: 'auto' }, '1');
-    expect((await judgeHistory(store, trial)).valid).toBe(true);
+    expect((await judgeRecord(store, trial)).valid).toBe(true);
     const cut = store.createTrial(trial);
     store.writeOperations(cut, [...store.readOperations(trial.id)].slice(0, 2));
-    await expect(judgeHistory(store, store.getTrial(cut))).rejects.toThrow(/^mine: only 2 of its 3 operations/);
+    await expect(judgeRecord(store, store.getTrial(cut))).rejects.toThrow(/^mine: only 2 of its 3 operations/);
     const db = new BetterSqlite(store.file);
     db.exec('UPDATE operations SET completed_at = completed_at + 1');
     db.close();
-    await expect(judgeHistory(store, store.getTrial(trial.id))).rejects.toThrow('is not the one that was recorded');
+    await expect(judgeRecord(store, store.getTrial(trial.id))).rejects.toThrow('is not the one that was recorded');
     store.close();
   });
 });

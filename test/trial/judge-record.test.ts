@@ -1,12 +1,35 @@
 import { describe, expect, it } from 'vitest';
 import type { Verdict } from '../../checker/verdict.ts';
+import { because, reasoned } from '../../history/reasons/reason.ts';
 import { openStore } from '../../history/store/store.ts';
+import { shrinkHistory } from '../../series/shrink/shrink-history.ts';
 import { runTrial } from '../../trial/run.ts';
+import { BUILT_IN, withModel, withWorkload } from '../../trial/spec/definitions.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import { trialData } from '../../trial/trial-report.ts';
 import { judgeRecord } from '../../trial/verdict/judge-record.ts';
+import { rejudge } from '../../trial/verdict/rejudge.ts';
+import { storedJudging } from '../../trial/verdict/stored-judging.ts';
+import { register } from '../../workload/register.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
 const SPEC = { seed: 3, world: 'simulator', timeMs: 1500, faults: [], nodes: 3 } as const;
+
+const BROKEN_INVARIANT = {
+  violation: 'invariant',
+  shape: 'invariant',
+  key: null,
+  core: [],
+  confirmedBy: null,
+  culprit: null,
+  at: 0,
+  argument: [],
+  facts: {},
+};
+const OVERLOADED = {
+  outcome: 'unknown',
+  ...reasoned([because('machine-overloaded', { why: 'it did not recur' })]),
+} as const;
 
 describe('judging a record again', () => {
   it('gives a passing trial the same verdict', async () => {
@@ -20,9 +43,10 @@ describe('judging a record again', () => {
   });
 
   it.each([
-    ['a broken invariant', 'violation', { anomalies: [{ violation: 'invariant', shape: 'invariant' }] }],
+    ['a broken invariant', 'violation', { anomalies: [BROKEN_INVARIANT] }],
     ['a harness that failed', 'broken', { outcome: 'broken', reasons: ['a node ended by itself'] }],
     ['an interrupted trial', 'unknown', { outcome: 'unknown', reasons: ['the trial was interrupted before its end'] }],
+    ['a trial on an overloaded machine', 'unknown', OVERLOADED],
   ])('does not turn %s green', async (_, outcome, first) => {
     const store = openStore(scratchDirectory(), 'write');
     const { id, verdict } = await runTrial(parseSpec(SPEC), { store });
@@ -30,5 +54,39 @@ describe('judging a record again', () => {
     const again = await judgeRecord(store, store.getTrial(id));
     store.close();
     expect(again).toMatchObject({ ...first, outcome });
+  });
+});
+
+describe("a trial that a user's model rejected", () => {
+  const model = { init: () => 0, step: () => undefined };
+  const definitions = withWorkload(withModel(BUILT_IN, 'strict', model), 'orders', { ...register, model });
+
+  it.each([{ model: 'strict' }, { workload: 'orders' }])('is judged again only with %o loaded', async (names) => {
+    const store = openStore(scratchDirectory(), 'write');
+    const { id, verdict } = await runTrial(parseSpec({ ...SPEC, ...names, definitions }), { store, report: false });
+    // Earlier versions did not store how they judged.
+    for (const stored of [verdict, { ...verdict, judging: undefined }]) {
+      store.saveVerdict(id, 'violation', stored);
+      const trial = store.getTrial(id);
+      expect(storedJudging(trial)).toEqual(verdict.judging);
+      for (const again of [judgeRecord, rejudge, shrinkHistory])
+        await expect(again(store, trial)).rejects.toThrow('is not loaded');
+      expect(await rejudge(store, { ...trial, definitions })).toMatchObject({ agrees: true, now: 'violation' });
+      expect(trialData(store, id).repeat.map(({ name }) => name)).not.toContain('check');
+    }
+    store.close();
+  });
+
+  it('stays unknown once the finding is put down to an overloaded machine', async () => {
+    const store = openStore(scratchDirectory(), 'write');
+    const { id, verdict } = await runTrial(parseSpec({ ...SPEC, model: 'strict', definitions }), {
+      store,
+      report: false,
+    });
+    store.saveVerdict(id, 'unknown', { ...verdict, ...OVERLOADED, valid: true, anomalies: [], keys: [] });
+    const trial = { ...store.getTrial(id), definitions };
+    expect(await rejudge(store, trial)).toMatchObject({ agrees: true });
+    expect(await judgeRecord(store, trial)).toMatchObject({ ...OVERLOADED, anomalies: [] });
+    store.close();
   });
 });

@@ -43,7 +43,9 @@ afterEach(() => {
 
 async function verdictWith(...kinds: ViolationKind[]): Promise<Verdict> {
   const anomalies = kinds.map((violation) => ({ ...SEEN_OF_NODES, violation }));
-  return { ...(await judge([], {})), outcome: kinds.length === 0 ? 'pass' : 'violation', anomalies };
+  // As from an earlier version, so that the commands come from the spec.
+  const { judging: _, ...verdict } = await judge([], {});
+  return { ...verdict, outcome: kinds.length === 0 ? 'pass' : 'violation', anomalies };
 }
 
 async function trialOf(of: { readonly workload: string | null; readonly spec: Json }): Promise<string> {
@@ -184,10 +186,10 @@ describe('the commands shown with a trial', () => {
 });
 
 test('a `check` command includes the original options, quoted for a shell', () => {
-  expect(checkCommandLine('h.edn', { model: 'auto', format: 'auto', timeMs: 60_000, memoryMb: 1024 })).toBe(
+  expect(checkCommandLine('h.edn', { model: 'auto', format: 'auto', timeMs: 60_000, memoryBytes: 1024e6 })).toBe(
     'npx ordeal check --model auto h.edn',
   );
-  const all = { model: 'register', format: 'jepsen-edn', initial: "it's", timeMs: 1500, memoryMb: 64 };
+  const all = { model: 'register', format: 'jepsen-edn', initial: "it's", timeMs: 1500, memoryBytes: 64e6 };
   expect(checkCommandLine('-my file', all)).toBe(
     `npx ordeal check --model register --format jepsen-edn --initial '"it'\\''s"' --time 1500ms --memory 64 './-my file'`,
   );

@@ -1,39 +1,52 @@
-/** User-supplied options for reading and judging an imported history. */
+/** What a user asks for when a history from elsewhere is read and judged. */
 
-import type { Json } from '../../history/operation.ts';
+import type { Expectation } from '../../checker/expectations.ts';
+import type { JudgeOptions } from '../../checker/judge-options.ts';
+import { isBuiltInModel } from '../../checker/models/registry.ts';
+import type { Judging } from '../../checker/verdict.ts';
+import { InputError } from '../input-error.ts';
+import type { Defined } from '../spec/definitions.ts';
+import { expectationsIn } from '../spec/expect.ts';
+import { isFileName } from '../spec/file-name.ts';
 
-/** The history options of `ordeal check`. Omitted ones are detected or implied by the format. */
-export interface HistoryReading {
-  /** "auto", or a name from MODELS. */
-  readonly model: string;
+/** The options of `ordeal check`. Omitted ones are detected or implied by the format. */
+export interface HistoryReading extends Judging {
   /** "auto", or a name from FORMATS. */
-  readonly format: string;
-  /** The initial value of a register, key or counter, or a semaphore's number of permits. */
-  readonly initial?: Json;
-  readonly nilReads?: 'value' | 'any';
+  readonly format?: string;
   readonly tuples?: boolean;
   /** The field names that the file uses. */
   readonly columns?: string;
+  /** As in JudgeOptions. */
+  readonly usualExpect?: readonly Expectation[];
 }
 
-type Said = Pick<HistoryReading, 'initial' | 'nilReads' | 'tuples' | 'columns'>;
+/** What judges a history, as flags, a request or the configuration name it. */
+export type JudgeNames = { readonly [name in 'model' | 'workload' | 'expect']?: string | undefined };
 
-/** Picks `initial`, `nilReads`, `tuples` and `columns`, omitting those that are undefined. */
-export function saidOf({ initial, nilReads, tuples, columns }: Said): Said {
+/**
+ * Completes what was asked for from the project. The project's model, workload and promise belong together, so naming a model or a workload
+ * sets all three aside. That is why a printed command means the same in every project. Throws InputError for an unknown promise.
+ */
+export function askedFor(given: JudgeNames, project: JudgeNames): HistoryReading {
+  const isNamed = (given.model ?? given.workload) !== undefined;
+  const { model, workload } = isNamed ? given : project;
+  // A built-in workload of the project says what its trials do, not what a history from elsewhere holds.
+  const byWorkload = model === undefined && workload !== undefined && (isNamed || isFileName(workload));
   return {
-    ...(initial === undefined ? {} : { initial }),
-    ...(nilReads === undefined ? {} : { nilReads }),
-    ...(tuples === undefined ? {} : { tuples }),
-    ...(columns === undefined ? {} : { columns }),
+    model: model ?? 'auto',
+    ...(byWorkload && { workload }),
+    ...(given.expect !== undefined && { expect: [...new Set(expectationsIn(given.expect))] }),
+    ...(!isNamed && project.expect !== undefined && { usualExpect: expectationsIn(project.expect) }),
   };
 }
 
-/** Parses a user-supplied value: JSON, or a bare word taken as a string. Returns undefined for anything else. */
-export function givenJson(text: string): Json | undefined {
-  if (text === 'nil') return null;
-  try {
-    return JSON.parse(text) as Json;
-  } catch {
-    return /^[\w.-]+$/.test(text) ? text : undefined;
-  }
+/** Replaces the names by the model that they stand for. It loads nothing: it throws InputError if a user's model is not defined. */
+export function optionsOf<T extends Judging>({ model, workload, definitions, ...rest }: T & Defined) {
+  const found: JudgeOptions['model'] =
+    workload === undefined ? (definitions?.models.get(model) ?? model) : definitions?.workloads.get(workload)?.model;
+  if (found !== undefined && (typeof found !== 'string' || isBuiltInModel(model))) return { ...rest, model: found };
+  const [role, name] = workload === undefined ? ['model', model] : ['workload', workload];
+  throw new InputError(
+    `only the ${role} ${name} can judge this history, and it is not loaded: name its file with --${role} or in ordeal.yaml`,
+  );
 }

@@ -1,31 +1,16 @@
 /** An imported history has this record instead of a spec. It says where the history came from, and how to read and judge it. */
 
 import { z } from 'zod';
-import { conventions } from '../../checker/files/check-files.ts';
-import type { JudgeOptions } from '../../checker/judge-options.ts';
-import { FORMATS } from '../../history/formats/registry.ts';
-import type { Notation } from '../../history/notation.ts';
+import { judgingSchema } from '../../checker/verdict-schema.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import type { HistoryReading } from './history-reading.ts';
 
-export interface HistorySource extends HistoryReading {
+const historySourceSchema = judgingSchema.extend({
   /** The original file name. */
-  readonly history: string;
-  /** Notes from the file's parser. */
-  readonly notes: readonly string[];
-  readonly notation?: Notation;
-  /** The number of operations in the file. If the store has fewer, the import was cut short. */
-  readonly operations: number;
-}
-
-const historySourceSchema = z.object({
   history: z.string(),
   format: z.string(),
-  model: z.string(),
-  initial: z.json().exactOptional(),
-  nilReads: z.enum(['value', 'any']).exactOptional(),
   tuples: z.boolean().exactOptional(),
   columns: z.string().exactOptional(),
+  /** Notes from the file's parser. */
   notes: z.array(z.string()),
   notation: z
     .object({
@@ -42,8 +27,11 @@ const historySourceSchema = z.object({
         .exactOptional(),
     })
     .exactOptional(),
+  /** The number of operations in the file. If the store has fewer, the import was cut short. */
   operations: z.number().int(),
 });
+
+export type HistorySource = Readonly<z.output<typeof historySourceSchema>>;
 
 /** Null unless the trial is an imported history. */
 export function historySourceOf({ spec, workload }: Pick<TrialRow, 'spec' | 'workload'>): HistorySource | null {
@@ -51,13 +39,5 @@ export function historySourceOf({ spec, workload }: Pick<TrialRow, 'spec' | 'wor
   return historySourceSchema.safeParse(spec).data ?? null;
 }
 
-/** Returns the options for judging a stored history. They supply the file format's conventions, which stored operations lack. */
-export function judgedAs(source: HistorySource): JudgeOptions {
-  const { model, initial } = source;
-  return { model, ...(initial === undefined ? {} : { initial }), ...conventions(readAs(source), source) };
-}
-
-/** The history's format, and whether that format leaves initial values unknown. */
-export function readAs({ format }: HistorySource): { readonly format: string; readonly initialUnknown: boolean } {
-  return { format, initialUnknown: FORMATS.find(({ name }) => name === format)?.initialUnknown ?? false };
-}
+export const isImportedHistory = (trial: Pick<TrialRow, 'spec' | 'workload'>): boolean =>
+  historySourceOf(trial) !== null;

@@ -8,11 +8,14 @@ import { z } from 'zod';
 import type { Json } from '../../history/operation.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { shellWord } from '../../runtime/shell-word.ts';
+import { isImportedHistory } from '../imported/history-source.ts';
 import { InputError } from '../input-error.ts';
 import type { Defined, FileRole } from '../spec/definitions.ts';
-import { FILE_ROLES, filesOf } from '../spec/definitions.ts';
+import { FILE_ROLES, filesOf, modelOf } from '../spec/definitions.ts';
+import { expectationsIn } from '../spec/expect.ts';
 import { optionChoices } from '../spec/option-choices.ts';
 import { isPresent, isUserFile, locate, nameInProject, withFile } from '../spec/user-files.ts';
+import type { TrialToJudge } from '../verdict/stored-judging.ts';
 import {
   loadTarget,
   openProject,
@@ -40,7 +43,7 @@ const filesSchema = z.array(
 
 export interface LoadedTrial {
   /** Its spec names the files that were loaded. */
-  readonly trial: TrialRow & Defined;
+  readonly trial: TrialToJudge;
   /** Each file or option that differs from the record. */
   readonly changes: readonly { readonly of: FileRole | 'option'; readonly text: string }[];
 }
@@ -52,7 +55,8 @@ export async function loadTrial(
   flags: ProjectFlags = {},
 ): Promise<LoadedTrial> {
   const recorded = namesSchema.safeParse(trial.spec).data;
-  if (recorded?.system === undefined) return { trial, changes: [] };
+  const isImported = isImportedHistory(trial);
+  if (recorded === undefined || (recorded.system === undefined && !isImported)) return { trial, changes: [] };
   const project = openProject(flags.config);
   const files = filesSchema.safeParse(trial.provenance.files).data ?? [];
   // Inside a configured project, never fall back to the code of another copy.
@@ -78,8 +82,16 @@ export async function loadTrial(
       .filter(([name, value]) => String(value) !== String(recorded.options?.[name]))
       .map(([name]) => ({ of: 'option' as const, text: `the option ${name} differs from the recorded one` })),
   ];
+  const model = spec.model === 'auto' && spec.workload !== undefined ? undefined : spec.model;
+  const replaced = {
+    ...(changes.some(({ of }) => of === 'model' || of === 'workload') && { model: modelOf({ ...named, model }) }),
+    ...(flags.expect !== undefined && { expect: expectationsIn(flags.expect) }),
+  };
+  if (flags.expect !== undefined && flags.expect !== String(recorded.expect))
+    changes.push({ of: 'model', text: `the promise ${flags.expect} replaces the recorded one` });
   const { system = trial.system, workload = trial.workload } = spec;
-  return { trial: { ...trial, system, workload, spec: spec as Json, definitions }, changes };
+  const renamed = isImported ? {} : { system, workload, spec: spec as Json };
+  return { trial: { ...trial, ...renamed, definitions, replaced }, changes };
 }
 
 /** Like `loadTrial`, for an unparsed spec from a file. A spec without a system tests the project's. */

@@ -138,8 +138,17 @@ function untestedReasons({ spec, operations, judged, faults, drive, coverage }: 
 const onOneLine = (reason: Reason): Reason => ({ ...reason, text: oneLine(reason.text) });
 
 /** The history of a mistaken client says nothing about the store. */
-function untrusted({ model, statistics }: Verdict, reasons: readonly (Reason | string)[]): Verdict {
-  return { outcome: 'broken', valid: 'unknown', model, ...reasoned(reasons), anomalies: [], keys: [], statistics };
+function untrusted({ model, judging, statistics }: Verdict, reasons: readonly (Reason | string)[]): Verdict {
+  return {
+    outcome: 'broken',
+    valid: 'unknown',
+    model,
+    judging,
+    ...reasoned(reasons),
+    anomalies: [],
+    keys: [],
+    statistics,
+  };
 }
 
 function preflightReasons({ call, node, got, expected, place, hint }: Misunderstanding): (Reason | string)[] {

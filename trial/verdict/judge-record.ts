@@ -1,32 +1,44 @@
-/** Judges a stored trial. Used to recheck a verdict, or to get one for a trial whose recording was cut short. */
+/** Judges a stored trial or an imported history: for the first time, again, or after its recording was cut short. */
 
-import { judge } from '../../checker/judge.ts';
 import type { Verdict } from '../../checker/verdict.ts';
+import type { Operation } from '../../history/operation.ts';
 import { hasReason, reasonsOf } from '../../history/reasons/reason.ts';
 import { changeOf } from '../../history/store/changed-history.ts';
 import type { Store } from '../../history/store/store.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
+import { historySourceOf } from '../imported/history-source.ts';
 import { InputError } from '../input-error.ts';
 import type { Defined } from '../spec/definitions.ts';
-import { storedSpec } from '../stored.ts';
+import { saveJudged, storedSpec, storedVerdict } from '../stored.ts';
 import { conclude } from './conclude.ts';
-import { judgingOf } from './judging.ts';
+import { judgeAsStored } from './stored-judging.ts';
 
 /**
- * Judges the record, stores the verdict and marks the trial as finished. Only the client history can be judged again. The new verdict keeps
- * any replica findings, harness failures and early endings from the first. Such a trial therefore never becomes a pass. Throws InputError
- * if the history has changed since it was recorded.
+ * Judges the record, stores the verdict and marks the trial as finished. Throws InputError if the history has changed since it was
+ * recorded, or if its model is not loaded.
  */
 export async function judgeRecord(store: Store, trial: TrialRow & Defined): Promise<Verdict> {
   const change = changeOf(store, trial);
   if (change !== null) throw new InputError(change);
-  const before = trial.verdict as unknown as Verdict | null;
-  const spec = storedSpec(trial);
   const operations = [...store.readOperations(trial.id)];
-  const judged = await judge(operations, judgingOf(spec));
+  const source = historySourceOf(trial);
+  // A file need not be sorted by time, so its first part alone could show a false violation.
+  if (source !== null && operations.length !== source.operations)
+    throw new InputError(
+      `${source.history}: only ${operations.length} of its ${source.operations} operations were kept: import or upload it again`,
+    );
+  const judged = await judgeAsStored(trial, operations);
+  const verdict = source === null ? concludeAgain(store, trial, operations, judged) : judged;
+  saveJudged(store, trial.id, verdict, operations);
+  return verdict;
+}
+
+/** Keeps the replica findings, harness failures and early endings of the first verdict, so that such a trial never becomes a pass. */
+function concludeAgain(store: Store, trial: TrialRow & Defined, operations: Operation[], judged: Verdict): Verdict {
+  const before = trial.verdict === null ? null : storedVerdict(trial);
   const again = conclude({
     coverage: before?.coverage,
-    spec,
+    spec: storedSpec(trial),
     operations,
     judged,
     faults: store.readFaults(trial.id),
@@ -35,16 +47,10 @@ export async function judgeRecord(store: Store, trial: TrialRow & Defined): Prom
     drive: null,
     interrupted: before === null ? trial.state === 'unfinished' : hasReason(before, 'interrupted', 'ended-early'),
   });
-  // The record lacks what the phases found: a mistaken client, or something left untested.
+  // The record lacks what the phases and the runner found: something left untested, a mistaken client, or an overloaded machine.
   const stands =
     (before?.outcome === 'vacuous' && again.outcome !== 'violation') ||
-    (before?.outcome === 'broken' && before.valid === 'unknown' && before.keys.length === 0);
-  const verdict = stands ? before : { ...again, ...(before?.figures && { figures: before.figures }) };
-  const last = operations.reduce(
-    (latest, operation) => Math.max(latest, operation.completedAt ?? operation.invokedAt),
-    0,
-  );
-  store.saveVerdict(trial.id, verdict.outcome, verdict);
-  store.finishTrial(trial.id, { durationNs: trial.durationNs ?? last, outcome: verdict.outcome });
-  return verdict;
+    (before?.outcome === 'broken' && before.valid === 'unknown' && before.keys.length === 0) ||
+    (before?.outcome === 'unknown' && hasReason(before, 'machine-overloaded'));
+  return stands ? before : { ...again, ...(before?.figures && { figures: before.figures }) };
 }

@@ -1,15 +1,16 @@
 /** Checks that a stored trial still gets the same verdict. If not, either the store was modified or a checker is wrong. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { judge } from '../../checker/judge.ts';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
+import { hasReason } from '../../history/reasons/reason.ts';
 import type { Store } from '../../history/store/store.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { historySourceOf, judgedAs } from '../imported/history-source.ts';
+import { plural } from '../../reports/wording.ts';
 import { isThisCode } from '../provenance.ts';
 import type { Defined } from '../spec/definitions.ts';
-import { storedModel, storedVerdict } from '../stored.ts';
+import { storedVerdict } from '../stored.ts';
+import { judgeAsStored } from './stored-judging.ts';
 
 /** The result of judging the client history again. */
 export interface Rejudged {
@@ -26,7 +27,7 @@ const UNHURRIED_MS = 1500;
  * Judges a trial's history again and compares the outcome, operation counts and failed keys. With `exact`, also compares each anomaly.
  * `exact` is on by default only if the code is unchanged and both checks were quick. Another version or a timeout may yield a different
  * core for the same history. An unknown outcome (out of time or memory) agrees with any other. Throws InputError for a trial without a
- * verdict.
+ * verdict, or whose model is not loaded.
  */
 export async function rejudge(store: Store, trial: TrialRow & Defined, exact?: boolean): Promise<Rejudged> {
   const stored = storedVerdict(trial);
@@ -37,21 +38,17 @@ export async function rejudge(store: Store, trial: TrialRow & Defined, exact?: b
       now: `${trial.outcome} according to its row in the store`,
     };
   if (stored.anomalies.length > 0 && stored.outcome !== 'violation')
-    return { agrees: false, recorded: stored.outcome, now: `${counted(stored.anomalies.length, 'anomaly')} recorded` };
+    return {
+      agrees: false,
+      recorded: stored.outcome,
+      now: `${plural(stored.anomalies.length, 'anomaly', 'anomalies')} recorded`,
+    };
   const recorded = stored.anomalies.some(({ violation }) => violation === 'linearizability')
     ? 'violation'
-    : stored.valid === 'unknown' && stored.outcome !== 'vacuous'
+    : (stored.valid === 'unknown' && stored.outcome !== 'vacuous') || hasReason(stored, 'machine-overloaded')
       ? 'unknown'
       : 'pass';
-  const source = historySourceOf(trial);
-  const conventions = source === null ? {} : judgedAs(source);
-  const model = storedModel(trial) ?? stored.model;
-  const expect = (stored.isolation ?? stored.promises)?.expected;
-  const verdict = await judge([...store.readOperations(trial.id)], {
-    ...conventions,
-    ...(expect === undefined ? {} : { expect }),
-    model,
-  });
+  const verdict = await judgeAsStored(trial, [...store.readOperations(trial.id)]);
   const now = verdict.outcome === 'broken' ? 'unknown' : verdict.outcome === 'vacuous' ? 'pass' : verdict.outcome;
   const either = recorded === 'unknown' || now === 'unknown';
   if (recorded !== now && !either) return { agrees: false, recorded, now };
@@ -108,10 +105,6 @@ function blame(anomaly: Anomaly | undefined): string {
   if (anomaly === undefined) return 'no further anomaly';
   const { shape, core, argument } = anomaly;
   return `${shape}, operations ${core.join(', ')}: ${argument[0]?.text ?? ''}`;
-}
-
-function counted(count: number, what: string): string {
-  return count === 1 ? `1 ${what}` : `${count} ${what.replace(/y$/, 'ies')}`;
 }
 
 /** Describes the first operation that differs between two recorded trials. Returns null if they match, as in an exact replay. */

@@ -7,10 +7,11 @@ import { openStore } from '../../history/store/store.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { shrinkHistory } from '../../series/shrink/shrink-history.ts';
 import { sentenceOf } from '../../service/work/sentence.ts';
-import { judgeHistory, keepHistory } from '../../service/work/uploaded-history.ts';
 import { checkCommandLine } from '../../trial/imported/check-command-line.ts';
+import { keepHistory } from '../../trial/imported/keep-history.ts';
 import { storedSpec } from '../../trial/stored.ts';
 import { trialData } from '../../trial/trial-report.ts';
+import { judgeRecord } from '../../trial/verdict/judge-record.ts';
 import { rejudge } from '../../trial/verdict/rejudge.ts';
 import { ednHistory } from '../history/edn-history.ts';
 import { scratchDirectory } from '../history/scratch.ts';
@@ -78,7 +79,7 @@ it("an upload's initial value applies to the first check, to rechecks, and to th
     const said = { initial, nilReads: 'value' as const };
     const { verdict } = await checked(path, { model: 'register', ...said });
     const { id } = await keepHistory(store, path, { name: 'h.edn', model: 'register', format: 'auto', ...said }, '1');
-    const judged = await judgeHistory(store, store.getTrial(id));
+    const judged = await judgeRecord(store, store.getTrial(id));
     expect(judged.anomalies.map(({ core }) => core)).toEqual(verdict?.anomalies.map(({ core }) => core));
     outcomes.set(initial, String(judged.anomalies[0]?.core));
     expect(await rejudge(store, store.getTrial(id), true)).toMatchObject({ agrees: true });
@@ -109,7 +110,7 @@ it.each(HISTORIES)(
           continue;
         }
         const { id } = await kept;
-        const judged = await judgeHistory(store, store.getTrial(id));
+        const judged = await judgeRecord(store, store.getTrial(id));
         expect([said, judged.outcome, judged.reasons]).toEqual([said, outcome, verdict?.reasons]);
         seen.add(outcome);
         const trial = store.getTrial(id);
@@ -118,7 +119,7 @@ it.each(HISTORIES)(
         if (outcome === 'violation') {
           const core = store.getTrial((await shrinkHistory(store, trial))?.id ?? 'none');
           expect([said, await rejudge(store, core, true)]).toMatchObject([said, { agrees: true }]);
-          expect([said, (await judgeHistory(store, core)).outcome]).toEqual([said, outcome]);
+          expect([said, (await judgeRecord(store, core)).outcome]).toEqual([said, outcome]);
         }
         const told = verdictSentence(trialData(store, id));
         expect(sentenceOf(store, trial, [...store.readOperations(id)], [])).toBe(told);

@@ -1,0 +1,195 @@
+/**
+ * What a verdict holds. The types in verdict.ts are inferred from this schema, which also validates stored verdicts and bundles, and
+ * documents the API. The checker imports only the types, because loading zod takes longer than most checks.
+ */
+
+import { z } from 'zod';
+import type { Json } from '../history/operation.ts';
+import { reasonSchema } from '../history/reasons/schema.ts';
+import { OUTCOMES } from '../history/trial-records.ts';
+import { EXPECTATIONS, type IsolationPromise, isRegisterPromise, WEAKER_PROMISES } from './expectations.ts';
+import { KIND_OF } from './explain/kind-of-isolation-anomaly.ts';
+import { type KindName, STORED_NAMES } from './explain/kinds.ts';
+import { type AnomalyName, LEVEL_NAMES } from './isolation/src/index.ts';
+
+const count = z.int().min(0);
+const json = z.json() as z.ZodType<Json>;
+const list = <T extends z.ZodType>(item: T) => z.array(item) as z.ZodType<readonly z.output<T>[]>;
+const valid = z.union([z.boolean(), z.literal('unknown')]);
+
+export const outcomeSchema = z.enum(OUTCOMES);
+
+/** How a history was judged: enough to judge it again. The other fields mean the same as in JudgeOptions. */
+export const judgingSchema = z.object({
+  /** A model by its name. A user's model never has the name of a built-in one. */
+  model: z.string(),
+  /** If set, this workload supplies the model. */
+  workload: z.string().exactOptional(),
+  expect: list(z.enum(EXPECTATIONS)).exactOptional(),
+  initial: json.exactOptional(),
+  initialOfFormat: json.exactOptional(),
+  nilReads: z.enum(['value', 'any', 'any if 0 at first']).exactOptional(),
+  total: z.union([z.number(), z.string()]).exactOptional(),
+  negativeBalances: z.literal(true).exactOptional(),
+  timeMs: z.number().exactOptional(),
+  memoryBytes: z.number().exactOptional(),
+});
+
+const anomalySchema = z
+  .object({
+    /** What kind of promise was broken. */
+    violation: z.enum(['linearizability', 'invariant', 'liveness', 'crash']),
+    /** Each has an entry in explain/kinds.ts. */
+    shape: z.enum(STORED_NAMES as readonly KindName[]),
+    key: z.string().nullable(),
+    /** The indexes of the smallest set of operations found that no order explains. Empty for invariant and liveness violations. */
+    core: list(count),
+    /** The second, independent method that rejects the core too: "enumeration", "textbook search". Null if not applicable. */
+    confirmedBy: z.string().nullable(),
+    /** The operation that exposes the contradiction (usually a read), or null. */
+    culprit: count.nullable(),
+    /** Where the timeline should open, in nanoseconds since the trial began. */
+    at: z.number(),
+    /** A numbered argument, each step naming the operations it rests on. */
+    argument: list(z.object({ text: z.string(), operations: list(count) })),
+    /** Inputs to the anomaly's sentence: operations by role, and other details. For stale-read: `{read, overwrittenBy, write, staleByNs}`. */
+    facts: z.record(z.string(), json),
+  })
+  .meta({ id: 'Anomaly' });
+
+export const statisticsSchema = z
+  .object({
+    operations: count,
+    ok: count,
+    fail: count,
+    info: count,
+    keys: count,
+    /** Largest number of operations of one key that were open at once. */
+    concurrencyMax: count,
+    /** Pairs of concurrent operations on the same key: a measure of how much the history tests. */
+    overlappingPairs: count,
+    /** States or configurations visited by the search. */
+    steps: z.number(),
+    ms: z.number(),
+  })
+  .meta({ id: 'Statistics' });
+
+const level = z.enum(LEVEL_NAMES);
+const scalar = z.union([z.string(), z.number(), z.boolean(), z.null()]).exactOptional();
+const step = z.object({ transaction: count, step: z.int() });
+const edge = z.object({
+  kind: z.enum(['ww', 'wr', 'rw', 'process', 'realtime']),
+  from: count,
+  to: count,
+  key: scalar,
+  fromStep: z.int().exactOptional(),
+  toStep: z.int().exactOptional(),
+  proof: step.exactOptional(),
+});
+
+/** The fields are described at IsolationResult in isolation/. */
+const isolationSchema = z.object({
+  expected: list(z.enum(EXPECTATIONS.filter((one): one is IsolationPromise => !isRegisterPromise(one)))),
+  /** The level proved by replaying an order of all transactions; null if the level that holds has no such certificate. */
+  proved: level.nullable(),
+  strongest: level.or(z.literal('none')),
+  holds: list(level),
+  broken: list(level),
+  undecided: list(level),
+  anomalies: list(
+    z.object({
+      name: z.enum(Object.keys(KIND_OF) as AnomalyName[]),
+      breaks: level,
+      count,
+      steps: list(step),
+      key: scalar,
+      value: scalar,
+      circle: list(edge),
+      isShortest: z.boolean(),
+    }),
+  ),
+});
+
+const coverageSchema = z.object({
+  /** Null if no node ever said that it leads. */
+  leaderChanges: count.nullable(),
+  restarts: count,
+  okDuringFaults: count,
+  /** By the final reads. */
+  keysRead: count,
+  unsyncedDropped: z.boolean(),
+  /** Whether any node sent anything to another. Null if Ordeal cannot see that. */
+  peersConnected: z.boolean().nullable(),
+  /** What would have made the trial vacuous, had it not been allowed. */
+  allowedGaps: list(z.string()).exactOptional(),
+});
+
+const figuresSchema = z.object({
+  /** The share of the main phase's operations that succeeded. */
+  availability: z.number(),
+  /** Messages with no client at either end, and the operations during which they were sent. */
+  messages: count,
+  operations: count,
+  messagesPerOperation: z.number(),
+  /** Counts of elements. A stable one is in every read from some time on; it is also stale if a read missed it after it was known. */
+  stableLatency: z
+    .object({
+      stable: count,
+      stale: count,
+      lost: count,
+      neverRead: count,
+      quantilesMs: z.record(z.string(), z.number()).nullable(),
+    })
+    .exactOptional(),
+});
+
+const misunderstandingSchema = z.object({
+  call: z.string(),
+  node: z.string(),
+  expected: z.string(),
+  /** Completes the sentence "The call …". */
+  got: z.string(),
+  /** The likely line of the system file. */
+  place: z.string().nullable(),
+  hint: z.string().exactOptional(),
+});
+
+/** A promise that neither holds nor is broken was not put to the test. */
+const promisesSchema = z.object({
+  expected: list(z.enum(['linearizable', ...WEAKER_PROMISES])),
+  holds: list(z.enum(WEAKER_PROMISES)),
+  broken: list(z.enum(WEAKER_PROMISES)),
+  /** The stalest read, and how long before it began a write that replaced its value had been acknowledged. */
+  stalest: z.object({ read: count, staleByNs: z.number() }).nullable(),
+});
+
+export const verdictSchema = z
+  .object({
+    outcome: outcomeSchema,
+    valid,
+    /** Model the history was judged by, e.g. "cas-register". */
+    model: z.string(),
+    /** Absent from the verdicts of earlier versions. */
+    judging: judgingSchema.optional(),
+    /** The reasons for an unknown, vacuous or broken outcome, one sentence each, and the codes of those that have one. */
+    reasons: list(z.string()),
+    codedReasons: list(reasonSchema).optional(),
+    /** In the order in which they should be explained. */
+    anomalies: list(anomalySchema),
+    /** The keys that failed or could not be decided, and why not. Keys that passed are only counted, in the statistics. */
+    keys: list(
+      z.object({ key: z.string().nullable(), valid, operations: count, ms: z.number(), reason: z.string().nullable() }),
+    ),
+    statistics: statisticsSchema,
+    /** Present for transactions that are checked against isolation levels. */
+    isolation: isolationSchema.exactOptional(),
+    /** Present for a trial that reached its faults. */
+    coverage: coverageSchema.exactOptional(),
+    /** Present for a trial of Maelstrom nodes that ran to its end. */
+    figures: figuresSchema.exactOptional(),
+    /** Present for a trial that failed its preflight. */
+    misunderstanding: misunderstandingSchema.exactOptional(),
+    /** Present for registers with unique values, if a weaker promise was expected or linearizability is broken. */
+    promises: promisesSchema.exactOptional(),
+  })
+  .meta({ id: 'Verdict' });

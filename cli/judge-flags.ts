@@ -1,0 +1,66 @@
+/** The flags that say what judges a history file. `check`, `import`, `repro` and `shrink` share them. */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Command, Option } from 'commander';
+import { anyModelFor, isBuiltInModel, MODEL_NAMES } from '../checker/models/registry.ts';
+import { unusedSetting } from '../checker/models/settings.ts';
+import { askedFor, type HistoryReading, type JudgeNames, optionsOf } from '../trial/imported/history-reading.ts';
+import { InputError, unknownName } from '../trial/input-error.ts';
+import { CONFIG_FILE, projectRoot } from '../trial/project/root.ts';
+import { isFileName } from '../trial/spec/file-name.ts';
+import { appendingFlag } from './flags.ts';
+import { configOption } from './project-flags.ts';
+
+export interface JudgeFlags extends JudgeNames {
+  readonly config?: string | undefined;
+}
+
+export const expectOption = (): Option =>
+  new Option(
+    '--expect <level>',
+    `promise required to pass. For transactions, an isolation level such as read-committed; for registers, sequential, read-your-writes or monotonic-reads (default: as in ${CONFIG_FILE} unless a flag names the model or workload; else strict-serializable or linearizable)`,
+  ).argParser(appendingFlag);
+
+export function withJudgeFlags(command: Command): Command {
+  return command
+    .option(
+      '--model <name>',
+      `model to check against: a name, or a file of your own (default: as in ${CONFIG_FILE}, else auto)`,
+    )
+    .option('--workload <name>', 'judge as a trial of this workload would: a name, or a file of your own')
+    .addOption(expectOption())
+    .addOption(configOption());
+}
+
+/**
+ * Completes the flags from the configuration and loads the files that they name. Returns what was asked for by name, and as options for
+ * the checker. Throws InputError, also for a setting that the model would ignore.
+ */
+export async function judgingFor(flags: JudgeFlags, settings: Omit<HistoryReading, 'model'> = {}) {
+  if (flags.model !== undefined && flags.workload !== undefined)
+    throw new InputError('name either a --model or a --workload, not both');
+  const asked = { ...(await loaded(flags)), ...settings };
+  if (!isBuiltInModel(asked.model) && !isFileName(asked.model))
+    throw new InputError(unknownName('model', asked.model, ['auto', ...MODEL_NAMES]));
+  const options = optionsOf(asked);
+  const unused = options.model === 'auto' ? null : unusedSetting(anyModelFor(options.model), options);
+  if (unused !== null) throw new InputError(unused);
+  return { asked, options };
+}
+
+/** The project's code is imported only when needed: that loads every system and schema, which takes longer than most checks. */
+async function loaded({ config, ...flags }: JudgeFlags) {
+  const { model, workload } = flags;
+  const isNamed = (model ?? workload) !== undefined;
+  const isConfigured = config !== undefined || (!isNamed && existsSync(join(projectRoot(), CONFIG_FILE)));
+  if (!isConfigured && workload === undefined && !isFileName(model ?? '')) return askedFor(flags, {});
+  const { loadTarget, openProject, respelled } = await import('../trial/project/project.ts');
+  const { workloadOf } = await import('../trial/spec/definitions.ts');
+  const project = isConfigured ? openProject(config).config : {};
+  const asked = askedFor({ ...flags, ...respelled({ model, workload }, '.') }, project);
+  const definitions = await loadTarget({ model: asked.model, workload: asked.workload });
+  // This refuses an unknown name.
+  workloadOf({ workload: asked.workload, definitions });
+  return { ...asked, definitions };
+}

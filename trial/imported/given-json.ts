@@ -1,0 +1,13 @@
+/** Parses a value that a user typed. */
+
+import type { Json } from '../../history/operation.ts';
+
+/** Takes JSON, or a bare word as a string. Returns undefined for anything else. */
+export function givenJson(text: string): Json | undefined {
+  if (text === 'nil') return null;
+  try {
+    return JSON.parse(text) as Json;
+  } catch {
+    return /^[\w.-]+$/.test(text) ? text : undefined;
+  }
+}

@@ -1,0 +1,58 @@
+/** Judges the history of a stored trial in the way that its verdict was reached. */
+
+import { levelNamed } from '../../checker/expectations.ts';
+import { checkHistory } from '../../checker/files/check-files.ts';
+import { judge } from '../../checker/judge.ts';
+import { type JudgeOptions, judgingIn } from '../../checker/judge-options.ts';
+import { isBuiltInModel } from '../../checker/models/registry.ts';
+import type { Judging, Verdict } from '../../checker/verdict.ts';
+import { FORMATS } from '../../history/formats/registry.ts';
+import type { Operation } from '../../history/operation.ts';
+import type { TrialRow } from '../../history/store/stored-trial.ts';
+import { optionsOf } from '../imported/history-reading.ts';
+import { historySourceOf } from '../imported/history-source.ts';
+import { InputError } from '../input-error.ts';
+import { BUILT_IN, type Defined } from '../spec/definitions.ts';
+import { isFileName } from '../spec/file-name.ts';
+import type { Spec } from '../spec/schema.ts';
+import { storedSpec, storedVerdict } from '../stored.ts';
+import { judgingOf } from './judging.ts';
+
+export interface TrialToJudge extends TrialRow, Defined {
+  /** What the user has changed since the trial was recorded, and was told about. */
+  readonly replaced?: Pick<JudgeOptions, 'model' | 'expect'>;
+}
+
+/** How a trial was judged, or is to be. For the verdicts of earlier versions, which do not say, it is derived from the rest of the record. */
+export function storedJudging(trial: TrialRow & Defined): Judging {
+  const source = historySourceOf(trial);
+  if (trial.verdict === null) return source ?? judgingIn(judgingOf(storedSpec(trial)));
+  const { judging, model, isolation, promises } = storedVerdict(trial);
+  if (judging !== undefined) return judging;
+  if (source !== null) return { ...source, model };
+  const { model: named, expect: promised, check } = (trial.spec ?? {}) as Partial<Spec>;
+  const workload = trial.workload ?? '';
+  const isOfWorkload = named === undefined && (isFileName(workload) || !isBuiltInModel(model));
+  const expect = promised?.split(',').flatMap((name) => levelNamed(name) ?? []) ?? (isolation ?? promises)?.expected;
+  return {
+    model: named === undefined || isBuiltInModel(named) ? model : named,
+    ...(isOfWorkload && { workload }),
+    ...(expect && { expect }),
+    ...(check && { timeMs: check.timeMs, memoryBytes: check.memoryMb * 1e6 }),
+  };
+}
+
+/** Judges all or some of a trial's operations. Throws InputError if its model is a user's that is not loaded. */
+export async function judgeAsStored(trial: TrialToJudge, operations: Operation[]): Promise<Verdict> {
+  const { definitions = BUILT_IN, replaced } = trial;
+  const judging = storedJudging(trial);
+  const options = { ...(replaced?.model ? judging : optionsOf({ ...judging, definitions })), ...replaced };
+  const source = historySourceOf(trial);
+  if (source === null) return judge(operations, options);
+  const { history, format, notes } = source;
+  const initialUnknown = FORMATS.find(({ name }) => name === format)?.initialUnknown ?? false;
+  const read = { operations, format, initialUnknown, notes, lineOf: () => null };
+  const { verdict, error } = await checkHistory(history, read, options);
+  if (verdict === null) throw new InputError(error ?? `${history}: no verdict`);
+  return verdict;
+}
