@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { check, type Model, type OrdealError, record } from '../../index.ts';
+import { check, type Model, type OrdealError, record, trial } from '../../index.ts';
 
 class Client {
   readonly #data: Map<string, string>;
@@ -78,4 +78,90 @@ it("an extra argument that may be data is refused by the built-in models, and re
 
 it('a client that was not recorded is refused among recorded ones', async () => {
   expect(await outcomeOf([record(new Client()), new Client()])).toContain('expects the result of record()');
+});
+
+it("a user's model judges even if it has the name of a built-in one", async () => {
+  const store = record({ inc: (_key: string) => {}, read: (_key: string) => 1 });
+  store.inc('a');
+  store.read('a');
+  expect(await outcomeOf(store)).toBe('pass');
+  expect(await outcomeOf(store, { name: 'counter', init: () => 0, step: () => undefined })).toBe('violation');
+});
+
+it('trials that run at once each keep their own model', async () => {
+  const outcomes = [undefined, 0].map((next) =>
+    trial({
+      system: 'raft',
+      world: 'simulator',
+      nodes: 3,
+      time: '1s',
+      faults: 'none',
+      seed: 1,
+      store: reports,
+      model: { init: () => 0, step: () => next },
+    }).then(
+      ({ verdict }) => verdict.outcome,
+      (error: OrdealError) => error.outcome,
+    ),
+  );
+  expect(await Promise.all(outcomes)).toEqual(['violation', 'pass']);
+});
+
+it.each([
+  [404, 'violation'],
+  [503, 'pass'],
+])('a read that gets HTTP %i after a write is a %s, and the test can still read the body', async (status, outcome) => {
+  const answers = [Response.json(1), new Response('nothing', { status })];
+  const store = record({
+    write: async (_key: string, _value: number) => new Response(null, { status: 204 }),
+    read: async (_key: string) => answers.shift(),
+  });
+  await store.write('a', 1);
+  await store.read('a');
+  expect(await (await store.read('a'))?.text()).toBe('nothing');
+  expect(await outcomeOf(store)).toBe(outcome);
+});
+
+describe('recorded keys', () => {
+  class Id {
+    readonly id: number;
+    constructor(id: number) {
+      this.id = id;
+    }
+  }
+  /** The store answers as if the keys were different. */
+  function readsFirstValue(one: unknown, other: unknown): Promise<string> {
+    const store = record({ write: (_key: unknown, _value: number) => {}, read: (_key: unknown) => 1 });
+    store.write(one, 1);
+    store.write(other, 2);
+    store.read(one);
+    return outcomeOf(store);
+  }
+
+  it.each<[unknown, unknown]>([
+    [{ id: 1 }, { id: 2 }],
+    [{ id: 1n }, { id: 2n }],
+    [new Id(1), new Id(2)],
+    [['a,b'], ['a', 'b']],
+    [[{ id: 1 }], [{ id: 2 }]],
+    [Buffer.from([0xff]), Buffer.from([0xfe])],
+    [new Date(1), new Date(2)],
+    [new URL('kv:a'), new URL('kv:b')],
+    [undefined, 'undefined'],
+    [2n ** 64n, 2n ** 64n + 1n],
+  ])('%o and %o are different', async (one, other) => expect(await readsFirstValue(one, other)).toBe('pass'));
+
+  it.each<[unknown, unknown]>([
+    [1, '1'],
+    [1n, 1],
+    [Buffer.from('a'), 'a'],
+    [
+      { a: 1, b: 2 },
+      { b: 2, a: 1 },
+    ],
+  ])('%o and %o are the same', async (one, other) => expect(await readsFirstValue(one, other)).toBe('violation'));
+
+  it.each([new Map([[1, 2]]), Symbol('a'), () => {}])('%o is refused, because it looks like others', async (key) =>
+    expect(await readsFirstValue(key, 'b')).toContain('a key that cannot be recorded'),
+  );
 });
