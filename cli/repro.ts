@@ -2,7 +2,7 @@
 
 import { Command } from 'commander';
 import { checkedFileJson } from '../checker/files/check-files.ts';
-import { EXIT_INTERRUPTED, exitCodeOf } from '../history/outcome.ts';
+import { EXIT_INTERRUPTED, exitCodeOf, WORST_FIRST } from '../history/outcome.ts';
 import { changeOf } from '../history/store/changed-history.ts';
 import type { Store } from '../history/store/store.ts';
 import { oneLine } from '../runtime/visible.ts';
@@ -22,6 +22,7 @@ import { describeOracle, type Oracle, oracleOf, sameOracle } from '../trial/verd
 import { differingOperation, rejudge } from '../trial/verdict/rejudge.ts';
 import { DEFAULT_STORE, threadsFlag } from './flags.ts';
 import { interruptible } from './interruptible.ts';
+import { expectOption, judgingFor } from './judge-flags.ts';
 import { runInNetwork } from './network.ts';
 import { complain, print, printJson, say } from './print.ts';
 import { withRerunFlags } from './project-flags.ts';
@@ -68,6 +69,7 @@ export function reproCommand(finished: (exitCode: number) => void): Command {
       listFlag,
     )
     .option('--threads <n>', 'the most runs at once (default: 1)', threadsFlag)
+    .addOption(expectOption())
     .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
     .option('--json', 'print one JSON object')
     .option('--quiet', 'no progress on standard error')
@@ -82,7 +84,7 @@ async function reproAll(reference: string, flags: ReproFlags): Promise<number> {
   if (exitCode !== null) return exitCode;
   const codes: number[] = [];
   for (const bundle of bundles) if (!codes.includes(EXIT_INTERRUPTED)) codes.push(await reproSubject(bundle, flags));
-  const worstFirst = (['violation', 'broken', 'unknown', 'vacuous'] as const).map(exitCodeOf);
+  const worstFirst = WORST_FIRST.map(exitCodeOf);
   return [EXIT_INTERRUPTED, ...worstFirst].find((code) => codes.includes(code)) ?? 0;
 }
 
@@ -121,7 +123,7 @@ async function reproSubject(reference: string, flags: ReproFlags): Promise<numbe
 async function rejudgeFile(file: string, flags: ReproFlags): Promise<number> {
   if (flags.tries !== undefined || flags.without !== undefined)
     throw new InputError(`${file} is a history: it can be judged again, not run again (--tries, --without)`);
-  const checked = await checkFile(file);
+  const checked = await checkFile(file, (await judgingFor(flags)).options);
   if (flags.json) printJson(checkedFileJson(checked));
   else
     print(

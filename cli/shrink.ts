@@ -26,6 +26,7 @@ import { storedSpec, storedVerdict } from '../trial/stored.ts';
 import { describeOracle, type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
 import { DEFAULT_STORE, threadsFlag } from './flags.ts';
 import { interruptible } from './interruptible.ts';
+import { expectOption, judgingFor } from './judge-flags.ts';
 import { runInNetwork } from './network.ts';
 import { complain, print, printJson } from './print.ts';
 import { passingLine } from './progress.ts';
@@ -67,6 +68,7 @@ export function shrinkCommand(finished: (exitCode: number) => void): Command {
     .addOption(new Option('--world <kind>', 'shrink a trial on processes in this world only').choices(WORLD_KINDS))
     .option('--threads <n>', 'the most reruns at once (default: all that the machine carries)', threadsFlag)
     .option('--out <file>', 'output file for a shrunk history (default: the input name plus .core.ndjson)')
+    .addOption(expectOption())
     .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
     .option('--json', 'print one JSON object')
     .option('--quiet', 'no progress on standard error')
@@ -120,12 +122,13 @@ function wholeOf(store: Store, trial: TrialRow): TrialRow {
 }
 
 async function shrinkFile(file: string, flags: ShrinkFlags): Promise<number> {
-  const small = await shrinkHistoryFile(file, flags.out ?? `${basename(file)}.core.ndjson`);
+  const { options } = await judgingFor(flags);
+  const small = await shrinkHistoryFile(file, flags.out ?? `${basename(file)}.core.ndjson`, options);
   if (flags.json) printJson({ ...small, from: file });
   else
     print(
       `${oneLine(file)}: ${small.before} operations, of which ${small.after} contradict each other\n` +
-        `  history ${oneLine(small.file)}\n  again   ${checkCommandLine(small.file, { model: small.model })}\n`,
+        `  history ${oneLine(small.file)}\n  again   ${checkCommandLine(small.file, small.judging, flags.config)}\n`,
     );
   return exitCodeOf('violation');
 }

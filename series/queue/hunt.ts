@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { because } from '../../history/reasons/reason.ts';
 import { reasonSchema } from '../../history/reasons/schema.ts';
+import { OUTCOMES } from '../../history/trial-records.ts';
 import { messageOf } from '../../runtime/user-answers.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
@@ -54,7 +55,7 @@ export const batchJobSchema = z.strictObject({ from: count.max(SEED_MAX), count:
 
 const summarySchema = z.object({
   seed: count,
-  outcome: z.enum(['pass', 'violation', 'unknown', 'vacuous', 'broken']),
+  outcome: z.enum(OUTCOMES),
   oracle: z
     .object({ violation: z.enum(['linearizability', 'invariant', 'liveness', 'crash']), invariant: name.nullable() })
     .nullable(),

@@ -9,12 +9,12 @@ import type { TrialOutcome } from '../../history/trial-records.ts';
 import { serveTasks } from '../../runtime/child-tasks.ts';
 import { withRunner } from '../../series/runner.ts';
 import type { TrialEvent } from '../../series/summary.ts';
+import { keepHistory } from '../../trial/imported/keep-history.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { definitionsOf } from '../../trial/spec/user-files.ts';
 import { writeReport } from '../../trial/trial-report.ts';
 import { judgeRecord } from '../../trial/verdict/judge-record.ts';
 import { takeBundle } from '../work/take-bundle.ts';
-import { isUploadedHistory, judgeHistory, keepHistory } from '../work/uploaded-history.ts';
 import { UPLOADS } from '../work/uploads.ts';
 import type { SentTask, TaskResult } from './tasks.ts';
 
@@ -62,14 +62,14 @@ async function resultOf(
     case 'judge': {
       const trial = { ...store.getTrial(task.trial), definitions };
       began(trial.id);
-      const verdict = isUploadedHistory(trial) ? await judgeHistory(store, trial) : await judgeRecord(store, trial);
+      const verdict = await judgeRecord(store, trial);
       return reported(trial.id, verdict.outcome);
     }
     case 'check': {
-      const trial = await keepHistory(store, join(store.directory, UPLOADS, task.upload), task, mark);
+      const { kind: _kind, upload, ...asked } = task;
+      const trial = await keepHistory(store, join(store.directory, UPLOADS, upload), { ...asked, definitions }, mark);
       began(trial.id);
-      const verdict = await judgeHistory(store, trial);
-      return reported(trial.id, verdict.outcome);
+      return reported(trial.id, trial.outcome);
     }
     case 'import': {
       const trial = takeBundle(join(store.directory, UPLOADS, task.upload), task.name, store);
