@@ -12,7 +12,7 @@ if (major === undefined || major < 20) {
 for (const event of ['uncaughtException', 'unhandledRejection'])
   process.on(event, (error) => {
     // A running trial reports the errors of its system file itself.
-    if (process.listeners(event).some(({ name }) => name === 'reportStrayError')) return;
+    if (process.listeners(event).some((listener) => Symbol.for('ordeal.reportsStrayErrors') in listener)) return;
     console.error(`ordeal: broken: ${error instanceof Error ? error.message : error}`);
     if (process.env.ORDEAL_DEBUG !== undefined) console.error(error);
     process.exit(4);

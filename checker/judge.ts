@@ -1,6 +1,7 @@
 /** Turns a history into a verdict, by the model and the promise that were asked for. */
 
 import type { Json, Operation } from '../history/operation.ts';
+import { reasoned } from '../history/reasons/reason.ts';
 import { isWeakerPromise, type RegisterPromise } from './expectations.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from './judge-options.ts';
 import { judgeLinearizable, NIL_IS_ANY, tellsSomething, toCheck, withReason } from './linearizability.ts';
@@ -117,7 +118,7 @@ function brokenVerdict(counts: HistoryCounts, model: string, reason: string, ms:
     outcome: 'broken',
     valid: 'unknown',
     model,
-    reasons: [reason],
+    ...reasoned([reason]),
     anomalies: [],
     keys: [],
     statistics: { ...counts, concurrencyMax: 0, steps: 0, ms: Math.round(ms) },

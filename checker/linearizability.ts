@@ -59,7 +59,7 @@ const NIL_IS_ANY_FROM_0 =
   'the file is consistent only if the register started at 0, so that was assumed and reads of nil were ignored (--nil-reads value checks them)';
 
 export function withReason(verdict: Verdict, reason: string): Verdict {
-  return { ...verdict, reasons: [...verdict.reasons, reason] };
+  return { ...verdict, reasons: [...verdict.reasons, reason], codedReasons: verdict.codedReasons ?? [] };
 }
 
 /** False for a read that answered nil. */

@@ -68,6 +68,8 @@ export interface Coverage {
   readonly unsyncedDropped: boolean;
   /** Whether any node sent anything to another. Null if Ordeal cannot see that. */
   readonly peersConnected: boolean | null;
+  /** Whether the nodes had nothing to say to each other. Present only if Ordeal carries all their messages. */
+  readonly peersSilent?: boolean;
   /** What would have made the trial vacuous, had it not been allowed. */
   readonly allowedGaps?: readonly string[];
 }

@@ -260,8 +260,7 @@ function asTrial(checked: CheckedFile, flags: CheckFlags, from: Provenance): Tri
   const repeat = [{ name: 'check' as const, command, expect }];
   const { file, operations, verdict, notes, notation, placeOf } = checked;
   return {
-    ...trialOfHistory(basename(file), operations, verdict, from, repeat, notes),
-    ...(notation && { notation }),
+    ...trialOfHistory(basename(file), operations, verdict, from, repeat, notes, notation),
     ...(placeOf && { placeOf }),
   };
 }

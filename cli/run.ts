@@ -14,7 +14,7 @@ import { covered, NO_PEER_CONNECTED, notCovered } from '../reports/trial/coverag
 import { figureRows } from '../reports/trial/figure-words.ts';
 import { levelsOf } from '../reports/trial/sentence/levels.ts';
 import { powerLossNotes } from '../reports/trial/sentence/power-loss.ts';
-import { sentenceBody, verdictSentence } from '../reports/trial/sentence/sentence.ts';
+import { headedVerdict } from '../reports/trial/sentence/sentence.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';
 import { plural } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
@@ -212,10 +212,13 @@ export async function runAndPrint(spec: CompleteSpec, flags: OutputFlags): Promi
     line.clear();
     const ms = Math.round(performance.now() - began);
     const data = trialData(store, result.id);
-    const sentence = verdictSentence(data);
+    const { whole: sentence, body } = headedVerdict(data);
     const powerLoss = powerLossNotes(data);
     if (flags.json) printJson({ ...asJson(result, spec, ms, sentence), ...(powerLoss.length > 0 && { powerLoss }) });
-    else print(asText(result, spec, sentence, noteOnErrors(data), powerLoss));
+    else
+      print(
+        asText(result, spec, result.verdict.outcome === 'violation' ? sentence : body, noteOnErrors(data), powerLoss),
+      );
     if (result.reportError !== null) tellUndrawn(result.id, result.reportError, flags.store);
     return result.interrupted ? EXIT_INTERRUPTED : exitCodeOf(result.verdict.outcome);
   } finally {
@@ -406,7 +409,7 @@ function asText(
   const { ok, fail, info, keys, ms } = statistics;
   const on = isolation === undefined ? ` on ${plural(keys, 'key')}` : '';
   const lines = [
-    `${result.verdict.outcome.toUpperCase()}  ${result.verdict.outcome === 'violation' ? sentence : sentenceBody(sentence)}`,
+    `${result.verdict.outcome.toUpperCase()}  ${sentence}`,
     ...(levels === null ? [] : [`  levels  ${levels}`]),
     ...powerLoss.map((line) => `  disk    ${oneLine(line)}`),
     ...figureRows(result.verdict.figures).map(

@@ -13,7 +13,20 @@ export type FileClock = {
   readonly showsZone?: boolean;
 };
 
+/** What the reader found out about a file. Its notes tell the user the same in words. */
+export type FileTraits = {
+  /** The file has no times, so positions of events stand for them. */
+  readonly timeless?: boolean;
+  /** The file begins in the middle of a run, so what the store held at its start is unknown. */
+  readonly excerpt?: boolean;
+  /** A drain succeeded, and was read as dequeues. */
+  readonly drained?: boolean;
+  /** Set if some ok operations have no recorded result: the note that says so. */
+  readonly untold?: string;
+};
+
 export type Notation = {
+  readonly traits?: FileTraits;
   /** By process number, for clients that have a name. */
   readonly clients?: { readonly [process: string]: string };
   /** Set if the file names no clients, so that each operation has a process of its own. */
@@ -35,4 +48,15 @@ export function timeInFile(time: number, { style, zero, unitNs, zoneMinutes, sho
 function zoneOf(minutes: number): string {
   if (minutes === 0) return 'Z';
   return `${minutes < 0 ? '-' : '+'}${new Date(Math.abs(minutes) * 60_000).toISOString().slice(11, 16)}`;
+}
+
+/**
+ * How a verdict's texts refer to a client, so that a page can put in the client's name. This is a mark in stored data, which users' judges
+ * write too: never reword it.
+ */
+export const mention = (process: number | undefined, isFirstWord = false): string =>
+  `${isFirstWord ? 'P' : 'p'}rocess ${process}`;
+
+export function replaceMentions(text: string, name: (process: number, isFirstWord: boolean) => string): string {
+  return text.replace(/\b([Pp])rocess (\d+)\b/g, (_, first, process) => name(Number(process), first === 'P'));
 }

@@ -33,6 +33,8 @@ export interface NodeEvent {
   readonly appliedIndex: number | null;
   /** Depends on `kind`: exit code and last lines of output, clock offset and rate, … */
   readonly detail: Json;
+  /** Why the node's own status could not be used. Such an event breaks the trial, and is not recorded. */
+  readonly mistake?: string;
 }
 
 /** A line a node wrote to its log. */
@@ -55,3 +57,6 @@ export interface MessageRecord {
   readonly arrivedAt: number | null;
   readonly detail: Json;
 }
+
+/** The `loss` of a message that was neither delivered nor lost. It is a stored code: never reword it. */
+export const UNDER_WAY = 'under way when the trial ended';

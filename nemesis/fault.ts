@@ -33,6 +33,8 @@ export interface ActiveFault {
   readonly targets: readonly NodeId[];
   /** A description for display, such as "{n2} | {n1,n3,n4,n5}", "n3 killed" or "n1 +2.0 s". */
   readonly summary: string;
+  /** What reports need to know of the summary, as data. It is stored beside it. */
+  readonly facts?: { readonly [name: string]: Json };
   /** The evidence observed right after the fault began. */
   readonly evidence: Json;
   /** Ends the fault. `done` receives the evidence gathered while it lasted, and whether that proves an effect. */

@@ -43,6 +43,7 @@ export const kill: Fault = {
           done({
             targets: nodes,
             summary: `${nodes.join(', ')} killed (${target.target})${holdNs > 0 ? ` ${holdNs / MS} ms after their disks hung` : ''}`,
+            facts: { disksHung: holdNs > 0 },
             evidence,
             heal: (healed) => {
               // Skip nodes that another fault has already restarted.

@@ -105,7 +105,7 @@ export function startNemesis(
         });
         resumeAfter(index);
       } else {
-        const asked: Json = { summary: fault.summary, drawn: base.asked };
+        const asked: Json = { summary: fault.summary, ...fault.facts, drawn: base.asked };
         const record = { ...base, asked, targets: fault.targets, endedAt: null, effect: fault.evidence, bit: false };
         observer.fault(record);
         inForce.set(index, { record, fault });

@@ -1,6 +1,6 @@
 /** Formats numbers, values and operations, so that they read the same in every part of a report. */
 
-import type { Notation } from '../history/notation.ts';
+import { type Notation, replaceMentions } from '../history/notation.ts';
 import type { Json, Operation } from '../history/operation.ts';
 import { hasRole } from '../history/operation-names.ts';
 import { visible } from '../runtime/visible.ts';
@@ -234,9 +234,8 @@ export function capital(text: string): string {
 
 /** Replaces the checker's term "process 3" with the page's term "client 3". */
 export function asClients(text: string, notation?: Notation): string {
-  return text.replace(
-    /\b([Pp])rocess (\d+)\b/g,
-    (_, first: string, process: string) =>
-      `${first === 'P' ? 'Client' : 'client'} ${clientName(Number(process), notation)}`,
+  return replaceMentions(
+    text,
+    (process, isFirst) => `${isFirst ? 'Client' : 'client'} ${clientName(process, notation)}`,
   );
 }

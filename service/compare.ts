@@ -3,6 +3,7 @@
 import type { Json } from '../history/operation.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
+import type { HeadedSentence } from '../reports/trial/sentence/sentence.ts';
 import type { TrialService } from './trial-service.ts';
 import type { TrialSeries } from './work/background-tasks.ts';
 import { asVerdict } from './work/verdict-schema.ts';
@@ -15,7 +16,7 @@ export interface Difference {
 
 export interface ComparedTrial {
   readonly trial: TrialRow;
-  readonly sentence: string | null;
+  readonly sentence: HeadedSentence | null;
   readonly faults: readonly FaultRecord[];
   readonly series: TrialSeries;
 }

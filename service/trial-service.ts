@@ -5,6 +5,7 @@ import type { Store } from '../history/store/store.ts';
 import { StoreError } from '../history/store/store-error.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import type { TrialListing } from '../history/store/trial-listing.ts';
+import type { HeadedSentence } from '../reports/trial/sentence/sentence.ts';
 import type { Definitions } from '../trial/spec/definitions.ts';
 import { acceptSpec } from './accept-spec.ts';
 import type { EventLog } from './events/event-log.ts';
@@ -55,7 +56,7 @@ export class TrialService {
   }
 
   /** Describes a trial's verdict in one sentence. Returns null if there is no verdict yet. */
-  async sentence(trial: TrialRow): Promise<string | null> {
+  async sentence(trial: TrialRow): Promise<HeadedSentence | null> {
     // Only a violation's sentence needs the operations. There may be many, so load them in the background.
     if (trial.outcome === 'violation') return this.parts.background.sayVerdict(trial.id);
     return sentenceOf(this.parts.store, trial, [], []);

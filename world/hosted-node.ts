@@ -33,6 +33,8 @@ export interface HostedStatus extends Partial<NodeStatus> {
   readonly leader?: NodeId | null;
   readonly learners?: readonly NodeId[];
   readonly appliedIndex?: number;
+  /** Why the node's own status could not be used. */
+  readonly mistake?: string;
 }
 
 /** The types in which a system's nodes differ from another's. */

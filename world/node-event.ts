@@ -11,6 +11,6 @@ export function nodeEvent(
   detail: Json,
   status?: HostedStatus | null,
 ): NodeEvent {
-  const { role = null, term = null, commitIndex = null, appliedIndex = null } = status ?? {};
-  return { at, node, kind, role, term, commitIndex, appliedIndex, detail };
+  const { role = null, term = null, commitIndex = null, appliedIndex = null, mistake } = status ?? {};
+  return { at, node, kind, role, term, commitIndex, appliedIndex, detail, ...(mistake !== undefined && { mistake }) };
 }

@@ -176,9 +176,9 @@ function stepsOf(
     const these = ids.length === 1 ? 'this operation' : 'these operations';
     if (ids.length > 0) steps.push({ text: `After ${these} the state is ${state}.`, operations: ids });
     else if (startsFrom === null) steps.push({ text: `The initial state is ${state}.`, operations: [] });
-    for (const { id, why } of blocked)
+    for (const { id, operation } of blocked)
       steps.push({
-        text: `Then ${describe(id) ?? why.replace(/ is not possible when the state is .*/s, '')} is impossible.`,
+        text: `Then ${describe(id) ?? operation} is impossible.`,
         operations: [id],
       });
   }

@@ -1,5 +1,6 @@
 /** Describes isolation anomalies in terms of the data: "process 3 read x without process 2's append of 7". */
 
+import { mention } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { boundsOf, type IsolationPromise } from '../expectations.ts';
 import { type Anomaly, type EdgeKind, isAtLeast, type ProvenEdge, type StepReference } from '../isolation/src/index.ts';
@@ -42,7 +43,7 @@ export const lostSentence = (
 ): string => {
   const [reader, writer] = [at(Number(read)), at(Number(other))];
   const ns = Math.max(0, (reader?.invokedAt ?? 0) - (writer?.completedAt ?? 0));
-  return `process ${reader?.process} read ${keyWords(of)} without the append of ${missing} by process ${writer?.process}, acknowledged ${apart(ns)} before, and nobody found it later`;
+  return `${mention(reader?.process)} read ${keyWords(of)} without the append of ${missing} by ${mention(writer?.process)}, acknowledged ${apart(ns)} before, and nobody found it later`;
 };
 
 /** Formats a level's name for a sentence, such as "strict serializability". */
@@ -145,6 +146,7 @@ class Words {
   private readonly at: OperationAt;
   /** Display names by transaction. Transactions of the same client are distinguished by ordinals. */
   private readonly names = new Map<number, string>();
+  private readonly withOrdinal = new Set<number>();
 
   constructor(example: Anomaly, at: OperationAt) {
     this.at = at;
@@ -154,8 +156,9 @@ class Words {
       const ofClient = transactions.filter((one) => at(one)?.process === process);
       const which = ORDINALS[ofClient.indexOf(transaction)] ?? 'another';
       const isOnlyClient = ofClient.length === transactions.length;
-      if (ofClient.length === 1) this.names.set(transaction, `process ${process}`);
-      else this.names.set(transaction, `${isOnlyClient ? 'the' : `process ${process}'s`} ${which} transaction`);
+      if (ofClient.length > 1) this.withOrdinal.add(transaction);
+      if (ofClient.length === 1) this.names.set(transaction, mention(process));
+      else this.names.set(transaction, `${isOnlyClient ? 'the' : `${mention(process)}'s`} ${which} transaction`);
     }
   }
 
@@ -190,8 +193,8 @@ class Words {
 
   /** Describes a client that missed its own write. */
   ownMissed({ from, to, key, toStep = 0 }: ProvenEdge): string {
-    const own = this.write(to, toStep).replace('the ', 'its own ');
-    return `process ${this.at(from)?.process} read ${keyWords(key)} without ${own}`;
+    const own = this.write(to, toStep, 'its own');
+    return `${mention(this.at(from)?.process)} read ${keyWords(key)} without ${own}`;
   }
 
   ofSteps({ name, steps, value: unwritten = null }: Anomaly): string {
@@ -240,20 +243,20 @@ class Words {
   /** Names a transaction, as in "process 3's transaction", without doubling the word "transaction". */
   private transaction(transaction: number): string {
     const name = this.name(transaction);
-    return name.endsWith('transaction') ? name : `${name}'s transaction`;
+    return this.withOrdinal.has(transaction) ? name : `${name}'s transaction`;
   }
 
   private reader(transaction: number): string {
-    return this.names.get(transaction) ?? `process ${this.at(transaction)?.process}`;
+    return this.names.get(transaction) ?? mention(this.at(transaction)?.process);
   }
 
   private name(transaction: number): string {
     return this.names.get(transaction) ?? `operation ${transaction}`;
   }
 
-  private write(transaction: number, step: number): string {
+  private write(transaction: number, step: number, whose = 'the'): string {
     const [, , value = null] = this.step({ transaction, step });
-    return `the ${this.isAppend({ transaction, step }) ? 'append' : 'write'} of ${shortJson(value)}`;
+    return `${whose} ${this.isAppend({ transaction, step }) ? 'append' : 'write'} of ${shortJson(value)}`;
   }
 
   private isRead(step: StepReference): boolean {

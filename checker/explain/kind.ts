@@ -9,7 +9,7 @@ export interface Told {
   /** "client 3's read of k7 from 8.409 to 8.412 s (via n2, follower, term 4)" */
   readonly call: string;
   /** The call and its result: "client 3's read of k7 … returned 12". For a long result, `aside` gives the relevant part: "with 5". */
-  answered(aside?: string): string;
+  answered(aside?: Aside): string;
   /** "had returned 12" */
   readonly hadAnswered: string;
   /** The error that the client received, in quotes; empty if there was none. */
@@ -37,3 +37,9 @@ export interface Kind<Role extends string = string> {
 }
 
 export const kind = <Role extends string>(entry: Kind<Role>): Kind<Role> => entry;
+
+/** What a result has or lacks: "with 5", "without 5". */
+export interface Aside {
+  readonly text: string;
+  readonly isLacking: boolean;
+}

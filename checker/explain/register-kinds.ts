@@ -1,12 +1,12 @@
 /** Anomalies of registers and keys, and of texts that grow by append. */
 
-import { type Facts, kind, type Told } from './kind.ts';
+import { type Aside, type Facts, kind, type Told } from './kind.ts';
 
 /** Names the relevant part of a text or list, as in "with b" or "without 5 and 12 more". */
-export const part = (how: 'with' | 'without', { piece, element, more }: Facts): string | undefined => {
+export const part = (how: 'with' | 'without', { piece, element, more }: Facts): Aside | undefined => {
   const what = piece ?? element;
   if (typeof what !== 'string') return undefined;
-  return `${how} ${what}${typeof more === 'number' ? ` and ${more} more` : ''}`;
+  return { isLacking: how === 'without', text: `${how} ${what}${typeof more === 'number' ? ` and ${more} more` : ''}` };
 };
 
 const missedWrite = (read: Told, write: Told, facts: Facts): string =>

@@ -16,8 +16,7 @@ import { placeOf, type ReadHistory, readHistory, UnrecognisedError } from '../..
 import { readStandardInput } from '../../history/files/standard-input.ts';
 import { parseColumns } from '../../history/formats/fields.ts';
 import { HistoryError } from '../../history/formats/format.ts';
-import { EXCERPT_NOTE } from '../../history/formats/lone-completions.ts';
-import { missingNote, refuseMissing } from '../../history/formats/missing-columns.ts';
+import { refuseMissing } from '../../history/formats/missing-columns.ts';
 import { timeInFile } from '../../history/notation.ts';
 import { reasoned, reasonsOf } from '../../history/reasons/reason.ts';
 import { judge, type Objection, objectionTo } from '../judge.ts';
@@ -88,7 +87,7 @@ export async function* checkFiles(
   try {
     if (options.columns !== undefined)
       refuseMissing(parseColumns(options.columns), (field) =>
-        toJoin.every(({ notes }) => notes.includes(missingNote(field))),
+        toJoin.every(({ missingColumns }) => missingColumns?.includes(field)),
       );
     yield await checkHistory(name, others.length === 0 ? first : joinHistories([first, ...others]), options, began);
   } catch (error) {
@@ -129,7 +128,7 @@ export async function checkHistory(
   const { operations, format, notes } = history;
   const judging = { ...options, ...conventions(history, options) };
   const whole = await judge(operations, judging);
-  const isExcerpt = notes.includes(EXCERPT_NOTE) && options.initial === undefined;
+  const isExcerpt = history.notation?.traits?.excerpt && options.initial === undefined;
   const verdict = isExcerpt && whole.outcome === 'violation' ? await judgeExcerpt(operations, whole, judging) : whole;
   // Report an invalid history as an error in the file, not as a checker failure.
   const objection = verdict.outcome === 'broken' ? objectionTo(operations, options) : null;

@@ -1,6 +1,7 @@
 /** An excerpt of a history lacks the operations before it, so a value that seems to come from nowhere is no violation. */
 
 import type { Operation } from '../../history/operation.ts';
+import { reasoned } from '../../history/reasons/reason.ts';
 import { judge } from '../judge.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from '../judge-options.ts';
 import { COLLECTIONS, likelyFirstValues } from '../models/first-values.ts';
@@ -33,7 +34,7 @@ export async function judgeExcerpt(
   const timeMs = Math.max(0, (options.timeMs ?? DEFAULT_TIME_MS) - fromEmpty.statistics.ms);
   const verdict = canGuess ? await judge(operations, { ...options, initial, timeMs }) : fromEmpty;
   if (verdict.outcome === 'pass')
-    return { ...verdict, reasons: ['its first reads were taken to show what the store held'] };
+    return { ...verdict, ...reasoned(['its first reads were taken to show what the store held']) };
   for (const one of [verdict, fromEmpty]) {
     const anomalies = one.anomalies.filter(
       ({ shape }) =>
@@ -47,7 +48,7 @@ export async function judgeExcerpt(
     outcome: 'unknown',
     valid: 'unknown',
     model: model.name,
-    reasons: [reason],
+    ...reasoned([reason]),
     anomalies: [],
     keys: [],
     statistics: verdict.statistics,

@@ -4,7 +4,6 @@
  */
 
 import type { ReadHistory } from '../../history/files/read-history.ts';
-import { wasDrained } from '../../history/formats/drains.ts';
 import { sameJson } from '../../history/formats/same-json.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { judge } from '../judge.ts';
@@ -100,13 +99,13 @@ const WEAKER: readonly (readonly [models: readonly string[], options: JudgeOptio
 
 /** What a pass leaves open although a user would take it as checked. */
 export async function limitsOfPass(
-  { operations, notes }: ReadHistory,
+  { operations, notation }: ReadHistory,
   { model }: Verdict,
   options: JudgeOptions,
 ): Promise<string[]> {
   if (model === 'bank' && (options.total ?? options.initial) === undefined)
     return ['all reads agree on the total; to find money that was lost before the first read, pass --total'];
-  if (!wasDrained(notes) || model === 'total-queue') return [];
+  if (!notation?.traits?.drained || model === 'total-queue') return [];
   const { anomalies } = await judge(operations, { model: 'total-queue', timeMs: READING_MS });
   const lost = anomalies.find(({ shape }) => shape === 'never-taken')?.argument[0]?.text;
   return lost === undefined ? [] : [`${lost} If the drain emptied the queue, that is a violation: --model total-queue`];

@@ -4,6 +4,7 @@
  * Time across clients does not count, so sequential consistency implies the other two.
  */
 
+import { mention } from '../../history/notation.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { WeakerPromise } from '../expectations.ts';
 import { found, shown } from '../explain/part.ts';
@@ -115,7 +116,7 @@ function findingOf(promise: WeakerPromise, cycle: readonly Constraint[], { value
   const [earlier, later] = cycle.reduce((worst, one) => (setback(one) > setback(worst) ? one : worst));
   const did = ({ verb, version }: Touch): string => `${verb} ${shown(values[version] ?? null)}`;
   const argument = cycle.map(([a, b]) => ({
-    text: `Process ${a.operation.process} ${did(a)}, then ${did(b)}.`,
+    text: `${mention(a.operation.process, true)} ${did(a)}, then ${did(b)}.`,
     operations: [...new Set([a.operation.index, b.operation.index])],
   }));
   const hasChain = cycle.some(([, b], at) => b.version !== cycle[(at + 1) % cycle.length]?.[0].version);

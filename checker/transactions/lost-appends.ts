@@ -3,6 +3,7 @@
  * loss or report it as a long cycle, but it violates every level that promises to make acknowledged writes visible.
  */
 
+import { mention } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { shownList, stepsOf } from '../explain/isolation-words.ts';
 import type { Anomaly, Verdict } from '../verdict.ts';
@@ -84,11 +85,11 @@ const anomalyOf = ({ operation: writer, key, element }: Append, { operation, lis
   at: operation.completedAt ?? operation.invokedAt,
   argument: [
     {
-      text: `The append of ${element} to ${key} by process ${writer.process} was acknowledged.`,
+      text: `The append of ${element} to ${key} by ${mention(writer.process)} was acknowledged.`,
       operations: [writer.index],
     },
     {
-      text: `Process ${operation.process} began later and read ${key} without it, as did every later read.`,
+      text: `${mention(operation.process, true)} began later and read ${key} without it, as did every later read.`,
       operations: [operation.index],
     },
     ...(lost === 1 ? [] : [{ text: `${lost} acknowledged appends are missing in all.`, operations: [] }]),

@@ -2,7 +2,6 @@
 
 import { type GrowingOperation, inOrderOfInvocation, nameAlike } from '../formats/event.ts';
 import { HistoryError, READ_LIMITS } from '../formats/format.ts';
-import { TIMELESS_NOTE, UNORDERED_NOTE } from '../formats/times.ts';
 import type { FileClock } from '../notation.ts';
 import { joinClients } from './join-clients.ts';
 import type { ReadHistory } from './read-history.ts';
@@ -38,9 +37,13 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
   const clients = joinClients(parts);
   const operations = [...sources.keys()];
   inOrderOfInvocation(operations);
-  const notes = all.flatMap(({ notes, path }) =>
-    notes.map((note) => (/\bline \d/.test(note) ? `${path}: ${note}` : note)),
-  );
+  const traitsOfFiles = all.map(({ notation }) => notation?.traits ?? {});
+  const untoldIn = all.find(({ notation }) => notation?.traits?.untold !== undefined);
+  const traits = {
+    excerpt: traitsOfFiles.some(({ excerpt }) => excerpt),
+    drained: traitsOfFiles.some(({ drained }) => drained),
+    ...(untoldIn && { untold: `${untoldIn.path}: ${untoldIn.notation?.traits?.untold}` }),
+  };
   const sourceOf = (index: number) => sources.get(operations[index] as GrowingOperation);
   return {
     operations,
@@ -49,16 +52,25 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
     notes: [
       `${all.length} files were judged as one run; their times must come from one clock`,
       ...clients.notes,
-      ...new Set(notes),
+      ...notesOf(all),
       ...nameAlike(operations),
     ],
-    notation: { clients: Object.fromEntries(clients.names.entries()), ...(clock && { clock }) },
+    notation: { traits, clients: Object.fromEntries(clients.names.entries()), ...(clock && { clock }) },
     fileOf: (index) => sourceOf(index)?.[0].path.slice(folder.length),
     lineOf(index) {
       const [file, own = -1] = sourceOf(index) ?? [];
       return file?.lineOf(own) ?? null;
     },
   };
+}
+
+/** Each note once. Unless it is true of all files, it names the first of which it is. */
+function notesOf(all: readonly NamedHistory[]): string[] {
+  return [...new Set(all.flatMap(({ notes }) => notes))].map((note) => {
+    const [first, ...others] = all.filter(({ notes }) => notes.includes(note));
+    if (others.length === all.length - 1) return note;
+    return `${first?.path}${others.length === 0 ? '' : ` and ${others.length} more`}: ${note}`;
+  });
 }
 
 /** Sentences leave out the part that all paths share. */
@@ -78,8 +90,8 @@ function commonClock(files: readonly NamedHistory[]): FileClock | undefined {
 }
 
 /** A file whose numbers have no unit is taken to use the unit of the others. */
-function converter({ path, notes, notation }: NamedHistory, common: FileClock): (time: number) => number {
-  if (notes.includes(TIMELESS_NOTE) || notes.includes(UNORDERED_NOTE))
+function converter({ path, notation }: NamedHistory, common: FileClock): (time: number) => number {
+  if (notation?.traits?.timeless)
     throw new HistoryError(`${path}: has no times, so its operations can't be ordered among those of other files`);
   const { zero, unitNs, style } = notation?.clock ?? PLAIN;
   const scale = unitNs === null ? BigInt(common.unitNs ?? 1) : 1n;

@@ -30,6 +30,8 @@ export interface ReadHistory {
   /** The file that an operation came from, if several were joined. */
   readonly fileOf?: (index: number) => string | undefined;
   readonly notation?: Notation;
+  /** The names in --columns that no line of the file has. */
+  readonly missingColumns?: readonly string[];
 }
 
 /** Where an operation stands: "line 5", or "line 5 of ann.csv". Null if that is not known. */

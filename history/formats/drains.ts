@@ -71,12 +71,9 @@ export function expandDrains(parsed: ParsedHistory): ParsedHistory {
         `read as ${mayHaveTaken} ${mayHaveTaken === 1 ? 'dequeue' : 'dequeues'} of unknown outcome`,
     );
   const lineOf = (index: number): number | null => parsed.lineOf(drainOf.get(index) ?? index);
-  return { operations, notes, lineOf, notation: { ...parsed.notation, clients } };
+  const traits = { ...parsed.notation?.traits, drained: answered > 0 };
+  return { ...parsed, operations, notes, lineOf, notation: { ...parsed.notation, clients, traits } };
 }
-
-/** Whether these notes are of a file in which a drain succeeded. */
-export const wasDrained = (notes: readonly string[]): boolean =>
-  notes.some((note) => note.includes(' during the drain,'));
 
 /** The drained elements, with null for each time the queue was found empty. */
 function elementsOf({ index, process, value, result }: Operation): readonly Json[] {

@@ -134,7 +134,8 @@ export class EventFinder {
     const parsed = this.#builder.end(this.#rows.isTable);
     this.#unknown.refuse(parsed.operations, this.#columns);
     if (!this.#exact && !this.#builder.own) refuseWritesOfNothing(parsed);
-    return { ...parsed, notes: [...parsed.notes, ...this.#notes()], format: this.#format(parsed) };
+    const notes = [...parsed.notes, ...this.#notes()];
+    return { ...parsed, notes, missingColumns: missing, format: this.#format(parsed) };
   }
 
   #format({ operations }: ParsedHistory): string {

@@ -29,6 +29,8 @@ export interface ParsedHistory {
   /** The line on which an operation begins. */
   readonly lineOf: (index: number) => number | null;
   readonly notation?: Notation;
+  /** The names in --columns that no line of the file has. */
+  readonly missingColumns?: readonly string[];
 }
 
 export interface ParserOptions {

@@ -5,7 +5,7 @@
 
 import { type GrowingOperation, inOrderOfInvocation } from './event.ts';
 
-export const EXCERPT_NOTE = 'the file seems to be an excerpt, so what the store held at its start is unknown';
+const EXCERPT_NOTE = 'the file seems to be an excerpt, so what the store held at its start is unknown';
 
 export class LoneCompletions {
   readonly #operations = new Set<GrowingOperation>();
@@ -14,6 +14,11 @@ export class LoneCompletions {
   add(operation: GrowingOperation, line: number): void {
     this.#firstLine ||= line;
     this.#operations.add(operation);
+  }
+
+  /** Whether only some of the operations lack their invocation. */
+  isExcerpt(operations: readonly GrowingOperation[]): boolean {
+    return this.#operations.size > 0 && this.#operations.size < operations.length;
   }
 
   /** Moves the invocations back and renumbers all operations. Returns notes for the user. */
@@ -29,7 +34,7 @@ export class LoneCompletions {
     inOrderOfInvocation(operations);
     return [
       `completions without an invocation are taken to have begun as early as possible: ${size}, the first on line ${this.#firstLine}`,
-      ...(size < operations.length ? [EXCERPT_NOTE] : []),
+      ...(this.isExcerpt(operations) ? [EXCERPT_NOTE] : []),
     ];
   }
 }

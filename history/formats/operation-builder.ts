@@ -544,7 +544,8 @@ export class OperationBuilder {
     }
     notes.push(...reuseNotes(reused), ...this.#clients.notes());
     if (this.#whole || this.#own) this.#inOrderOfIndex(inFile);
-    if (this.#untold !== null) notes.push(untoldNote(this.#untold, this.#whole));
+    const untold = this.#untold && untoldNote(this.#untold, this.#whole);
+    if (untold !== null) notes.push(untold);
     if (this.#unordered) notes.push(UNORDERED_NOTE);
     const [whole, own] = [this.#whole, this.#own || this.#whole];
     const reading = {
@@ -564,11 +565,13 @@ export class OperationBuilder {
     // The isolation check numbers transactions by their invocations, but a file may list them in any order.
     if (whole && operations.every(({ f, value }) => f === 'txn' && isMicroOperations(value)))
       inOrderOfInvocation(operations);
+    const timeless = this.#unordered || (!this.#own && this.#order.usesPositions);
+    const traits = { timeless, excerpt: this.#lone.isExcerpt(operations), ...(untold !== null && { untold }) };
     return {
       operations,
       notes,
       lineOf,
-      notation: { clients, ...(clock && { clock }), ...(whole && !this.#hasClients && { anonymous: true }) },
+      notation: { traits, clients, ...(clock && { clock }), ...(whole && !this.#hasClients && { anonymous: true }) },
     };
   }
 
@@ -608,14 +611,7 @@ function wrong(field: string, value: unknown, expected: string, line: number): H
   return new HistoryError(`"${field}" is ${shortJson(value)}; expected ${expected}`, line);
 }
 
-const TAKEN = ' that says what was found, taken as ';
-
-/** Whether this is the note about ok operations that have no recorded result. */
-export function isUntoldNote(note: string): boolean {
-  return note.includes(TAKEN);
-}
-
 function untoldNote({ operations, f, line }: { operations: number; f: string; line: number }, whole: boolean): string {
   const [where, nothing] = whole ? ['"result"', 'null'] : [':value', 'nil'];
-  return `${operations} ${operations === 1 ? 'operation has' : 'operations have'} no ${where}${TAKEN}${nothing} (the first, ${f}, on line ${line})`;
+  return `${operations} ${operations === 1 ? 'operation has' : 'operations have'} no ${where} that says what was found, taken as ${nothing} (the first, ${f}, on line ${line})`;
 }

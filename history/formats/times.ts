@@ -13,7 +13,7 @@ import { HistoryError } from './format.ts';
 import { Integers } from './integers.ts';
 
 /** The note for a file with ordered events but no times. Event positions, from 0, are used as nanoseconds. */
-export const TIMELESS_NOTE = 'the file has no times: the positions of events stand for them';
+const TIMELESS_NOTE = 'the file has no times: the positions of events stand for them';
 
 export const UNORDERED_NOTE = 'transactions have no clients and no times: their order is unknown';
 
@@ -229,10 +229,14 @@ export class EventOrder {
     return this.#timed === false || (!this.#differ && this.#events.length > 2);
   }
 
+  /** Whether positions stand for the times of events. */
+  get usesPositions(): boolean {
+    return this.#events.length > 0 && this.timeless;
+  }
+
   /** Reconciles times with file order (see the top of this file). Returns notes on the adjustments. */
   settle(operations: GrowingOperation[]): string[] {
-    if (this.#events.length === 0) return [];
-    if (this.timeless) {
+    if (this.usesPositions) {
       if (this.#timed === true) this.#each(operations, (_, position) => position);
       return [TIMELESS_NOTE];
     }

@@ -1,7 +1,8 @@
 /** The id by which a failure is recognised from night to night. */
 
 import { createHash } from 'node:crypto';
-import { type Reason, reasonFor } from './reason.ts';
+import type { Reason } from './reason.ts';
+import { storedReason } from './stored-sentences.ts';
 
 const TITLE_CHARS_MAX = 160;
 /** A title of an earlier night holds this much of a cause, after the sentence's own words. */
@@ -28,9 +29,9 @@ export function migrated<F extends { id: string; outcome: string; title: string;
   stored: F,
 ): F {
   const { outcome, title, code } = stored;
-  const [, label, sentence, system = ''] = /^(\w+): (.*) \(((?:[^()]|\([^()]*\))*)\)$/.exec(title) ?? [];
+  const [, label, sentence = '', system = ''] = /^(\w+): (.*) \(((?:[^()]|\([^()]*\))*)\)$/.exec(title) ?? [];
   if (code !== undefined || (label !== outcome && label !== 'Crash')) return stored;
-  const reason = reasonFor(sentence);
+  const reason = storedReason(sentence);
   // Only the problems of merging shards have no system, and their ids have not changed.
   if (stored.id === failureId(outcome, null, [title.slice(label.length + 2)])) return stored;
   return {

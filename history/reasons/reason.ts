@@ -1,7 +1,7 @@
 /** A reason is a code with data. Its sentence is stored with it, so that a version that does not know the code can still show it. */
 
 import { type ReasonCode, SENTENCES } from './sentences.ts';
-import { codeOfSentence } from './stored-sentences.ts';
+import { storedReason } from './stored-sentences.ts';
 
 export type Reason = {
   readonly code: string;
@@ -24,28 +24,29 @@ export class ReasonError extends Error {
   }
 }
 
-/** The reason for anything that was thrown, or for a sentence that was stored without a code. */
+/** The reason for anything that was thrown, or for a sentence that has no code of its own. */
 export function reasonFor(error: unknown): Reason {
   if (error instanceof ReasonError) return error.reason;
   const text = error instanceof Error ? error.message : String(error);
-  return { ...(codeOfSentence(text) ?? { code: 'other', data: { cause: text } }), text };
+  return because('other', { cause: text });
 }
 
 /** How a verdict holds its reasons. */
 export interface Reasoned {
   /** The reasons for an unknown, vacuous or broken outcome, one sentence each. */
   readonly reasons: readonly string[];
-  /** Their codes and data. Hints and notes have none, nor do the verdicts of earlier versions. */
+  /** Their codes and data. Hints and notes have none. The verdicts of earlier versions lack the list. */
   readonly codedReasons?: readonly Reason[] | undefined;
 }
 
 export function reasoned(all: readonly (Reason | string)[]): Reasoned {
   const codedReasons = all.filter((one) => typeof one !== 'string');
   const reasons = all.map((one) => (typeof one === 'string' ? one : one.text));
-  return codedReasons.length === 0 ? { reasons } : { reasons, codedReasons };
+  return reasons.length === 0 ? { reasons } : { reasons, codedReasons };
 }
 
-export function reasonsOf({ reasons, codedReasons = [] }: Reasoned): Reason[] {
+export function reasonsOf({ reasons, codedReasons }: Reasoned): Reason[] {
+  if (codedReasons === undefined) return reasons.map(storedReason);
   return reasons.map((sentence) => codedReasons.find(({ text }) => text === sentence) ?? reasonFor(sentence));
 }
 

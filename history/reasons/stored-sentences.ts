@@ -1,12 +1,15 @@
 /**
- * Migrates the sentences that were stored before reasons had codes. The list is closed: new and reworded reasons need no entry. A pattern
- * must also fit the title of a fingerprint, in which numbers are masked and the end may be cut off.
+ * Understands what earlier versions stored only in words. Nothing else may decide by the wording of one of our sentences, and nothing that
+ * is recorded today comes here. The patterns are closed: new and reworded sentences need no entry.
  */
 
+import type { FileTraits } from '../notation.ts';
+import type { Reason } from './reason.ts';
 import type { ReasonCode } from './sentences.ts';
 
 const MATCHED_CHARS_MAX = 2000;
 
+/** A pattern must also fit the title of a fingerprint, in which numbers are masked and the end may be cut off. */
 const PATTERNS: { readonly [code in ReasonCode]?: RegExp } = {
   'node-exited': /^node \S+ (?:exited unexpectedly|ended unasked) \((?<name>[^:)]*)\): (?<cause>.*)/,
   'program-exited':
@@ -53,12 +56,38 @@ const PATTERNS: { readonly [code in ReasonCode]?: RegExp } = {
   'item-exited': /^its process ended \((?<name>[^)]*)\)(?:: (?<cause>.*))?/,
 };
 
-/** The code of a stored sentence, with the data that identifies it. Null if it has none. */
-export function codeOfSentence(sentence: string): { code: string; data: { name: string; cause: string } } | null {
-  const line = sentence.slice(0, MATCHED_CHARS_MAX).replace(/\s+/g, ' ');
+/** The reason for a sentence that was stored without a code, with the data that identifies it. */
+export function storedReason(text: string): Reason {
+  const line = text.slice(0, MATCHED_CHARS_MAX).replace(/\s+/g, ' ');
   for (const [code, pattern] of Object.entries(PATTERNS)) {
     const match = pattern.exec(line);
-    if (match !== null) return { code, data: { name: match.groups?.name ?? '', cause: match.groups?.cause ?? '' } };
+    if (match !== null)
+      return { code, data: { name: match.groups?.name ?? '', cause: match.groups?.cause ?? '' }, text };
   }
-  return null;
+  return { code: 'other', data: { cause: text }, text };
+}
+
+/** The traits of an imported history that was stored with its notes only. */
+export function traitsOfNotes(notes: readonly string[]): FileTraits {
+  const has = (pattern: RegExp): boolean => notes.some((note) => pattern.test(note));
+  const untold = notes.find((note) => note.includes(' that says what was found, taken as '));
+  return {
+    timeless: has(/^the file has no times: |^transactions have no clients and no times: /),
+    excerpt: has(/^the file seems to be an excerpt, /),
+    drained: has(/ during the drain,/),
+    ...(untold !== undefined && { untold }),
+  };
+}
+
+/** For a coverage without `peersSilent`. */
+export const werePeersSilent = (allowedGaps: readonly string[] = []): boolean =>
+  allowedGaps.some((gap) => gap.startsWith('the nodes sent each other nothing'));
+
+/** For a kill without `disksHung`. */
+export const didDisksHang = (summary: unknown): boolean => typeof summary !== 'string' || summary.includes('hung');
+
+/** For a partition whose evidence names no links. Null unless it had two sides. */
+export function sidesOfSummary(summary: unknown): string[][] | null {
+  const match = /^\{([^{}]+)\} \| \{([^{}]+)\}(?: \([^()]*\))?$/.exec(String(summary));
+  return match?.slice(1).map((side) => side.split(',')) ?? null;
 }

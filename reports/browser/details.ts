@@ -1,6 +1,6 @@
 /** The details pane: the selected or hovered item, its raw record, and its node's log around that time. */
 
-import type { LogLine, NodeEvent } from '../../history/trial-records.ts';
+import { type LogLine, type NodeEvent, UNDER_WAY } from '../../history/trial-records.ts';
 import { duration, gap, moment, tellingApart } from '../times.ts';
 import { killTimes } from '../trial/nodes/kill-times.ts';
 import { nodeStateAt, offsetOf, roleWords, showsNoEffect, whereWords } from '../trial/nodes/timeline.ts';
@@ -235,7 +235,7 @@ function lastKnown(
 /** Describes a message that did not arrive. It counts as lost unless the transport reported it as still in flight. */
 function fateOf(detail: unknown): string {
   const { loss } = (detail ?? {}) as { readonly loss?: unknown };
-  return typeof loss === 'string' && loss.startsWith('under way') ? `– ${loss}` : '✗ lost';
+  return loss === UNDER_WAY ? `– ${loss}` : '✗ lost';
 }
 
 function describeMessage(model: Model, position: number): Described | null {

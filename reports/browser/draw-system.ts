@@ -86,7 +86,7 @@ export function drawNodeRow(pen: Pen, row: Row & { readonly kind: 'node' }): voi
       context.fillRect(x, y, 1, height);
     }
     context.font = leader ? FONT_BOLD : FONT;
-    const words = roleWords(span).replace(', term ', ' t') || (tells ? 'starting' : '');
+    const words = roleWords(span, true) || (tells ? 'starting' : '');
     context.fillStyle = leader && !span.paused ? palette['leader-ink'] : palette.ink;
     const text = fitted(context, words, width - 10);
     if (text !== '' && (span.paused || !span.up)) {
@@ -251,6 +251,6 @@ function addCross(path: Path2D, [, , x2, y2]: Line): void {
 /** A node's role at the cursor. Omits a follower's leader, because the gutter is too narrow. */
 export function nodeGutter(model: Model, node: string, at: number): string {
   const state = nodeStateAt(model.spans, node, at);
-  const words = roleWords(state === null ? null : { ...state, leader: null }).replace(', term ', ' t');
+  const words = roleWords(state, true);
   return words === '' ? node : `${node}  ${words}`;
 }

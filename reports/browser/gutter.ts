@@ -20,7 +20,7 @@ export function drawGutter(pen: Pen, rows: readonly Row[], top: number, height: 
       context.font = FONT_BOLD;
       context.fillStyle = palette.muted;
       // Node labels show the state at the cursor, so the heading gives that time.
-      const pointed = row.text.startsWith('nodes') && state.cursor !== null;
+      const pointed = row.ofNodes && state.cursor !== null;
       const text = pointed
         ? `nodes at ${moment(state.cursor ?? 0, scaleWithin(pen.model, state, pen.width))}`
         : row.text;

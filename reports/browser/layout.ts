@@ -12,7 +12,7 @@ const DENSITY = 40;
 const FOOT = 8;
 
 export type Row = { readonly y: number; readonly height: number } & (
-  | { readonly kind: 'heading'; readonly text: string }
+  | { readonly kind: 'heading'; readonly text: string; readonly ofNodes?: true }
   | { readonly kind: 'faults'; readonly fault: string }
   | { readonly kind: 'node'; readonly node: string }
   | { readonly kind: 'density' }
@@ -39,7 +39,7 @@ export function layoutOf(model: Model, key: string | null): Layout {
     for (const fault of model.faultKinds) add(FAULT, { kind: 'faults', fault });
   }
   if (model.spans.size > 0) {
-    add(HEADING, { kind: 'heading', text: model.messages.length > 0 ? 'nodes, messages' : 'nodes' });
+    add(HEADING, { kind: 'heading', text: model.messages.length > 0 ? 'nodes, messages' : 'nodes', ofNodes: true });
     for (const node of model.nodes) add(NODE, { kind: 'node', node });
   }
   const { density, operations, totals } = model.page;

@@ -223,7 +223,7 @@ export class Timeline {
       if (row.kind === 'node') drawNodeRow(pen, row);
       else if (row.kind === 'faults') drawFaultRow(pen, row);
       else if (row.kind === 'density') drawDensity(pen, row);
-      else if (row.kind === 'heading' && row.text.startsWith('nodes')) drawRivalries(pen, row.y);
+      else if (row.kind === 'heading' && row.ofNodes) drawRivalries(pen, row.y);
       else if (row.kind === 'lane') {
         const lane = this.#model.lanes[row.lane];
         if (lane === undefined) continue;

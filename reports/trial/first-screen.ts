@@ -3,7 +3,6 @@
 import { levelWords } from '../../checker/explain/isolation-words.ts';
 import { kindOf } from '../../checker/explain/kinds.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
-import { isUntoldNote } from '../../history/formats/operation-builder.ts';
 import type { Json, Operation, OperationOutcome } from '../../history/operation.ts';
 import { findsSomething } from '../../history/operation-names.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
@@ -36,7 +35,7 @@ import { contextTitle } from './sentence/anomaly-context.ts';
 import { keysTogether, sentenceContext, writeLooksLost } from './sentence/context.ts';
 import { powerLossNotes } from './sentence/power-loss.ts';
 import { scaleFor } from './sentence/precision.ts';
-import { anomalySentence, anomalyTitle, sentenceBody, verdictSentence } from './sentence/sentence.ts';
+import { anomalyTitle, headedAnomaly, headedVerdict } from './sentence/sentence.ts';
 import { staleAnswerMeaning, staleAnswerOf } from './sentence/stale-answer.ts';
 import { observed } from './system-anomaly.ts';
 import { aloneAsHistory, levels, occurrences } from './transaction-levels.ts';
@@ -74,7 +73,6 @@ export function outcomeBadge(outcome: TrialOutcome): Markup {
 
 export function firstScreen(context: Context): Markup {
   const { data } = context;
-  const sentence = verdictSentence(data);
   const first = anomaliesInOrder(data)[0];
   const title = data.trial.outcome === 'violation' && first !== undefined ? anomalyTitle(data, first) : null;
   const lost = title !== null && first !== undefined && writeLooksLost(sentenceContext(data, first));
@@ -82,7 +80,7 @@ export function firstScreen(context: Context): Markup {
   const circumstance = first === undefined ? null : contextTitle(sentenceContext(data, first));
   return html`<header class="verdict ${data.trial.outcome}">
 <div class="verdict-line">${outcomeBadge(data.trial.outcome)}${title === null ? null : html`<span class="shape">${title}${circumstance === null ? null : html`<span class="circumstance">, ${circumstance}</span>`}${lost ? '; the write looks lost' : null}</span>`}<span class="brand">Ordeal</span></div>
-<h1>${withAsides(sentenceBody(sentence))}</h1>
+<h1>${withAsides(headedVerdict(data).body)}</h1>
 ${scenario(data)}${levels(data)}
 ${title === null || first === undefined ? null : html`<p class="meaning">${meaningOf(data, first)}${lost ? ' No read ever returned the newer value, so it looks lost, not merely late.' : null}</p>${untold(context, first)}${powerLoss === '' ? null : html`<p class="meaning">${powerLoss}</p>`}${nodesThen(data, first, context.spans)}`}
 ${title !== null && data.verdict.coverage?.peersConnected === false ? html`<p class="meaning">${capital(NO_PEER_CONNECTED)}.</p>` : null}${facts(context)}${firstCommand(data)}
@@ -101,7 +99,7 @@ function scenario({ trial }: TrialData): Markup | null {
 
 /** Warns that an empty answer in the anomaly may only mean that the file did not record the result. */
 function untold({ data, byIndex }: Context, anomaly: Anomaly): Markup | null {
-  const note = data.notes?.find(isUntoldNote);
+  const note = data.notation?.traits?.untold;
   if (note === undefined) return null;
   const foundNothing = anomaly.core.some((index) => {
     const one = byIndex.get(index);
@@ -369,7 +367,7 @@ export function otherAnomalies(context: Context): Markup | null {
         .slice(0, 20)
         .map((anomaly) => {
           const core = coreOf(context.byIndex, anomaly);
-          return html`<li><details><summary>${sentenceBody(anomalySentence(data, anomaly))}</summary>${argument(data, anomaly, core)}${core.operations.length === 0 ? null : coreTable(context, core, anomaly)}</details></li>`;
+          return html`<li><details><summary>${headedAnomaly(data, anomaly).body}</summary>${argument(data, anomaly, core)}${core.operations.length === 0 ? null : coreTable(context, core, anomaly)}</details></li>`;
         })}</ul>${list.length > 20 ? html`<p>and ${count(list.length - 20)} more of this kind, all in the record</p>` : null}`,
   )}</section>`;
 }

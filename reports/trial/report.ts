@@ -24,7 +24,7 @@ import { anomaliesInOrder } from './primary-anomaly.ts';
 import { coverage, glance, hasRates, provenance } from './sections.ts';
 import { lookupOf } from './sentence/context.ts';
 import { scaleFor } from './sentence/precision.ts';
-import { anomalySentence, anomalyTitle, sentenceBody, verdictSentence } from './sentence/sentence.ts';
+import { anomalyTitle, headedAnomaly, verdictSentence } from './sentence/sentence.ts';
 import { staleAnswerOf } from './sentence/stale-answer.ts';
 import type { TrialData } from './trial-data.ts';
 
@@ -150,7 +150,7 @@ function recordOf(data: TrialData, series: Series): PageRecord {
         const concerned = [stale?.change?.operation?.index, stale?.read?.index].filter((index) => index !== undefined);
         return {
           title: anomalyTitle(data, anomaly),
-          sentence: sentenceBody(anomalySentence(data, anomaly)),
+          sentence: headedAnomaly(data, anomaly).body,
           key: stale?.key ?? anomaly.key,
           core: stale === null ? anomaly.core : concerned,
           culprit: stale?.read?.index ?? anomaly.culprit,

@@ -5,7 +5,6 @@
  */
 
 import type { Verdict } from '../../checker/verdict.ts';
-import { TIMELESS_NOTE, UNORDERED_NOTE } from '../../history/formats/times.ts';
 import type { Notation } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { exitCodeOf } from '../../history/outcome.ts';
@@ -73,14 +72,14 @@ export interface TrialData {
   readonly placeOf?: (index: number) => string | null;
 }
 
-/** Derives the page's fields from the history parser's notes. */
+/** Derives the page's fields from how the history was read. */
 export function asRead(
   notes: readonly string[],
   notation?: Notation,
 ): Pick<TrialData, 'notes' | 'timeless' | 'notation'> {
   return {
     notes,
-    timeless: notes.includes(TIMELESS_NOTE) || notes.includes(UNORDERED_NOTE),
+    timeless: notation?.traits?.timeless === true,
     ...(notation && { notation }),
   };
 }
@@ -93,6 +92,7 @@ export function trialOfHistory(
   provenance: Provenance,
   repeat: readonly RepeatCommand[],
   notes: readonly string[] = [],
+  notation?: Notation,
 ): TrialData {
   let durationNs = 0;
   const nodes = new Set<string>();
@@ -124,6 +124,6 @@ export function trialOfHistory(
     logs: [],
     marks: {},
     repeat,
-    ...asRead(notes),
+    ...asRead(notes, notation),
   };
 }

@@ -11,6 +11,7 @@ import type { Operation } from '../../history/operation.ts';
 import { failureId, identityOf, withoutParticulars } from '../../history/reasons/identity.ts';
 import { type Reason, reasonFor, reasonsOf } from '../../history/reasons/reason.ts';
 import { reasonSchema } from '../../history/reasons/schema.ts';
+import { storedReason } from '../../history/reasons/stored-sentences.ts';
 import type { Fingerprint } from '../../history/store/night-records.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 
@@ -46,7 +47,7 @@ function ofAnomaly(anomaly: Anomaly, { system, operation }: FingerprintContext):
     case 'invariant':
       return made('violation', system, [violation, String(facts.invariant)], `${title}: ${String(facts.invariant)}`);
     case 'crash': {
-      const reason = reasonSchema.safeParse(facts.codedReason).data ?? reasonFor(facts.reason ?? '');
+      const reason = reasonSchema.safeParse(facts.codedReason).data ?? storedReason(String(facts.reason ?? ''));
       const words = `${title}: ${withoutParticulars(reason.text)}`;
       return { ...made('violation', system, [violation, ...identityOf(reason)], words), code: reason.code };
     }

@@ -181,5 +181,10 @@ export function insightRoutes(trialService: TrialService): AnyRoute[] {
 }
 
 function comparedJson({ trial, sentence, faults }: ComparedTrial): z.output<typeof comparedSchema> {
-  return { id: trial.id, outcome: trial.outcome, sentence, faults: faults.slice(0, FAULTS_MAX).map(faultJson) };
+  return {
+    id: trial.id,
+    outcome: trial.outcome,
+    sentence: sentence?.whole ?? null,
+    faults: faults.slice(0, FAULTS_MAX).map(faultJson),
+  };
 }

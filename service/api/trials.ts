@@ -111,7 +111,7 @@ export function trialRoutes(trialService: TrialService): AnyRoute[] {
       gives: { 200: { description: 'The trial.', json: trialSchema } },
       async handle({ params }) {
         const row = trialService.trial(params.trial);
-        const sentence = await trialService.sentence(row);
+        const sentence = (await trialService.sentence(row))?.whole ?? null;
         const line = listing.line(row.id);
         if (line === null) throw new Problem(404, 'no-such-trial', `trial "${row.id}" was deleted just now`);
         const more = {

@@ -4,7 +4,6 @@ import { z } from 'zod';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { html, type Markup, scriptJson } from '../../reports/escape.ts';
 import { duration, moment } from '../../reports/times.ts';
-import { sentenceBody } from '../../reports/trial/sentence/sentence.ts';
 import { count, shortened } from '../../reports/wording.ts';
 import { faultJson, trialParams } from '../api/schemas.ts';
 import { type ComparedTrial, compare, type Measure } from '../compare.ts';
@@ -65,7 +64,7 @@ ${marks.length === 0 ? null : html`<section><h2>Coverage</h2>${measureTable('Rar
 }
 
 function side(name: string, { trial, sentence }: ComparedTrial): Markup {
-  return html`<section class="verdict ${trial.outcome ?? 'none'}"><div class="verdict-line"><b>${name}</b> ${outcome(trial.outcome, trial.state)}</div><p>${trialLink(trial.id)}</p><p>${sentence === null ? 'Not judged.' : shortened(sentenceBody(sentence), 400)}</p></section>`;
+  return html`<section class="verdict ${trial.outcome ?? 'none'}"><div class="verdict-line"><b>${name}</b> ${outcome(trial.outcome, trial.state)}</div><p>${trialLink(trial.id)}</p><p>${sentence === null ? 'Not judged.' : shortened(sentence.body, 400)}</p></section>`;
 }
 
 function faults(name: string, all: readonly FaultRecord[]): Markup {

@@ -2,8 +2,6 @@
 
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { html, type Markup } from '../../reports/escape.ts';
-import { sentenceBody } from '../../reports/trial/sentence/sentence.ts';
-import { asRead } from '../../reports/trial/trial-data.ts';
 import { shortened } from '../../reports/wording.ts';
 import { historySourceOf } from '../../trial/imported/history-source.ts';
 import { progressJson } from '../api/schemas.ts';
@@ -40,7 +38,7 @@ export async function trialPage(trialService: TrialService, id: string): Promise
   const row = trialService.trial(id);
   const job = trialService.parts.jobs.ofTrial(id);
   const busy = job !== null && (job.state === 'running' || job.state === 'waiting') ? job : null;
-  const sentence = await trialService.sentence(row);
+  const sentence = (await trialService.sentence(row))?.body ?? null;
   const body = html`${head(row, trialService.parts.listing.line(id)?.bugs ?? [], sentence, busy === null ? (job?.error ?? null) : null)}
 ${busy === null ? null : livePanel(trialService, busy)}
 ${actions(row, busy, trialService.hasReport(row))}
@@ -51,19 +49,18 @@ ${spec(row)}`;
 /** `failure` is the error of the trial's last job, if no job is active. */
 function head(row: TrialRow, bugs: readonly string[], sentence: string | null, failure: string | null): Markup {
   const source = historySourceOf(row);
-  const timeless = source !== null && asRead(source.notes).timeless === true;
+  const timeless = source?.notation?.traits?.timeless === true;
   const what = [row.system, row.world, row.workload].filter((part) => part !== null).join(' · ');
   const item = (name: string, text: string | Markup): Markup => html`<div><dt>${name}</dt><dd>${text}</dd></div>`;
   const told =
-    sentence === null
-      ? row.state === 'running'
-        ? 'This trial is running.'
-        : source === null
-          ? 'The recording of this trial was cut short. You can still judge the part that was recorded.'
-          : failure === null
-            ? 'This history has not been judged yet.'
-            : `This history could not be judged: ${shortened(failure, 600)}`
-      : sentenceBody(sentence);
+    sentence ??
+    (row.state === 'running'
+      ? 'This trial is running.'
+      : source === null
+        ? 'The recording of this trial was cut short. You can still judge the part that was recorded.'
+        : failure === null
+          ? 'This history has not been judged yet.'
+          : `This history could not be judged: ${shortened(failure, 600)}`);
   return html`<header class="verdict ${row.outcome ?? 'none'}"><div class="verdict-line">${outcome(row.outcome, row.state)}</div>
 <h1>${told}</h1>
 ${source === null || source.notes.length === 0 ? null : html`<ul class="reading" aria-label="How the file was read">${source.notes.slice(0, NOTES_SHOWN).map((note) => html`<li>${shortened(note, 600)}</li>`)}</ul>`}

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { writeBundle } from '../../history/bundle/bundle.ts';
 import { openStore } from '../../history/store/store.ts';
 import { type Series, seriesOf } from '../../reports/trial/page-data/series.ts';
+import type { HeadedSentence } from '../../reports/trial/sentence/sentence.ts';
 import { reportFile } from './report-file.ts';
 import { sentenceOf } from './sentence.ts';
 import { asVerdict } from './verdict-schema.ts';
@@ -73,7 +74,7 @@ export function summarise({ store, trial }: { store: string; trial: string }): T
 }
 
 /** Describes a trial's verdict in one sentence. Returns null if there is no verdict yet. */
-export function sayVerdict({ store, trial }: { store: string; trial: string }): string | null {
+export function sayVerdict({ store, trial }: { store: string; trial: string }): HeadedSentence | null {
   const opened = openStore(store, 'read');
   try {
     const row = opened.getTrial(trial);

@@ -3,6 +3,7 @@
 import { Piscina } from 'piscina';
 import { StoreError } from '../../history/store/store-error.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
+import type { HeadedSentence } from '../../reports/trial/sentence/sentence.ts';
 import { compiled } from '../../runtime/compiled.ts';
 import { Problem } from '../problem.ts';
 import type { TrialSeries } from './background-tasks.ts';
@@ -20,7 +21,7 @@ export class BackgroundTasks {
   readonly #pool: Piscina;
   /** Safe to cache: a finished trial's series stay the same, even if it is judged again. */
   readonly #summaries = new Map<string, TrialSeries>();
-  readonly #sentences = new Map<string, string | null>();
+  readonly #sentences = new Map<string, HeadedSentence | null>();
 
   constructor(store: string) {
     this.#store = store;
@@ -51,8 +52,12 @@ export class BackgroundTasks {
   }
 
   /** Describes a trial's verdict in one sentence. Returns null if there is no verdict yet. */
-  sayVerdict(trial: string): Promise<string | null> {
-    return remembered(this.#sentences, trial, async () => (await this.#run('sayVerdict', { trial })) as string | null);
+  sayVerdict(trial: string): Promise<HeadedSentence | null> {
+    return remembered(
+      this.#sentences,
+      trial,
+      async () => (await this.#run('sayVerdict', { trial })) as HeadedSentence | null,
+    );
   }
 
   /** Invalidates the caches after a trial was rejudged or deleted. */

@@ -5,7 +5,7 @@ import { exitCodeOf } from '../../history/outcome.ts';
 import type { Store } from '../../history/store/store.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
-import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { type HeadedSentence, headedVerdict } from '../../reports/trial/sentence/sentence.ts';
 import { asRead } from '../../reports/trial/trial-data.ts';
 import { historySourceOf } from '../../trial/imported/history-source.ts';
 import { asVerdict } from './verdict-schema.ts';
@@ -16,11 +16,11 @@ export function sentenceOf(
   trial: TrialRow,
   operations: readonly Operation[],
   nodeEvents: readonly NodeEvent[],
-): string | null {
+): HeadedSentence | null {
   const verdict = asVerdict(trial.verdict);
   if (verdict === null || trial.outcome === null) return null;
   const { id, spec, seed, system, world, workload, nodes, provenance, traceHash, outcome } = trial;
-  return verdictSentence({
+  return headedVerdict({
     trial: {
       id,
       spec,

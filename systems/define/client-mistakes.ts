@@ -61,11 +61,12 @@ export function onStrayError(
 ): (stop: () => Promise<void>) => Promise<void> {
   let isOver = false;
   const removers = Object.entries(STRAY_ERRORS).map(([event, what]) => {
-    // bin/ordeal.mjs knows this listener by its name.
     const reportStrayError = (error: unknown): void => {
       if (!isOver) report(what, error);
       isOver = true;
     };
+    // bin/ordeal.mjs leaves these errors to a listener with this mark.
+    Reflect.set(reportStrayError, Symbol.for('ordeal.reportsStrayErrors'), true);
     process.setMaxListeners(process.getMaxListeners() + 1).on(event, reportStrayError);
     return () => process.off(event, reportStrayError).setMaxListeners(process.getMaxListeners() - 1);
   });

@@ -30,9 +30,6 @@ export interface Guard {
   mayUse(): boolean;
 }
 
-/** A mistake in `status` is reported as a role with this prefix, because roles reach the trial from both worlds. */
-export const MISTAKEN_STATUS = 'mistaken status: ';
-
 const UNGUARDED: Guard = { handle: (call) => call(), mayUse: () => true };
 
 export class DefinedNode implements HostedNode<DefinedProtocol> {
@@ -44,6 +41,8 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
   readonly #isRaft: boolean | undefined;
   /** The status after the last complete event. */
   #report: RaftReport = { role: 'running' };
+  /** What is wrong with the node's `status` function. */
+  #mistake: string | undefined;
   #told: { readonly role: string; readonly term: number | undefined; readonly members: string | undefined } | undefined;
 
   constructor(
@@ -83,6 +82,7 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
 
   status(): HostedStatus {
     const { role, term = 0, members: voters = this.#nodes } = this.#report;
+    if (this.#mistake !== undefined) return { role, term, voters, mistake: this.#mistake };
     const shown = this.shownLog();
     if (shown === undefined) return { role, term, voters };
     const { log, commitIndex, firstIndex = 1 } = shown;
@@ -161,12 +161,18 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
     try {
       const report = this.#handlers.status === undefined ? { role: 'running' } : this.#handlers.status();
       const mistake = mistakeInStatus(report, this.#isRaft, this.#nodes);
-      if (mistake !== null) return { role: MISTAKEN_STATUS + mistake };
+      if (mistake !== null) return this.#mistaken(mistake);
+      this.#mistake = undefined;
       const role = report.role.toLowerCase();
       return role === report.role ? report : { ...report, role };
     } catch (error) {
-      return { role: MISTAKEN_STATUS + messageOf(error) };
+      return this.#mistaken(messageOf(error));
     }
+  }
+
+  #mistaken(mistake: string): RaftReport {
+    this.#mistake = mistake;
+    return { role: `mistaken status: ${mistake}` };
   }
 
   /** Reports a change of status immediately, for the display and for faults. */

@@ -9,7 +9,7 @@ import type { Capability } from '../../world/world.ts';
 import { type HostedSystem, startHosted } from '../hosted-system.ts';
 import { checkingLeaders } from '../one-leader.ts';
 import type { Answer, Connection, RunningSystem, SystemObserver, TrialSystem } from '../running-system.ts';
-import { DefinedNode, type DefinedProtocol, MISTAKEN_STATUS } from './defined-node.ts';
+import { DefinedNode, type DefinedProtocol } from './defined-node.ts';
 import type { NodeDefinition } from './node.ts';
 import { importPastHost, OnlyHost } from './only-host.ts';
 import { optionsSchema } from './options.ts';
@@ -40,9 +40,7 @@ export function nodeSystem(definition: NodeDefinition, file: string): TrialSyste
         mistaken = true;
       };
       const nodeEvent: SystemObserver['nodeEvent'] = (event) =>
-        event.role?.startsWith(MISTAKEN_STATUS)
-          ? onMistake(event.role.slice(MISTAKEN_STATUS.length))
-          : observer.nodeEvent(event);
+        event.mistake === undefined ? observer.nodeEvent(event) : onMistake(event.mistake);
       const hosted: HostedSystem<DefinedProtocol> = {
         program: 'defined-node.mjs',
         settings: { file, options: settings.options },

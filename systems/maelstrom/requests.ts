@@ -10,6 +10,8 @@ export interface Request {
   readonly reply: z.ZodType<Json>;
   /** Errors that tell the client what the store holds, by code. */
   readonly answers?: { readonly [code: number]: Completion };
+  /** Whether an error breaks the protocol. */
+  readonly mustSucceed?: true;
 }
 
 type Step = readonly [f: string, key: string, value: Json];
@@ -112,21 +114,20 @@ export function requestOf(operation: Invocation, workload: string): Request {
 /** Error codes that guarantee the operation has not taken effect and never will. After any other error, it may have. */
 const DEFINITE: ReadonlySet<number> = new Set([1, 10, 11, 12, 14, 20, 21, 22, 30]);
 
-/** If the reply is malformed, returns the rest of a sentence that begins with the node's name. */
-export function completionOf({ body: { type }, reply, answers }: Request, body: Body): Completion | string {
+/** If the reply breaks the protocol, returns the rest of a sentence that begins with the node's name. */
+export function completionOf(
+  { body: { type }, reply, answers, mustSucceed }: Request,
+  body: Body,
+): Completion | string {
   const malformed = (problem: string): string =>
     `gave a malformed reply to "${type}" (${problem}): ${excerpt(JSON.stringify(body))}`;
   if (body.type === 'error') {
     // Go omits a code of 0, which means a timeout.
     const { code = 0, text } = body;
     if (typeof code !== 'number') return malformed('"code": expected a number');
-    return (
-      answers?.[code] ?? {
-        outcome: DEFINITE.has(code) ? 'fail' : 'info',
-        result: null,
-        error: `error ${code}${text ? `: ${text}` : ''}`,
-      }
-    );
+    const error = `error ${code}${text ? `: ${text}` : ''}`;
+    if (mustSucceed) return `answered "${type}" with ${error}`;
+    return answers?.[code] ?? { outcome: DEFINITE.has(code) ? 'fail' : 'info', result: null, error };
   }
   if (body.type !== `${type}_ok`) return malformed(`"type": expected "${type}_ok" or "error"`);
   const parsed = reply.safeParse(body);

@@ -124,9 +124,8 @@ async function start(
     if (workload === 'broadcast')
       greetings.push({ type: 'topology', topology: topologyOf(options.topology ?? 'line', nodes) });
     for (const body of greetings) {
-      const { error } = await client.ask({ body, reply: DONE }, clock.now() + GREETING_TIMEOUT_NS);
+      const { error } = await client.ask({ body, reply: DONE, mustSucceed: true }, clock.now() + GREETING_TIMEOUT_NS);
       // The supervisor reports a node that is down or silent.
-      if (error?.startsWith('error')) onProtocolError(node, `answered "${body.type}" with ${error}`);
       if (error !== null) return;
     }
     life.isReady = true;

@@ -8,9 +8,9 @@ import { renderReport } from '../../reports/trial/report.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
 
 async function pageOf(lines: readonly string[], model = 'auto'): Promise<string> {
-  const { operations, notes } = await readHistory(Readable.from([Buffer.from(lines.join('\n'))]));
+  const { operations, notes, notation } = await readHistory(Readable.from([Buffer.from(lines.join('\n'))]));
   const verdict = await judge(operations, { model });
-  return renderReport(trialOfHistory('history.ndjson', operations, verdict, {}, [], notes));
+  return renderReport(trialOfHistory('history.ndjson', operations, verdict, {}, [], notes, notation));
 }
 
 const ms = (n: number): number => n * 1e6;

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { currentKind, KINDS, kindOf, STORED_NAMES } from '../../checker/explain/kinds.ts';
 import type { Anomaly, AnomalyShape } from '../../checker/verdict.ts';
-import { sentenceBody, verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { fault } from './cluster-model.ts';
 import { broken, invariant, passing, splitBrain, staleRead, unknown, vacuous, withVerdict } from './fixtures.ts';
@@ -70,7 +70,7 @@ describe('anomalies without operations or with missing facts', () => {
     });
     expect(sentence).toMatch(/ for 0\.990 s, at 7\.000 s, /);
     expect(sentence).not.toContain('within');
-    expect(sentenceBody(sentence)).toMatch(/^n1 still led term 3, /);
+    expect(sentence).toMatch(/^[^:]+: n1 still led term 3, /);
   });
 
   test('a crash gives its reason', () => {

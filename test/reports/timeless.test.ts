@@ -24,9 +24,9 @@ describe('a history without times', () => {
     directory = mkdtempSync(join(tmpdir(), 'ordeal-timeless-'));
     const path = join(directory, 'h.edn');
     writeFileSync(path, EVENTS.join('\n'));
-    for await (const { verdict, operations, notes } of checkFiles([path])) {
+    for await (const { verdict, operations, notes, notation } of checkFiles([path])) {
       if (verdict === null) throw new Error('it was not judged');
-      data = trialOfHistory('h.edn', operations, verdict, {}, [], notes);
+      data = trialOfHistory('h.edn', operations, verdict, {}, [], notes, notation);
     }
     page = renderReport(data);
   });

@@ -121,7 +121,7 @@ it.each(HISTORIES)(
           expect([said, (await judgeHistory(store, core)).outcome]).toEqual([said, outcome]);
         }
         const told = verdictSentence(trialData(store, id));
-        expect(sentenceOf(store, trial, [...store.readOperations(id)], [])).toBe(told);
+        expect(sentenceOf(store, trial, [...store.readOperations(id)], [])?.whole).toBe(told);
         // A file without times has events, but no nanoseconds.
         expect(told).not.toMatch(/\d ns\b/);
         const command = checkCommandLine(name, { model: model ?? 'auto', format: format ?? 'auto', ...said });

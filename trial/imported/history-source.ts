@@ -3,8 +3,10 @@
 import { z } from 'zod';
 import { conventions } from '../../checker/files/check-files.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
+import type { ReadHistory } from '../../history/files/read-history.ts';
 import { FORMATS } from '../../history/formats/registry.ts';
 import type { Notation } from '../../history/notation.ts';
+import { traitsOfNotes } from '../../history/reasons/stored-sentences.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { HistoryReading } from './history-reading.ts';
 
@@ -18,6 +20,7 @@ export interface HistorySource extends HistoryReading {
   readonly operations: number;
 }
 
+const trait = z.boolean().exactOptional();
 const historySourceSchema = z.object({
   history: z.string(),
   format: z.string(),
@@ -29,6 +32,9 @@ const historySourceSchema = z.object({
   notes: z.array(z.string()),
   notation: z
     .object({
+      traits: z
+        .object({ timeless: trait, excerpt: trait, drained: trait, untold: z.string().exactOptional() })
+        .exactOptional(),
       clients: z.record(z.string(), z.string()).exactOptional(),
       anonymous: z.boolean().exactOptional(),
       clock: z
@@ -48,7 +54,12 @@ const historySourceSchema = z.object({
 /** Null unless the trial is an imported history. */
 export function historySourceOf({ spec, workload }: Pick<TrialRow, 'spec' | 'workload'>): HistorySource | null {
   if (workload !== null) return null;
-  return historySourceSchema.safeParse(spec).data ?? null;
+  const source = historySourceSchema.safeParse(spec).data;
+  if (source === undefined) return null;
+  return {
+    ...source,
+    notation: { ...source.notation, traits: source.notation?.traits ?? traitsOfNotes(source.notes) },
+  };
 }
 
 /** Returns the options for judging a stored history. They supply the file format's conventions, which stored operations lack. */
@@ -57,7 +68,10 @@ export function judgedAs(source: HistorySource): JudgeOptions {
   return { model, ...(initial === undefined ? {} : { initial }), ...conventions(readAs(source), source) };
 }
 
-/** The history's format, and whether that format leaves initial values unknown. */
-export function readAs({ format }: HistorySource): { readonly format: string; readonly initialUnknown: boolean } {
-  return { format, initialUnknown: FORMATS.find(({ name }) => name === format)?.initialUnknown ?? false };
+/** How the history was read: its format, whether that format leaves initial values unknown, and its notation. */
+export function readAs({
+  format,
+  notation = {},
+}: HistorySource): Pick<ReadHistory, 'format' | 'initialUnknown' | 'notation'> {
+  return { format, notation, initialUnknown: FORMATS.find(({ name }) => name === format)?.initialUnknown ?? false };
 }

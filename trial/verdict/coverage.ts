@@ -54,6 +54,7 @@ export class CoverageCounter {
       keysRead: drive.finalReads?.keysRead ?? 0,
       unsyncedDropped: effective.some(({ kind }) => kind === 'power' || (kind === 'kill' && this.#killLosesUnsynced)),
       peersConnected: this.#peersConnected,
+      ...(drive.peersSilent !== undefined && { peersSilent: drive.peersSilent }),
     };
   }
 }

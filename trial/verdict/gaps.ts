@@ -4,6 +4,7 @@ import { nameOfModel } from '../../checker/models/own-model.ts';
 import { CONVERGENCE_MODELS } from '../../checker/models/whole/convergence.ts';
 import type { Coverage } from '../../checker/verdict.ts';
 import type { Reason } from '../../history/reasons/reason.ts';
+import { werePeersSilent } from '../../history/reasons/stored-sentences.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import { modelOf, systemOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
@@ -13,7 +14,7 @@ const ORDERLESS = ['echo', ...CONVERGENCE_MODELS.map(({ name }) => name)];
 const LINK_FAULTS = ['partition', 'slow', 'lossy'];
 const SILENT = 'the nodes sent each other nothing, so network faults had nothing to act on';
 
-/** `allowed` are gaps that a pass must mention. A stored trial has no `drive`, but its coverage says what was allowed. */
+/** `allowed` are gaps that a pass must mention. A stored trial has no `drive`, but its coverage says whether the nodes were silent. */
 export function sortOutGaps(
   untested: readonly Reason[],
   spec: CompleteSpec,
@@ -21,7 +22,7 @@ export function sortOutGaps(
   coverage: Coverage | undefined,
 ): { vacuous: Reason[]; allowed: string[] } {
   const { allowsGaps } = systemOf(spec).promises ?? {};
-  const isSilent = drive?.peersSilent ?? coverage?.allowedGaps?.includes(SILENT);
+  const isSilent = drive?.peersSilent ?? coverage?.peersSilent ?? werePeersSilent(coverage?.allowedGaps);
   const vacuous: Reason[] = [];
   const allowed = new Set<string>();
   for (const reason of untested) {

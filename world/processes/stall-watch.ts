@@ -11,11 +11,6 @@ const STALL_MIN_MS = 100;
 export const stallText = (ms: number): string => `stood still for ${ms} ms`;
 export const slowSyncText = (ms: number): string => `a sync took ${ms} ms`;
 
-/** The milliseconds that a stall or slow-sync log line reports; 0 for any other line. */
-export function lostMs(text: string): number {
-  return Number(/^(?:stood still for|a sync took) (\d+) ms$/.exec(text)?.[1] ?? 0);
-}
-
 /** Calls back after each stall of this process with its length in milliseconds. Keeps no process alive. */
 export function watchForStalls(stalled: (ms: number) => void): void {
   let last = performance.now();

@@ -1,5 +1,6 @@
 /** Carries messages between nodes: lets the link decide on loss and delay, schedules the arrivals, and records each message. */
 
+import { UNDER_WAY } from '../../history/trial-records.ts';
 import { below, chance, type Draw, draws } from '../../seed/draw.ts';
 import type { PeerFrame } from '../hosted-node.ts';
 import { recordedContent } from '../message-content.ts';
@@ -172,7 +173,7 @@ export class Carrier {
     for (const message of core.heap.waiting(EVENT.message) as Message[]) {
       const { link, sentAt, id } = message;
       this.record(link, frameAsSent(message), sentAt, null, id, {
-        loss: 'under way when the trial ended',
+        loss: UNDER_WAY,
         lostAt: core.now,
       });
     }

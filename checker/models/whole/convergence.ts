@@ -1,6 +1,7 @@
 /** Eventual consistency: reads may be stale, but after the last change every node must end up with the right answer. */
 
 import type Big from 'big.js';
+import { mention } from '../../../history/notation.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { COUNTER } from '../../../history/operation-names.ts';
 import { because } from '../../../history/reasons/reason.ts';
@@ -39,7 +40,7 @@ function inFinalReads(
   const attempts = new Map(nodes.map((node): [string, Operation[]] => [node, []]));
   const late = operations.filter(({ f, invokedAt }) => f === 'read' && invokedAt >= lastChange);
   for (const read of late.sort((a, b) => a.invokedAt - b.invokedAt))
-    push(attempts, read.node ?? `process ${read.process}`, read);
+    push(attempts, read.node ?? mention(read.process), read);
   if (late.length === 0) return because('nodes-unread', { nodes: '' });
   const check = expectation(changes, options);
   if (typeof check === 'string') return check;
@@ -95,7 +96,7 @@ const wholeSum: Expectation = (changes, { initial, memoryBytes = DEFAULT_MEMORY_
     if (sums.has(sum.toFixed())) return [];
     const possible = least.eq(most) ? `the sum is ${least}` : `the adds allow only some sums from ${least} to ${most}`;
     const finding = {
-      text: `${read.node ?? `process ${read.process}`} has ${sum} in its final read; ${possible}.`,
+      text: `${read.node ?? mention(read.process)} has ${sum} in its final read; ${possible}.`,
       operations: [read],
     };
     // The facts below are doubles, which would round these bounds.

@@ -3,6 +3,7 @@
  * Offsets may have gaps, so a message is skipped only if some operation knows of it. A poll may be stale or short, except at the very end.
  */
 
+import { mention } from '../../../history/notation.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import type { LOG_KINDS } from '../../explain/log-kinds.ts';
 import { found, identity, shown } from '../../explain/part.ts';
@@ -178,7 +179,7 @@ function finding(
   const { witness, offset } = entry;
   const message = shown(entry.message);
   return {
-    text: `Message ${message} is at offset ${offset}, but the ${culprit.f} of process ${culprit.process} ${claim}.`,
+    text: `Message ${message} is at offset ${offset}, but the ${culprit.f} of ${mention(culprit.process)} ${claim}.`,
     operations: [witness, culprit],
     found: found(kind, { read: culprit.index, other: witness.index }, { message, offset, claim }),
   };

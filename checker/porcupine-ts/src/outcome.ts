@@ -61,7 +61,7 @@ export interface LegalPrefix {
   /** A description of the resulting state. */
   readonly state: string;
   /** Each core operation that real time allows next, and why the model rejects it. */
-  readonly blocked: readonly { readonly id: number; readonly why: string }[];
+  readonly blocked: readonly { readonly id: number; readonly operation: string; readonly why: string }[];
 }
 
 export interface UnknownReason {

@@ -1,7 +1,7 @@
 /** Reads recorded messages. Their fields are named by whoever wrote the nodes, so these functions go by common spellings. */
 
 import type { Json } from '../../../history/operation.ts';
-import type { MessageRecord } from '../../../history/trial-records.ts';
+import { type MessageRecord, UNDER_WAY } from '../../../history/trial-records.ts';
 import { shortened } from '../../wording.ts';
 
 type Fields = { readonly [name: string]: Json };
@@ -33,7 +33,7 @@ export function termOf(message: MessageRecord): number | null {
 export const timeOf = ({ arrivedAt, sentAt }: MessageRecord): number => arrivedAt ?? sentAt;
 
 /** Neither delivered nor lost, because the trial ended first. */
-export const isUnderWay = ({ detail }: MessageRecord): boolean => String(fieldsOf(detail).loss).startsWith('under way');
+export const isUnderWay = ({ detail }: MessageRecord): boolean => fieldsOf(detail).loss === UNDER_WAY;
 
 /** Fields that number the messages and say nothing else. */
 const COUNTERS = /^(msg_id|in_reply_to|round|seq)$/;

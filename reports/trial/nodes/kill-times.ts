@@ -1,6 +1,7 @@
 /** Works out when a kill fault actually killed its nodes. The fault may stall their disks first and kill them a little later. */
 
 import type { Json } from '../../../history/operation.ts';
+import { didDisksHang } from '../../../history/reasons/stored-sentences.ts';
 import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
 import { field } from '../../json-field.ts';
 
@@ -25,9 +26,8 @@ export function killTimes(
     )
     .map(({ at }) => at);
   const hold = numberOf(field(field(asked, 'drawn'), 'holdNs')) ?? numberOf(field(asked, 'holdNs')) ?? 0;
-  // A hold is drawn for any system, but the summary mentions it only if the system's disks can hang.
-  const summary = field(asked, 'summary');
-  const wasHeld = hold > 0 && (typeof summary !== 'string' || summary.includes('hung'));
+  // A hold is drawn for any system, but not every system's disks can hang.
+  const wasHeld = hold > 0 && (field(asked, 'disksHung') ?? didDisksHang(field(asked, 'summary'))) === true;
   const hung = wasHeld && exits.length > 0 && exits.every((at) => at >= startedAt + hold);
   return {
     hungAt: hung ? startedAt : null,

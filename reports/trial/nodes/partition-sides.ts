@@ -1,6 +1,7 @@
 /** Works out which nodes could reach each other at a given time, using a partition's recorded evidence. */
 
 import type { Json } from '../../../history/operation.ts';
+import { sidesOfSummary } from '../../../history/reasons/stored-sentences.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { field } from '../../json-field.ts';
 import type { TrialData } from '../trial-data.ts';
@@ -53,14 +54,10 @@ function sidesOfLinks(effect: Json, nodes: readonly string[]): readonly (readonl
 
 /** Falls back to the requested sides when the evidence names no links. The evidence must still show dropped messages. */
 function sidesAsked(fault: FaultRecord, nodes: readonly string[]): readonly (readonly string[])[] | null {
-  const summary = field(fault.asked, 'summary');
+  const sides = sidesOfSummary(field(fault.asked, 'summary'));
   const counted = field(field(fault.effect, 'whileItLasted') ?? fault.effect, 'dropped');
-  if (!fault.bit || typeof summary !== 'string' || typeof counted !== 'number' || counted === 0) return null;
-  const match = /^\{([^{}]+)\} \| \{([^{}]+)\}(?: \([^()]*\))?$/.exec(summary);
-  if (match === null) return null;
-  const sides = [match[1] as string, match[2] as string].map((side) => side.split(','));
-  const named = sides.flat().sort();
-  return named.join() === [...nodes].sort().join() ? sides : null;
+  if (!fault.bit || typeof counted !== 'number' || counted === 0) return null;
+  return sides?.flat().sort().join() === [...nodes].sort().join() ? sides : null;
 }
 
 /** The size of one side, e.g. "2 of 4 voters". Uses the voter list last reported on that side, or all nodes if there is none. */

@@ -59,7 +59,7 @@ function bar(span: NodeSpan, x: number, end: number, y: number): Markup {
   const kind = !span.up || span.paused ? 'down' : span.role === null ? 'starting' : span.role.replace(/[^a-z-]/g, '');
   const width = Math.max(1, end - x);
   const words = roleWords(span) || 'starting';
-  const text = words.length * CHARACTER + 10 <= width ? words : words.replace(/( of \S+)?, term /, ' t');
+  const text = words.length * CHARACTER + 10 <= width ? words : roleWords(span, true) || words;
   return html`<g class="span ${kind}"><title>${words}, ${moment(span.from)} to ${moment(span.to)}</title><rect x="${x.toFixed(1)}" y="${y}" width="${width.toFixed(1)}" height="${BAR}"/>${text.length * CHARACTER + 10 <= width ? html`<text x="${(x + 6).toFixed(1)}" y="${y + 13}">${text}</text>` : null}</g>`;
 }
 

@@ -2,6 +2,7 @@
 
 import type { Json, Operation } from '../../../history/operation.ts';
 import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
+import { field } from '../../json-field.ts';
 import { duration } from '../../times.ts';
 import { capital, listed, shortened } from '../../wording.ts';
 
@@ -111,13 +112,13 @@ export function nodeStateAt(
   return null;
 }
 
-/** Describes a node's state, e.g. "follower of n1, term 4" or "down". Returns '' if the state is unknown. */
-export function roleWords(state: NodeState | null): string {
+/** Describes a node's state, e.g. "follower of n1, term 4" or "down"; in short, "follower t4". Returns '' if the state is unknown. */
+export function roleWords(state: NodeState | null, inShort = false): string {
   if (state === null) return '';
   if (!state.up) return 'down';
   if (state.role === null || (state.paused && state.role === RUNNING)) return state.paused ? 'paused' : '';
-  const of = state.leader === null ? '' : ` of ${shortened(state.leader, 16)}`;
-  const term = state.term === null ? '' : `, term ${state.term}`;
+  const of = state.leader === null || inShort ? '' : ` of ${shortened(state.leader, 16)}`;
+  const term = state.term === null ? '' : `${inShort ? ' t' : ', term '}${state.term}`;
   return `${state.paused ? 'paused ' : ''}${shortened(state.role, 20)}${of}${term}`;
 }
 
@@ -163,6 +164,9 @@ export function whereWords(spans: ReadonlyMap<string, readonly NodeSpan[]>, oper
   return `${node}${one === '' ? '' : `, ${one}`}${pause}`;
 }
 
+/** The shapes of partitions whose summary is a clause, not a list of sides. */
+const SIDELESS: readonly Json[] = ['ring', 'one-way-in', 'one-way-out'];
+
 /** A fault as a noun phrase that can follow "the": "partition {n2} | {n1,n3}", "pause of n1", "clock fault (n1 +3 s)". */
 export function faultWords(fault: FaultRecord): string {
   const summary = summaryOf(fault.asked);
@@ -170,10 +174,8 @@ export function faultWords(fault: FaultRecord): string {
   const targets = shortened(listed(inOrder(fault.targets)), 60);
   if ((fault.kind === 'kill' || fault.kind === 'pause') && targets !== '') return `${kind} of ${targets}`;
   if (fault.kind === 'power' && targets !== '') return `power cut of ${targets}`;
-  if (summary !== null) {
-    if (fault.kind === 'partition' && summary.startsWith('partition ')) return summary;
-    return summary.startsWith('{') ? `${kind} ${summary}` : `${kind} fault (${summary})`;
-  }
+  const hasSides = fault.kind === 'partition' && !SIDELESS.includes(field(field(fault.asked, 'drawn'), 'shape'));
+  if (summary !== null) return hasSides ? `${kind} ${summary}` : `${kind} fault (${summary})`;
   return targets === '' ? `${kind} fault` : `${kind} of ${targets}`;
 }
 

@@ -1,6 +1,6 @@
 /** Builds the phrases that describe one operation: its client, request, time, node and answer. */
 
-import type { Told } from '../../../checker/explain/kind.ts';
+import type { Aside, Told } from '../../../checker/explain/kind.ts';
 import { ABSENT, type Operation } from '../../../history/operation.ts';
 import { gap, moment, shownBetween, stretch, type TimeScale } from '../../times.ts';
 import { asked, client, isRead, shortened, value, verb } from '../../wording.ts';
@@ -44,7 +44,7 @@ export function phrasesOf(context: SentenceContext, scale: TimeScale, operation:
 }
 
 /** Describes an answer, e.g. "returned 12" or "found nothing". For a long answer, `aside` says what it contains or lacks. */
-function answerOf({ anomaly }: SentenceContext, operation: Operation, aside?: string): string {
+function answerOf({ anomaly }: SentenceContext, operation: Operation, aside?: Aside): string {
   const { f, result, value: given } = operation;
   const { of, found, piece } = anomaly.facts;
   if (f === 'txn')
@@ -56,8 +56,8 @@ function answerOf({ anomaly }: SentenceContext, operation: Operation, aside?: st
   const answer = result ?? (isRead(operation) ? null : given);
   if (typeof answer === 'boolean') return answer ? 'found it' : 'did not find it';
   if (answer === null || (Array.isArray(answer) && answer.length === 0)) return 'found nothing';
-  const isLonger = Array.isArray(answer) ? answer.length > 1 || aside?.startsWith('without') : answer !== piece;
-  return `returned ${value(answer)}${aside === undefined || !isLonger ? '' : `, ${aside}`}`;
+  const isLonger = Array.isArray(answer) ? answer.length > 1 || aside?.isLacking : answer !== piece;
+  return `returned ${value(answer)}${aside === undefined || !isLonger ? '' : `, ${aside.text}`}`;
 }
 
 /** Says when an operation ran, e.g. "from 8.409 to 8.412 s". */

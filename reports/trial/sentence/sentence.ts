@@ -18,24 +18,42 @@ import { faultsAt, phrasesOf } from './phrases.ts';
 import { scaleFor } from './precision.ts';
 import { acknowledgedBefore, isWrong, type StaleAnswer, staleAnswerOf } from './stale-answer.ts';
 
+/** A sentence that begins with a heading, such as "Stale read". */
+export interface HeadedSentence {
+  readonly whole: string;
+  /** The sentence without its heading, for where that is shown separately. */
+  readonly body: string;
+}
+
+const headed = (heading: string, rest: string): HeadedSentence => ({
+  whole: `${heading}: ${rest}`,
+  body: capital(rest),
+});
+
+export const verdictSentence = (data: TrialData): string => headedVerdict(data).whole;
+
 /** For a violation, describes the first anomaly: client, time, node and active fault. Never claims that the fault was the cause. */
-export function verdictSentence(data: TrialData): string {
+export function headedVerdict(data: TrialData): HeadedSentence {
   const { verdict } = data;
   switch (data.trial.outcome) {
     case 'violation': {
       const first = anomaliesInOrder(data)[0];
       return first === undefined
-        ? `Violation: ${reasonsOr(verdict.reasons, 'no details were recorded')}`
-        : anomalySentence(data, first);
+        ? headed('Violation', reasonsOr(verdict.reasons, 'no details were recorded'))
+        : headedAnomaly(data, first);
     }
     case 'pass':
-      return passSentence(data);
+      return headed('Pass', passSentence(data));
     case 'unknown':
-      return unknownSentence(data);
-    case 'vacuous':
-      return `Inconclusive: ${reasonsOr(verdict.reasons, 'too little happened to test anything')}${hasReason(verdict, 'few-overlapped') ? ' Use more clients or fewer keys.' : ''}`;
-    case 'broken':
-      return `Broken: the test itself failed, which says nothing about the system: ${reasonsOr(verdict.reasons, 'no reason was recorded')}`;
+      return headed('Unknown', unknownSentence(data));
+    case 'vacuous': {
+      const advice = hasReason(verdict, 'few-overlapped') ? ' Use more clients or fewer keys.' : '';
+      return headed('Inconclusive', reasonsOr(verdict.reasons, 'too little happened to test anything') + advice);
+    }
+    case 'broken': {
+      const reasons = reasonsOr(verdict.reasons, 'no reason was recorded');
+      return headed('Broken', `the test itself failed, which says nothing about the system: ${reasons}`);
+    }
   }
 }
 
@@ -53,10 +71,10 @@ function passSentence({ verdict, faults }: TrialData): string {
   const active =
     faults.length === 0 ? '' : `, with ${plural(faults.filter(({ bit }) => bit).length, 'fault')} that took effect`;
   if (verdict.isolation !== undefined)
-    return `Pass: none of ${plural(operations, 'transaction')} saw anything that ${verdict.isolation.expected.map(levelWords).join(' or ')} forbids${active}.`;
+    return `none of ${plural(operations, 'transaction')} saw anything that ${verdict.isolation.expected.map(levelWords).join(' or ')} forbids${active}.`;
   if (verdict.promises !== undefined)
-    return `Pass: ${plural(operations, 'operation')}${on} kept ${listed(verdict.promises.expected.map((one) => PROMISE_WORDS[one]))}${active}.`;
-  return `Pass: no inconsistency found in ${plural(operations, 'operation')}${on}${active}.`;
+    return `${plural(operations, 'operation')}${on} kept ${listed(verdict.promises.expected.map((one) => PROMISE_WORDS[one]))}${active}.`;
+  return `no inconsistency found in ${plural(operations, 'operation')}${on}${active}.`;
 }
 
 function unknownSentence(data: TrialData): string {
@@ -66,8 +84,8 @@ function unknownSentence(data: TrialData): string {
   if (first === undefined) {
     const reasons = reasonsOr(verdict.reasons, 'no reason was recorded');
     return verdict.valid === true
-      ? `Unknown: no inconsistency up to the point where the trial ended: ${reasons}`
-      : `Unknown: the checker could not decide: ${asClients(reasons, data.notation)}`;
+      ? `no inconsistency up to the point where the trial ended: ${reasons}`
+      : `the checker could not decide: ${asClients(reasons, data.notation)}`;
   }
   const names = open.slice(0, 3).map(({ key }) => keysTogether(data, key) ?? keyName(key));
   if (open.length > 3) names.push(`${open.length - 3} more`);
@@ -76,7 +94,7 @@ function unknownSentence(data: TrialData): string {
   const why = shortened(first.reason ?? verdict.reasons[0] ?? 'no reason was recorded', 300).replace(/[.\s]+$/, '');
   const decided = verdict.statistics.keys - open.length;
   const rest = decided > 0 ? ` No inconsistency was found on the other ${plural(decided, 'key')}.` : '';
-  return `Unknown: the checker could not decide ${what}: ${why}.${rest}`;
+  return `the checker could not decide ${what}: ${why}.${rest}`;
 }
 
 export function anomalyTitle(data: TrialData, anomaly: Anomaly): string {
@@ -84,9 +102,11 @@ export function anomalyTitle(data: TrialData, anomaly: Anomaly): string {
   return stale !== null && isWrong(stale) ? 'Stale read' : kindOf(anomaly).title;
 }
 
+export const anomalySentence = (data: TrialData, anomaly: Anomaly): string => headedAnomaly(data, anomaly).whole;
+
 /** Describes an anomaly in one sentence. The first anomaly's sentence also serves as the trial's verdict. */
-export function anomalySentence(data: TrialData, anomaly: Anomaly): string {
-  return `${anomalyTitle(data, anomaly)}: ${told(sentenceContext(data, anomaly), scaleFor(data, anomaly))}.`;
+export function headedAnomaly(data: TrialData, anomaly: Anomaly): HeadedSentence {
+  return headed(anomalyTitle(data, anomaly), `${told(sentenceContext(data, anomaly), scaleFor(data, anomaly))}.`);
 }
 
 function told(context: SentenceContext, scale: TimeScale): string {
@@ -175,10 +195,4 @@ function noOrder(context: SentenceContext, scale: TimeScale): string {
   const from = Math.min(...operations.map(({ invokedAt }) => invokedAt));
   const then = operations.length === 0 ? '' : `, from ${stretch(from, Math.max(...operations.map(ended)), scale)},`;
   return `no order of ${what}${places(context)}${key}${then} explains what they returned${fault}`;
-}
-
-/** Removes the heading from a sentence and capitalises the rest. Used where the heading is shown separately. */
-export function sentenceBody(sentence: string): string {
-  const colon = sentence.indexOf(': ');
-  return colon < 0 ? sentence : capital(sentence.slice(colon + 2));
 }

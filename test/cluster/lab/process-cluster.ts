@@ -16,7 +16,6 @@ import { DEFAULT_LIMITS, DEFAULT_TIMING } from '../../../cluster/replica/options
 import type { RequestResult } from '../../../cluster/replica-world.ts';
 import { compiled } from '../../../runtime/compiled.ts';
 import { type HostedProcesses, startHostedProcesses } from '../../../world/processes/hosted/world.ts';
-import { lostMs } from '../../../world/processes/stall-watch.ts';
 import type { Evidence } from '../../../world/world.ts';
 import { ATTEMPT_MS, clientWithin, groupRules, MS } from './moves.ts';
 
@@ -265,4 +264,9 @@ export class ProcessCluster {
     const request = { ...body, id: ++this.#requests } as ClientRequest;
     return new Promise((resolve) => this.world.request(id, request, timeoutMs * MS, resolve));
   }
+}
+
+/** The milliseconds that a node's log line about a stall or a slow sync reports; 0 for any other line. */
+function lostMs(text: string): number {
+  return Number(/^(?:stood still for|a sync took) (\d+) ms$/.exec(text)?.[1] ?? 0);
 }

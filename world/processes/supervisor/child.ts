@@ -85,7 +85,7 @@ export class Child {
     this.#process.on('message', (message) => heard?.(message as never));
     this.#process.on('error', (error) => {
       if (this.#process.pid !== undefined) return;
-      this.#last.push(`could not be started: ${error.message}`);
+      this.#last.push(error.message);
       this.#end(null, null);
     });
     if (said !== undefined) eachLine(this.#process.stdout, said, Number.POSITIVE_INFINITY);

@@ -6,7 +6,7 @@
 import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Json } from '../../../history/operation.ts';
-import { because, type Reason, reasonFor } from '../../../history/reasons/reason.ts';
+import { because, type Reason } from '../../../history/reasons/reason.ts';
 import type { NodeEvent } from '../../../history/trial-records.ts';
 import { nodeEvent } from '../../node-event.ts';
 import type { BitChoice, Evidence, NodeId, NodeState } from '../../world.ts';
@@ -239,7 +239,8 @@ export class Supervisor {
     if (life.ended || (life.killing && end.signal === 'SIGKILL')) return;
     life.ended = true;
     const node = this.place.id;
-    if (child.pid === undefined) return this.#broken(life, reasonFor(`node ${node} ${end.output.join(' ')}`));
+    if (child.pid === undefined)
+      return this.#broken(life, because('node-not-started', { node, cause: end.output.join(' ') }));
     const how = `${file}: ${howItEnded(end)}`;
     if (await this.#livesOn(life, end)) return this.#escaped(life, `lives on after its command exited (${how})`);
     const damaged = this.#damage !== null;

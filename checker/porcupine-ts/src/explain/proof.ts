@@ -49,9 +49,9 @@ const legalPrefix = <S, I, O>(
   const where = describeState(model, state);
   const blocked = rest
     .filter(({ input, output, call }) => call <= firstReturn && model.step(state, input, output) === undefined)
-    .map(({ id, input, output }) => ({
-      id,
-      why: `${describeOperation(model, input, output)} is not possible when the state is ${where}`,
-    }));
+    .map(({ id, input, output }) => {
+      const operation = describeOperation(model, input, output);
+      return { id, operation, why: `${operation} is not possible when the state is ${where}` };
+    });
   return { ids, state: where, blocked };
 };
