@@ -12,23 +12,27 @@ import type { NodeId } from './world.ts';
  * A flat directory of small files that belongs to one node. When the node is killed, unsynced appends may be lost in whole or in part, even
  * in the middle. For each 512-byte sector (counted from the start of the file), a crash keeps all of the unsynced bytes, a prefix, or none.
  * Bytes lost at the end shorten the file; gaps before surviving bytes read as zeros. Callbacks arrive in call order.
+ * A name has no slash and does not end in ".new". The host has copied any bytes that it is given when the call returns.
  */
 export interface Disk {
-  /** Lists the files. May be called only while the node is being constructed. */
+  /** Lists the files. May be called only while the node is being constructed, before it writes. */
   list(): readonly string[];
-  /** Reads a whole file, or returns null if it is missing. May be called only while the node is being constructed. */
+  /** Reads a whole file, or returns null if it is missing. May be called only while the node is being constructed, before it writes. */
   read(name: string): Uint8Array | null;
-  /** Cuts off a torn tail by shortening a file, immediately and durably. May be called only during construction. */
+  /** Cuts off a torn tail by shortening a file, immediately and durably. Ignores a missing or shorter file. Only during construction. */
   truncate(name: string, length: number): void;
-  /** Appends to a file, creating it. The host has copied the bytes when it returns. Nothing is durable before `sync`. */
+  /** Appends to a file, creating it. Nothing is durable before `sync`. */
   append(name: string, bytes: Uint8Array): void;
-  /** Makes everything appended to the file so far durable, then calls `done`. */
+  /** Makes everything appended to the file so far durable, then calls `done`. A missing file stays missing. */
   sync(name: string, done: () => void): void;
-  /** Replaces a file atomically, then calls `done`. Writes and syncs a temporary file, renames it, and syncs the directory. */
+  /** Replaces a file atomically, by renaming a synced temporary one, then calls `done`. Do not append to it or remove it before that. */
   replace(name: string, bytes: Uint8Array, done: () => void): void;
   /** Removes a file, if present. The removal is durable at the latest when a later `replace`, `sync` or `remove` is durable. */
   remove(name: string): void;
 }
+
+/** A Buffer's own `slice` does not copy. */
+export const copyOf = (bytes: Uint8Array): Uint8Array => Uint8Array.prototype.slice.call(bytes);
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 

@@ -5,6 +5,7 @@
  */
 
 import { below, chance, type Draw } from '../../seed/draw.ts';
+import { copyOf } from '../host.ts';
 import type { DiskOptions } from './options.ts';
 
 export const SECTOR_BYTES = 512;
@@ -60,7 +61,7 @@ export class SimulatedFiles {
   /** A copy of the content, or null. */
   read(name: string): Uint8Array | null {
     const file = this.files.get(name);
-    return file === undefined ? null : file.bytes.slice(0, file.length);
+    return file === undefined ? null : copyOf(file.bytes.subarray(0, file.length));
   }
 
   get totalBytes(): number {
@@ -114,7 +115,7 @@ export class SimulatedFiles {
   }
 
   beginReplace(name: string, content: Uint8Array): void {
-    this.pending.push({ name, file: null, length: 0, content, removals: this.removed });
+    this.pending.push({ name, file: null, length: 0, content: copyOf(content), removals: this.removed });
   }
 
   remove(name: string): void {
@@ -202,7 +203,7 @@ export class SimulatedFiles {
     if (content !== null) {
       const old = this.files.get(name);
       this.total += content.length - (old?.length ?? 0);
-      this.files.set(name, { bytes: content.slice(), length: content.length, durable: content.length, entered: true });
+      this.files.set(name, { bytes: content, length: content.length, durable: content.length, entered: true });
     } else if (file !== null) {
       file.durable = Math.max(file.durable, Math.min(operation.length, file.length));
       file.entered = true;

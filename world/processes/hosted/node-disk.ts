@@ -8,7 +8,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import type { Disk } from '../../host.ts';
+import { copyOf, type Disk } from '../../host.ts';
 import type { DiskFault } from '../../world.ts';
 import { atTurnEnd } from '../network/messages/turn.ts';
 import { isSlowSync } from '../stall-watch.ts';
@@ -82,7 +82,9 @@ export class NodeDisk implements Disk {
   }
 
   truncate(name: string, length: number): void {
-    const fd = fs.openSync(this.#path(name), 'r+');
+    const file = this.#path(name);
+    if (!fs.existsSync(file) || fs.statSync(file).size <= length) return;
+    const fd = fs.openSync(file, 'r+');
     fs.ftruncateSync(fd, length);
     fs.fsyncSync(fd);
     fs.closeSync(fd);
@@ -90,7 +92,7 @@ export class NodeDisk implements Disk {
 
   append(name: string, bytes: Uint8Array): void {
     const waiting = this.#appended.get(name);
-    const copy = bytes.slice();
+    const copy = copyOf(bytes);
     if (waiting === undefined) this.#appended.set(name, [copy]);
     else waiting.push(copy);
   }
@@ -107,7 +109,7 @@ export class NodeDisk implements Disk {
 
   replace(name: string, bytes: Uint8Array, done: () => void): void {
     this.#appended.delete(name);
-    this.#enqueue({ kind: 'replace', name, bytes, done });
+    this.#enqueue({ kind: 'replace', name, bytes: copyOf(bytes), done });
   }
 
   remove(name: string): void {
@@ -180,8 +182,13 @@ export class NodeDisk implements Disk {
     switch (operation.kind) {
       case 'sync': {
         this.#refuseIfFull();
-        const fd = this.#descriptor(name);
         const { bytes } = operation;
+        // Only an append creates a file.
+        if (bytes.length === 0 && !fs.existsSync(this.#path(name))) {
+          this.#syncDirectory(finish);
+          break;
+        }
+        const fd = this.#descriptor(name);
         // Write only just before the sync, so that a kill during an injected delay leaves nothing on disk.
         const write = (): void => {
           // Writing to the page cache takes only microseconds, so only the sync runs on another thread.
