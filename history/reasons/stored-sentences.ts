@@ -4,7 +4,6 @@
  */
 
 import type { FileTraits } from '../notation.ts';
-import type { Reason } from './reason.ts';
 import type { ReasonCode } from './sentences.ts';
 
 const MATCHED_CHARS_MAX = 2000;
@@ -57,7 +56,7 @@ const PATTERNS: { readonly [code in ReasonCode]?: RegExp } = {
 };
 
 /** The reason for a sentence that was stored without a code, with the data that identifies it. */
-export function storedReason(text: string): Reason {
+export function storedReason(text: string): { code: string; data: { [field: string]: string }; text: string } {
   const line = text.slice(0, MATCHED_CHARS_MAX).replace(/\s+/g, ' ');
   for (const [code, pattern] of Object.entries(PATTERNS)) {
     const match = pattern.exec(line);
