@@ -38,9 +38,8 @@ function coursesOf(steps: readonly Step[]): Map<string, Course> {
         course.push(before);
       } else {
         appended.delete(name);
-        course.push(
-          step.do === 'remove' ? null : step.do === 'replace' ? text(at, step.length) : (before ?? '') + waiting,
-        );
+        const synced = waiting === '' ? before : (before ?? '') + waiting;
+        course.push(step.do === 'remove' ? null : step.do === 'replace' ? text(at, step.length) : synced);
       }
     }
   return courses;
