@@ -18,6 +18,11 @@ const KEY_TIME_MS = 2000;
 /** A key in use is judged again once it has grown by this factor, which keeps the total work linear. */
 const GROWTH = 1.1;
 
+/** A message or an append that is missing so far may still be read. Only the whole record can show that it is lost. */
+function isAbsence({ shape, facts }: Anomaly, key: string | null): boolean {
+  return shape === 'lost-message' || shape === 'skipped-message' || (key === null && facts.missing !== undefined);
+}
+
 export class GrowingHistory {
   readonly #judging: JudgeOptions;
   readonly #operationsPerKey: number;
@@ -50,8 +55,7 @@ export class GrowingHistory {
       } else if (history.length < key.judged * GROWTH) continue;
       key.judged = history.length;
       const { anomalies } = await judge(history, this.#judging);
-      // An append that is missing so far may still be read.
-      const anomaly = anomalies.find(({ facts }) => name !== null || facts.missing === undefined);
+      const anomaly = anomalies.find((one) => !isAbsence(one, name));
       if (anomaly !== undefined) return { ...anomaly, key: name };
     }
     return null;

@@ -5,7 +5,10 @@
 
 import { Worker } from 'node:worker_threads';
 import { nameOfModel } from '../../checker/models/own-model.ts';
-import { MODELS } from '../../checker/models/registry.ts';
+import { anyModelFor, MODELS } from '../../checker/models/registry.ts';
+import { bankModel } from '../../checker/models/whole/bank.ts';
+import { echoModel } from '../../checker/models/whole/echo.ts';
+import { logModel } from '../../checker/models/whole/log.ts';
 import { TRANSACTION_MODELS } from '../../checker/transactions/models.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -18,16 +21,31 @@ import type { LiveSettings } from './thread.ts';
 
 const SEND_EVERY_MS = 1000;
 
-/** Other models, such as convergence or a user's judge function, may need the final reads. */
-export function canJudgeLive(spec: CompleteSpec): boolean {
+/**
+ * The models whose violations no later operation can excuse, but for those that GrowingHistory passes over. The others need the final
+ * reads: without them they would miss the violation, or take elements that are only late for lost.
+ */
+const JUDGED_EARLY = [...MODELS, ...TRANSACTION_MODELS, bankModel, logModel, echoModel].map(({ name }) => name);
+
+/** Why a trial can't be ended at its first violation, as a sentence for the user. Null if it can. */
+export function whyNoFailFast(spec: CompleteSpec): string | null {
+  const why = whyNotLive(spec);
+  return why && `--fail-fast has no effect ${why}`;
+}
+
+export const canJudgeLive = (spec: CompleteSpec): boolean => whyNotLive(spec) === null;
+
+function whyNotLive(spec: CompleteSpec): string | null {
+  if (spec.world === 'simulator') return 'in the simulator, where a seed always gives the same whole trial';
   const model = modelOf(spec);
-  const judgePrefixes = [...[...MODELS, ...TRANSACTION_MODELS].map(({ name }) => name), 'bank'];
+  if (model === 'auto') return 'unless the workload or --model names the model';
+  if (typeof model === 'string')
+    return JUDGED_EARLY.includes(anyModelFor(model).name)
+      ? null
+      : `with the model ${model}, which needs the final reads`;
+  if (typeof model.own === 'function') return 'with a judge function, which needs the whole history';
   // A thread gets a user's model from its file.
-  const fits =
-    typeof model === 'string'
-      ? judgePrefixes.includes(model)
-      : typeof model.own !== 'function' && judgingFiles(spec).length > 0;
-  return spec.world === 'processes' && fits;
+  return judgingFiles(spec).length > 0 ? null : 'with a model that is given as an object: give the name of its file';
 }
 
 const judgingFiles = (spec: CompleteSpec) =>
