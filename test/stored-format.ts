@@ -1,11 +1,14 @@
 /** Backward compatibility: what an earlier release stored (`data/`) must still open, with the same results (`expected.json`). */
 
 import { spawn } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { Operation } from '../history/operation.ts';
+import { compiled, ordealDirectory } from '../runtime/compiled.ts';
 import { COMMAND, ordealIn } from './cli/command.ts';
 
 export interface Asked {
@@ -15,6 +18,8 @@ export interface Asked {
   readonly keep: (out: string, folder: string) => unknown;
   /** The command reruns replicas, whose behaviour may legitimately change, so the test checks only that it works. */
   readonly runsReplicas?: true;
+  /** The command mostly waits for its nodes, and no other needs its output. Such commands run together, after the rest. */
+  readonly waits?: true;
 }
 
 /** A request to a service over the store. The status is always compared; with `keep`, part of the body is too. */
@@ -44,11 +49,13 @@ export function testStoredData(
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  it.each(commands)('$name', async ({ name, args, keep, runsReplicas }) => {
+  const run = async ({ name, args, keep, runsReplicas }: Asked): Promise<void> => {
     const { code, out, err } = await ordealIn(folder, ...args);
     if (runsReplicas) expect([0, 1], err).toContain(code);
     else expect({ exit: code, answer: keep(out, folder) ?? null }, err).toEqual(pick(expected[name]));
-  });
+  };
+  it.each(commands.filter(({ waits }) => !waits))('$name', run);
+  it.concurrent.each(commands.filter(({ waits }) => waits))('$name', run);
 
   it('is served: every page and route responds as before', async () => {
     const service = spawn(process.execPath, [COMMAND, 'serve', '--store', 'served', '--port', '0', ...serveFlags], {
@@ -80,6 +87,15 @@ export function testStoredData(
   return folder;
 }
 
+/** Lets the programs in a folder import Ordeal as an installed package. */
+export function installOrdeal(folder: string): void {
+  const [root, installed] = [ordealDirectory(), join(folder, 'node_modules/ordeal')];
+  writeFileSync(join(folder, 'package.json'), '{"type": "module"}');
+  cpSync(dirname(compiled('index.mjs')), join(installed, 'dist'), { recursive: true });
+  cpSync(join(root, 'package.json'), join(installed, 'package.json'));
+  symlinkSync(join(root, 'node_modules'), join(installed, 'node_modules'));
+}
+
 function pick(answer: Answer | undefined): Answer | undefined {
   return answer && { exit: answer.exit, answer: answer.answer };
 }
@@ -105,3 +121,56 @@ export function written(folder: string, file: string): 'written' | 'missing' {
 }
 
 export const outcome = (out: string): unknown => first<{ outcome: string }>(out).outcome;
+
+export const ask = (line: string, keep: Asked['keep'] = () => null): Asked => ({
+  name: line,
+  args: line.split(' '),
+  keep,
+});
+
+interface Shown {
+  readonly id: string;
+  readonly outcome: string;
+  readonly operations: number;
+  readonly spec: { readonly system: string };
+  readonly verdict: { readonly anomalies: readonly unknown[] };
+}
+
+/** Lists the trials in `store/`, and shows, exports and reports each. */
+export const opening = (trials: readonly string[]): Asked[] => [
+  ask('show --json --store store', (out) =>
+    records<Shown>(out)
+      .map((trial) => `${trial.id} ${trial.outcome}`)
+      .sort(),
+  ),
+  ...trials.flatMap((id) => [
+    ask(`show ${id} --json --store store`, shown),
+    ask(`export ${id} --store store`, digest),
+    ask(`report ${id} --store store`, (_, folder) => written(folder, `store/reports/${id}.html`)),
+  ]),
+];
+
+export const SHOW_IMPORTED = ask('show --json --store imported', (out) =>
+  records<Shown>(out)
+    .map((trial) => trial.outcome)
+    .sort(),
+);
+
+function shown(out: string): unknown {
+  const trial = first<Shown>(out);
+  return [trial.outcome, trial.operations, trial.spec.system, trial.verdict.anomalies.length];
+}
+
+function digest(out: string): unknown {
+  const kept = records<Operation>(out).map((o) => [
+    o.process,
+    o.f,
+    o.key,
+    o.value,
+    o.outcome,
+    o.result,
+    o.invokedAt,
+    o.completedAt,
+  ]);
+  return [kept.length, createHash('sha256').update(JSON.stringify(kept)).digest('hex').slice(0, 16)];
+}

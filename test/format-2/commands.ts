@@ -1,8 +1,6 @@
 /** Commands to run on the data and programs of format 2, and the part of each output that later versions must reproduce. */
 
-import { createHash } from 'node:crypto';
-import type { Operation } from '../../history/operation.ts';
-import { type Asked, first, outcome, type Route, records, written } from '../stored-format.ts';
+import { type Asked, ask, first, opening, outcome, type Route, SHOW_IMPORTED } from '../stored-format.ts';
 
 const TRIALS = [
   '2026-12-25-0730-register-s101',
@@ -18,39 +16,16 @@ const TRIALS = [
 ];
 const SMALL = '--faults none --time 3s --rate 100 --seed 1 --json --quiet';
 
-interface Shown {
-  readonly id: string;
-  readonly outcome: string;
-  readonly operations: number;
-  readonly spec: { readonly system: string };
-  readonly verdict: { readonly anomalies: readonly unknown[] };
-}
-
-const ask = (line: string, keep: Asked['keep'] = () => null): Asked => ({ name: line, args: line.split(' '), keep });
-
 /** Order matters: some commands use the output of earlier ones. */
 export const COMMANDS: readonly Asked[] = [
-  ask('show --json --store store', (out) =>
-    records<Shown>(out)
-      .map((trial) => `${trial.id} ${trial.outcome}`)
-      .sort(),
-  ),
-  ...TRIALS.flatMap((id) => [
-    ask(`show ${id} --json --store store`, shown),
-    ask(`export ${id} --store store`, digest),
-    ask(`report ${id} --store store`, (_, folder) => written(folder, `store/reports/${id}.html`)),
-  ]),
+  ...opening(TRIALS),
   ...[
     'bundles/etcd',
     'bundles/postgres',
     'bundles/node',
     'nights/own/bundles/trial-own-register-none-1n-s674157964',
   ].map((name) => ask(`import ${name}.ordeal --store imported`)),
-  ask('show --json --store imported', (out) =>
-    records<Shown>(out)
-      .map((trial) => trial.outcome)
-      .sort(),
-  ),
+  SHOW_IMPORTED,
   ...['own', 'etcd'].map((night) => ask(`merge nights/${night} --out merged-${night} --store merged --json`, outcome)),
   ask('nightly --config etcd.yaml --dry-run'),
   ask('nightly --config own.yaml --system ./programs/system.js --budget 60s --store store --json --quiet', outcome),
@@ -90,26 +65,7 @@ export const ROUTES: readonly Route[] = [
   ...TRIALS.map((id): Route => [`/api/v1/trials/${id}/verdict`, outcome]),
 ];
 
-function shown(out: string): unknown {
-  const trial = first<Shown>(out);
-  return [trial.outcome, trial.operations, trial.spec.system, trial.verdict.anomalies.length];
-}
-
 function checked(out: string): unknown {
   const file = first<{ outcome: string; ops: number; format: string }>(out);
   return [file.outcome, file.ops, file.format];
-}
-
-function digest(out: string): unknown {
-  const kept = records<Operation>(out).map((o) => [
-    o.process,
-    o.f,
-    o.key,
-    o.value,
-    o.outcome,
-    o.result,
-    o.invokedAt,
-    o.completedAt,
-  ]);
-  return [kept.length, createHash('sha256').update(JSON.stringify(kept)).digest('hex').slice(0, 16)];
 }

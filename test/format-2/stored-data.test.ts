@@ -1,12 +1,12 @@
 /** Trials of other systems than the built-in one, and users' programs, which must keep working unchanged. */
 
 import { spawnSync } from 'node:child_process';
-import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, expect, it } from 'vitest';
-import { compiled, ordealDirectory } from '../../runtime/compiled.ts';
-import { testStoredData } from '../stored-format.ts';
+import { ordealDirectory } from '../../runtime/compiled.ts';
+import { installOrdeal, testStoredData } from '../stored-format.ts';
 import { COMMANDS, ROUTES } from './commands.ts';
 
 const data = fileURLToPath(new URL('data', import.meta.url));
@@ -16,13 +16,7 @@ const root = ordealDirectory();
 const installed = join(folder, 'node_modules/ordeal');
 const node = (...args: string[]) => spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8' });
 
-// The programs import Ordeal as an installed package.
-beforeAll(() => {
-  writeFileSync(join(folder, 'package.json'), '{"type": "module"}');
-  cpSync(dirname(compiled('index.mjs')), join(installed, 'dist'), { recursive: true });
-  cpSync(join(root, 'package.json'), join(installed, 'package.json'));
-  symlinkSync(join(root, 'node_modules'), join(installed, 'node_modules'));
-});
+beforeAll(() => installOrdeal(folder));
 
 it.each(Object.entries(answers))('a program that uses the %s gets the same answers', (name, expected) => {
   const { status, stdout, stderr } = node(`programs/${name}.js`);
