@@ -9,6 +9,7 @@ import { below, type Draw } from '../seed/draw.ts';
 import type { KvCommand } from './kv/command.ts';
 import type { NodeId } from './raft/types.ts';
 import type { ClientRequest, ClientResponse } from './replica/client-protocol.ts';
+import { isRead } from './replica/requests.ts';
 import type { ReplicaWorld, RequestResult } from './replica-world.ts';
 
 export type CommandOutcome =
@@ -167,11 +168,6 @@ export class Client {
     const { nodes } = this.#options.world;
     return nodes[(nodes.indexOf(node) + 1) % nodes.length] ?? node;
   }
-}
-
-/** Whether a command only reads. Such commands bypass the log. */
-export function isRead(command: KvCommand): boolean {
-  return command.f === 'get' || (command.f === 'txn' && command.steps.every((step) => step.f === 'get'));
 }
 
 function begun(deadline: number, done: Attempts['done'], request: Attempts['request']): Attempts {

@@ -40,3 +40,9 @@ export interface Operation {
   /** The last node that the client contacted, or null if that was not recorded. */
   readonly node: string | null;
 }
+
+export const isRecord = (json: Json | undefined): json is { readonly [name: string]: Json } =>
+  typeof json === 'object' && json !== null && !Array.isArray(json);
+
+/** When an operation ended, or else when it began. */
+export const ended = ({ invokedAt, completedAt }: Operation): number => completedAt ?? invokedAt;

@@ -13,30 +13,14 @@ export function pageScript(): string {
     .replace(/<!--/g, '<\\!--');
 }
 
-export function pageStyle(): string {
-  return text('page.css');
+/** The styles of every page, followed by those of one kind of page. */
+export function pageStyle(...more: readonly ('night' | 'diagram' | 'comparison' | 'isolation')[]): string {
+  return ['page', ...more].map((name) => text(`${name}.css`)).join('');
 }
 
 /** Styles for a standalone SVG. */
 export function pictureStyle(): string {
   return text('picture.css');
-}
-
-/** This style sheet and those below are used in addition to `pageStyle`. */
-export function nightStyle(): string {
-  return text('night.css');
-}
-
-export function diagramStyle(): string {
-  return text('diagram.css');
-}
-
-export function comparisonStyle(): string {
-  return text('comparison.css');
-}
-
-export function isolationStyle(): string {
-  return text('isolation.css');
 }
 
 function text(file: string): string {

@@ -1,11 +1,11 @@
-/** The HTML shell of a single-file page. Its policy allows no scripts, no requests and no styles but its own. */
+/** The HTML shell of a single-file page. Its policy allows no requests, and no script or style but its own. */
 
 import { createHash } from 'node:crypto';
 import { type Content, html, type Markup, trusted } from './escape.ts';
 
-export function staticPage(title: Content, style: string, body: Markup): string {
-  const digest = createHash('sha256').update(style, 'utf8').digest('base64');
-  const policy = `default-src 'none'; style-src 'sha256-${digest}'; base-uri 'none'; form-action 'none'`;
+export function staticPage(title: Content, style: string, body: Markup, script?: string): string {
+  const scripts = script === undefined ? '' : `script-src '${hash(script)}'; `;
+  const policy = `default-src 'none'; ${scripts}style-src '${hash(style)}'; base-uri 'none'; form-action 'none'`;
   return html`<!doctype html>
 <html lang="en">
 <head>
@@ -18,8 +18,13 @@ export function staticPage(title: Content, style: string, body: Markup): string 
 <style>${trusted(style)}</style>
 </head>
 <body>
-${body}
+${body}${script === undefined ? null : html`\n<script>${trusted(script)}</script>`}
 </body>
 </html>
 `.markup;
+}
+
+/** The SHA-256 of an inline script or style, in Content-Security-Policy syntax. */
+function hash(text: string): string {
+  return `sha256-${createHash('sha256').update(text, 'utf8').digest('base64')}`;
 }

@@ -1,6 +1,6 @@
 /** Two trials side by side: where their specs differ, what their schedules have in common, and how their numbers compare. */
 
-import type { Json } from '../history/operation.ts';
+import { isRecord, type Json } from '../history/operation.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import type { HeadedSentence } from '../reports/trial/sentence/sentence.ts';
@@ -109,10 +109,6 @@ function differences(a: Json, b: Json, path = ''): Difference[] {
       .slice(0, DIFFERENCES_MAX);
   }
   return [{ field: path === '' ? 'spec' : path, a: shown(a), b: shown(b) }];
-}
-
-function isRecord(value: Json): value is { readonly [name: string]: Json } {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function shown(value: Json): string {

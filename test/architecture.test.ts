@@ -15,7 +15,7 @@ const MAY_IMPORT: readonly (readonly [room: string, may: readonly string[]])[] =
   ['checker', ['history', 'checker/porcupine-ts', 'checker/isolation']],
   ['cluster/raft', ['history']],
   ['cluster/kv', ['cluster/raft', 'history']],
-  ['cluster/bugs', ['cluster/raft', 'cluster/replica', 'cluster/kv']],
+  ['cluster/bugs', ['cluster/raft', 'cluster/replica', 'cluster/kv', 'runtime/edit-distance.ts']],
   ['cluster/replica', ['world/host.ts', 'cluster/raft', 'cluster/kv', 'history']],
   ['world', ['history', 'seed', 'runtime']],
   ['cluster', ['world', 'history', 'seed']],

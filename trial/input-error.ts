@@ -1,3 +1,5 @@
+import { editDistance } from '../runtime/edit-distance.ts';
+
 /** An error that the user can fix. Shown as one line, with exit code 64. */
 export class InputError extends Error {
   override readonly name = 'InputError';
@@ -29,18 +31,4 @@ export function nearest(name: string, all: readonly string[]): string | null {
     }
   }
   return best;
-}
-
-/** Levenshtein's distance, one row at a time. */
-function editDistance(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, at) => at);
-  for (let i = 1; i <= a.length; i++) {
-    const next = [i];
-    for (let j = 1; j <= b.length; j++) {
-      const substitution = (row[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1);
-      next.push(Math.min(substitution, (row[j] ?? 0) + 1, (next[j - 1] ?? 0) + 1));
-    }
-    row = next;
-  }
-  return row[b.length] ?? 0;
 }

@@ -1,6 +1,7 @@
 /** Classifies a confirmed core of lock, semaphore or id operations by which requests were granted and which were refused. */
 
-import { type Call, endOf, type Found, found, type Part, push } from './part.ts';
+import { push } from '../../history/lists.ts';
+import { type Call, endOf, type Found, found, type Part } from './part.ts';
 
 /** Finds two grants whose owners had no release that could have come between them. Refusals near them would only obscure that. */
 export function* twoHolders({ calls, isOver }: Part): Iterable<Found> {

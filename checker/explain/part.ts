@@ -74,9 +74,3 @@ export function shown(value: Value): string {
   const text = value === null ? 'nothing' : JSON.stringify(value);
   return text.length > 48 ? `${text.slice(0, 47)}…` : text;
 }
-
-export function push<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [item]);
-  else list.push(item);
-}

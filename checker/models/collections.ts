@@ -1,5 +1,6 @@
 /** Sets, queues and stacks as Jepsen and Knossos record them. */
 
+import { push } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { type Functions, namesOf, PRIORITY_QUEUE, QUEUE, SET, STACK } from '../../history/operation-names.ts';
 import type { Model, Value } from '../porcupine-ts/src/model.ts';
@@ -122,9 +123,7 @@ const inAnyOrder: Model<Heap, QueueInput, Value> = {
       const element = operation.input.f === 'put' ? operation.input.value : operation.output;
       // Takes with unknown outcome contradict nothing, so they share a separate partition.
       const key = JSON.stringify(element) ?? 'unknown';
-      const part = parts.get(key);
-      if (part === undefined) parts.set(key, [operation]);
-      else part.push(operation);
+      push(parts, key, operation);
     }
     return Array.from(parts, ([key, part]) => ({ key, operations: part }));
   },

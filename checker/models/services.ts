@@ -1,5 +1,6 @@
 /** Models of services that issue locks with fencing tokens, or unique ids. */
 
+import { push } from '../../history/lists.ts';
 import type { Json } from '../../history/operation.ts';
 import { IDS, LOCK } from '../../history/operation-names.ts';
 import type { Model } from '../porcupine-ts/src/model.ts';
@@ -74,9 +75,7 @@ const uniqueIds: Model<boolean, unknown, Json> = {
     const parts = new Map<string, (typeof operations)[number][]>();
     for (const operation of operations) {
       const id = JSON.stringify(operation.output) ?? 'unknown';
-      const part = parts.get(id);
-      if (part === undefined) parts.set(id, [operation]);
-      else part.push(operation);
+      push(parts, id, operation);
     }
     return Array.from(parts, ([key, part]) => ({ key, operations: part }));
   },

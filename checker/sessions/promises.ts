@@ -1,9 +1,10 @@
 /** Judges registers by promises that are weaker than linearizability. Each key is judged separately, and a session is one process. */
 
+import { byKey } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { type RegisterPromise, WEAKER_PROMISES, type WeakerPromise } from '../expectations.ts';
 import type { Finding } from '../models/own-model.ts';
-import { byKey, type Findings } from '../models/whole/whole-model.ts';
+import type { Findings } from '../models/whole/whole-model.ts';
 import type { PromisesVerdict, Staleness } from '../verdict.ts';
 import { stalestRead } from './staleness.ts';
 import { keptOrUntested } from './untested.ts';
@@ -25,7 +26,7 @@ export function weakerPromises(
 ): WeakerResult | string {
   const byPromise = new Map(WEAKER_PROMISES.map((promise): [WeakerPromise, Findings[]] => [promise, []]));
   let stalest = null as Staleness | null;
-  for (const ofKey of byKey(operations)) {
+  for (const ofKey of byKey(operations).values()) {
     const initial = initialOf(ofKey[0]?.key ?? null);
     const versions = versionsOf(ofKey, initial);
     if (typeof versions === 'string')
@@ -54,7 +55,7 @@ export function untestedPromises(
   initialOf: (key: string | null) => Json,
   expected: readonly WeakerPromise[],
 ): Findings[] {
-  const keys = [...byKey(operations)];
+  const keys = [...byKey(operations).values()];
   return expected.flatMap((promise) => {
     const results = keys.map((ofKey) => keptOrUntested(promise, ofKey, initialOf(ofKey[0]?.key ?? null)));
     return results.some(Array.isArray) ? [] : results;

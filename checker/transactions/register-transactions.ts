@@ -1,5 +1,6 @@
 /** Classifies an anomaly in register transactions that write the same value more than once. */
 
+import { push } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { stepsOf } from '../explain/isolation-words.ts';
 import { KINDS } from '../explain/kinds.ts';
@@ -45,7 +46,7 @@ const withWriters = (core: readonly number[], operations: readonly Operation[]):
     for (const step of stepsOf(operation))
       if (!isRead(step) && operation.outcome !== 'fail') {
         const text = textOf(operation, step);
-        writers.set(text, [...(writers.get(text) ?? []), operation.index]);
+        push(writers, text, operation.index);
       }
   const found = core.flatMap((index) => {
     const operation = operations[index];

@@ -1,7 +1,7 @@
 /** Finds the isolation levels that an Elle-style transaction history satisfies. The checker itself is in isolation/. */
 
 import { sameJson } from '../../history/formats/same-json.ts';
-import type { Json, Operation } from '../../history/operation.ts';
+import { isRecord, type Json, type Operation } from '../../history/operation.ts';
 import { refuseListAppend } from '../files/known-tests.ts';
 import {
   HistoryBuilder,
@@ -77,7 +77,7 @@ const historyOf = (kind: HistoryKind, operations: readonly Operation[], initial:
   const builder = new HistoryBuilder(kind);
   /** Maps a register's initial value to null, as the builder expects. */
   const held = (key: Json, value: Json): Value => {
-    const first = isObject(initial) ? (initial[String(key)] ?? null) : initial;
+    const first = isRecord(initial) ? (initial[String(key)] ?? null) : initial;
     return sameJson(first, value) ? null : plain(value);
   };
   const complete = (operation: Operation): void => {
@@ -120,9 +120,6 @@ const historyOf = (kind: HistoryKind, operations: readonly Operation[], initial:
     if (operation.outcome === 'info' || operation.completedAt === null) complete(operation);
   return builder.finish();
 };
-
-const isObject = (json: Json): json is { readonly [name: string]: Json } =>
-  typeof json === 'object' && json !== null && !Array.isArray(json);
 
 const plain = (value: Json): Value => (typeof value === 'object' && value !== null ? JSON.stringify(value) : value);
 

@@ -1,5 +1,6 @@
 /** All planted bugs, and the replica rules that result from enabling some of them. */
 
+import { editDistance } from '../../runtime/edit-distance.ts';
 import { CORRECT_RULES, type RaftRules } from '../raft/rules.ts';
 import { CORRECT_REPLICA_RULES, type ReplicaRules } from '../replica/rules.ts';
 import type { Bug } from './bug.ts';
@@ -78,18 +79,4 @@ function nearTo(name: string): string[] {
     .sort((a, b) => a.distance - b.distance)
     .slice(0, 3)
     .map(({ name: candidate }) => candidate);
-}
-
-/** Insertions, deletions and replacements that turn one word into the other (Levenshtein 1966). */
-function editDistance(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, j) => j);
-  for (let i = 1; i <= a.length; i++) {
-    const next = [i];
-    for (let j = 1; j <= b.length; j++) {
-      const replaced = (row[j - 1] as number) + (a[i - 1] === b[j - 1] ? 0 : 1);
-      next.push(Math.min(replaced, (row[j] as number) + 1, (next[j - 1] as number) + 1));
-    }
-    row = next;
-  }
-  return row[b.length] as number;
 }

@@ -19,7 +19,6 @@ import { crc32c } from './crc32c.ts';
 
 export const LOG_FORMAT = 'ordeal-log-1';
 export const HEADER_BYTES = 33;
-export const BATCH_NUMBER_MAX = 0xffffffff;
 /** A disk writes sector by sector; a crash keeps a prefix of each unsynced sector (host.ts, Disk). */
 export const SECTOR_BYTES = 512;
 

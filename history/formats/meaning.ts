@@ -4,7 +4,7 @@
  * shape of all values. Only ok completions count, because a failed one may carry anything.
  */
 
-import type { Json } from '../operation.ts';
+import { isRecord, type Json } from '../operation.ts';
 import { findsSomething, hasRole } from '../operation-names.ts';
 import { type GrowingOperation, isRead, nameAlike } from './event.ts';
 import { excerpt, HistoryError, shortJson } from './format.ts';
@@ -281,11 +281,9 @@ function emptyWords(operations: readonly GrowingOperation[]): void {
 
 /** Unwraps read results: many stores return `{value: 1, version: 3}` after a write of 1. */
 function openEnvelopes(operations: readonly GrowingOperation[]): boolean {
-  const isObject = (value: Json): value is { readonly [name: string]: Json } =>
-    typeof value === 'object' && value !== null && !Array.isArray(value);
   const answersOther = ({ f, result }: GrowingOperation): boolean =>
-    isRead(f) && result !== null && (!isObject(result) || result.value === undefined);
-  if (operations.some((operation) => answersOther(operation) || isObject(operation.value))) return false;
+    isRead(f) && result !== null && (!isRecord(result) || result.value === undefined);
+  if (operations.some((operation) => answersOther(operation) || isRecord(operation.value))) return false;
   let some = false;
   for (const operation of operations) {
     if (!isRead(operation.f) || operation.result === null) continue;

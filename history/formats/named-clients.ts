@@ -4,6 +4,7 @@
  * does, is a bystander, and its events are skipped. Notes count them.
  */
 
+import { push } from '../lists.ts';
 import type { GrowingOperation } from './event.ts';
 import { IgnoredLines, NEMESIS_EVENTS } from './ignored-lines.ts';
 
@@ -30,9 +31,7 @@ export class NamedClients {
   }
 
   invoked(name: string, operation: GrowingOperation): void {
-    const known = this.#operations.get(name);
-    if (known === undefined) this.#operations.set(name, [operation]);
-    else known.push(operation);
+    push(this.#operations, name, operation);
   }
 
   /** Gives the clients their numbers, from `first` on. Returns their names by number. */

@@ -6,14 +6,7 @@
 import type { Operation } from '../operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../trial-records.ts';
 import { type Batch, emptyBatch, pushOperation } from './batch.ts';
-import {
-  type CompletionRecord,
-  type FaultUpdate,
-  type InvocationRecord,
-  type OpenOperation,
-  opened,
-  type Recorder,
-} from './recorder.ts';
+import { type CompletionRecord, type InvocationRecord, type OpenOperation, opened, type Recorder } from './recorder.ts';
 
 /** Everything recorded so far. Unlike `Recorder.operations`, which is a count, `operations` here is the list. */
 export interface Recording {
@@ -60,12 +53,6 @@ export class MemoryRecorder implements Recorder {
 
   fault(fault: FaultRecord): void {
     this.#faults.set(fault.index, fault);
-  }
-
-  faultUpdate(index: number, update: FaultUpdate): void {
-    const known = this.#faults.get(index);
-    if (known === undefined) throw new RangeError(`there is no fault ${index}`);
-    this.#faults.set(index, { ...known, ...update });
   }
 
   nodeEvent(event: NodeEvent): void {

@@ -4,6 +4,7 @@
  */
 
 import type { Database } from 'better-sqlite3';
+import { countLeading } from '../lists.ts';
 
 /** The selected rows of the `messages` table, and the trial's total number of messages. */
 export interface NearestRows {
@@ -34,12 +35,7 @@ export function nearestMessageRows(db: Database, trial: number, moments: readonl
 
 /** Distance to the nearest of some sorted moments. */
 function nearest(sorted: Float64Array, at: number): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((sorted[middle] as number) < at) low = middle + 1;
-    else high = middle;
-  }
+  const low = countLeading(sorted, (moment) => moment < at);
   const after = low < sorted.length ? (sorted[low] as number) - at : Number.POSITIVE_INFINITY;
   return low === 0 ? after : Math.min(after, at - (sorted[low - 1] as number));
 }

@@ -35,16 +35,13 @@ export interface CompletionRecord {
   readonly node?: string | null;
 }
 
-/** The fields of a fault that can change while it is active or when it ends. */
-export type FaultUpdate = Partial<Pick<FaultRecord, 'endedAt' | 'effect' | 'bit' | 'asked' | 'targets'>>;
-
 export interface Recorder {
   /** Records the start of an operation and returns its index. To be called before the request is sent. */
   invoke(invocation: InvocationRecord): number;
   /** Records the end of an operation. Throws RangeError for an index that is not open. */
   complete(index: number, completion: CompletionRecord): void;
+  /** A later record replaces an earlier one with the same index. */
   fault(fault: FaultRecord): void;
-  faultUpdate(index: number, update: FaultUpdate): void;
   nodeEvent(event: NodeEvent): void;
   logLine(line: LogLine): void;
   message(message: MessageRecord): void;
@@ -118,7 +115,6 @@ class ThreadRecorder implements Recorder {
   /** Operations from earlier batches that have completed since the last batch. */
   #ended: OpenOperation[] = [];
   readonly #open = new Map<number, OpenOperation>();
-  readonly #faults = new Map<number, FaultRecord>();
   #rest: Batch = emptyBatch();
   #freshFrom = 0;
   #count = 0;
@@ -193,38 +189,19 @@ class ThreadRecorder implements Recorder {
   }
 
   fault(fault: FaultRecord): void {
-    this.#timed(() => {
-      this.#faults.set(fault.index, fault);
-      this.#rest.faults.push(fault);
-      this.#added();
-    });
-  }
-
-  faultUpdate(index: number, update: FaultUpdate): void {
-    const known = this.#faults.get(index);
-    if (known === undefined) throw new RangeError(`there is no fault ${index}`);
-    this.fault({ ...known, ...update });
+    this.#add(this.#rest.faults, fault);
   }
 
   nodeEvent(event: NodeEvent): void {
-    this.#timed(() => {
-      this.#rest.nodeEvents.push(event);
-      this.#added();
-    });
+    this.#add(this.#rest.nodeEvents, event);
   }
 
   logLine(line: LogLine): void {
-    this.#timed(() => {
-      this.#rest.logLines.push(line);
-      this.#added();
-    });
+    this.#add(this.#rest.logLines, line);
   }
 
   message(message: MessageRecord): void {
-    this.#timed(() => {
-      this.#rest.messages.push(message);
-      this.#added();
-    });
+    this.#add(this.#rest.messages, message);
   }
 
   flush(): Promise<void> {
@@ -247,6 +224,13 @@ class ThreadRecorder implements Recorder {
     }
     if (this.#error !== null) throw this.#error;
     if (this.#backlog > 0) throw new StoreError('io', `${this.#backlog} rows of the record were not written`);
+  }
+
+  #add<Row>(rows: Row[], row: Row): void {
+    this.#timed(() => {
+      rows.push(row);
+      this.#added();
+    });
   }
 
   #drained(): Promise<void> {

@@ -1,12 +1,13 @@
 /** The details pane: the selected or hovered item, its raw record, and its node's log around that time. */
 
+import { countLeading } from '../../history/lists.ts';
 import { type LogLine, type NodeEvent, UNDER_WAY } from '../../history/trial-records.ts';
 import { duration, gap, moment, tellingApart } from '../times.ts';
 import { killTimes } from '../trial/nodes/kill-times.ts';
 import { nodeStateAt, offsetOf, roleWords, showsNoEffect, whereWords } from '../trial/nodes/timeline.ts';
 import { asked, client, isRead, value } from '../wording.ts';
 import { element } from './element.ts';
-import { firstAtLeast, type Model } from './model.ts';
+import type { Model } from './model.ts';
 import type { Selection, View } from './view.ts';
 
 const LOG_LINES_MAX = 14;
@@ -103,7 +104,7 @@ export class Details {
     const title = element('h3', {}, `Log of ${node} around that time`);
     if (lines.length === 0)
       return [title, element('p', { class: 'hint' }, `No log lines from ${node} within a second of that time.`)];
-    const middle = firstAtLeast(lines, at, (line) => line.at);
+    const middle = countLeading(lines, (line) => line.at < at);
     const first = Math.max(0, middle - LOG_LINES_MAX / 2);
     const write = (line: LogLine): string =>
       `${line.at >= at ? '+' : '−'}${duration(Math.abs(line.at - at))}  ${line.level}  ${line.text}`;
@@ -203,7 +204,7 @@ function describeFault(model: Model, index: number): Described | null {
 
 function describeNode(model: Model, node: string, at: number): Described | null {
   const events = model.events.get(node) ?? [];
-  const position = firstAtLeast(events, at, (event) => event.at);
+  const position = countLeading(events, (event) => event.at < at);
   const last = events[position]?.at === at ? events[position] : (events[position - 1] ?? null);
   const rows: [string, string][] = [['at', moment(at, model.scale)]];
   const state = nodeStateAt(model.spans, node, at);

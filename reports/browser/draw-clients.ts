@@ -1,9 +1,10 @@
 /** Draws operations as bars: solid for ok, outlined for fail, and hatched for info. Operations out of focus are dimmed. */
 
+import { countLeading } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import { label } from '../wording.ts';
 import type { Row } from './layout.ts';
-import { endOf, type Lane, lowerBound, type Model } from './model.ts';
+import { endOf, type Lane, type Model } from './model.ts';
 import { drawText, FONT, FONT_BOLD, fitted, outlineText, type Pen, widthOf } from './pen.ts';
 import type { TickRaster } from './tick-raster.ts';
 
@@ -68,7 +69,7 @@ export function rasterLane(
   const bars: Operation[] = [];
   const scale = (pen.width - pen.left) / (to - from);
   let ticks = false;
-  for (let i = lowerBound(lane.reached, from); i < starts.length; i++) {
+  for (let i = countLeading(lane.reached, (time) => time < from); i < starts.length; i++) {
     const start = starts[i] as number;
     if (start > to) break;
     const end = ends[i] as number;

@@ -1,9 +1,10 @@
 /** Draws what happened to the system: faults, nodes with their roles, and the messages between them. */
 
+import { countLeading } from '../../history/lists.ts';
 import type { MessageRecord } from '../../history/trial-records.ts';
 import { nodeStateAt, offsetOf, roleWords, showsNoEffect } from '../trial/nodes/timeline.ts';
 import type { Layout, Row } from './layout.ts';
-import { firstAtLeast, type Model } from './model.ts';
+import type { Model } from './model.ts';
 import { drawText, FONT, FONT_BOLD, fitted, outlineText, type Pen } from './pen.ts';
 
 /** More messages than this in a window are unreadable; the page asks the reader to zoom in instead. */
@@ -58,7 +59,7 @@ export function drawNodeRow(pen: Pen, row: Row & { readonly kind: 'node' }): voi
   const spans = model.spans.get(row.node) ?? [];
   // In a system that reports roles, a node without a role is still starting.
   const tells = spans.some(({ role }) => role !== null);
-  for (let i = firstAtLeast(spans, state.from, (one) => one.to); i < spans.length; i++) {
+  for (let i = countLeading(spans, (one) => one.to < state.from); i < spans.length; i++) {
     const span = spans[i];
     if (span === undefined || span.from > state.to) break;
     const x = Math.max(pen.left, pen.x(span.from));
@@ -104,7 +105,7 @@ function drawNodeMarks(pen: Pen, node: string, y: number): void {
   const { context, model, state, palette } = pen;
   const events = model.events.get(node) ?? [];
   context.font = FONT;
-  for (let i = firstAtLeast(events, state.from, (event) => event.at); i < events.length; i++) {
+  for (let i = countLeading(events, (event) => event.at < state.from); i < events.length; i++) {
     const event = events[i];
     if (event === undefined || event.at > state.to) break;
     if (event.kind === 'status' || event.kind === 'serving') continue;
@@ -152,7 +153,7 @@ export function messagesInView(model: Model, pen: Pick<Pen, 'state'>): MessageVi
   const positions: number[] = [];
   const { messages } = model;
   for (
-    let i = firstAtLeast(messages, state.from - UNDER_WAY_NS, (message) => message.sentAt);
+    let i = countLeading(messages, (message) => message.sentAt < state.from - UNDER_WAY_NS);
     i < messages.length;
     i++
   ) {

@@ -1,12 +1,13 @@
 /** The row labels at the left edge of the timeline. */
 
+import { countLeading } from '../../history/lists.ts';
 import type { Notation } from '../../history/notation.ts';
 import type { Operation } from '../../history/operation.ts';
 import { moment } from '../times.ts';
 import { client, clientName } from '../wording.ts';
 import { nodeGutter } from './draw-system.ts';
 import { GUTTER, type Row } from './layout.ts';
-import { type Lane, lowerBound, scaleWithin } from './model.ts';
+import { type Lane, scaleWithin } from './model.ts';
 import { drawText, FONT, FONT_BOLD, fitted, type Pen, widthOf } from './pen.ts';
 import type { ViewState } from './view.ts';
 
@@ -85,7 +86,7 @@ function clientAt(lane: Lane | undefined, { cursor, from, to }: ViewState, notat
 
 function nearest({ operations, starts, ends }: Lane, at: number): Operation | undefined {
   // The nearest operation is either the last one invoked before `at` or the next.
-  const next = lowerBound(starts, at);
+  const next = countLeading(starts, (time) => time < at);
   const before = next - 1;
   const far = (i: number): number => Math.max(0, (starts[i] as number) - at, at - (ends[i] as number));
   return operations[next >= starts.length || (before >= 0 && far(before) <= far(next)) ? before : next];

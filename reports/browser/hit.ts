@@ -1,9 +1,10 @@
 /** Hit testing: finds the operation, fault, node or message under the pointer. */
 
+import { countLeading } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type MessageView, messageLine } from './draw-system.ts';
 import { GUTTER, type Layout, rowAt } from './layout.ts';
-import { type Lane, lowerBound, type Model } from './model.ts';
+import type { Lane, Model } from './model.ts';
 import type { Pen } from './pen.ts';
 import type { Selection } from './view.ts';
 
@@ -52,7 +53,7 @@ export function hitAt(
 function nearestOperation(lane: Lane, at: number, reach: number): Operation | null {
   let best: Operation | null = null;
   let bestDistance = reach;
-  for (let i = lowerBound(lane.reached, at - reach); i < lane.operations.length; i++) {
+  for (let i = countLeading(lane.reached, (time) => time < at - reach); i < lane.operations.length; i++) {
     const operation = lane.operations[i] as Operation;
     if (operation.invokedAt > at + reach) break;
     const distance = Math.max(0, operation.invokedAt - at, at - (lane.ends[i] as number));

@@ -1,5 +1,6 @@
 /** Indexes the record for the timeline. Clients are arranged in lanes and node states in spans, both sorted for binary search. */
 
+import { groupBy } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { MessageRecord, NodeEvent } from '../../history/trial-records.ts';
 import { scaleOf, type TimeScale, tellingApart } from '../times.ts';
@@ -74,12 +75,7 @@ export function modelOf(page: PageData): Model {
     if (operation.key !== null) keyCounts.set(operation.key, (keyCounts.get(operation.key) ?? 0) + 1);
   }
   end = Math.max(end, 1);
-  const events = new Map<string, NodeEvent[]>();
-  for (const event of page.nodeEvents) {
-    const list = events.get(event.node);
-    if (list === undefined) events.set(event.node, [event]);
-    else list.push(event);
-  }
+  const events = groupBy(page.nodeEvents, (event) => event.node);
   const nodes = [...new Set([...page.trial.nodes, ...events.keys()])];
   const spans = nodeSpans(page.nodeEvents, end);
   const { lanes, laneOf, sharesLanes } = lanesOf(page.operations, end);
@@ -174,28 +170,4 @@ function laneFrom(operations: readonly Operation[], end: number): Lane {
       tenures.push({ process: operation.process, from: operation.invokedAt });
   });
   return { operations, starts, ends, reached, outcomes, tenures };
-}
-
-/** Position of the first item whose value is at least `at`. The list must be in ascending order. */
-export function firstAtLeast<T>(list: readonly T[], at: number, of: (item: T) => number): number {
-  let low = 0;
-  let high = list.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (of(list[middle] as T) < at) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
-
-/** Like `firstAtLeast`, for an ascending array of numbers. */
-export function lowerBound(rising: Float64Array, at: number): number {
-  let low = 0;
-  let high = rising.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((rising[middle] as number) < at) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

@@ -1,6 +1,6 @@
 /** Summarises a trial for a comparison of systems: lost writes, longest outage and latency. */
 
-import type { Operation } from '../../history/operation.ts';
+import { ended, type Operation } from '../../history/operation.ts';
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
 import { seriesOf } from '../trial/page-data/series.ts';
 import { verdictSentence } from '../trial/sentence/sentence.ts';
@@ -85,5 +85,3 @@ function longestSilence(answered: readonly Operation[], from: number, to: number
   }
   return longest;
 }
-
-const ended = (operation: Operation): number => operation.completedAt ?? operation.invokedAt;

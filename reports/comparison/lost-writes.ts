@@ -1,5 +1,6 @@
 /** Finds writes that a system acknowledged but that are missing after all faults have healed. */
 
+import { byKey } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { changesState } from '../../history/operation-names.ts';
 
@@ -55,16 +56,6 @@ function confirmedBefore({ invokedAt }: Operation, operations: readonly Operatio
   return operations.filter(
     (operation) => operation.f === f && operation.outcome === 'ok' && (operation.completedAt ?? invokedAt) < invokedAt,
   );
-}
-
-function byKey(operations: readonly Operation[]): ReadonlyMap<string | null, readonly Operation[]> {
-  const groups = new Map<string | null, Operation[]>();
-  for (const operation of operations) {
-    const group = groups.get(operation.key);
-    if (group === undefined) groups.set(operation.key, [operation]);
-    else group.push(operation);
-  }
-  return groups;
 }
 
 const text = (value: Json): string => JSON.stringify(value);

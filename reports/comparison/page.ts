@@ -1,7 +1,7 @@
 /** Renders a page that compares the systems' lost writes and outages. The page is a single file without scripts. */
 
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { comparisonStyle, pageStyle } from '../browser-bundle.ts';
+import { pageStyle } from '../browser-bundle.ts';
 import { html, type Markup, scrolling } from '../escape.ts';
 import { staticPage } from '../static-page.ts';
 import { duration, withoutZeros } from '../times.ts';
@@ -36,7 +36,7 @@ ${timelines(comparison)}
 ${faultTable(trials)}
 <section><h2>Run it yourself</h2><p><code>${command}</code></p><p class="note">The same seed (${seed}) gives the same faults at the same times. Each system’s behaviour still varies a little between runs.</p></section>
 </main>`;
-  return staticPage(html`${shortened(sentence, 90)} · Ordeal`, pageStyle() + comparisonStyle(), body);
+  return staticPage(html`${shortened(sentence, 90)} · Ordeal`, pageStyle('comparison'), body);
 }
 
 function story({ trials, nodes, clients, timeMs, workload }: Comparison): Markup {

@@ -1,6 +1,6 @@
 /** Renders the page that compares isolation levels. It is one self-contained HTML file that links to a report for each example. */
 
-import { isolationStyle, pageStyle } from '../browser-bundle.ts';
+import { pageStyle } from '../browser-bundle.ts';
 import { html, type Markup } from '../escape.ts';
 import { staticPage } from '../static-page.ts';
 import { capital, count, listed, plural } from '../wording.ts';
@@ -35,7 +35,7 @@ ${systems.map((system) => table(system, phenomena))}
 <section aria-labelledby="examples"><h2 id="examples">Examples</h2>${systems.map(examples)}</section>
 <footer class="note"><p>${date}. A zero is not a guarantee: a test can show that an anomaly happens, but not that it never does.</p><p>Run it yourself: <code>${command}</code></p></footer>
 </main>`;
-  return staticPage(title, pageStyle() + isolationStyle(), body);
+  return staticPage(title, pageStyle('isolation'), body);
 }
 
 function table(system: SurveyedSystem, phenomena: readonly Phenomenon[]): Markup {

@@ -2,7 +2,7 @@
 
 import type { Night, NightItem } from '../../history/store/night-records.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import { nightStyle, pageStyle } from '../browser-bundle.ts';
+import { pageStyle } from '../browser-bundle.ts';
 import { html, type Markup } from '../escape.ts';
 import { staticPage } from '../static-page.ts';
 import { duration } from '../times.ts';
@@ -44,7 +44,7 @@ ${items(night, 'corpus', 'Regressions', 'Failures found earlier. Fixed bugs must
 ${trends(page)}
 ${again(night)}
 </main>`;
-  return staticPage(html`${shortened(sentence, 90)} · Ordeal`, pageStyle() + nightStyle(), body);
+  return staticPage(html`${shortened(sentence, 90)} · Ordeal`, pageStyle('night'), body);
 }
 
 function head(night: Night, sentence: string): Markup {

@@ -1,5 +1,6 @@
 /** Compares a night with earlier ones: new failures, failures that stopped, and trends. Pure functions over stored nights. */
 
+import { push } from '../../history/lists.ts';
 import type { Fingerprint, Night, NightItem } from '../../history/store/night-records.ts';
 import { isSameCheck, systemOfItem } from './systems.ts';
 
@@ -33,8 +34,7 @@ export interface GoneFailure {
 /** Groups a night's failures by fingerprint, violations first. Looks each one up in `earlier`, which must be oldest first. */
 export function failuresOf(night: Night, earlier: readonly Night[], nights = MEMORY_NIGHTS): NightFailure[] {
   const groups = new Map<string, NightItem[]>();
-  for (const item of night.items)
-    if (item.fingerprint !== null) groups.set(item.fingerprint.id, [...(groups.get(item.fingerprint.id) ?? []), item]);
+  for (const item of night.items) if (item.fingerprint !== null) push(groups, item.fingerprint.id, item);
   const failures = [...groups.values()].map((items): NightFailure => {
     const fingerprint = items[0]?.fingerprint as Fingerprint;
     const remembered = before(night, earlier, nights, systemOfItem(night, items[0] as NightItem));

@@ -3,6 +3,7 @@
 import { levelWords } from '../../checker/explain/isolation-words.ts';
 import { kindOf } from '../../checker/explain/kinds.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
+import { push } from '../../history/lists.ts';
 import type { Json, Operation, OperationOutcome } from '../../history/operation.ts';
 import { findsSomething } from '../../history/operation-names.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
@@ -309,7 +310,8 @@ ${statistics.keys <= 1 ? null : html`<li>${count(Math.max(0, statistics.keys - o
 }
 
 function broken({ data }: Context): Markup {
-  const exits = data.nodeEvents.filter((event) => event.kind === 'exited' && !wasAsked(event.detail)).slice(-3);
+  // An exit that a fault asked for is no sign of trouble.
+  const exits = data.nodeEvents.filter(({ kind, detail }) => kind === 'exited' && !field(detail, 'asked')).slice(-3);
   const lines = data.logs.filter((line) => line.level === 'error' || line.level === 'warn').slice(-8);
   return html`${failedCall(data) ?? reasonList('What failed', data.verdict.reasons)}
 ${exits.length === 0 ? null : html`<section><h2>Latest unexpected node exits</h2><ul>${exits.map((event) => html`<li>${event.node} at ${moment(event.at)}: <code>${shortened(JSON.stringify(event.detail), 400)}</code></li>`)}</ul></section>`}
@@ -322,11 +324,6 @@ function failedCall({ verdict: { misunderstanding } }: TrialData): Markup | null
   const { call, node, expected, got, place } = misunderstanding;
   const rows = Object.entries({ Call: `${call} through ${node}`, Expected: expected, 'But it': got, 'Look at': place });
   return html`<section><h2>What failed</h2><dl class="rows">${rows.map(([name, text]) => (text === null ? null : html`<div><dt>${name}</dt><dd>${shortened(text, 600)}</dd></div>`))}</dl></section>`;
-}
-
-/** Whether a node ended because a fault killed it. */
-function wasAsked(detail: Json): boolean {
-  return typeof detail === 'object' && detail !== null && 'asked' in detail && detail.asked === true;
 }
 
 const REPEAT_TITLES: { readonly [name in RepeatCommand['name']]: string } = {
@@ -357,9 +354,7 @@ export function otherAnomalies(context: Context): Markup | null {
   const groups = new Map<string, Anomaly[]>();
   for (const anomaly of others) {
     const title = anomalyTitle(data, anomaly);
-    const group = groups.get(title);
-    if (group === undefined) groups.set(title, [anomaly]);
-    else group.push(anomaly);
+    push(groups, title, anomaly);
   }
   return html`<section id="others"><h2>Other anomalies</h2>${[...groups].map(
     ([shape, list]) =>

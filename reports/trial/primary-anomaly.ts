@@ -1,9 +1,9 @@
 /** Picks the most convincing anomaly to open the report with. The checker itself does not rank anomalies. */
 
 import type { Anomaly } from '../../checker/verdict.ts';
-import type { Operation } from '../../history/operation.ts';
+import { ended, type Operation } from '../../history/operation.ts';
 import { attendance, showsNoEffect } from './nodes/timeline.ts';
-import { ended, type SentenceContext, sentenceContext, witnessesOf } from './sentence/context.ts';
+import { type SentenceContext, sentenceContext, witnessesOf } from './sentence/context.ts';
 import type { TrialData } from './trial-data.ts';
 
 /** Both shapes mean that an acknowledged write is missing. Only these are ranked. */

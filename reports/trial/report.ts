@@ -1,9 +1,9 @@
 /** Renders a trial's report as one self-contained HTML file. The same trial always gives the same bytes. */
 
-import { createHash } from 'node:crypto';
 import { deflateRawSync } from 'node:zlib';
-import { diagramStyle, pageScript, pageStyle } from '../browser-bundle.ts';
+import { pageScript, pageStyle } from '../browser-bundle.ts';
 import { html, type Markup, trusted } from '../escape.ts';
+import { staticPage } from '../static-page.ts';
 import { scaleOf } from '../times.ts';
 import { shortened } from '../wording.ts';
 import { coreOf } from './core/picture.ts';
@@ -39,25 +39,10 @@ const PACKED_CHARACTERS_MAX = 1_650_000;
 export function renderReport(data: TrialData): string {
   const context = contextOf(data);
   const series = seriesOf(data.operations, data.faults, data.nodeEvents, data.trial.durationNs);
-  const script = pageScript();
-  const style = pageStyle() + diagramStyle();
   const diagram = messageDiagram(context);
   const isViolation = data.trial.outcome === 'violation';
-  const policy = `default-src 'none'; script-src '${hash(script)}'; style-src '${hash(style)}'; base-uri 'none'; form-action 'none'`;
-  const sentence = verdictSentence(data);
-  const page = html`<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="${trusted(policy)}">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
-<meta name="referrer" content="no-referrer">
-<title>${shortened(sentence, 90)} · ${shortened(data.trial.id, 40)}</title>
-<style>${trusted(style)}</style>
-</head>
-<body>
-<a class="skip" href="#timeline">Skip to the timeline</a>
+  const title = html`${shortened(verdictSentence(data), 90)} · ${shortened(data.trial.id, 40)}`;
+  const body = html`<a class="skip" href="#timeline">Skip to the timeline</a>
 <main>
 ${firstScreen(context)}
 ${isViolation ? diagram : null}
@@ -68,12 +53,8 @@ ${coverage(context, series)}
 ${otherAnomalies(context)}
 ${provenance(context)}
 </main>
-${packed(data, series, PACKED_CHARACTERS_MAX - (diagram?.markup.length ?? 0))}
-<script>${trusted(script)}</script>
-</body>
-</html>
-`;
-  return page.markup;
+${packed(data, series, PACKED_CHARACTERS_MAX - (diagram?.markup.length ?? 0))}`;
+  return staticPage(title, pageStyle('diagram'), body, pageScript());
 }
 
 function atAGlance(context: Context, series: Series): Markup | null {
@@ -96,11 +77,6 @@ function interactive({ trial }: TrialData, charted: boolean): Markup {
   return html`<section id="timeline" class="js-only" aria-labelledby="timeline-title"><h2 id="timeline-title">Timeline</h2><div id="timeline-root"></div></section>
 ${charted ? html`<section id="charts" class="js-only" aria-labelledby="charts-title"><h2 id="charts-title">The whole ${trial.world === null ? 'history' : 'trial'} in numbers</h2><div id="charts-root"></div></section>` : null}
 <section id="operations" class="js-only" aria-labelledby="operations-title"><h2 id="operations-title">Operations</h2><div id="operations-root"></div></section>`;
-}
-
-/** The SHA-256 of an inline script or style, in Content-Security-Policy syntax. */
-function hash(text: string): string {
-  return `sha256-${createHash('sha256').update(text, 'utf8').digest('base64')}`;
 }
 
 /**

@@ -3,7 +3,8 @@
 import { z } from 'zod';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { html, type Markup, scriptJson } from '../../reports/escape.ts';
-import { duration, moment } from '../../reports/times.ts';
+import { trendValue } from '../../reports/nightly/summary.ts';
+import { moment } from '../../reports/times.ts';
 import { count, shortened } from '../../reports/wording.ts';
 import { faultJson, trialParams } from '../api/schemas.ts';
 import { type ComparedTrial, compare, type Measure } from '../compare.ts';
@@ -85,15 +86,9 @@ function measureTable(label: string, all: readonly Measure[]): Markup {
     ],
     all.map(({ name, unit, a, b }) => [
       name,
-      written(a, unit),
-      written(b, unit),
+      trendValue(unit, a),
+      trendValue(unit, b),
       a === null || b === null || a === 0 ? '–' : `×${(b / a).toFixed(2)}`,
     ]),
   );
-}
-
-function written(value: number | null, unit: Measure['unit']): string {
-  if (value === null) return '–';
-  if (unit === 'count') return count(value);
-  return duration(unit === 'ns' ? value : value * 1e6);
 }

@@ -6,7 +6,6 @@ import { type Content, html, type Markup } from '../../reports/escape.ts';
 import { outcomeBadge } from '../../reports/trial/first-screen.ts';
 import type { Assets } from '../assets.ts';
 import { ageOf } from '../badge.ts';
-import type { JobState } from '../queue/jobs.ts';
 
 export interface Page {
   readonly title: string;
@@ -124,15 +123,6 @@ export function table(
 export function action(path: string, name: string, fields: Content = null, style = ''): Markup {
   return html`<form class="action" method="post" action="${path}">${fields}<button type="submit" class="${style}">${name}</button></form>`;
 }
-
-export const JOB_WORDS: { readonly [state in JobState]: string } = {
-  waiting: 'waiting',
-  running: 'running',
-  done: 'done',
-  failed: 'failed',
-  cancelled: 'cancelled',
-  interrupted: 'interrupted',
-};
 
 /** Renders a table of trials. `pick` adds checkboxes for choosing two trials to compare. */
 export function trialTable(trials: readonly TrialLine[], label: string, pick = false): Markup {

@@ -3,6 +3,7 @@
 import type { Night, NightItem } from '../../history/store/night-records.ts';
 import { html, type Markup, scriptJson } from '../../reports/escape.ts';
 import { sentenceOfNight } from '../../reports/nightly/outcome.ts';
+import { trendValue } from '../../reports/nightly/summary.ts';
 import { nightsLike, systemsOf } from '../../reports/nightly/systems.ts';
 import {
   describeMemory,
@@ -14,7 +15,6 @@ import {
   trendsOf,
   untestedSince,
 } from '../../reports/nightly/trends.ts';
-import { duration } from '../../reports/times.ts';
 import { count, plural, shortened } from '../../reports/wording.ts';
 import { ageOf } from '../badge.ts';
 import { type Standing, standingOf, standingsOf } from '../standing.ts';
@@ -135,22 +135,8 @@ function trends(all: readonly Trend[], of: Night | undefined): Markup | null {
     'Trends',
     [{ title: 'night', kind: 'head' }, ...told.map(({ name }) => ({ title: name, kind: 'number' }) as const)],
     nights
-      .map(({ night }, at) => [night, ...told.map(({ unit, points }) => written(points[at]?.value ?? null, unit))])
+      .map(({ night }, at) => [night, ...told.map(({ unit, points }) => trendValue(unit, points[at]?.value ?? null))])
       .slice(-14)
       .reverse(),
   )}</details></section>`;
-}
-
-function written(value: number | null, unit: Trend['unit']): string {
-  if (value === null) return '–';
-  switch (unit) {
-    case 'count':
-      return count(value);
-    case 'share':
-      return `${(100 * value).toFixed(1)}%`;
-    case 'ns':
-      return duration(value);
-    case 'ms':
-      return duration(value * 1e6);
-  }
 }

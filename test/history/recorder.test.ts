@@ -115,7 +115,7 @@ test('operations that end in a later batch than they began in are stored whole',
     });
   }
   expect(() => recorder.complete(1, { outcome: 'ok', result: null, error: null, completedAt: 9 })).toThrow('not open');
-  recorder.fault({
+  const fault = {
     index: 0,
     kind: 'pause',
     targets: [],
@@ -124,9 +124,10 @@ test('operations that end in a later batch than they began in are stored whole',
     asked: null,
     effect: null,
     bit: false,
-  });
+  };
+  recorder.fault(fault);
   await recorder.flush();
-  recorder.faultUpdate(0, { endedAt: 2, bit: true });
+  recorder.fault({ ...fault, endedAt: 2, bit: true });
   recorder.logLine({ at: 1, node: 'n1', level: 'info', text: 'one' });
   await recorder.flush();
   recorder.logLine({ at: 2, node: 'n1', level: 'info', text: 'two' });

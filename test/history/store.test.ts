@@ -58,7 +58,7 @@ test('a trial keeps its spec, its verdict and its record, and loses all of it wh
   };
   const message = { id: 1, from: 'n1', to: 'n2', type: 'append', term: 3, sentAt: 7, arrivedAt: null, detail: [1] };
   recorder.fault(fault);
-  recorder.faultUpdate(0, { endedAt: 9, bit: true, effect: { exit: 'SIGKILL' } });
+  recorder.fault({ ...fault, endedAt: 9, bit: true, effect: { exit: 'SIGKILL' } });
   recorder.nodeEvent(event);
   recorder.message(message);
   recorder.logLine({ at: 2, node: 'n2', level: 'warn', text: 'a\u0000b' });

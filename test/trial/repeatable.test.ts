@@ -4,7 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { draws, shuffled } from '../../seed/draw.ts';
 import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
-import { firstDifference, type TraceEvent } from '../../world/simulator/trace.ts';
+import type { TraceEvent } from '../../world/simulator/trace.ts';
+import { firstDifference } from '../world/simulator/first-difference.ts';
 
 const SEEDS = 50;
 const TIME_MS = 600;

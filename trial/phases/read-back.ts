@@ -6,6 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { shortJson } from '../../checker/models/history-model.ts';
 import { isOffset, isPolled } from '../../checker/models/whole/log.ts';
+import { push } from '../../history/lists.ts';
 import type { Json } from '../../history/operation.ts';
 import { findsSomething, putsValue } from '../../history/operation-names.ts';
 import { stepsOf } from '../../workload/operation-kinds.ts';
@@ -120,7 +121,7 @@ export class ReadBack {
   }
 
   #write(key: string | null, written: Json): void {
-    this.#written.set(key, [...(this.#written.get(key) ?? []), written]);
+    push(this.#written, key, written);
   }
 
   #read(key: string | null, found: Json, exchange: Exchange): string | null {

@@ -5,17 +5,9 @@
 
 import { ReasonError, reasonFor } from '../../history/reasons/reason.ts';
 import { hasPrivateNetwork } from '../../runtime/private-network.ts';
-import {
-  type Capability,
-  type Clock,
-  type Evidence,
-  type NodeId,
-  nodeIn,
-  type World,
-  type WorldObserver,
-} from '../world.ts';
+import { type Capability, type Clock, type Evidence, type NodeId, nodeIn, type World } from '../world.ts';
 import type { NodeCommands, NodePlace } from './node-commands.ts';
-import { openSite, type Site, type SitePlan } from './site.ts';
+import type { Site } from './site.ts';
 import { killStrays } from './supervisor/process-family.ts';
 import { Supervisor } from './supervisor/supervisor.ts';
 
@@ -30,15 +22,6 @@ export const COMMAND_CAPABILITIES: ReadonlySet<Capability> = new Set([
   'pause',
   'wipe',
 ]);
-
-/** Starts programs that reach each other over TCP. */
-export async function startProcessesWorld(
-  plan: SitePlan & { readonly system: NodeCommands },
-  observer: WorldObserver,
-): Promise<ProcessesWorld> {
-  const site = await openSite(plan, plan.system.ports ?? ['main'], observer);
-  return new ProcessesWorld(site, plan.system, COMMAND_CAPABILITIES).start();
-}
 
 export class ProcessesWorld implements World {
   readonly kind = 'processes';

@@ -1,6 +1,6 @@
 /**
  * The trace of a simulated world: a running hash over all its events, and on request each event by name. Runs with the same seed have the
- * same hash; `firstDifference` names the event where two runs diverge.
+ * same hash.
  */
 
 import type { PeerFrame } from '../hosted-node.ts';
@@ -29,8 +29,6 @@ export const EVENT = {
   links: 28,
   wiped: 29,
 } as const;
-
-export type EventKind = keyof typeof EVENT;
 
 const NAME_OF: readonly string[] = (() => {
   const names: string[] = [];
@@ -153,25 +151,4 @@ export function digestOfFrame(frame: PeerFrame): number {
   const { type, term } = frame;
   const { round, index } = frame as { readonly round?: number; readonly index?: number };
   return Math.imul(digestOfName(type) ^ term, 0x85ebca6b) ^ Math.imul((round ?? 0) + 31 * (index ?? 0), 0x01000193);
-}
-
-/** Describes the first event in which two traces differ. Returns null if they are identical. */
-export function firstDifference(left: readonly TraceEvent[], right: readonly TraceEvent[]): string | null {
-  const shown = (event: TraceEvent | undefined) =>
-    event === undefined ? 'nothing' : `${event.kind} at ${event.at} ns of node ${event.node} (${event.text})`;
-  for (let i = 0; i < Math.max(left.length, right.length); i++) {
-    const a = left[i];
-    const b = right[i];
-    if (
-      a !== undefined &&
-      b !== undefined &&
-      a.at === b.at &&
-      a.kind === b.kind &&
-      a.node === b.node &&
-      a.digest === b.digest
-    )
-      continue;
-    return `event ${i} differs: ${shown(a)} against ${shown(b)}`;
-  }
-  return null;
 }

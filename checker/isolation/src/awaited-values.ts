@@ -1,6 +1,7 @@
 /** Lookahead for the order search: a value that a transaction has yet to read must not be overwritten permanently. */
 
 import { type Effect, NEVER_ENDED } from './effects.ts';
+import { push } from './lists.ts';
 
 /** Tracks the remaining readers of each value, and the writers that could restore it in time. */
 export class Awaited {
@@ -92,9 +93,7 @@ export class Others {
         const [key, value] = [effect.left[at]!, effect.left[at + 1]!];
         const ofKey = this.writers.get(key) ?? new Map<number, Effect[]>();
         this.writers.set(key, ofKey);
-        const those = ofKey.get(value);
-        if (those === undefined) ofKey.set(value, [effect]);
-        else those.push(effect);
+        push(ofKey, value, effect);
       }
   }
 

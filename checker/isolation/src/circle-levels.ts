@@ -4,6 +4,7 @@ import type { Budget } from './budget.ts';
 import { type Edges, KINDS_END, LINK, RW, WR, WW } from './edges.ts';
 import { componentsOf } from './graph.ts';
 import { type From, type Level, NEVER, PLAIN, SESSION, STRONG, type Strength } from './levels.ts';
+import { push } from './lists.ts';
 import { timeKinds } from './oracle.ts';
 import { isReached, type Overwritten } from './reach.ts';
 import { type CircleLevel, closesCircle, levelGraph } from './rules.ts';
@@ -86,17 +87,12 @@ const firstOf = (isBroken: (strength: Strength) => boolean | 'unknown', held: Fr
 const overwrittenIn = (edges: Edges): Overwritten => {
   const readersOf = new Map<number, number[]>();
   const links = new Map<number, number[]>();
-  const put = (map: Map<number, number[]>, node: number, other: number): void => {
-    const others = map.get(node);
-    if (others === undefined) map.set(node, [other]);
-    else others.push(other);
-  };
   for (let edge = 0; edge < edges.length; edge++) {
     const kind = edges.kinds.values[edge]!;
     const source = edges.sources.values[edge]!;
     const target = edges.targets.values[edge]!;
-    if (kind === RW) put(readersOf, target, source);
-    else if (kind === LINK) put(links, source, target);
+    if (kind === RW) push(readersOf, target, source);
+    else if (kind === LINK) push(links, source, target);
   }
   const targets = [...readersOf.keys()];
   return {

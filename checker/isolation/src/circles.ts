@@ -5,6 +5,7 @@
 
 import type { Budget } from './budget.ts';
 import { type Edges, LINK } from './edges.ts';
+import { push } from './lists.ts';
 import type { LevelGraph } from './rules.ts';
 
 /** An edge from one transaction of a cycle to the next; the last leads back to the first. */
@@ -99,7 +100,7 @@ class Search {
     for (let edge = 0; edge < edges.length; edge++)
       if (edges.kinds.values[edge] === LINK) {
         const source = edges.sources.values[edge]!;
-        this.links.set(source, [...(this.links.get(source) ?? []), edges.targets.values[edge]!]);
+        push(this.links, source, edges.targets.values[edge]!);
       }
   }
 

@@ -1,6 +1,7 @@
 /** The net effect of each transaction on the registers: its external reads and its final writes. */
 
 import { FAIL, INFO, OK, READ, type TransactionHistory, WRITE } from './history.ts';
+import { push } from './lists.ts';
 
 /** The `end` of a transaction with an unknown outcome. */
 export const NEVER_ENDED = Number.MAX_SAFE_INTEGER;
@@ -66,9 +67,7 @@ export const connected = (effects: readonly Effect[], keys: number): readonly (r
   for (const effect of effects) {
     const [key] = keysOf(effect);
     const root = key === undefined ? -1 : rootOf(key);
-    const part = parts.get(root);
-    if (part === undefined) parts.set(root, [effect]);
-    else part.push(effect);
+    push(parts, root, effect);
   }
   return [...parts.values()];
 };

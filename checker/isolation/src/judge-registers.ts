@@ -27,6 +27,7 @@ import {
   type Strength,
   UNBROKEN,
 } from './levels.ts';
+import { push } from './lists.ts';
 import { mendedOrder, orderedVersions } from './mended-order.ts';
 import { isSmall, orderedEdges, type RegisterProblem, registerProblem } from './register-edges.ts';
 import { registerEvidence } from './register-evidence.ts';
@@ -159,8 +160,7 @@ const problemsOf = (
   // A transaction's reads constrain its position, so each part also includes the writers it read from.
   const writersOf = new Map<number, number[]>();
   for (const { transaction, version } of versions.reads)
-    if (version !== INITIAL)
-      writersOf.set(transaction, [...(writersOf.get(transaction) ?? []), writes.owner[version]!]);
+    if (version !== INITIAL) push(writersOf, transaction, writes.owner[version]!);
   const withWriters = (some: readonly number[]): readonly number[] => [
     ...new Set([...some, ...some.flatMap((transaction) => writersOf.get(transaction) ?? [])]),
   ];

@@ -10,6 +10,7 @@ import { Faults } from './faults.ts';
 import { type TransactionHistory, WRITE } from './history.ts';
 import { scanTransactions } from './list-edges.ts';
 import type { ListVersions } from './list-versions.ts';
+import { countLeading, push } from './lists.ts';
 import { withSessions } from './sessions.ts';
 import type { Writes } from './writes.ts';
 
@@ -51,11 +52,7 @@ export const listSight = (
   for (let transaction = 0; transaction < history.size; transaction++)
     if (inCore[transaction]! >= 0)
       for (let step = stepsFrom[transaction]!; step < stepsTo[transaction]!; step++)
-        if (stepKind[step] === WRITE && place[step]! < 0) {
-          const unread = unreadOf.get(stepKey[step]!);
-          if (unread === undefined) unreadOf.set(stepKey[step]!, [inCore[transaction]!]);
-          else unread.push(inCore[transaction]!);
-        }
+        if (stepKind[step] === WRITE && place[step]! < 0) push(unreadOf, stepKey[step]!, inCore[transaction]!);
 
   /** By key and length: the transactions that read that prefix. */
   const reads = new Map<number, { readonly key: number; readonly next: number; readonly readers: number[] }>();
@@ -63,12 +60,7 @@ export const listSight = (
     const reader = inCore[transaction]!;
     if (reader < 0) return;
     const writers = writersOf.get(key) ?? [];
-    let next = 0;
-    for (let high = writers.length; next < high; ) {
-      const middle = (next + high) >>> 1;
-      if (writers[middle]!.at < length) next = middle + 1;
-      else high = middle;
-    }
+    const next = countLeading(writers, ({ at }) => at < length);
     if (next > 0) edges.add(writers[next - 1]!.seen, reader, WR);
     const version = from[key]! + key + length;
     const known = reads.get(version);

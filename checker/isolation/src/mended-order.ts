@@ -8,6 +8,7 @@ import type { Edges } from './edges.ts';
 import { type Components, componentsOf } from './graph.ts';
 import type { TransactionHistory } from './history.ts';
 import { STRONG } from './levels.ts';
+import { push } from './lists.ts';
 import { isSmall, orderedEdges, registerProblem } from './register-edges.ts';
 import { INITIAL, type RegisterVersions } from './register-versions.ts';
 import { levelGraph } from './rules.ts';
@@ -94,7 +95,7 @@ const explained = (
       for (let step = history.stepsFrom[member]!; step < history.stepsTo[member]!; step++)
         if (versions.versionOf[step] === step && owner[step] === member) {
           const key = history.stepKey[step]!;
-          byKey.set(key, [...(byKey.get(key) ?? []), step]);
+          push(byKey, key, step);
         }
     for (const [key, some] of byKey) {
       const places = some.map((version) => placeOf[version]!).sort((a, b) => a - b);
@@ -113,11 +114,8 @@ const groupsOf = (
 ): readonly (readonly number[])[] => {
   const circles = new Map<number, number[]>();
   for (let transaction = 0; transaction < size; transaction++)
-    if (isCircular[of[transaction]!] === 1 && isCommitted[transaction] === 1) {
-      const circle = circles.get(of[transaction]!);
-      if (circle === undefined) circles.set(of[transaction]!, [transaction]);
-      else circle.push(transaction);
-    }
+    if (isCircular[of[transaction]!] === 1 && isCommitted[transaction] === 1)
+      push(circles, of[transaction]!, transaction);
   const groups: number[][] = [];
   for (const circle of circles.values()) {
     const last = groups.at(-1);
@@ -134,9 +132,7 @@ const writersByReader = (
   const writers = new Map<number, number[]>();
   for (const { transaction, version } of reads) {
     if (version === INITIAL || isCommitted[owner[version]!] === 0) continue;
-    const known = writers.get(transaction);
-    if (known === undefined) writers.set(transaction, [owner[version]!]);
-    else known.push(owner[version]!);
+    push(writers, transaction, owner[version]!);
   }
   return (reader) => writers.get(reader) ?? [];
 };

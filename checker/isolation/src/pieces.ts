@@ -3,6 +3,7 @@
 import { Edges, LINK, RW } from './edges.ts';
 import { componentsOf } from './graph.ts';
 import { STRONG } from './levels.ts';
+import { push } from './lists.ts';
 import { levelGraph } from './rules.ts';
 import type { OpenPair } from './version-search.ts';
 
@@ -34,7 +35,7 @@ export const piecesOf = (whole: Edges, pairs: readonly OpenPair[]): readonly Pie
   for (let edge = 0; edge < whole.length; edge++)
     if (whole.kinds.values[edge] === LINK) {
       const source = whole.sources.values[edge]!;
-      links.set(source, [...(links.get(source) ?? []), whole.targets.values[edge]!]);
+      push(links, source, whole.targets.values[edge]!);
     }
   for (let edge = 0; edge < whole.length; edge++) {
     const source = whole.sources.values[edge]!;

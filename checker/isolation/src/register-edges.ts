@@ -3,6 +3,7 @@
 import { type Core, partOf } from './core.ts';
 import { Edges, RW, WR, WW } from './edges.ts';
 import type { TransactionHistory } from './history.ts';
+import { push } from './lists.ts';
 import { INITIAL, type RegisterVersions } from './register-versions.ts';
 import { addTimeEdges } from './time-edges.ts';
 import { NODES_MAX, type OpenPair } from './version-search.ts';
@@ -78,7 +79,7 @@ export const registerProblem = (
         if (isIn(first) && owner[first] !== transaction) edges.add(transaction, owner[first]!, RW);
     } else if (isIn(version)) {
       edges.add(owner[version]!, transaction, WR);
-      readers.set(version, [...(readers.get(version) ?? []), transaction]);
+      push(readers, version, transaction);
     }
   }
   const core = partOf(

@@ -5,6 +5,7 @@
  */
 
 import type { TransactionHistory } from './history.ts';
+import { countLeading } from './lists.ts';
 import { INITIAL, type RegisterVersions } from './register-versions.ts';
 import type { Writes } from './writes.ts';
 
@@ -98,14 +99,8 @@ const inOrder = (chains: readonly Chain[]): readonly Chain[] => {
   const placeOf = (chain: Chain): number => {
     if (chain.isInitial) return -1;
     if (chain.firstEnd < chain.lastBegin) return chain.firstEnd;
-    let low = 0;
-    for (let high = lasting.length; low < high; ) {
-      const middle = (low + high) >>> 1;
-      if (lasting[middle]!.firstEnd < chain.firstEnd) low = middle + 1;
-      else high = middle;
-    }
     // A chain that ends inside another chain's interval goes first: it may have taken effect earlier, but not later.
-    const around = lasting[low - 1];
+    const around = lasting[countLeading(lasting, ({ firstEnd }) => firstEnd < chain.firstEnd) - 1];
     return around !== undefined && around.lastBegin > chain.firstEnd ? around.firstEnd - 0.5 : chain.firstEnd;
   };
   return chains

@@ -10,6 +10,7 @@ import type { Certificate } from './certificate.ts';
 import { connected, type Effect, effectsOf, keysOf, NEVER_ENDED } from './effects.ts';
 import { FAIL, OK, type TransactionHistory, WRITE } from './history.ts';
 import { STRONG } from './levels.ts';
+import { push } from './lists.ts';
 
 /** Whether any register received the same value twice. The initial value counts as already written. */
 export const hasRepeatedValues = ({
@@ -115,12 +116,7 @@ interface CoreInRegisters {
  */
 const coreInFewRegisters = (part: readonly Effect[], initial: number, budget: Budget): CoreInRegisters | null => {
   const byKey = new Map<number, Effect[]>();
-  for (const effect of part)
-    for (const key of keysOf(effect)) {
-      const those = byKey.get(key);
-      if (those === undefined) byKey.set(key, [effect]);
-      else those.push(effect);
-    }
+  for (const effect of part) for (const key of keysOf(effect)) push(byKey, key, effect);
   const coreAbout = (keys: readonly number[], effects: readonly Effect[]): CoreInRegisters | null => {
     const seen = effects.map((effect) => ({
       ...effect,

@@ -1,6 +1,7 @@
 import { type Edges, LINK, RW, WW } from './edges.ts';
 import { type TransactionHistory, WRITE } from './history.ts';
 import type { ListVersions } from './list-versions.ts';
+import { push } from './lists.ts';
 
 /**
  * Appends that nobody read. They follow the writer of the last element read, and every reader of the full list. Both sides can be large, so
@@ -36,9 +37,7 @@ export class UnreadAppends {
 
   readBy(transaction: number, key: number): void {
     if (!this.writers.has(key)) return;
-    const readers = this.readers.get(key);
-    if (readers === undefined) this.readers.set(key, [transaction]);
-    else readers.push(transaction);
+    push(this.readers, key, transaction);
   }
 
   finish(): void {

@@ -9,6 +9,7 @@ import { Edges, RW, WR, WW } from './edges.ts';
 import { componentsOf, graphOf } from './graph.ts';
 import { OK, type TransactionHistory } from './history.ts';
 import { type Level, PLAIN, STRONG, type Strength } from './levels.ts';
+import { countLeading } from './lists.ts';
 import { INITIAL, type RegisterRead, type RegisterVersions } from './register-versions.ts';
 import { levelGraph } from './rules.ts';
 import { addTimeEdges } from './time-edges.ts';
@@ -139,7 +140,8 @@ export class WeakLevels {
     }
     for (const read of this.versions.reads)
       for (const [session, writers] of writersByKey[read.key]!) {
-        const writer = lastUpTo(writers, clocks[width * read.transaction + session]!);
+        const last = clocks[width * read.transaction + session]!;
+        const writer = writers[countLeading(writers, (one) => one <= last) - 1];
         if (writer !== undefined) sees(read, writer);
       }
     return true;
@@ -153,13 +155,3 @@ export class WeakLevels {
     return keys;
   }
 }
-
-const lastUpTo = (sorted: readonly number[], limit: number): number | undefined => {
-  let low = 0;
-  for (let high = sorted.length; low < high; ) {
-    const middle = (low + high) >>> 1;
-    if (sorted[middle]! <= limit) low = middle + 1;
-    else high = middle;
-  }
-  return sorted[low - 1];
-};

@@ -3,8 +3,9 @@
  * every read finds the same total and no negative balance.
  */
 
+import { push } from '../../../history/lists.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
-import { found, push } from '../../explain/part.ts';
+import { found } from '../../explain/part.ts';
 import { decimalOf, sumOf } from '../decimals.ts';
 import { ModelError, shortJson, wrongOperation } from '../history-model.ts';
 import type { Finding } from '../own-model.ts';

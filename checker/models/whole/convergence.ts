@@ -1,11 +1,12 @@
 /** Eventual consistency: reads may be stale, but after the last change every node must end up with the right answer. */
 
 import type Big from 'big.js';
+import { groupBy, push } from '../../../history/lists.ts';
 import { mention } from '../../../history/notation.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { COUNTER } from '../../../history/operation-names.ts';
 import { because } from '../../../history/reasons/reason.ts';
-import { found, identity, push } from '../../explain/part.ts';
+import { found, identity } from '../../explain/part.ts';
 import { DEFAULT_MEMORY_BYTES } from '../../porcupine-ts/src/limits.ts';
 import { decimalOf, isFine, sumOf } from '../decimals.ts';
 import { ModelError, shortJson, wrongOperation } from '../history-model.ts';
@@ -109,8 +110,7 @@ const wholeSum: Expectation = (changes, { initial, memoryBytes = DEFAULT_MEMORY_
 
 /** Fewer amounts with the same subset sums: equal amounts are bundled by 1, 2, 4, … and the rest. */
 function* bundled(amounts: readonly Big[]): Generator<Big> {
-  const equal = new Map<string, Big[]>();
-  for (const amount of amounts) push(equal, amount.toFixed(), amount);
+  const equal = groupBy(amounts, (amount) => amount.toFixed());
   for (const left of equal.values()) for (let size = 1; left.length > 0; size *= 2) yield sumOf(left.splice(0, size));
 }
 

@@ -1,7 +1,8 @@
 /** Jepsen's total-queue: what goes in must come out, in any order and at least once. The history must drain the queue. */
 
-import type { Json, Operation } from '../../../history/operation.ts';
-import { found, identity, push, shown } from '../../explain/part.ts';
+import { groupBy } from '../../../history/lists.ts';
+import type { Operation } from '../../../history/operation.ts';
+import { found, identity, shown } from '../../explain/part.ts';
 import { addsByElement, unexpected } from './elements.ts';
 import { eachKey, type Findings, type WholeModel } from './whole-model.ts';
 
@@ -15,8 +16,8 @@ export const totalQueueModel: WholeModel = {
 function findInQueue(operations: readonly Operation[]): Findings {
   const enqueues = operations.filter(({ f }) => f === 'enqueue');
   const adds = addsByElement(enqueues);
-  const waiting = new Map<Json, Operation[]>();
-  for (const enqueue of enqueues) if (enqueue.outcome === 'ok') push(waiting, identity(enqueue.value), enqueue);
+  const acknowledged = enqueues.filter(({ outcome }) => outcome === 'ok');
+  const waiting = groupBy(acknowledged, ({ value }) => identity(value));
   const dequeues = operations.filter(({ f }) => f === 'dequeue');
   for (const dequeue of dequeues) {
     const element = dequeue.result ?? dequeue.value;

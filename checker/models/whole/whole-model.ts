@@ -1,8 +1,8 @@
 /** Models that judge a history as a whole, because their promise is not that one order of operations explains it. */
 
+import { byKey } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { because, type Reason, reasoned, reasonFor } from '../../../history/reasons/reason.ts';
-import { push } from '../../explain/part.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from '../../judge-options.ts';
 import { countHistory } from '../../statistics.ts';
 import type { Anomaly, Verdict } from '../../verdict.ts';
@@ -46,7 +46,7 @@ export function eachKey(
     };
     const results: Findings[] = [];
     try {
-      for (const ofKey of byKey(operations)) {
+      for (const ofKey of byKey(operations).values()) {
         checkTime();
         results.push(find(ofKey, { ...options, checkTime }));
       }
@@ -56,12 +56,6 @@ export function eachKey(
     }
     return verdictOfFindings(model, operations, results, began);
   };
-}
-
-export function byKey(operations: readonly Operation[]): Iterable<readonly Operation[]> {
-  const keys = new Map<string | null, Operation[]>();
-  for (const operation of operations) push(keys, operation.key, operation);
-  return keys.values();
 }
 
 /** Combines the results for the parts of a history. It is vacuous only if every part is. */

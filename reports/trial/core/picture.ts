@@ -7,7 +7,7 @@ import { html, type Markup, trusted } from '../../escape.ts';
 import { gap, moment, SECONDS, stretch, type TimeScale } from '../../times.ts';
 import { client, label, letter, shortened } from '../../wording.ts';
 import { killTimes } from '../nodes/kill-times.ts';
-import { attendance, faultsDuring, faultWords, type NodeSpan, type NodeState } from '../nodes/timeline.ts';
+import { attendance, faultsDuring, faultWords, type NodeSpan, roleWords } from '../nodes/timeline.ts';
 import { scaleFor } from '../sentence/precision.ts';
 import { servedAgain } from '../sentence/situation.ts';
 import type { TrialData } from '../trial-data.ts';
@@ -286,13 +286,7 @@ function timesOf(operation: Operation, scale: TimeScale): string {
 function nodeLabel(operation: Operation, spans: ReadonlyMap<string, readonly NodeSpan[]>): string {
   if (operation.node === null) return '';
   const { call, end } = attendance(spans, operation);
-  const [first, last] = [shortRole(call), shortRole(end)];
+  const [first, last] = [roleWords(call, true), roleWords(end, true)];
   const words = first === last || last === '' ? first : first === '' ? last : `${first}→${last}`;
   return `${shortened(operation.node, 16)} ${words}`.trim();
-}
-
-function shortRole(state: NodeState | null): string {
-  if (state === null) return '';
-  if (!state.up) return 'down';
-  return state.role === null ? '' : `${shortened(state.role, 14)}${state.term === null ? '' : ` t${state.term}`}`;
 }

@@ -1,10 +1,11 @@
 /** Shows each node's state at the time of the anomaly. During a partition, the nodes are grouped by side. */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { ended } from '../../../history/operation.ts';
 import { html, type Markup } from '../../escape.ts';
 import { moment } from '../../times.ts';
 import { capital, inWords, listed, verb } from '../../wording.ts';
-import { ended, type SentenceContext, sentenceContext, witnessesOf } from '../sentence/context.ts';
+import { type SentenceContext, sentenceContext, witnessesOf } from '../sentence/context.ts';
 import { scaleFor } from '../sentence/precision.ts';
 import { deedOf, situationOf } from '../sentence/situation.ts';
 import type { TrialData } from '../trial-data.ts';

@@ -6,7 +6,6 @@ import type { NodeSpan } from './timeline.ts';
 export interface LeadersAtOnce {
   readonly from: number;
   readonly to: number;
-  readonly leaders: readonly NodeSpan[];
   /** The leaders and their terms, e.g. "n2 t4, n1 t5". */
   readonly words: string;
 }
@@ -26,7 +25,7 @@ export function concurrentLeaders(spans: ReadonlyMap<string, readonly NodeSpan[]
     const words = ruling.map((span) => `${span.node} t${span.term ?? '?'}`).join(', ');
     const before = out.at(-1);
     if (before !== undefined && before.to === from && before.words === words) out[out.length - 1] = { ...before, to };
-    else out.push({ from, to, leaders: ruling, words });
+    else out.push({ from, to, words });
   }
   return out;
 }

@@ -1,9 +1,8 @@
 /** Works out when a kill fault actually killed its nodes. The fault may stall their disks first and kill them a little later. */
 
-import type { Json } from '../../../history/operation.ts';
 import { didDisksHang } from '../../../history/reasons/stored-sentences.ts';
 import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
-import { field } from '../../json-field.ts';
+import { field, numberField } from '../../json-field.ts';
 
 export interface KillTimes {
   /** When the nodes' disks began to hang; null if they did not. */
@@ -25,7 +24,7 @@ export function killTimes(
         kind === 'exited' && targets.includes(node) && at >= startedAt && (endedAt === null || at <= endedAt),
     )
     .map(({ at }) => at);
-  const hold = numberOf(field(field(asked, 'drawn'), 'holdNs')) ?? numberOf(field(asked, 'holdNs')) ?? 0;
+  const hold = numberField(field(asked, 'drawn'), 'holdNs') ?? numberField(asked, 'holdNs') ?? 0;
   // A hold is drawn for any system, but not every system's disks can hang.
   const wasHeld = hold > 0 && (field(asked, 'disksHung') ?? didDisksHang(field(asked, 'summary'))) === true;
   const hung = wasHeld && exits.length > 0 && exits.every((at) => at >= startedAt + hold);
@@ -34,8 +33,4 @@ export function killTimes(
     killedAt: hung ? startedAt + hold : startedAt,
     deadBy: exits.length === 0 ? null : Math.max(...exits),
   };
-}
-
-function numberOf(json: Json): number | null {
-  return typeof json === 'number' ? json : null;
 }

@@ -1,13 +1,12 @@
 /** Shows what the nodes logged around an anomaly, because their logs often name the cause. */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
-import type { Json } from '../../../history/operation.ts';
+import { ended, type Json } from '../../../history/operation.ts';
 import type { LogLine } from '../../../history/trial-records.ts';
 import { html, type Markup } from '../../escape.ts';
 import { moment } from '../../times.ts';
 import { listed, shortened } from '../../wording.ts';
 import { nearest } from '../page-data/selection.ts';
-import { ended } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
 import { inOrder } from './timeline.ts';
 

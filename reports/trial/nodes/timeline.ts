@@ -1,8 +1,9 @@
 /** Reconstructs the state at any given time: each node's role and term, whether it was up, and which faults were active. */
 
-import type { Json, Operation } from '../../../history/operation.ts';
+import { groupBy } from '../../../history/lists.ts';
+import { isRecord, type Json, type Operation } from '../../../history/operation.ts';
 import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
-import { field } from '../../json-field.ts';
+import { field, textField } from '../../json-field.ts';
 import { duration } from '../../times.ts';
 import { capital, listed, shortened } from '../../wording.ts';
 
@@ -31,12 +32,7 @@ const RUNNING = 'running';
 
 /** Splits the life of each node into spans, in order of time. Nodes without events have no spans. */
 export function nodeSpans(events: readonly NodeEvent[], endNs: number): ReadonlyMap<string, readonly NodeSpan[]> {
-  const byNode = new Map<string, NodeEvent[]>();
-  for (const event of events) {
-    const list = byNode.get(event.node);
-    if (list === undefined) byNode.set(event.node, [event]);
-    else list.push(event);
-  }
+  const byNode = groupBy(events, (event) => event.node);
   const spans = new Map<string, NodeSpan[]>();
   for (const node of [...byNode.keys()].sort()) {
     const list = (byNode.get(node) ?? []).slice().sort((a, b) => a.at - b.at);
@@ -82,15 +78,9 @@ function after(state: NodeState | null, event: NodeEvent): NodeState {
         paused: before.paused,
         role: event.role,
         term: event.term,
-        leader: event.role === 'follower' ? leaderOf(event.detail) : null,
+        leader: event.role === 'follower' ? textField(event.detail, 'leader') : null,
       };
   }
-}
-
-function leaderOf(detail: Json): string | null {
-  if (detail === null || typeof detail !== 'object' || Array.isArray(detail)) return null;
-  const { leader } = detail as { readonly [name: string]: Json };
-  return typeof leader === 'string' ? leader : null;
 }
 
 function same(a: NodeState, b: NodeState): boolean {
@@ -169,7 +159,7 @@ const SIDELESS: readonly Json[] = ['ring', 'one-way-in', 'one-way-out'];
 
 /** A fault as a noun phrase that can follow "the": "partition {n2} | {n1,n3}", "pause of n1", "clock fault (n1 +3 s)". */
 export function faultWords(fault: FaultRecord): string {
-  const summary = summaryOf(fault.asked);
+  const summary = shortened(textField(fault.asked, 'summary') ?? '', 90) || null;
   const kind = shortened(fault.kind, 24);
   const targets = shortened(listed(inOrder(fault.targets)), 60);
   if ((fault.kind === 'kill' || fault.kind === 'pause') && targets !== '') return `${kind} of ${targets}`;
@@ -191,12 +181,6 @@ export function inOrder(nodes: readonly string[]): readonly string[] {
 /** Sorts n2 before n10, regardless of locale. */
 function byName(a: string, b: string): number {
   return a.length - b.length || (a < b ? -1 : a > b ? 1 : 0);
-}
-
-function summaryOf(asked: Json): string | null {
-  if (asked === null || typeof asked !== 'object' || Array.isArray(asked)) return null;
-  const summary = (asked as { readonly [name: string]: Json }).summary;
-  return typeof summary === 'string' && summary !== '' ? shortened(summary, 90) : null;
 }
 
 /** Whether a fault ended without evidence of any effect. An active fault has no final evidence yet. */
@@ -265,8 +249,8 @@ function lastEnded(faults: readonly FaultRecord[], at: number): FaultRecord | nu
  */
 export function offsetOf(event: Pick<NodeEvent, 'at' | 'detail'>): number | null {
   const { at, detail } = event;
-  if (detail === null || typeof detail !== 'object' || Array.isArray(detail)) return null;
-  const { aheadNs, clockOffsetNs, readsNs, offsetNs } = detail as { readonly [name: string]: Json };
+  if (!isRecord(detail)) return null;
+  const { aheadNs, clockOffsetNs, readsNs, offsetNs } = detail;
   if (typeof aheadNs === 'number') return aheadNs;
   if (typeof clockOffsetNs === 'number') return clockOffsetNs;
   if (typeof readsNs === 'number')

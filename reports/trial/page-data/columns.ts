@@ -6,9 +6,16 @@
 import type { Json, Operation, OperationOutcome } from '../../../history/operation.ts';
 
 const OUTCOMES: readonly OperationOutcome[] = ['ok', 'fail', 'info'];
-const COLUMNS = 12;
+const COLUMNS = 13;
 /** The encoder looks for an answer among this many of its key's most recently written values. */
 const RECENT_MAX = 12;
+
+const columnsOf = <C>(column: (place: number) => C) =>
+  Array.from({ length: COLUMNS }, (_, place) => column(place)) as [C, C, C, C, C, C, C, C, C, C, C, C, C];
+
+/** Keeps small negative numbers short: 0, -1, 1, -2, … become 0, 1, 2, 3, … */
+const zigzag = (value: number): number => (value < 0 ? -2 * value - 1 : 2 * value);
+const unzigzag = (value: number): number => (value % 2 === 1 ? -(value + 1) / 2 : value / 2);
 
 /** Appends integers of up to 53 bits as LEB128: seven bits a byte, low ones first. */
 class ByteWriter {
@@ -29,9 +36,8 @@ class ByteWriter {
     this.#bytes[this.#length++] = rest;
   }
 
-  /** Uses zigzag encoding to keep small negative numbers short: 0, -1, 1, -2, … become 0, 1, 2, 3, … */
   signed(value: number): void {
-    this.varint(value < 0 ? -2 * value - 1 : 2 * value);
+    this.varint(zigzag(value));
   }
 
   bytes(): Uint8Array {
@@ -41,11 +47,10 @@ class ByteWriter {
 
 class ByteReader {
   readonly #bytes: Uint8Array;
-  #position: number;
+  #position = 0;
 
-  constructor(bytes: Uint8Array, position = 0) {
+  constructor(bytes: Uint8Array) {
     this.#bytes = bytes;
-    this.#position = position;
   }
 
   varint(): number {
@@ -61,8 +66,7 @@ class ByteReader {
   }
 
   signed(): number {
-    const value = this.varint();
-    return value % 2 === 1 ? -(value + 1) / 2 : value / 2;
+    return unzigzag(this.varint());
   }
 
   take(length: number): Uint8Array {
@@ -90,23 +94,9 @@ class Dictionary {
 /** Lossless: `unpackOperations` restores every field. */
 export function packOperations(operations: readonly Operation[]): Uint8Array {
   const dictionary = new Dictionary();
-  const columns = Array.from({ length: COLUMNS }, () => new ByteWriter());
-  const [index, process, f, key, valueKind, value, outcome, resultKind, result, error, invokedAt, completedAt] =
-    columns as [
-      ByteWriter,
-      ByteWriter,
-      ByteWriter,
-      ByteWriter,
-      ByteWriter,
-      ByteWriter,
-      ByteWriter,
-      ByteWriter,
-      ByteWriter,
-      ByteWriter,
-      ByteWriter,
-      ByteWriter,
-    ];
-  const node = new ByteWriter();
+  const columns = columnsOf(() => new ByteWriter());
+  const [index, process, f, key, valueKind, value, outcome, resultKind, result, error, invokedAt, completedAt, node] =
+    columns;
   const memory = new Memory();
   let lastIndex = -1;
   let lastInvokedAt = 0;
@@ -130,13 +120,9 @@ export function packOperations(operations: readonly Operation[]): Uint8Array {
   const strings = new TextEncoder().encode(JSON.stringify(dictionary.strings));
   const head = new ByteWriter();
   head.varint(operations.length);
-  const parts = [strings, ...columns.map((column) => column.bytes()), node.bytes()];
+  const parts = [strings, ...columns.map((column) => column.bytes())];
   for (const part of parts) head.varint(part.length);
   return joined([head.bytes(), ...parts]);
-}
-
-function zigzag(value: number): number {
-  return value < 0 ? -2 * value - 1 : 2 * value;
 }
 
 /**
@@ -239,24 +225,10 @@ function joined(parts: readonly Uint8Array[]): Uint8Array {
 export function unpackOperations(bytes: Uint8Array): Operation[] {
   const start = new ByteReader(bytes);
   const count = start.varint();
-  const lengths = Array.from({ length: COLUMNS + 2 }, () => start.varint());
+  const lengths = Array.from({ length: COLUMNS + 1 }, () => start.varint());
   const strings = JSON.parse(new TextDecoder().decode(start.take(lengths[0] ?? 0))) as string[];
   const [index, process, f, key, valueKind, value, outcome, resultKind, result, error, invokedAt, completedAt, node] =
-    lengths.slice(1).map((length) => new ByteReader(start.take(length))) as [
-      ByteReader,
-      ByteReader,
-      ByteReader,
-      ByteReader,
-      ByteReader,
-      ByteReader,
-      ByteReader,
-      ByteReader,
-      ByteReader,
-      ByteReader,
-      ByteReader,
-      ByteReader,
-      ByteReader,
-    ];
+    columnsOf((place) => new ByteReader(start.take(lengths[1 + place] ?? 0)));
   const text = (number: number): string | null => (number === 0 ? null : (strings[number - 1] ?? null));
   const json = (kind: number, values: ByteReader, recent: readonly number[]): Json => {
     if (kind === 0) return null;
@@ -292,7 +264,7 @@ export function unpackOperations(bytes: Uint8Array): Operation[] {
       result: answer,
       error: text(error.varint()),
       invokedAt: lastInvokedAt,
-      completedAt: elapsed === null ? null : lastInvokedAt + (elapsed % 2 === 1 ? -(elapsed + 1) / 2 : elapsed / 2),
+      completedAt: elapsed === null ? null : lastInvokedAt + unzigzag(elapsed),
       node: text(node.varint()),
     });
   }

@@ -1,8 +1,10 @@
 /** Time series for the charts and the map. They count every recorded operation, even those that the page leaves out. */
 
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
-import type { Json, Operation } from '../../../history/operation.ts';
+import { countLeading } from '../../../history/lists.ts';
+import { ended, type Operation } from '../../../history/operation.ts';
 import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
+import { numberField } from '../../json-field.ts';
 import { offsetOf } from '../nodes/timeline.ts';
 
 const BINS = 240;
@@ -48,11 +50,6 @@ export interface Series {
   readonly overall: { readonly p50: number; readonly p95: number; readonly p99: number; readonly max: number } | null;
 }
 
-/** An operation is counted at the time it ended. If it never ended, it is counted at its invocation. */
-function countedAt(operation: Operation): number {
-  return operation.completedAt ?? operation.invokedAt;
-}
-
 export function seriesOf(
   operations: readonly Operation[],
   faults: readonly FaultRecord[],
@@ -60,7 +57,7 @@ export function seriesOf(
   durationNs: number,
 ): Series {
   let end = durationNs;
-  for (const operation of operations) end = Math.max(end, countedAt(operation));
+  for (const operation of operations) end = Math.max(end, ended(operation));
   const binNs = Math.max(1, Math.ceil((end + 1) / BINS));
   const zeros = (): number[] => new Array<number>(BINS).fill(0);
   const counts = { ok: zeros(), fail: zeros(), info: zeros() };
@@ -69,7 +66,7 @@ export function seriesOf(
   const all: number[] = [];
   const cells = { ok: new Map<number, Point>(), fail: new Map<number, Point>(), info: new Map<number, Point>() };
   for (const operation of operations) {
-    const at = countedAt(operation);
+    const at = ended(operation);
     const bin = Math.min(BINS - 1, Math.max(0, Math.floor(at / binNs)));
     counts[operation.outcome][bin] = (counts[operation.outcome][bin] ?? 0) + 1;
     if (operation.outcome === 'ok' || isObservedMismatch(operation)) answered[bin] = (answered[bin] ?? 0) + 1;
@@ -125,12 +122,12 @@ export interface Density {
 
 export function densityOf(operations: readonly Operation[], durationNs: number): Density {
   let end = durationNs;
-  for (const operation of operations) end = Math.max(end, countedAt(operation));
+  for (const operation of operations) end = Math.max(end, ended(operation));
   const binNs = Math.max(1, Math.ceil((end + 1) / DENSITY_BINS));
   const bins = (): number[] => new Array<number>(DENSITY_BINS).fill(0);
   const counts = { ok: bins(), fail: bins(), info: bins() };
   for (const operation of operations) {
-    const bin = Math.max(0, Math.floor(countedAt(operation) / binNs));
+    const bin = Math.max(0, Math.floor(ended(operation) / binNs));
     const of = counts[operation.outcome];
     of[bin] = (of[bin] ?? 0) + 1;
   }
@@ -177,7 +174,7 @@ function nodeSeries(events: readonly NodeEvent[]): Pick<Series, 'clocks' | 'comm
       if (before !== undefined && before.ratePpm !== 0)
         add(clocks, event, round((before.offset + ((event.at - before.at) * before.ratePpm) / 1e6) / 1e6, 2));
       add(clocks, event, round(offset / 1e6, 2));
-      running.set(event.node, { at: event.at, offset, ratePpm: rateOf(event.detail) });
+      running.set(event.node, { at: event.at, offset, ratePpm: numberField(event.detail, 'ratePpm') ?? 0 });
     }
     if (event.commitIndex === null || event.kind !== 'status') continue;
     highest = Math.max(highest, event.commitIndex);
@@ -186,13 +183,6 @@ function nodeSeries(events: readonly NodeEvent[]): Pick<Series, 'clocks' | 'comm
   const sorted = (map: Map<string, Point[]>): { [node: string]: readonly Point[] } =>
     Object.fromEntries([...map.keys()].sort().map((node) => [node, thinned(map.get(node) ?? [])]));
   return { clocks: sorted(clocks), commitLag: sorted(lag) };
-}
-
-/** The clock's drift after an event, in parts per million; positive is fast. */
-function rateOf(detail: Json): number {
-  if (detail === null || typeof detail !== 'object' || Array.isArray(detail)) return 0;
-  const rate = (detail as { readonly [name: string]: Json }).ratePpm;
-  return typeof rate === 'number' ? rate : 0;
 }
 
 /**
@@ -217,7 +207,10 @@ function recoveriesOf(operations: readonly Operation[], faults: readonly FaultRe
     const end = fault.endedAt ?? endNs;
     let silenceNs = 0;
     let before = fault.startedAt;
-    for (const at of oks.slice(firstAfter(oks, fault.startedAt), firstAfter(oks, end))) {
+    for (const at of oks.slice(
+      countLeading(oks, (time) => time < fault.startedAt),
+      countLeading(oks, (time) => time < end),
+    )) {
       silenceNs = Math.max(silenceNs, at - before);
       before = at;
     }
@@ -241,15 +234,4 @@ function recoveredAfter(bins: readonly number[], usual: number, end: number, las
     if (sum * 2 >= usual * (until - bin)) return bin === first ? 0 : bin * RECOVERY_BIN_NS - end;
   }
   return null;
-}
-
-function firstAfter(sorted: readonly number[], at: number): number {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((sorted[middle] as number) < at) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

@@ -3,12 +3,12 @@
  * facts that the record proves, and never claim a cause.
  */
 
-import type { Operation } from '../../../history/operation.ts';
+import { ended, type Operation } from '../../../history/operation.ts';
 import { isRead } from '../../wording.ts';
 import { killTimes } from '../nodes/kill-times.ts';
 import { shareOf, sidesAt } from '../nodes/partition-sides.ts';
 import { attendance, showsNoEffect } from '../nodes/timeline.ts';
-import { ended, type SentenceContext, witnessesOf } from './context.ts';
+import { type SentenceContext, witnessesOf } from './context.ts';
 
 /** Returns a phrase such as "after every node had been killed", or null if the record shows nothing notable. */
 export function contextTitle(context: SentenceContext): string | null {

@@ -2,7 +2,8 @@
 
 import { kindOf } from '../../../checker/explain/kinds.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
-import type { Operation } from '../../../history/operation.ts';
+import { groupBy } from '../../../history/lists.ts';
+import { ended, type Operation } from '../../../history/operation.ts';
 import { isRead, keyNames } from '../../wording.ts';
 import { type NodeSpan, nodeSpans } from '../nodes/timeline.ts';
 import type { TrialData } from '../trial-data.ts';
@@ -25,12 +26,7 @@ const lookups = new WeakMap<TrialData, Lookup>();
 export function lookupOf(data: TrialData): Lookup {
   const known = lookups.get(data);
   if (known !== undefined) return known;
-  const byKey = new Map<string | null, Operation[]>();
-  for (const operation of data.operations) {
-    const list = byKey.get(operation.key);
-    if (list === undefined) byKey.set(operation.key, [operation]);
-    else list.push(operation);
-  }
+  const byKey = groupBy(data.operations, (operation) => operation.key);
   const lookup = {
     byIndex: new Map(data.operations.map((operation) => [operation.index, operation])),
     byKey,
@@ -83,10 +79,6 @@ export function writeLooksLost(context: SentenceContext): boolean {
 /** Describes a group of keys that transactions touch together. Null for a single key, even if its name contains a comma. */
 export function keysTogether(data: TrialData, key: string | null): string | null {
   return key === null || !key.includes(', ') || lookupOf(data).byKey.has(key) ? null : keyNames(key);
-}
-
-export function ended(operation: Operation): number {
-  return operation.completedAt ?? operation.invokedAt;
 }
 
 export function coreOperations({ anomaly, byIndex }: SentenceContext): readonly Operation[] {

@@ -1,11 +1,11 @@
 /** Builds the phrases that describe one operation: its client, request, time, node and answer. */
 
 import type { Aside, Told } from '../../../checker/explain/kind.ts';
-import { ABSENT, type Operation } from '../../../history/operation.ts';
+import { ABSENT, ended, type Operation } from '../../../history/operation.ts';
 import { gap, moment, shownBetween, stretch, type TimeScale } from '../../times.ts';
 import { asked, client, isRead, shortened, value, verb } from '../../wording.ts';
 import { faultSentence, whereWords } from '../nodes/timeline.ts';
-import { ended, type SentenceContext, witnessesOf } from './context.ts';
+import { type SentenceContext, witnessesOf } from './context.ts';
 
 export interface Phrases extends Told {
   readonly operation: Operation;

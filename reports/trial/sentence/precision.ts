@@ -1,10 +1,11 @@
 /** Chooses the precision of times around an anomaly, so that a reader can verify the sentence's arithmetic. */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { ended } from '../../../history/operation.ts';
 import { measuring, scaleOf, type TimeScale, tellingApart } from '../../times.ts';
 import { orderArrows } from '../core/layout.ts';
 import type { TrialData } from '../trial-data.ts';
-import { coreOperations, ended, sentenceContext, witnessesOf } from './context.ts';
+import { coreOperations, sentenceContext, witnessesOf } from './context.ts';
 
 /** If a fault begins or ends this close to an operation's start or end, more digits are needed to show which came first. */
 const CLOSE_NS = 1e6;

@@ -3,7 +3,7 @@
  * record proves each one independently. None claims a cause, and unknown facts are left out.
  */
 
-import type { Operation } from '../../../history/operation.ts';
+import { ended, type Operation } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { field } from '../../json-field.ts';
 import { moment, stretch, type TimeScale } from '../../times.ts';
@@ -11,7 +11,7 @@ import { capital, count, inWords, isRead, listed, shortened, verb } from '../../
 import { killTimes } from '../nodes/kill-times.ts';
 import { shareOf, sidesAt } from '../nodes/partition-sides.ts';
 import { attendance, inOrder, nodeStateAt, showsNoEffect } from '../nodes/timeline.ts';
-import { ended, type SentenceContext, type Witnesses, witnessesOf } from './context.ts';
+import { type SentenceContext, type Witnesses, witnessesOf } from './context.ts';
 
 /** Readers can't take in more facts than this at a glance. */
 const FACTS_MAX = 4;

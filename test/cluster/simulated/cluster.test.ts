@@ -2,7 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { drawScenario } from '../../../series/hunt/scenarios/draw-scenario.ts';
-import { firstDifference, type TraceEvent } from '../../../world/simulator/trace.ts';
+import type { TraceEvent } from '../../../world/simulator/trace.ts';
+import { firstDifference } from '../../world/simulator/first-difference.ts';
 import { chaos, complaint } from './chaos.ts';
 
 describe('a cluster of real replicas in the simulator', () => {

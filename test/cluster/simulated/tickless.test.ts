@@ -2,7 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { CALM_PROCESS } from '../../../world/simulator/options.ts';
-import { firstDifference, type TraceEvent } from '../../../world/simulator/trace.ts';
+import type { TraceEvent } from '../../../world/simulator/trace.ts';
+import { firstDifference } from '../../world/simulator/first-difference.ts';
 import { chaos } from './chaos.ts';
 
 /**

@@ -2,7 +2,8 @@
 
 import { fileURLToPath } from 'node:url';
 import type { NodeCommands, NodePlace } from '../../../world/processes/node-commands.ts';
-import { type ProcessesWorld, startProcessesWorld } from '../../../world/processes/world.ts';
+import { openSite } from '../../../world/processes/site.ts';
+import { COMMAND_CAPABILITIES, ProcessesWorld } from '../../../world/processes/world.ts';
 import type { WorldObserver } from '../../../world/world.ts';
 
 export const THREE = ['n1', 'n2', 'n3'];
@@ -21,11 +22,12 @@ export const TOY: NodeCommands = {
 
 export const QUIET: WorldObserver = { nodeEvent: () => {}, logLine: () => {}, message: () => {}, failure: () => {} };
 
-export function startToys(
+export async function startToys(
   directory: string,
   observer = QUIET,
   system = TOY,
   startMs?: number,
 ): Promise<ProcessesWorld> {
-  return startProcessesWorld({ nodes: THREE, system, seed: 1, directory, startMs }, observer);
+  const site = await openSite({ nodes: THREE, seed: 1, directory, startMs }, system.ports ?? ['main'], observer);
+  return new ProcessesWorld(site, system, COMMAND_CAPABILITIES).start();
 }

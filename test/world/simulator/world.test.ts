@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { RequestResult } from '../../../cluster/replica-world.ts';
 import { CALM_NETWORK, CALM_PROCESS } from '../../../world/simulator/options.ts';
-import { firstDifference, type TraceEvent } from '../../../world/simulator/trace.ts';
+import type { TraceEvent } from '../../../world/simulator/trace.ts';
 import { CLEAR_LINK, type Evidence, type LinkCounts } from '../../../world/world.ts';
+import { firstDifference } from './first-difference.ts';
 import { calmOptions, MS, put, SECOND, type StandIn, standInWorld } from './stand-in.ts';
 
 /** Runs an action of the world until it is done, and gives its evidence. */

@@ -7,6 +7,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
+import { push } from '../../../history/lists.ts';
 
 /** The state letter of a process ("S" asleep, "R" running, "T" stopped, "Z" zombie), or null if there is no such process. */
 export function processState(pid: number): string | null {
@@ -119,7 +120,7 @@ function childrenInTable(): (pid: number) => readonly number[] {
   for (const line of ps('-A', '-o', 'pid=,ppid=').split('\n')) {
     const [pid, parent] = line.trim().split(/\s+/).map(Number);
     if (pid === undefined || parent === undefined) continue;
-    children.set(parent, [...(children.get(parent) ?? []), pid]);
+    push(children, parent, pid);
   }
   return (pid) => children.get(pid) ?? [];
 }

@@ -5,6 +5,7 @@
  * Random draws are keyed by (seed, link, message number), so traffic on other links does not affect them.
  */
 
+import { countLeading } from '../../../../history/lists.ts';
 import { chance, type Draw, draws } from '../../../../seed/draw.ts';
 import { CLEAR_LINK, type LinkCounts, type LinkRule, type NodeId } from '../../../world.ts';
 import { eachFrame } from './frames.ts';
@@ -38,8 +39,6 @@ type Sent = Pick<Passage, 'number' | 'frame' | 'sentAt'>;
 
 interface Held extends Sent {
   readonly dueAt: number;
-  /** Breaks ties between messages that are due at the same time. */
-  readonly order: number;
 }
 
 const LOSS = 0;
@@ -56,21 +55,15 @@ export class Link {
   readonly #observe: ((passage: Passage) => void) | undefined;
   #rule: LinkRule = CLEAR_LINK;
   #plain = true;
+  /** In the order in which they are due; those that are due together, in the order of sending. */
   readonly #queue: Held[] = [];
   #queuedBytes = 0;
-  #order = 0;
   /** Due time of the last message that was not reordered. */
   #lastDueAt = 0;
   /** When the throttled line is free again. */
   #freeAt = 0;
   #highestArrived = -1;
-
-  #sent = 0;
-  #delivered = 0;
-  #dropped = 0;
-  #delayed = 0;
-  #duplicated = 0;
-  #reordered = 0;
+  readonly #counts = { sent: 0, delivered: 0, dropped: 0, delayed: 0, duplicated: 0, reordered: 0 };
 
   constructor(from: NodeId, to: NodeId, seed: number, deliver: Deliver, observe?: (passage: Passage) => void) {
     this.#observe = observe;
@@ -94,28 +87,19 @@ export class Link {
    * neither delivered nor dropped. Each copy of a duplicated message is delivered separately.
    */
   counts(): LinkCounts {
-    return {
-      from: this.from,
-      to: this.to,
-      sent: this.#sent,
-      delivered: this.#delivered,
-      dropped: this.#dropped,
-      delayed: this.#delayed,
-      duplicated: this.#duplicated,
-      reordered: this.#reordered,
-    };
+    return { from: this.from, to: this.to, ...this.#counts };
   }
 
   /** A batch of complete frames arrived from the sender at time `now`. */
   offer(batch: Buffer, count: number, now: number, sentAt = now): void {
-    let number = this.#sent;
+    let number = this.#counts.sent;
     const each = (take: (sent: Sent) => void): void =>
       eachFrame(batch, (start, end) => take({ number: number++, frame: batch.subarray(start, end), sentAt }));
-    this.#sent += count;
+    this.#counts.sent += count;
     if (this.#rule.drop || this.#rule.cut) {
       each((sent) => this.#drop(sent, now, 'cut'));
     } else if (this.#plain && this.#queue.length === 0) {
-      this.#highestArrived = this.#sent - 1;
+      this.#highestArrived = this.#counts.sent - 1;
       const isDelivered = this.#deliver(batch, count);
       each((sent) => this.#arrive(sent, now, isDelivered));
     } else {
@@ -146,21 +130,21 @@ export class Link {
   /** Delivers every held message that is due by `until`. */
   deliverDue(now: number, until = now): void {
     while (this.#queue.length > 0 && this.nextDueAt <= until) {
-      const held = popFirst(this.#queue);
+      const held = this.#queue.shift() as Held;
       this.#queuedBytes -= held.frame.length;
-      if (held.number < this.#highestArrived) this.#reordered++;
+      if (held.number < this.#highestArrived) this.#counts.reordered++;
       else this.#highestArrived = held.number;
       this.#arrive(held, now, this.#deliver(held.frame, 1));
     }
   }
 
   #arrive(sent: Sent, at: number, isDelivered: boolean): void {
-    if (isDelivered) this.#delivered++;
+    if (isDelivered) this.#counts.delivered++;
     this.#report(sent, at, isDelivered ? null : `${this.to} is not receiving`);
   }
 
   #drop(sent: Sent, at: number, loss: string): void {
-    this.#dropped++;
+    this.#counts.dropped++;
     this.#report(sent, at, loss);
   }
 
@@ -176,7 +160,7 @@ export class Link {
       return;
     }
     const twice = chance(this.#draw(number, DUPLICATE), rule.duplicatePpm);
-    if (twice) this.#duplicated++;
+    if (twice) this.#counts.duplicated++;
     for (let copy = 0; copy <= (twice ? 1 : 0); copy++) {
       if (this.#queue.length >= QUEUE_FRAMES_MAX || this.#queuedBytes + frame.length > QUEUE_BYTES_MAX) {
         this.#drop(sent, now, 'link-full');
@@ -195,8 +179,9 @@ export class Link {
         dueAt = Math.max(dueAt, this.#lastDueAt);
         this.#lastDueAt = dueAt;
       }
-      if (dueAt > now && copy === 0) this.#delayed++;
-      pushHeld(this.#queue, { dueAt, order: this.#order++, number, frame, sentAt });
+      if (dueAt > now && copy === 0) this.#counts.delayed++;
+      const place = countLeading(this.#queue, (held) => held.dueAt <= dueAt);
+      this.#queue.splice(place, 0, { dueAt, number, frame, sentAt });
       this.#queuedBytes += frame.length;
     }
   }
@@ -209,39 +194,4 @@ export function sameRule(a: LinkRule, b: LinkRule): boolean {
 /** Maps a 32-bit draw to 0..max inclusive, even if max exceeds 32 bits. */
 function upTo(max: number, drawn: number): number {
   return Math.floor((drawn / 4294967296) * (max + 1));
-}
-
-function before(a: Held, b: Held): boolean {
-  return a.dueAt !== b.dueAt ? a.dueAt < b.dueAt : a.order < b.order;
-}
-
-function pushHeld(heap: Held[], held: Held): void {
-  let at = heap.length;
-  heap.push(held);
-  while (at > 0) {
-    const parent = (at - 1) >> 1;
-    const above = heap[parent] as Held;
-    if (!before(held, above)) break;
-    heap[at] = above;
-    at = parent;
-  }
-  heap[at] = held;
-}
-
-/** Removes and returns the minimum of a non-empty heap. */
-function popFirst(heap: Held[]): Held {
-  const first = heap[0] as Held;
-  const last = heap.pop() as Held;
-  if (heap.length === 0) return first;
-  let at = 0;
-  for (;;) {
-    let child = 2 * at + 1;
-    if (child >= heap.length) break;
-    if (child + 1 < heap.length && before(heap[child + 1] as Held, heap[child] as Held)) child++;
-    if (!before(heap[child] as Held, last)) break;
-    heap[at] = heap[child] as Held;
-    at = child;
-  }
-  heap[at] = last;
-  return first;
 }

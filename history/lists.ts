@@ -1,0 +1,27 @@
+/** Groups and searches lists. */
+
+export function push<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [item]);
+  else list.push(item);
+}
+
+export function groupBy<Key, Item>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> {
+  const groups = new Map<Key, Item[]>();
+  for (const item of items) push(groups, keyOf(item), item);
+  return groups;
+}
+
+/** Binary search: how many items at the start of a list pass a test that all later ones fail. */
+export function countLeading<Item>(list: ArrayLike<Item>, passes: (item: Item) => boolean): number {
+  let low = 0;
+  for (let high = list.length; low < high; ) {
+    const middle = (low + high) >>> 1;
+    if (passes(list[middle]!)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+export const byKey = <Item extends { readonly key: string | null }>(items: Iterable<Item>) =>
+  groupBy(items, ({ key }) => key);
