@@ -143,7 +143,8 @@ describe('fault descriptions', () => {
     expect(words('kill', ['n1', 'n2'], 'n1, n2 killed (minority)')).toBe('kill of n1 and n2');
     expect(words('clock', ['n1'], 'clock of n1 +3 s')).toBe('clock fault (clock of n1 +3 s)');
     expect(words('slow-links', ['n1'], 'links of n1: 50 ms')).toBe('slow-links fault (links of n1: 50 ms)');
-    expect(words('partition', ['n2'], 'ring n1-n2-n3')).toBe('partition fault (ring n1-n2-n3)');
+    const asked = { summary: 'ring n1-n2-n3', drawn: { shape: 'ring' } };
+    expect(faultWords({ ...fault(0, 'partition', ['n2'], 0, 1, '', null), asked })).toBe('partition fault (ring n1-n2-n3)');
   });
 
   test('include, in a separate sentence, faults active at any point of a long operation', () => {

@@ -145,7 +145,8 @@ it.each(EARLIER)(
     const of = (reason: Reason | string) => {
       const facts = typeof reason === 'string' ? { reason } : { reason: reason.text, codedReason: reason };
       const crash = stored.outcome === 'violation' ? ({ violation: 'crash', shape: 'crash', facts } as const) : null;
-      return fingerprintOf({ ...verdict(stored.outcome, crash), ...reasoned([reason]) }, { system });
+      const reasons = typeof reason === 'string' ? { reasons: [reason] } : reasoned([reason]);
+      return fingerprintOf({ ...verdict(stored.outcome, crash), ...reasons }, { system });
     };
     const ofNight = fingerprintSchema.parse(stored);
     expect([ofNight.id, of(text)?.id]).toEqual([of(today)?.id, of(today)?.id]);
