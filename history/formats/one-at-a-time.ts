@@ -5,7 +5,7 @@
  * An operation without an end time does not block the next one: its client abandoned it at an unrecorded time.
  */
 
-import type { Operation } from '../operation.ts';
+import { ended, type Operation } from '../operation.ts';
 
 export interface ClientsAtWork {
   /** The list positions of two overlapping operations of the same process; null if there are none. */
@@ -35,20 +35,15 @@ export function clientsAtWork(operations: readonly Operation[]): ClientsAtWork {
     }
     if (outcome === 'info') retired.add(process);
     // A zero-length operation at the start time of another counts as the earlier of the two.
-    if (before === undefined || endOf(operation) >= endOf(operations[before] as Operation)) latest.set(process, at);
+    if (before === undefined || ended(operation) >= ended(operations[before] as Operation)) latest.set(process, at);
   }
   return { overlap: null, reused };
 }
 
 /** Assumes that `later` was not invoked before `earlier`. A client may invoke at the instant its previous operation completes. */
 function overlaps(earlier: Operation, later: Operation): boolean {
-  const instant = endOf(later) === later.invokedAt && later.invokedAt === earlier.invokedAt;
-  return later.invokedAt < endOf(earlier) && !instant;
-}
-
-/** An operation without an end time counts as zero-length. */
-function endOf({ invokedAt, completedAt }: Operation): number {
-  return completedAt ?? invokedAt;
+  const instant = ended(later) === later.invokedAt && later.invokedAt === earlier.invokedAt;
+  return later.invokedAt < ended(earlier) && !instant;
 }
 
 /** A note about processes that continued after an operation with unknown outcome. */

@@ -10,36 +10,25 @@ import { type Night, nightSchema } from './night-records.ts';
 import { openDatabase, STORE_FILE } from './store.ts';
 import { asStoreError } from './store-error.ts';
 
-export interface NightLog {
-  /** An unused night id: the date, with a numeric suffix if needed. */
-  freshId(date: string): string;
-  /** Inserts or replaces a night. Ignores a night with planted bugs. */
-  save(night: Night): void;
-  /** The most recent nights, sorted by start time, oldest first. `limit` defaults to 400. */
-  list(limit?: number): Night[];
-  /** Null if no night has this id. */
-  get(id: string): Night | null;
-  close(): void;
-}
-
 /** Opens the night log in a store's directory. `write` creates the store if it is missing. Throws StoreError. */
 export function openNights(directory: string, mode: 'read' | 'write'): NightLog {
   const file = join(resolve(directory), STORE_FILE);
-  return new SqliteNightLog(file, openDatabase(file, mode));
+  return new NightLog(file, mode);
 }
 
-class SqliteNightLog implements NightLog {
+export class NightLog {
   readonly #file: string;
   readonly #db: Database;
   /** Whether the `nights` table exists. A version 1 store opened read-only lacks it. */
   readonly #present: boolean;
 
-  constructor(file: string, db: Database) {
+  constructor(file: string, mode: 'read' | 'write') {
     this.#file = file;
-    this.#db = db;
-    this.#present = db.prepare("SELECT 1 FROM sqlite_master WHERE name = 'nights'").get() !== undefined;
+    this.#db = openDatabase(file, mode);
+    this.#present = this.#db.prepare("SELECT 1 FROM sqlite_master WHERE name = 'nights'").get() !== undefined;
   }
 
+  /** An unused night id: the date, with a numeric suffix if needed. */
   freshId(date: string): string {
     let id = date;
     for (let n = 2; this.#has(id); n++) id = `${date}-${n}`;
@@ -50,6 +39,7 @@ class SqliteNightLog implements NightLog {
     return this.#guard(() => this.#db.prepare('SELECT 1 FROM nights WHERE id = ?').get(id)) !== undefined;
   }
 
+  /** Inserts or replaces a night. Ignores a night with planted bugs. */
   save(night: Night): void {
     if (night.bugs.length > 0) return;
     this.#guard(() =>
@@ -62,6 +52,7 @@ class SqliteNightLog implements NightLog {
     );
   }
 
+  /** The most recent nights, sorted by start time, oldest first. */
   list(limit = 400): Night[] {
     if (!this.#present) return [];
     const rows = this.#guard(() =>
@@ -77,6 +68,7 @@ class SqliteNightLog implements NightLog {
     return rows.flatMap((row) => parsed(row) ?? []).reverse();
   }
 
+  /** Null if no night has this id. */
   get(id: string): Night | null {
     if (!this.#present) return null;
     const row = this.#guard(() => this.#db.prepare('SELECT record FROM nights WHERE id = ?').pluck().get(id));

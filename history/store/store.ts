@@ -29,54 +29,12 @@ const INSERT_ROWS = 5000;
 /** An SQL expression for the trial that a run repeats. It validates the JSON first, so that corrupt provenance does not hide the run. */
 const REPEAT_OF = "CASE WHEN json_valid(provenance) THEN json_extract(provenance, '$.repeatOf') END";
 
-export interface Store {
-  readonly directory: string;
-  readonly file: string;
-  /** Registers a trial as running, written by this process, and returns its id. */
-  createTrial(trial: NewTrial): string;
-  /** Newest first. `limit` defaults to 1000. */
-  listTrials(limit?: number): TrialRow[];
-  /**
-   * Finds a trial by id, by a unique substring of its id, or by "latest". "latest" skips reruns of other trials (`repeatOf` in their
-   * provenance) unless there are only reruns. Throws StoreError unless exactly one trial matches.
-   */
-  getTrial(reference: string): TrialRow;
-  /** Yields the operations in invocation order. Do not write to the store while the iterator is open. */
-  readOperations(id: string): IterableIterator<Operation>;
-  countOperations(id: string): number;
-  readFaults(id: string): FaultRecord[];
-  readNodeEvents(id: string): NodeEvent[];
-  readLogLines(id: string): LogLine[];
-  readMessages(id: string): MessageRecord[];
-  /** Reads the `max` messages sent closest to `moments`, in recorded order. Also returns the trial's total message count. */
-  readMessagesNear(
-    id: string,
-    moments: readonly number[],
-    max: number,
-  ): { readonly messages: MessageRecord[]; readonly total: number };
-  /** Writes a whole batch of records at once, e.g. of a simulated trial. */
-  writeBatch(id: string, batch: Batch): void;
-  /** Writes operations that were recorded elsewhere. Indexes must be those of the history. */
-  writeOperations(id: string, operations: Iterable<Operation>): void;
-  /** Stores a verdict durably. The trial need not have finished. */
-  saveVerdict(id: string, outcome: TrialOutcome, verdict: object): void;
-  /** Marks a trial as finished. May be called again after rejudging; only the first call computes the history's digest. */
-  finishTrial(id: string, end: TrialEnd): void;
-  saveReportPath(id: string, path: string): void;
-  /** Adds facts that are known only once the system runs. */
-  addProvenance(id: string, facts: NewTrial['provenance']): void;
-  /** Deletes a trial and all its records, and frees their disk space. */
-  deleteTrial(id: string): void;
-  close(): void;
-}
-
 /**
  * Opens the store in a directory. `write` creates the directory and file if needed; `read` requires them and changes nothing. Throws
  * StoreError if the store is missing, has an incompatible version, is invalid or locked, or if the disk is full.
  */
 export function openStore(directory: string, mode: 'read' | 'write'): Store {
-  const file = join(resolve(directory), STORE_FILE);
-  return new SqliteStore(directory, file, openDatabase(file, mode));
+  return new Store(directory, mode);
 }
 
 /** @internal Opens and verifies a store's database, for code that needs its own connection, such as the recording thread. */
@@ -129,17 +87,18 @@ function enterWriteAheadLogging(db: Database): void {
   }
 }
 
-class SqliteStore implements Store {
+export class Store {
   readonly directory: string;
   readonly file: string;
   readonly #db: Database;
 
-  constructor(directory: string, file: string, db: Database) {
+  constructor(directory: string, mode: 'read' | 'write') {
     this.directory = directory;
-    this.file = file;
-    this.#db = db;
+    this.file = join(resolve(directory), STORE_FILE);
+    this.#db = openDatabase(this.file, mode);
   }
 
+  /** Registers a trial as running, written by this process, and returns its id. */
   createTrial(trial: NewTrial): string {
     const stem = trialIdStem(trial);
     const writer = ownIdentity();
@@ -175,12 +134,17 @@ class SqliteStore implements Store {
     );
   }
 
+  /** Newest first. */
   listTrials(limit = 1000): TrialRow[] {
     return this.#guard(() =>
       this.#db.prepare('SELECT * FROM trials ORDER BY number DESC LIMIT ?').all(limit).map(trialRow),
     );
   }
 
+  /**
+   * Finds a trial by id, by a unique substring of its id, or by "latest". "latest" skips reruns of other trials (`repeatOf` in their
+   * provenance) unless there are only reruns. Throws StoreError unless exactly one trial matches.
+   */
   getTrial(reference: string): TrialRow {
     const rows = this.#guard(() => {
       if (reference === 'latest') {
@@ -203,6 +167,7 @@ class SqliteStore implements Store {
     );
   }
 
+  /** Yields the operations in invocation order. Do not write to the store while the iterator is open. */
   *readOperations(id: string): IterableIterator<Operation> {
     const number = this.#number(id);
     const rows = this.#db
@@ -235,17 +200,20 @@ class SqliteStore implements Store {
     return this.#rows('messages', id).map(messageOf);
   }
 
+  /** Reads the `max` messages sent closest to `moments`, in recorded order. Also returns the trial's total message count. */
   readMessagesNear(id: string, moments: readonly number[], max: number) {
     const number = this.#number(id);
     const { rows, total } = this.#guard(() => nearestMessageRows(this.#db, number, moments, max));
     return { messages: rows.map(messageOf), total };
   }
 
+  /** Writes a whole batch of records at once, e.g. of a simulated trial. */
   writeBatch(id: string, batch: Batch): void {
     const number = this.#number(id);
     this.#guard(() => batchWriter(this.#db, number)(batch));
   }
 
+  /** Writes operations that were recorded elsewhere. Indexes must be those of the history. */
   writeOperations(id: string, operations: Iterable<Operation>): void {
     const number = this.#number(id);
     this.#guard(() => {
@@ -263,10 +231,12 @@ class SqliteStore implements Store {
     });
   }
 
+  /** Stores a verdict durably. The trial need not have finished. */
   saveVerdict(id: string, outcome: TrialOutcome, verdict: object): void {
     this.#update(id, 'outcome = ?, verdict = ?', [outcome, JSON.stringify(verdict)]);
   }
 
+  /** Marks a trial as finished. May be called again after rejudging; only the first call computes the history's digest. */
   finishTrial(id: string, end: TrialEnd): void {
     const { durationNs, outcome, traceHash = null } = end;
     const marks = end.marks === undefined ? null : JSON.stringify(end.marks);
@@ -285,6 +255,7 @@ class SqliteStore implements Store {
     return state === 'running' ? historyDigest(this.readOperations(id)) : null;
   }
 
+  /** Adds facts that are known only once the system runs. */
   addProvenance(id: string, facts: NewTrial['provenance']): void {
     this.#update(id, 'provenance = json_patch(provenance, ?)', [JSON.stringify(facts)]);
   }
@@ -293,6 +264,7 @@ class SqliteStore implements Store {
     this.#update(id, 'report_path = ?', [path]);
   }
 
+  /** Deletes a trial and all its records, and frees their disk space. */
   deleteTrial(id: string): void {
     const number = this.#number(id);
     this.#guard(() =>

@@ -7,23 +7,17 @@ import type { Database } from 'better-sqlite3';
 import type { Operation } from '../operation.ts';
 import type { TrialOutcome } from '../trial-records.ts';
 import { rowOperation } from './batch.ts';
-import type { TrialState } from './stored-trial.ts';
+import type { TrialRow, TrialState } from './stored-trial.ts';
 import { mayBeAlive } from './writer-identity.ts';
 
 /** The summary of a trial that a list shows. */
-export interface TrialLine {
+export interface TrialLine
+  extends Pick<
+    TrialRow,
+    'id' | 'state' | 'outcome' | 'system' | 'world' | 'workload' | 'seed' | 'startedAt' | 'durationNs'
+  > {
   /** The trial's sequence number in the store, used as the pagination cursor. */
   readonly number: number;
-  readonly id: string;
-  readonly state: TrialState;
-  readonly outcome: TrialOutcome | null;
-  readonly system: string | null;
-  readonly world: string | null;
-  readonly workload: string | null;
-  readonly seed: number | null;
-  /** Milliseconds since 1970. */
-  readonly startedAt: number;
-  readonly durationNs: number | null;
   /** Planted bugs of its spec. */
   readonly bugs: readonly string[];
 }

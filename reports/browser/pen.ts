@@ -8,7 +8,7 @@ import type { ViewState } from './view.ts';
 export const FONT = '11.5px ui-sans-serif, system-ui, -apple-system, "Segoe UI", Roboto, "DejaVu Sans", sans-serif';
 export const FONT_BOLD = `600 ${FONT}`;
 
-export interface Pen {
+export interface Pen extends Patterns {
   readonly context: CanvasRenderingContext2D;
   readonly model: Model;
   readonly state: ViewState;
@@ -17,9 +17,6 @@ export interface Pen {
   readonly left: number;
   readonly width: number;
   readonly x: (at: number) => number;
-  readonly infoPattern: CanvasPattern | string;
-  readonly idlePattern: CanvasPattern | string;
-  readonly downPattern: CanvasPattern | string;
 }
 
 export interface Patterns {

@@ -20,7 +20,6 @@ import {
   type SimulatedNode,
   type Surroundings,
 } from './node.ts';
-import type { DiskOptions, ProcessOptions } from './options.ts';
 import { digestOfData, digestOfFrame, digestOfName, EVENT } from './trace.ts';
 
 /** Roles in which a reply from an earlier campaign or term could be mistaken for a current one. */
@@ -31,7 +30,7 @@ const LATE_NS = 1_000_000_000;
 type NodeSubject = Message | OpenRequest | NodeTimer | DiskDone;
 
 export class NodeLifecycle implements Surroundings {
-  private readonly core: Core;
+  readonly core: Core;
   private readonly carrier: Carrier;
   private readonly clients: ClientLines;
   private readonly startDraw: Draw;
@@ -50,22 +49,6 @@ export class NodeLifecycle implements Surroundings {
   }
 
   // ---- Surroundings ----
-
-  get now(): number {
-    return this.core.now;
-  }
-
-  get seed(): number {
-    return this.core.seed;
-  }
-
-  get disk(): DiskOptions {
-    return this.core.disk;
-  }
-
-  get process(): ProcessOptions {
-    return this.core.process;
-  }
 
   scheduleTimer(node: SimulatedNode, at: number, timer: NodeTimer): void {
     this.core.heap.push(at, EVENT.nodeTimer, node.index, timer);
@@ -299,12 +282,8 @@ export class NodeLifecycle implements Surroundings {
 
   private crashesAtEvent(node: SimulatedNode): boolean {
     const which = node.events++;
-    if (node.crashAtEvent === which) node.crashAtEvent = -1;
-    else {
-      const ppm = this.core.process.crashAtEventPpm;
-      if (ppm === 0 || !chance(this.crashDraw(node.index, node.starts, which), ppm) || !this.mayCrash(node))
-        return false;
-    }
+    const ppm = this.core.process.crashAtEventPpm;
+    if (ppm === 0 || !chance(this.crashDraw(node.index, node.starts, which), ppm) || !this.mayCrash(node)) return false;
     this.crash(node, `before event ${which}`);
     return true;
   }

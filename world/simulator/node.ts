@@ -47,8 +47,6 @@ export class SimulatedNode {
   excused: string | null = null;
   /** The node crashes just before the disk operation with this number in its current run. -1 means that no crash is planned. */
   crashAtDiskOperation = -1;
-  /** The node crashes just before the event with this number in its current run. -1 means that no crash is planned. */
-  crashAtEvent = -1;
   /** Events handled in the current life. */
   events = 0;
   crashes = 0;
@@ -95,10 +93,12 @@ export interface OpenRequest<P extends Protocol = Protocol> {
 
 /** The services that the world provides to a running node. */
 export interface Surroundings {
-  readonly now: number;
-  readonly seed: number;
-  readonly disk: DiskOptions;
-  readonly process: ProcessOptions;
+  readonly core: {
+    readonly now: number;
+    readonly seed: number;
+    readonly disk: DiskOptions;
+    readonly process: ProcessOptions;
+  };
   scheduleTimer(node: SimulatedNode, at: number, timer: NodeTimer): void;
   scheduleDisk(node: SimulatedNode, at: number, subject: DiskDone): void;
   send(life: Life, to: NodeId, frame: PeerFrame): void;
@@ -144,18 +144,18 @@ export class Life implements Host {
     this.world = world;
     this.node = node;
     this.number = number;
-    this.crashDraw = draws(world.seed, `simulator.crash ${node.id}`);
-    this.syncDraw = draws(world.seed, `simulator.sync ${node.id}`);
+    this.crashDraw = draws(world.core.seed, `simulator.crash ${node.id}`);
+    this.syncDraw = draws(world.core.seed, `simulator.sync ${node.id}`);
     this.disk = this.openDisk();
   }
 
   now(): number {
-    return this.node.clock.read(this.world.now);
+    return this.node.clock.read(this.world.core.now);
   }
 
   after(delayNs: number, fire: () => void): void {
     if (!this.alive) return;
-    const { now } = this.world;
+    const { now } = this.world.core;
     const { clock } = this.node;
     const timer: NodeTimer = { life: this, fire, position: this.timers.length };
     this.timers.push(timer);
@@ -165,7 +165,7 @@ export class Life implements Host {
   random(purpose: string, which: number): number {
     let draw = this.drawsByPurpose.get(purpose);
     if (draw === undefined) {
-      draw = draws(this.world.seed, `replica.${purpose} ${this.node.id} ${this.number}`);
+      draw = draws(this.world.core.seed, `replica.${purpose} ${this.node.id} ${this.number}`);
       this.drawsByPurpose.set(purpose, draw);
     }
     return draw(which);
@@ -207,7 +207,7 @@ export class Life implements Host {
 
   /** Fires all pending timers after the clock was set. */
   clockSet(): void {
-    for (const timer of this.timers) this.world.scheduleTimer(this.node, this.world.now, timer);
+    for (const timer of this.timers) this.world.scheduleTimer(this.node, this.world.core.now, timer);
   }
 
   /** Removes a timer that is firing; false if it is stale. */
@@ -225,7 +225,7 @@ export class Life implements Host {
   /** A point at which the node may crash in the midst of a handler: everything before it happened, nothing after it. */
   private effect(): void {
     const which = this.effects++;
-    const ppm = this.world.process.crashAtEventPpm;
+    const ppm = this.world.core.process.crashAtEventPpm;
     if (ppm > 0 && chance(this.crashDraw(1, this.number, which), ppm) && this.world.mayCrash(this.node)) {
       this.world.crash(this.node, `before effect ${which} of life ${this.number}`);
       throw new CrashedHere();
@@ -234,7 +234,7 @@ export class Life implements Host {
 
   private beforeDiskOperation(): void {
     const which = this.diskOperations++;
-    const { crashAtDiskPpm, crashInInstallPpm = 0 } = this.world.process;
+    const { crashAtDiskPpm, crashInInstallPpm = 0 } = this.world.core.process;
     const ppm = Math.max(crashAtDiskPpm, which === this.installStep ? crashInInstallPpm : 0);
     const planned = this.node.crashAtDiskOperation === which;
     if (!planned && !(ppm > 0 && chance(this.crashDraw(0, this.number, which), ppm) && this.world.mayCrash(this.node)))
@@ -254,7 +254,7 @@ export class Life implements Host {
   }
 
   private diskTime(): number {
-    const { disk, now } = this.world;
+    const { disk, now } = this.world.core;
     const which = this.syncs++;
     const slow = disk.slowSyncPpm > 0 && chance(this.syncDraw(this.number, which, 1), disk.slowSyncPpm);
     let takes = within(slow ? disk.slowSyncNs : disk.syncNs, this.syncDraw(this.number, which, 0));

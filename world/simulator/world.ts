@@ -262,13 +262,11 @@ export class SimulatedWorld<P extends Protocol = Protocol> implements HostedWorl
   }
 
   /**
-   * Schedules a crash just before the node's k-th disk operation or k-th event. The count starts at the beginning of its current or next
+   * Schedules a crash just before the node's k-th disk operation. The count starts at the beginning of its current or next
    * run. The node restarts automatically after `process.downNs`.
    */
-  crashBefore(id: NodeId, point: { readonly diskOperation: number } | { readonly event: number }): void {
-    const node = this.node(id);
-    if ('event' in point) node.crashAtEvent = point.event;
-    else node.crashAtDiskOperation = point.diskOperation;
+  crashBefore(id: NodeId, point: { readonly diskOperation: number }): void {
+    this.node(id).crashAtDiskOperation = point.diskOperation;
   }
 
   /** A node by its name. Throws RangeError if there is none. */

@@ -4,7 +4,7 @@
  */
 
 import { push } from '../../../history/lists.ts';
-import type { Json, Operation } from '../../../history/operation.ts';
+import { isRecord, type Json, type Operation } from '../../../history/operation.ts';
 import { found } from '../../explain/part.ts';
 import { decimalOf, sumOf } from '../decimals.ts';
 import { ModelError, shortJson, wrongOperation } from '../history-model.ts';
@@ -24,10 +24,7 @@ export const bankModel: WholeModel = {
 };
 
 const isBalances = (result: Json): boolean =>
-  typeof result === 'object' &&
-  result !== null &&
-  !Array.isArray(result) &&
-  Object.values(result).some((balance) => typeof balance === 'number');
+  isRecord(result) && Object.values(result).some((balance) => typeof balance === 'number');
 
 function findInBank(operations: readonly Operation[], options: FindOptions): Findings {
   const reads = operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok');

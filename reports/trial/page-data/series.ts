@@ -1,7 +1,7 @@
 /** Time series for the charts and the map. They count every recorded operation, even those that the page leaves out. */
 
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
-import { countLeading } from '../../../history/lists.ts';
+import { countLeading, push } from '../../../history/lists.ts';
 import { ended, type Operation } from '../../../history/operation.ts';
 import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
 import { numberField } from '../../json-field.ts';
@@ -27,11 +27,15 @@ export interface Recovery {
   readonly recoveredAfterNs: number | null;
 }
 
-export interface Series {
+/** How many operations of each outcome ended in each bin of time. */
+interface Bins {
   readonly binNs: number;
   readonly ok: readonly number[];
   readonly fail: readonly number[];
   readonly info: readonly number[];
+}
+
+export interface Series extends Bins {
   /** Counts the operations that the system answered. This includes compare-and-sets that failed because the value differed. */
   readonly answered: readonly number[];
   /** Latency percentiles per bin, in milliseconds. Null if no ok operation ended in the bin. */
@@ -56,19 +60,15 @@ export function seriesOf(
   events: readonly NodeEvent[],
   durationNs: number,
 ): Series {
-  let end = durationNs;
-  for (const operation of operations) end = Math.max(end, ended(operation));
-  const binNs = Math.max(1, Math.ceil((end + 1) / BINS));
-  const zeros = (): number[] => new Array<number>(BINS).fill(0);
-  const counts = { ok: zeros(), fail: zeros(), info: zeros() };
-  const answered = zeros();
+  const end = endOf(operations, durationNs);
+  const { binNs, ...counts } = binsOf(operations, end, BINS);
+  const answered = new Array<number>(BINS).fill(0);
   const latencies: number[][] = Array.from({ length: BINS }, () => []);
   const all: number[] = [];
   const cells = { ok: new Map<number, Point>(), fail: new Map<number, Point>(), info: new Map<number, Point>() };
   for (const operation of operations) {
     const at = ended(operation);
     const bin = Math.min(BINS - 1, Math.max(0, Math.floor(at / binNs)));
-    counts[operation.outcome][bin] = (counts[operation.outcome][bin] ?? 0) + 1;
     if (operation.outcome === 'ok' || isObservedMismatch(operation)) answered[bin] = (answered[bin] ?? 0) + 1;
     if (operation.completedAt === null) continue;
     // A logarithmic axis cannot show zero.
@@ -111,30 +111,26 @@ export function seriesOf(
 }
 
 /** Counts completed operations in short time bins, so that the page can show activity even where it omits operations. */
-export interface Density {
-  readonly binNs: number;
-  readonly ok: readonly number[];
-  readonly fail: readonly number[];
-  readonly info: readonly number[];
+export interface Density extends Bins {
   /** The largest count in any bin. */
   readonly peak: number;
 }
 
 export function densityOf(operations: readonly Operation[], durationNs: number): Density {
-  let end = durationNs;
-  for (const operation of operations) end = Math.max(end, ended(operation));
-  const binNs = Math.max(1, Math.ceil((end + 1) / DENSITY_BINS));
-  const bins = (): number[] => new Array<number>(DENSITY_BINS).fill(0);
-  const counts = { ok: bins(), fail: bins(), info: bins() };
-  for (const operation of operations) {
-    const bin = Math.max(0, Math.floor(ended(operation) / binNs));
-    const of = counts[operation.outcome];
-    of[bin] = (of[bin] ?? 0) + 1;
-  }
-  let peak = 1;
-  for (let i = 0; i < DENSITY_BINS; i++)
-    peak = Math.max(peak, (counts.ok[i] ?? 0) + (counts.fail[i] ?? 0) + (counts.info[i] ?? 0));
-  return { binNs, ...counts, peak };
+  const bins = binsOf(operations, endOf(operations, durationNs), DENSITY_BINS);
+  const sums = bins.ok.map((ok, i) => ok + (bins.fail[i] ?? 0) + (bins.info[i] ?? 0));
+  return { ...bins, peak: Math.max(1, ...sums) };
+}
+
+const endOf = (operations: readonly Operation[], durationNs: number): number =>
+  operations.reduce((end, operation) => Math.max(end, ended(operation)), durationNs);
+
+function binsOf(operations: readonly Operation[], endNs: number, count: number): Bins {
+  const binNs = Math.max(1, Math.ceil((endNs + 1) / count));
+  const zeros = (): number[] => new Array<number>(count).fill(0);
+  const counts = { ok: zeros(), fail: zeros(), info: zeros() };
+  for (const operation of operations) counts[operation.outcome][Math.max(0, Math.floor(ended(operation) / binNs))]!++;
+  return { binNs, ...counts };
 }
 
 /** Nearest-rank percentile of a sorted, non-empty list. */
@@ -161,11 +157,8 @@ function nodeSeries(events: readonly NodeEvent[]): Pick<Series, 'clocks' | 'comm
   const lag = new Map<string, Point[]>();
   const running = new Map<string, { readonly at: number; readonly offset: number; readonly ratePpm: number }>();
   let highest = 0;
-  const add = (map: Map<string, Point[]>, event: NodeEvent, value: number): void => {
-    const list = map.get(event.node) ?? [];
-    list.push([round(event.at / 1e6, 1), value]);
-    map.set(event.node, list);
-  };
+  const add = (map: Map<string, Point[]>, event: NodeEvent, value: number): void =>
+    push(map, event.node, [round(event.at / 1e6, 1), value]);
   for (const event of [...events].sort((a, b) => a.at - b.at)) {
     const offset = event.kind === 'clock' || event.kind === 'status' ? offsetOf(event) : null;
     if (offset !== null) {
