@@ -37,7 +37,11 @@ describe('a core that starts from an observed state', () => {
       minimal: true,
     });
     expect(violation.longest).toEqual([
-      { ids: [40], state: '85', blocked: [{ id: 41, why: 'read → 80 is not possible when the state is 85' }] },
+      {
+        ids: [40],
+        state: '85',
+        blocked: [{ id: 41, operation: 'read → 80', why: 'read → 80 is not possible when the state is 85' }],
+      },
     ]);
   });
 
