@@ -144,7 +144,9 @@ describe('fault descriptions', () => {
     expect(words('clock', ['n1'], 'clock of n1 +3 s')).toBe('clock fault (clock of n1 +3 s)');
     expect(words('slow-links', ['n1'], 'links of n1: 50 ms')).toBe('slow-links fault (links of n1: 50 ms)');
     const asked = { summary: 'ring n1-n2-n3', drawn: { shape: 'ring' } };
-    expect(faultWords({ ...fault(0, 'partition', ['n2'], 0, 1, '', null), asked })).toBe('partition fault (ring n1-n2-n3)');
+    expect(faultWords({ ...fault(0, 'partition', ['n2'], 0, 1, '', null), asked })).toBe(
+      'partition fault (ring n1-n2-n3)',
+    );
   });
 
   test('include, in a separate sentence, faults active at any point of a long operation', () => {
