@@ -1,6 +1,7 @@
 /** Turns a history into a verdict, by the model and the promise that were asked for. */
 
 import type { Json, Operation } from '../history/operation.ts';
+import { reasoned } from '../history/reasons/reason.ts';
 import { isWeakerPromise, type RegisterPromise } from './expectations.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions, judgingIn } from './judge-options.ts';
 import { judgeLinearizable, NIL_IS_ANY, tellsSomething, toCheck, withReason } from './linearizability.ts';
@@ -21,7 +22,14 @@ export async function judge(operations: readonly Operation[], asked: JudgeOption
   const judging = judgingIn(asked);
   const statistics = { ...countHistory(operations), concurrencyMax: 0, steps: 0, ms: 0 };
   const nothing = { anomalies: [], keys: [], statistics };
-  return { outcome: 'broken', valid: 'unknown', model: judging.model, judging, reasons: [found.message], ...nothing };
+  return {
+    outcome: 'broken',
+    valid: 'unknown',
+    model: judging.model,
+    judging,
+    ...reasoned([found.message]),
+    ...nothing,
+  };
 }
 
 /** Returns an error if the history makes no sense under its model. The error has the index of the operation at fault, if there is one. */

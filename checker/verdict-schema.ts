@@ -120,6 +120,8 @@ const coverageSchema = z.object({
   unsyncedDropped: z.boolean(),
   /** Whether any node sent anything to another. Null if Ordeal cannot see that. */
   peersConnected: z.boolean().nullable(),
+  /** Whether the nodes had nothing to say to each other. Present only if Ordeal carries all their messages. */
+  peersSilent: z.boolean().exactOptional(),
   /** What would have made the trial vacuous, had it not been allowed. */
   allowedGaps: list(z.string()).exactOptional(),
 });

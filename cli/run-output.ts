@@ -10,7 +10,7 @@ import { covered, NO_PEER_CONNECTED, notCovered } from '../reports/trial/coverag
 import { figureRows } from '../reports/trial/figure-words.ts';
 import { levelsOf } from '../reports/trial/sentence/levels.ts';
 import { powerLossNotes } from '../reports/trial/sentence/power-loss.ts';
-import { sentenceBody, verdictSentence } from '../reports/trial/sentence/sentence.ts';
+import { headedVerdict } from '../reports/trial/sentence/sentence.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';
 import { plural } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
@@ -52,10 +52,10 @@ export function printTrial(
   flags: { json?: boolean; store: string; ms: number },
 ): void {
   const result = { ...trial, verdict: data.verdict };
-  const [sentence, powerLoss] = [verdictSentence(data), powerLossNotes(data)];
+  const [{ whole: sentence, body }, powerLoss] = [headedVerdict(data), powerLossNotes(data)];
   if (flags.json)
     printJson({ ...asJson(result, spec, flags.ms, sentence), ...(powerLoss.length > 0 && { powerLoss }) });
-  else print(asText(result, spec, sentence, noteOnErrors(data), powerLoss));
+  else print(asText(result, spec, trial.outcome === 'violation' ? sentence : body, noteOnErrors(data), powerLoss));
   if (trial.stored.reportError !== null) tellUndrawn(trial.stored.id, trial.stored.reportError, flags.store);
 }
 
@@ -88,7 +88,7 @@ function asText(
   const { ok, fail, info, keys, ms } = statistics;
   const on = isolation === undefined ? ` on ${plural(keys, 'key')}` : '';
   const lines = [
-    `${result.verdict.outcome.toUpperCase()}  ${result.verdict.outcome === 'violation' ? sentence : sentenceBody(sentence)}`,
+    `${result.verdict.outcome.toUpperCase()}  ${sentence}`,
     ...(levels === null ? [] : [`  levels  ${levels}`]),
     ...powerLoss.map((line) => `  disk    ${oneLine(line)}`),
     ...figureRows(result.verdict.figures).map(

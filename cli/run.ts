@@ -9,6 +9,7 @@ import { runSeries } from '../series/series.ts';
 import { Tally } from '../series/tally.ts';
 import { SYSTEMS } from '../systems/registry.ts';
 import { InputError } from '../trial/input-error.ts';
+import { whyNoFailFast } from '../trial/live/live-judge.ts';
 import type { ProjectFlags } from '../trial/project/project.ts';
 import { openProject, respelled, useProject } from '../trial/project/project.ts';
 import { loadSpec, loadTrial } from '../trial/project/recorded.ts';
@@ -87,8 +88,8 @@ function choicesText(system?: string): string {
 async function run(typed: RunFlags): Promise<number> {
   const { flags, base } = await startingPoint(typed);
   const spec = specFromFlags(flags, base);
-  if (flags.failFast && spec.world === 'simulator')
-    complain('--fail-fast has no effect in the simulator, where a seed always gives the same whole trial');
+  const withoutEffect = flags.failFast ? whyNoFailFast(spec) : null;
+  if (withoutEffect !== null) complain(withoutEffect);
   if (flags.network === 'namespaces' && !systemOf(spec).usesNetworkMode)
     throw new InputError(`--network namespaces: the system "${spec.system}" has a network of its own`);
   const exitCode = await runInNetwork(flags.network);

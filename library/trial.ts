@@ -8,6 +8,7 @@ import { hasPrivateNetwork } from '../runtime/private-network.ts';
 import { withRunner } from '../series/runner.ts';
 import type { System } from '../systems/define/system.ts';
 import { InputError } from '../trial/input-error.ts';
+import { whyNoFailFast } from '../trial/live/live-judge.ts';
 import type { ProjectFlags } from '../trial/project/project.ts';
 import { specFieldsOf, useProject } from '../trial/project/project.ts';
 import type { TrialResult } from '../trial/run.ts';
@@ -76,6 +77,8 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
     ...(rate !== undefined && { ratePerSecond: rate }),
   });
   requireEquipment(spec);
+  const withoutEffect = failFast ? whyNoFailFast(spec) : null;
+  if (withoutEffect !== null) console.warn(`ordeal: ${withoutEffect}`);
   const store = openStore(directory, 'write');
   try {
     const { stored } = await withRunner({ inProcess: true }, (runner) => runner.record(spec, { store, failFast }));

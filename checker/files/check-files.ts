@@ -16,8 +16,7 @@ import { placeOf, type ReadHistory, readHistory, UnrecognisedError } from '../..
 import { readStandardInput } from '../../history/files/standard-input.ts';
 import { parseColumns } from '../../history/formats/fields.ts';
 import { HistoryError } from '../../history/formats/format.ts';
-import { EXCERPT_NOTE } from '../../history/formats/lone-completions.ts';
-import { missingNote, refuseMissing } from '../../history/formats/missing-columns.ts';
+import { refuseMissing } from '../../history/formats/missing-columns.ts';
 import { timeInFile } from '../../history/notation.ts';
 import { reasoned, reasonsOf } from '../../history/reasons/reason.ts';
 import { verdictOrObjection } from '../judge.ts';
@@ -88,7 +87,7 @@ export async function* checkFiles(
   try {
     if (options.columns !== undefined)
       refuseMissing(parseColumns(options.columns), (field) =>
-        toJoin.every(({ notes }) => notes.includes(missingNote(field))),
+        toJoin.every(({ missingColumns }) => missingColumns?.includes(field)),
       );
     yield await checkHistory(name, others.length === 0 ? first : joinHistories([first, ...others]), options, began);
   } catch (error) {
@@ -126,7 +125,7 @@ export async function checkHistory(
     const error = [file, place ?? [], whole.message].flat().join(': ');
     return { ...unreadable(file, error, performance.now() - started), ops: operations.length, format };
   }
-  const isExcerpt = notes.includes(EXCERPT_NOTE) && options.initial === undefined;
+  const isExcerpt = history.notation?.traits?.excerpt && options.initial === undefined;
   const verdict = isExcerpt && whole.outcome === 'violation' ? await judgeExcerpt(operations, whole, judging) : whole;
   const doubts =
     verdict.outcome === 'violation'

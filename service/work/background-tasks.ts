@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { writeBundle } from '../../history/bundle/bundle.ts';
 import { openStore, type Store } from '../../history/store/store.ts';
 import { type Series, seriesOf } from '../../reports/trial/page-data/series.ts';
+import type { HeadedSentence } from '../../reports/trial/sentence/sentence.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { reportFile } from './report-file.ts';
 import { sentenceOf } from './sentence.ts';
@@ -68,7 +69,7 @@ export function summarise({ store, trial }: { store: string; trial: string }): T
 }
 
 /** Describes a trial's verdict in one sentence. Returns null if there is no verdict yet. */
-export function sayVerdict({ store, trial }: { store: string; trial: string }): string | null {
+export function sayVerdict({ store, trial }: { store: string; trial: string }): HeadedSentence | null {
   return inStore(store, 'read', (opened) => {
     const row = opened.getTrial(trial);
     const many = (asVerdict(row.verdict)?.statistics.operations ?? 0) > OPERATIONS_MAX;

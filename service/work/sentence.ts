@@ -4,7 +4,7 @@ import type { Operation } from '../../history/operation.ts';
 import type { Store } from '../../history/store/store.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
-import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { type HeadedSentence, headedVerdict } from '../../reports/trial/sentence/sentence.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { trialHead } from '../../trial/trial-report.ts';
 
@@ -14,7 +14,7 @@ export function sentenceOf(
   trial: TrialRow,
   operations: readonly Operation[],
   nodeEvents: readonly NodeEvent[],
-): string | null {
+): HeadedSentence | null {
   if (asVerdict(trial.verdict) === null || trial.outcome === null) return null;
-  return verdictSentence({ ...trialHead(store, trial), operations, nodeEvents, messages: [], logs: [], repeat: [] });
+  return headedVerdict({ ...trialHead(store, trial), operations, nodeEvents, messages: [], logs: [], repeat: [] });
 }

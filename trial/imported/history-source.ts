@@ -2,8 +2,10 @@
 
 import { z } from 'zod';
 import { judgingSchema } from '../../checker/verdict-schema.ts';
+import { traitsOfNotes } from '../../history/reasons/stored-sentences.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 
+const trait = z.boolean().exactOptional();
 const historySourceSchema = judgingSchema.extend({
   /** The original file name. */
   history: z.string(),
@@ -14,6 +16,9 @@ const historySourceSchema = judgingSchema.extend({
   notes: z.array(z.string()),
   notation: z
     .object({
+      traits: z
+        .object({ timeless: trait, excerpt: trait, drained: trait, untold: z.string().exactOptional() })
+        .exactOptional(),
       clients: z.record(z.string(), z.string()).exactOptional(),
       anonymous: z.boolean().exactOptional(),
       clock: z
@@ -36,7 +41,12 @@ export type HistorySource = Readonly<z.output<typeof historySourceSchema>>;
 /** Null unless the trial is an imported history. */
 export function historySourceOf({ spec, workload }: Pick<TrialRow, 'spec' | 'workload'>): HistorySource | null {
   if (workload !== null) return null;
-  return historySourceSchema.safeParse(spec).data ?? null;
+  const source = historySourceSchema.safeParse(spec).data;
+  if (source === undefined) return null;
+  return {
+    ...source,
+    notation: { ...source.notation, traits: source.notation?.traits ?? traitsOfNotes(source.notes) },
+  };
 }
 
 export const isImportedHistory = (trial: Pick<TrialRow, 'spec' | 'workload'>): boolean =>

@@ -49,9 +49,9 @@ export async function judgeAsStored(trial: TrialToJudge, operations: Operation[]
   const options = { ...(replaced?.model ? judging : optionsOf({ ...judging, definitions })), ...replaced };
   const source = historySourceOf(trial);
   if (source === null) return judge(operations, options);
-  const { history, format, notes } = source;
+  const { history, format, notes, notation = {} } = source;
   const initialUnknown = FORMATS.find(({ name }) => name === format)?.initialUnknown ?? false;
-  const read = { operations, format, initialUnknown, notes, lineOf: () => null };
+  const read = { operations, format, initialUnknown, notes, notation, lineOf: () => null };
   const { verdict, error } = await checkHistory(history, read, options);
   if (verdict === null) throw new InputError(error ?? `${history}: no verdict`);
   return verdict;
