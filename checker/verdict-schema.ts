@@ -12,6 +12,8 @@ import { KIND_OF } from './explain/kind-of-isolation-anomaly.ts';
 import { type KindName, STORED_NAMES } from './explain/kinds.ts';
 import { type AnomalyName, LEVEL_NAMES } from './isolation/src/index.ts';
 
+export const VIOLATION_KINDS = ['linearizability', 'invariant', 'liveness', 'crash'] as const;
+
 const count = z.int().min(0);
 const json = z.json() as z.ZodType<Json>;
 const list = <T extends z.ZodType>(item: T) => z.array(item) as z.ZodType<readonly z.output<T>[]>;
@@ -38,7 +40,7 @@ export const judgingSchema = z.object({
 const anomalySchema = z
   .object({
     /** What kind of promise was broken. */
-    violation: z.enum(['linearizability', 'invariant', 'liveness', 'crash']),
+    violation: z.enum(VIOLATION_KINDS),
     /** Each has an entry in explain/kinds.ts. */
     shape: z.enum(STORED_NAMES as readonly KindName[]),
     key: z.string().nullable(),

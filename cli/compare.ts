@@ -3,8 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Command } from 'commander';
-import type { Store } from '../history/store/store.ts';
-import { openStore } from '../history/store/store.ts';
+import { openStore, type Store } from '../history/store/store.ts';
 import { type ComparedTrial, comparedTrial } from '../reports/comparison/compared-trial.ts';
 import { renderComparison } from '../reports/comparison/page.ts';
 import { comparisonSentence, systemWords } from '../reports/comparison/sentence.ts';
@@ -17,27 +16,22 @@ import { runSeries } from '../series/series.ts';
 import type { TrialEvent, TrialSummary } from '../series/summary.ts';
 import { Tally } from '../series/tally.ts';
 import { InputError } from '../trial/input-error.ts';
-import type { ProjectFlags } from '../trial/project/project.ts';
-import { specFieldsOf, useProjectFor } from '../trial/project/project.ts';
+import { type ProjectFlags, specFieldsOf, useProjectFor } from '../trial/project/project.ts';
 import { systemOf, workloadOf } from '../trial/spec/definitions.ts';
 import { flagsOf } from '../trial/spec/fields.ts';
 import { requireEquipment } from '../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { freshSeed } from '../trial/spec/spec.ts';
 import { trialData } from '../trial/trial-report.ts';
-import { DEFAULT_STORE, storeWords } from './flags.ts';
+import { type OutputFlags, storeWords, withOutputFlags } from './flags.ts';
 import { interruptible } from './interruptible.ts';
 import { runInNetwork } from './network.ts';
-import { complain, print, printJson, say } from './print.ts';
+import { complain, print, printJson, say, tableLines } from './print.ts';
 import { progressLine } from './progress.ts';
 import { configOption } from './project-flags.ts';
 import { givenFields, withFields } from './spec-flags.ts';
 
-interface CompareFlags extends ProjectFlags {
-  readonly store: string;
-  readonly json?: boolean;
-  readonly quiet?: boolean;
-}
+type CompareFlags = ProjectFlags & OutputFlags;
 
 const TIME_MS = 12_000;
 
@@ -51,7 +45,7 @@ Name each system as for ordeal run --system, with any --set options after a colo
 all trials: violation (1), then broken (4), unknown (2), vacuous (3), pass (0).`;
 
 export function compareCommand(finished: (exitCode: number) => void): Command {
-  const command = new Command('compare')
+  const command = withOutputFlags(new Command('compare'))
     .description('run the same trial on several systems or settings, and show side by side what each lost')
     .argument('<system...>', 'at least two: raft, etcd, redis:wait=1, ./store.js')
     .addOption(configOption());
@@ -66,9 +60,6 @@ export function compareCommand(finished: (exitCode: number) => void): Command {
     ratePerSecond: true,
     seed: true,
   })
-    .option('--store <dir>', 'directory of the store and its reports', DEFAULT_STORE)
-    .option('--json', 'print one JSON object instead of text')
-    .option('--quiet', 'no progress on standard error')
     .addHelpText('after', EXAMPLES)
     .action(async (systems: readonly string[], flags: CompareFlags) => finished(await compare(systems, flags)));
 }
@@ -152,16 +143,9 @@ function asText(trials: readonly ComparedTrial[], page: string): string {
       outcome,
     ]),
   ];
-  const widths = rows[0]?.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0))) ?? [];
-  const table = rows.map((row) =>
-    row
-      .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-      .join('  ')
-      .trimEnd(),
-  );
   const unproved = trials.filter(({ outcome }) => outcome !== 'pass' && outcome !== 'violation');
   const reasons = unproved.map(({ system, sentence }) => `  ${systemWords(system)}: ${sentence}\n`);
-  return `${comparisonSentence(trials)}\n\n${table.map((line) => `  ${line}\n`).join('')}${reasons.join('')}\n  page  ${page}\n`;
+  return `${comparisonSentence(trials)}\n\n${tableLines(rows).join('\n')}\n${reasons.join('')}\n  page  ${page}\n`;
 }
 
 function asJson(trials: readonly ComparedTrial[], page: string, seed: number, workload: string): object {

@@ -1,6 +1,6 @@
 /** Parses flag values. Each error says what was given and what was expected. */
 
-import { InvalidArgumentError } from 'commander';
+import { type Command, InvalidArgumentError } from 'commander';
 import { parseColumns } from '../history/formats/fields.ts';
 import type { Json } from '../history/operation.ts';
 import { givenJson } from '../trial/imported/given-json.ts';
@@ -52,4 +52,18 @@ export const DEFAULT_STORE = 'ordeal-data';
 /** Returns the --store arguments to add to a suggested command. The default store needs none. */
 export function storeWords(directory: string): readonly string[] {
   return directory === DEFAULT_STORE ? [] : ['--store', directory];
+}
+
+export interface OutputFlags {
+  readonly store: string;
+  readonly json?: boolean;
+  readonly quiet?: boolean;
+}
+
+/** For commands that run trials. `json` says what `--json` prints. */
+export function withOutputFlags(command: Command, json = 'one JSON object'): Command {
+  return command
+    .option('--store <dir>', 'directory of the store and its reports', DEFAULT_STORE)
+    .option('--json', `print ${json} instead of text`)
+    .option('--quiet', 'no progress on standard error');
 }

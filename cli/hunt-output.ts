@@ -3,8 +3,7 @@
 import { plural, shortened } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
-import type { Hunt, HuntLimits } from '../series/hunt/hunt.ts';
-import { huntCommandOf } from '../series/hunt/hunt.ts';
+import { type Hunt, type HuntLimits, huntCommandOf } from '../series/hunt/hunt.ts';
 import type { KeptFind, SmallTrial } from '../series/hunt/keep-finds.ts';
 import type { ProcessPlan } from '../series/hunt/processes/plan.ts';
 import type { KeptTrial } from '../series/keep.ts';
@@ -14,10 +13,10 @@ import type { Effort, Tally } from '../series/tally.ts';
 import type { ProjectFlags } from '../trial/project/project.ts';
 import { offersOf, plantedBugs } from '../trial/spec/choices.ts';
 import { describeOracle } from '../trial/verdict/oracle.ts';
-import { storeWords } from './flags.ts';
+import { type OutputFlags, storeWords } from './flags.ts';
 import { validityOf } from './run-output.ts';
 
-export interface HuntFlags extends ProjectFlags {
+export interface HuntFlags extends ProjectFlags, OutputFlags {
   readonly queue?: string;
   readonly seeds?: number;
   readonly budget?: number;
@@ -29,9 +28,6 @@ export interface HuntFlags extends ProjectFlags {
   /** False with --no-shrink. */
   readonly shrink: boolean;
   readonly threads?: number;
-  readonly store: string;
-  readonly json?: boolean;
-  readonly quiet?: boolean;
 }
 
 export interface HuntResult {

@@ -6,10 +6,8 @@ import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
 import { openStore } from '../history/store/store.ts';
 import { StoreError } from '../history/store/store-error.ts';
 import { SEED_MAX } from '../seed/draw.ts';
-import type { Hunt } from '../series/hunt/hunt.ts';
-import { askedOf, localHunters, runHunt, specOfSeed } from '../series/hunt/hunt.ts';
-import type { KeepOptions } from '../series/hunt/keep-finds.ts';
-import { type KeptFind, keepFinds, NotRepeatable } from '../series/hunt/keep-finds.ts';
+import { askedOf, type Hunt, localHunters, runHunt, specOfSeed } from '../series/hunt/hunt.ts';
+import { type KeepOptions, type KeptFind, keepFinds, NotRepeatable } from '../series/hunt/keep-finds.ts';
 import { planHunt, usualWorld } from '../series/hunt/processes/plan.ts';
 import type { Hunted } from '../series/hunt/scenario-spec.ts';
 import type { Runner } from '../series/runner.ts';
@@ -22,8 +20,7 @@ import { durationFlag, integerFlag } from '../trial/spec/flag-values.ts';
 import { possibleFaults } from '../trial/spec/possible-faults.ts';
 import { parseSpec } from '../trial/spec/spec.ts';
 import { unwritable } from '../trial/write-file.ts';
-import { DEFAULT_STORE, threadsFlag } from './flags.ts';
-import type { HuntResult } from './hunt-output.ts';
+import { threadsFlag, withOutputFlags } from './flags.ts';
 import {
   asJson,
   asRow,
@@ -32,6 +29,7 @@ import {
   describeProgress,
   describeRest,
   type HuntFlags,
+  type HuntResult,
   summaryOfAll,
 } from './hunt-output.ts';
 import { interruptible } from './interruptible.ts';
@@ -65,7 +63,7 @@ a fault has no effect; that is normal. The hunt is "vacuous" unless each fault t
 seed that passed.`;
 
 export function huntCommand(finished: (exitCode: number) => void): Command {
-  const command = new Command('hunt')
+  const command = withOutputFlags(new Command('hunt'), 'one JSON object for each hunt')
     .description('run many short, varied trials side by side, and stop at the first violation')
     .option('--seeds <n>', 'how many seeds to try', integerFlag)
     .option('--budget <duration>', 'how long to hunt (default, without --seeds: 60s)', durationFlag)
@@ -93,9 +91,6 @@ export function huntCommand(finished: (exitCode: number) => void): Command {
     .option('--no-shrink', 'keep only the trial that was found; do not look for a smaller one that fails the same way')
     .option('--threads <n>', 'the most trials to run at once (default: all that the machine carries)', threadsFlag)
     .option('--queue <url>', 'hand the trials to `ordeal worker` on other machines, through this Redis server')
-    .option('--store <dir>', 'directory for the trials that show a violation', DEFAULT_STORE)
-    .option('--json', 'print one JSON object for each hunt')
-    .option('--quiet', 'no progress on standard error')
     .addHelpText('after', EXAMPLES)
     .action(async (flags: HuntFlags) => finished(await huntAll(flags)));
 }

@@ -1,6 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import type { RunnerOptions } from '../series/runner.ts';
-import { type Runner, withRunner } from '../series/runner.ts';
+import { type Runner, type RunnerOptions, withRunner } from '../series/runner.ts';
 import { onEnding } from './ending.ts';
 
 /** Lends a runner, and a signal that is aborted by a request to shut down. */

@@ -9,23 +9,19 @@ import { countOf, levelWords, phenomenaOf, type SurveyedSystem } from '../report
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { levelSpecs, surveySystem } from '../series/compare/isolation-survey.ts';
 import { InputError } from '../trial/input-error.ts';
-import type { ProjectFlags } from '../trial/project/project.ts';
-import { specFieldsOf, useProjectFor } from '../trial/project/project.ts';
+import { type ProjectFlags, specFieldsOf, useProjectFor } from '../trial/project/project.ts';
 import { flagsOf } from '../trial/spec/fields.ts';
 import { writeWhole } from '../trial/write-file.ts';
-import { DEFAULT_STORE, positiveFlag } from './flags.ts';
+import { type OutputFlags, positiveFlag, withOutputFlags } from './flags.ts';
 import { interruptible } from './interruptible.ts';
 import { runInNetwork } from './network.ts';
-import { print, printJson, say } from './print.ts';
+import { print, printJson, say, tableLines } from './print.ts';
 import { configOption } from './project-flags.ts';
 import { givenFields, withFields } from './spec-flags.ts';
 
-interface IsolationFlags extends ProjectFlags {
+interface IsolationFlags extends ProjectFlags, OutputFlags {
   readonly trials: number;
   readonly out: string;
-  readonly store: string;
-  readonly json?: boolean;
-  readonly quiet?: boolean;
 }
 
 const DEFAULT_OUT = 'ordeal-isolation';
@@ -37,7 +33,7 @@ Examples:
 Each level is checked against the guarantee that its name implies. The exit code is 1 if any level is weaker.`;
 
 export function isolationCommand(finished: (exitCode: number) => void): Command {
-  const command = new Command('isolation')
+  const command = withOutputFlags(new Command('isolation'), 'one JSON object per system')
     .description('show which anomalies each isolation level of a database allows, in a table and on a page')
     .argument('[system...]', 'postgres, mariadb, or files of your own (default: the one in ordeal.yaml)')
     .addOption(configOption());
@@ -48,9 +44,6 @@ export function isolationCommand(finished: (exitCode: number) => void): Command 
   })
     .option('--trials <n>', 'trials per level', positiveFlag, 1)
     .option('--out <dir>', 'directory of the page and its reports', DEFAULT_OUT)
-    .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
-    .option('--json', 'print one JSON object per system')
-    .option('--quiet', 'no progress on standard error')
     .addHelpText('after', EXAMPLES)
     .action(async (names: string[], flags: IsolationFlags) => finished(await compare(names, flags)));
 }
@@ -97,17 +90,11 @@ function asTable(system: SurveyedSystem, systems: readonly SurveyedSystem[]): st
     level.transactions === 0 ? 'not tested' : levelWords(level.held),
     ...phenomena.map((phenomenon) => String(countOf(level, phenomenon) || '–')),
   ]);
-  const widths = head.map((title, column) => Math.max(title.length, ...rows.map((row) => row[column]?.length ?? 0)));
-  const lines = [head, ...rows].map((row) =>
-    row
-      .map((text, column) => (column < 2 ? text.padEnd(widths[column] ?? 0) : text.padStart(widths[column] ?? 0)))
-      .join('  '),
-  );
   const notes = system.levels.flatMap(({ name, outcome, promised, reasons }) => [
     ...(outcome === 'violation'
       ? [`${levelWords(name ?? 'it')} is weaker than ${levelWords(promised)}, which its name implies`]
       : []),
     ...reasons.map((reason) => `${levelWords(name ?? 'it')}: ${reason}`),
   ]);
-  return `${[system.title, ...[...lines, ...notes].map((line) => `  ${line}`)].join('\n')}\n`;
+  return `${[system.title, ...tableLines([head, ...rows], 2), ...notes.map((line) => `  ${line}`)].join('\n')}\n`;
 }

@@ -10,8 +10,8 @@ import { integerFlag, listFlag, numberFlag } from '../trial/spec/flag-values.ts'
 import { MAELSTROM_WORKLOADS, type MaelstromTest, maelstromSpec } from '../trial/spec/maelstrom-test.ts';
 import { freshSeed } from '../trial/spec/spec.ts';
 import { nameInProject } from '../trial/spec/user-files.ts';
-import { DEFAULT_STORE, positiveFlag } from './flags.ts';
-import { type OutputFlags, runAndPrint } from './run.ts';
+import { type OutputFlags, positiveFlag, withOutputFlags } from './flags.ts';
+import { runAndPrint } from './run.ts';
 
 interface TestFlags extends MaelstromTest, OutputFlags {
   readonly bin: string;
@@ -29,7 +29,7 @@ Examples:
 export function maelstromCommand(finished: (exitCode: number) => void): Command {
   const choice = (flags: string, text: string, names: readonly string[], usual: string): Option =>
     new Option(flags, text).choices(names).default(usual);
-  const test = new Command('test')
+  const test = withOutputFlags(new Command('test'), 'one JSON object per trial')
     .description("run a trial from Maelstrom's command line, with its workloads and defaults")
     .argument('[arguments...]', 'passed to each node; put -- before them')
     .requiredOption('--bin <file>', 'the program of a node')
@@ -55,9 +55,6 @@ export function maelstromCommand(finished: (exitCode: number) => void): Command 
     .option('--log-net-send', 'print each message as it is sent')
     .option('--log-net-recv', 'print each message as it is received')
     .option('--seed <n>', 'random seed of the first trial (default: a new one, which is printed)', integerFlag)
-    .option('--store <dir>', 'directory of the store and its reports', DEFAULT_STORE)
-    .option('--json', 'print one JSON object per trial instead of text')
-    .option('--quiet', 'no progress on standard error')
     .addHelpText('after', EXAMPLES)
     .action(async (words: string[], flags: TestFlags) => finished(await runTests(words, flags)));
   return new Command('maelstrom')

@@ -20,3 +20,12 @@ export function say(text: string): void {
 export function complain(message: string): void {
   process.stderr.write(`ordeal: ${oneLine(message)}\n`);
 }
+
+/** Aligns rows as indented lines. The columns from `rightFrom` on are flush right. */
+export function tableLines(rows: readonly (readonly string[])[], rightFrom = Number.POSITIVE_INFINITY): string[] {
+  const aligned = (text: string, column: number): string => {
+    const width = Math.max(...rows.map((row) => row[column]?.length ?? 0));
+    return column < rightFrom ? text.padEnd(width) : text.padStart(width);
+  };
+  return rows.map((row) => `  ${row.map(aligned).join('  ').trimEnd()}`);
+}

@@ -20,7 +20,7 @@ import { storedSpec, storedVerdict } from '../trial/stored.ts';
 import { writeReport } from '../trial/trial-report.ts';
 import { describeOracle, type Oracle, oracleOf, sameOracle } from '../trial/verdict/oracle.ts';
 import { differingOperation, rejudge } from '../trial/verdict/rejudge.ts';
-import { DEFAULT_STORE, threadsFlag } from './flags.ts';
+import { type OutputFlags, threadsFlag, withOutputFlags } from './flags.ts';
 import { interruptible } from './interruptible.ts';
 import { expectOption, judgingFor } from './judge-flags.ts';
 import { runInNetwork } from './network.ts';
@@ -29,13 +29,10 @@ import { withRerunFlags } from './project-flags.ts';
 import { asJson, asText, NO_FAILURE } from './repro-output.ts';
 import { openStoreFor, trialIn } from './store-for.ts';
 
-interface ReproFlags extends ProjectFlags {
+interface ReproFlags extends ProjectFlags, OutputFlags {
   readonly tries?: number;
   readonly threads?: number;
   readonly without?: string[];
-  readonly store: string;
-  readonly json?: boolean;
-  readonly quiet?: boolean;
 }
 
 const EXAMPLES = `
@@ -53,7 +50,7 @@ has changed, or a simulated trial did not repeat with the same code. Runs that p
 same number; if too few remain, it is 3.`;
 
 export function reproCommand(finished: (exitCode: number) => void): Command {
-  return withRerunFlags(new Command('repro'))
+  return withRerunFlags(withOutputFlags(new Command('repro')))
     .description(
       'judge a recorded trial again, then run it again: exactly in the simulator, several times on processes',
     )
@@ -70,9 +67,6 @@ export function reproCommand(finished: (exitCode: number) => void): Command {
     )
     .option('--threads <n>', 'the most runs at once (default: 1)', threadsFlag)
     .addOption(expectOption())
-    .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
-    .option('--json', 'print one JSON object')
-    .option('--quiet', 'no progress on standard error')
     .addHelpText('after', EXAMPLES)
     .action(async (reference: string, flags: ReproFlags) => finished(await reproAll(reference, flags)));
 }

@@ -2,26 +2,23 @@
 
 import { readFileSync } from 'node:fs';
 import { Command } from 'commander';
-import type { Store } from '../history/store/store.ts';
-import { openStore } from '../history/store/store.ts';
+import { openStore, type Store } from '../history/store/store.ts';
 import type { Runner } from '../series/runner.ts';
 import { runSeries } from '../series/series.ts';
 import { Tally } from '../series/tally.ts';
 import { SYSTEMS } from '../systems/registry.ts';
 import { InputError } from '../trial/input-error.ts';
 import { whyNoFailFast } from '../trial/live/live-judge.ts';
-import type { ProjectFlags } from '../trial/project/project.ts';
-import { openProject, respelled, useProject } from '../trial/project/project.ts';
+import { openProject, type ProjectFlags, respelled, useProject } from '../trial/project/project.ts';
 import { loadSpec, loadTrial } from '../trial/project/recorded.ts';
 import { type Choice, systemChoices, trialChoices } from '../trial/spec/choices.ts';
 import { systemOf } from '../trial/spec/definitions.ts';
-import type { FieldName } from '../trial/spec/fields.ts';
-import { FIELD_NAMES, flagOf } from '../trial/spec/fields.ts';
+import { FIELD_NAMES, type FieldName, flagOf } from '../trial/spec/fields.ts';
 import { requireEquipment } from '../trial/spec/possible-faults.ts';
 import type { CompleteSpec, SpecInput } from '../trial/spec/schema.ts';
 import { freshSeed, parseSpec } from '../trial/spec/spec.ts';
 import { trialData } from '../trial/trial-report.ts';
-import { DEFAULT_STORE } from './flags.ts';
+import { type OutputFlags, withOutputFlags } from './flags.ts';
 import { interruptible } from './interruptible.ts';
 import { runInNetwork } from './network.ts';
 import { complain, say } from './print.ts';
@@ -30,14 +27,11 @@ import { configOption } from './project-flags.ts';
 import { announce, earlyWarning, printTrial } from './run-output.ts';
 import { givenFields, networkOption, withFields } from './spec-flags.ts';
 
-interface RunFlags extends ProjectFlags {
+interface RunFlags extends ProjectFlags, OutputFlags {
   readonly faults?: string[];
   readonly failFast?: boolean;
   readonly spec?: string;
   readonly specOf?: string;
-  readonly store: string;
-  readonly json?: boolean;
-  readonly quiet?: boolean;
 }
 
 const EXAMPLES = `
@@ -53,7 +47,7 @@ Faults are generated from the seed, so the same seed gives the same schedule. Wi
 trial cannot pass: it is "vacuous" (inconclusive, exit code 3).`;
 
 export function runCommand(finished: (exitCode: number) => void): Command {
-  const command = new Command('run')
+  const command = withOutputFlags(new Command('run'))
     .description('run one trial: start a cluster, run clients, inject faults, check the history, write a report')
     .addOption(configOption());
   return withFields(command, Object.fromEntries(FIELD_NAMES.map((name) => [name, true])))
@@ -66,9 +60,6 @@ export function runCommand(finished: (exitCode: number) => void): Command {
     .option('--fail-fast', 'end a trial on processes at its first violation')
     .option('--spec <file>', 'a spec as JSON; flags override its fields')
     .option('--spec-of <trial>', 'the spec of an earlier trial ("latest", or part of its name); flags override')
-    .option('--store <dir>', 'directory of the store and its reports', DEFAULT_STORE)
-    .option('--json', 'print one JSON object instead of text')
-    .option('--quiet', 'no progress on standard error')
     .addHelpText('after', ({ command }) => `${choicesText(command.opts<RunFlags>().system)}${EXAMPLES}`)
     .action(async (flags: RunFlags) => finished(await run(flags)));
 }
@@ -97,10 +88,10 @@ async function run(typed: RunFlags): Promise<number> {
   return runAndPrint([spec], flags);
 }
 
-export type OutputFlags = Pick<RunFlags, 'store' | 'json' | 'quiet' | 'failFast' | 'faults'>;
+type TrialFlags = OutputFlags & Pick<RunFlags, 'failFast' | 'faults'>;
 
 /** Runs trials with a progress line and prints their verdicts, until one does not pass. Returns the exit code. */
-export function runAndPrint(specs: readonly CompleteSpec[], flags: OutputFlags): Promise<number> {
+export function runAndPrint(specs: readonly CompleteSpec[], flags: TrialFlags): Promise<number> {
   for (const spec of specs) requireEquipment(spec);
   const store = openStore(flags.store, 'write');
   return interruptible({ inProcess: true }, async (runner, signal) => {
@@ -115,7 +106,7 @@ export function runAndPrint(specs: readonly CompleteSpec[], flags: OutputFlags):
 
 async function runOne(
   spec: CompleteSpec,
-  flags: OutputFlags,
+  flags: TrialFlags,
   runner: Runner,
   options: { store: Store; signal: AbortSignal },
 ) {

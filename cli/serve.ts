@@ -3,8 +3,8 @@
 import { Command, InvalidArgumentError } from 'commander';
 import type { Offer } from '../service/offers.ts';
 import { DEFAULT_SERVICE_LIMITS } from '../service/options.ts';
+import { DEFAULT_SYSTEM } from '../systems/registry.ts';
 import { loadTarget, openProject, respelled, specFieldsOf, targetIn, targetsOf } from '../trial/project/project.ts';
-import { DEFAULT_SYSTEM } from '../trial/spec/choices.ts';
 import { integerFlag, listFlag } from '../trial/spec/flag-values.ts';
 import { withFile } from '../trial/spec/user-files.ts';
 import { onEnding } from './ending.ts';

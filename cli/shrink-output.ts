@@ -13,16 +13,13 @@ import type { Effort } from '../series/tally.ts';
 import type { WorldKind } from '../systems/running-system.ts';
 import type { ProjectFlags } from '../trial/project/project.ts';
 import { describeOracle, type Oracle } from '../trial/verdict/oracle.ts';
-import { storeWords } from './flags.ts';
+import { type OutputFlags, storeWords } from './flags.ts';
 
-export interface ShrinkFlags extends ProjectFlags {
+export interface ShrinkFlags extends ProjectFlags, OutputFlags {
   readonly threads?: number;
   readonly budget?: number;
   readonly world?: WorldKind;
   readonly out?: string;
-  readonly store: string;
-  readonly json?: boolean;
-  readonly quiet?: boolean;
 }
 
 export interface Small {

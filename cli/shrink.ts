@@ -24,7 +24,7 @@ import { durationFlag } from '../trial/spec/flag-values.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { storedSpec, storedVerdict } from '../trial/stored.ts';
 import { describeOracle, type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
-import { DEFAULT_STORE, threadsFlag } from './flags.ts';
+import { threadsFlag, withOutputFlags } from './flags.ts';
 import { interruptible } from './interruptible.ts';
 import { expectOption, judgingFor } from './judge-flags.ts';
 import { runInNetwork } from './network.ts';
@@ -61,7 +61,7 @@ Examples:
   ordeal shrink history.edn --out core.ndjson`;
 
 export function shrinkCommand(finished: (exitCode: number) => void): Command {
-  return withRerunFlags(new Command('shrink'))
+  return withRerunFlags(withOutputFlags(new Command('shrink')))
     .description('make a failing trial smaller: fewer faults, clients and operations that fail in the same way')
     .argument('<trial>', 'name of a trial, "latest", a bundle, a spec file, or a history file')
     .option('--budget <duration>', 'time limit for each step (default: 60s; 5m for reruns on processes)', durationFlag)
@@ -69,9 +69,6 @@ export function shrinkCommand(finished: (exitCode: number) => void): Command {
     .option('--threads <n>', 'the most reruns at once (default: all that the machine carries)', threadsFlag)
     .option('--out <file>', 'output file for a shrunk history (default: the input name plus .core.ndjson)')
     .addOption(expectOption())
-    .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
-    .option('--json', 'print one JSON object')
-    .option('--quiet', 'no progress on standard error')
     .addHelpText('after', EXAMPLES)
     .action(async (reference: string, flags: ShrinkFlags) => finished(await shrink(reference, flags)));
 }

@@ -1,10 +1,8 @@
 /** Declares the flags of a spec's fields for a command, and reads them back. */
 
 import { type Command, Option } from 'commander';
-import type { Target } from '../trial/project/project.ts';
-import { specFieldsOf, withoutUndefined } from '../trial/project/project.ts';
-import type { Field, FieldName, Fields } from '../trial/spec/fields.ts';
-import { FIELD_NAMES, FIELDS } from '../trial/spec/fields.ts';
+import { specFieldsOf, type Target, withoutUndefined } from '../trial/project/project.ts';
+import { FIELD_NAMES, FIELDS, type Field, type FieldName, type Fields } from '../trial/spec/fields.ts';
 
 /** `true` takes a field's usual help. */
 export function withFields(command: Command, fields: { readonly [name in FieldName]?: true | string }): Command {

@@ -8,8 +8,7 @@
  */
 
 import type { NodeId, World } from '../world/world.ts';
-import type { Sight } from './targets.ts';
-import { votersNow } from './targets.ts';
+import { type Sight, votersNow } from './targets.ts';
 
 export class LostNodes {
   /** Every node lost so far. */

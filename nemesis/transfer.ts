@@ -1,8 +1,7 @@
 /** Transfer: the leader is asked to hand over to another node, as an operator does before maintenance. */
 
 import { z } from 'zod';
-import type { Draw } from '../seed/draw.ts';
-import { shuffled } from '../seed/draw.ts';
+import { type Draw, shuffled } from '../seed/draw.ts';
 import { askNode } from './admin.ts';
 import type { Fault } from './fault.ts';
 import { currentLeader, currentMembers } from './targets.ts';

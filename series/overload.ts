@@ -7,8 +7,7 @@ import { because, reasoned } from '../history/reasons/reason.ts';
 import type { Store } from '../history/store/store.ts';
 import { storedVerdict } from '../trial/stored.ts';
 import { writeReport } from '../trial/trial-report.ts';
-import type { TrialSummary } from './summary.ts';
-import { withoutVerdict } from './summary.ts';
+import { type TrialSummary, withoutVerdict } from './summary.ts';
 
 /** Whether the trial must run again before its outcome counts. `hadCompany`: other trials ran beside it. */
 export function isDoubtful(

@@ -1,16 +1,14 @@
 /** What a series needs to know of one trial. It is plain data, because it comes from a thread, a process or another machine. */
 
 import type { Anomaly, Verdict } from '../checker/verdict.ts';
-import type { Reason } from '../history/reasons/reason.ts';
-import { hasReason, reasonsOf } from '../history/reasons/reason.ts';
+import { hasReason, type Reason, reasonsOf } from '../history/reasons/reason.ts';
 import type { FaultRecord, TrialOutcome } from '../history/trial-records.ts';
 import { oneLine } from '../runtime/visible.ts';
 import type { DriveResult, Progress } from '../trial/phases/driver.ts';
 import type { TrialResult } from '../trial/run.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { isMissedDeadline } from '../trial/verdict/missed-deadline.ts';
-import type { Oracle } from '../trial/verdict/oracle.ts';
-import { oracleOf } from '../trial/verdict/oracle.ts';
+import { type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
 
 export interface TrialSummary {
   readonly seed: number;

@@ -3,8 +3,7 @@
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
 import { DEFAULT_FAULTS } from '../trial/spec/schema.ts';
-import type { Oracle } from '../trial/verdict/oracle.ts';
-import { sameOracle } from '../trial/verdict/oracle.ts';
+import { type Oracle, sameOracle } from '../trial/verdict/oracle.ts';
 import type { TrialSummary } from './summary.ts';
 
 export interface TallyOptions {

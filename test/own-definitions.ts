@@ -1,8 +1,7 @@
 /** Collects the systems, workloads and files of one test file, and parses specs that name them. */
 
 import type { System } from '../systems/define/system.ts';
-import type { FileRole, GivenFile } from '../trial/spec/definitions.ts';
-import { BUILT_IN, withSystem, withWorkload } from '../trial/spec/definitions.ts';
+import { BUILT_IN, type FileRole, type GivenFile, withSystem, withWorkload } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { parseSpec } from '../trial/spec/spec.ts';
 import { withFile } from '../trial/spec/user-files.ts';

@@ -2,12 +2,10 @@
 
 import type { Invocation, Json, Operation } from '../../history/operation.ts';
 import type { Model as CheckedModel } from '../porcupine-ts/src/model.ts';
-import type { HistoryModel } from './history-model.ts';
-import { ModelError, perKey } from './history-model.ts';
+import { type HistoryModel, ModelError, perKey } from './history-model.ts';
 import { isObservedMismatch } from './mismatch.ts';
 import type { Judge, Model, OwnModel } from './own-model.ts';
-import type { WholeModel } from './whole/whole-model.ts';
-import { verdictOfFindings } from './whole/whole-model.ts';
+import { verdictOfFindings, type WholeModel } from './whole/whole-model.ts';
 
 export function adapted({ name, own }: OwnModel, operations: readonly Operation[]): HistoryModel | WholeModel {
   return typeof own === 'function' ? ofJudge(name, own) : ofModel(name, own, operations);

@@ -12,10 +12,8 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { definitionsOf } from '../../trial/spec/user-files.ts';
 import { startSystem } from '../../trial/start-system.ts';
 import { TrialRun } from '../../trial/trial-run.ts';
-import type { TrialEvent, TrialSummary } from '../summary.ts';
-import { withoutVerdict } from '../summary.ts';
-import type { RunSettings } from './stored-run.ts';
-import { runStored } from './stored-run.ts';
+import { type TrialEvent, type TrialSummary, withoutVerdict } from '../summary.ts';
+import { type RunSettings, runStored } from './stored-run.ts';
 
 export interface ChildTask {
   readonly spec: CompleteSpec;

@@ -15,8 +15,7 @@ import { InputError } from '../../trial/input-error.ts';
 import { projectRoot } from '../../trial/project/root.ts';
 import { filesOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import type { TrialEvent, TrialSummary } from '../summary.ts';
-import { withoutVerdict } from '../summary.ts';
+import { type TrialEvent, type TrialSummary, withoutVerdict } from '../summary.ts';
 import type { ChildResult, ChildTask } from './child-main.ts';
 import type { RunSettings } from './stored-run.ts';
 

@@ -1,10 +1,8 @@
 /** Runs one trial in this process and records it in a store. */
 
-import type { RunOptions } from '../../trial/run.ts';
-import { runTrial } from '../../trial/run.ts';
+import { type RunOptions, runTrial } from '../../trial/run.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import type { StoredTrial, TrialEvent, TrialSummary } from '../summary.ts';
-import { summaryOf } from '../summary.ts';
+import { type StoredTrial, summaryOf, type TrialEvent, type TrialSummary } from '../summary.ts';
 
 export interface RunSettings extends Pick<RunOptions, 'origin' | 'report'> {
   readonly failFast?: boolean | undefined;

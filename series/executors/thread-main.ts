@@ -4,8 +4,7 @@ import { simulateTrial } from '../../trial/simulate.ts';
 import type { Definitions, GivenFile } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { definitionsOf } from '../../trial/spec/user-files.ts';
-import type { TrialSummary } from '../summary.ts';
-import { summaryOf } from '../summary.ts';
+import { summaryOf, type TrialSummary } from '../summary.ts';
 
 export interface ThreadTask {
   /** As JSON, which is quicker to send than the object. */

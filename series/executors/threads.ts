@@ -5,8 +5,7 @@ import { because, reasonFor } from '../../history/reasons/reason.ts';
 import { compiled } from '../../runtime/compiled.ts';
 import { filesOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import type { TrialSummary } from '../summary.ts';
-import { withoutVerdict } from '../summary.ts';
+import { type TrialSummary, withoutVerdict } from '../summary.ts';
 import type { ThreadTask } from './thread-main.ts';
 
 /** A runaway thread fails instead of exhausting the machine. The young generation holds several trials, so it is collected less often. */

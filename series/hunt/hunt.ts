@@ -5,19 +5,16 @@ import { ordealCommand } from '../../runtime/shell-word.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
-import type { Fields } from '../../trial/spec/fields.ts';
-import { flagsOf } from '../../trial/spec/fields.ts';
+import { type Fields, flagsOf } from '../../trial/spec/fields.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { sameOracle } from '../../trial/verdict/oracle.ts';
 import type { Runner } from '../runner.ts';
-import type { Executor, SeriesOptions } from '../series.ts';
-import { runSeries } from '../series.ts';
+import { type Executor, runSeries, type SeriesOptions } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
 import type { ProcessPlan } from './processes/plan.ts';
 import { processSpec } from './processes/scenario.ts';
-import type { Hunted, ScenarioOptions } from './scenario-spec.ts';
-import { scenarioSpec } from './scenario-spec.ts';
+import { type Hunted, type ScenarioOptions, scenarioSpec } from './scenario-spec.ts';
 
 /** What a seed means in one hunt. A worker on another machine gets the same. */
 export interface Hunt extends ScenarioOptions {

@@ -5,14 +5,12 @@ import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { trialData, writeReport } from '../../trial/trial-report.ts';
 import { sameOracle } from '../../trial/verdict/oracle.ts';
-import type { KeptTrial } from '../keep.ts';
-import { keepBundle } from '../keep.ts';
+import { type KeptTrial, keepBundle } from '../keep.ts';
 import type { Runner } from '../runner.ts';
 import { shrinkByRerunning } from '../shrink/processes/shrink.ts';
 import { shrinkSpec, type TrialSize } from '../shrink/shrink.ts';
 import type { TrialSummary } from '../summary.ts';
-import type { ScenarioOptions } from './scenario-spec.ts';
-import { scenarioSpec } from './scenario-spec.ts';
+import { type ScenarioOptions, scenarioSpec } from './scenario-spec.ts';
 
 /** A failing seed, its stored trial, and the shrunk version. */
 export interface KeptFind {

@@ -4,25 +4,21 @@
  */
 
 import { because } from '../../history/reasons/reason.ts';
-import type { Measures } from '../../history/store/night-records.ts';
-import { NOTHING_MEASURED } from '../../history/store/night-records.ts';
+import { type Measures, NOTHING_MEASURED } from '../../history/store/night-records.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { plural } from '../../reports/wording.ts';
 import { runCommandOf } from '../../trial/spec/fields.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { storedVerdict } from '../../trial/stored.ts';
-import type { Oracle } from '../../trial/verdict/oracle.ts';
-import { describeOracle } from '../../trial/verdict/oracle.ts';
-import type { Hunt } from '../hunt/hunt.ts';
-import { huntCommandOf, localHunters, runHunt } from '../hunt/hunt.ts';
+import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
+import { type Hunt, huntCommandOf, localHunters, runHunt } from '../hunt/hunt.ts';
 import { runSeries } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
 import { fingerprintOfReason } from './fingerprint.ts';
-import type { ItemContext, ItemResult } from './item.ts';
-import { bareResult } from './item.ts';
+import { bareResult, type ItemContext, type ItemResult } from './item.ts';
 import { canaryName, canarySpec } from './make-items.ts';
-import type { CanaryItem } from './plan.ts';
+import type { CanaryItem } from './plan-item.ts';
 import { discardTrial } from './retention.ts';
 import { resultOfTrial } from './trial-result.ts';
 
@@ -124,10 +120,13 @@ function missed(item: CanaryItem, measured: Measured, tried: string, note: strin
   };
 }
 
-/** Builds the result of a canary that was stopped early. night.ts decides whether an interrupt or the budget stopped it. */
+/** A canary that ran out of time counts as missed. */
 function stopped(item: CanaryItem, measured: Measured, note: string): ItemResult {
   const sentence = `stopped before ${whatIs(item)} was caught by ${item.canary.by}: ${note}`;
-  return resultOf(item, measured, 'unknown', sentence);
+  return {
+    ...resultOf(item, measured, 'broken', sentence),
+    fingerprint: fingerprintOfReason('broken', because('other', { cause: sentence }), item.system),
+  };
 }
 
 function whatIs({ canary }: CanaryItem): string {

@@ -1,8 +1,7 @@
 /** Runs one item of a plan and returns its results, whether it passed or failed. */
 
 import { because, reasonFor } from '../../history/reasons/reason.ts';
-import type { Store } from '../../history/store/store.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openStore, type Store } from '../../history/store/store.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { runCommandOf } from '../../trial/spec/fields.ts';
 import { checkEntry } from '../repeat/check-entry.ts';
@@ -10,8 +9,7 @@ import type { TrialEvent } from '../summary.ts';
 import { doCanary } from './do-canary.ts';
 import { doHunt } from './do-hunt.ts';
 import { fingerprintOfReason } from './fingerprint.ts';
-import type { ItemContext, ItemResult } from './item.ts';
-import { bareResult, failedResult } from './item.ts';
+import { bareResult, failedResult, type ItemContext, type ItemResult } from './item.ts';
 import type { CorpusItem, PlanItem, TrialItem } from './plan-item.ts';
 import { resultOfTrial } from './trial-result.ts';
 
@@ -23,8 +21,17 @@ export async function doItem(item: PlanItem, options: Omit<ItemContext, 'store'>
     // A hunt keeps its own time.
     if (item.kind === 'hunt') return await doHunt(item, { ...options, store });
     const doing = { ...options, store, signal: abortAfter(options.limitMs, options.signal) };
-    if (item.kind === 'canary') return [await doCanary(item, doing)];
-    return [await (item.kind === 'corpus' ? doCorpus(item, doing) : doTrial(item, doing))];
+    const result = await (item.kind === 'canary'
+      ? doCanary(item, doing)
+      : item.kind === 'corpus'
+        ? doCorpus(item, doing)
+        : doTrial(item, doing));
+    // What the night's interruption cut short is no fault of the harness.
+    return [
+      options.signal.aborted && result.outcome === 'broken'
+        ? { ...result, outcome: 'unknown', fingerprint: null }
+        : result,
+    ];
   } catch (error) {
     return [failedResult(item, reasonFor(error), options.signal.aborted)];
   } finally {

@@ -1,8 +1,7 @@
 /** What a running item of a night is given, and what it returns. */
 
 import type { Reason } from '../../history/reasons/reason.ts';
-import type { Fingerprint, Measures } from '../../history/store/night-records.ts';
-import { NOTHING_MEASURED } from '../../history/store/night-records.ts';
+import { type Fingerprint, type Measures, NOTHING_MEASURED } from '../../history/store/night-records.ts';
 import type { Store } from '../../history/store/store.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import type { Defined } from '../../trial/spec/definitions.ts';

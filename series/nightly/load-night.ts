@@ -14,7 +14,7 @@ import {
 } from '../../trial/project/project.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';
 import { corpusOf, loadCorpus } from '../repeat/corpus.ts';
-import type { Regression } from './plan.ts';
+import type { Regression } from './plan-item.ts';
 
 export interface LoadedNight {
   /** The configuration's path; null if there is none. */

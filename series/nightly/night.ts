@@ -4,15 +4,14 @@
  */
 
 import { hostname } from 'node:os';
-import { reasonFor } from '../../history/reasons/reason.ts';
 import type { Night, NightItem } from '../../history/store/night-records.ts';
 import { ordealVersion } from '../../runtime/compiled.ts';
 import { projectCommit, provenance } from '../../trial/provenance.ts';
 import { type Runner, withRunner } from '../runner.ts';
 import { doItem } from './do-item.ts';
-import { fingerprintOfReason } from './fingerprint.ts';
 import type { ItemOptions, ItemResult, Places } from './item.ts';
-import { type Plan, type PlanItem, type Shard, unrun } from './plan.ts';
+import { type Plan, type Shard, unrun } from './plan.ts';
+import type { PlanItem } from './plan-item.ts';
 
 /** Runs items on other machines. An item must begin within its `budgetMs`. If nobody runs it, the result is a sentence that says why. */
 export interface Remote {
@@ -93,19 +92,7 @@ export async function runNight(plan: Plan, options: NightOptions): Promise<Night
     end(planned, results, wallMs) {
       for (const result of results) {
         if (!items.has(result.id)) items.set(result.id, { ...unrun(planned, shard), startedAt: Date.now() });
-        const outcome = outcomeOf(planned, result, signal.aborted);
-        // Failures are listed by fingerprint, so a canary reclassified here as broken needs one too.
-        const fingerprint =
-          outcome === result.outcome
-            ? result.fingerprint
-            : fingerprintOfReason(outcome, reasonFor(result.sentence), planned.system);
-        set(result.id, {
-          wallMs: result.id === planned.id ? wallMs : null,
-          ...result,
-          outcome,
-          fingerprint,
-          state: 'done',
-        });
+        set(result.id, { wallMs: result.id === planned.id ? wallMs : null, ...result, state: 'done' });
       }
       publish();
     },
@@ -182,9 +169,4 @@ function noTimeFor(item: PlanItem, leftMs: number): string | null {
     item.kind === 'hunt' ? HUNT_MS_MIN : item.kind === 'canary' ? Number.NEGATIVE_INFINITY : item.estimateMs;
   if (leftMs >= needed) return null;
   return `not enough time: ${Math.max(0, Math.floor(leftMs / 1000))} s left, about ${Math.ceil(needed / 1000)} s needed`;
-}
-
-/** A canary that ran out of time counts as missed, unless the night was interrupted. */
-function outcomeOf(planned: PlanItem, { outcome }: ItemResult, interrupted: boolean): ItemResult['outcome'] {
-  return planned.kind === 'canary' && outcome !== 'pass' && !interrupted ? 'broken' : outcome;
 }

@@ -1,12 +1,9 @@
 import { NIGHT_ITEMS_MAX, type NightItem, NOTHING_MEASURED } from '../../history/store/night-records.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { Config } from '../../trial/project/config.ts';
-import type { Definitions } from '../../trial/spec/definitions.ts';
-import { BUILT_IN } from '../../trial/spec/definitions.ts';
+import { BUILT_IN, type Definitions } from '../../trial/spec/definitions.ts';
 import { canaryItems, corpusItems, hashOf, huntItems, trialItems } from './make-items.ts';
 import type { PlanItem, Regression } from './plan-item.ts';
-
-export type { CanaryItem, CorpusItem, HuntItem, PlanItem, Regression, TrialItem } from './plan-item.ts';
 
 export interface Shard {
   /** One-based. */

@@ -2,9 +2,9 @@
 
 import { z } from 'zod';
 import type { ProjectFlags } from '../../trial/project/project.ts';
+import { completed, loadTarget, openProject, respelled, targetsOf } from '../../trial/project/project.ts';
 import { acceptHunt, huntWorkSchema } from './hunt.ts';
 import { acceptNight, nightWorkSchema } from './night-worker.ts';
-import { loadOwnProject } from './own-project.ts';
 import { type WorkerOptions, work } from './worker.ts';
 
 const workSchema = z.discriminatedUnion('kind', [huntWorkSchema, nightWorkSchema]);
@@ -13,14 +13,19 @@ export async function workForQueue(
   flags: ProjectFlags & { readonly threads?: number },
   options: Omit<WorkerOptions, 'accept' | 'files'>,
 ): Promise<void> {
-  const project = await loadOwnProject(flags);
+  const { config } = openProject(flags.config);
+  // A job only chooses among the files and option texts that the worker's own configuration and flags name.
+  const targets = [completed(respelled(flags, '.'), config), ...targetsOf(config)];
+  const definitions = await loadTarget(...targets);
   await work({
     ...options,
-    files: project.definitions.files,
+    files: definitions.files,
     async accept(offered, signal) {
       const { data, error } = workSchema.safeParse(offered);
       if (data === undefined) throw new Error(`the offered work is not valid: ${z.prettifyError(error)}`);
-      return data.kind === 'night' ? acceptNight(data, flags, signal) : acceptHunt(data, project, flags.threads);
+      return data.kind === 'night'
+        ? acceptNight(data, flags, signal)
+        : acceptHunt(data, { targets, definitions }, flags.threads);
     },
   });
 }

@@ -7,18 +7,17 @@ import { OUTCOMES } from '../../history/trial-records.ts';
 import { messageOf } from '../../runtime/user-answers.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
-import type { Named } from '../../trial/spec/definitions.ts';
-import { filesOf, namedSystem, systemOf } from '../../trial/spec/definitions.ts';
+import { specFieldsOf, type Target } from '../../trial/project/project.ts';
+import { type Defined, filesOf, type Named, namedSystem, systemOf } from '../../trial/spec/definitions.ts';
+import { foreignTexts } from '../../trial/spec/option-choices.ts';
 import { requireEquipment } from '../../trial/spec/possible-faults.ts';
 import { specSchema } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import type { Hunt, Hunters, HuntLimits, Seeds } from '../hunt/hunt.ts';
-import { localHunters, runHunt } from '../hunt/hunt.ts';
+import { oracleSchema } from '../../trial/verdict/oracle.ts';
+import { type Hunt, type Hunters, type HuntLimits, localHunters, runHunt, type Seeds } from '../hunt/hunt.ts';
 import { planSchema } from '../hunt/processes/plan.ts';
 import { Runner } from '../runner.ts';
-import type { TrialSummary } from '../summary.ts';
-import { withoutVerdict } from '../summary.ts';
-import { checkOptionTexts, type OwnProject } from './own-project.ts';
+import { type TrialSummary, withoutVerdict } from '../summary.ts';
 import { decode, ifSendable } from './payload.ts';
 import { Sender, type SenderOptions } from './sender.ts';
 import type { Assignment } from './worker.ts';
@@ -56,9 +55,7 @@ export const batchJobSchema = z.strictObject({ from: count.max(SEED_MAX), count:
 const summarySchema = z.object({
   seed: count,
   outcome: z.enum(OUTCOMES),
-  oracle: z
-    .object({ violation: z.enum(['linearizability', 'invariant', 'liveness', 'crash']), invariant: name.nullable() })
-    .nullable(),
+  oracle: oracleSchema.nullable(),
   shape: name.nullable(),
   summary: z.string(),
   reasons: z.array(reasonSchema),
@@ -123,11 +120,22 @@ function brokenSeeds({ from, count: length }: Seeds, problem: string): TrialSumm
 }
 
 /** Throws if this project or this machine cannot run the hunt. */
-export function acceptHunt(work: z.output<typeof huntWorkSchema>, project: OwnProject, threads?: number): Assignment {
+export function acceptHunt(
+  work: z.output<typeof huntWorkSchema>,
+  project: { readonly targets: readonly Target[] } & Defined,
+  threads?: number,
+): Assignment {
   const { plan, bugs } = work;
   const hunted = { ...work.hunted, definitions: project.definitions };
   const world = plan === undefined ? { world: 'simulator' } : { faults: plan.faults, workload: plan.workloads[0] };
-  checkOptionTexts(hunted, project);
+  const [foreign] = foreignTexts(
+    hunted,
+    project.targets.map((target) => specFieldsOf(target).options),
+  );
+  if (foreign !== undefined)
+    throw new Error(
+      `the option ${foreign} has a text that the worker's project does not use: give the worker the same --set`,
+    );
   requireEquipment(parseSpec({ ...hunted, ...world, bugs, seed: 0 }));
   const runner = new Runner({ max: threads });
   return {

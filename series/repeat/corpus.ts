@@ -5,16 +5,16 @@ import { join, relative, resolve } from 'node:path';
 import { z } from 'zod';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { plural } from '../../reports/wording.ts';
+import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { loadTarget, type Project, type ProjectFlags, respelled } from '../../trial/project/project.ts';
 import { loadSpec } from '../../trial/project/recorded.ts';
 import { testedCommit } from '../../trial/provenance.ts';
-import { DEFAULT_SYSTEM } from '../../trial/spec/choices.ts';
 import type { Definitions } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { storedSpec, storedVerdict } from '../../trial/stored.ts';
-import { type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
+import { oracleOf, oracleSchema } from '../../trial/verdict/oracle.ts';
 import { writeWhole } from '../../trial/write-file.ts';
 import { type KnownRate, triesFor } from './certainty.ts';
 import { NEARBY_SEEDS } from './nearby-failure.ts';
@@ -26,26 +26,16 @@ const TRIES_MAX = 10_000;
 const entrySchema = z.strictObject({
   name: z.string(),
   /** The check that detected the failure. */
-  oracle: z.strictObject({
-    violation: z.enum(['linearizability', 'invariant', 'liveness', 'crash']),
-    invariant: z.string().nullable(),
-  }),
+  oracle: oracleSchema,
   /** The commit at which the failure was found, for reproducing it. */
   commit: z.string().nullable(),
   note: z.string(),
+  /** How many runs or seeds must be free of the failure. Default: 1. */
   tries: z.number().int().min(1).max(TRIES_MAX).optional(),
   spec: z.looseObject({ system: z.string().default(DEFAULT_SYSTEM) }),
 });
 
-export interface CorpusEntry {
-  readonly name: string;
-  readonly oracle: Oracle;
-  readonly commit: string | null;
-  readonly note: string;
-  /** How many runs or seeds must be free of the failure. Default: 1. */
-  readonly tries?: number | undefined;
-  readonly spec: CompleteSpec;
-}
+export type CorpusEntry = Omit<z.output<typeof entrySchema>, 'spec'> & { readonly spec: CompleteSpec };
 
 /** The project's corpus, as a path from the working directory. */
 export function corpusOf({ root, config: { corpus } }: Project): string {

@@ -3,8 +3,7 @@
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { type Oracle, sameOracle } from '../../trial/verdict/oracle.ts';
 import type { Runner } from '../runner.ts';
-import type { SeriesOptions } from '../series.ts';
-import { runSeries } from '../series.ts';
+import { runSeries, type SeriesOptions } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
 

@@ -13,12 +13,10 @@ import { below, between, draws, pick } from '../../seed/draw.ts';
 import { TUNING } from '../../systems/raft/raft.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import type { Oracle } from '../../trial/verdict/oracle.ts';
-import { sameOracle } from '../../trial/verdict/oracle.ts';
+import { type Oracle, sameOracle } from '../../trial/verdict/oracle.ts';
 import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, TRUE_CLOCKS } from '../../world/simulator/options.ts';
 import type { Runner } from '../runner.ts';
-import type { SeriesOptions } from '../series.ts';
-import { runSeries } from '../series.ts';
+import { runSeries, type SeriesOptions } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
 import type { Effort } from '../tally.ts';
 

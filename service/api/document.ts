@@ -1,7 +1,6 @@
 /** The OpenAPI document of the routes, and the path it is served at. */
 
-import type { ZodOpenApiPathsObject } from 'zod-openapi';
-import { createDocument } from 'zod-openapi';
+import { createDocument, type ZodOpenApiPathsObject } from 'zod-openapi';
 import { ordealVersion } from '../../runtime/compiled.ts';
 import type { AnyRoute } from './route.ts';
 

@@ -8,8 +8,7 @@ import type { Store } from '../../history/store/store.ts';
 import type { TrialListing } from '../../history/store/trial-listing.ts';
 import { bornOf } from '../../history/store/writer-identity.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import type { TaskEnd } from '../../runtime/child.ts';
-import { Child, killGroup } from '../../runtime/child.ts';
+import { Child, killGroup, type TaskEnd } from '../../runtime/child.ts';
 import type { TrialEvent } from '../../series/summary.ts';
 import type { Definitions } from '../../trial/spec/definitions.ts';
 import { limitMs } from '../../trial/spec/time-limit.ts';
@@ -18,8 +17,7 @@ import type { ServiceLimits } from '../options.ts';
 import { Problem } from '../problem.ts';
 import { removeOtherUploads, removeUpload } from '../work/uploads.ts';
 import type { Job, JobState, JobTable } from './jobs.ts';
-import type { SentTask, TaskResult } from './tasks.ts';
-import { type Lane, laneOf, type Task } from './tasks.ts';
+import { type Lane, laneOf, type SentTask, type Task, type TaskResult } from './tasks.ts';
 
 export interface JobRunnerParts {
   readonly jobs: JobTable;

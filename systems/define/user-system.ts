@@ -13,15 +13,15 @@ import { COMMAND_CAPABILITIES } from '../../world/processes/world.ts';
 import { elsewhereCapabilities } from '../../world/remote/world.ts';
 import type { Capability } from '../../world/world.ts';
 import { checkingLeaders } from '../one-leader.ts';
-import type {
-  Connection,
-  RunningSystem,
-  StartPlan,
-  SystemObserver,
-  SystemRun,
-  TrialSystem,
+import {
+  type Connection,
+  inRealTime,
+  type RunningSystem,
+  type StartPlan,
+  type SystemObserver,
+  type SystemRun,
+  type TrialSystem,
 } from '../running-system.ts';
-import { inRealTime } from '../running-system.ts';
 import { behindProxies } from './behind-proxies.ts';
 import { onStrayError, placeOfMethod } from './client-mistakes.ts';
 import { type StartedNodes, useExistingCluster } from './existing-cluster.ts';

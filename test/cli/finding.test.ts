@@ -2,8 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { HuntFlags, HuntResult } from '../../cli/hunt-output.ts';
-import { asRow, asText, summaryOfAll } from '../../cli/hunt-output.ts';
+import { asRow, asText, type HuntFlags, type HuntResult, summaryOfAll } from '../../cli/hunt-output.ts';
 import { openStore } from '../../history/store/store.ts';
 import { keepFinds } from '../../series/hunt/keep-finds.ts';
 import { readCorpus } from '../../series/repeat/corpus.ts';

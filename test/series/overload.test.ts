@@ -2,8 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Verdict } from '../../checker/verdict.ts';
 import { Admission } from '../../series/machine-load.ts';
 import { isDoubtful, settled } from '../../series/overload.ts';
-import type { TrialSummary } from '../../series/summary.ts';
-import { summaryOf } from '../../series/summary.ts';
+import { summaryOf, type TrialSummary } from '../../series/summary.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 
 const calm = { ms: 250, busy: 0, freeBytes: 8e9, isOverloaded: false };

@@ -1,8 +1,7 @@
 /** One runner for a test file. */
 
 import { afterAll } from 'vitest';
-import type { Hunt, HuntLimits } from '../../series/hunt/hunt.ts';
-import { localHunters, runHunt } from '../../series/hunt/hunt.ts';
+import { type Hunt, type HuntLimits, localHunters, runHunt } from '../../series/hunt/hunt.ts';
 import { Runner } from '../../series/runner.ts';
 import type { Tally } from '../../series/tally.ts';
 

@@ -3,13 +3,11 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { programFor } from '../../cli/main.ts';
 import { givenFields } from '../../cli/spec-flags.ts';
-import type { Hunt } from '../../series/hunt/hunt.ts';
-import { huntCommandOf, specOfSeed } from '../../series/hunt/hunt.ts';
+import { type Hunt, huntCommandOf, specOfSeed } from '../../series/hunt/hunt.ts';
 import { planHunt } from '../../series/hunt/processes/plan.ts';
 import { withoutUndefined } from '../../trial/project/project.ts';
 import { BUILT_IN, withProgram, withSystem } from '../../trial/spec/definitions.ts';
-import type { FieldName, Fields } from '../../trial/spec/fields.ts';
-import { runCommandOf } from '../../trial/spec/fields.ts';
+import { type FieldName, type Fields, runCommandOf } from '../../trial/spec/fields.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { runner } from '../series/shared-runner.ts';
 

@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import { MODEL_NAMES } from '../../checker/models/registry.ts';
+import { VIOLATION_KINDS } from '../../checker/verdict-schema.ts';
 import { MEMORY_NIGHTS } from '../../reports/nightly/trends.ts';
 import { SYSTEMS } from '../../systems/registry.ts';
 import { WORLD_KINDS } from '../../systems/running-system.ts';
@@ -102,7 +103,7 @@ const oneCanarySchema = z.strictObject({
     .describe('the night is reported as broken if this canary is not caught'),
   world: z.enum(WORLD_KINDS).optional().describe('default: the simulator, if the system runs in it'),
   by: z
-    .enum(['linearizability', 'invariant', 'liveness', 'crash'])
+    .enum(VIOLATION_KINDS)
     .default('linearizability')
     .describe(
       'the kind of violation that must catch it; in the simulator, linearizability means from the history alone',

@@ -3,8 +3,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { InputError } from '../input-error.ts';
-import type { Defined, Definitions, FileRole } from '../spec/definitions.ts';
-import { BUILT_IN, FILE_ROLES } from '../spec/definitions.ts';
+import { BUILT_IN, type Defined, type Definitions, FILE_ROLES, type FileRole } from '../spec/definitions.ts';
 import { isPresent, isUserFile, locate, nameInProject, withFile } from '../spec/user-files.ts';
 import type { Config } from './config.ts';
 import { parseConfig, readConfig } from './config-file.ts';

@@ -10,10 +10,9 @@ import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { shellWord } from '../../runtime/shell-word.ts';
 import { isImportedHistory } from '../imported/history-source.ts';
 import { InputError } from '../input-error.ts';
-import type { Defined, FileRole } from '../spec/definitions.ts';
-import { FILE_ROLES, filesOf, modelOf } from '../spec/definitions.ts';
+import { type Defined, FILE_ROLES, type FileRole, filesOf, modelOf } from '../spec/definitions.ts';
 import { expectationsIn } from '../spec/expect.ts';
-import { optionChoices } from '../spec/option-choices.ts';
+import { foreignTexts } from '../spec/option-choices.ts';
 import { isPresent, isUserFile, locate, nameInProject, withFile } from '../spec/user-files.ts';
 import type { TrialToJudge } from '../verdict/stored-judging.ts';
 import {
@@ -132,12 +131,12 @@ async function connected(
 
 /** An option that takes any text may name a program, so a bundle cannot set it on its own. */
 function refuseFreeText(spec: NamedSpec, { config }: Project, flags: Target): void {
-  for (const { name, usual, isText } of optionChoices(spec)) {
-    const value = spec.options?.[name];
-    const allowed = [undefined, usual, ...[flags, ...targetsOf(config)].map(({ set }) => set?.[name])];
-    if (isText && !allowed.includes(value))
-      throw new InputError(
-        `the bundle sets the option ${name} to a text that this project does not use; to allow it, add --set ${shellWord(`${name}=${value}`)}`,
-      );
-  }
+  const [name] = foreignTexts(
+    spec,
+    [flags, ...targetsOf(config)].map(({ set }) => set),
+  );
+  if (name !== undefined)
+    throw new InputError(
+      `the bundle sets the option ${name} to a text that this project does not use; to allow it, add --set ${shellWord(`${name}=${spec.options?.[name]}`)}`,
+    );
 }

@@ -2,13 +2,10 @@
 
 import { BUILT_IN_FAULTS } from '../../nemesis/registry.ts';
 import { DEFAULT_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
-import type { SelfTest } from '../../systems/running-system.ts';
-import { type PlantedBug, WORLD_KINDS, type WorldKind } from '../../systems/running-system.ts';
+import { type PlantedBug, type SelfTest, WORLD_KINDS, type WorldKind } from '../../systems/running-system.ts';
 import { BUILT_IN } from './definitions.ts';
 import { faultsFor, workloadsFor } from './fitting.ts';
 import { faultsOf } from './system-faults.ts';
-
-export { DEFAULT_SYSTEM };
 
 export interface Choice {
   readonly name: string;

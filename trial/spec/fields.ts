@@ -3,8 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ordealCommand } from '../../runtime/shell-word.ts';
 import { WORLD_KINDS } from '../../systems/running-system.ts';
-import type { Settings } from '../project/project.ts';
-import { withoutUndefined } from '../project/project.ts';
+import { type Settings, withoutUndefined } from '../project/project.ts';
 import {
   appendingFlag,
   durationFlag,

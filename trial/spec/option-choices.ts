@@ -2,8 +2,7 @@
 
 import { z } from 'zod';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
-import type { Named } from './definitions.ts';
-import { BUILT_IN } from './definitions.ts';
+import { BUILT_IN, type Named } from './definitions.ts';
 
 export interface OptionChoice {
   readonly name: string;
@@ -25,4 +24,13 @@ export function optionChoices({ system = DEFAULT_SYSTEM, definitions = BUILT_IN 
     const values = typeof usual === 'boolean' ? ['true', 'false'] : listed;
     return { name, usual, values, isText: values === null && typeof usual !== 'number' };
   });
+}
+
+/** An option that takes any text may name a program or a server. Lists those whose text is neither the default nor one in `trusted`. */
+export function foreignTexts(spec: Named, trusted: readonly Named['options'][]): string[] {
+  return optionChoices(spec).flatMap(({ name, usual, isText }) =>
+    isText && ![undefined, usual, ...trusted.map((options) => options?.[name])].includes(spec.options?.[name])
+      ? name
+      : [],
+  );
 }

@@ -5,10 +5,8 @@ import type { TrialSystem, WorldKind } from '../../systems/running-system.ts';
 import type { Equipment } from '../../world/machines.ts';
 import type { Capability } from '../../world/world.ts';
 import { InputError, unknownName } from '../input-error.ts';
-import type { Named } from './definitions.ts';
-import { systemOf } from './definitions.ts';
-import type { CompleteSpec, Spec } from './schema.ts';
-import { DEFAULT_FAULTS } from './schema.ts';
+import { type Named, systemOf } from './definitions.ts';
+import { type CompleteSpec, DEFAULT_FAULTS, type Spec } from './schema.ts';
 import { faultsOf, onlyByName, refusalByMachine, refusalBySystem } from './system-faults.ts';
 
 type Tested = Named & Pick<Spec, 'world'> & { readonly nodes?: number };

@@ -8,13 +8,11 @@ import { messageOf } from '../../runtime/user-answers.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { SystemSettings, TrialSystem } from '../../systems/running-system.ts';
 import { InputError, unknownName } from '../input-error.ts';
-import type { Definitions, Named } from './definitions.ts';
-import { BUILT_IN, modelOf, systemOf, undefinedName, workloadOf } from './definitions.ts';
+import { BUILT_IN, type Definitions, modelOf, type Named, systemOf, undefinedName, workloadOf } from './definitions.ts';
 import { refuseUndecidable } from './expect.ts';
 import { refuseUnfitWorkload } from './fitting.ts';
 import { capabilitiesOf, defaultFaults, possibleFaults, refuseImpossibleFaults } from './possible-faults.ts';
-import type { CompleteSpec, Spec, SpecInput } from './schema.ts';
-import { specSchema } from './schema.ts';
+import { type CompleteSpec, type Spec, type SpecInput, specSchema } from './schema.ts';
 import { faultNames, faultsOf } from './system-faults.ts';
 import { defaultLength, defaultRecoveryMs, scheduleFor } from './timing.ts';
 

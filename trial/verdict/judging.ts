@@ -17,8 +17,7 @@
 
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { anyModelFor, MODEL_NAMES } from '../../checker/models/registry.ts';
-import type { Named } from '../spec/definitions.ts';
-import { modelOf, systemOf } from '../spec/definitions.ts';
+import { modelOf, type Named, systemOf } from '../spec/definitions.ts';
 import { expectationsIn } from '../spec/expect.ts';
 import type { Spec } from '../spec/schema.ts';
 

@@ -4,8 +4,7 @@ import { anyModelFor } from '../../checker/models/registry.ts';
 import { CONVERGENCE_MODELS } from '../../checker/models/whole/convergence.ts';
 import type { WholeModel } from '../../checker/models/whole/whole-model.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
-import type { Named } from '../spec/definitions.ts';
-import { modelOf, workloadOf } from '../spec/definitions.ts';
+import { modelOf, type Named, workloadOf } from '../spec/definitions.ts';
 
 /** What a final read shows of nodes that have not converged yet. A counter is too high until its decrements arrive. */
 const UNCONVERGED = ['lost-element', 'lost-increment', 'count-too-high', 'judged'];

@@ -1,12 +1,16 @@
 /** An oracle identifies the check that detected a failure. Two failures of the same kind have the same oracle. */
 
-import type { Anomaly, Verdict, ViolationKind } from '../../checker/verdict.ts';
+import { z } from 'zod';
+import type { Anomaly, Verdict } from '../../checker/verdict.ts';
+import { VIOLATION_KINDS } from '../../checker/verdict-schema.ts';
 
-export interface Oracle {
-  readonly violation: ViolationKind;
+export const oracleSchema = z.strictObject({
+  violation: z.enum(VIOLATION_KINDS),
   /** The name of the invariant or liveness property. Null for the other kinds, which have only one check each. */
-  readonly invariant: string | null;
-}
+  invariant: z.string().nullable(),
+});
+
+export type Oracle = Readonly<z.output<typeof oracleSchema>>;
 
 /** The oracle of a verdict's first anomaly, or null where nothing was found. */
 export function oracleOf(verdict: Verdict): Oracle | null {

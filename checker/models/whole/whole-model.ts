@@ -7,8 +7,7 @@ import { DEFAULT_TIME_MS, type JudgeOptions } from '../../judge-options.ts';
 import { countHistory } from '../../statistics.ts';
 import type { Anomaly, Verdict } from '../../verdict.ts';
 import { type NamedModel, unknownFunction } from '../history-model.ts';
-import type { Finding } from '../own-model.ts';
-import { nameOfModel } from '../own-model.ts';
+import { type Finding, nameOfModel } from '../own-model.ts';
 
 export interface WholeModel extends NamedModel {
   /** Whether "auto" should choose this model. Without it, the model must be asked for by name. */

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { canarySpec } from '../../../series/nightly/make-items.ts';
-import { type CanaryItem, planNight } from '../../../series/nightly/plan.ts';
+import { planNight } from '../../../series/nightly/plan.ts';
+import type { CanaryItem } from '../../../series/nightly/plan-item.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import { runCommandOf } from '../../../trial/spec/fields.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';

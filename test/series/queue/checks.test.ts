@@ -4,7 +4,6 @@ import { z } from 'zod';
 import { because } from '../../../history/reasons/reason.ts';
 import { acceptHunt, trialsOf } from '../../../series/queue/hunt.ts';
 import { differenceOf } from '../../../series/queue/identity.ts';
-import { loadOwnProject } from '../../../series/queue/own-project.ts';
 import { decode, encode } from '../../../series/queue/payload.ts';
 import { withoutVerdict } from '../../../series/summary.ts';
 
@@ -36,8 +35,8 @@ it('a worker says how it differs from the sender', () => {
   expect(differenceOf(sender, { ...sender, commit: 'c2' })).toMatch(/c2.*c1/);
 });
 
-it('an offer cannot make a worker load a file or run a program', async () => {
-  const project = await loadOwnProject({});
+it('an offer cannot make a worker load a file or run a program', () => {
+  const project = { targets: [] };
   const accept = (hunted: object) => () =>
     acceptHunt({ kind: 'hunt', hunted, bugs: [], timeMs: 100, stopAtFind: true }, project);
   expect(accept({ system: './examples/my-node.js' })).toThrow('may not run code');
