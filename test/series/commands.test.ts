@@ -9,7 +9,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, it, vi } from 'vitest';
 import { main } from '../../cli/main.ts';
 import { openStore } from '../../history/store/store.ts';
-import { COMMAND } from '../cli/command.ts';
+import { trial } from '../../library/trial.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { COMMAND, ordealIn } from '../cli/command.ts';
 
 const machine = vi.hoisted(() => ({ isOverloaded: false, limitMs: 600_000 }));
 
@@ -98,6 +100,42 @@ describe.each([
     store.close();
     expect(accusing).toHaveLength(1);
   });
+});
+
+it('compare, isolation and trial() take the system, its options and the promise from ordeal.yaml', async ({
+  expect,
+}) => {
+  const { folder } = caseOf('configured', 'fine');
+  writeFileSync(
+    join(folder, 'ordeal.yaml'),
+    'system: ./store.mjs\nset: { colour: red }\nworkload: register\nexpect: sequential\n',
+  );
+  const ran = await Promise.all([
+    ordealIn(
+      folder,
+      'compare',
+      './store.mjs',
+      './store.mjs:colour=green',
+      '--config',
+      'ordeal.yaml',
+      '--store',
+      'own',
+      ...TIME,
+    ),
+    ordealIn(folder, 'isolation', '--config', 'ordeal.yaml', '--store', 'own', ...TIME),
+  ]);
+  expect(ran.map(({ code }) => code)).toEqual([0, 0]);
+  vi.stubEnv('ORDEAL_PROJECT', folder);
+  await trial({ time: '1s', store: join(folder, 'own') }).finally(() => vi.unstubAllEnvs());
+  const store = openStore(join(folder, 'own'), 'read');
+  const specs = store.listTrials().map(({ spec }) => spec as unknown as CompleteSpec);
+  store.close();
+  expect(specs.map((spec) => [spec.system, spec.options?.colour, spec.workload, spec.expect].join()).sort()).toEqual([
+    './store.mjs,green,register,sequential',
+    './store.mjs,red,list-append,',
+    './store.mjs,red,register,sequential',
+    './store.mjs,red,register,sequential',
+  ]);
 });
 
 describe('Ctrl-C, even while a system file loops,', () => {

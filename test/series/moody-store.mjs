@@ -24,6 +24,7 @@ async function serve(act) {
 export default {
   name: 'moody',
   urls: [readFileSync(beside('url'), 'utf8')],
+  options: { colour: ['blue', 'red', 'green'] },
   recoveryMs: 2000,
   prepare() {
     appendFileSync(beside('trials'), 'x');

@@ -1,10 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
+import type { ShrinkProgress } from '../../series/shrink/shrink.ts';
 import { shrinkSpec } from '../../series/shrink/shrink.ts';
 import { type Pass, simplerSpecs } from '../../series/shrink/simpler-specs.ts';
 import { type Simulated, simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import type { Oracle } from '../../trial/verdict/oracle.ts';
 import { oracleOf, sameOracle } from '../../trial/verdict/oracle.ts';
 import { runner } from './shared-runner.ts';
 
@@ -31,6 +33,20 @@ describe('shrinking', () => {
     const again = await simulateTrial(parseSpec(JSON.parse(JSON.stringify(small.spec))));
     expect(again.traceHash).toBe(small.traceHash);
     expect(sameOracle(oracleOf(again.verdict), oracle)).toBe(true);
+  });
+
+  it('keeps the smallest trial so far when it is interrupted', async () => {
+    const { spec, simulated } = await failing();
+    const interrupt = new AbortController();
+    const onProgress = ({ kept }: ShrinkProgress): void => void (kept > 0 && interrupt.abort());
+    const options = {
+      runner,
+      oracle: oracleOf(simulated.verdict) as Oracle,
+      budgetMs: 150_000,
+      signal: interrupt.signal,
+      onProgress,
+    };
+    expect(await shrinkSpec(spec, options)).toMatchObject({ kept: 1, minimal: false });
   });
 
   it('returns null for a trial that does not fail', async () => {

@@ -1,0 +1,73 @@
+import { describe, expect, it } from 'vitest';
+import { because } from '../../history/reasons/reason.ts';
+import { untilCounted } from '../../series/repeat/repeat.ts';
+import { runSeries } from '../../series/series.ts';
+import type { TrialSummary } from '../../series/summary.ts';
+import { withoutVerdict } from '../../series/summary.ts';
+import type { TallyOptions } from '../../series/tally.ts';
+import { Tally } from '../../series/tally.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
+
+const oracle = { violation: 'linearizability', invariant: null } as const;
+const pass = (...tested: string[]): TrialSummary => ({
+  ...withoutVerdict(1, 'pass', because('interrupted')),
+  reasons: [],
+  tested,
+});
+const idle = withoutVerdict(1, 'vacuous', because('fault-without-effect', { name: 'partition', times: 1, why: '' }));
+const small = withoutVerdict(1, 'vacuous', because('few-overlapped', { pairs: 0, needed: 10 }));
+const empty = withoutVerdict(1, 'vacuous', because('no-operations'));
+const simulated = (trial: TrialSummary): TrialSummary => ({ ...trial, traceHash: 'abc' });
+
+describe('a series', () => {
+  it.each<[string, TallyOptions, TrialSummary[], string]>([
+    [
+      'in which a named fault took effect only in vacuous trials',
+      { asked: ['kill'] },
+      [pass(), { ...small, tested: ['kill'] }],
+      'vacuous',
+    ],
+    ['in which it took effect in a pass', { asked: ['kill'] }, [pass('kill'), idle], 'pass'],
+    ['with an undecided trial among passes', {}, [pass(), { ...small, outcome: 'unknown' }], 'unknown'],
+    ['of trials that are too small', {}, [small], 'vacuous'],
+    ['that repeats a shrunk failure', { repeats: oracle }, [small], 'pass'],
+    ['that repeats it on processes without any operation', { repeats: oracle }, [empty], 'vacuous'],
+    ['that repeats it in the simulator without any operation', { repeats: oracle }, [simulated(empty)], 'pass'],
+    ['that repeats it in the simulator without its fault', { repeats: oracle }, [simulated(idle)], 'vacuous'],
+  ])('%s', (_, options, trials, outcome) => {
+    const tally = new Tally(options);
+    for (const trial of trials) tally.add(trial);
+    expect(tally.outcome).toBe(outcome);
+  });
+
+  it.each([
+    [[pass(), idle, idle, idle, idle, idle], 6, 'vacuous'],
+    [[pass(), idle, pass(), idle, pass(), idle], 5, 'pass'],
+  ])(
+    'of three reruns replaces those that prove nothing, and does not pass on one (%#)',
+    async (runs, trials, outcome) => {
+      const tally = new Tally({ needed: 3, repeats: oracle });
+      const executor = { capacity: () => Math.min(2, tally.missing), run: async () => runs.splice(0, 1) };
+      expect(await runSeries(untilCounted(parseSpec({ seed: 1 }), tally, 3), executor, { tally })).toMatchObject({
+        trials,
+        outcome,
+      });
+    },
+  );
+
+  it('that counts in order ends at the same trial, whichever job is fastest', async () => {
+    const answers = new Map<number, () => void>();
+    const run = (seed: number) =>
+      new Promise<TrialSummary[]>((resolve) => {
+        answers.set(seed, () => resolve([{ ...pass(), seed, outcome: seed < 2 ? 'pass' : 'violation' }]));
+        if (answers.size === 4) for (const answer of [...answers.values()].reverse()) answer();
+      });
+    const endsAt = ({ outcome }: TrialSummary): boolean => outcome === 'violation';
+    const tally = await runSeries(
+      [0, 1, 2, 3],
+      { capacity: () => 4, run },
+      { tally: new Tally(), endsAt, inOrder: true },
+    );
+    expect([tally.trials, [...tally.finds.keys()].map(({ seed }) => seed)]).toEqual([3, [2]]);
+  });
+});

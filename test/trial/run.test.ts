@@ -1,0 +1,28 @@
+import { getEventListeners } from 'node:events';
+import { expect, it, vi } from 'vitest';
+import { openStore } from '../../history/store/store.ts';
+import { runTrial } from '../../trial/run.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
+import { scratchDirectory } from '../history/scratch.ts';
+
+const asked = vi.hoisted(() => ({ times: 0 }));
+vi.mock('../../reports/trial/messages/focus.ts', () => ({
+  diagramMoments() {
+    asked.times++;
+    throw new Error('a mistake in the report');
+  },
+}));
+
+it('a trial keeps its verdict if choosing its messages fails, and leaves no listener on its signal', async () => {
+  const store = openStore(scratchDirectory(), 'write');
+  const { signal } = new AbortController();
+  const { id, verdict } = await runTrial(parseSpec({ seed: 1, nodes: 3, faults: [], timeMs: 300 }), {
+    store,
+    signal,
+    report: false,
+  });
+  expect(asked.times).toBe(1);
+  expect(store.getTrial(id)).toMatchObject({ state: 'finished', outcome: verdict.outcome });
+  expect(getEventListeners(signal, 'abort')).toEqual([]);
+  store.close();
+});
