@@ -45,7 +45,6 @@ export function answerReasons(shared: Shared, _history: CommittedHistory, core: 
   };
 
   return {
-    name: 'justified answer',
     statusChanged({ id, node, role, view, membershipIndex }) {
       if (view.membershipIndex !== membershipIndex || view.role !== role) busyAt[node.index] = core.now;
       if (role !== 'leader' || view.role === 'leader' || node.life === null) return;

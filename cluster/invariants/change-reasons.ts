@@ -9,7 +9,6 @@ import type { Invariant, Shared } from './invariant.ts';
 
 export function changeReasons(shared: Shared): Invariant {
   return {
-    name: 'justified change of members',
     logChanged(node) {
       const { id, view, membership, membershipIndex } = node;
       if (node.role !== 'leader' || view.role !== 'leader' || node.term !== view.term) return;

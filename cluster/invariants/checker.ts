@@ -41,7 +41,7 @@ import { snapshotPosition } from './snapshot-position.ts';
 import { voteReasons } from './vote-reasons.ts';
 
 /** For each hook, its implementations across all invariants. */
-type Hooks = { readonly [hook in keyof Omit<Invariant, 'name' | 'frames'>]-?: readonly NonNullable<Invariant[hook]>[] };
+type Hooks = { readonly [hook in keyof Omit<Invariant, 'frames'>]-?: readonly NonNullable<Invariant[hook]>[] };
 
 type MakeInvariant = (shared: Shared, history: CommittedHistory, core: Core<RaftProtocol>) => Invariant;
 

@@ -28,7 +28,6 @@ export function currentReads(shared: Shared, history: CommittedHistory): Invaria
   };
 
   return {
-    name: 'current reads',
     responded({ id, view, replica }, { request, committedBefore }, response) {
       if (request.kind !== 'read' || !response.ok || replica === null || !('result' in response)) return;
       const { appliedIndex } = replica.inspect();

@@ -54,7 +54,6 @@ export function durableBeforeVisible(shared: Shared): Invariant {
   const counted = shared.nodes.map(() => -1);
 
   return {
-    name: NAME,
     sent(node, to, frame: Promising) {
       // A node that forgets a term could become its leader again and write different entries.
       if (frame.term > node.durable.term) {

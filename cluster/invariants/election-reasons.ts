@@ -79,7 +79,6 @@ export function electionReasons(shared: Shared, _history: CommittedHistory, core
     backedBy(votes, seen.durable.term === seen.view.term && seen.durable.vote === seen.id, seen);
 
   return {
-    name: 'justified election',
     frames: { sent: ['timeout-now'] },
     heard(seen, from, frame) {
       const { index } = seen.node;

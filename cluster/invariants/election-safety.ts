@@ -6,7 +6,6 @@ import type { Invariant, Shared } from './invariant.ts';
 export function electionSafety(shared: Shared): Invariant {
   const leads = oneLeaderPerTerm(shared);
   return {
-    name: 'election safety',
     frames: { sent: ['append', 'snapshot', 'timeout-now'] },
     becameLeader: ({ id, view }) => leads(id, view.term),
     sent: ({ id }, _to, { term }) => leads(id, term),

@@ -21,8 +21,6 @@ export type FrameHook = 'hears' | 'heard' | 'sent';
  * its mirror the previous one. `cause`: the triggering message; null for a timer, client or disk event.
  */
 export interface Invariant {
-  /** The name from figure 3 of the Raft paper, if the invariant appears there. */
-  readonly name: string;
   /** Limits `hears`, `heard` and `sent` to these frame types, which saves most calls. By default they see all frames. */
   readonly frames?: { readonly [hook in FrameHook]?: readonly Message['type'][] };
   /** The node has been restored from its disk; `node.durable` still shows the state before the restart. */

@@ -23,7 +23,6 @@ export function logCut(shared: Shared, _history: CommittedHistory, core: Core<Ra
   /** For each node, where its log began when it last applied entries. */
   const bases = shared.nodes.map(() => 0);
   return {
-    name: 'log cut',
     applied({ id, node, view, durable }) {
       const { index, files, diskFault } = node;
       // Restart the timer on compaction. Otherwise a node that catches up twice would seem to have had a long log all along.

@@ -24,7 +24,6 @@ export function logReasons(shared: Shared): Invariant {
   const acknowledged: Acknowledged[] = shared.nodes.map(() => ({ term: -1, upTo: new Map() }));
 
   return {
-    name: 'justified log',
     frames: { heard: ['append-reply', 'snapshot-reply'], sent: ['append-reply'] },
     heard({ id, node, view }, from, frame) {
       const known = acknowledged[node.index] as Acknowledged;

@@ -56,7 +56,6 @@ export function memberReasons(shared: Shared, history: CommittedHistory, core: C
   };
 
   return {
-    name: 'justified members',
     frames: { sent: ['snapshot'] },
     started({ id, view }) {
       if (view.baseIndex > 0 && view.membershipIndex <= view.baseIndex)

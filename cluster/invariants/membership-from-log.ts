@@ -39,7 +39,6 @@ export function membershipFromLog(shared: Shared): Invariant {
   };
 
   return {
-    name: 'membership from the log',
     started: (node) => check(node, node.view.baseIndex + 1),
     logChanged: check,
     statusChanged(node) {

@@ -44,7 +44,6 @@ export function monotonicity(shared: Shared): Invariant {
   };
 
   return {
-    name: 'monotonicity',
     started(node) {
       matches[node.node.index] = { term: -1, match: new Map() };
       if (node.excused || node.view.snapshotIndex >= node.snapshotIndex) return;

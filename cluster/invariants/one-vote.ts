@@ -36,7 +36,6 @@ export function oneVote(shared: Shared): Invariant {
       );
   };
   return {
-    name: 'one vote per term',
     frames: { sent: ['vote', 'vote-reply'] },
     becameLeader({ id, view }) {
       const led = leaders.get(view.term);

@@ -62,7 +62,6 @@ export function readReasons(shared: Shared, _history: CommittedHistory, core: Co
   };
 
   return {
-    name: 'justified read',
     frames: { hears: ['append-reply', 'snapshot-reply'], sent: ['timeout-now'] },
     hears({ view, node }, from, frame: PeerFrame, sentAt) {
       const led = terms[node.index] as LeaderTerm;

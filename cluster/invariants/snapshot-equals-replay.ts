@@ -11,7 +11,6 @@ const REMEMBERED_MAX = 20_000;
 export function snapshotEqualsReplay(shared: Shared): Invariant {
   const hashes = new Map<number, { readonly hash: string; readonly node: NodeId }>();
   return {
-    name: 'snapshot equals replay',
     applied({ id, replica }) {
       if (replica === null) return;
       const { appliedIndex: index, machine } = replica.inspect();

@@ -29,7 +29,6 @@ export function snapshotPosition(shared: Shared, history: CommittedHistory): Inv
   };
 
   return {
-    name: NAME,
     started: check,
     changed(node) {
       if (node.view.baseIndex !== node.baseIndex) check(node);

@@ -54,7 +54,6 @@ export function voteReasons(shared: Shared, _history: CommittedHistory, core: Co
     );
 
   return {
-    name: 'justified answers in elections',
     frames: {
       hears: reads === 'lease' ? ['append', 'snapshot'] : [],
       heard: ['vote'],

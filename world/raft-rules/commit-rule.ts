@@ -12,7 +12,6 @@ const NAME = 'justified commit';
 /** Must run before the commit is added to `history`. */
 export function commitRule(group: RaftGroup, history: CommittedHistory): Rule {
   return {
-    name: NAME,
     committed(node) {
       const { id, view } = node;
       const { commit: index, term } = view;

@@ -4,7 +4,6 @@ import type { RaftGroup, Rule } from './rule.ts';
 
 export function leaderAppendOnly(group: RaftGroup): Rule {
   return {
-    name: 'leader append-only',
     logChanged(node, from) {
       const { id, view } = node;
       if (

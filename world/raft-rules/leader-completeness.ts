@@ -8,7 +8,6 @@ import type { RaftGroup, Rule } from './rule.ts';
 
 export function leaderCompleteness(group: RaftGroup, history: CommittedHistory): Rule {
   return {
-    name: 'leader completeness',
     becameLeader({ id, view }) {
       const index = history.lastCommittedBefore(view.term);
       if (index <= view.baseIndex) return;

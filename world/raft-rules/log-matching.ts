@@ -76,7 +76,6 @@ export function logMatching<Entry extends LogEntry>(
   };
 
   return {
-    name: 'log matching',
     started: (node) => check(node, node.view.baseIndex + 1),
     logChanged: check,
   };

@@ -40,7 +40,6 @@ export function nothingForgotten(group: RaftGroup, history: CommittedHistory): R
   };
 
   return {
-    name: NAME,
     becameLeader({ id, view: { term } }) {
       if (election !== null && election.term >= term) return;
       const voters = new Set(group.nodes.filter((node) => node.mayHaveVoted(id, term)));

@@ -9,7 +9,6 @@ import type { Mirror } from './mirror.ts';
 
 /** Hooks that run after an event. In each, `node.view` is the state after the event, and the node's other fields are from before it. */
 export interface Rule {
-  readonly name: string;
   /** The node has been restored from its disk. */
   started?(node: Mirror): void;
   /** Term, vote or role have changed. */

@@ -40,7 +40,6 @@ export function stateMachineSafety(group: RaftGroup, history: CommittedHistory):
     }
   };
   return {
-    name: 'state-machine safety',
     started: (node) => check(node, node.view.baseIndex - 1),
     committed: check,
     logChanged(node, from) {

@@ -25,7 +25,6 @@ export function electionSteps(group: RaftGroup): Rule {
   };
 
   return {
-    name: 'election steps',
     started(node) {
       votes.delete(node.id);
       checkVote(node);
@@ -49,7 +48,6 @@ export function electionSteps(group: RaftGroup): Rule {
 /** An entry of a node's current term comes from the current leader, so nothing that this leader sends can conflict with it. */
 export function truncationSteps(group: RaftGroup): Rule {
   return {
-    name: 'justified cut',
     logChanged({ id, view, lastIndex, lastTerm, baseIndex }) {
       if (view.lastIndex >= lastIndex || lastTerm !== view.term || view.baseIndex !== baseIndex) return;
       const index = view.lastIndex + 1;
