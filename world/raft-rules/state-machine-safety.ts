@@ -32,9 +32,9 @@ export function stateMachineSafety(group: RaftGroup, history: CommittedHistory):
       if (first === null) continue;
       group.broken(
         'state-machine safety',
-        `${node.id} committed an entry of term ${term} at index ${index}, where ${first.node} had committed one of term ${first.term}`,
+        `${node.id} committed an entry of term ${term} at index ${index}, where ${first.node} had committed one of term ${first.committedTerm}`,
         [first.node, node.id],
-        { index, term, otherTerm: first.term, sinceAt: history.at(index).at },
+        { index, term, otherTerm: first.committedTerm, sinceAt: first.at },
       );
       return;
     }
