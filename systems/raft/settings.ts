@@ -2,9 +2,7 @@
 
 import { z } from 'zod';
 import { findBug } from '../../cluster/bugs/catalogue.ts';
-
-const range = z.strictObject({ min: z.number().int().min(0), max: z.number().int().min(0) });
-const ppm = z.number().int().min(0).max(1_000_000);
+import { clockSchema, diskSchema, networkSchema, processSchema } from '../../world/simulator/options.ts';
 
 /** The simulator's background faults and the replicas' tuning: drawn for a scenario, or left at the fault-free default. */
 const simulationSchema = z.strictObject({
@@ -19,39 +17,10 @@ const simulationSchema = z.strictObject({
       .partialRecord(z.enum(['sessionsMax', 'pendingMax', 'uncommittedMax', 'appendBytesMax']), z.number().int().min(1))
       .optional(),
   }),
-  network: z.strictObject({
-    latencyNs: range,
-    lossPpm: ppm,
-    duplicatePpm: ppm,
-    reorderPpm: ppm,
-    reorderNs: range,
-    veryLatePpm: ppm,
-    veryLateNs: range,
-    clogPpm: ppm,
-    clogNs: range,
-    troubledFrames: z.array(z.string().max(40)).max(40).readonly().default([]),
-    oldRepliesPpm: ppm.default(0),
-    oldMessagesPpm: ppm.optional(),
-    troubledChoice: z.number().int().min(0).max(1_000_000).optional(),
-    clientLatencyNs: range,
-    clientLossPpm: ppm,
-  }),
-  disk: z.strictObject({
-    syncNs: range,
-    slowSyncPpm: ppm,
-    slowSyncNs: range,
-    keptSectorPpm: ppm,
-    tornSectorPpm: ppm,
-  }),
-  process: z.strictObject({
-    startNs: range,
-    crashAtDiskPpm: ppm,
-    crashAtEventPpm: ppm,
-    crashInInstallPpm: ppm.optional(),
-    downNs: range,
-    downMax: z.number().int().min(0),
-  }),
-  clock: z.strictObject({ offsetMaxNs: z.number().int().min(0), rateMaxPpm: z.number().int().min(0).max(500_000) }),
+  network: networkSchema,
+  disk: diskSchema,
+  process: processSchema,
+  clock: clockSchema,
 });
 
 const bugName = z.string().superRefine((name, context) => {

@@ -3,81 +3,85 @@
  * per million, all ranges include both ends.
  */
 
+import { z } from 'zod';
 import type { Protocol } from '../hosted-node.ts';
 import type { NodeId } from '../world.ts';
 
-export interface Range {
-  readonly min: number;
-  readonly max: number;
-}
+const range = z.strictObject({ min: z.number().int().min(0), max: z.number().int().min(0) });
+export type Range = Readonly<z.output<typeof range>>;
+const ppm = z.number().int().min(0).max(1_000_000);
 
 /** Background behaviour of the network between nodes, and between clients and nodes, without any nemesis fault. */
-export interface NetworkOptions {
-  readonly latencyNs: Range;
-  readonly lossPpm: number;
-  readonly duplicatePpm: number;
+export const networkSchema = z.strictObject({
+  latencyNs: range,
+  lossPpm: ppm,
+  duplicatePpm: ppm,
   /** Share of messages that may overtake and be overtaken; all others keep the order of their link. */
-  readonly reorderPpm: number;
+  reorderPpm: ppm,
   /** Added to the latency of a message that is reordered. */
-  readonly reorderNs: Range;
+  reorderNs: range,
   /** Share of messages that arrive very late, in a later term or after a restart. They do not hold up those after them. */
-  readonly veryLatePpm: number;
-  readonly veryLateNs: Range;
+  veryLatePpm: ppm,
+  veryLateNs: range,
   /** Share of messages that clog their link: the message and all later ones are held until the clog clears. */
-  readonly clogPpm: number;
-  readonly clogNs: Range;
+  clogPpm: ppm,
+  clogNs: range,
   /**
    * The frame types subject to loss, duplication, lateness and reordering; empty means all. Disrupting one type while the others get
    * through reaches states that uniform faults rarely do.
    */
-  readonly troubledFrames: readonly string[];
+  troubledFrames: z.array(z.string().max(40)).max(40).readonly().default([]),
   /**
    * The share of a node's old replies that are redelivered when it starts or wins a campaign. Sending a request occasionally triggers this
    * too. It tests that a node never mistakes a reply from an earlier campaign, term, request or run for a current one.
    */
-  readonly oldRepliesPpm: number;
+  oldRepliesPpm: ppm.default(0),
   /** Like `oldRepliesPpm`, for nodes whose message names are unknown: any old message may come again. */
-  readonly oldMessagesPpm?: number | undefined;
+  oldMessagesPpm: ppm.optional(),
   /** Like `troubledFrames`, for such nodes: each number above 0 selects its own third of all possible names. */
-  readonly troubledChoice?: number | undefined;
-  readonly clientLatencyNs: Range;
+  troubledChoice: z.number().int().min(0).max(1_000_000).optional(),
+  clientLatencyNs: range,
   /** Share of requests lost on the way to a node, and of responses lost on the way back. */
-  readonly clientLossPpm: number;
-}
+  clientLossPpm: ppm,
+});
+export type NetworkOptions = Readonly<z.output<typeof networkSchema>>;
 
-export interface DiskOptions {
+export const diskSchema = z.strictObject({
   /** How long a sync or replace takes. A disk runs one at a time. */
-  readonly syncNs: Range;
-  readonly slowSyncPpm: number;
-  readonly slowSyncNs: Range;
+  syncNs: range,
+  slowSyncPpm: ppm,
+  slowSyncNs: range,
   /**
    * In a crash, each unsynced 512-byte sector is kept whole with probability `keptSectorPpm`, torn (a prefix is kept) with probability
    * `tornSectorPpm`, and otherwise lost.
    */
-  readonly keptSectorPpm: number;
-  readonly tornSectorPpm: number;
-}
+  keptSectorPpm: ppm,
+  tornSectorPpm: ppm,
+});
+export type DiskOptions = Readonly<z.output<typeof diskSchema>>;
 
 /** Spontaneous crashes at any point in a node's work, in addition to the nemesis's kills. */
-export interface ProcessOptions {
-  readonly startNs: Range;
+export const processSchema = z.strictObject({
+  startNs: range,
   /** The chance of a crash just before each disk operation, so that a node can crash between any two writes. */
-  readonly crashAtDiskPpm: number;
+  crashAtDiskPpm: ppm,
   /** Chance of a crash at each event of a node. */
-  readonly crashAtEventPpm: number;
+  crashAtEventPpm: ppm,
   /** The chance that a node which marks 'snapshot-installed' crashes before one of its next few disk operations. */
-  readonly crashInInstallPpm?: number | undefined;
+  crashInInstallPpm: ppm.optional(),
   /** How long a node stays down after such a crash. */
-  readonly downNs: Range;
+  downNs: range,
   /** Such crashes are suppressed while this many nodes are down or paused. */
-  readonly downMax: number;
-}
+  downMax: z.number().int().min(0),
+});
+export type ProcessOptions = Readonly<z.output<typeof processSchema>>;
 
-export interface ClockOptions {
+export const clockSchema = z.strictObject({
   /** Maximum initial offset and rate error of each node's clock, in either direction. */
-  readonly offsetMaxNs: number;
-  readonly rateMaxPpm: number;
-}
+  offsetMaxNs: z.number().int().min(0),
+  rateMaxPpm: z.number().int().min(0).max(500_000),
+});
+export type ClockOptions = Readonly<z.output<typeof clockSchema>>;
 
 export interface SimulatorOptions<P extends Protocol = Protocol> {
   readonly settings: P['settings'];
