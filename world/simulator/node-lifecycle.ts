@@ -2,9 +2,9 @@
 
 import { because } from '../../history/reasons/reason.ts';
 import { chance, type Draw, draws } from '../../seed/draw.ts';
-import type { HaltCode, LogLevel } from '../host.ts';
-import type { HostedNode, HostedStatus, NodeResponse, PeerFrame } from '../hosted-node.ts';
-import type { Evidence, NodeId } from '../world.ts';
+import type { HaltCode } from '../host.ts';
+import type { HostedNode, HostedStatus } from '../hosted-node.ts';
+import type { Evidence } from '../world.ts';
 import type { Carrier, Message } from './carrier.ts';
 import type { ClientLines } from './client-lines.ts';
 import type { Core } from './core.ts';
@@ -31,8 +31,8 @@ type NodeSubject = Message | OpenRequest | NodeTimer | DiskDone;
 
 export class NodeLifecycle implements Surroundings {
   readonly core: Core;
-  private readonly carrier: Carrier;
-  private readonly clients: ClientLines;
+  readonly carrier: Carrier;
+  readonly clients: ClientLines;
   private readonly startDraw: Draw;
   private readonly downDraw: Draw;
   private readonly crashDraw: Draw;
@@ -50,26 +50,6 @@ export class NodeLifecycle implements Surroundings {
 
   // ---- Surroundings ----
 
-  scheduleTimer(node: SimulatedNode, at: number, timer: NodeTimer): void {
-    this.core.heap.push(at, EVENT.nodeTimer, node.index, timer);
-  }
-
-  scheduleDisk(node: SimulatedNode, at: number, subject: DiskDone): void {
-    this.core.heap.push(at, EVENT.diskDone, node.index, subject);
-  }
-
-  send(life: Life, to: NodeId, frame: PeerFrame): void {
-    this.carrier.send(life, to, frame);
-  }
-
-  respond(request: OpenRequest, response: NodeResponse): void {
-    this.clients.respond(request, response);
-  }
-
-  log(node: SimulatedNode, level: LogLevel, text: string): void {
-    this.core.observer.logLine({ at: this.core.now, node: node.id, level, text });
-  }
-
   statusChanged(life: Life, status: HostedStatus): void {
     const { node } = life;
     const was = node.lastStatus?.role;
@@ -82,10 +62,6 @@ export class NodeLifecycle implements Surroundings {
     this.core.report(node, 'status', { leader, voters, learners });
     if (status.role === 'leader' && was !== 'leader')
       for (const waiter of this.core.electionWaiters.splice(0)) this.core.after(0, waiter);
-  }
-
-  mark(name: string): void {
-    this.core.mark(name);
   }
 
   halt(life: Life, code: HaltCode, reason: string): void {
@@ -215,7 +191,6 @@ export class NodeLifecycle implements Surroundings {
       if (node.queue.length < PAUSED_QUEUE_MAX || kind !== EVENT.message)
         // The disk keeps working while the process is paused: only the callback waits.
         node.queue.push({ kind: kind === EVENT.diskDone ? EVENT.callback : kind, subject });
-      else node.queueDropped++;
       return;
     }
     if (this.crashesAtEvent(node)) {

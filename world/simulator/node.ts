@@ -6,11 +6,13 @@
 import { below, chance, type Draw, draws } from '../../seed/draw.ts';
 import type { Disk, HaltCode, Host, LogLevel } from '../host.ts';
 import type { HostedNode, HostedStatus, NodeResponse, PeerFrame, Protocol, RequestResult } from '../hosted-node.ts';
-import type { DiskFault, Evidence, NodeId, NodeState } from '../world.ts';
+import type { DiskFault, Evidence, NodeId, NodeState, WorldObserver } from '../world.ts';
 import { NodeClock } from './clock.ts';
 import { DISK_BYTES_MAX, SimulatedFiles } from './disk.ts';
+import type { EventHeap } from './heap.ts';
 import { within } from './network.ts';
 import type { DiskOptions, ProcessOptions } from './options.ts';
+import { EVENT } from './trace.ts';
 
 /** Maximum events queued for a paused node; further messages are dropped, as if its socket buffers were full. */
 export const PAUSED_QUEUE_MAX = 50_000;
@@ -38,7 +40,6 @@ export class SimulatedNode {
   startWaiters: ((evidence: Evidence) => void)[] = [];
   /** Events that came while it was paused, in order. */
   readonly queue: { readonly kind: number; readonly subject: unknown }[] = [];
-  queueDropped = 0;
   /** The node crashed spontaneously and will restart automatically. */
   selfCrashed = false;
   /** The node stopped in the middle of a handler, so it may have done more than a watch has seen. */
@@ -91,23 +92,21 @@ export interface OpenRequest<P extends Protocol = Protocol> {
   committedBefore: number;
 }
 
-/** The services that the world provides to a running node. */
+/** The services that the world provides to a running node. Importing their classes would make a cycle. */
 export interface Surroundings {
   readonly core: {
     readonly now: number;
     readonly seed: number;
     readonly disk: DiskOptions;
     readonly process: ProcessOptions;
+    readonly heap: EventHeap<unknown>;
+    readonly observer: WorldObserver;
+    mark(name: string): void;
   };
-  scheduleTimer(node: SimulatedNode, at: number, timer: NodeTimer): void;
-  scheduleDisk(node: SimulatedNode, at: number, subject: DiskDone): void;
-  send(life: Life, to: NodeId, frame: PeerFrame): void;
-  respond(request: OpenRequest, response: NodeResponse): void;
-  log(node: SimulatedNode, level: LogLevel, text: string): void;
+  readonly carrier: { send(life: Life, to: NodeId, frame: PeerFrame): void };
+  readonly clients: { respond(request: OpenRequest, response: NodeResponse): void };
   statusChanged(life: Life, status: HostedStatus): void;
-  mark(name: string): void;
   halt(life: Life, code: HaltCode, reason: string): void;
-  /** Whether a spontaneous crash is allowed now. */
   mayCrash(node: SimulatedNode): boolean;
   crash(node: SimulatedNode, at: string): void;
 }
@@ -124,13 +123,13 @@ export class Life implements Host {
   readonly disk: Disk;
   hosted: HostedNode | null = null;
   alive = true;
-  status: HostedStatus | null = null;
   readonly requests = new Map<number, OpenRequest>();
   readonly timers: NodeTimer[] = [];
   diskOperations = 0;
   effects = 0;
 
   private readonly world: Surroundings;
+  private readonly core: Surroundings['core'];
   private readonly drawsByPurpose = new Map<string, Draw>();
   private readonly crashDraw: Draw;
   private readonly syncDraw: Draw;
@@ -142,6 +141,7 @@ export class Life implements Host {
 
   constructor(world: Surroundings, node: SimulatedNode, number: number) {
     this.world = world;
+    this.core = world.core;
     this.node = node;
     this.number = number;
     this.crashDraw = draws(world.core.seed, `simulator.crash ${node.id}`);
@@ -150,22 +150,23 @@ export class Life implements Host {
   }
 
   now(): number {
-    return this.node.clock.read(this.world.core.now);
+    return this.node.clock.read(this.core.now);
   }
 
   after(delayNs: number, fire: () => void): void {
     if (!this.alive) return;
-    const { now } = this.world.core;
+    const { now } = this.core;
     const { clock } = this.node;
     const timer: NodeTimer = { life: this, fire, position: this.timers.length };
     this.timers.push(timer);
-    this.world.scheduleTimer(this.node, clock.when(clock.read(now) + Math.max(0, Math.ceil(delayNs)), now), timer);
+    const at = clock.when(clock.read(now) + Math.max(0, Math.ceil(delayNs)), now);
+    this.core.heap.push(at, EVENT.nodeTimer, this.node.index, timer);
   }
 
   random(purpose: string, which: number): number {
     let draw = this.drawsByPurpose.get(purpose);
     if (draw === undefined) {
-      draw = draws(this.world.core.seed, `replica.${purpose} ${this.node.id} ${this.number}`);
+      draw = draws(this.core.seed, `replica.${purpose} ${this.node.id} ${this.number}`);
       this.drawsByPurpose.set(purpose, draw);
     }
     return draw(which);
@@ -174,7 +175,7 @@ export class Life implements Host {
   send(to: NodeId, frame: PeerFrame): void {
     if (!this.alive) return;
     this.effect();
-    this.world.send(this, to, frame);
+    this.world.carrier.send(this, to, frame);
   }
 
   respond(connection: number, response: NodeResponse): void {
@@ -182,11 +183,11 @@ export class Life implements Host {
     if (!this.alive || request === undefined) return;
     this.effect();
     this.requests.delete(connection);
-    this.world.respond(request, response);
+    this.world.clients.respond(request, response);
   }
 
   log(level: LogLevel, text: string): void {
-    if (this.alive) this.world.log(this.node, level, text);
+    if (this.alive) this.core.observer.logLine({ at: this.core.now, node: this.node.id, level, text });
   }
 
   statusChanged(status: HostedStatus): void {
@@ -195,7 +196,7 @@ export class Life implements Host {
 
   mark(name: string): void {
     if (!this.alive) return;
-    this.world.mark(name);
+    this.core.mark(name);
     if (name === 'snapshot-installed')
       this.installStep =
         this.diskOperations + below(this.crashDraw(2, this.number, this.diskOperations), INSTALL_STEPS);
@@ -207,25 +208,23 @@ export class Life implements Host {
 
   /** Fires all pending timers after the clock was set. */
   clockSet(): void {
-    for (const timer of this.timers) this.world.scheduleTimer(this.node, this.world.core.now, timer);
+    for (const timer of this.timers) this.core.heap.push(this.core.now, EVENT.nodeTimer, this.node.index, timer);
   }
 
-  /** Removes a timer that is firing; false if it is stale. */
-  takeTimer(timer: NodeTimer): boolean {
-    if (timer.position < 0 || !this.alive) return false;
+  /** Removes a timer that is firing. */
+  takeTimer(timer: NodeTimer): void {
     const last = this.timers.pop() as NodeTimer;
     if (last !== timer) {
       this.timers[timer.position] = last;
       last.position = timer.position;
     }
     timer.position = -1;
-    return true;
   }
 
   /** A point at which the node may crash in the midst of a handler: everything before it happened, nothing after it. */
   private effect(): void {
     const which = this.effects++;
-    const ppm = this.world.core.process.crashAtEventPpm;
+    const ppm = this.core.process.crashAtEventPpm;
     if (ppm > 0 && chance(this.crashDraw(1, this.number, which), ppm) && this.world.mayCrash(this.node)) {
       this.world.crash(this.node, `before effect ${which} of life ${this.number}`);
       throw new CrashedHere();
@@ -234,14 +233,14 @@ export class Life implements Host {
 
   private beforeDiskOperation(): void {
     const which = this.diskOperations++;
-    const { crashAtDiskPpm, crashInInstallPpm = 0 } = this.world.core.process;
+    const { crashAtDiskPpm, crashInInstallPpm = 0 } = this.core.process;
     const ppm = Math.max(crashAtDiskPpm, which === this.installStep ? crashInInstallPpm : 0);
     const planned = this.node.crashAtDiskOperation === which;
     if (!planned && !(ppm > 0 && chance(this.crashDraw(0, this.number, which), ppm) && this.world.mayCrash(this.node)))
       return;
     if (planned) this.node.crashAtDiskOperation = -1;
-    if (which === this.installStep) this.world.mark('crash-in-install');
-    this.world.mark('crash-between-writes');
+    if (which === this.installStep) this.core.mark('crash-in-install');
+    this.core.mark('crash-between-writes');
     this.world.crash(this.node, `before disk operation ${which} of life ${this.number}`);
     throw new CrashedHere();
   }
@@ -253,14 +252,14 @@ export class Life implements Host {
     return false;
   }
 
-  private diskTime(): number {
-    const { disk, now } = this.world.core;
+  private scheduleDisk(done: () => void): void {
+    const { disk, now } = this.core;
     const which = this.syncs++;
     const slow = disk.slowSyncPpm > 0 && chance(this.syncDraw(this.number, which, 1), disk.slowSyncPpm);
     let takes = within(slow ? disk.slowSyncNs : disk.syncNs, this.syncDraw(this.number, which, 0));
     if (this.node.diskFault.disk === 'slow') takes += this.node.diskFault.delayNs;
     this.diskFreeAt = Math.max(now, this.diskFreeAt) + takes;
-    return this.diskFreeAt;
+    this.core.heap.push(this.diskFreeAt, EVENT.diskDone, this.node.index, { life: this, done } satisfies DiskDone);
   }
 
   private openDisk(): Disk {
@@ -282,14 +281,14 @@ export class Life implements Host {
         if (!this.alive) return;
         this.beforeDiskOperation();
         files.beginSync(name);
-        this.world.scheduleDisk(this.node, this.diskTime(), { life: this, done });
+        this.scheduleDisk(done);
       },
       replace: (name, bytes, done) => {
         if (!this.alive) return;
         this.beforeDiskOperation();
         if (!this.written(bytes.length)) return;
         files.beginReplace(name, bytes);
-        this.world.scheduleDisk(this.node, this.diskTime(), { life: this, done });
+        this.scheduleDisk(done);
       },
       remove: (name) => {
         if (!this.alive) return;
