@@ -11,12 +11,12 @@
 import { z } from 'zod';
 import { type Draw, pick, shuffled } from '../seed/draw.ts';
 import type { NodeStatus, Order } from '../world/operator.ts';
-import type { DirectedLink, NodeId } from '../world/world.ts';
+import { allLinks, type DirectedLink, type NodeId } from '../world/world.ts';
 import { askNode } from './admin.ts';
 import { describeHop, drawHops, type Hop, hopSchema } from './chase-hops.ts';
 import type { Fault, NemesisContext } from './fault.ts';
 import { provesKill } from './kill.ts';
-import { allLinks, difference } from './links.ts';
+import { difference } from './links.ts';
 import { provesPause } from './pause.ts';
 import { currentLeader, forEachOf } from './targets.ts';
 import { changeVoters } from './voters.ts';

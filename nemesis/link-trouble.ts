@@ -3,9 +3,9 @@
 import { z } from 'zod';
 import type { Json } from '../history/operation.ts';
 import type { Draw } from '../seed/draw.ts';
-import type { Capability, DirectedLink, LinkRule, NodeId } from '../world/world.ts';
+import { allLinks, type Capability, type DirectedLink, type LinkRule, type NodeId } from '../world/world.ts';
 import type { Fault } from './fault.ts';
-import { allLinks, difference, type LinkSums } from './links.ts';
+import type { LinkSums } from './links.ts';
 import { drawTarget, resolveTargets, targetSchema } from './targets.ts';
 
 interface LinkTrouble {
@@ -38,8 +38,7 @@ export function linkTrouble(trouble: LinkTrouble): Fault {
       parameters: trouble.draw(draw, which),
     }),
     begin(context, asked, done) {
-      const { target, links, parameters } = askedSchema.parse(asked);
-      const rule = parameters;
+      const { target, links, parameters: rule } = askedSchema.parse(asked);
       const all = context.world.nodes;
       const named =
         links && allLinks(all).filter((one) => links.some(({ from, to }) => from === one.from && to === one.to));
@@ -55,24 +54,14 @@ export function linkTrouble(trouble: LinkTrouble): Fault {
         done(null);
         return;
       }
-      context.links.counts(touched, (before) => {
-        const id = context.links.add(
-          touched.map((link) => ({ ...link, rule })),
-          () =>
-            done({
-              targets: nodes,
-              summary: `${where}: ${trouble.describe(rule)}`,
-              evidence: { links: touched.length },
-              heal: (healed) =>
-                context.links.counts(touched, (after) =>
-                  context.links.remove(id, () => {
-                    const seen = difference(after, before);
-                    healed({ evidence: { ...seen }, tookEffect: trouble.proves(seen) });
-                  }),
-                ),
-            }),
-        );
-      });
+      context.links.impose(touched, rule, (lift) =>
+        done({
+          targets: nodes,
+          summary: `${where}: ${trouble.describe(rule)}`,
+          evidence: { links: touched.length },
+          heal: (healed) => lift((seen) => healed({ evidence: { ...seen }, tookEffect: trouble.proves(seen) })),
+        }),
+      );
     },
   };
 }

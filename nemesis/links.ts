@@ -41,6 +41,16 @@ export class LinkTable {
     this.#world.linkCounts((counts) => done(sumOf(counts.filter((link) => wanted.has(linkName(link))))));
   }
 
+  /** Adds one rule to all of `links`. `lift` removes it again, and reports the traffic that met it. */
+  impose(links: readonly DirectedLink[], rule: Partial<LinkRule>, done: (lift: Lift) => void): void {
+    const changes = links.map((link) => ({ ...link, rule }));
+    this.counts(links, (before) => {
+      const lift: Lift = (lifted) =>
+        this.counts(links, (after) => this.remove(id, () => lifted(difference(after, before))));
+      const id = this.add(changes, () => done(lift));
+    });
+  }
+
   #apply(changed: readonly DirectedLink[], done: () => void): void {
     if (changed.length === 0) {
       this.#world.clock.after(0, done);
@@ -58,14 +68,9 @@ export class LinkTable {
   }
 }
 
-export interface LinkSums {
-  readonly sent: number;
-  readonly delivered: number;
-  readonly dropped: number;
-  readonly delayed: number;
-  readonly duplicated: number;
-  readonly reordered: number;
-}
+type Lift = (lifted: (seen: LinkSums) => void) => void;
+
+export type LinkSums = Omit<LinkCounts, keyof DirectedLink>;
 
 /** Subtracts one reading of the link counters from a later one. */
 export function difference(after: LinkSums, before: LinkSums): LinkSums {
@@ -77,13 +82,6 @@ export function difference(after: LinkSums, before: LinkSums): LinkSums {
     duplicated: after.duplicated - before.duplicated,
     reordered: after.reordered - before.reordered,
   };
-}
-
-/** Every ordered pair of different nodes. */
-export function allLinks(nodes: readonly NodeId[]): DirectedLink[] {
-  const links: DirectedLink[] = [];
-  for (const from of nodes) for (const to of nodes) if (to !== from) links.push({ from, to });
-  return links;
 }
 
 function linkName(link: DirectedLink): string {

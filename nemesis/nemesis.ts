@@ -2,11 +2,10 @@
 
 import type { Json } from '../history/operation.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
-import { type Capability, CLEAR_LINK, type Evidence } from '../world/world.ts';
+import { allLinks, type Capability, CLEAR_LINK, type Evidence } from '../world/world.ts';
 import { setSteady } from './clock.ts';
 import { afterFailover, type ChangedAt } from './failover.ts';
 import type { ActiveFault, NemesisContext } from './fault.ts';
-import { allLinks } from './links.ts';
 import { FAULTS } from './registry.ts';
 import type { ScheduledFault } from './schedule.ts';
 import { currentLeader, forEachOf } from './targets.ts';

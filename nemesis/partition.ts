@@ -2,10 +2,10 @@
 
 import { z } from 'zod';
 import { type Draw, pick, shuffled } from '../seed/draw.ts';
-import type { DirectedLink, NodeId } from '../world/world.ts';
+import { allLinks, type DirectedLink, type NodeId } from '../world/world.ts';
 import type { Fault } from './fault.ts';
-import { allLinks, difference } from './links.ts';
 import { currentLeader, currentMembers } from './targets.ts';
+import { group } from './voters.ts';
 
 export const PARTITION_SHAPES = [
   'one',
@@ -50,27 +50,15 @@ export const partition: Fault = {
     const arranged = shape.startsWith('leader') ? leaderFirst(known, currentLeader(context)) : known;
     const blocked = blockedLinks(shape, arranged);
     const rule = closes ? { cut: true } : { drop: true };
-    context.links.counts(blocked, (before) => {
-      const id = context.links.add(
-        blocked.map((link) => ({ ...link, rule })),
-        () =>
-          done({
-            targets: isolated(shape, arranged),
-            summary: `${describe(shape, arranged)}${closes ? ' (connections cut)' : ''}`,
-            evidence: { blockedLinks: blocked.map((link) => `${link.from}>${link.to}`) },
-            heal: (healed) =>
-              context.links.counts(blocked, (after) =>
-                context.links.remove(id, () => {
-                  const seen = difference(after, before);
-                  healed({
-                    evidence: { dropped: seen.dropped, delivered: seen.delivered },
-                    tookEffect: seen.dropped > 0,
-                  });
-                }),
-              ),
-          }),
-      );
-    });
+    context.links.impose(blocked, rule, (lift) =>
+      done({
+        targets: isolated(shape, arranged),
+        summary: `${describe(shape, arranged)}${closes ? ' (connections cut)' : ''}`,
+        evidence: { blockedLinks: blocked.map((link) => `${link.from}>${link.to}`) },
+        heal: (healed) =>
+          lift(({ dropped, delivered }) => healed({ evidence: { dropped, delivered }, tookEffect: dropped > 0 })),
+      }),
+    );
   },
 };
 
@@ -135,7 +123,6 @@ function isolated(shape: PartitionShape, order: readonly NodeId[]): readonly Nod
 }
 
 function describe(shape: PartitionShape, order: readonly NodeId[]): string {
-  const group = (nodes: readonly NodeId[]): string => `{${[...nodes].sort().join(',')}}`;
   const middle = Math.floor(order.length / 2);
   switch (shape) {
     case 'ring':

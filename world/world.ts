@@ -72,9 +72,18 @@ export const CLEAR_LINK: LinkRule = {
   bytesPerSecond: 0,
 };
 
+export function sameRule(a: LinkRule, b: LinkRule): boolean {
+  return (Object.keys(CLEAR_LINK) as (keyof LinkRule)[]).every((name) => a[name] === b[name]);
+}
+
 export interface DirectedLink {
   readonly from: NodeId;
   readonly to: NodeId;
+}
+
+/** Both directions between every two nodes. */
+export function allLinks(nodes: readonly NodeId[]): DirectedLink[] {
+  return nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => ({ from, to })));
 }
 
 export interface RuledLink extends DirectedLink {

@@ -9,7 +9,7 @@ import { encodeFrame, FRAME_BYTES_MAX, HEADER_BYTES } from '../../world/processe
 import { Journal } from '../../world/processes/network/messages/journal.ts';
 import { Link } from '../../world/processes/network/messages/link.ts';
 import type { Site } from '../../world/processes/site.ts';
-import type { NodeId, World } from '../../world/world.ts';
+import { allLinks, type NodeId, type World } from '../../world/world.ts';
 import type { Traffic } from '../running-system.ts';
 import { type Body, excerpt, type Message, parseMessage } from './message.ts';
 import { LATENCIES, type MaelstromOptions } from './options.ts';
@@ -78,11 +78,8 @@ export class MessageNetwork implements Traffic {
   };
 
   readonly linkCounts: World['linkCounts'] = (done) => {
-    const { nodes } = this.#site;
-    setImmediate(
-      done,
-      nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => this.#link(from, to).counts())),
-    );
+    const counts = allLinks(this.#site.nodes).map(({ from, to }) => this.#link(from, to).counts());
+    setImmediate(done, counts);
   };
 
   /** Nodes that never fall silent get the time that a message needs to pass through all of them. */

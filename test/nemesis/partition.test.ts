@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { allLinks } from '../../nemesis/links.ts';
 import { blockedLinks, PARTITION_SHAPES } from '../../nemesis/partition.ts';
+import { allLinks } from '../../world/world.ts';
 
 const names = (count: number): string[] => Array.from({ length: count }, (_, at) => `n${at + 1}`);
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../history/operation.ts';
 import type { NemesisContext } from '../../nemesis/fault.ts';
-import { allLinks, LinkTable } from '../../nemesis/links.ts';
+import { LinkTable } from '../../nemesis/links.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
 import { FAULTS } from '../../nemesis/registry.ts';
 import { draws } from '../../seed/draw.ts';
 import type { NodeStatus, Operator } from '../../world/operator.ts';
-import { CAPABILITIES, type Evidence, type LinkCounts, type World } from '../../world/world.ts';
+import { allLinks, CAPABILITIES, type Evidence, type LinkCounts, type World } from '../../world/world.ts';
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const SECOND = 1_000_000_000;

@@ -9,6 +9,7 @@ import { nodeEvent } from '../node-event.ts';
 import { acceptsConnections, type Readiness, waitUntilReady } from '../processes/supervisor/readiness.ts';
 import { trialClock } from '../processes/trial-clock.ts';
 import {
+  allLinks,
   type Capability,
   type DirectedLink,
   type Evidence,
@@ -93,7 +94,7 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
 
   linkCounts(done: (counts: readonly LinkCounts[]) => void): void {
     const none = { sent: 0, delivered: 0, delayed: 0, duplicated: 0, reordered: 0 };
-    const links = this.nodes.flatMap((from) => this.nodes.filter((to) => to !== from).map((to) => ({ from, to })));
+    const links = allLinks(this.nodes);
     const counts = links.map(({ from, to }) => ({ from, to, ...none, dropped: this.#cuts.get(`${from}>${to}`) ?? 0 }));
     this.clock.after(0, () => done(counts));
   }

@@ -3,7 +3,7 @@
  * progress only while a majority is undisturbed.
  */
 
-import { CLEAR_LINK, type LinkRule } from '../world.ts';
+import { CLEAR_LINK, type LinkRule, sameRule } from '../world.ts';
 
 export class Conditions {
   /** Time of the last change to any node or link. */
@@ -35,7 +35,7 @@ export class Conditions {
     this.changedAt = Math.max(this.changedAt, now);
     if (rule.delayNs > 0 || rule.jitterNs > 0 || rule.bytesPerSecond > 0 || rule.reorderPpm > 0) this.slowed = true;
     const link = from * this.#nodes + to;
-    const clear = isClear(rule);
+    const clear = sameRule(rule, CLEAR_LINK);
     if (clear && this.#linkClear[link]) return;
     this.#linkClear[link] = clear;
     this.#linkSince[link] = now;
@@ -48,10 +48,4 @@ export class Conditions {
     if (!this.#linkClear[there] || !this.#linkClear[back]) return Number.POSITIVE_INFINITY;
     return Math.max(this.#linkSince[there] as number, this.#linkSince[back] as number);
   }
-}
-
-function isClear(rule: LinkRule): boolean {
-  if (rule === CLEAR_LINK) return true;
-  for (const name of Object.keys(CLEAR_LINK) as (keyof LinkRule)[]) if (rule[name] !== CLEAR_LINK[name]) return false;
-  return true;
 }

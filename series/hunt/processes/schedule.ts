@@ -1,9 +1,9 @@
 /** The faults of one trial in a hunt on processes. */
 
 import type { Fault } from '../../../nemesis/fault.ts';
-import { allLinks } from '../../../nemesis/links.ts';
 import type { ScheduledFault } from '../../../nemesis/schedule.ts';
 import { between, chance, draws, pick, shuffled } from '../../../seed/draw.ts';
+import { allLinks } from '../../../world/world.ts';
 import { magnitude } from '../scenarios/ranges.ts';
 
 const MS = 1_000_000;

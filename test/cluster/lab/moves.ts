@@ -3,9 +3,8 @@
 import { Client } from '../../../cluster/client.ts';
 import type { NodeId } from '../../../cluster/raft/types.ts';
 import type { ReplicaWorld } from '../../../cluster/replica-world.ts';
-import { allLinks } from '../../../nemesis/links.ts';
 import { draws } from '../../../seed/draw.ts';
-import { CLEAR_LINK, type DirectedLink, type LinkRule } from '../../../world/world.ts';
+import { allLinks, CLEAR_LINK, type DirectedLink, type LinkRule } from '../../../world/world.ts';
 
 export const MS = 1_000_000;
 /** Timeout for an agreement, including elections. */

@@ -6,7 +6,7 @@
 
 import { execFile, execFileSync } from 'node:child_process';
 import { promisify } from 'node:util';
-import type { DirectedLink, LinkCounts, NodeId, RuledLink } from '../../../world.ts';
+import { allLinks, type DirectedLink, type LinkCounts, type NodeId, type RuledLink } from '../../../world.ts';
 import type { Addresses, NetworkConfig, NodePorts } from '../control.ts';
 
 const NETWORK = '10.77.0';
@@ -36,14 +36,10 @@ export class Namespaces {
     const { nodes } = config;
     this.#config = config;
     this.#addresses = new Map(nodes.map((node, at) => [node, `${NETWORK}.${at + 1}`]));
-    this.#links = nodes.flatMap((from) =>
-      nodes
-        .filter((to) => to !== from)
-        .map((to) => {
-          const pair = `${this.#addresses.get(from)} . ${this.#addresses.get(to)}`;
-          return { from, to, pair, dropped: 0, cut: false };
-        }),
-    );
+    this.#links = allLinks(nodes).map(({ from, to }) => {
+      const pair = `${this.#addresses.get(from)} . ${this.#addresses.get(to)}`;
+      return { from, to, pair, dropped: 0, cut: false };
+    });
   }
 
   async listen(): Promise<Addresses> {

@@ -5,10 +5,9 @@
 
 import net from 'node:net';
 import { because, type Reason } from '../../../../history/reasons/reason.ts';
-import { CLEAR_LINK, type LinkCounts, type NodeId, type RuledLink } from '../../../world.ts';
+import { allLinks, CLEAR_LINK, type LinkCounts, type NodeId, type RuledLink, sameRule } from '../../../world.ts';
 import { batched, connectionsTo } from '../../supervisor/sockets.ts';
 import type { Addresses, NetworkConfig, NodePorts, PortsByName } from '../control.ts';
-import { sameRule } from '../messages/link.ts';
 import { ByteLink } from './byte-link.ts';
 import { reservePort } from './ports.ts';
 import { type LinkPair, ProxiedConnection } from './proxied-connection.ts';
@@ -50,8 +49,7 @@ export class Proxies {
     this.#now = now;
     this.#bypassed = bypassed;
     const { nodes, seed } = config;
-    const pairs = nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => new ByteLink(from, to, seed)));
-    this.#links = new Map(pairs.map((link) => [`${link.from}>${link.to}`, link]));
+    this.#links = new Map(allLinks(nodes).map(({ from, to }) => [`${from}>${to}`, new ByteLink(from, to, seed)]));
   }
 
   /** Opens all proxies, and chooses the ports of the nodes. */

@@ -7,7 +7,7 @@
 
 import { countLeading } from '../../../../history/lists.ts';
 import { chance, type Draw, draws } from '../../../../seed/draw.ts';
-import { CLEAR_LINK, type LinkCounts, type LinkRule, type NodeId } from '../../../world.ts';
+import { CLEAR_LINK, type LinkCounts, type LinkRule, type NodeId, sameRule } from '../../../world.ts';
 import { eachFrame } from './frames.ts';
 
 /** Maximum number of messages queued on a link; further ones are dropped and counted. */
@@ -185,10 +185,6 @@ export class Link {
       this.#queuedBytes += frame.length;
     }
   }
-}
-
-export function sameRule(a: LinkRule, b: LinkRule): boolean {
-  return (Object.keys(CLEAR_LINK) as (keyof LinkRule)[]).every((name) => a[name] === b[name]);
 }
 
 /** Maps a 32-bit draw to 0..max inclusive, even if max exceeds 32 bits. */

@@ -5,7 +5,7 @@
 
 import { once } from 'node:events';
 import net from 'node:net';
-import type { LinkCounts, NodeId, RuledLink } from '../../../world.ts';
+import { allLinks, type LinkCounts, type NodeId, type RuledLink } from '../../../world.ts';
 import { trialClock } from '../../trial-clock.ts';
 import type { Addresses, Links, NetworkConfig } from '../control.ts';
 import { encodeFrame, FrameSplitter, frameEnd, frameValue } from './frames.ts';
@@ -96,9 +96,8 @@ export class Relay implements Links {
     this.#journal = new Journal(config.directory);
     this.#token = config.token;
     this.#now = trialClock(config.origin).now;
-    for (const from of config.nodes)
-      for (const to of config.nodes)
-        if (from !== to) this.#lines.set(`${from}>${to}`, new Line(from, to, config, this.#journal));
+    for (const { from, to } of allLinks(config.nodes))
+      this.#lines.set(`${from}>${to}`, new Line(from, to, config, this.#journal));
   }
 
   async listen(): Promise<Addresses> {
