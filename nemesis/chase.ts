@@ -326,12 +326,7 @@ class Chase {
         return;
       case 'kill':
         world.kill(leader, (evidence) => {
-          const release = (then: () => void): void => {
-            const down = lostNodes
-              .sound([leader])
-              .filter((node) => ['killed', 'exited'].includes(world.view(node).state));
-            forEachOf(down, world.restart.bind(world), then);
-          };
+          const release = (then: () => void): void => lostNodes.restart(world, [leader], then);
           told({ node: leader, release }, provesKill(evidence));
         });
         return;

@@ -45,15 +45,10 @@ export const kill: Fault = {
             summary: `${nodes.join(', ')} killed (${target.target})${holdNs > 0 ? ` ${holdNs / MS} ms after their disks hung` : ''}`,
             facts: { disksHung: holdNs > 0 },
             evidence,
-            heal: (healed) => {
-              // Skip nodes that another fault has already restarted.
-              const down = lostNodes
-                .sound(nodes)
-                .filter((node) => ['killed', 'exited'].includes(world.view(node).state));
-              forEachOf(down, world.restart.bind(world), (restarted) =>
+            heal: (healed) =>
+              lostNodes.restart(world, nodes, (restarted) =>
                 healed({ evidence: { killed: evidence, restarted }, tookEffect: evidence.some(provesKill) }),
-              );
-            },
+              ),
           }),
         ),
       ),

@@ -7,9 +7,9 @@
  * could leave a joint configuration that can never commit, which would be the operator's fault, not the cluster's.
  */
 
-import type { NodeId, World } from '../world/world.ts';
+import type { Evidence, NodeId, World } from '../world/world.ts';
 import type { Sight } from './targets.ts';
-import { votersNow } from './targets.ts';
+import { forEachOf, votersNow } from './targets.ts';
 
 export class LostNodes {
   /** Every node lost so far. */
@@ -32,6 +32,12 @@ export class LostNodes {
   /** Filters out lost nodes, which can never be members again. */
   sound(nodes: readonly NodeId[]): NodeId[] {
     return nodes.filter((node) => !this.lost.has(node));
+  }
+
+  /** Restarts those of `nodes` that are down and not lost. Another fault may have restarted some already. */
+  restart(world: World, nodes: readonly NodeId[], done: (evidence: Evidence[]) => void): void {
+    const down = this.sound(nodes).filter((node) => ['killed', 'exited'].includes(world.view(node).state));
+    forEachOf(down, world.restart.bind(world), done);
   }
 
   /** The initial members, with each lost one replaced by a spare node while spares last. */

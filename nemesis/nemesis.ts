@@ -177,14 +177,10 @@ function putRight({ world, lostNodes }: NemesisContext, done: () => void): void 
       (node, set: (evidence: Evidence) => void) => world.setDisk(node, { disk: 'healthy' }, set),
       next,
     );
-  const restart: Step = (next) => {
-    const down = lostNodes.sound(world.nodes).filter((node) => ['killed', 'exited'].includes(world.view(node).state));
-    forEachOf(down, world.restart.bind(world), next);
-  };
+  const restart: Step = (next) => lostNodes.restart(world, world.nodes, next);
   const steadyClocks: Step = (next) => {
     const running = world.nodes.filter((node) => world.view(node).state === 'running');
-    if (!world.capabilities.has('clock')) next();
-    else forEachOf(running, setSteady(world), next);
+    forEachOf(running, setSteady(world), next);
   };
   const steps: readonly (readonly [Capability, Step])[] = [
     ['links', links],

@@ -40,6 +40,5 @@ export function killAll({ world }: NemesisContext, nodes: readonly NodeId[]): Pr
 
 /** Restarts those of the nodes that are down and not lost. */
 export function restartAll({ world, lostNodes }: NemesisContext, nodes: readonly NodeId[]): Promise<Evidence[]> {
-  const down = lostNodes.sound(nodes).filter((node) => ['killed', 'exited'].includes(world.view(node).state));
-  return new Promise((resolve) => forEachOf(down, world.restart.bind(world), resolve));
+  return new Promise((resolve) => lostNodes.restart(world, nodes, resolve));
 }
