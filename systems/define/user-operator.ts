@@ -3,7 +3,7 @@
 import { because } from '../../history/reasons/reason.ts';
 import { messageOf } from '../../runtime/user-answers.ts';
 import type { NodeStatus, Operator, Order } from '../../world/operator.ts';
-import type { NodeId, World, WorldObserver } from '../../world/world.ts';
+import { type NodeId, nodeIn, type World, type WorldObserver } from '../../world/world.ts';
 import { isMistake } from './client-mistakes.ts';
 import type { Node, System } from './system.ts';
 
@@ -121,8 +121,6 @@ export class UserOperator implements Operator {
   }
 
   #node(id: NodeId): Node {
-    const node = this.#nodes.get(id);
-    if (node === undefined) throw new Error(`there is no node ${id}`);
-    return node;
+    return nodeIn(this.#nodes, id);
   }
 }

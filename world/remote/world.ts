@@ -6,7 +6,7 @@
 import { because } from '../../history/reasons/reason.ts';
 import { messageOf } from '../../runtime/user-answers.ts';
 import { nodeEvent } from '../node-event.ts';
-import { acceptsConnections, type Readiness, waitUntilReady } from '../processes/supervisor/readiness.ts';
+import { acceptsConnections, waitUntilReady } from '../processes/supervisor/readiness.ts';
 import { trialClock } from '../processes/trial-clock.ts';
 import {
   allLinks,
@@ -58,7 +58,7 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
   readonly #nodes: ReadonlyMap<NodeId, Node>;
   readonly #states = new Map<NodeId, NodeState>();
   readonly #startMs: number;
-  readonly #starting: Readiness[] = [];
+  readonly #stopWaiting: (() => void)[] = [];
   /** The cut links, and how often each was cut. Messages are not counted here, so a successful `cut` call is the evidence. */
   readonly #cut = new Map<string, DirectedLink>();
   readonly #cuts = new Map<string, number>();
@@ -113,14 +113,14 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
     this.#states.set(id, 'starting');
     this.#try('restart', () => this.#system.restart?.(node)).then((failed) => {
       new Promise<Evidence>((started) => {
-        const readiness = waitUntilReady(node, this.#system, this.#startMs, {
+        const stop = waitUntilReady(node, this.#system, this.#startMs, {
           ready: () => {
             this.#become(id, 'running');
             started({ served: true, failed });
           },
           late: (reason) => started({ served: false, failed, reason }),
         });
-        this.#starting.push(readiness);
+        this.#stopWaiting.push(stop);
       }).then(done);
     });
   }
@@ -141,7 +141,7 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
 
   /** Stops asking restarted nodes whether they are ready. */
   stop(): void {
-    for (const readiness of this.#starting) readiness.stop();
+    for (const stop of this.#stopWaiting) stop();
   }
 
   readonly setClock = refuse;

@@ -8,6 +8,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
+import { push } from '../../../history/lists.ts';
 import { copyOf, type Disk } from '../../host.ts';
 import type { DiskFault } from '../../world.ts';
 import { atTurnEnd } from '../network/messages/turn.ts';
@@ -91,10 +92,7 @@ export class NodeDisk implements Disk {
   }
 
   append(name: string, bytes: Uint8Array): void {
-    const waiting = this.#appended.get(name);
-    const copy = copyOf(bytes);
-    if (waiting === undefined) this.#appended.set(name, [copy]);
-    else waiting.push(copy);
+    push(this.#appended, name, copyOf(bytes));
   }
 
   sync(name: string, done: () => void): void {

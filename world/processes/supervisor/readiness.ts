@@ -28,20 +28,16 @@ export async function refusesConnections(host: string, port: number): Promise<bo
   return (await probe(host, port)) === 'ECONNREFUSED';
 }
 
-export interface Readiness {
-  stop(): void;
-}
-
 /**
  * Repeats the system's check until it passes, then calls `ready`. A check fails if it throws, or returns false or a `fetch` response that
- * is not ok. After `startMs` this calls `late` with the reason, and keeps checking.
+ * is not ok. After `startMs` this calls `late` with the reason, and keeps checking until the returned function is called.
  */
 export function waitUntilReady<Node extends { readonly host: string; readonly port: number }>(
   node: Node,
   system: { ready?(node: Node): unknown },
   startMs: number | undefined,
   on: { ready(): void; late(why: string): void },
-): Readiness {
+): () => void {
   const { host, port } = node;
   const limitMs = startMs ?? START_MS;
   const silent = system.ready
@@ -72,5 +68,5 @@ export function waitUntilReady<Node extends { readonly host: string; readonly po
     on.ready();
   };
   void attempt();
-  return { stop };
+  return stop;
 }

@@ -17,7 +17,7 @@ import type { Site } from '../site.ts';
 import { Child, type ChildEnd } from './child.ts';
 import { howItEnded, lastLines, lastWords, quoteOutput } from './last-words.ts';
 import { family, hasEnded, killFamily, MARKER, processState, signalFamily, startedWith } from './process-family.ts';
-import { type Readiness, waitUntilReady } from './readiness.ts';
+import { waitUntilReady } from './readiness.ts';
 import { foreignPort } from './sockets.ts';
 
 /** How long a signal may take to show in the state of a process. */
@@ -31,7 +31,7 @@ interface Life {
   readonly startedAt: number;
   /** Settles the start. Only the first call counts. */
   readonly started: (evidence: Evidence) => void;
-  readiness?: Readiness;
+  stopWaiting?: () => void;
   killing?: Promise<Evidence>;
   serving?: true;
   /** One of its programs has exited on its own. */
@@ -91,7 +91,7 @@ export class Supervisor {
         return this.#broken(life, because('node-not-started', { node: place.id, cause: (error as Error).message }));
       }
       this.#event('started', { pids: this.pids, starts: this.#starts, firstStart: place.firstStart }, life.startedAt);
-      life.readiness = waitUntilReady(place, this.#system, this.#site.startMs, {
+      life.stopWaiting = waitUntilReady(place, this.#system, this.#site.startMs, {
         ready: () => void this.#ready(life),
         late: (why) => {
           const lines = life.children.flatMap((child) => child.lastLines);
@@ -298,7 +298,7 @@ export class Supervisor {
   }
 
   #down(life: Life, state: NodeState): void {
-    life.readiness?.stop();
+    life.stopWaiting?.();
     if (this.#life !== life) return;
     this.#life = null;
     this.state = state;

@@ -19,7 +19,6 @@ export class Peer {
   readonly #hello: string;
   #writer: FrameWriter | null = null;
   #kept: string[] = [];
-  #closed = false;
 
   constructor(from: NodeId, to: NodeId, networkPort: number, token: string) {
     this.#networkPort = networkPort;
@@ -36,13 +35,7 @@ export class Peer {
     } else if (this.#writer.backlogBytes < BACKLOG_BYTES_MAX) this.#writer.write(text);
   }
 
-  /** Stops reconnecting. */
-  close(): void {
-    this.#closed = true;
-  }
-
   #connect(): void {
-    if (this.#closed) return;
     const socket = net.connect({ host: '127.0.0.1', port: this.#networkPort, noDelay: true });
     socket.on('connect', () => {
       const writer = new FrameWriter(socket);
