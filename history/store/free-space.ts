@@ -1,7 +1,7 @@
 /** Returns the space of deleted rows to the file system. Works in steps, so that concurrent trials can keep recording. */
 
 import type { Database } from 'better-sqlite3';
-import { mayBeAlive, type WriterIdentity } from './writer-identity.ts';
+import { liveState, type Row, WRITER_COLUMNS } from './stored-rows.ts';
 
 const STEP_PAGES = 4000;
 /** A store from an earlier version first needs a full VACUUM, which blocks other writers. Skip stores larger than this. */
@@ -38,10 +38,6 @@ function numberOf(db: Database, pragma: string): number {
 
 /** Whether a trial is being recorded at this moment. */
 function isRecorded(db: Database): boolean {
-  const writers = db
-    .prepare(
-      `SELECT writer_host host, writer_pid pid, writer_born born, heartbeat_at beat FROM trials WHERE state = 'running'`,
-    )
-    .all() as (WriterIdentity & { readonly beat: number })[];
-  return writers.some((writer) => mayBeAlive(writer, writer.beat, Date.now()));
+  const writers = db.prepare<[], Row>(`SELECT ${WRITER_COLUMNS} FROM trials WHERE state = 'running'`).all();
+  return writers.some((row) => liveState(row) === 'running');
 }

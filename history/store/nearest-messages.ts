@@ -5,10 +5,11 @@
 
 import type { Database } from 'better-sqlite3';
 import { countLeading } from '../lists.ts';
+import { RECORD_COLUMNS, type Row } from './stored-rows.ts';
 
 /** The selected rows of the `messages` table, and the trial's total number of messages. */
 export interface NearestRows {
-  readonly rows: readonly { readonly [column: string]: unknown }[];
+  readonly rows: readonly Row[];
   readonly total: number;
 }
 
@@ -26,10 +27,12 @@ export function nearestMessageRows(db: Database, trial: number, moments: readonl
     positions[place] = position;
     distances[place++] = nearest(sorted, at);
   }
-  const read = db.prepare('SELECT * FROM messages WHERE trial = ? AND position BETWEEN ? AND ? ORDER BY position');
-  const rows: { readonly [column: string]: unknown }[] = [];
+  const read = db.prepare<number[], Row>(
+    `SELECT ${RECORD_COLUMNS.messages} FROM messages WHERE trial = ? AND position BETWEEN ? AND ? ORDER BY position`,
+  );
+  const rows: Row[] = [];
   for (const [from, to] of runsOfNearest(positions, distances, max))
-    for (const row of read.iterate(trial, from, to)) rows.push(row as { [column: string]: unknown });
+    for (const row of read.iterate(trial, from, to)) rows.push(row);
   return { rows, total };
 }
 

@@ -18,7 +18,7 @@ import { openCopy, wantsToWrite } from './read-only-copy.ts';
 import { createSchema, isEmpty, ROW_TABLES, upgradeSchema, verifySchema } from './schema.ts';
 import { openSqlite } from './sqlite.ts';
 import { asStoreError, StoreError } from './store-error.ts';
-import { faultOf, logLineOf, messageOf, nodeEventOf, type Row, trialIdStem, trialRow } from './stored-rows.ts';
+import { faultOf, RECORD_COLUMNS, type Row, trialIdStem, trialRow, withDetail } from './stored-rows.ts';
 import type { NewTrial, TrialEnd, TrialRow } from './stored-trial.ts';
 import { ownIdentity } from './writer-identity.ts';
 
@@ -189,22 +189,22 @@ export class Store {
   }
 
   readNodeEvents(id: string): NodeEvent[] {
-    return this.#rows('node_events', id).map(nodeEventOf);
+    return this.#rows('node_events', id).map(withDetail<NodeEvent>);
   }
 
   readLogLines(id: string): LogLine[] {
-    return this.#rows('log_lines', id).map(logLineOf);
+    return this.#rows<LogLine>('log_lines', id);
   }
 
   readMessages(id: string): MessageRecord[] {
-    return this.#rows('messages', id).map(messageOf);
+    return this.#rows('messages', id).map(withDetail<MessageRecord>);
   }
 
   /** Reads the `max` messages sent closest to `moments`, in recorded order. Also returns the trial's total message count. */
   readMessagesNear(id: string, moments: readonly number[], max: number) {
     const number = this.#number(id);
     const { rows, total } = this.#guard(() => nearestMessageRows(this.#db, number, moments, max));
-    return { messages: rows.map(messageOf), total };
+    return { messages: rows.map(withDetail<MessageRecord>), total };
   }
 
   /** Writes a whole batch of records at once, e.g. of a simulated trial. */
@@ -302,11 +302,10 @@ export class Store {
     return number as number;
   }
 
-  #rows(table: (typeof ROW_TABLES)[number], id: string): Row[] {
+  #rows<T = Row>(table: keyof typeof RECORD_COLUMNS, id: string): T[] {
     const number = this.#number(id);
-    return this.#guard(
-      () => this.#db.prepare(`SELECT * FROM ${table} WHERE trial = ? ORDER BY position`).all(number) as Row[],
-    );
+    const sql = `SELECT ${RECORD_COLUMNS[table]} FROM ${table} WHERE trial = ? ORDER BY position`;
+    return this.#guard(() => this.#db.prepare(sql).all(number) as T[]);
   }
 
   #guard<T>(work: () => T): T {

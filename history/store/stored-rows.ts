@@ -1,10 +1,10 @@
 /** Converts database rows to typed records. */
 
 import type { Json } from '../operation.ts';
-import type { FaultRecord, LogLine, MessageRecord, NodeEvent, TrialOutcome } from '../trial-records.ts';
+import type { FaultRecord, MessageRecord, NodeEvent, TrialOutcome } from '../trial-records.ts';
 import { StoreError } from './store-error.ts';
 import type { NewTrial, TrialRow, TrialState } from './stored-trial.ts';
-import { mayBeAlive } from './writer-identity.ts';
+import { mayBeAlive, type WriterIdentity } from './writer-identity.ts';
 
 export interface Row {
   readonly [column: string]: unknown;
@@ -34,7 +34,7 @@ export function trialRow(row: unknown): TrialRow {
     nodes: parsed(r.nodes) as string[],
     startedAt: r.started_at as number,
     durationNs: r.duration_ns as number | null,
-    state: stateOf(r),
+    state: r.state === 'running' ? liveState(r) : (r.state as TrialState),
     outcome: r.outcome as TrialOutcome | null,
     verdict: r.verdict === null ? null : parsed(r.verdict),
     provenance: parsed(r.provenance) as { [name: string]: Json },
@@ -46,61 +46,30 @@ export function trialRow(row: unknown): TrialRow {
   };
 }
 
+/** The columns of each table, under the names that its records have. */
+export const RECORD_COLUMNS = {
+  faults: 'position AS "index", kind, targets, started_at AS startedAt, ended_at AS endedAt, asked, effect, bit',
+  node_events: 'at, node, kind, role, term, commit_index AS commitIndex, applied_index AS appliedIndex, detail',
+  log_lines: 'at, node, level, text',
+  messages: 'id, source AS "from", target AS "to", type, term, sent_at AS sentAt, arrived_at AS arrivedAt, detail',
+} as const;
+
 export function faultOf(row: Row): FaultRecord {
-  return {
-    index: row.position as number,
-    kind: row.kind as string,
-    targets: parsed(row.targets) as string[],
-    startedAt: row.started_at as number,
-    endedAt: row.ended_at as number | null,
-    asked: parsed(row.asked),
-    effect: parsed(row.effect),
-    bit: row.bit === 1,
-  };
+  const { targets, asked, effect, bit } = row;
+  const decoded = { targets: parsed(targets), asked: parsed(asked), effect: parsed(effect), bit: bit === 1 };
+  return { ...row, ...decoded } as FaultRecord;
 }
 
-export function nodeEventOf(row: Row): NodeEvent {
-  return {
-    at: row.at as number,
-    node: row.node as string,
-    kind: row.kind as NodeEvent['kind'],
-    role: row.role as string | null,
-    term: row.term as number | null,
-    commitIndex: row.commit_index as number | null,
-    appliedIndex: row.applied_index as number | null,
-    detail: parsed(row.detail),
-  };
+/** Completes a node event or a message, whose only JSON column is `detail`. */
+export function withDetail<T extends NodeEvent | MessageRecord>(row: Row): T {
+  return { ...row, detail: parsed(row.detail) } as T;
 }
 
-export function logLineOf(row: Row): LogLine {
-  return {
-    at: row.at as number,
-    node: row.node as string,
-    level: row.level as LogLine['level'],
-    text: row.text as string,
-  };
-}
+export const WRITER_COLUMNS = 'writer_host, writer_pid, writer_born, heartbeat_at';
 
-export function messageOf(row: Row): MessageRecord {
-  return {
-    id: row.id as number,
-    from: row.source as string,
-    to: row.target as string,
-    type: row.type as string,
-    term: row.term as number,
-    sentAt: row.sent_at as number,
-    arrivedAt: row.arrived_at as number | null,
-    detail: parsed(row.detail),
-  };
-}
-
-function stateOf(row: Row): TrialState {
-  if (row.state !== 'running') return row.state as TrialState;
-  const writer = {
-    host: row.writer_host as string,
-    pid: row.writer_pid as number,
-    born: row.writer_born as string | null,
-  };
+/** The real state of a trial that is marked as running, from its WRITER_COLUMNS. */
+export function liveState(row: Row): TrialState {
+  const writer = { host: row.writer_host, pid: row.writer_pid, born: row.writer_born } as WriterIdentity;
   return mayBeAlive(writer, row.heartbeat_at as number, Date.now()) ? 'running' : 'unfinished';
 }
 

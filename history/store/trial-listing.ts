@@ -7,8 +7,8 @@ import type { Database } from 'better-sqlite3';
 import type { Operation } from '../operation.ts';
 import type { TrialOutcome } from '../trial-records.ts';
 import { rowOperation } from './batch.ts';
+import { liveState, type Row, WRITER_COLUMNS } from './stored-rows.ts';
 import type { TrialRow, TrialState } from './stored-trial.ts';
-import { mayBeAlive } from './writer-identity.ts';
 
 /** The summary of a trial that a list shows. */
 export interface TrialLine
@@ -198,12 +198,7 @@ export class TrialListing {
 
   /** Whether the process that records a trial is still there. */
   #liveState(number: number): TrialState {
-    const row = this.#db
-      .prepare(
-        'SELECT writer_host host, writer_pid pid, writer_born born, heartbeat_at beat FROM trials WHERE number = ?',
-      )
-      .get(number) as { host: string; pid: number; born: string | null; beat: number };
-    return mayBeAlive(row, row.beat, Date.now()) ? 'running' : 'unfinished';
+    return liveState(this.#db.prepare(`SELECT ${WRITER_COLUMNS} FROM trials WHERE number = ?`).get(number) as Row);
   }
 }
 

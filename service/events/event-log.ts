@@ -56,21 +56,11 @@ export class EventLog {
   /** Lists the events that follow `id`, oldest first. */
   after(id: number, filter: EventFilter, limit: number): ServiceEvent[] {
     const rows = this.#db
-      .prepare(
+      .prepare<unknown[], ServiceEvent & { readonly data: string }>(
         `SELECT * FROM events WHERE id > ? AND (? IS NULL OR job = ?) AND (? IS NULL OR trial = ?) ORDER BY id LIMIT ?`,
       )
       .all(id, filter.job ?? null, filter.job ?? null, filter.trial ?? null, filter.trial ?? null, limit);
-    return rows.map((row) => {
-      const r = row as { [column: string]: unknown };
-      return {
-        id: r.id as number,
-        at: r.at as number,
-        kind: r.kind as EventKind,
-        job: r.job as number | null,
-        trial: r.trial as string | null,
-        data: JSON.parse(r.data as string) as Json,
-      };
-    });
+    return rows.map((row) => ({ ...row, data: JSON.parse(row.data) as Json }));
   }
 
   /** Calls back for every event from now on; the returned function unsubscribes. */
