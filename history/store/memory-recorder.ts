@@ -6,7 +6,14 @@
 import type { Operation } from '../operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../trial-records.ts';
 import { type Batch, emptyBatch, pushOperation } from './batch.ts';
-import { type CompletionRecord, type InvocationRecord, type OpenOperation, opened, type Recorder } from './recorder.ts';
+import {
+  type CompletionRecord,
+  completeWith,
+  type InvocationRecord,
+  type OpenOperation,
+  opened,
+  type Recorder,
+} from './recorder.ts';
 
 /** Everything recorded so far. Unlike `Recorder.operations`, which is a count, `operations` here is the list. */
 export interface Recording {
@@ -44,11 +51,7 @@ export class MemoryRecorder implements Recorder {
     if (operation === undefined || this.#completed[index] === true)
       throw new RangeError(`operation ${index} is not open`);
     this.#completed[index] = true;
-    operation.outcome = completion.outcome;
-    operation.result = completion.result;
-    operation.error = completion.error;
-    operation.completedAt = completion.completedAt;
-    if (completion.node !== undefined) operation.node = completion.node;
+    completeWith(operation, completion);
   }
 
   fault(fault: FaultRecord): void {

@@ -68,13 +68,6 @@ export class NightLog {
     return rows.flatMap((row) => parsed(row) ?? []).reverse();
   }
 
-  /** Null if no night has this id. */
-  get(id: string): Night | null {
-    if (!this.#present) return null;
-    const row = this.#guard(() => this.#db.prepare('SELECT record FROM nights WHERE id = ?').pluck().get(id));
-    return row === undefined ? null : parsed(row);
-  }
-
   close(): void {
     this.#db.close();
   }

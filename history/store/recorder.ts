@@ -12,25 +12,19 @@
 
 import { Worker } from 'node:worker_threads';
 import { compiled } from '../../runtime/compiled.ts';
-import type { Json, Operation, OperationOutcome } from '../operation.ts';
+import type { Completion, Invocation, Operation } from '../operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../trial-records.ts';
 import { type Batch, batchRows, emptyBatch, pushCompletion, pushOperation } from './batch.ts';
 import { StoreError } from './store-error.ts';
 
 /** An operation as it starts. */
-export interface InvocationRecord {
+export interface InvocationRecord extends Invocation {
   readonly process: number;
-  readonly f: string;
-  readonly key: string | null;
-  readonly value: Json;
   readonly invokedAt: number;
   readonly node?: string | null;
 }
 
-export interface CompletionRecord {
-  readonly outcome: OperationOutcome;
-  readonly result: Json;
-  readonly error: string | null;
+export interface CompletionRecord extends Completion {
   readonly completedAt: number;
   readonly node?: string | null;
 }
@@ -94,6 +88,14 @@ export function opened(index: number, invocation: InvocationRecord): OpenOperati
     completedAt: null,
     node: invocation.node ?? null,
   };
+}
+
+export function completeWith(operation: OpenOperation, completion: CompletionRecord): void {
+  operation.outcome = completion.outcome;
+  operation.result = completion.result;
+  operation.error = completion.error;
+  operation.completedAt = completion.completedAt;
+  if (completion.node !== undefined) operation.node = completion.node;
 }
 
 /** Starts recording a trial of the store at `file` (Store.file) on a thread of its own. */
@@ -176,11 +178,7 @@ class ThreadRecorder implements Recorder {
     const operation = this.#open.get(index);
     if (operation === undefined) throw new RangeError(`operation ${index} is not open`);
     this.#open.delete(index);
-    operation.outcome = completion.outcome;
-    operation.result = completion.result;
-    operation.error = completion.error;
-    operation.completedAt = completion.completedAt;
-    if (completion.node !== undefined) operation.node = completion.node;
+    completeWith(operation, completion);
     if (index < this.#freshFrom) {
       this.#ended.push(operation);
       this.#added();

@@ -6,15 +6,14 @@ import { openStore, STORE_FILE } from '../../history/store/store.ts';
 import { failing, item, night } from '../series/nightly/nights.ts';
 import { scratchDirectory } from './scratch.ts';
 
-test('a night is updated in place, listed oldest first, and found by name', () => {
+test('a night is updated in place, and listed oldest first', () => {
   const log = openNights(scratchDirectory(), 'write');
   const running = night(3, [item({ state: 'running', outcome: null })], { endedAt: null });
   const ended = night(3, [failing('violation', 'stale read')]);
   for (const each of [running, night(5, []), night(4, []), ended]) log.save(each);
   expect(log.list().map(({ id }) => id)).toEqual(['2026-11-03', '2026-11-04', '2026-11-05']);
   expect(log.list(2).map(({ id }) => id)).toEqual(['2026-11-04', '2026-11-05']);
-  expect(log.get('2026-11-03')).toEqual(ended);
-  expect(log.get('2026-11-06')).toBeNull();
+  expect(log.list()[0]).toEqual(ended);
   expect(log.freshId('2026-11-06')).toBe('2026-11-06');
   expect(log.freshId('2026-11-03')).toBe('2026-11-03-2');
   log.close();
@@ -26,7 +25,7 @@ test('a night with planted bugs is not stored, and is not listed if an earlier v
   const planted = night(4, [failing('violation', 'stale read')], { bugs: ['no-dedupe'] });
   log.save(night(3, []));
   log.save(planted);
-  expect(log.get('2026-11-04')).toBeNull();
+  expect(log.freshId('2026-11-04')).toBe('2026-11-04');
   const db = new BetterSqlite(join(directory, STORE_FILE));
   db.prepare("INSERT INTO nights (id, started_at, record) VALUES ('2026-11-04', ?, ?)").run(
     planted.startedAt,
@@ -46,7 +45,7 @@ test('a store of version 1 is read without nights, and upgraded in place when it
   db.close();
 
   const reading = openNights(directory, 'read');
-  expect([reading.list(), reading.get('2026-11-03')]).toEqual([[], null]);
+  expect(reading.list()).toEqual([]);
   reading.close();
   const writing = openNights(directory, 'write');
   writing.save(night(3, []));
@@ -64,6 +63,6 @@ test("a night stored in another version's format is skipped, but keeps its name"
   );
   db.close();
   expect(log.list().map(({ id }) => id)).toEqual(['2026-11-03']);
-  expect([log.get('2026-11-04'), log.freshId('2026-11-04')]).toEqual([null, '2026-11-04-2']);
+  expect(log.freshId('2026-11-04')).toBe('2026-11-04-2');
   log.close();
 });
