@@ -1,5 +1,6 @@
 /** Two trials side by side: where their specs differ, what their schedules have in common, and how their numbers compare. */
 
+import { z } from 'zod';
 import { isRecord, type Json } from '../history/operation.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
@@ -8,11 +9,8 @@ import { asVerdict } from '../trial/stored.ts';
 import type { TrialService } from './trial-service.ts';
 import type { TrialSeries } from './work/background-tasks.ts';
 
-export interface Difference {
-  readonly field: string;
-  readonly a: string;
-  readonly b: string;
-}
+export const differenceSchema = z.strictObject({ field: z.string(), a: z.string(), b: z.string() });
+type Difference = z.output<typeof differenceSchema>;
 
 export interface ComparedTrial {
   readonly trial: TrialRow;
@@ -21,12 +19,13 @@ export interface ComparedTrial {
   readonly series: TrialSeries;
 }
 
-export interface Measure {
-  readonly name: string;
-  readonly unit: 'count' | 'ns' | 'ms';
-  readonly a: number | null;
-  readonly b: number | null;
-}
+export const measureSchema = z.strictObject({
+  name: z.string(),
+  unit: z.enum(['count', 'ns', 'ms']),
+  a: z.number().nullable(),
+  b: z.number().nullable(),
+});
+export type Measure = z.output<typeof measureSchema>;
 
 export interface Comparison {
   readonly a: ComparedTrial;

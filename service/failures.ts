@@ -77,7 +77,7 @@ export class Failures {
       if (group === undefined) byId.set(fingerprint.id, { fingerprint, lines: [line] });
       else group.lines.push(line);
     }
-    this.#forget(lines.length);
+    this.#forget();
     const groups = [...byId.values()].map(({ fingerprint, lines: all }) => ({
       fingerprint,
       count: all.length,
@@ -103,9 +103,9 @@ export class Failures {
     return fingerprintOf(verdict, { system: line.system, operation });
   }
 
-  #forget(wanted: number): void {
+  #forget(): void {
     for (const key of this.#known.keys()) {
-      if (this.#known.size <= Math.max(LOOKED_BACK, wanted) * 2) break;
+      if (this.#known.size <= LOOKED_BACK * 2) break;
       this.#known.delete(key);
     }
   }

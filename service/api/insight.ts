@@ -5,7 +5,7 @@ import { outcomeSchema } from '../../checker/verdict-schema.ts';
 import { systemsOf } from '../../reports/nightly/systems.ts';
 import { trendsOf } from '../../reports/nightly/trends.ts';
 import { badge } from '../badge.ts';
-import { type ComparedTrial, compare } from '../compare.ts';
+import { type ComparedTrial, compare, differenceSchema, measureSchema } from '../compare.ts';
 import { type Standing, standingOf, standingsOf } from '../standing.ts';
 import type { TrialService } from '../trial-service.ts';
 import { type AnyRoute, route } from './route.ts';
@@ -20,12 +20,6 @@ import {
   trialParams,
 } from './schemas.ts';
 
-const measureSchema = z.strictObject({
-  name: z.string(),
-  unit: z.enum(['count', 'ns', 'ms']),
-  a: z.number().nullable(),
-  b: z.number().nullable(),
-});
 const comparedSchema = z.strictObject({
   id: z.string(),
   outcome: outcomeSchema.nullable(),
@@ -65,7 +59,7 @@ export function insightRoutes(trialService: TrialService): AnyRoute[] {
           json: z.strictObject({
             a: comparedSchema,
             b: comparedSchema,
-            spec: z.array(z.strictObject({ field: z.string(), a: z.string(), b: z.string() })),
+            spec: z.array(differenceSchema),
             sameSchedule: z.boolean(),
             measures: z.array(measureSchema),
             marks: z.array(measureSchema),
@@ -103,10 +97,8 @@ export function insightRoutes(trialService: TrialService): AnyRoute[] {
       },
       handle() {
         const { groups, complete } = failures.groups();
-        const json = groups.map(({ fingerprint, count, planted, first, last, trials }) => ({
-          fingerprint,
-          count,
-          planted,
+        const json = groups.map(({ first, last, trials, ...counted }) => ({
+          ...counted,
           first: lineJson(first),
           last: lineJson(last),
           trials: trials.map(lineJson),

@@ -2,13 +2,10 @@
 
 import { z } from 'zod';
 import { outcomeSchema, statisticsSchema } from '../../checker/verdict-schema.ts';
-import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { TrialLine } from '../../history/store/trial-listing.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { faultWords } from '../../reports/trial/nodes/timeline.ts';
-import { isImportedHistory } from '../../trial/imported/history-source.ts';
 import { PHASES } from '../../trial/phases/driver.ts';
-import { asVerdict } from '../../trial/stored.ts';
 import { JOB_STATES, type Job } from '../queue/jobs.ts';
 
 export const moment = z.iso.datetime();
@@ -93,35 +90,7 @@ export const trialSchema = z
     job: z.number().int().nullable(),
   })
   .meta({ id: 'Trial' });
-
-export interface TrialMore {
-  readonly operations: number;
-  readonly faults: readonly FaultRecord[];
-  readonly sentence: string | null;
-  readonly report: boolean;
-  readonly job: number | null;
-}
-
-export function trialJson(line: TrialLine, row: TrialRow, more: TrialMore): z.output<typeof trialSchema> {
-  const verdict = asVerdict(row.verdict);
-  return {
-    ...lineJson(line),
-    spec: row.spec as z.output<typeof trialSchema>['spec'],
-    uploaded: isImportedHistory(row),
-    nodes: [...row.nodes],
-    provenance: row.provenance as z.output<typeof trialSchema>['provenance'],
-    marks: row.marks,
-    traceHash: row.traceHash,
-    sentence: more.sentence,
-    reasons: [...(verdict?.reasons ?? [])],
-    anomalies: verdict?.anomalies.length ?? 0,
-    statistics: verdict?.statistics ?? null,
-    operations: more.operations,
-    faults: more.faults.slice(0, FAULTS_MAX).map(faultJson),
-    report: more.report,
-    job: more.job,
-  };
-}
+export type TrialJson = z.output<typeof trialSchema>;
 
 export const progressSchema = z
   .strictObject({

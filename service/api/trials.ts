@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { z } from 'zod';
 import { outcomeSchema, verdictSchema } from '../../checker/verdict-schema.ts';
+import { isImportedHistory } from '../../trial/imported/history-source.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { requestedSpecSchema } from '../accept-spec.ts';
 import { Problem } from '../problem.ts';
@@ -14,10 +15,12 @@ import type { TrialService } from '../trial-service.ts';
 import { type AnyRoute, route } from './route.ts';
 import {
   accepted,
+  FAULTS_MAX,
+  faultJson,
   jobAnswer,
   lineJson,
   moment,
-  trialJson,
+  type TrialJson,
   trialLineSchema,
   trialParams,
   trialSchema,
@@ -115,15 +118,26 @@ export function trialRoutes(trialService: TrialService): AnyRoute[] {
         const sentence = (await trialService.sentence(row))?.whole ?? null;
         const line = listing.line(row.id);
         if (line === null) throw new Problem(404, 'no-such-trial', `trial "${row.id}" was deleted just now`);
-        const more = {
-          // Counting millions of rows is slow, so prefer the verdict's count.
-          operations: asVerdict(row.verdict)?.statistics.operations ?? store.countOperations(row.id),
-          faults: store.readFaults(row.id),
+        const verdict = asVerdict(row.verdict);
+        const json: TrialJson = {
+          ...lineJson(line),
+          spec: row.spec as TrialJson['spec'],
+          uploaded: isImportedHistory(row),
+          nodes: [...row.nodes],
+          provenance: row.provenance as TrialJson['provenance'],
+          marks: row.marks,
+          traceHash: row.traceHash,
           sentence,
+          reasons: [...(verdict?.reasons ?? [])],
+          anomalies: verdict?.anomalies.length ?? 0,
+          statistics: verdict?.statistics ?? null,
+          // Counting millions of rows is slow, so prefer the verdict's count.
+          operations: verdict?.statistics.operations ?? store.countOperations(row.id),
+          faults: store.readFaults(row.id).slice(0, FAULTS_MAX).map(faultJson),
           report: trialService.hasReport(row),
           job: jobs.ofTrial(row.id)?.number ?? null,
         };
-        return { status: 200, json: trialJson(line, row, more) };
+        return { status: 200, json };
       },
     }),
     route({

@@ -174,14 +174,16 @@ export function uploadRoutes(trialService: TrialService): AnyRoute[] {
     // Check before receiving the file.
     jobRunner.refuseWhenFull('checks');
     const announced = http.headers['content-length'];
-    const upload = await receiveUpload(store.directory, http, announced === undefined ? null : Number(announced), {
-      bytesMax: limits.uploadBytesMax,
-      waitingBytesMax: limits.waitingBytesMax,
-    });
+    const upload = await receiveUpload(
+      store.directory,
+      http,
+      announced === undefined ? null : Number(announced),
+      limits,
+    );
     try {
-      return jobRunner.add(task(upload.name));
+      return jobRunner.add(task(upload));
     } catch (error) {
-      removeUpload(store.directory, upload.name);
+      removeUpload(store.directory, upload);
       throw error;
     }
   }

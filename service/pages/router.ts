@@ -1,6 +1,6 @@
 /** Routes for pages and forms. Forms redirect after a POST, so reloading does not repeat the action. */
 
-import express, { type RequestHandler, type Response, Router } from 'express';
+import express, { type Request, type RequestHandler, type Response, Router } from 'express';
 import { z } from 'zod';
 import { jobParams, trialParams } from '../api/schemas.ts';
 import type { Assets } from '../assets.ts';
@@ -25,89 +25,54 @@ const FORM_BYTES_MAX = 1 << 20;
 export function pageRouter(trialService: TrialService, assets: Assets, token: Token | null): Router {
   const router = Router();
   const form = express.urlencoded({ extended: false, limit: FORM_BYTES_MAX, parameterLimit: 200 });
-  const page =
-    (make: (request: Parameters<RequestHandler>[0]) => Page | Promise<Page>): RequestHandler =>
-    async (request, response) => {
-      send(response, await make(request), assets);
-    };
+  const page = (path: string, make: (request: Request) => Page | Promise<Page>): void => {
+    router.get(path, async (request, response) => send(response, await make(request), assets));
+  };
 
-  router.get(
-    '/',
-    page(() => overviewPage(trialService)),
-  );
-  router.get(
-    '/trials',
-    page((request) => trialsPage(trialService, request.query)),
-  );
+  page('/', () => overviewPage(trialService));
+  page('/trials', (request) => trialsPage(trialService, request.query));
   router.get('/trials/:trial', async (request, response) => {
     const id = trialOf(request.params);
     if (!isReported(trialService, id)) return send(response, await trialPage(trialService, id), assets);
     const bar = reportBar(id, response.app.locals.readOnly === true);
     await sendReport(response, trialService.parts.store.directory, id, bar);
   });
-  router.get(
-    '/trials/:trial/manage',
-    page((request) => managePage(trialService, trialOf(request.params))),
-  );
+  page('/trials/:trial/manage', (request) => managePage(trialService, trialOf(request.params)));
   router.get('/trials/:trial/report', async (request, response) => {
     const id = trialOf(request.params);
     trialService.trial(id);
     await sendReport(response, trialService.parts.store.directory, id);
   });
-  router.get(
-    '/compare',
-    page((request) => comparePage(trialService, request.query)),
-  );
-  router.get(
-    '/failures',
-    page(() => failuresPage(trialService)),
-  );
-  router.get(
-    '/queue',
-    page(() => queuePage(trialService)),
-  );
-  const job = page((request) => jobPage(trialService, jobOf(request.params)));
-  router.get('/queue/:job', (request, response, next) => {
+  page('/compare', (request) => comparePage(trialService, request.query));
+  page('/failures', () => failuresPage(trialService));
+  page('/queue', () => queuePage(trialService));
+  router.get('/queue/:job', (request, response) => {
     // A quick job may finish before its page loads; `?follow` must still lead to its trial.
-    const { trial } = trialService.job(jobOf(request.params));
-    if (trial === null || !('follow' in request.query)) return job(request, response, next);
+    const { number, trial } = trialService.job(jobOf(request.params));
+    if (trial === null || !('follow' in request.query)) return send(response, jobPage(trialService, number), assets);
     response.redirect(302, `/trials/${encodeURIComponent(trial)}`);
   });
-  router.get(
-    '/start',
-    page(({ query }) => startPage(query.system, trialService.parts.offers, trialService.parts.definitions)),
-  );
-  router.get(
-    '/upload',
-    page(() => uploadPage(trialService.parts.limits.uploadBytesMax)),
-  );
+  page('/start', ({ query }) => startPage(query.system, trialService.parts.offers, trialService.parts.definitions));
+  page('/upload', () => uploadPage(trialService.parts.limits.uploadBytesMax));
 
-  const toJob = (response: Response, job: Job): void => response.redirect(303, `/queue/${job.number}?follow`);
-  router.post('/start', form, (request, response) => toJob(response, trialService.start(specOfForm(request.body))));
-  router.post('/start/spec', form, (request, response) =>
-    toJob(response, trialService.start(specOfText(request.body))),
-  );
-  router.post('/trials/:trial/judge', (request, response) =>
-    toJob(response, trialService.judge(trialOf(request.params))),
-  );
-  router.post('/trials/:trial/again', (request, response) =>
-    toJob(response, trialService.startAgain(trialOf(request.params))),
-  );
+  /** An action that leads to the page of its job. */
+  const action = (path: string, act: (request: Request) => Job, ...parsers: RequestHandler[]): void => {
+    router.post(path, ...parsers, (request, response) =>
+      response.redirect(303, `/queue/${act(request).number}?follow`),
+    );
+  };
+  action('/start', ({ body }) => trialService.start(specOfForm(body)), form);
+  action('/start/spec', ({ body }) => trialService.start(specOfText(body)), form);
+  action('/trials/:trial/judge', ({ params }) => trialService.judge(trialOf(params)));
+  action('/trials/:trial/again', ({ params }) => trialService.startAgain(trialOf(params)));
+  action('/queue/:job/cancel', ({ params }) => trialService.cancelJob(jobOf(params)));
+  action('/queue/:job/again', ({ params }) => trialService.repeatJob(jobOf(params)));
   router.post('/trials/:trial/delete', async (request, response) => {
     await trialService.delete(trialOf(request.params));
     response.redirect(303, '/trials');
   });
-  router.post('/queue/:job/cancel', (request, response) =>
-    toJob(response, trialService.cancelJob(jobOf(request.params))),
-  );
-  router.post('/queue/:job/again', (request, response) =>
-    toJob(response, trialService.repeatJob(jobOf(request.params))),
-  );
 
-  router.get(
-    '/login',
-    page(({ query }) => loginPage(false, ownPage(query.to))),
-  );
+  page('/login', ({ query }) => loginPage(false, ownPage(query.to)));
   router.post('/login', form, (request, response) => {
     const given = z.object({ token: z.string().max(500) }).safeParse(request.body ?? {});
     const to = ownPage(request.body?.to);

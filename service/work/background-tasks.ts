@@ -31,19 +31,10 @@ export function deleteTrial({ store, trial }: { store: string; trial: string }):
   rmSync(join(store, 'nodes', trial), { recursive: true, force: true });
 }
 
-/** A trial's time series, for comparisons. */
-export interface TrialSeries {
-  readonly overall: Series['overall'];
-  readonly binNs: number;
-  /** Operations answered ok in each bin. */
-  readonly ok: readonly number[];
-  /** p99 latency of ok operations per bin, in milliseconds; null for an empty bin. */
-  readonly p99: readonly (number | null)[];
+/** A trial's time series, for comparisons. It covers the first OPERATIONS_MAX operations. */
+export interface TrialSeries extends Pick<Series, 'overall' | 'binNs' | 'ok' | 'p99'> {
   /** The longest time that the system took to recover after a fault ended. Null if it never recovered. */
   readonly recoveryNs: number | null;
-  readonly recoveries: number;
-  /** Number of operations included; only the first OPERATIONS_MAX are read. */
-  readonly operations: number;
 }
 
 const OPERATIONS_MAX = 500_000;
@@ -62,8 +53,6 @@ export function summarise({ store, trial }: { store: string; trial: string }): T
       ok: series.ok,
       p99: series.p99,
       recoveryNs: recovered.length === 0 ? null : Math.max(...recovered),
-      recoveries: recovered.length,
-      operations: operations.length,
     };
   });
 }

@@ -5,32 +5,22 @@ import { createWriteStream, mkdirSync, readdirSync, rmSync, statSync } from 'nod
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import type { ServiceLimits } from '../options.ts';
 import { Problem } from '../problem.ts';
 
 /** Folder below the store's directory. */
 export const UPLOADS = 'uploads';
 
-export interface UploadLimits {
-  readonly bytesMax: number;
-  /** Total size of queued uploads. */
-  readonly waitingBytesMax: number;
-}
-
-export interface Upload {
-  readonly name: string;
-  readonly bytes: number;
-}
-
-/** Streams a request body to a new file. If the body is too large, deletes the file and throws Problem 413. */
+/** Streams a request body to a new file, and returns its name. If the body is too large, deletes the file and throws Problem 413. */
 export async function receiveUpload(
   directory: string,
   body: Readable,
   announcedBytes: number | null,
-  limits: UploadLimits,
-): Promise<Upload> {
+  limits: ServiceLimits,
+): Promise<string> {
   const folder = join(directory, UPLOADS);
   mkdirSync(folder, { recursive: true });
-  const room = Math.min(limits.bytesMax, limits.waitingBytesMax - waitingBytes(folder));
+  const room = Math.min(limits.uploadBytesMax, limits.waitingBytesMax - waitingBytes(folder));
   if (room <= 0) throw new Problem(503, 'uploads-full', 'too many uploads are waiting to be read', { retryAfter: 30 });
   if (announcedBytes !== null && announcedBytes > room) throw tooLarge(room);
   const name = randomBytes(16).toString('hex');
@@ -53,7 +43,7 @@ export async function receiveUpload(
     if (error instanceof Problem) throw error;
     throw new Problem(400, 'upload-broken-off', 'the upload was incomplete: send it again');
   }
-  if (bytes > 0) return { name, bytes };
+  if (bytes > 0) return name;
   rmSync(path, { force: true });
   throw new Problem(400, 'empty-upload', 'the body is empty: send the file as the body of the request');
 }
