@@ -42,7 +42,6 @@ interface Plot {
   readonly about: string;
   readonly unit: string;
   readonly logarithmic: boolean;
-  readonly stacked: boolean;
   readonly datasets: (palette: Palette) => ChartDataset<'line' | 'scatter', { x: number; y: number | null }[]>[];
 }
 
@@ -166,7 +165,6 @@ function configuration(
         },
         y: {
           type: plot.logarithmic ? 'logarithmic' : 'linear',
-          stacked: plot.stacked,
           ...(plot.logarithmic ? { suggestedMax: 1.7 * highest(datasets) } : { beginAtZero: true }),
           ...axis,
           title: { display: true, text: plot.unit, color: palette.muted },
@@ -289,7 +287,6 @@ function plotsOf(series: Series): Plot[] {
       about: 'ok, fail and info operations, milliseconds on a logarithmic axis',
       unit: 'ms',
       logarithmic: true,
-      stacked: false,
       datasets: (palette) => [
         dots('ok', points(series.latency.ok), palette.ok, 0),
         dots('fail', points(series.latency.fail), palette.fail, 6),
@@ -301,7 +298,6 @@ function plotsOf(series: Series): Plot[] {
       about: 'percentiles over time, milliseconds on a logarithmic axis',
       unit: 'ms',
       logarithmic: true,
-      stacked: false,
       datasets: (palette) => [
         line('p50', binned(series.p50), palette.ok, 0),
         line('p95', binned(series.p95), palette.ok, 1),
@@ -314,7 +310,6 @@ function plotsOf(series: Series): Plot[] {
       about: 'operations completed per second',
       unit: 'per second',
       logarithmic: false,
-      stacked: false,
       datasets: (palette) => [
         line('ok', binned(series.ok.map((n) => n / seconds)), palette.ok, 0),
         line('fail', binned(series.fail.map((n) => n / seconds)), palette.fail, 1),
@@ -326,7 +321,6 @@ function plotsOf(series: Series): Plot[] {
       about: 'share of operations that the system answered, including compare-and-sets that found a different value',
       unit: '% answered',
       logarithmic: false,
-      stacked: false,
       datasets: (palette) => [
         {
           ...line(
@@ -369,7 +363,6 @@ function plotsOf(series: Series): Plot[] {
       about: 'offset of each node’s clock in milliseconds',
       unit: 'ms',
       logarithmic: false,
-      stacked: false,
       datasets: perNode(series.clocks, false),
     });
   if (Object.keys(series.commitLag).length > 0)
@@ -378,7 +371,6 @@ function plotsOf(series: Series): Plot[] {
       about: 'how many entries each node’s commit index lags behind the highest',
       unit: 'entries',
       logarithmic: false,
-      stacked: false,
       datasets: perNode(series.commitLag, 'before'),
     });
   return plots;

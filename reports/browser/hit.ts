@@ -4,23 +4,17 @@ import { countLeading } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type MessageView, messageLine } from './draw-system.ts';
 import { GUTTER, type Layout, rowAt } from './layout.ts';
-import type { Lane, Model } from './model.ts';
+import type { Lane } from './model.ts';
 import type { Pen } from './pen.ts';
 import type { Selection } from './view.ts';
 
 /** Hit tolerance, in pixels. */
 const REACH = 5;
 
-export function hitAt(
-  model: Model,
-  layout: Layout,
-  messages: MessageView,
-  pen: Pen,
-  x: number,
-  y: number,
-): Selection | null {
+export function hitAt(layout: Layout, messages: MessageView, pen: Pen, x: number, y: number): Selection | null {
   const row = rowAt(layout, y);
   if (row === null || x < GUTTER) return null;
+  const { model } = pen;
   const { from, to } = pen.state;
   const perPixel = (to - from) / (pen.width - pen.left);
   const at = from + (x - pen.left) * perPixel;
@@ -35,7 +29,7 @@ export function hitAt(
       return fault === undefined ? null : { kind: 'fault', index: fault.index };
     }
     case 'node': {
-      const message = nearestMessage(model, layout, messages, pen, x, y);
+      const message = nearestMessage(layout, messages, pen, x, y);
       if (message !== null) return { kind: 'message', position: message };
       return { kind: 'node', node: row.node, at: Math.round(at) };
     }
@@ -65,21 +59,12 @@ function nearestOperation(lane: Lane, at: number, reach: number): Operation | nu
   return best;
 }
 
-function nearestMessage(
-  model: Model,
-  layout: Layout,
-  view: MessageView,
-  pen: Pen,
-  x: number,
-  y: number,
-): number | null {
-  const rows = new Map<string, number>();
-  for (const row of layout.rows) if (row.kind === 'node') rows.set(row.node, row.y + row.height / 2);
+function nearestMessage(layout: Layout, view: MessageView, pen: Pen, x: number, y: number): number | null {
   let best: number | null = null;
   let bestDistance = REACH;
   for (const position of view.positions) {
-    const message = model.messages[position];
-    const line = message === undefined ? null : messageLine(pen, message, rows);
+    const message = pen.model.messages[position];
+    const line = message === undefined ? null : messageLine(pen, message, layout.nodeRows);
     if (line === null) continue;
     const [x1, y1, x2, y2] = line;
     const distance = distanceToLine(x, y, x1, y1, x2, y2);

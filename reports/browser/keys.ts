@@ -7,15 +7,11 @@ import { nextAnomaly, stepFault, stepOperation } from './navigation.ts';
 import type { View } from './view.ts';
 
 interface Command {
-  readonly keys: readonly string[];
+  readonly key: string;
   readonly what: string;
   readonly run: () => void;
   /** Whether the command scrolls the timeline into view. */
   readonly shows?: true;
-}
-
-export interface Keyboard {
-  readonly openHelp: () => void;
 }
 
 /** Scrolls only if the timeline is not already visible. */
@@ -24,12 +20,13 @@ function showTimeline(): void {
   if (top > innerHeight / 2 || bottom < innerHeight / 3) place('timeline').scrollIntoView({ block: 'start' });
 }
 
+/** Returns a function that opens the help. */
 export function listenToKeys(
   model: Model,
   view: View,
   search: HTMLInputElement,
   say: (text: string) => void,
-): Keyboard {
+): () => void {
   const copyLink = (): void => {
     const link = `${location.href.replace(/#.*$/, '')}${view.address()}`;
     void copyText(link).then((copied) => say(copied ? 'Link to this view copied.' : `Copy this link: ${link}`));
@@ -39,40 +36,38 @@ export function listenToKeys(
     if (!help.open) help.showModal();
   };
   const commands: readonly Command[] = [
-    { keys: ['w'], what: 'zoom in', run: () => view.zoom(0.6) },
-    { keys: ['s'], what: 'zoom out', run: () => view.zoom(1 / 0.6) },
-    { keys: ['a'], what: 'pan left', run: () => view.pan(-0.2) },
-    { keys: ['d'], what: 'pan right', run: () => view.pan(0.2) },
-    { keys: ['0'], what: 'the whole trial', run: () => view.window(0, model.end) },
-    { keys: ['e'], what: 'next anomaly', run: () => nextAnomaly(model, view), shows: true },
-    { keys: ['['], what: 'previous fault', run: () => stepFault(model, view, -1), shows: true },
-    { keys: [']'], what: 'next fault', run: () => stepFault(model, view, 1), shows: true },
+    { key: 'w', what: 'zoom in', run: () => view.zoom(0.6) },
+    { key: 's', what: 'zoom out', run: () => view.zoom(1 / 0.6) },
+    { key: 'a', what: 'pan left', run: () => view.pan(-0.2) },
+    { key: 'd', what: 'pan right', run: () => view.pan(0.2) },
+    { key: '0', what: 'the whole trial', run: () => view.window(0, model.end) },
+    { key: 'e', what: 'next anomaly', run: () => nextAnomaly(model, view), shows: true },
+    { key: '[', what: 'previous fault', run: () => stepFault(model, view, -1), shows: true },
+    { key: ']', what: 'next fault', run: () => stepFault(model, view, 1), shows: true },
     {
-      keys: [','],
+      key: ',',
       what: 'previous operation (on the selected key)',
       run: () => stepOperation(model, view, -1),
       shows: true,
     },
     {
-      keys: ['.'],
+      key: '.',
       what: 'next operation (on the selected key)',
       run: () => stepOperation(model, view, 1),
       shows: true,
     },
-    { keys: ['/'], what: 'search operations', run: () => search.focus() },
-    { keys: ['y'], what: 'copy a link to this view', run: copyLink },
-    { keys: ['Escape'], what: 'clear the selection', run: () => view.select(null) },
-    { keys: ['?'], what: 'this help', run: openHelp },
+    { key: '/', what: 'search operations', run: () => search.focus() },
+    { key: 'y', what: 'copy a link to this view', run: copyLink },
+    { key: 'Escape', what: 'clear the selection', run: () => view.select(null) },
+    { key: '?', what: 'this help', run: openHelp },
   ];
   const enabled = element('input', { type: 'checkbox', id: 'keys-on' });
   enabled.checked = true;
   const close = element('button', { type: 'button' }, 'Close');
   close.addEventListener('click', () => help.close());
   const list = element('dl', { class: 'rows' });
-  for (const { keys, what } of commands)
-    list.append(
-      element('div', {}, element('dt', {}, ...keys.map((key) => element('kbd', {}, key))), element('dd', {}, what)),
-    );
+  for (const { key, what } of commands)
+    list.append(element('div', {}, element('dt', {}, element('kbd', {}, key)), element('dd', {}, what)));
   help.append(
     element('h2', { id: 'help-title' }, 'Keys'),
     list,
@@ -90,11 +85,11 @@ export function listenToKeys(
     const target = event.target instanceof HTMLElement ? event.target : null;
     if (target !== null && (/^(INPUT|SELECT|TEXTAREA)$/.test(target.tagName) || target.isContentEditable)) return;
     if (!enabled.checked && target?.tagName !== 'CANVAS') return;
-    const command = commands.find(({ keys }) => keys.includes(event.key));
+    const command = commands.find(({ key }) => key === event.key);
     if (command === undefined) return;
     event.preventDefault();
     command.run();
     if (command.shows === true) showTimeline();
   });
-  return { openHelp };
+  return openHelp;
 }

@@ -16,11 +16,13 @@ export type Row = { readonly y: number; readonly height: number } & (
   | { readonly kind: 'faults'; readonly fault: string }
   | { readonly kind: 'node'; readonly node: string }
   | { readonly kind: 'density' }
-  | { readonly kind: 'lane'; readonly lane: number; readonly focused: boolean }
+  | { readonly kind: 'lane'; readonly lane: number }
 );
 
 export interface Layout {
   readonly rows: readonly Row[];
+  /** The y of the middle of each node's row. */
+  readonly nodeRows: ReadonlyMap<string, number>;
   readonly height: number;
 }
 
@@ -54,13 +56,14 @@ export function layoutOf(model: Model, key: string | null): Layout {
   const height = laneHeight(model.lanes.length);
   if (first.length > 0) {
     add(HEADING, { kind: 'heading', text: `clients that used ${keyName(key)}` });
-    for (const lane of first) add(Math.max(height, 22), { kind: 'lane', lane, focused: true });
+    for (const lane of first) add(Math.max(height, 22), { kind: 'lane', lane });
   }
   if (rest.length > 0) {
     add(HEADING, { kind: 'heading', text: first.length > 0 ? 'other clients' : 'clients' });
-    for (const lane of rest) add(height, { kind: 'lane', lane, focused: false });
+    for (const lane of rest) add(height, { kind: 'lane', lane });
   }
-  return { rows, height: y + FOOT };
+  const nodeRows = new Map(rows.flatMap((row) => (row.kind === 'node' ? [[row.node, row.y + row.height / 2]] : [])));
+  return { rows, nodeRows, height: y + FOOT };
 }
 
 function laneHeight(lanes: number): number {

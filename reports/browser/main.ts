@@ -34,8 +34,8 @@ async function start(): Promise<void> {
   root.append(legend(model), controls.element);
   const timeline = new Timeline(root, model, view);
   root.append(new Details(model, view).element);
-  const keyboard = listenToKeys(model, view, controls.search, controls.say);
-  controls.help.addEventListener('click', keyboard.openHelp);
+  const openHelp = listenToKeys(model, view, controls.search, controls.say);
+  controls.help.addEventListener('click', openHelp);
   operationsTable(place('operations-root'), model, view);
   const charts = document.getElementById('charts-root');
   if (charts !== null) chartsOf(charts, model, view);

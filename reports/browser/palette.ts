@@ -1,7 +1,6 @@
 /** Reads the style sheet's colours, so that canvases match the reader's light or dark theme. */
 
 const NAMES = [
-  'page',
   'surface',
   'sunk',
   'line',

@@ -107,7 +107,7 @@ export class Timeline {
       top: () => this.#top(),
       timeWidth: () => this.#timeWidth(),
       timeAt: (x) => this.#timeAt(x),
-      hit: (x, y) => hitAt(this.#model, this.#layout, this.#messages, this.#pen(), x, y),
+      hit: (x, y) => hitAt(this.#layout, this.#messages, this.#pen(), x, y),
     });
   }
 
@@ -214,9 +214,7 @@ export class Timeline {
 
   #drawRows(pen: Pen): void {
     const top = this.#top();
-    const nodeRows = new Map<string, number>();
-    for (const row of this.#layout.rows) if (row.kind === 'node') nodeRows.set(row.node, row.y + row.height / 2);
-    drawMessages(pen, nodeRows, this.#messages);
+    drawMessages(pen, this.#layout.nodeRows, this.#messages);
     this.#raster.begin();
     const bars: (() => void)[] = [];
     for (const row of this.#rowsInSight()) {

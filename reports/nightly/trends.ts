@@ -125,7 +125,6 @@ function before(night: Night, earlier: readonly Night[], nights: number, system:
 export interface TrendPoint {
   readonly night: string;
   readonly date: string;
-  readonly commit: string | null;
   readonly trials: number;
   /** Operations checked, including those of simulated seeds. */
   readonly operations: number;
@@ -152,7 +151,6 @@ export function trendPoint(night: Night): TrendPoint {
   return {
     night: night.id,
     date: night.date,
-    commit: night.commit,
     trials: trials.length,
     operations: sum(({ measures }) => measures.operations),
     seeds: sum(({ measures }) => measures.seeds),

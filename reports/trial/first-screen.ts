@@ -3,7 +3,7 @@
 import { levelWords } from '../../checker/explain/isolation-words.ts';
 import { kindOf } from '../../checker/explain/kinds.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
-import { push } from '../../history/lists.ts';
+import { groupBy } from '../../history/lists.ts';
 import type { Json, Operation, OperationOutcome } from '../../history/operation.ts';
 import { findsSomething } from '../../history/operation-names.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
@@ -51,25 +51,16 @@ export interface Context {
 
 const ICONS: { readonly [outcome in TrialOutcome]: string } = {
   pass: '<circle cx="16" cy="16" r="14"/><path d="M9.5 16.5l4.5 4.5 8.5-9.5"/>',
-  violation:
-    '<path class="solid" d="M10.2 2h11.6L30 10.2v11.6L21.8 30H10.2L2 21.8V10.2z"/><path d="M11 11l10 10M21 11L11 21"/>',
+  violation: '<path d="M10.2 2h11.6L30 10.2v11.6L21.8 30H10.2L2 21.8V10.2z"/><path d="M11 11l10 10M21 11L11 21"/>',
   unknown:
     '<circle cx="16" cy="16" r="14" stroke-dasharray="5 3.8"/><path d="M12 12.6a4 4 0 1 1 5.6 3.7c-1.1.5-1.6 1.2-1.6 2.5M16 22.6v.3"/>',
   vacuous: '<circle cx="16" cy="16" r="14"/><path d="M6.2 25.8L25.8 6.2"/>',
   broken: '<path d="M16 3L30.5 29h-29z"/><path d="M16 12.5v8M16 24.6v.3"/>',
 };
 
-const WORDS: { readonly [outcome in TrialOutcome]: string } = {
-  pass: 'Pass',
-  violation: 'Violation',
-  unknown: 'Unknown',
-  vacuous: 'Vacuous',
-  broken: 'Broken',
-};
-
 /** Shows an outcome as an icon and a word, so that it does not depend on colour. */
 export function outcomeBadge(outcome: TrialOutcome): Markup {
-  return html`<span class="outcome ${outcome}"><svg viewBox="0 0 32 32" aria-hidden="true">${trusted(ICONS[outcome])}</svg>${WORDS[outcome]}</span>`;
+  return html`<span class="outcome ${outcome}"><svg viewBox="0 0 32 32" aria-hidden="true">${trusted(ICONS[outcome])}</svg>${capital(outcome)}</span>`;
 }
 
 export function firstScreen(context: Context): Markup {
@@ -136,7 +127,7 @@ function facts({ data }: Context): Markup {
 }
 
 function plantedBugs(spec: Json): readonly string[] {
-  const bugs = spec !== null && typeof spec === 'object' && 'bugs' in spec ? spec.bugs : null;
+  const bugs = field(spec, 'bugs');
   return Array.isArray(bugs) ? bugs.map(String) : [];
 }
 
@@ -164,12 +155,8 @@ ${others.length > 0 && context.data.verdict.isolation === undefined ? html`<p cl
 
 /** Counts anomalies by kind, e.g. "2 × Stale read, 1 × Lost update". */
 function kindsOf(data: TrialData, anomalies: readonly Anomaly[]): string {
-  const kinds = new Map<string, number>();
-  for (const anomaly of anomalies) {
-    const title = anomalyTitle(data, anomaly);
-    kinds.set(title, (kinds.get(title) ?? 0) + 1);
-  }
-  return [...kinds].map(([kind, times]) => `${count(times)} × ${kind}`).join(', ');
+  const kinds = groupBy(anomalies, (anomaly) => anomalyTitle(data, anomaly));
+  return [...kinds].map(([kind, alike]) => `${count(alike.length)} × ${kind}`).join(', ');
 }
 
 /** Renders the proof, picture and table for operations that contradict each other. */
@@ -351,11 +338,7 @@ export function otherAnomalies(context: Context): Markup | null {
   const { data } = context;
   const others = anomaliesInOrder(data).slice(data.trial.outcome === 'violation' ? 1 : 0);
   if (others.length === 0) return null;
-  const groups = new Map<string, Anomaly[]>();
-  for (const anomaly of others) {
-    const title = anomalyTitle(data, anomaly);
-    push(groups, title, anomaly);
-  }
+  const groups = groupBy(others, (anomaly) => anomalyTitle(data, anomaly));
   return html`<section id="others"><h2>Other anomalies</h2>${[...groups].map(
     ([shape, list]) =>
       html`<h3>${shape} <span class="count">${list.length}</span></h3><ul class="anomalies">${list

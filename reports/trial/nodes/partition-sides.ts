@@ -21,7 +21,8 @@ export function sidesAt(data: TrialData, at: number): Sides | null {
   const fault = active[0];
   if (fault === undefined || active.length > 1 || showsNoEffect(fault)) return null;
   const { nodes } = data.trial;
-  const sides = sidesOfLinks(fault.effect, nodes) ?? (hasLinks(fault.effect) ? null : sidesAsked(fault, nodes));
+  const links = blockedLinks(fault.effect);
+  const sides = links === null ? sidesAsked(fault, nodes) : sidesOfLinks(links, nodes);
   return sides === null ? null : { fault, sides };
 }
 
@@ -31,14 +32,8 @@ function blockedLinks(effect: Json): readonly string[] | null {
   return Array.isArray(links) ? links.filter((link) => typeof link === 'string') : null;
 }
 
-function hasLinks(effect: Json): boolean {
-  return blockedLinks(effect) !== null;
-}
-
 /** Derives the sides from the blocked links. Returns null unless exactly the links between sides are blocked, in both directions. */
-function sidesOfLinks(effect: Json, nodes: readonly string[]): readonly (readonly string[])[] | null {
-  const links = blockedLinks(effect);
-  if (links === null) return null;
+function sidesOfLinks(links: readonly string[], nodes: readonly string[]): readonly (readonly string[])[] | null {
   const blocked = new Set(links);
   const cut = (a: string, b: string): boolean => blocked.has(`${a}>${b}`);
   const sides: string[][] = [];

@@ -94,12 +94,7 @@ export function nodeStateAt(
   at: number,
 ): NodeState | null {
   if (node === null) return null;
-  const list = spans.get(node) ?? [];
-  for (let i = list.length - 1; i >= 0; i--) {
-    const span = list[i] as NodeSpan;
-    if (span.from <= at) return span;
-  }
-  return null;
+  return spans.get(node)?.findLast(({ from }) => from <= at) ?? null;
 }
 
 /** Describes a node's state, e.g. "follower of n1, term 4" or "down"; in short, "follower t4". Returns '' if the state is unknown. */
