@@ -82,7 +82,7 @@ const TOLD = new Set(['codedReason', 'oracle', 'title', 'summary', 'meaning', 'n
 function factList(anomaly: Anomaly): Markup | null {
   const shown = Object.entries(anomaly.facts).filter(([name, fact]) => fact !== null && fact !== '' && !TOLD.has(name));
   if (shown.length === 0) return null;
-  return html`<details class="facts-recorded"><summary>Recorded details</summary><dl class="fact-list">${shown.map(
+  return html`<details class="facts-recorded"><summary>Recorded details</summary><dl class="rows">${shown.map(
     ([name, fact]) => html`<div><dt>${factName(name)}</dt><dd>${factValue(name, fact)}</dd></div>`,
   )}</dl></details>`;
 }
