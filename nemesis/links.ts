@@ -74,14 +74,7 @@ export type LinkSums = Omit<LinkCounts, keyof DirectedLink>;
 
 /** Subtracts one reading of the link counters from a later one. */
 export function difference(after: LinkSums, before: LinkSums): LinkSums {
-  return {
-    sent: after.sent - before.sent,
-    delivered: after.delivered - before.delivered,
-    dropped: after.dropped - before.dropped,
-    delayed: after.delayed - before.delayed,
-    duplicated: after.duplicated - before.duplicated,
-    reordered: after.reordered - before.reordered,
-  };
+  return eachCounter((counter) => after[counter] - before[counter]);
 }
 
 function linkName(link: DirectedLink): string {
@@ -89,16 +82,18 @@ function linkName(link: DirectedLink): string {
 }
 
 function sumOf(counts: readonly LinkCounts[]): LinkSums {
-  const sum = { sent: 0, delivered: 0, dropped: 0, delayed: 0, duplicated: 0, reordered: 0 };
-  for (const link of counts) {
-    sum.sent += link.sent;
-    sum.delivered += link.delivered;
-    sum.dropped += link.dropped;
-    sum.delayed += link.delayed;
-    sum.duplicated += link.duplicated;
-    sum.reordered += link.reordered;
-  }
-  return sum;
+  return eachCounter((counter) => counts.reduce((sum, link) => sum + link[counter], 0));
+}
+
+function eachCounter(of: (counter: keyof LinkSums) => number): LinkSums {
+  return {
+    sent: of('sent'),
+    delivered: of('delivered'),
+    dropped: of('dropped'),
+    delayed: of('delayed'),
+    duplicated: of('duplicated'),
+    reordered: of('reordered'),
+  };
 }
 
 /** Delays add up; every other setting takes the worse of the two values. */
