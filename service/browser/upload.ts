@@ -40,20 +40,13 @@ async function upload(form: HTMLFormElement, file: File, fields: FormData, say: 
     if (progress !== null && total > 0) progress.value = loaded / total;
   });
   request.addEventListener('load', () => {
-    const answer = parsed(request.responseText);
+    const answer: { readonly job?: unknown; readonly detail?: unknown } = request.response ?? {};
     if (request.status === 202) location.assign(`/queue/${Number(answer.job)}?follow`);
     else say(`Upload rejected: ${String(answer.detail ?? request.status)}`);
   });
   request.addEventListener('error', () => say('The connection was lost: try again.'));
   request.open('POST', `/api/v1/${head === BUNDLE ? 'bundles' : 'checks'}?${query}`);
   request.setRequestHeader('Content-Type', 'application/octet-stream');
+  request.responseType = 'json';
   request.send(file);
-}
-
-function parsed(text: string): { readonly job?: unknown; readonly detail?: unknown } {
-  try {
-    return JSON.parse(text) as { job?: unknown; detail?: unknown };
-  } catch {
-    return {};
-  }
 }

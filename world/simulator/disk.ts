@@ -160,7 +160,7 @@ export class SimulatedFiles {
     let tornFiles = 0;
     let holes = 0;
     let fileNumber = 0;
-    for (const [name, file] of [...this.files].sort(byName)) {
+    for (const [name, file] of [...this.files].sort(([a], [b]) => (a < b ? -1 : 1))) {
       fileNumber++;
       if (!file.entered && chance(draw(fileNumber, 0, 9), 500_000)) {
         this.files.delete(name);
@@ -210,10 +210,6 @@ export class SimulatedFiles {
     }
     while (this.removals.length > 0 && (this.removals[0]?.number ?? 0) <= operation.removals) this.removals.shift();
   }
-}
-
-function byName(a: readonly [string, unknown], b: readonly [string, unknown]): number {
-  return a[0] < b[0] ? -1 : a[0] > b[0] ? 1 : 0;
 }
 
 /** Keeps, tears or drops each unsynced sector of a file (counted from the file's start), and shortens the file accordingly. */

@@ -30,11 +30,7 @@ export const EVENT = {
   wiped: 29,
 } as const;
 
-const NAME_OF: readonly string[] = (() => {
-  const names: string[] = [];
-  for (const [name, number] of Object.entries(EVENT)) names[number] = name;
-  return names;
-})();
+const NAME_OF = new Map<number, string>(Object.entries(EVENT).map(([name, number]) => [number, name]));
 
 /** One event as it is shown to a person or compared with that of another run. */
 export interface TraceEvent {
@@ -82,7 +78,7 @@ function hex(word: number): string {
 }
 
 export function nameOfEvent(kind: number): string {
-  return NAME_OF[kind] ?? `event ${kind}`;
+  return NAME_OF.get(kind) ?? `event ${kind}`;
 }
 
 /** FNV-1a over UTF-16 units: cheap, and the same on every machine. */

@@ -6,7 +6,7 @@
  */
 
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { push } from '../../../history/lists.ts';
 
 /** The state letter of a process ("S" asleep, "R" running, "T" stopped, "Z" zombie), or null if there is no such process. */
@@ -90,16 +90,7 @@ export function childFinder(platform = process.platform): (pid: number) => reado
 }
 
 /** The kernel lists children under the thread that started them. */
-const childrenInProc = hasChildLists() ? listedChildren : null;
-
-function hasChildLists(): boolean {
-  try {
-    readFileSync(`/proc/self/task/${process.pid}/children`);
-    return true;
-  } catch {
-    return false;
-  }
-}
+const childrenInProc = existsSync(`/proc/self/task/${process.pid}/children`) ? listedChildren : null;
 
 function listedChildren(pid: number): readonly number[] {
   return unlessGone(() => readdirSync(`/proc/${pid}/task`)).flatMap((thread) =>
