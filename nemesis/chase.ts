@@ -11,12 +11,12 @@
 import { z } from 'zod';
 import { type Draw, pick, shuffled } from '../seed/draw.ts';
 import type { NodeStatus, Order } from '../world/operator.ts';
-import type { DirectedLink, NodeId } from '../world/world.ts';
+import { allLinks, type DirectedLink, type NodeId } from '../world/world.ts';
 import { askNode } from './admin.ts';
 import { describeHop, drawHops, type Hop, hopSchema } from './chase-hops.ts';
 import type { Fault, NemesisContext } from './fault.ts';
 import { provesKill } from './kill.ts';
-import { allLinks, difference } from './links.ts';
+import { difference } from './links.ts';
 import { provesPause } from './pause.ts';
 import { currentLeader, forEachOf } from './targets.ts';
 import { changeVoters } from './voters.ts';
@@ -326,12 +326,7 @@ class Chase {
         return;
       case 'kill':
         world.kill(leader, (evidence) => {
-          const release = (then: () => void): void => {
-            const down = lostNodes
-              .sound([leader])
-              .filter((node) => ['killed', 'exited'].includes(world.view(node).state));
-            forEachOf(down, world.restart.bind(world), then);
-          };
+          const release = (then: () => void): void => lostNodes.restart(world, [leader], then);
           told({ node: leader, release }, provesKill(evidence));
         });
         return;

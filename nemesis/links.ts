@@ -41,6 +41,16 @@ export class LinkTable {
     this.#world.linkCounts((counts) => done(sumOf(counts.filter((link) => wanted.has(linkName(link))))));
   }
 
+  /** Adds one rule to all of `links`. `lift` removes it again, and reports the traffic that met it. */
+  impose(links: readonly DirectedLink[], rule: Partial<LinkRule>, done: (lift: Lift) => void): void {
+    const changes = links.map((link) => ({ ...link, rule }));
+    this.counts(links, (before) => {
+      const lift: Lift = (lifted) =>
+        this.counts(links, (after) => this.remove(id, () => lifted(difference(after, before))));
+      const id = this.add(changes, () => done(lift));
+    });
+  }
+
   #apply(changed: readonly DirectedLink[], done: () => void): void {
     if (changed.length === 0) {
       this.#world.clock.after(0, done);
@@ -58,32 +68,13 @@ export class LinkTable {
   }
 }
 
-export interface LinkSums {
-  readonly sent: number;
-  readonly delivered: number;
-  readonly dropped: number;
-  readonly delayed: number;
-  readonly duplicated: number;
-  readonly reordered: number;
-}
+type Lift = (lifted: (seen: LinkSums) => void) => void;
+
+export type LinkSums = Omit<LinkCounts, keyof DirectedLink>;
 
 /** Subtracts one reading of the link counters from a later one. */
 export function difference(after: LinkSums, before: LinkSums): LinkSums {
-  return {
-    sent: after.sent - before.sent,
-    delivered: after.delivered - before.delivered,
-    dropped: after.dropped - before.dropped,
-    delayed: after.delayed - before.delayed,
-    duplicated: after.duplicated - before.duplicated,
-    reordered: after.reordered - before.reordered,
-  };
-}
-
-/** Every ordered pair of different nodes. */
-export function allLinks(nodes: readonly NodeId[]): DirectedLink[] {
-  const links: DirectedLink[] = [];
-  for (const from of nodes) for (const to of nodes) if (to !== from) links.push({ from, to });
-  return links;
+  return eachCounter((counter) => after[counter] - before[counter]);
 }
 
 function linkName(link: DirectedLink): string {
@@ -91,16 +82,18 @@ function linkName(link: DirectedLink): string {
 }
 
 function sumOf(counts: readonly LinkCounts[]): LinkSums {
-  const sum = { sent: 0, delivered: 0, dropped: 0, delayed: 0, duplicated: 0, reordered: 0 };
-  for (const link of counts) {
-    sum.sent += link.sent;
-    sum.delivered += link.delivered;
-    sum.dropped += link.dropped;
-    sum.delayed += link.delayed;
-    sum.duplicated += link.duplicated;
-    sum.reordered += link.reordered;
-  }
-  return sum;
+  return eachCounter((counter) => counts.reduce((sum, link) => sum + link[counter], 0));
+}
+
+function eachCounter(of: (counter: keyof LinkSums) => number): LinkSums {
+  return {
+    sent: of('sent'),
+    delivered: of('delivered'),
+    dropped: of('dropped'),
+    delayed: of('delayed'),
+    duplicated: of('duplicated'),
+    reordered: of('reordered'),
+  };
 }
 
 /** Delays add up; every other setting takes the worse of the two values. */

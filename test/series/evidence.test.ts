@@ -2,10 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { because } from '../../history/reasons/reason.ts';
 import { untilCounted } from '../../series/repeat/repeat.ts';
 import { runSeries } from '../../series/series.ts';
-import type { TrialSummary } from '../../series/summary.ts';
-import { withoutVerdict } from '../../series/summary.ts';
-import type { TallyOptions } from '../../series/tally.ts';
-import { Tally } from '../../series/tally.ts';
+import { type TrialSummary, withoutVerdict } from '../../series/summary.ts';
+import { Tally, type TallyOptions } from '../../series/tally.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 
 const oracle = { violation: 'linearizability', invariant: null } as const;

@@ -1,13 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
-import type { ShrinkProgress } from '../../series/shrink/shrink.ts';
-import { shrinkSpec } from '../../series/shrink/shrink.ts';
+import { type ShrinkProgress, shrinkSpec } from '../../series/shrink/shrink.ts';
 import { type Pass, simplerSpecs } from '../../series/shrink/simpler-specs.ts';
 import { type Simulated, simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import type { Oracle } from '../../trial/verdict/oracle.ts';
-import { oracleOf, sameOracle } from '../../trial/verdict/oracle.ts';
+import { type Oracle, oracleOf, sameOracle } from '../../trial/verdict/oracle.ts';
 import { runner } from './shared-runner.ts';
 
 const BUG = 'no-dedupe';

@@ -6,9 +6,10 @@
 import { because } from '../../history/reasons/reason.ts';
 import { messageOf } from '../../runtime/user-answers.ts';
 import { nodeEvent } from '../node-event.ts';
-import { acceptsConnections, type Readiness, waitUntilReady } from '../processes/supervisor/readiness.ts';
+import { acceptsConnections, waitUntilReady } from '../processes/supervisor/readiness.ts';
 import { trialClock } from '../processes/trial-clock.ts';
 import {
+  allLinks,
   type Capability,
   type DirectedLink,
   type Evidence,
@@ -57,7 +58,7 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
   readonly #nodes: ReadonlyMap<NodeId, Node>;
   readonly #states = new Map<NodeId, NodeState>();
   readonly #startMs: number;
-  readonly #starting: Readiness[] = [];
+  readonly #stopWaiting: (() => void)[] = [];
   /** The cut links, and how often each was cut. Messages are not counted here, so a successful `cut` call is the evidence. */
   readonly #cut = new Map<string, DirectedLink>();
   readonly #cuts = new Map<string, number>();
@@ -93,7 +94,7 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
 
   linkCounts(done: (counts: readonly LinkCounts[]) => void): void {
     const none = { sent: 0, delivered: 0, delayed: 0, duplicated: 0, reordered: 0 };
-    const links = this.nodes.flatMap((from) => this.nodes.filter((to) => to !== from).map((to) => ({ from, to })));
+    const links = allLinks(this.nodes);
     const counts = links.map(({ from, to }) => ({ from, to, ...none, dropped: this.#cuts.get(`${from}>${to}`) ?? 0 }));
     this.clock.after(0, () => done(counts));
   }
@@ -112,14 +113,14 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
     this.#states.set(id, 'starting');
     this.#try('restart', () => this.#system.restart?.(node)).then((failed) => {
       new Promise<Evidence>((started) => {
-        const readiness = waitUntilReady(node, this.#system, this.#startMs, {
+        const stop = waitUntilReady(node, this.#system, this.#startMs, {
           ready: () => {
             this.#become(id, 'running');
             started({ served: true, failed });
           },
           late: (reason) => started({ served: false, failed, reason }),
         });
-        this.#starting.push(readiness);
+        this.#stopWaiting.push(stop);
       }).then(done);
     });
   }
@@ -140,7 +141,7 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
 
   /** Stops asking restarted nodes whether they are ready. */
   stop(): void {
-    for (const readiness of this.#starting) readiness.stop();
+    for (const stop of this.#stopWaiting) stop();
   }
 
   readonly setClock = refuse;
