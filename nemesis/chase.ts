@@ -66,8 +66,10 @@ export const chase: Fault = {
           running.end((struck) =>
             context.links.counts(allLinks(context.world.nodes), (after) => {
               const { dropped } = difference(after, before);
-              // The process state proves a kill or a pause; dropped messages prove a partition.
-              const tookEffect = struck.some(({ proved }) => proved ?? dropped > 0);
+              // The process state proves a kill or a pause; dropped messages prove a partition. Shrinking may leave only requests.
+              const tookEffect = hops.every(({ strike }) => strike === 'spare')
+                ? running.wasObeyed
+                : struck.some(({ proved }) => proved ?? dropped > 0);
               healed({ evidence: { struck, dropped }, tookEffect });
             }),
           ),
@@ -93,6 +95,8 @@ interface Victim {
 }
 
 class Chase {
+  /** Whether the cluster has accepted an admin request. */
+  wasObeyed = false;
   readonly #context: NemesisContext;
   readonly #order: readonly NodeId[];
   readonly #hops: readonly Hop[];
@@ -281,7 +285,10 @@ class Chase {
     const inTurn = this.#inTurn(turn);
     const ask = (wanted: Order): void => {
       this.#underWay++;
-      askNode(this.#context, leader, wanted, ORDER_TIMEOUT_NS, this.#stepDone);
+      askNode(this.#context, leader, wanted, ORDER_TIMEOUT_NS, ({ accepted }) => {
+        this.wasObeyed ||= accepted;
+        this.#stepDone();
+      });
     };
     switch (order) {
       case 'none':

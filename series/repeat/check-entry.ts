@@ -53,8 +53,7 @@ export async function checkEntry(entry: CorpusEntry, options: CheckOptions): Pro
     if (tally.interrupted) return interrupted;
     const runs = plural(tally.counted, spec.world === 'simulator' ? 'seed' : 'run');
     if (outcome === 'pass') return isPlanted ? missed(` in ${runs}`) : told('pass', `not seen in ${runs}`);
-    const few =
-      outcome === 'vacuous' ? `only ${tally.counted} of ${plural(tally.trials, 'run')} proved something: ` : '';
+    const few = outcome === 'vacuous' ? `${tally.counted} of ${plural(tally.trials, 'run')} proved something: ` : '';
     return { outcome, sentence: `${name} could not be checked: ${few}${bad?.summary ?? outcome}`, trial };
   }
   if (!isPlanted)
