@@ -5,7 +5,14 @@ import { Command } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
 import { openStore } from '../history/store/store.ts';
 import { renderIsolationPage } from '../reports/isolation/page.ts';
-import { countOf, levelWords, phenomenaOf, type SurveyedSystem } from '../reports/isolation/survey.ts';
+import {
+  countOf,
+  isTested,
+  isWeaker,
+  levelWords,
+  phenomenaOf,
+  type SurveyedSystem,
+} from '../reports/isolation/survey.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { levelSpecs, surveySystem } from '../series/compare/isolation-survey.ts';
 import { InputError } from '../trial/input-error.ts';
@@ -87,14 +94,13 @@ function asTable(system: SurveyedSystem, systems: readonly SurveyedSystem[]): st
   const head = ['', 'what held', ...phenomena.map(({ title }) => title.toLowerCase())];
   const rows = system.levels.map((level) => [
     levelWords(level.name ?? 'all transactions'),
-    level.transactions === 0 ? 'not tested' : levelWords(level.held),
+    isTested(level) ? levelWords(level.held) : 'not tested',
     ...phenomena.map((phenomenon) => String(countOf(level, phenomenon) || '–')),
   ]);
-  const notes = system.levels.flatMap(({ name, outcome, promised, reasons }) => [
-    ...(outcome === 'violation'
-      ? [`${levelWords(name ?? 'it')} is weaker than ${levelWords(promised)}, which its name implies`]
-      : []),
-    ...reasons.map((reason) => `${levelWords(name ?? 'it')}: ${reason}`),
-  ]);
+  const notes = system.levels.flatMap((level) =>
+    [...(isWeaker(level) ? [`weaker than the promised ${levelWords(level.promised)}`] : []), ...level.reasons].map(
+      (note) => `${levelWords(level.name ?? 'all transactions')}: ${note}`,
+    ),
+  );
   return `${[system.title, ...tableLines([head, ...rows], 2), ...notes.map((line) => `  ${line}`)].join('\n')}\n`;
 }

@@ -6,6 +6,8 @@ import { staticPage } from '../static-page.ts';
 import { capital, count, listed, plural } from '../wording.ts';
 import {
   countOf,
+  isTested,
+  isWeaker,
   levelWords,
   type Phenomenon,
   phenomenaOf,
@@ -50,9 +52,9 @@ function table(system: SurveyedSystem, phenomena: readonly Phenomenon[]): Markup
 }
 
 function held(level: SurveyedLevel): Markup {
-  if (level.transactions === 0) return html`<td class="held">${level.reasons[0] ?? 'not tested'}</td>`;
-  const less =
-    level.outcome === 'violation' ? html`<span class="less">weaker than ${levelWords(level.promised)}</span>` : null;
+  if (!isTested(level)) return html`<td class="held">${level.reasons[0] ?? 'not tested'}</td>`;
+  const failure = isWeaker(level) ? `weaker than ${levelWords(level.promised)}` : level.reasons.join(' ');
+  const less = level.outcome === 'violation' ? html`<span class="less">${failure}</span>` : null;
   return html`<td class="held">${capital(levelWords(level.held))}${less}</td>`;
 }
 

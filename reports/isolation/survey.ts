@@ -1,7 +1,7 @@
 /** The results of an isolation survey. Both the terminal output and the page are built from them. */
 
 import type { KindName } from '../../checker/explain/kinds.ts';
-import type { LevelName } from '../../checker/isolation/src/index.ts';
+import { isAtLeast, type LevelName } from '../../checker/isolation/src/index.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 
 export interface SurveyedSystem {
@@ -21,7 +21,7 @@ export interface SurveyedLevel {
   /** The strongest level that held in every trial. */
   readonly held: LevelName | 'none';
   readonly outcome: TrialOutcome;
-  /** Why the verdict is missing or incomplete. */
+  /** Why the verdict is missing or incomplete, and failures that have nothing to do with isolation, such as a crash. */
   readonly reasons: readonly string[];
   readonly trials: readonly string[];
   readonly transactions: number;
@@ -92,6 +92,13 @@ export function phenomenaOf(systems: readonly SurveyedSystem[]): readonly Phenom
   const others = [...new Set(found)].filter((kind) => !known.includes(kind));
   return others.length === 0 ? PHENOMENA : [...PHENOMENA, { ...SOMETHING_ELSE, kinds: others }];
 }
+
+/** Trials that proved nothing show no level. */
+export const isTested = ({ outcome, transactions }: SurveyedLevel): boolean =>
+  transactions > 0 && (outcome === 'pass' || outcome === 'violation');
+
+export const isWeaker = ({ outcome, held, promised }: SurveyedLevel): boolean =>
+  outcome === 'violation' && (held === 'none' || !isAtLeast(held, promised));
 
 export function countOf({ findings }: SurveyedLevel, { kinds }: Phenomenon): number {
   return findings.filter(({ kind }) => kinds.includes(kind)).reduce((sum, { count }) => sum + count, 0);

@@ -67,11 +67,18 @@ export async function surveySystem(specs: readonly CompleteSpec[], options: Surv
         trials.push({ data, strictly: await judge(data.operations, { model: 'list-append', everyKind: true }) });
     }
     title = trials.map(({ data }) => versionIn(data)).find((version) => version !== null) ?? title;
-    const reasons = [...new Set(ran.flatMap((trial) => trial.reasons.map(({ text }) => text)))];
+    const doubts = ran.flatMap((trial) => trial.reasons.map(({ text }) => text));
+    const reasons = [...new Set([...trials.flatMap(otherFailures), ...doubts])];
     if (ran.length > 0) levels.push({ ...levelFrom(spec, trials, options.out), outcome: tally.outcome, reasons });
   }
   return { name, title, levels };
 }
+
+/** Failures that have nothing to do with isolation. */
+const otherFailures = ({ data }: SurveyedTrial): string[] =>
+  data.verdict.anomalies
+    .filter(({ violation }) => violation !== 'linearizability')
+    .map((anomaly) => anomalySentence(data, anomaly));
 
 /** Builds one spec per isolation level, weakest first. The levels take the place of a model and a promise. */
 export function levelSpecs({ model: _model, expect: _expect, ...given }: Fields): readonly CompleteSpec[] {

@@ -25,7 +25,8 @@ export default {
   name: 'moody',
   urls: [readFileSync(beside('url'), 'utf8')],
   options: { colour: ['blue', 'red', 'green'] },
-  recoveryMs: 2000,
+  // A store that takes one call at a time needs long for the final reads.
+  recoveryMs: readFileSync(beside('mood'), 'utf8') === 'vacuous' ? 60_000 : 2000,
   prepare() {
     appendFileSync(beside('trials'), 'x');
     const isFirst = readFileSync(beside('trials')).length === 1;

@@ -55,7 +55,7 @@ it('partitions, kills and pauses of external programs leave evidence and are hea
   expect(await write('n1')).toBe('not on 2');
   await new Promise<void>((resolve) => nemesis.healAll(resolve));
   expect([0, 1, 2].map((index) => records.get(index)?.bit)).toEqual([true, true, true]);
-  expect(JSON.stringify([...records.values()])).not.toContain('disks');
+  expect(JSON.stringify([...records.values()])).not.toMatch(/disks hung|"disksHung":true/);
   expect(THREE.map((node) => world.view(node).state)).toEqual(['running', 'running', 'running']);
   while ((await write('n1')) !== 'everywhere');
 });
