@@ -2,6 +2,7 @@
 
 import { chase } from '../../../nemesis/chase.ts';
 import { drawHops, INSTALL_PLOTS } from '../../../nemesis/chase-hops.ts';
+import { hostedPower } from '../../../nemesis/machine/power.ts';
 import { FAULTS } from '../../../nemesis/registry.ts';
 import { drawSchedule, type ScheduledFault } from '../../../nemesis/schedule.ts';
 import { below, draws } from '../../../seed/draw.ts';
@@ -18,7 +19,7 @@ export function scheduleOf({ seed, faults, founders, spares, pace, kind }: Scena
   const windowNs = timeMs * 1_000_000;
   const chased = kind !== 'broad' && kind !== 'gentle';
   const byClock = faults.filter((name) => !chased || name !== 'chase');
-  const kinds = byClock.flatMap((name) => FAULTS.get(name) ?? []);
+  const kinds = byClock.flatMap((name) => (name === hostedPower.name ? hostedPower : (FAULTS.get(name) ?? [])));
   const schedule = drawSchedule(seed, kinds, nodes, chased ? Math.floor(windowNs * OTHERS_END_AT) : windowNs, pace);
   if (!chased) return schedule;
   const draw = draws(seed, 'nemesis.chase');

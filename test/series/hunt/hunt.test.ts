@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { FAULTS } from '../../../nemesis/registry.ts';
 import type { TrialSummary } from '../../../series/summary.ts';
 import type { Tally } from '../../../series/tally.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
@@ -29,6 +30,11 @@ describe('hunting', () => {
     expect(tally.marks.size).toBeGreaterThan(15);
     // Some swarm configurations use less than the maximum time.
     expect(tally.virtualNs).toBeGreaterThan(12e9);
+  });
+
+  it.each([...FAULTS.keys(), 'power'])('injects the fault %s if it is named', async (fault) => {
+    const tally = await hunted({ ...correct, hunted: { faults: [fault] } }, { seedsMax: 8 });
+    expect([tally.outcome, tally.tested.has(fault)]).toEqual(['pass', true]);
   });
 
   it('that tried nothing is vacuous, never green', async () => {
