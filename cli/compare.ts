@@ -45,11 +45,11 @@ Name each system as for ordeal run --system, with any --set options after a colo
 all trials: violation (1), then broken (4), unknown (2), vacuous (3), pass (0).`;
 
 export function compareCommand(finished: (exitCode: number) => void): Command {
-  const command = withOutputFlags(new Command('compare'))
+  const command = new Command('compare')
     .description('run the same trial on several systems or settings, and show side by side what each lost')
     .argument('<system...>', 'at least two: raft, etcd, redis:wait=1, ./store.js')
     .addOption(configOption());
-  return withFields(command, {
+  withFields(command, {
     workload: 'what clients do: a name or a file of your own (default: the one in ordeal.yaml, or set)',
     model: true,
     expect: 'the promise required to pass, as for run',
@@ -59,7 +59,8 @@ export function compareCommand(finished: (exitCode: number) => void): Command {
     clients: true,
     ratePerSecond: true,
     seed: true,
-  })
+  });
+  return withOutputFlags(command)
     .addHelpText('after', EXAMPLES)
     .action(async (systems: readonly string[], flags: CompareFlags) => finished(await compare(systems, flags)));
 }

@@ -63,13 +63,13 @@ a fault has no effect; that is normal. The hunt is "vacuous" unless each fault t
 seed that passed.`;
 
 export function huntCommand(finished: (exitCode: number) => void): Command {
-  const command = withOutputFlags(new Command('hunt'), 'one JSON object for each hunt')
+  const command = new Command('hunt')
     .description('run many short, varied trials side by side, and stop at the first violation')
     .option('--seeds <n>', 'how many seeds to try', integerFlag)
     .option('--budget <duration>', 'how long to hunt (default, without --seeds: 60s)', durationFlag)
     .option('--from <seed>', 'the first seed; the next ones count up from it', integerFlag, 1)
     .addOption(configOption());
-  return withFields(command, {
+  withFields(command, {
     timeMs: 'maximum time per trial (default: 5s; on processes, longer for failovers)',
     world: 'where trials run: processes or simulator (default: simulator, if the system runs there)',
     system: true,
@@ -90,7 +90,8 @@ export function huntCommand(finished: (exitCode: number) => void): Command {
     .option('--learn', 'has no effect; accepted for compatibility')
     .option('--no-shrink', 'keep only the trial that was found; do not look for a smaller one that fails the same way')
     .option('--threads <n>', 'the most trials to run at once (default: all that the machine carries)', threadsFlag)
-    .option('--queue <url>', 'hand the trials to `ordeal worker` on other machines, through this Redis server')
+    .option('--queue <url>', 'hand the trials to `ordeal worker` on other machines, through this Redis server');
+  return withOutputFlags(command, 'one JSON object for each hunt')
     .addHelpText('after', EXAMPLES)
     .action(async (flags: HuntFlags) => finished(await huntAll(flags)));
 }

@@ -40,17 +40,18 @@ Examples:
 Each level is checked against the guarantee that its name implies. The exit code is 1 if any level is weaker.`;
 
 export function isolationCommand(finished: (exitCode: number) => void): Command {
-  const command = withOutputFlags(new Command('isolation'), 'one JSON object per system')
+  const command = new Command('isolation')
     .description('show which anomalies each isolation level of a database allows, in a table and on a page')
     .argument('[system...]', 'postgres, mariadb, or files of your own (default: the one in ordeal.yaml)')
     .addOption(configOption());
-  return withFields(command, {
+  withFields(command, {
     options: true,
     timeMs: 'how long transactions run at each level (default: 5s)',
     seed: 'random seed (default: 1)',
   })
     .option('--trials <n>', 'trials per level', positiveFlag, 1)
-    .option('--out <dir>', 'directory of the page and its reports', DEFAULT_OUT)
+    .option('--out <dir>', 'directory of the page and its reports', DEFAULT_OUT);
+  return withOutputFlags(command, 'one JSON object per system')
     .addHelpText('after', EXAMPLES)
     .action(async (names: string[], flags: IsolationFlags) => finished(await compare(names, flags)));
 }

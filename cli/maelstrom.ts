@@ -29,7 +29,7 @@ Examples:
 export function maelstromCommand(finished: (exitCode: number) => void): Command {
   const choice = (flags: string, text: string, names: readonly string[], usual: string): Option =>
     new Option(flags, text).choices(names).default(usual);
-  const test = withOutputFlags(new Command('test'), 'one JSON object per trial')
+  const test = new Command('test')
     .description("run a trial from Maelstrom's command line, with its workloads and defaults")
     .argument('[arguments...]', 'passed to each node; put -- before them')
     .requiredOption('--bin <file>', 'the program of a node')
@@ -54,7 +54,8 @@ export function maelstromCommand(finished: (exitCode: number) => void): Command 
     .option('--log-stderr', "print the nodes' standard error")
     .option('--log-net-send', 'print each message as it is sent')
     .option('--log-net-recv', 'print each message as it is received')
-    .option('--seed <n>', 'random seed of the first trial (default: a new one, which is printed)', integerFlag)
+    .option('--seed <n>', 'random seed of the first trial (default: a new one, which is printed)', integerFlag);
+  withOutputFlags(test, 'one JSON object per trial')
     .addHelpText('after', EXAMPLES)
     .action(async (words: string[], flags: TestFlags) => finished(await runTests(words, flags)));
   return new Command('maelstrom')

@@ -50,7 +50,7 @@ has changed, or a simulated trial did not repeat with the same code. Runs that p
 same number; if too few remain, it is 3.`;
 
 export function reproCommand(finished: (exitCode: number) => void): Command {
-  return withRerunFlags(withOutputFlags(new Command('repro')))
+  const command = withRerunFlags(new Command('repro'))
     .description(
       'judge a recorded trial again, then run it again: exactly in the simulator, several times on processes',
     )
@@ -66,7 +66,8 @@ export function reproCommand(finished: (exitCode: number) => void): Command {
       listFlag,
     )
     .option('--threads <n>', 'the most runs at once (default: 1)', threadsFlag)
-    .addOption(expectOption())
+    .addOption(expectOption());
+  return withOutputFlags(command)
     .addHelpText('after', EXAMPLES)
     .action(async (reference: string, flags: ReproFlags) => finished(await reproAll(reference, flags)));
 }

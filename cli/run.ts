@@ -47,10 +47,10 @@ Faults are generated from the seed, so the same seed gives the same schedule. Wi
 trial cannot pass: it is "vacuous" (inconclusive, exit code 3).`;
 
 export function runCommand(finished: (exitCode: number) => void): Command {
-  const command = withOutputFlags(new Command('run'))
+  const command = new Command('run')
     .description('run one trial: start a cluster, run clients, inject faults, check the history, write a report')
     .addOption(configOption());
-  return withFields(command, Object.fromEntries(FIELD_NAMES.map((name) => [name, true])))
+  withFields(command, Object.fromEntries(FIELD_NAMES.map((name) => [name, true])))
     .addOption(
       networkOption(
         'how to inject network faults between nodes that run as commands: proxies, or Linux namespaces and a ' +
@@ -59,7 +59,8 @@ export function runCommand(finished: (exitCode: number) => void): Command {
     )
     .option('--fail-fast', 'end a trial on processes at its first violation')
     .option('--spec <file>', 'a spec as JSON; flags override its fields')
-    .option('--spec-of <trial>', 'the spec of an earlier trial ("latest", or part of its name); flags override')
+    .option('--spec-of <trial>', 'the spec of an earlier trial ("latest", or part of its name); flags override');
+  return withOutputFlags(command)
     .addHelpText('after', ({ command }) => `${choicesText(command.opts<RunFlags>().system)}${EXAMPLES}`)
     .action(async (flags: RunFlags) => finished(await run(flags)));
 }

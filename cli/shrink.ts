@@ -61,14 +61,15 @@ Examples:
   ordeal shrink history.edn --out core.ndjson`;
 
 export function shrinkCommand(finished: (exitCode: number) => void): Command {
-  return withRerunFlags(withOutputFlags(new Command('shrink')))
+  const command = withRerunFlags(new Command('shrink'))
     .description('make a failing trial smaller: fewer faults, clients and operations that fail in the same way')
     .argument('<trial>', 'name of a trial, "latest", a bundle, a spec file, or a history file')
     .option('--budget <duration>', 'time limit for each step (default: 60s; 5m for reruns on processes)', durationFlag)
     .addOption(new Option('--world <kind>', 'shrink a trial on processes in this world only').choices(WORLD_KINDS))
     .option('--threads <n>', 'the most reruns at once (default: all that the machine carries)', threadsFlag)
     .option('--out <file>', 'output file for a shrunk history (default: the input name plus .core.ndjson)')
-    .addOption(expectOption())
+    .addOption(expectOption());
+  return withOutputFlags(command)
     .addHelpText('after', EXAMPLES)
     .action(async (reference: string, flags: ShrinkFlags) => finished(await shrink(reference, flags)));
 }
