@@ -7,6 +7,8 @@ import type { CheckOptions } from './porcupine-ts/src/outcome.ts';
 import type { Judging } from './verdict.ts';
 
 export const DEFAULT_TIME_MS = 60_000;
+/** How long past its time limit a user's model may run. Explaining a violation can take most of that. */
+export const OVERTIME_MS = 60_000;
 
 export interface JudgeOptions {
   /** Set this if only a pass matters. A rejected key then counts as unknown, without being confirmed or explained. */

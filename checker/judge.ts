@@ -1,9 +1,10 @@
 /** Turns a history into a verdict, by the model and the promise that were asked for. */
 
+import { runInNewContext } from 'node:vm';
 import type { Json, Operation } from '../history/operation.ts';
 import { reasoned } from '../history/reasons/reason.ts';
 import { isWeakerPromise, type RegisterPromise } from './expectations.ts';
-import { DEFAULT_TIME_MS, type JudgeOptions, judgingIn } from './judge-options.ts';
+import { DEFAULT_TIME_MS, type JudgeOptions, judgingIn, OVERTIME_MS } from './judge-options.ts';
 import { judgeLinearizable, NIL_IS_ANY, tellsSomething, toCheck, withReason } from './linearizability.ts';
 import { initialFor } from './models/first-values.ts';
 import { type HistoryModel, ModelError } from './models/history-model.ts';
@@ -21,15 +22,8 @@ export async function judge(operations: readonly Operation[], asked: JudgeOption
   if (!(found instanceof Error)) return found;
   const judging = judgingIn(asked);
   const statistics = { ...countHistory(operations), concurrencyMax: 0, steps: 0, ms: 0 };
-  const nothing = { anomalies: [], keys: [], statistics };
-  return {
-    outcome: 'broken',
-    valid: 'unknown',
-    model: judging.model,
-    judging,
-    ...reasoned([found.message]),
-    ...nothing,
-  };
+  const nothing = { anomalies: [], keys: [], statistics, ...reasoned([found.message]) };
+  return { outcome: 'broken', valid: 'unknown', model: judging.model, judging, ...nothing };
 }
 
 /** Returns an error if the history makes no sense under its model. The error has the index of the operation at fault, if there is one. */
@@ -42,12 +36,17 @@ export function verdictOrObjection(
     const model = anyModelFor(asked.model ?? 'auto', operations);
     // An empty history does not show which model is meant.
     const options = operations.length === 0 ? asked : settledFor(model, asked);
-    const verdict =
+    const work = (): Verdict =>
       'judge' in model ? judgeWhole(model, operations, options) : judgeObject(model, operations, options, started);
+    // Only a script's timeout can end a loop in a user's model.
+    const timeout = Math.min(2 ** 31, Math.ceil(asked.timeMs ?? DEFAULT_TIME_MS) + OVERTIME_MS);
+    const verdict: Verdict =
+      typeof asked.model === 'object' ? runInNewContext('work()', { work }, { timeout }) : work();
     return { ...verdict, judging: judgingIn(options) };
   } catch (error) {
     if (error instanceof ModelError || error instanceof HistoryError) return error;
-    throw error;
+    if ((error as NodeJS.ErrnoException | null)?.code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
+    return new ModelError('the model was still running a minute after the time limit: look for an endless loop in it');
   }
 }
 
