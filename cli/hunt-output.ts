@@ -86,6 +86,12 @@ function duration(seconds: number): string {
   return seconds < 7200 ? `${(seconds / 60).toFixed(1)} min` : `${(seconds / 3600).toFixed(1)} h`;
 }
 
+/** The faults and workloads that were planned or tried, and are in no trial that passed. */
+function untestedIn({ tally, hunt: { plan } }: HuntResult): string[] {
+  const planned = plan === undefined ? tally.idle : [...plan.workloads, ...plan.faults];
+  return [...new Set([...tally.untested, ...planned])].filter((name) => !tally.tested.has(name));
+}
+
 export function asText(result: HuntResult, flags: HuntFlags): string {
   const { tally, hunt, finds, spoiled, kept } = result;
   const { plan } = hunt;
@@ -129,9 +135,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
       `  reached  ${known.length - missing.length} of ${known.length} rare states of the cluster${missing.length > 0 ? `; not ${missing.join(', ')}` : ''}`,
     );
   if (tally.outcome === 'pass') {
-    const untested = [...(plan === undefined ? tally.idle.keys() : [...plan.workloads, ...plan.faults])].filter(
-      (name) => !tally.tested.has(name),
-    );
+    const untested = untestedIn(result);
     if (untested.length > 0)
       lines.push(`  untested ${untested.join(', ')}: in no trial that passed; a longer hunt may reach them`);
     lines.push(...leftOutLines(plan?.leftOut ?? {}));
@@ -145,7 +149,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
 
 function smallLines({ trial, before, after, minimal, scenario }: SmallTrial, flags: HuntFlags): string[] {
   return [
-    `  shrunk from ${describeSize(before)} to ${describeSize(after)}${minimal ? '' : ' (shrinking ran out of time)'}`,
+    `  shrunk from ${describeSize(before)} to ${describeSize(after)}${minimal ? '' : ' (shrinking ended early)'}`,
     ...(scenario === undefined ? [] : [`    scenario ${oneLine(scenario)}`]),
     ...trialLines(trial, flags),
   ];
@@ -188,8 +192,7 @@ export function asRow({ hunt, tally, finds: [find], kept: [stored] }: HuntResult
   const row = `${hunt.bugs.join(',').padEnd(ROW_INDENT)} ${after}${found} (${tally.finds.size} of ${plural(tally.trials, 'seed')})\n`;
   if (find === undefined) return row;
   const small = stored?.small ?? null;
-  const size =
-    small === null ? '' : `, ${describeSize(small.after)}${small.minimal ? '' : ' (shrinking ran out of time)'}`;
+  const size = small === null ? '' : `, ${describeSize(small.after)}${small.minimal ? '' : ' (shrinking ended early)'}`;
   const again = stored === undefined ? huntAgain(find, hunt, flags) : reproCommand((small ?? stored).trial.id, flags);
   return `${row}${' '.repeat(ROW_INDENT)} again: ${again}${size}\n`;
 }
@@ -229,10 +232,9 @@ export function summaryOfAll(
   return `${lines.join('\n')}\n`;
 }
 
-export function asJson(
-  { hunt: { bugs, plan }, tally, effort, finds, spoiled, kept }: HuntResult,
-  flags: HuntFlags,
-): object {
+export function asJson(result: HuntResult, flags: HuntFlags): object {
+  const { hunt, tally, effort, finds, spoiled, kept } = result;
+  const { bugs, plan } = hunt;
   const { outcome } = tally;
   // On processes, the marks are the workloads and faults of passes.
   const reached = [...tally.tested, ['machine overloaded', tally.overloaded] as const].filter(([, seeds]) => seeds > 0);
@@ -252,7 +254,7 @@ export function asJson(
     ops: tally.operations,
     outcomes: tally.outcomes,
     vacuous: Object.fromEntries([...tally.vacuous.values()].map(({ text, trials }) => [text, trials])),
-    untested: tally.untested,
+    untested: untestedIn(result),
     interrupted: tally.interrupted,
     firstFind: [...tally.finds.values()][0] ?? null,
     finds: finds.map((find) => {
@@ -273,30 +275,10 @@ export function asJson(
   };
 }
 
-function seedJson({
-  seed,
-  outcome,
-  oracle,
-  shape,
-  summary,
-  reasons: [reason],
-  operations,
-  virtualNs,
-  traceHash,
-}: TrialSummary): object {
-  return {
-    seed,
-    outcome,
-    oracle,
-    shape,
-    summary,
-    reason,
-    operations,
-    virtualNs,
-    traceHash,
-    batchSeeds: 1,
-    batchVirtualNs: virtualNs,
-  };
+function seedJson(trial: TrialSummary): object {
+  const { seed, outcome, oracle, shape, summary, reasons, operations, virtualNs, traceHash } = trial;
+  const told = { seed, outcome, oracle, shape, summary, reason: reasons[0], operations, virtualNs, traceHash };
+  return { ...told, batchSeeds: 1, batchVirtualNs: virtualNs };
 }
 
 function smallJson(small: SmallTrial | null): object | null {

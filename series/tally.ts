@@ -26,8 +26,6 @@ export interface Effort {
 
 /** A long hunt may fail thousands of times in the same way. */
 const BUNDLES_PER_SHAPE_MAX = 5;
-/** A default fault that had no effect in this many trials, and an effect in none, cannot reach the system. */
-const IDLE_TRIALS_MAX = 3;
 const IDLE_FAULT = ['fault-without-effect', 'fault-never-happened'];
 
 export class Tally {
@@ -49,8 +47,8 @@ export class Tally {
   readonly marks = new Map<string, { readonly times: number; readonly seeds: number }>();
   /** In how many passes each workload and fault took effect. */
   readonly tested = new Map<string, number>();
-  /** In how many trials each fault had no effect. */
-  readonly idle = new Map<string, number>();
+  /** The faults that had no effect in some trial. */
+  readonly idle = new Set<string>();
   readonly #effective = new Set<string>();
   readonly #shapes = new Map<string, number>();
   readonly #options: TallyOptions;
@@ -79,7 +77,7 @@ export class Tally {
       this.#effective.add(name);
       if (outcome === 'pass') countUp(this.tested, name);
     }
-    for (const { code, data } of reasons) if (IDLE_FAULT.includes(code)) countUp(this.idle, String(data.name));
+    for (const { code, data } of reasons) if (IDLE_FAULT.includes(code)) this.idle.add(String(data.name));
     if (outcome === 'vacuous') {
       const { code = '', data, text = '' } = reasons[0] ?? {};
       const cause = this.vacuous.get(`${code} ${data?.name}`) ?? { text: text.slice(0, 300), trials: 0 };
@@ -106,9 +104,8 @@ export class Tally {
 
   /** The faults and workloads that keep the series from passing. */
   get untested(): string[] {
-    const idle = DEFAULT_FAULTS.filter(
-      (name) => (this.idle.get(name) ?? 0) >= IDLE_TRIALS_MAX && !this.#effective.has(name),
-    );
+    // A default fault need not be drawn. But if it was, and never had an effect, it may be unable to reach the system.
+    const idle = DEFAULT_FAULTS.filter((name) => this.idle.has(name) && !this.#effective.has(name));
     return [...new Set([...(this.#options.asked ?? []), ...idle])].filter((name) => !this.tested.has(name));
   }
 

@@ -25,7 +25,8 @@ describe('a series', () => {
       [pass(), { ...small, tested: ['kill'] }],
       'vacuous',
     ],
-    ['in which it took effect in a pass', { asked: ['kill'] }, [pass('kill'), idle], 'pass'],
+    ['whose only partition had no effect', {}, [pass('kill'), idle], 'vacuous'],
+    ['in which it took effect in a pass', { asked: ['kill'] }, [pass('kill', 'partition'), idle], 'pass'],
     ['with an undecided trial among passes', {}, [pass(), { ...small, outcome: 'unknown' }], 'unknown'],
     ['of trials that are too small', {}, [small], 'vacuous'],
     ['that repeats a shrunk failure', { repeats: oracle }, [small], 'pass'],
@@ -40,7 +41,7 @@ describe('a series', () => {
 
   it.each([
     [[pass(), idle, idle, idle, idle, idle], 6, 'vacuous'],
-    [[pass(), idle, pass(), idle, pass(), idle], 5, 'pass'],
+    [[pass('partition'), idle, pass('partition'), idle, pass('partition'), idle], 5, 'pass'],
   ])(
     'of three reruns replaces those that prove nothing, and does not pass on one (%#)',
     async (runs, trials, outcome) => {
