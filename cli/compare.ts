@@ -53,7 +53,7 @@ export function compareCommand(finished: (exitCode: number) => void): Command {
     workload: 'what clients do: a name or a file of your own (default: the one in ordeal.yaml, or set)',
     model: true,
     expect: 'the promise required to pass, as for run',
-    faults: 'kinds of faults, "all" or "none" (default: the leader is cut off once)',
+    faults: 'kinds of faults, "all" or "none" (default: the leader is cut off once, if all can be partitioned)',
     timeMs: 'how long clients and faults run (default: 12s)',
     nodes: 'size of each cluster (default: the smallest default among the systems)',
     clients: true,
@@ -144,8 +144,8 @@ function asText(trials: readonly ComparedTrial[], page: string): string {
       outcome,
     ]),
   ];
-  const unproved = trials.filter(({ outcome }) => outcome !== 'pass' && outcome !== 'violation');
-  const reasons = unproved.map(({ system, sentence }) => `  ${systemWords(system)}: ${sentence}\n`);
+  const unexplained = trials.filter(({ outcome, answeredWrongly }) => outcome !== 'pass' && !answeredWrongly);
+  const reasons = unexplained.map(({ system, sentence }) => `  ${systemWords(system)}: ${sentence}\n`);
   return `${comparisonSentence(trials)}\n\n${tableLines(rows).join('\n')}\n${reasons.join('')}\n  page  ${page}\n`;
 }
 

@@ -18,6 +18,8 @@ export interface ComparedTrial {
   readonly trial: string;
   readonly outcome: TrialOutcome;
   readonly sentence: string;
+  /** Whether clients saw an anomaly. A violation may also be a crash, an outage or a broken invariant. */
+  readonly answeredWrongly: boolean;
   /** Path of the trial's report, relative to the comparison page; null if it could not be rendered. */
   readonly report: string | null;
   readonly confirmed: number;
@@ -60,6 +62,7 @@ export function comparedTrial(
     trial: trial.id,
     outcome: trial.outcome,
     sentence: verdictSentence(data),
+    answeredWrongly: data.verdict.anomalies.some(({ violation }) => violation === 'linearizability'),
     report,
     confirmed: writes.length,
     lost: lost?.size ?? null,

@@ -13,13 +13,16 @@ describe('the page of a comparison', () => {
     const { trials } = await measuredComparison();
     const [first] = trials as readonly [ComparedTrial];
     const told = (...given: readonly Partial<ComparedTrial>[]): string =>
-      comparisonSentence(given.map((one) => ({ ...first, ...one })));
+      comparisonSentence(given.map((one) => ({ ...first, answeredWrongly: one.outcome === 'violation', ...one })));
     const losing = { system: 'a', outcome: 'violation', confirmed: 4000, lost: 1200 } as const;
     const stale = { system: 'b:wait=1', outcome: 'violation', lost: 0 } as const;
     expect(told(losing, stale, { system: 'c', outcome: 'pass', lost: 0 })).toBe(
       'a lost 1,200 of 4,000 writes that it had confirmed. b with wait=1 lost none, but gave some wrong answers. c kept everything, and every answer was right.',
     );
     expect(told({ system: 'd', outcome: 'vacuous', lost: 0 })).toBe('nothing was proved about d.');
+    expect(told({ system: 'e', outcome: 'violation', lost: 0, answeredWrongly: false, faults: [] })).toBe(
+      'e failed without giving a wrong answer. No fault was injected.',
+    );
   });
 
   it('escapes external text', async () => {
