@@ -11,6 +11,7 @@ import { bundlesOfNight, rateInNight } from '../series/repeat/downloaded-night.t
 import { keepRate, otherVersion, type Repetition, repeat } from '../series/repeat/repeat.ts';
 import { subjectOf } from '../series/repeat/resolve-input.ts';
 import { checkFile } from '../series/shrink/shrink-history.ts';
+import { isImportedHistory } from '../trial/imported/history-source.ts';
 import { InputError, unknownName } from '../trial/input-error.ts';
 import { openProject, type ProjectFlags } from '../trial/project/project.ts';
 import { type LoadedTrial, loadTrial } from '../trial/project/recorded.ts';
@@ -20,6 +21,7 @@ import { storedSpec, storedVerdict } from '../trial/stored.ts';
 import { writeReport } from '../trial/trial-report.ts';
 import { describeOracle, type Oracle, oracleOf, sameOracle } from '../trial/verdict/oracle.ts';
 import { differingOperation, rejudge } from '../trial/verdict/rejudge.ts';
+import { judgeAsStored } from '../trial/verdict/stored-judging.ts';
 import { type OutputFlags, threadsFlag, withOutputFlags } from './flags.ts';
 import { interruptible } from './interruptible.ts';
 import { expectOption, judgingFor } from './judge-flags.ts';
@@ -140,6 +142,12 @@ async function repro(store: Store, { trial, changes, oracle, rate }: Recorded, f
   if (change !== null) {
     say(`ordeal: THE RECORD WAS CHANGED: ${change}.\n        Nothing was run.\n`);
     return exitCodeOf('broken');
+  }
+  if (isImportedHistory(trial)) {
+    const { outcome, model } = await judgeAsStored(trial, [...store.readOperations(trial.id)]);
+    if (flags.json) printJson({ trial: trial.id, outcome, model });
+    else print(`${trial.id}: ${outcome} by the model ${model}; an imported history has nothing to run again\n`);
+    return exitCodeOf(outcome);
   }
   const hasOtherJudge = changes.some(({ of }) => of === 'workload' || of === 'model');
   const judged = await rejudge(store, trial);

@@ -214,7 +214,7 @@ describe('a stored trial', () => {
     configure({});
     writeFileSync('h.ndjson', [...writeNdjson(FINE)].join(''));
     const trial = (await ordeal('import', '--model', MODEL, 'h.ndjson')).out.trim();
-    expect((await ordeal('shrink', trial)).outcome).toBe('violation');
+    for (const command of ['shrink', 'repro']) expect((await ordeal(command, trial)).outcome).toBe('violation');
     await ordeal('export', trial, '--bundle', 'h.ordeal');
     expect((await ordeal('shrink', 'h.ordeal', '--store', 'elsewhere')).err).toContain('may not run code');
     expect((await ordeal('shrink', 'h.ordeal', '--store', 'elsewhere', '--model', MODEL)).outcome).toBe('violation');
