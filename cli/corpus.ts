@@ -83,7 +83,7 @@ async function run(flags: CorpusFlags): Promise<number> {
   const { entries, notes } = await loadCorpus(directory, flags);
   for (const note of notes) complain(note);
   if (entries.length === 0) {
-    print(`VACUOUS  there is no entry in ${oneLine(directory)}: nothing was checked\n`);
+    print(`VACUOUS  there is no entry to run in ${oneLine(directory)}: nothing was checked\n`);
     return exitCodeOf('vacuous');
   }
   let opened: Store | undefined;

@@ -10,7 +10,7 @@ import { InputError } from '../trial/input-error.ts';
 import { writeReport } from '../trial/trial-report.ts';
 import { columnsFlag, DEFAULT_STORE } from './flags.ts';
 import { type JudgeFlags, judgingFor, withJudgeFlags } from './judge-flags.ts';
-import { print } from './print.ts';
+import { print, say } from './print.ts';
 import { openStoreFor, trialIn } from './store-for.ts';
 
 interface ImportFlags extends JudgeFlags {
@@ -41,6 +41,7 @@ export function importCommand(finished: (exitCode: number) => void): Command {
             : await keepHistory(store, file, { ...judging.asked, name: basename(file) }, 'import');
         const { reportPath: report } = writeReport(store, id);
         print(flags.json ? `${JSON.stringify({ trial: id, outcome, report })}\n` : `${id}\n`);
+        if (!flags.json && outcome !== 'pass') say(`its verdict is: ${outcome}\n`);
       } finally {
         store.close();
       }

@@ -56,7 +56,7 @@ export function asText(repeated: Repeated): string {
     `  history   judged again: ${judged.now === 'pass' ? 'no wrong answer reached a client before the trial ended' : judged.now}, ${judged.agrees ? 'the same as before' : 'by a changed model'}`,
   ];
   for (const row of rows) {
-    const withAll = row.nearby === null ? 'as it was' : `seed ${row.nearby.seed}`;
+    const withAll = row.nearby === null ? 'rerun' : `seed ${row.nearby.seed}`;
     const what = row.without.length === 0 ? withAll : `without ${row.without.join(', ')}`;
     const other = row.other === 0 ? '' : ` (${row.other} failed differently)`;
     const exact = trial.world === 'simulator' && row.trials.length === 1;

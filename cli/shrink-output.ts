@@ -58,7 +58,7 @@ export function effort({ trials: tried, virtualNs, wallMs }: Effort): string {
 
 export function smallText({ before, after, tried, minimal }: Shrunk, kept: RecordedTrial, flags: ShrinkFlags): string {
   return (
-    `${minimal ? 'nothing more can be removed' : 'shrinking ran out of time'} (${tried} tries)\n` +
+    `${minimal ? 'nothing more can be removed' : 'the search ended early'} (${tried} tries)\n` +
     (kept.shape === 'crash' ? `  crash   seed ${kept.seed}: ${oneLine(kept.summary)}\n` : '') +
     `  before  ${describeSize(before)}\n  after   ${describeSize(after)}\n  trial   ${kept.stored.id}\n` +
     (kept.stored.reportPath === null ? '' : `  report  ${kept.stored.reportPath}\n`) +
@@ -89,11 +89,11 @@ export function replayJson(search: ReplayResult, small: Small | null) {
 export function rerunText({ found, tried, minimal, problem }: Rerun, flags: ShrinkFlags): string {
   if (problem !== null) return `processes  NOT shrunk, because no run proved anything: ${oneLine(problem)}\n`;
   if (found === null)
-    return `processes  NOT shrunk: the failure did not recur in ${plural(tried, 'run')}; ${minimal ? 'it is rare, or it has been fixed' : 'a longer --budget allows more'}\n`;
+    return `processes  NOT shrunk: the failure did not recur in ${plural(tried, 'run')}; ${minimal ? 'it is rare, or it has been fixed' : 'it was interrupted, or needs a longer --budget'}\n`;
   const { scenario, before, after, trial } = found;
   return (
     `scenario   ${oneLine(scenario)}\n` +
-    `  search  ${minimal ? 'no smaller trial failed about as often' : 'ran out of time'} (${plural(tried, 'run')})\n` +
+    `  search  ${minimal ? 'no smaller trial failed about as often' : 'ended early'} (${plural(tried, 'run')})\n` +
     `  before  ${describeSize(before, '')}\n  after   ${describeSize(after, '')}\n  trial   ${trial.id}\n` +
     (trial.reportPath === null ? '' : `  report  ${trial.reportPath}\n`) +
     `  again   ${ordealCommand('repro', trial.id, ...storeWords(flags.store))}\n`

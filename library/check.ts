@@ -47,6 +47,8 @@ export async function check(
   model: string | Model = 'auto',
   { expect, timeMs = 60_000, reports = 'ordeal-data/reports' }: CheckOptions = {},
 ): Promise<Verdict> {
+  if (typeof model !== 'string' && typeof model !== 'function' && typeof model.step !== 'function')
+    throw new TypeError('the second argument of check() is a model, by name or with init and step; options come third');
   const operations =
     Array.isArray(history) && !history.some(isRecorded)
       ? (history as readonly ListedOperation[]).map((one, index): Operation => ({ ...LEFT_OUT, index, ...one }))

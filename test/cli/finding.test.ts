@@ -85,7 +85,10 @@ describe('a corpus', () => {
     const empty = join(directory, 'empty');
     mkdirSync(empty);
     const { code, out } = await ordeal('corpus', 'run', '--directory', empty);
-    expect({ code, out }).toEqual({ code: 3, out: `VACUOUS  there is no entry in ${empty}: nothing was checked\n` });
+    expect({ code, out }).toEqual({
+      code: 3,
+      out: `VACUOUS  there is no entry to run in ${empty}: nothing was checked\n`,
+    });
   });
 
   it('that is missing or has an invalid entry gives a one-line error', () => {
