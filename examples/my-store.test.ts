@@ -2,12 +2,14 @@
 import { check, NotDone, OrdealError, record, trial } from 'ordeal';
 import { expect, test } from 'vitest';
 
-test('the store stays linearizable while nodes are partitioned, killed and paused', async () => {
+test('the store stays linearizable while nodes are killed and paused', async () => {
   const { verdict } = await trial({
     system: './examples/my-store.js',
     faults: ['kill', 'pause'],
     time: '6s',
     rate: 200,
+    // In so short a trial, a random seed may pause only a node that was just killed, which proves nothing.
+    seed: 1,
   });
   expect(verdict.valid).toBe(true);
 }, 120_000);
