@@ -82,11 +82,12 @@ ${item('Refused, or no answer', percent(unanswered, operations))}
 }
 
 /** The verdict in words for a newcomer. */
-function meaningOf({ outcome, lost }: ComparedTrial): string {
+function meaningOf({ outcome, lost, answeredWrongly }: ComparedTrial): string {
   switch (outcome) {
     case 'pass':
       return 'Every answer was right.';
     case 'violation':
+      if (!answeredWrongly && !lost) return 'It failed without giving a wrong answer: see the details.';
       return lost === 0
         ? 'It lost nothing, but some of its answers were wrong, such as old data.'
         : 'Some of its answers were wrong.';

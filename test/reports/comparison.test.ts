@@ -25,6 +25,14 @@ describe('the page of a comparison', () => {
     );
   });
 
+  it('does not call a crash a wrong answer', async () => {
+    const comparison = await measuredComparison();
+    const crashed = { outcome: 'violation', lost: 0, answeredWrongly: false } as const;
+    const page = renderComparison({ ...comparison, trials: comparison.trials.map((one) => ({ ...one, ...crashed })) });
+    expect(page).toContain('It failed without giving a wrong answer');
+    expect(page).not.toContain('answers were wrong');
+  });
+
   it('escapes external text', async () => {
     const comparison = await measuredComparison();
     const trials = comparison.trials.map((trial) => ({ ...trial, system: '<img src=x>', sentence: '<b>bold</b>' }));
