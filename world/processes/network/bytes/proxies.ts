@@ -35,6 +35,7 @@ export class Proxies {
   readonly #addresses = new Map<number, Address>();
   readonly #sharedPorts = new Map<number, NodeId>();
   #looking = false;
+  #rulesPending = 0;
   /** The connections to shared ports. Callers that arrive together share one lookup. */
   readonly #callers = batched(() => connectionsTo(this.#sharedPorts, this.#processes));
 
@@ -75,7 +76,9 @@ export class Proxies {
 
   /** Applies the rules. Afterwards, no byte that they forbid is in flight. */
   async setRules(rules: readonly RuledLink[]): Promise<void> {
+    this.#rulesPending++;
     await this.#nameCallers();
+    this.#rulesPending--;
     const changed = new Set<ByteLink>();
     for (const { from, to, rule } of rules) {
       const link = this.#links.get(`${from}>${to}`);
@@ -125,9 +128,11 @@ export class Proxies {
   /** On a shared port, the caller can be identified only by the process that owns the socket. */
   async #takeUnnamed(caller: net.Socket, to: NodeId, port: number): Promise<void> {
     // Without /proc a lookup can outlast an election timeout, so a caller waits for it only if a rule could apply.
-    if ([...this.#links.values()].every(({ rule }) => sameRule(rule, CLEAR_LINK))) {
+    const links = [...this.#links.values()];
+    if (links.every(({ rule }) => sameRule(rule, CLEAR_LINK))) {
       this.#take(caller, port, null);
-      return this.#nameCallers();
+      // Lookups are costly. Once the counts show that peers connect, the next change of rules is soon enough.
+      return this.#rulesPending === 0 && links.some(({ sent }) => sent > 0) ? undefined : this.#nameCallers();
     }
     caller.on('error', () => {});
     const owner = (await this.#callers()).find(
