@@ -32,6 +32,12 @@ export interface JudgeOptions {
   /** For a bank: the sum of all balances, and whether accounts may be overdrawn. */
   readonly total?: number | string;
   readonly negativeBalances?: true;
+  /** The history ends before its final reads were over, so nothing is concluded from what is missing. */
+  readonly cutShort?: true;
+  /** How long the final reads were repeated for what is missing. */
+  readonly waitedMs?: number;
+  /** The file has a drain, although no dequeue of it may have found the queue empty. */
+  readonly drained?: boolean;
   /** What the system promises. Default: linearizability, or strict serializability for transactions. */
   readonly expect?: readonly Expectation[];
   /** The project's promise. It applies without `expect`, and only if the model can decide it. */
@@ -46,6 +52,8 @@ export interface JudgeOptions {
 export function judgingIn({ model = 'auto', ...options }: JudgeOptions): Judging {
   const { expect, initial, initialOfFormat, nilReads, total, negativeBalances, timeMs, memoryBytes } = options;
   const named = typeof model === 'string' ? { model } : { model: model.name, workload: model.workload };
-  const all = { ...named, expect, initial, initialOfFormat, nilReads, total, negativeBalances, timeMs, memoryBytes };
+  const { cutShort, waitedMs } = options;
+  const settings = { expect, initial, initialOfFormat, nilReads, total, negativeBalances, cutShort, waitedMs };
+  const all = { ...named, ...settings, timeMs, memoryBytes };
   return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined)) as Judging;
 }

@@ -7,6 +7,7 @@
 import { isRead } from '../history/formats/event.ts';
 import type { Operation } from '../history/operation.ts';
 import { because, type Reason, reasoned } from '../history/reasons/reason.ts';
+import { finalFrom } from './absence.ts';
 import { explainAnomaly } from './explain/explain.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from './judge-options.ts';
 import { initialFor, withoutOpening } from './models/first-values.ts';
@@ -107,12 +108,14 @@ function judgeReading(
       valid = false;
     } else {
       const left = Math.max(0, explainUntil - performance.now()) / Math.max(1, toExplain--);
+      const recorded = parts.length === 1 ? operations : recordedPart(operations, checkedPart);
       const anomaly = explainAnomaly({
         model,
         initial,
         key: name,
         rejection,
-        operations: parts.length === 1 ? operations : recordedPart(operations, checkedPart),
+        operations: recorded,
+        finalFrom: finalFrom(recorded, options),
         timeMs: left,
       });
       if (anomaly === null) unproved.push(because('rejection-unconfirmed', { part: shown }));

@@ -33,6 +33,8 @@ export const judgingSchema = z.object({
   nilReads: z.enum(['value', 'any', 'any if 0 at first']).exactOptional(),
   total: z.union([z.number(), z.string()]).exactOptional(),
   negativeBalances: z.literal(true).exactOptional(),
+  cutShort: z.literal(true).exactOptional(),
+  waitedMs: z.number().exactOptional(),
   timeMs: z.number().exactOptional(),
   memoryBytes: z.number().exactOptional(),
 });
@@ -124,6 +126,12 @@ const coverageSchema = z.object({
   peersConnected: z.boolean().nullable(),
   /** Whether the nodes had nothing to say to each other. Present only if Ordeal carries all their messages. */
   peersSilent: z.boolean().exactOptional(),
+  /** The nodes through which no operation of the main phase succeeded. */
+  silentNodes: list(z.string()).exactOptional(),
+  /** Whether a read through one node showed a write through another. Absent if the operations cannot tell. */
+  writesSpread: z.boolean().exactOptional(),
+  /** The main phase's operations: how many its rate asked for (0 without a rate), ran and succeeded. */
+  load: z.object({ asked: count, ran: count, ok: count }).exactOptional(),
   /** What would have made the trial vacuous, had it not been allowed. */
   allowedGaps: list(z.string()).exactOptional(),
 });

@@ -39,6 +39,7 @@ interface CheckFlags extends JudgeFlags {
   readonly consistencyModels?: string;
   readonly total?: string;
   readonly negativeBalances?: true;
+  readonly cutShort?: true;
   readonly join?: true;
   /** The files and folders, as they were given. */
   readonly files: readonly string[];
@@ -77,6 +78,7 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
       ),
     )
     .option('--negative-balances', 'for a bank: accounts may be overdrawn')
+    .option('--cut-short', 'the history ends before its final reads were over: what is missing is not called lost')
     .option('--format <name>', 'file format', 'auto')
     .option(
       '--columns <names>',

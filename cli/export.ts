@@ -5,10 +5,12 @@ import { Command } from 'commander';
 import { writeBundle } from '../history/bundle/bundle.ts';
 import { writeJepsenEdn } from '../history/formats/jepsen-edn-writer.ts';
 import { writeNdjson } from '../history/formats/ndjson-writer.ts';
+import { hasReason } from '../history/reasons/reason.ts';
 import { changeOf } from '../history/store/changed-history.ts';
 import { openStore } from '../history/store/store.ts';
 import { oneLine, visible } from '../runtime/visible.ts';
 import { InputError, unknownName } from '../trial/input-error.ts';
+import { storedVerdict } from '../trial/stored.ts';
 import { DEFAULT_STORE } from './flags.ts';
 import { complain, say } from './print.ts';
 
@@ -38,6 +40,8 @@ export function exportCommand(finished: (exitCode: number) => void): Command {
           finished(0);
           return;
         }
+        if (trial.verdict === null || hasReason(storedVerdict(trial), 'cut-short'))
+          complain('this trial ended before its final reads were over: check its history with --cut-short');
         const operations = [...store.readOperations(trial.id)];
         // Escape control characters on a terminal; pipes get the history unchanged.
         const { isTTY } = process.stdout;

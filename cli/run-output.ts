@@ -59,11 +59,11 @@ export function printTrial(
   if (trial.stored.reportError !== null) tellUndrawn(trial.stored.id, trial.stored.reportError, flags.store);
 }
 
-function coverageLines({ outcome, coverage }: Verdict, nodes: number): string[] {
+function coverageLines({ outcome, coverage, model }: Verdict, nodes: number): string[] {
   if (outcome === 'violation' && coverage?.peersConnected === false) return [`  note    ${NO_PEER_CONNECTED}`];
   if (outcome !== 'pass' || coverage === undefined) return [];
-  const gaps = notCovered(coverage, nodes);
-  return [`  covered ${covered(coverage)}`, ...(gaps.length === 0 ? [] : [`  gaps    ${gaps.join('; ')}`])];
+  const gaps = notCovered(coverage, nodes, model);
+  return [`  covered ${covered(coverage, model)}`, ...(gaps.length === 0 ? [] : [`  gaps    ${gaps.join('; ')}`])];
 }
 
 /** If most operations failed, names the most common error. That error may point to a mistake in the system file. */

@@ -19,6 +19,8 @@ import { isRecorded, recordedOperations } from './record.ts';
 export interface CheckOptions {
   /** The promise to check: an isolation level, or `sequential`, `read-your-writes` or `monotonic-reads`. Commas separate several. */
   readonly expect?: string;
+  /** The history ends before its final reads were over, so what is missing is not called lost. */
+  readonly cutShort?: boolean;
   /** Time limit for the check. Default: one minute. */
   readonly timeMs?: number;
   /** Directory for the report if the history does not pass. Default: "ordeal-data/reports". */
@@ -45,7 +47,7 @@ const LEFT_OUT = {
 export async function check(
   history: object | readonly ListedOperation[],
   model: string | Model = 'auto',
-  { expect, timeMs = 60_000, reports = 'ordeal-data/reports' }: CheckOptions = {},
+  { expect, cutShort, timeMs = 60_000, reports = 'ordeal-data/reports' }: CheckOptions = {},
 ): Promise<Verdict> {
   if (typeof model !== 'string' && typeof model !== 'function' && typeof model.step !== 'function')
     throw new TypeError('the second argument of check() is a model, by name or with init and step; options come third');
@@ -54,7 +56,12 @@ export async function check(
       ? (history as readonly ListedOperation[]).map((one, index): Operation => ({ ...LEFT_OUT, index, ...one }))
       : await recordedOperations([history].flat(), typeof model !== 'string');
   const chosen = typeof model === 'string' ? model : ownModel(model.name ?? 'your model', model);
-  const options = { model: chosen, timeMs, ...(expect !== undefined && { expect: expectationsIn(expect) }) };
+  const options = {
+    model: chosen,
+    timeMs,
+    ...(cutShort && { cutShort }),
+    ...(expect !== undefined && { expect: expectationsIn(expect) }),
+  };
   const verdict = unlessVacuous(await judge(operations, options), operations, chosen);
   if (verdict.outcome === 'pass') return verdict;
   const name = `history-${new Date().toISOString().replace(/\D/g, '').slice(0, 17)}`;

@@ -72,14 +72,14 @@ export function summaryOf(spec: CompleteSpec, { verdict, faults, virtualNs, trac
     traceHash,
     marks,
     tested: [spec.workload, ...new Set(faults.filter(({ bit }) => bit).map(({ kind }) => kind))],
-    doubt: spec.world === 'processes' ? doubtOf(spec, verdict) : undefined,
+    doubt: spec.world === 'processes' ? doubtOf(verdict) : undefined,
   };
 }
 
-function doubtOf(spec: CompleteSpec, verdict: Verdict): TrialSummary['doubt'] {
+function doubtOf(verdict: Verdict): TrialSummary['doubt'] {
   const { anomalies } = verdict;
   if (anomalies.length === 0) return hasReason(verdict, 'messages-stalled') ? 'late' : undefined;
-  if (!anomalies.every((one) => one.shape === 'crash' || isMissedDeadline(one, spec))) return undefined;
+  if (!anomalies.every((one) => one.shape === 'crash' || isMissedDeadline(one))) return undefined;
   const crash = anomalies.find(({ shape }) => shape === 'crash');
   if (crash === undefined) return 'late';
   return (crash.facts.detail as { readonly signal?: unknown } | null)?.signal === 'SIGKILL' ? 'killed' : 'crashed';

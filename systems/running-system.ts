@@ -71,6 +71,8 @@ export interface RunningSystem {
   readonly version?: string | undefined;
   /** Where the system file defines an operation. */
   readonly placeOf?: ((operation: string) => string) | undefined;
+  /** Present where a simulation forbids the real clock. The checker needs it for its time limit. */
+  readonly withRealClock?: (<T>(work: () => T) => T) | undefined;
   /** The operator's step between healing and recovery. */
   readonly afterHealing?: ((done: () => void) => void) | undefined;
 }

@@ -16,7 +16,7 @@ import { refuseUnfitWorkload } from './spec/fitting.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { brokenInvariant, conclude, type Failure } from './verdict/conclude.ts';
 import { CoverageCounter } from './verdict/coverage.ts';
-import { judgingOf } from './verdict/judging.ts';
+import { unfinishedJudgingOf } from './verdict/judging.ts';
 
 export interface DriveOptions {
   readonly onProgress?: (progress: Progress) => void;
@@ -139,11 +139,11 @@ export class TrialRun {
   async conclude(operations: readonly Operation[], interrupted: boolean): Promise<Verdict> {
     const { spec, faults, failures } = this;
     const anomalies = this.anomalies.length > 0 ? this.anomalies : this.#reportedLast;
-    const judged = await judge(operations, judgingOf(spec));
     const drive = this.#drive;
+    const judged = await judge(operations, drive?.finalReads?.judging ?? unfinishedJudgingOf(spec));
     const seen = { operations, judged, faults: [...faults.values()], failures, anomalies };
     const coverage =
-      drive?.mainFrom === undefined ? undefined : this.#coverage.coverage(operations, seen.faults, drive);
+      drive?.mainFrom === undefined ? undefined : this.#coverage.coverage(spec, operations, seen.faults, drive);
     return conclude({ spec, ...seen, drive, interrupted, coverage });
   }
 

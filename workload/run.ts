@@ -18,12 +18,14 @@ const SAMPLES = 200;
 const takes = hasRole('takes');
 
 /** How many operations to draw in search of a read, or of a change, and how far apart their draws lie. */
-const MIX = { tries: 12, stride: 2 ** 16 };
+const MIX = { tries: 12, readerTries: 200, stride: 2 ** 16 };
 
 /** The kinds of operations in a workload. `reads` are those that show what the store holds. */
 export interface Kinds {
   readonly reads: readonly string[];
   readonly changes: readonly string[];
+  /** Whether the workload has operations that change nothing. A dequeue shows what a queue holds, but changes it. */
+  readonly canOnlyRead: boolean;
 }
 
 export class WorkloadRun {
@@ -57,15 +59,16 @@ export class WorkloadRun {
   }
 
   /** Generates a client's `count`-th operation, counting from 0. It depends only on the seed, the arguments and earlier completions. */
-  next(client: number, count: number): Invocation {
-    return this.#supported(this.#turn(client, count, this.#firstDraw(client, count)));
+  next(client: number, count: number, mustRead = false): Invocation {
+    return this.#supported(this.#turn(client, count, this.#firstDraw(client, count, mustRead)));
   }
 
   /** Changes the share of reads in any workload, by looking ahead for draws that give the wanted kind. */
-  #firstDraw(client: number, count: number): number {
-    if (this.#readPercent === undefined) return 0;
-    const wantsRead = below(this.#draw(client, count, -1), 100) < this.#readPercent;
-    for (let first = 0; first < MIX.tries * MIX.stride; first += MIX.stride) {
+  #firstDraw(client: number, count: number, mustRead: boolean): number {
+    const readPercent = mustRead ? 100 : this.#readPercent;
+    if (readPercent === undefined) return 0;
+    const wantsRead = below(this.#draw(client, count, -1), 100) < readPercent;
+    for (let first = 0; first < (mustRead ? MIX.readerTries : MIX.tries) * MIX.stride; first += MIX.stride) {
       const sample = this.#supported({ ...this.#turn(client, count, first), key: () => 'k1', unique: () => 1 });
       if (onlyReads(sample) === wantsRead) return first;
     }
@@ -81,7 +84,8 @@ export class WorkloadRun {
     const all = new Set(drawn.map(kindOf));
     const final = this.last(['k1']).filter((one) => all.has(kindOf(one)) || onlyReads(one) || findsSomething(one.f));
     const reads = new Set([...final, ...drawn.filter(onlyReads)].map(kindOf));
-    this.#kinds = { reads: [...reads], changes: [...all].filter((kind) => !reads.has(kind)) };
+    const changes = [...all].filter((kind) => !reads.has(kind));
+    this.#kinds = { reads: [...reads], changes, canOnlyRead: drawn.some(onlyReads) };
     return this.#kinds;
   }
 
@@ -143,7 +147,7 @@ export class WorkloadRun {
     return completion;
   }
 
-  /** How long nodes may take to converge before the final reads; null if they must always agree. */
+  /** Null if the nodes must always agree. */
   get agreesInMs(): number | null {
     return this.#workload.agreesInMs ?? null;
   }

@@ -48,13 +48,16 @@ export interface Workload {
   next(turn: Turn): Step;
   /** Final operations on the used keys, run after all faults are healed; typically reads. A dequeue is repeated until it finds nothing. */
   last?(keys: readonly string[]): readonly Step[];
-  /** How long an eventually consistent system may take to converge. If set, `last` runs through every node. */
+  /**
+   * Set this for an eventually consistent system. `last` then runs through every node, and is repeated until nothing is missing: for this
+   * long, or for the recovery time if that is longer. A judge of your own sees the first final read only after this time.
+   */
   readonly agreesInMs?: number;
   /** Returns the key's value as revealed by a successful operation. `Turn.seen` uses it. */
   sees?(operation: Invocation, result: Json, seenBefore: Json, client: number): Json;
   /**
    * For data that is read in pieces: the final operation that follows this one, or null at the end. 'behind' repeats the operation, because
-   * its node lacks something that was seen. `agreesInMs` then limits that wait, and there is no pause before the final reads.
+   * its node lacks something that was seen. There is then no pause before the final reads.
    */
   readOn?(operation: Invocation, result: Json, seen: Json): Step | 'behind' | null;
 }

@@ -29,6 +29,7 @@ export interface Rejected {
   readonly rejection: Rejection<unknown, Value>;
   /** The same operations as recorded, including failed ones. */
   readonly operations: readonly Operation[];
+  readonly finalFrom: number;
   readonly timeMs: number;
 }
 
@@ -76,6 +77,7 @@ export function explainAnomaly(rejected: Rejected): Anomaly | readonly number[] 
     initial,
     calls,
     recorded: operations,
+    finalFrom: rejected.finalFrom,
     isOver: () => performance.now() > until,
   };
   for (const find of IN_WHOLE[model.name] ?? [])

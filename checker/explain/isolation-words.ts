@@ -37,13 +37,13 @@ export const exampleSentence = (example: Anomaly, at: OperationAt, apart: (ns: n
 
 /** Describes an acknowledged append that no later read saw. */
 export const lostSentence = (
-  { read, other, of = null, missing = null }: { readonly [fact: string]: Json },
+  { read, other, overwrittenBy, of = null, missing = null }: { readonly [fact: string]: Json },
   at: OperationAt,
   apart: (ns: number) => string,
 ): string => {
-  const [reader, writer] = [at(Number(read)), at(Number(other))];
+  const [reader, writer] = [at(Number(read)), at(Number(other ?? overwrittenBy))];
   const ns = Math.max(0, (reader?.invokedAt ?? 0) - (writer?.completedAt ?? 0));
-  return `${mention(reader?.process)} read ${keyWords(of)} without the append of ${missing} by ${mention(writer?.process)}, acknowledged ${apart(ns)} before, and nobody found it later`;
+  return `${mention(reader?.process)} read ${keyWords(of)} without the append of ${missing} by ${mention(writer?.process)}, acknowledged ${apart(ns)} before${other === undefined ? '' : ', and nobody found it later'}`;
 };
 
 /** Formats a level's name for a sentence, such as "strict serializability". */

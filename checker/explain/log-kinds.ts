@@ -26,7 +26,7 @@ export const LOG_KINDS = {
   ),
   'skipped-message': logKind(
     'Skipped message',
-    'A poll must return an unbroken part of the log. This one left out a message that other polls returned.',
+    'A poll must return an unbroken part of the log. This one left out a message that was acknowledged or polled.',
   ),
   'offset-conflict': logKind(
     'Two messages at one offset',

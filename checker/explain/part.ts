@@ -35,6 +35,8 @@ export interface Part {
   readonly calls: readonly Call[];
   /** The same operations as recorded, including failed ones. */
   readonly recorded: readonly Operation[];
+  /** A read that begins at this time or later is a final read. */
+  readonly finalFrom: number;
   /** Whether the time for explaining is over. */
   readonly isOver: () => boolean;
 }

@@ -53,7 +53,8 @@ function passedOver(part: Part, core: readonly Call[], answers: readonly Call[])
         if (own.length === 0 || !own.every((one) => comesFirst(put, one))) continue;
         return found('fifo-violation', roles, {}, [put, ...own, answer]);
       }
-      return found(mayHaveTaken.length > 0 ? 'wrongly-empty' : 'lost-element', roles, {}, [put, answer]);
+      const isDrained = part.calls.some(({ call, output }) => call >= part.finalFrom && output === null);
+      return found(isDrained && mayHaveTaken.length === 0 ? 'lost-element' : 'wrongly-empty', roles, {}, [put, answer]);
     }
   return null;
 }

@@ -44,7 +44,10 @@ export function* setAnomalies(part: Part): Generator<Found> {
   if (first === undefined) return;
   const [, add] = first;
   const facts = { element: shown(add.input.value ?? null), ...(lost.length > 1 ? { more: lost.length - 1 } : {}) };
-  yield found('lost-element', { read: read.id, other: add.id }, facts, [add, { ...read, output: [] }]);
+  const proof = [add, { ...read, output: [] }];
+  yield read.call >= part.finalFrom
+    ? found('lost-element', { read: read.id, other: add.id }, facts, proof)
+    : found('stale-read', { read: read.id, overwrittenBy: add.id }, facts, proof);
 }
 
 /** Whether the operation found the element present; null if its result does not show that. */
@@ -95,7 +98,8 @@ export function setAnomaly(part: Part, core: readonly Call[]): Found | null {
       if (changed !== undefined && isThere) return found('still-there', { ...roles, other: changed.id }, facts, proof);
       if (changed !== undefined) {
         const isLate = part.calls.some((one) => endOf(one) > endOf(answer) && sight(one, element) === true);
-        return isLate
+        const isLookedFor = part.calls.some((one) => one.call >= part.finalFrom && sight(one, element) === false);
+        return isLate || !isLookedFor
           ? found('stale-read', { ...roles, overwrittenBy: changed.id }, facts, proof)
           : found('lost-element', { ...roles, other: changed.id }, facts, proof);
       }

@@ -117,7 +117,7 @@ export async function checkHistory(
   started: number = performance.now(),
 ): Promise<CheckedFile> {
   const { operations, format, notes } = history;
-  const judging = { ...options, ...conventions(history, options) };
+  const judging = { ...options, ...conventions(history, options), drained: history.notation?.traits?.drained === true };
   const whole = verdictOrObjection(operations, judging);
   // Report an invalid history as an error in the file, not as a checker failure.
   if (whole instanceof Error) {

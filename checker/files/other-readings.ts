@@ -106,7 +106,7 @@ export async function limitsOfPass(
   if (model === 'bank' && (options.total ?? options.initial) === undefined)
     return ['all reads agree on the total; to find money that was lost before the first read, pass --total'];
   if (!notation?.traits?.drained || model === 'total-queue') return [];
-  const { anomalies } = await judge(operations, { model: 'total-queue', timeMs: READING_MS });
+  const { anomalies } = await judge(operations, { model: 'total-queue', drained: true, timeMs: READING_MS });
   const lost = anomalies.find(({ shape }) => shape === 'never-taken')?.argument[0]?.text;
   return lost === undefined ? [] : [`${lost} If the drain emptied the queue, that is a violation: --model total-queue`];
 }

@@ -40,13 +40,16 @@ function ofJudge(name: string, judge: Judge): WholeModel {
     name,
     summary: '',
     conventions: '',
-    judge(operations) {
+    judge(operations, options) {
       const began = performance.now();
       try {
         const findings = judge(operations);
         if (typeof findings !== 'string' && !Array.isArray(findings))
           throw new TypeError('it must return a list of findings, or a sentence');
-        return verdictOfFindings(name, operations, [findings], began);
+        // Nothing tells which findings of a user's judge are absences. A trial says when they may be.
+        const isAbsence = (options.cutShort ?? options.waitedMs) !== undefined;
+        const marked = typeof findings === 'string' ? findings : findings.map((one) => ({ isAbsence, ...one }));
+        return verdictOfFindings(name, operations, [marked], began, options);
       } catch (error) {
         throw new ModelError(
           `the judge of the workload "${name}" threw: ${error instanceof Error ? error.message : error}`,

@@ -26,6 +26,8 @@ export interface Finding {
   readonly operations: readonly Operation[];
   /** A known kind of anomaly. If set, its sentence is reported instead of `text`. */
   readonly found?: Found;
+  /** Set if the finding rests on what a final read lacks. */
+  readonly isAbsence?: boolean;
   /** The steps of the proof, if `text` is not enough. */
   readonly argument?: Anomaly['argument'];
 }

@@ -20,13 +20,21 @@ interface Append {
 }
 
 /** If an append was lost, makes that the verdict's first anomaly. */
-export const withLostAppends = (verdict: Verdict, operations: readonly Operation[]): Verdict => {
+export const withLostAppends = (verdict: Verdict, operations: readonly Operation[], cutShort = false): Verdict => {
   const { expected = [] } = verdict.isolation ?? {};
   if (verdict.model !== 'list-append' || !expected.some(seesAcknowledged)) return verdict;
   const lost = lostAppend(operations);
   if (lost === null) return verdict;
-  return { ...verdict, outcome: 'violation', valid: false, reasons: [], anomalies: [lost, ...verdict.anomalies] };
+  const first = cutShort ? asStaleRead(lost) : lost;
+  return { ...verdict, outcome: 'violation', valid: false, reasons: [], anomalies: [first, ...verdict.anomalies] };
 };
+
+/** Without final reads, the append may still be there. The read is wrong all the same. */
+const asStaleRead = ({ facts: { other = null, ...facts }, ...lost }: Anomaly): Anomaly => ({
+  ...lost,
+  shape: 'stale-read',
+  facts: { ...facts, overwrittenBy: other },
+});
 
 /** Whether the level requires a transaction to see every write acknowledged before it began. */
 export const seesAcknowledged = (level: string): boolean => /^(?:strict|strong-(?!session))/.test(level);

@@ -12,7 +12,14 @@ import { isRead, type Step, stepKey } from './steps.ts';
 /** If the anomaly can be classified, adds its kind and the operations that its sentence mentions. */
 export const namedAnomaly = (anomaly: Anomaly, operations: readonly Operation[], initial: Json): Anomaly => {
   const calls = operations.filter(({ outcome }) => outcome !== 'fail').map(callOf);
-  const part: Part = { model: 'multi-register', initial, calls, recorded: operations, isOver: () => false };
+  const part: Part = {
+    model: 'multi-register',
+    initial,
+    calls,
+    recorded: operations,
+    finalFrom: Infinity,
+    isOver: () => false,
+  };
   const inCore = withWriters(anomaly.core, operations);
   const found = transactionAnomaly(
     part,

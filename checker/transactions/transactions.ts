@@ -55,6 +55,7 @@ export const judgeTransactions = (operations: readonly Operation[], options: Jud
     return withLostAppends(
       { ...verdict, model: model === 'multi-register' ? model : kind, anomalies: verdict.anomalies.map(named) },
       operations,
+      options.cutShort,
     );
   } catch (error) {
     if (!(error instanceof HistoryRefused)) throw error;

@@ -78,6 +78,7 @@ export const SENTENCES = {
     pairs === 0
       ? `no two operations on one key overlapped (at least ${needed} pairs are needed)`
       : `only ${pairs} ${pairs === 1 ? 'pair' : 'pairs'} of operations on one key overlapped (at least ${needed} are needed)`,
+  'nodes-silent': ({ nodes }: Texts<'nodes'>) => `${nodes} never answered a client`,
   'few-nodes-served': ({ serving, nodes }: Numbers<'serving' | 'nodes'>) =>
     `only ${serving} of ${nodes} nodes served clients`,
   'kind-never-succeeded': ({ name, count, cause }: Texts<'name' | 'cause'> & Numbers<'count'>) =>
@@ -97,6 +98,9 @@ export const SENTENCES = {
   'levels-undecided': ({ why }: Texts<'why'>) => why,
   'nodes-unread': ({ nodes }: Texts<'nodes'>) =>
     `${nodes === '' ? 'no node was read after the last change' : `there is no final read of ${nodes}`}: convergence could not be checked`,
+  'queue-undrained': ({ what }: Texts<'what'>) =>
+    `${what}, but the queue was never drained: after the last enqueue, dequeue until it is empty`,
+  'cut-short': () => 'something is missing, but may only be late: the history ends before its final reads were over',
   'rejection-unconfirmed': ({ part }: Texts<'part'>) =>
     `${part} was rejected, but no independent method confirmed it in time`,
   'order-invalid': ({ part, why }: Texts<'part' | 'why'>) => `the order found for ${part} does not replay: ${why}`,

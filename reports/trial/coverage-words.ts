@@ -1,25 +1,40 @@
 /** What a trial covered and what it did not, in the same words on the terminal and on the page. */
 
+import { CONVERGENCE_MODELS } from '../../checker/models/whole/convergence.ts';
 import type { Coverage } from '../../checker/verdict.ts';
-import { plural } from '../wording.ts';
+import { count, listed, plural } from '../wording.ts';
 
-export function covered({ leaderChanges, restarts, okDuringFaults, keysRead }: Coverage): string {
+/** What a model's workload cannot cover is no gap. */
+const STATELESS = ['echo'];
+const UNREAD = [...STATELESS, 'unique-ids', 'mutex', 'fenced-lock', 'semaphore'];
+const LEADERLESS = [...STATELESS, 'unique-ids', ...CONVERGENCE_MODELS.map(({ name }) => name)];
+/** Fewer operations than this share of those asked for, or fewer successes among them, are a gap. */
+const SHARE_MIN = 0.5;
+
+export function covered({ leaderChanges, restarts, okDuringFaults, keysRead }: Coverage, model: string): string {
   return [
     ...(leaderChanges === null ? [] : [plural(leaderChanges, 'leader change')]),
     plural(restarts, 'restart'),
     `${plural(okDuringFaults, 'successful operation')} during faults`,
-    `${plural(keysRead, 'key')} read at the end`,
+    ...(keysRead === 0 && UNREAD.includes(model) ? [] : [`${plural(keysRead, 'key')} read at the end`]),
   ].join(', ');
 }
 
-export function notCovered(coverage: Coverage, nodes: number): string[] {
+export function notCovered(coverage: Coverage, nodes: number, model: string): string[] {
+  const { silentNodes = [], load: { asked = 0, ran = 0, ok = 0 } = {} } = coverage;
+  const hasState = !STATELESS.includes(model);
+  const needsLeader = nodes > 1 && !LEADERLESS.includes(model);
   const gaps: readonly (readonly [applies: boolean, text: string])[] = [
-    [coverage.peersConnected === false, 'no peer connected'],
+    [silentNodes.length > 0, `${listed(silentNodes)} never answered a client with success while the workload ran`],
+    [coverage.writesSpread === false, "no node saw another node's write"],
+    [ran < SHARE_MIN * asked, `only ${count(ran)} of the ${count(asked)} operations that the rate asked for were run`],
+    [ok < SHARE_MIN * ran, `only ${count(ok)} of ${count(ran)} operations succeeded`],
+    [hasState && coverage.peersConnected === false, 'no peer connected'],
     [nodes > 1 && coverage.leaderChanges === 0, 'the leader never changed'],
-    [nodes > 1 && coverage.leaderChanges === null, 'no node reported a leader, so no fault was aimed at one'],
-    [coverage.restarts === 0, 'no node restarted'],
-    [!coverage.unsyncedDropped, 'unsynced data was not dropped'],
-    [coverage.keysRead === 0, 'nothing was read at the end'],
+    [needsLeader && coverage.leaderChanges === null, 'no node reported a leader, so no fault was aimed at one'],
+    [hasState && coverage.restarts === 0, 'no node restarted'],
+    [hasState && !coverage.unsyncedDropped, 'unsynced data was not dropped'],
+    [!UNREAD.includes(model) && coverage.keysRead === 0, 'nothing was read at the end'],
   ];
   return [...(coverage.allowedGaps ?? []), ...gaps.flatMap(([applies, text]) => (applies ? [text] : []))];
 }

@@ -261,13 +261,13 @@ function whatHolds({ verdict: { model, isolation, statistics } }: TrialData): st
 }
 
 function pass({ data }: Context): Markup {
-  const { statistics, coverage } = data.verdict;
-  const gaps = coverage === undefined ? [] : notCovered(coverage, data.trial.nodes.length);
+  const { statistics, coverage, model } = data.verdict;
+  const gaps = coverage === undefined ? [] : notCovered(coverage, data.trial.nodes.length, model);
   const bit = data.faults.filter((fault) => fault.bit);
   const kinds = [...new Set(bit.map((fault) => fault.kind))].sort();
   const idle = data.faults.filter(showsNoEffect).length;
   return html`<div class="columns"><section><h2>What was tested</h2><ul>
-${coverage === undefined ? null : html`<li>${covered(coverage)}.</li>`}<li>${whatHolds(data)}</li>
+${coverage === undefined ? null : html`<li>${covered(coverage, model)}.</li>`}<li>${whatHolds(data)}</li>
 ${statistics.overlappingPairs === 0 ? null : html`<li>${plural(statistics.overlappingPairs, 'pair')} of operations on one key overlapped${statistics.concurrencyMax === 0 ? '' : `, up to ${plural(statistics.concurrencyMax, 'operation')} at once`}.</li>`}
 ${data.faults.length === 0 ? null : html`<li>${plural(bit.length, 'fault')} took effect${kinds.length === 0 ? '' : `: ${kinds.join(', ')}`}.</li>`}
 </ul></section><section><h2>What was not tested</h2><ul>

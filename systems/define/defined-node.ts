@@ -73,7 +73,9 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
     const refused = (definite: boolean) => (message: string) =>
       respond({ id, ok: false, error: 'unavailable', definite, message });
     const reply: Reply = {
-      ok: (result = null) => respond({ id, ok: true, result }),
+      // The node may go on changing a list that it has answered with.
+      ok: (result = null) =>
+        respond({ id, ok: true, result: typeof result === 'object' && result ? structuredClone(result) : result }),
       notDone: refused(true),
       unknown: refused(false),
     };

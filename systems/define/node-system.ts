@@ -48,7 +48,7 @@ export function nodeSystem(definition: NodeDefinition, file: string): TrialSyste
         frames: 'copy',
         createNode: (host, { id, options }) => new DefinedNode(definition, host, id, plan.nodes, options, onlyHost),
         createWatch: (core) => watchOf(definition, core, onMistake),
-        connect: (world) => new NodeCluster(world, definition),
+        connect: (world) => new NodeCluster(world, definition, onlyHost),
         around: (simulate) => onlyHost.during(simulate),
       };
       return startHosted(
@@ -90,10 +90,12 @@ class NodeCluster implements RunningSystem {
   readonly operator: Operator;
   readonly operations: ReadonlySet<string>;
   readonly provesService = false;
+  readonly withRealClock: RunningSystem['withRealClock'];
   #requestId = 0;
 
-  constructor(world: HostedWorld<DefinedProtocol>, { operations }: NodeDefinition) {
+  constructor(world: HostedWorld<DefinedProtocol>, { operations }: NodeDefinition, onlyHost: OnlyHost) {
     this.world = world;
+    this.withRealClock = world.kind === 'simulator' ? (work) => onlyHost.outside(work) : undefined;
     this.operations = new Set(operations);
     this.operator = withoutOrders(world.clock, (node) => {
       const status = world.status(node);

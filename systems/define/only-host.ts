@@ -43,6 +43,7 @@ export class OnlyHost implements Guard {
   readonly #found: (problem: Reason) => void;
   #handling = false;
   #reported = false;
+  #allow = (): void => {};
 
   /** `file`: the node's source file. `found` receives the first use of nondeterminism. */
   constructor(file: string, found: (problem: Reason) => void) {
@@ -52,6 +53,28 @@ export class OnlyHost implements Guard {
 
   /** Runs `act`, which advances the simulation, with real clocks, randomness and timers disabled, even for a user's workload. */
   during(act: () => void): void {
+    this.#forbid();
+    try {
+      act();
+    } catch (error) {
+      // A workload caused this error. It has been reported, which ends the trial.
+      if (!(error instanceof NotRepeatableError)) throw error;
+    } finally {
+      this.#allow();
+    }
+  }
+
+  /** Gives Ordeal's own work the real clock back, in the middle of `during`. */
+  outside<T>(work: () => T): T {
+    this.#allow();
+    try {
+      return work();
+    } finally {
+      this.#forbid();
+    }
+  }
+
+  #forbid(): void {
     const RealDate = Date;
     const before = REFUSED.map(([holder, name]) => Reflect.get(holder, name) as unknown);
     for (const [holder, name, called, instead] of REFUSED)
@@ -61,15 +84,10 @@ export class OnlyHost implements Guard {
       construct: (target, given) => (given.length === 0 ? refuseNow() : Reflect.construct(target, given)),
       apply: refuseNow,
     });
-    try {
-      act();
-    } catch (error) {
-      // A workload caused this error. It has been reported, which ends the trial.
-      if (!(error instanceof NotRepeatableError)) throw error;
-    } finally {
+    this.#allow = () => {
       globalThis.Date = RealDate;
       for (const [at, [holder, name]] of REFUSED.entries()) Reflect.set(holder, name, before[at]);
-    }
+    };
   }
 
   handle<T>(call: () => T, source: unknown): T | undefined {

@@ -71,6 +71,7 @@ const general = {
   spares: between(0, 2),
   faults: sometimes(fc.subarray(['partition', 'kill', 'pause'])),
   clients: between(1, 1000),
+  readers: fc.constant(undefined),
   ratePerSecond: sometimes(fc.constantFrom(0, 0.5, 400, 1234)),
   keys: between(1, 100),
   operationsPerKey: between(1, 1000),
@@ -90,6 +91,13 @@ it('the command that is printed for a spec parses back to that spec', async () =
     }),
     { seed: SEED, numRuns: 80 },
   );
+});
+
+it('a spec without readers is printed with --no-readers, also one that was stored without the field', async () => {
+  const { readers, ...stored } = parseSpec({ seed: 1 });
+  expect([readers, parseSpec(stored).readers]).toEqual([true, undefined]);
+  for (const spec of [parseSpec(stored), parseSpec({ seed: 1, readers: false })])
+    expect(await fieldsIn(runCommandOf(spec))).toMatchObject({ readers: false });
 });
 
 it('the command that is printed for a seed of a hunt draws the same trial', async () => {

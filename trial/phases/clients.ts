@@ -1,12 +1,13 @@
 /** The clients of a trial. Every phase runs its operations through them, and they record each one. */
 
-import type { Invocation } from '../../history/operation.ts';
+import type { Invocation, Operation } from '../../history/operation.ts';
 import type { Recorder } from '../../history/store/recorder.ts';
 import type { Answer, Connection, RunningSystem } from '../../systems/running-system.ts';
 import { keysOf, onlyReads } from '../../workload/operation-kinds.ts';
 import type { WorkloadRun } from '../../workload/run.ts';
 import type { NodeId } from '../../world/world.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
+import { findsAbsences } from '../verdict/judging.ts';
 import { MS, type Steps, together, until } from './steps.ts';
 
 export type DriverRecorder = Pick<Recorder, 'invoke' | 'complete' | 'fault' | 'overloaded'>;
@@ -48,14 +49,18 @@ export class Clients {
   readonly changedAt = new Map<NodeId, number>();
   /** How many operations were recorded. */
   invoked = 0;
+  /** The completed operations, if the final reads need them to tell what is missing. */
+  history: Operation[] = [];
   /** False once the history is complete. Later operations are left out of it. */
   recording = true;
   readonly #trial: Omit<Trial, 'clients'>;
+  readonly #keepsHistory: boolean;
   #stopped = false;
   #onIdle: (() => void) | null = null;
 
   constructor(trial: Omit<Trial, 'clients'>) {
     this.#trial = trial;
+    this.#keepsHistory = findsAbsences(trial.spec);
     this.all = Array.from({ length: trial.spec.clients }, (_, number) => {
       const home = this.#firstHome(number);
       const connection = trial.system.connect({ client: number, process: number, home });
@@ -98,16 +103,19 @@ export class Clients {
     // Two operations of one client must not share a timestamp, or they would count as concurrent.
     const invokedAt = Math.max(clock.now(), client.completedAt + 1);
     const { f, key, value } = invocation;
+    const [index, begun] = [this.invoked, { process: client.process, f, key, value, invokedAt, node: client.home }];
     if (this.recording) {
       this.invoked++;
-      client.open = recorder.invoke({ process: client.process, f, key, value, invokedAt, node: client.home });
+      client.open = recorder.invoke(begun);
     }
     client.connection.invoke(invocation, timeoutNs, (answer) => {
       if (this.#stopped) return;
       const { outcome, result, error } = workload.completed(client.number, invocation, answer);
       client.completedAt = Math.max(clock.now(), invokedAt);
       if (client.open !== null) {
-        recorder.complete(client.open, { outcome, result, error, completedAt: client.completedAt, node: answer.node });
+        const completion = { outcome, result, error, completedAt: client.completedAt, node: answer.node };
+        recorder.complete(client.open, completion);
+        if (this.#keepsHistory) this.history[index] = { index, ...begun, ...completion };
         this.counts[outcome]++;
       }
       client.open = null;
@@ -142,6 +150,7 @@ export class Clients {
   /** Starts no more operations. Those in flight keep an unknown outcome. */
   stop(): void {
     this.#stopped = true;
+    this.history = [];
   }
 
   #tellIfIdle(): void {

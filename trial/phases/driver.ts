@@ -15,7 +15,7 @@ import { Clients, type DriverRecorder, type Trial } from './clients.ts';
 import { FaultsPhase } from './faults.ts';
 import { type FinalReads, finalReads } from './final-reads.ts';
 import { misunderstandingOf, type Preflight, preflight, type Service } from './preflight.ts';
-import { type Outage, recover, recoverByConnecting, writeUsedKeys } from './recovery.ts';
+import { leadersOf, type Outage, recover, recoverByConnecting, writeUsedKeys } from './recovery.ts';
 import { connectClients } from './start.ts';
 import { runSteps, type Steps, until } from './steps.ts';
 
@@ -49,9 +49,8 @@ export interface DriveResult {
   readonly ordealEndedAt: number;
   /** The main phase's operations in invocation order. Each is a pair of client and sequence number. */
   readonly performed: readonly (readonly [client: number, count: number])[];
-  /** The index of the main phase's first operation, and of the first final read. */
+  /** The index of the main phase's first operation. */
   readonly mainFrom?: number;
-  readonly finalFrom?: number;
   /** When the last heal had taken effect. */
   readonly healedAt: number;
   /** How long after healing the system served again. Null if it did not. */
@@ -76,6 +75,7 @@ export class Driver {
   readonly #calm: () => void;
   readonly #result: { -readonly [field in keyof DriveResult]: DriveResult[field] };
   #sentBefore = 0;
+  #isSharded = false;
   #phase: Phase = 'starting';
 
   constructor(
@@ -161,6 +161,7 @@ export class Driver {
     const { traffic } = system;
     if (traffic !== undefined) yield* until((done) => traffic.settle(done));
     this.#sentBefore = traffic?.sent ?? 0;
+    this.#isSharded = leadersOf(system).length > 1;
 
     this.#phase = 'ordeal';
     result.mainFrom = clients.invoked;
@@ -200,7 +201,7 @@ export class Driver {
     // A user's own workload may have rules against writing a key again.
     const usedKeys = isBuiltIn(spec.workload) ? [...clients.changedKeys] : [];
     const probeWith = (kinds: readonly string[]) =>
-      recover(this.#trial, () => this.#members(), kinds, result.service ?? null);
+      recover(this.#trial, () => this.#members(), kinds, result.service ?? null, this.#isSharded);
 
     const outage = yield* connects
       ? recoverByConnecting(this.#trial)
@@ -209,7 +210,6 @@ export class Driver {
     result.recoveredAfterNs = system.world.clock.now() - result.healedAt;
 
     this.#phase = 'final reads';
-    result.finalFrom = clients.invoked;
     result.finalReads = yield* finalReads(this.#trial, this.#members());
     if (connects || result.finalReads.unreadable !== null) return;
     if (!workload.readsInPieces) this.#countTraffic(true);

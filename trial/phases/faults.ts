@@ -7,6 +7,7 @@ import { below, draws } from '../../seed/draw.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { faultsOf } from '../spec/system-faults.ts';
 import type { Client, Trial } from './clients.ts';
+import { Readers } from './readers.ts';
 import { MS, type Steps, until } from './steps.ts';
 
 const OVERLOAD_PAUSE_NS = 50 * MS;
@@ -19,6 +20,7 @@ export class FaultsPhase {
   nemesis: Nemesis | null = null;
   readonly #trial: Trial;
   readonly #pacing;
+  readonly #readers: Readers;
   /** The operations that each client should run, as sorted sequence numbers. Null means all operations. */
   readonly #chosen: readonly (readonly number[])[] | null;
   /** When each client's next operation is due. */
@@ -29,6 +31,7 @@ export class FaultsPhase {
   constructor(trial: Trial) {
     this.#trial = trial;
     this.#pacing = draws(trial.spec.seed, 'client.pacing');
+    this.#readers = new Readers(trial);
     this.#chosen = chosenCounts(trial.spec);
   }
 
@@ -103,10 +106,11 @@ export class FaultsPhase {
     const next = (): void => {
       if (this.#end === null) return;
       this.performed.push([client.number, client.count]);
-      const invocation = workload.next(client.number, client.count++);
-      clients.operate(client, invocation, spec.operationTimeoutMs * MS, ({ outcome }) => {
+      const invocation = workload.next(client.number, client.count++, this.#readers.mustRead(client));
+      clients.operate(client, invocation, spec.operationTimeoutMs * MS, (answer) => {
+        this.#readers.answered(client, invocation, answer);
         const { nodes } = system.world;
-        if (spec.clientsMoveOn && outcome === 'fail')
+        if (spec.clientsMoveOn && answer.outcome === 'fail')
           clients.moveTo(client, nodes[(nodes.indexOf(client.home) + 1) % spec.nodes]);
         this.#schedule(client);
       });

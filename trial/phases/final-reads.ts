@@ -1,65 +1,127 @@
-/** Final reads: everything that was acknowledged can still be read. Every key is read, and for convergence, through every node. */
+/**
+ * Final reads: everything that was acknowledged can still be read. Every key is read, and for convergence, through every node. Where a store
+ * may be late, the reads are repeated until nothing is missing, for the whole recovery time at most.
+ */
 
+import { isAbsence, mayStillPass } from '../../checker/absence.ts';
+import { verdictOrObjection } from '../../checker/judge.ts';
+import type { JudgeOptions } from '../../checker/judge-options.ts';
 import type { Invocation } from '../../history/operation.ts';
 import { keysOf } from '../../workload/operation-kinds.ts';
+import { isBuiltIn } from '../../workload/registry.ts';
 import type { NodeId } from '../../world/world.ts';
+import { findsAbsences, judgingOf } from '../verdict/judging.ts';
 import type { Client, Trial } from './clients.ts';
 import { type Exchange, PROBE_PAUSE_NS } from './probe.ts';
 import { MS, type Steps, sleep, together } from './steps.ts';
 
 export interface FinalReads {
+  /** The index of the last round's first operation. */
+  readonly from: number;
   readonly keysRead: number;
   /** The last try of a read of acknowledged data that never succeeded. */
   readonly unreadable: Exchange | null;
+  /** How to judge the history. Null if the reads stopped before they could show a loss. */
+  readonly judging: JudgeOptions | null;
 }
 
 /** After this many tries, a read pauses between tries, and moves from node to node. */
 const QUICK_TRIES = 5;
 const BEHIND_PAUSE_NS = 250 * MS;
 const PAUSE_MAX_NS = 1000 * MS;
+const ROUND_PAUSE_MAX_NS = 2000 * MS;
 
 export function* finalReads(trial: Trial, nodes: readonly NodeId[]): Steps<FinalReads> {
-  const { system, workload, clients } = trial;
-  const invocations = workload.last();
-  const read = new Set<string | null>();
-  let unreadable: Exchange | null = null;
-  // Bounds the draining of a queue that never becomes empty.
-  let elementsLeft = clients.invoked * (workload.readsInPieces ? nodes.length : 1);
+  const { spec, system, workload, clients } = trial;
+  const { clock } = system.world;
+  const { agreesInMs } = workload;
+  const { withRealClock = (work) => work() } = system;
+  const waitedMs = Math.max(spec.recoveryMs, isBuiltIn(spec.workload) ? 0 : (agreesInMs ?? 0));
+  const reader = new Reader(trial, nodes, waitedMs * MS);
+  const usual = judgingOf(spec);
+  const patient = { ...usual, waitedMs };
+  const repeats = findsAbsences(spec) && workload.last().length > 0;
+  // Our models excuse a read that came too early. A user's judge may not.
+  const excusesEarlyReads = repeats && typeof usual.model === 'string' && usual.model !== 'auto';
+  if (agreesInMs !== null && !excusesEarlyReads && !workload.readsInPieces) yield* sleep(clock, agreesInMs * MS);
+  for (let round = 0; ; round++) {
+    const [from, isLast] = [clients.invoked, clock.now() > reader.deadline];
+    yield* reader.readEverything();
+    const [unreadable = null] = reader.unreadable.values();
+    const end = (judging: JudgeOptions | null): FinalReads => ({
+      from,
+      keysRead: reader.read.size,
+      unreadable,
+      judging,
+    });
+    if (unreadable !== null && agreesInMs === null) return end(null);
+    if (!repeats) return end(usual);
+    if (isLast) return end(patient);
+    const verdict = withRealClock(() => verdictOrObjection(clients.history, patient));
+    if (verdict instanceof Error || !(mayStillPass(verdict) || verdict.anomalies.some(isAbsence))) return end(usual);
+    const leftNs = reader.deadline - clock.now();
+    // With a contradiction at hand, what else is missing is not worth the wait.
+    if (leftNs >= 0 && !mayStillPass(verdict)) return end(null);
+    if (leftNs >= 0) yield* sleep(clock, Math.min(PROBE_PAUSE_NS * 2 ** round, ROUND_PAUSE_MAX_NS, leftNs + 1));
+  }
+}
 
-  function* readAll(client: Client, pending: Iterable<Invocation>, through: readonly NodeId[]): Steps {
-    let waitedNs = 0;
+class Reader {
+  readonly read = new Set<string | null>();
+  /** By node, if each node is read. Such a node is not asked again. */
+  readonly unreadable = new Map<NodeId | null, Exchange>();
+  readonly deadline: number;
+  readonly #trial: Trial;
+  readonly #nodes: readonly NodeId[];
+  readonly #waitNs: number;
+  /** Bounds the draining of a queue that never becomes empty. */
+  #elementsLeft = 0;
+
+  constructor(trial: Trial, nodes: readonly NodeId[], waitNs: number) {
+    this.#trial = trial;
+    this.#nodes = nodes;
+    this.#waitNs = waitNs;
+    this.deadline = trial.system.world.clock.now() + waitNs;
+  }
+
+  readEverything(): Steps {
+    const { workload, clients } = this.#trial;
+    const invocations = workload.last();
+    this.#elementsLeft = clients.invoked * (workload.readsInPieces ? this.#nodes.length : 1);
+    if (workload.agreesInMs !== null)
+      return clients.visit(this.#nodes, (client) => this.#readAll(client, invocations, client.home));
+    const shared = invocations.values();
+    return together(clients.all.map((client) => this.#readAll(client, shared, null)));
+  }
+
+  /** Reads through one node, or through any that serves. */
+  *#readAll(client: Client, pending: Iterable<Invocation>, node: NodeId | null): Steps {
+    const { system, workload, clients } = this.#trial;
+    const { clock } = system.world;
+    const through = node === null ? this.#nodes : [node];
+    let { deadline } = this;
     for (let invocation of pending) {
       let timesBehind = 0;
       const keys = keysOf(invocation);
       const isNeeded = keys.some((key) => key === null || clients.changedKeys.has(key));
-      while (unreadable === null) {
-        const exchange = yield* retry(trial, client, invocation, isNeeded ? through : []);
+      while (!this.unreadable.has(node)) {
+        const exchange = yield* retry(this.#trial, client, invocation, isNeeded ? through : []);
         const { outcome, result } = exchange.answer;
-        if (outcome === 'ok') for (const key of keys) read.add(key);
-        else if (isNeeded) unreadable = exchange;
+        if (outcome === 'ok') for (const key of keys) this.read.add(key);
+        else if (isNeeded) this.unreadable.set(node, exchange);
         const next = outcome === 'ok' ? workload.readOn(invocation, result) : null;
         if (next !== 'behind') {
-          if (next === null || --elementsLeft < 0) break;
+          if (next === null || --this.#elementsLeft < 0) break;
           // A node that is catching up gets its full time again.
-          if (timesBehind > 0) waitedNs = 0;
+          if (timesBehind > 0) deadline = clock.now() + this.#waitNs;
           [invocation, timesBehind] = [next, 0];
         } else if (++timesBehind >= QUICK_TRIES) {
-          if (waitedNs >= (workload.agreesInMs ?? 0) * MS) break;
-          waitedNs += BEHIND_PAUSE_NS;
-          yield* sleep(system.world.clock, BEHIND_PAUSE_NS);
+          if (clock.now() > deadline) break;
+          yield* sleep(clock, BEHIND_PAUSE_NS);
         }
       }
     }
   }
-
-  if (workload.agreesInMs === null) {
-    const shared = invocations.values();
-    yield* together(clients.all.map((client) => readAll(client, shared, nodes)));
-  } else {
-    if (!workload.readsInPieces) yield* sleep(system.world.clock, workload.agreesInMs * MS);
-    yield* clients.visit(nodes, (client) => readAll(client, invocations, [client.home]));
-  }
-  return { keysRead: read.size, unreadable };
 }
 
 /** After the quick tries, goes on through `nodes` for the spec's recovery time, and then once more through each. */

@@ -26,6 +26,7 @@ export function* recover(
   members: Members,
   kinds: readonly string[],
   service: Service | null,
+  isSharded: boolean,
 ): Steps<Outage | null> {
   const { spec, system, workload, clients } = trial;
   const deadline = system.world.clock.now() + spec.recoveryMs * MS;
@@ -34,7 +35,7 @@ export function* recover(
   workload.useNewProbeKey();
   const outage = yield* awaitService(trial, members, kinds, service, survey);
   if (outage !== null) return outage;
-  yield* agreement(trial, deadline);
+  if (!isSharded) yield* agreement(trial, deadline);
   // Spare the final reads the search for a node that serves.
   const serving = nodesServing(survey, kinds[0] ?? '');
   for (const client of clients.all)
@@ -101,10 +102,11 @@ export function* recoverByConnecting({ spec, system, clients }: Trial): Steps<Ou
  * Waits until at most one node claims leadership, since a stale leader's data is not the final state. In the simulator, also waits for the
  * voters to catch up, so that the invariants can detect one that never does. At the deadline, the final reads run anyway.
  */
-function* agreement({ spec, system: { world, operator } }: Trial, deadline: number): Steps {
+function* agreement({ spec, system }: Trial, deadline: number): Steps {
+  const { world, operator } = system;
   let committed = 0;
   while (world.clock.now() <= deadline) {
-    const leaders = world.nodes.map((node) => operator.status(node)).filter((status) => status?.role === 'leader');
+    const leaders = leadersOf(system);
     committed ||= leaders[0]?.commitIndex ?? 0;
     const isBehind = (node: NodeId): boolean =>
       world.view(node).state === 'running' && (operator.status(node)?.commitIndex ?? 0) < committed;
@@ -112,3 +114,7 @@ function* agreement({ spec, system: { world, operator } }: Trial, deadline: numb
     yield* sleep(world.clock, leaders.length > 1 ? PROBE_PAUSE_NS : CATCH_UP_PAUSE_NS);
   }
 }
+
+/** The status of each node that says it leads. A store with several before any fault is taken to be sharded. */
+export const leadersOf = ({ world, operator }: Trial['system']) =>
+  world.nodes.map((node) => operator.status(node)).filter((status) => status?.role === 'leader');

@@ -73,6 +73,12 @@ export const FIELDS = {
   seed: { flag: '--seed <n>', help: 'random seed (default: a new one, which is printed)', ...whole },
   world: { flag: '--world <kind>', help: `where it runs: ${WORLD_KINDS.join(' or ')} (default: processes)` },
   clients: { flag: '--clients <n>', help: 'concurrent clients (default: 15)', ...whole },
+  readers: {
+    flag: '--no-readers',
+    help: 'let every client write (default: on processes with faults, up to one client of each node only reads)',
+    toField: (readers: boolean) => (readers ? undefined : false),
+    print: (readers: boolean, flag) => (readers ? [] : [flag]),
+  },
   ratePerSecond: {
     flag: '--rate <n>',
     help: 'total operations per second; 0: as fast as possible (default: 400)',
@@ -153,7 +159,9 @@ const ALWAYS: readonly string[] = [
 ];
 
 /** The command that runs a spec whose schedule was drawn from its seed. */
-export function runCommandOf(spec: CompleteSpec): string {
+export function runCommandOf(given: CompleteSpec): string {
+  // Specs from before readers were the default have none.
+  const spec = given.world === 'processes' && given.faults.length > 0 ? { readers: false, ...given } : given;
   const named = Object.entries(spec).filter(([name]) => name in FIELDS);
   let fields: Fields = Object.fromEntries(named);
   // A given time would take away the overtime, and change the schedule.

@@ -61,6 +61,8 @@ export const specSchema = z.strictObject({
   clientsAfterMs: z.number().int().min(0).max(60_000).nullable().default(null),
   /** While faults run, a client that is refused moves on to the next node. So clients gather at a leader whose followers do not forward. */
   clientsMoveOn: z.boolean().optional(),
+  /** Some clients only read, so that a node that is cut off is still asked while its writes hang. */
+  readers: z.boolean().optional(),
   /** The fault schedule; null to generate it from the seed. */
   schedule: z.array(scheduledFaultSchema).max(100_000).nullable().default(null),
   /** If set, clients run only these operations. Each is a pair of client and zero-based sequence number. */

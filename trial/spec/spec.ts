@@ -110,6 +110,8 @@ function defaultsOf(spec: Written, given: SpecInput, system: TrialSystem) {
     keys: given.keys ?? keys,
     operationsPerKey: given.operationsPerKey ?? operationsPerKey,
     faults,
+    // A spec with a schedule is complete, and keeps the clients that it had.
+    ...(spec.schedule === null && spec.world === 'processes' && faults.length > 0 && { readers: spec.readers ?? true }),
     spares: spec.spares ?? (losingFault({ ...spec, faults }, system) === undefined ? 0 : 1),
   };
 }

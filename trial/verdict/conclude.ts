@@ -10,7 +10,7 @@ import type { Json, Operation } from '../../history/operation.ts';
 import { because, type Reason, reasoned, reasonsOf } from '../../history/reasons/reason.ts';
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
 import { NO_PEER_CONNECTED } from '../../reports/trial/coverage-words.ts';
-import { percent, shortened } from '../../reports/wording.ts';
+import { listed, percent, shortened } from '../../reports/wording.ts';
 import { oneLine } from '../../runtime/visible.ts';
 import { kindOf } from '../../workload/operation-kinds.ts';
 import type { InvariantViolation } from '../../world/simulator/watch.ts';
@@ -70,7 +70,7 @@ export function conclude(evidence: Evidence): Verdict {
   if (started && !drive.abandoned && availability !== undefined)
     found.push(...unavailability(evidence.operations, drive, availability));
   const stalled = drive?.stalledShare ?? 0;
-  if (stalled > STALLED_SHARE_MAX && found.length > 0 && found.every((one) => isMissedDeadline(one, spec)))
+  if (stalled > STALLED_SHARE_MAX && found.length > 0 && found.every(isMissedDeadline))
     return untrusted(judged, [because('messages-stalled', { share: percent(stalled, 1) })]);
   const figures = drive === null ? undefined : figuresOf(evidence.operations, drive, judged.model);
 
@@ -102,8 +102,10 @@ export function conclude(evidence: Evidence): Verdict {
   } else if (outcome === 'pass') {
     const { vacuous, allowed } = sortOutGaps(untestedReasons(evidence), spec, drive, coverage);
     allowedGaps = allowed;
-    if (vacuous.length > 0) outcome = 'vacuous';
-    reasons.push(...vacuous);
+    if (vacuous.length > 0) {
+      outcome = 'vacuous';
+      reasons.push(...silence(evidence), ...vacuous);
+    }
   }
   return {
     ...judged,
@@ -118,9 +120,9 @@ export function conclude(evidence: Evidence): Verdict {
 
 /** Why too little was put to the test. Probes do not count, because they run without faults. */
 function untestedReasons({ spec, operations, judged, faults, drive, coverage }: Evidence): Reason[] {
-  const { mainFrom, finalFrom, performed = [], service } = drive ?? {};
+  const { mainFrom, finalReads, performed = [], service } = drive ?? {};
   const main = mainFrom === undefined ? operations : operations.slice(mainFrom, mainFrom + performed.length);
-  const counted = finalFrom === undefined ? operations : [...main, ...operations.slice(finalFrom)];
+  const counted = finalReads === undefined ? operations : [...main, ...operations.slice(finalReads.from)];
   const statistics = { ...judged.statistics, ...(counted.length < operations.length && countHistory(counted)) };
   const serving = Math.max(...(service?.values() ?? [spec.nodes]));
   const neverMet = coverage?.peersConnected === false && serving < spec.nodes;
@@ -129,6 +131,15 @@ function untestedReasons({ spec, operations, judged, faults, drive, coverage }: 
     ...vacuousReasons(statistics, faults, spec.faults),
     ...(neverMet ? [because('few-nodes-served', { serving, nodes: spec.nodes })] : []),
   ];
+}
+
+/** Nodes that served nothing and let most operations time out are the likely cause of a vacuous trial. */
+function silence({ operations, coverage }: Evidence): Reason[] {
+  const nodes = (coverage?.silentNodes ?? []).filter((node) => {
+    const outcomes = operations.filter((one) => one.node === node).map(({ outcome }) => outcome);
+    return !outcomes.includes('ok') && outcomes.filter((one) => one === 'info').length > outcomes.length / 2;
+  });
+  return nodes.length === 0 ? [] : [because('nodes-silent', { nodes: listed(nodes) })];
 }
 
 const onOneLine = (reason: Reason): Reason => ({ ...reason, text: oneLine(reason.text) });

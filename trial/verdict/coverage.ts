@@ -6,6 +6,10 @@ import type { FaultRecord, NodeEvent } from '../../history/trial-records.ts';
 import { killLosesUnsynced } from '../../nemesis/kill.ts';
 import type { NodeId, World } from '../../world/world.ts';
 import type { DriveResult } from '../phases/driver.ts';
+import type { CompleteSpec } from '../spec/schema.ts';
+import { nodesOf } from '../spec/spec.ts';
+import { mainOf } from './figures.ts';
+import { didWritesSpread } from './write-spread.ts';
 
 const COUNTS_TIMEOUT_NS = 2e9;
 
@@ -45,7 +49,17 @@ export class CoverageCounter {
     });
   }
 
-  coverage(operations: readonly Operation[], faults: readonly FaultRecord[], drive: DriveResult): Coverage {
+  coverage(
+    spec: CompleteSpec,
+    operations: readonly Operation[],
+    faults: readonly FaultRecord[],
+    drive: DriveResult,
+  ): Coverage {
+    const main = mainOf(operations, drive);
+    const ok = main.filter(({ outcome }) => outcome === 'ok');
+    const answering = new Set(ok.map(({ node }) => node));
+    const asked = Math.round((spec.ratePerSecond * (drive.ordealEndedAt - drive.ordealBeganAt)) / 1e9);
+    const spread = answering.size > 1 ? didWritesSpread(operations) : null;
     const effective = faults.filter(({ bit }) => bit).sort((a, b) => a.startedAt - b.startedAt);
     return {
       leaderChanges: this.#leader && this.#leaderChangedAt.filter((at) => at >= drive.ordealBeganAt).length,
@@ -55,6 +69,9 @@ export class CoverageCounter {
       unsyncedDropped: effective.some(({ kind }) => kind === 'power' || (kind === 'kill' && this.#killLosesUnsynced)),
       peersConnected: this.#peersConnected,
       ...(drive.peersSilent !== undefined && { peersSilent: drive.peersSilent }),
+      silentNodes: nodesOf({ ...spec, spares: 0 }).filter((node) => !answering.has(node)),
+      ...(spread !== null && { writesSpread: spread }),
+      load: { asked: spec.idle || spec.operations !== null ? 0 : asked, ran: main.length, ok: ok.length },
     };
   }
 }

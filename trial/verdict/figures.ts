@@ -9,16 +9,19 @@ import type { DriveResult } from '../phases/driver.ts';
 
 const QUANTILES = [0, 0.5, 0.95, 0.99, 1];
 
-function mainOf(operations: readonly Operation[], { mainFrom = 0, performed }: DriveResult): readonly Operation[] {
+export function mainOf(
+  operations: readonly Operation[],
+  { mainFrom = 0, performed }: DriveResult,
+): readonly Operation[] {
   return operations.slice(mainFrom, mainFrom + performed.length);
 }
 
 /** Undefined unless the system counts its messages and the main phase ran to its end. */
 export function figuresOf(operations: readonly Operation[], drive: DriveResult, model: string): Figures | undefined {
-  const { traffic, finalFrom } = drive;
+  const { traffic, finalReads } = drive;
   const main = mainOf(operations, drive);
   if (traffic === undefined || main.length === 0) return undefined;
-  const counted = traffic.withFinalReads ? [...main, ...operations.slice(finalFrom)] : main;
+  const counted = traffic.withFinalReads ? [...main, ...operations.slice(finalReads?.from)] : main;
   return {
     availability: main.filter(({ outcome }) => outcome === 'ok').length / main.length,
     operations: counted.length,

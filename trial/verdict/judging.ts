@@ -17,7 +17,7 @@
 
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { anyModelFor, MODEL_NAMES } from '../../checker/models/registry.ts';
-import { modelOf, type Named, systemOf } from '../spec/definitions.ts';
+import { modelOf, type Named, systemOf, workloadOf } from '../spec/definitions.ts';
 import { expectationsIn } from '../spec/expect.ts';
 import type { Spec } from '../spec/schema.ts';
 
@@ -33,4 +33,18 @@ export function judgingOf(spec: Named & Pick<Spec, 'expect' | 'check'>): JudgeOp
     timeMs: spec.check.timeMs,
     memoryBytes: spec.check.memoryMb * 1e6,
   };
+}
+
+/** Whether a store that is only late can fail the trial's model. Of a user's judge, only the workload can tell. */
+export function findsAbsences(spec: Named): boolean {
+  const model = modelOf(spec);
+  if (typeof model !== 'string') return typeof model.own === 'function' && workloadOf(spec).agreesInMs !== undefined;
+  const known = model === 'auto' ? undefined : anyModelFor(model);
+  return known === undefined ? workloadOf(spec).agreesInMs !== undefined : 'judge' in known && !!known.findsAbsences;
+}
+
+/** How to judge a history whose final reads are not over. */
+export function unfinishedJudgingOf(spec: Parameters<typeof judgingOf>[0]): JudgeOptions {
+  const judging = judgingOf(spec);
+  return typeof judging.model === 'object' && !findsAbsences(spec) ? judging : { ...judging, cutShort: true };
 }

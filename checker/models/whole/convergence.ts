@@ -6,6 +6,7 @@ import { mention } from '../../../history/notation.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { COUNTER } from '../../../history/operation-names.ts';
 import { because } from '../../../history/reasons/reason.ts';
+import { quietFrom } from '../../absence.ts';
 import { found, identity } from '../../explain/part.ts';
 import { DEFAULT_MEMORY_BYTES } from '../../porcupine-ts/src/limits.ts';
 import { decimalOf, isFine, sumOf } from '../decimals.ts';
@@ -14,7 +15,7 @@ import type { Finding } from '../own-model.ts';
 import { addsByElement, elementsOf, lostBy, unexpected } from './elements.ts';
 import { eachKey, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
 
-/** How long a trial lets nodes converge. */
+/** How long the preflight, and a user's judge, wait for nodes to converge. */
 export const AGREE_MS = 10_000;
 /** An estimate of the memory that one possible sum takes. */
 const SUM_BYTES = 300;
@@ -37,7 +38,7 @@ function inFinalReads(
   options: FindOptions,
 ): Findings {
   const changes = operations.filter(({ f }) => f !== 'read');
-  const lastChange = changes.reduce((last, one) => Math.max(last, one.completedAt ?? one.invokedAt), -Infinity);
+  const lastChange = quietFrom(operations);
   const attempts = new Map(nodes.map((node): [string, Operation[]] => [node, []]));
   const late = operations.filter(({ f, invokedAt }) => f === 'read' && invokedAt >= lastChange);
   for (const read of late.sort((a, b) => a.invokedAt - b.invokedAt))
@@ -91,6 +92,7 @@ const wholeSum: Expectation = (changes, { initial, memoryBytes = DEFAULT_MEMORY_
   }
   const least = sure.plus(sumOf(unsure.filter((amount) => amount.lt(0))));
   const most = sure.plus(sumOf(unsure.filter((amount) => amount.gt(0))));
+  const hasDecrements = amounts('ok').some((amount) => amount.lt(0));
   return (read) => {
     const sum = decimalOf(read.result ?? 0, isExact);
     if (sum === null) throw wrongOperation(read, `answered ${shortJson(read.result)}`, 'a number');
@@ -99,6 +101,8 @@ const wholeSum: Expectation = (changes, { initial, memoryBytes = DEFAULT_MEMORY_
     const finding = {
       text: `${read.node ?? mention(read.process)} has ${sum} in its final read; ${possible}.`,
       operations: [read],
+      // A sum can be too high as well, until a decrement arrives.
+      isAbsence: sum.lte(most) || hasDecrements,
     };
     // The facts below are doubles, which would round these bounds.
     if (![least, most].every((bound) => bound.toString() === String(bound.toNumber()))) return [finding];
@@ -125,6 +129,7 @@ export const CONVERGENCE_MODELS: readonly WholeModel[] = [
     name: 'g-set',
     summary: 'an eventually consistent set: the final read of each node (or client) has every element',
     conventions: 'add v, read → list',
+    findsAbsences: true,
     judge: converging(['add', 'read'], allElements),
   },
   {
@@ -132,6 +137,7 @@ export const CONVERGENCE_MODELS: readonly WholeModel[] = [
     summary: 'the final read of each node (or client) has every message',
     conventions: 'broadcast v, read → list',
     recognises: (operations) => operations.some(({ f }) => f === 'broadcast'),
+    findsAbsences: true,
     judge: converging(['broadcast', 'read'], allElements),
   },
   {
@@ -139,6 +145,7 @@ export const CONVERGENCE_MODELS: readonly WholeModel[] = [
     summary: 'an eventually consistent counter: the final read of each node (or client) has the sum',
     conventions: 'add n, inc n, dec n, read → n',
     takes: ['initial'],
+    findsAbsences: true,
     judge: converging(Object.keys(COUNTER), wholeSum),
   },
 ];

@@ -46,12 +46,13 @@ export function unexpected(read: Operation, elements: readonly Json[], adds: Rea
 export function lostBy(read: Operation, lost: readonly Operation[]): Finding[] {
   const [add] = lost;
   if (add === undefined) return [];
-  const facts = { element: shown(add.value), isFinal: true, ...(lost.length > 1 ? { more: lost.length - 1 } : {}) };
+  const facts = { element: shown(add.value), ...(lost.length > 1 ? { more: lost.length - 1 } : {}) };
   return [
     {
       text: `${facts.element} was added, but the final read${read.node === null ? '' : ` of ${read.node}`} lacks it.`,
       operations: [add, read],
       found: found('lost-element', { read: read.index, other: add.index }, facts),
+      isAbsence: true,
     },
   ];
 }

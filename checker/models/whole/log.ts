@@ -5,9 +5,11 @@
 
 import { mention } from '../../../history/notation.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
+import { quietFrom } from '../../absence.ts';
 import type { LOG_KINDS } from '../../explain/log-kinds.ts';
 import { found, identity, shown } from '../../explain/part.ts';
 import { refuseKafka } from '../../files/known-tests.ts';
+import type { JudgeOptions } from '../../judge-options.ts';
 import { shortJson, wrongOperation } from '../history-model.ts';
 import type { Finding } from '../own-model.ts';
 import { eachKey, type Findings, type WholeModel } from './whole-model.ts';
@@ -24,11 +26,11 @@ export const logModel: WholeModel = {
   summary: 'append-only logs: no message is lost, duplicated, reordered or skipped, and no offset holds two',
   conventions: 'append (or send) message → offset, poll offset → [[offset, message], …]; messages are unique per key',
   recognises: (operations) => operations.some(({ f }) => f === 'poll') && operations.some(isAppend),
+  findsAbsences: true,
   judge(operations, options) {
     refuseKafka(operations);
-    let quietFrom = Number.NEGATIVE_INFINITY;
-    for (const one of operations) if (isAppend(one)) quietFrom = Math.max(quietFrom, one.completedAt ?? one.invokedAt);
-    return eachKey(['append', 'send', 'poll'], (ofKey) => findInLog(ofKey, quietFrom))(operations, options);
+    const quiet = quietFrom(operations.filter(isAppend));
+    return eachKey(['append', 'send', 'poll'], (ofKey) => findInLog(ofKey, quiet, options))(operations, options);
   },
 };
 
@@ -44,14 +46,14 @@ interface Entry {
   isPolled: boolean;
 }
 
-function findInLog(operations: readonly Operation[], quietFrom: number): Findings {
+function findInLog(operations: readonly Operation[], quiet: number, { cutShort }: JudgeOptions): Findings {
   const appends = operations.filter(isAppend);
   const polls = operations.filter(({ f, outcome }) => f === 'poll' && outcome === 'ok');
   const log = revealLog(appends, polls);
   if (!Array.isArray(log)) return [log];
   if (log.length === 0) return { vacuous: 'no append was acknowledged' };
-  const finalPolls = polls.filter(({ invokedAt }) => invokedAt >= quietFrom);
-  const finding = brokenRun(polls, log) ?? lostEnd(finalPolls, log) ?? reorderedAppend(appends);
+  const finalPolls = polls.filter(({ invokedAt }) => invokedAt >= quiet);
+  const finding = brokenRun(polls, log, !cutShort) ?? reorderedAppend(appends) ?? lostEnd(finalPolls, log);
   if (finding !== null) return [finding];
   return log.every(({ isPolled }) => isPolled)
     ? []
@@ -112,7 +114,7 @@ const startOf = (poll: Operation): number => poll.value as number;
 const isAfter = (a: Operation, b: Operation): boolean => b.completedAt !== null && a.invokedAt > b.completedAt;
 
 /** A poll returns an unbroken run of the log, from the offset that it asked for. */
-function brokenRun(polls: readonly Operation[], log: readonly Entry[]): Finding | null {
+function brokenRun(polls: readonly Operation[], log: readonly Entry[], isWhole: boolean): Finding | null {
   const ranks = new Map(log.map(({ offset }, rank) => [offset, rank]));
   for (const poll of polls) {
     let from = startOf(poll);
@@ -131,7 +133,7 @@ function brokenRun(polls: readonly Operation[], log: readonly Entry[]): Finding 
     }
     if (skipped !== undefined)
       return finding(
-        skipped.isPolled ? 'skipped-message' : 'lost-message',
+        isWhole && !skipped.isPolled ? 'lost-message' : 'skipped-message',
         poll,
         `returned later messages without it`,
         skipped,
@@ -150,7 +152,10 @@ function lostEnd(polls: readonly Operation[], log: readonly Entry[]): Finding | 
     const [first, ...more] = log.filter(({ offset, witness }) => offset >= startOf(poll) && !isAfter(witness, poll));
     const later = more.length > 0 ? `, and without ${more.length} more` : '';
     if (first !== undefined)
-      return finding('lost-message', poll, `found the end of the log without it${later}`, first, { isFinal: true });
+      return {
+        ...finding('lost-message', poll, `found the end of the log without it${later}`, first),
+        isAbsence: true,
+      };
   }
   return null;
 }
@@ -176,14 +181,13 @@ function finding(
   culprit: Operation,
   claim: string,
   entry: Omit<Entry, 'isPolled'>,
-  more = {},
 ): Finding {
   const { witness, offset } = entry;
   const message = shown(entry.message);
   return {
     text: `Message ${message} is at offset ${offset}, but the ${culprit.f} of ${mention(culprit.process)} ${claim}.`,
     operations: [witness, culprit],
-    found: found(kind, { read: culprit.index, other: witness.index }, { message, offset, claim, ...more }),
+    found: found(kind, { read: culprit.index, other: witness.index }, { message, offset, claim }),
   };
 }
 

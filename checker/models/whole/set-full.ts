@@ -9,6 +9,7 @@ export const setFullModel: WholeModel = {
   name: 'set-full',
   summary: 'a set whose reads may be stale, but which loses no element that was acknowledged or seen',
   conventions: 'add v, read → list',
+  findsAbsences: true,
   judge: eachKey(['add', 'read'], findInSet),
 };
 

@@ -1,19 +1,22 @@
 /** Jepsen's total-queue: what goes in must come out, in any order and at least once. The history must drain the queue. */
 
 import { groupBy } from '../../../history/lists.ts';
-import type { Operation } from '../../../history/operation.ts';
+import { ended, type Operation } from '../../../history/operation.ts';
+import { because } from '../../../history/reasons/reason.ts';
+import { quietFrom } from '../../absence.ts';
 import { found, identity, shown } from '../../explain/part.ts';
 import { addsByElement, unexpected } from './elements.ts';
-import { eachKey, type Findings, type WholeModel } from './whole-model.ts';
+import { eachKey, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
 
 export const totalQueueModel: WholeModel = {
   name: 'total-queue',
   summary: 'a queue that is drained at the end: every acknowledged element comes out, in any order, at least once',
   conventions: 'enqueue v, dequeue → v; null if empty; drain → [v, …]',
+  findsAbsences: true,
   judge: eachKey(['enqueue', 'dequeue'], findInQueue),
 };
 
-function findInQueue(operations: readonly Operation[]): Findings {
+function findInQueue(operations: readonly Operation[], { drained = false }: FindOptions): Findings {
   const enqueues = operations.filter(({ f }) => f === 'enqueue');
   const adds = addsByElement(enqueues);
   const acknowledged = enqueues.filter(({ outcome }) => outcome === 'ok');
@@ -30,9 +33,22 @@ function findInQueue(operations: readonly Operation[]): Findings {
   const [first] = lost;
   if (first === undefined) return waiting.size === 0 ? { vacuous: 'no enqueue was acknowledged' } : [];
   const text = `${shown(first.value)}${lost.length > 1 ? ` and ${lost.length - 1} more` : ''} never came out`;
+  if (!isDrained(dequeues, quietFrom(operations), drained)) return because('queue-undrained', { what: text });
   if (lost.length <= dequeues.filter(({ outcome }) => outcome === 'info').length)
     return `${text}, but may have gone to a dequeue of unknown outcome`;
-  return [
-    { text: `${text}.`, operations: [first], found: found('never-taken', { add: first.index }, { lost: lost.length }) },
-  ];
+  const kind = found('never-taken', { add: first.index }, { lost: lost.length });
+  return [{ text: `${text}.`, operations: [first], found: kind, isAbsence: true }];
 }
+
+/** Whether a dequeue after the last enqueue found the queue empty, and no later one found an element. */
+function isDrained(dequeues: readonly Operation[], quiet: number, isDrainKnown: boolean): boolean {
+  const final = dequeues.filter((one) => one.invokedAt >= quiet && (one.outcome === 'ok' || saysEmpty(one)));
+  if (isDrainKnown) return final.length > 0;
+  const isEmpty = (one: Operation): boolean => one.outcome !== 'ok' || (one.result ?? one.value) === null;
+  const lastTake = final.reduce((last, one) => (isEmpty(one) ? last : Math.max(last, one.invokedAt)), quiet);
+  return final.some((one) => isEmpty(one) && ended(one) >= lastTake);
+}
+
+/** Jepsen's tests record an empty queue as a failed dequeue. */
+const saysEmpty = ({ outcome, error, value }: Operation): boolean =>
+  outcome === 'fail' && /^$|empty|exhausted/i.test(error ?? String(value ?? ''));

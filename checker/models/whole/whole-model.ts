@@ -12,6 +12,8 @@ import { type Finding, nameOfModel } from '../own-model.ts';
 export interface WholeModel extends NamedModel {
   /** Whether "auto" should choose this model. Without it, the model must be asked for by name. */
   recognises?(operations: readonly Operation[]): boolean;
+  /** Whether a store that is only late can fail it. A trial then repeats its final reads. */
+  readonly findsAbsences?: boolean;
   /** Throws ModelError if the history makes no sense under this model. */
   judge(operations: readonly Operation[], options: JudgeOptions): Verdict;
 }
@@ -53,7 +55,7 @@ export function eachKey(
       if (!(error instanceof OutOfTime)) throw error;
       results.push(because('search-undecided', { part: 'the history', why: `out of time after ${timeMs} ms` }));
     }
-    return verdictOfFindings(model, operations, results, began);
+    return verdictOfFindings(model, operations, results, began, options);
   };
 }
 
@@ -63,11 +65,16 @@ export function verdictOfFindings(
   operations: readonly Operation[],
   results: readonly Findings[],
   began: number,
+  { cutShort, waitedMs }: JudgeOptions = {},
 ): Verdict {
-  const findings = results.flatMap((result): readonly Finding[] => (Array.isArray(result) ? result : []));
+  const all = results.flatMap((result): readonly Finding[] => (Array.isArray(result) ? result : []));
+  const absences = all.filter(({ isAbsence }) => isAbsence);
+  // A contradiction is the better evidence, so it comes first.
+  const findings = [...all.filter(({ isAbsence }) => !isAbsence), ...(cutShort ? [] : absences)];
   const unknown = results.flatMap((result) =>
     typeof result === 'string' ? reasonFor(result) : 'code' in result ? result : [],
   );
+  if (cutShort && absences.length > 0) unknown.unshift(because('cut-short'));
   const vacuous = results.flatMap((result) =>
     typeof result === 'object' && 'vacuous' in result
       ? because('model-untested', { name: model, why: result.vacuous })
@@ -81,13 +88,13 @@ export function verdictOfFindings(
     valid: outcome === 'unknown' ? 'unknown' : outcome !== 'violation',
     model,
     ...reasoned([...distinct.values()].slice(0, TOLD_MAX)),
-    anomalies: findings.slice(0, TOLD_MAX).map(anomalyOf),
+    anomalies: findings.slice(0, TOLD_MAX).map((finding) => anomalyOf(finding, waitedMs)),
     keys: [],
     statistics: { ...countHistory(operations), concurrencyMax: 0, steps: 0, ms: Math.round(performance.now() - began) },
   };
 }
 
-function anomalyOf({ text, operations, found, argument }: Finding): Anomaly {
+function anomalyOf({ text, operations, found, argument, isAbsence }: Finding, waitedMs: number | undefined): Anomaly {
   const last = operations.at(-1);
   const culprit = found?.answer ?? last?.index ?? null;
   return {
@@ -99,6 +106,9 @@ function anomalyOf({ text, operations, found, argument }: Finding): Anomaly {
     culprit,
     at: last?.completedAt ?? last?.invokedAt ?? 0,
     argument: argument ?? [{ text, operations: operations.map(({ index }) => index) }],
-    facts: found?.facts ?? { summary: text.replace(/[.\s]+$/, ''), read: culprit },
+    facts: {
+      ...(found?.facts ?? { summary: text.replace(/[.\s]+$/, ''), read: culprit }),
+      ...(isAbsence && { isFinal: true, ...(waitedMs !== undefined && { waitedMs }) }),
+    },
   };
 }

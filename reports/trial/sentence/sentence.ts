@@ -1,5 +1,6 @@
 /** The verdict of a trial in one sentence of plain text, for pages, pictures and the command line. */
 
+import { waitedSentence } from '../../../checker/absence.ts';
 import { exampleSentence, levelWords, lostSentence } from '../../../checker/explain/isolation-words.ts';
 import type { Told } from '../../../checker/explain/kind.ts';
 import { kindOf } from '../../../checker/explain/kinds.ts';
@@ -106,7 +107,11 @@ export const anomalySentence = (data: TrialData, anomaly: Anomaly): string => he
 
 /** Describes an anomaly in one sentence. The first anomaly's sentence also serves as the trial's verdict. */
 export function headedAnomaly(data: TrialData, anomaly: Anomaly): HeadedSentence {
-  return headed(anomalyTitle(data, anomaly), `${told(sentenceContext(data, anomaly), scaleFor(data, anomaly))}.`);
+  const sentences = [
+    `${told(sentenceContext(data, anomaly), scaleFor(data, anomaly))}.`,
+    waitedSentence(anomaly) ?? [],
+  ];
+  return headed(anomalyTitle(data, anomaly), sentences.flat().join(' '));
 }
 
 function told(context: SentenceContext, scale: TimeScale): string {

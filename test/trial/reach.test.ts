@@ -1,0 +1,77 @@
+/** A pass reaches the point, or says that it did not. */
+
+import { fileURLToPath } from 'node:url';
+import { expect, it } from 'vitest';
+import { notCovered } from '../../reports/trial/coverage-words.ts';
+import { simulateTrial } from '../../trial/simulate.ts';
+import { addFile, ownSpec } from '../own-definitions.ts';
+
+const system = fileURLToPath(new URL('stores/cut-off.mjs', import.meta.url));
+await addFile('system', system);
+
+const USUAL = { seed: 1, world: 'simulator', system, faults: [], clients: 6, keys: 1, timeMs: 2000 };
+const simulate = (flaw: string, more: object = {}) => simulateTrial(ownSpec({ ...USUAL, options: { flaw }, ...more }));
+
+async function gapsOf(flaw: string, more?: object): Promise<string> {
+  const { outcome, coverage, model } = (await simulate(flaw, more)).verdict;
+  return `${outcome}: ${coverage && notCovered(coverage, 3, model).join('; ')}`;
+}
+
+async function readsOfCutOffNode(more: object): Promise<number> {
+  const { recording, drive } = await simulate('cut-off', { timeMs: 3000, operationTimeoutMs: 500, recoveryMs: 100, ...more });
+  const main = recording.operations.slice(0, drive?.performed.length);
+  return main.filter(({ node, f, outcome, result }) => node === 'n3' && f === 'read' && outcome === 'ok' && !result)
+    .length;
+}
+
+it('a node whose writes hang is still asked by its reader', async () => {
+  expect(await readsOfCutOffNode({ readers: true })).toBeGreaterThan(100);
+  expect(await readsOfCutOffNode({ readers: false })).toBeLessThan(15);
+});
+
+it('with too few clients for a reader, a client reads for a while after a write that hung', async () => {
+  const [some, none] = [
+    await readsOfCutOffNode({ readers: true, clients: 3 }),
+    await readsOfCutOffNode({ clients: 3 }),
+  ];
+  expect(some).toBeGreaterThanOrEqual(Math.max(20, 2 * none));
+});
+
+it('every node keeps a client that writes', async () => {
+  const { verdict, recording } = await simulate('none', { readers: true, clients: 7 });
+  const writers = new Set(recording.operations.filter(({ f }) => f === 'write').map(({ process }) => process % 7));
+  expect([verdict.outcome, [...writers].sort()]).toEqual(['pass', [0, 1, 2, 6]]);
+});
+
+it('a sound trial has no gaps of nodes, writes or rate', async () => {
+  expect(await gapsOf('none')).toMatch(/^pass: no node reported a leader/);
+});
+
+it('the gaps name the nodes that never answered, and the rate that was reached', async () => {
+  expect(await gapsOf('deaf', { clients: 12, ratePerSecond: 3000 })).toMatch(
+    /^pass: n2 and n3 never answered a client.*; only [\d,]+ of the 6,000 operations that the rate asked for/,
+  );
+});
+
+it('a vacuous trial first names the nodes that never answered', async () => {
+  const { verdict } = await simulate('deaf', { clients: 3 });
+  expect([verdict.outcome, verdict.reasons[0]]).toEqual(['vacuous', 'n2 and n3 never answered a client']);
+});
+
+it('nodes that never replicate keep a weak promise, and the gaps say so', async () => {
+  expect(await gapsOf('islands', { expect: 'read-your-writes', keys: 1, recoveryMs: 100 })).toMatch(
+    /^pass: no node saw another node's write/,
+  );
+});
+
+it('most operations failing is a gap', () => {
+  const coverage = { leaderChanges: 1, restarts: 1, okDuringFaults: 1, keysRead: 1, unsyncedDropped: true };
+  const load = { asked: 0, ran: 264, ok: 59 };
+  expect(notCovered({ ...coverage, peersConnected: true, load }, 3, 'set')).toEqual([
+    'only 59 of 264 operations succeeded',
+  ]);
+});
+
+it('echo has no leader, state or final read to miss', async () => {
+  expect(await gapsOf('none', { workload: 'echo' })).toBe('pass: ');
+});

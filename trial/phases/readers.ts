@@ -1,0 +1,40 @@
+/**
+ * Chooses the clients that only read. On a node that is cut off, every write hangs until its timeout. If all of the node's clients are
+ * waiting for one, nobody sees its stale reads.
+ */
+
+import type { Invocation } from '../../history/operation.ts';
+import type { Answer } from '../../systems/running-system.ts';
+import { onlyReads } from '../../workload/operation-kinds.ts';
+import { isBuiltIn } from '../../workload/registry.ts';
+import type { Client, Trial } from './clients.ts';
+
+/** How many reads follow a write of unknown outcome, on a node that has no reader. */
+const READS_AFTER_TIMEOUT = 10;
+
+export class Readers {
+  readonly #nodes: number;
+  /** Each node keeps a client that writes. The next clients, up to one for each node, only read. */
+  readonly #count: number | null;
+  readonly #readsLeft = new Map<Client, number>();
+
+  constructor({ spec, workload }: Trial) {
+    const { readers, nodes, clients } = spec;
+    // Stale reads are no finding where nodes only converge, and a user's workload may give its clients roles of its own.
+    const fits = readers && nodes > 1 && isBuiltIn(spec.workload) && workload.agreesInMs === null;
+    this.#nodes = nodes;
+    this.#count = fits && workload.kinds().canOnlyRead ? Math.min(nodes, clients - nodes) : null;
+  }
+
+  mustRead(client: Client): boolean {
+    if (this.#count === null) return false;
+    const rank = client.number - this.#nodes;
+    return (rank >= 0 && rank < this.#count) || (this.#readsLeft.get(client) ?? 0) > 0;
+  }
+
+  answered(client: Client, invocation: Invocation, { outcome }: Answer): void {
+    if (this.#count === null || client.number % this.#nodes < this.#count) return;
+    const left = outcome === 'ok' ? (this.#readsLeft.get(client) ?? 0) - 1 : 0;
+    this.#readsLeft.set(client, outcome === 'info' && !onlyReads(invocation) ? READS_AFTER_TIMEOUT : left);
+  }
+}
