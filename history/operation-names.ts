@@ -33,7 +33,15 @@ export const STACK: Functions = { push: 'puts', pop: 'takes', peek: 'reads', top
 export const PRIORITY_QUEUE: Functions = { insert: 'puts', 'delete-min': 'takes', ...QUEUE };
 export const LOCK: Functions = { acquire: 'tries', release: 'tries' };
 export const IDS: Functions = { generate: 'issues' };
-const LOG: Functions = { append: 'puts', send: 'puts', poll: 'asks' };
+export const COMMIT = 'commit_offsets';
+export const LIST_COMMITTED = 'list_committed_offsets';
+export const LOG: Functions = {
+  append: 'puts',
+  send: 'puts',
+  poll: 'asks',
+  [COMMIT]: 'other',
+  [LIST_COMMITTED]: 'reads',
+};
 
 const ALL: Functions = {
   ...CAS_REGISTER,

@@ -216,6 +216,8 @@ export interface TrialSystem {
   readonly operations?: ReadonlySet<string>;
   /** Workloads that do not suit it, each with the one to use. */
   readonly unsupportedWorkloads?: ReadonlyMap<string, string>;
+  /** Its client is Ordeal's own and checks each reply against a protocol, so a wrong answer is never the client's mistake. */
+  readonly hasTrustedClient?: boolean;
   /** Whether its nodes say who leads. */
   readonly hasStatus?: boolean;
   /** Whether its nodes can be asked for their wall clocks. */

@@ -1,32 +1,73 @@
-/** Maelstrom's log workload. Each client polls a key from 0, and then from just past the last message that it received. */
+/**
+ * Maelstrom's log workload. Each client polls a key from 0, and then from just past the last message that it received, and commits that
+ * message's offset. Finally, each log is read through each node, followed by its committed offset.
+ */
 
 import type { Json } from '../history/operation.ts';
+import { COMMIT, LIST_COMMITTED } from '../history/operation-names.ts';
 import { highestIn, log } from './log.ts';
-import type { Workload } from './workload.ts';
+import type { Step, Turn, Workload } from './workload.ts';
 
-/** For one key: the highest known offset, and each client's position. */
-type Progress = { readonly highest: number; readonly positions: { readonly [client: string]: number } };
+/** How many commits a client makes, on average, for each listing of committed offsets. */
+const LIST_EVERY = 16;
 
-const progressIn = (seen: Json): Progress => (seen as Progress | null) ?? { highest: -1, positions: {} };
+type ByClient = { readonly [client: string]: number };
+
+/** What is known of one key. */
+type Progress = {
+  readonly highest: number;
+  /** Where each client polls next. */
+  readonly positions: ByClient;
+  /** The lowest commit that was acknowledged since each client's last poll. It may overwrite the commit that follows that poll. */
+  readonly rivals: ByClient;
+  /** The least that every node must list in the end; null before the first commit. */
+  readonly committed: number | null;
+};
+
+const progressIn = (seen: Json): Progress =>
+  (seen as Progress | null) ?? { highest: -1, positions: {}, rivals: {}, committed: null };
+
+/** The commit after a poll that returned messages, or the listing after a commit. */
+function followUp({ previous, supports, draw }: Turn): Step | null {
+  if (previous?.answer.outcome !== 'ok' || !supports(COMMIT) || !supports(LIST_COMMITTED)) return null;
+  const { f } = previous.operation;
+  const key = previous.operation.key as string;
+  const offset = highestIn(previous.answer.result);
+  if (f === 'poll' && offset >= 0) return { f: COMMIT, key, value: offset };
+  return f === COMMIT && draw(LIST_EVERY) === 0 ? { f: LIST_COMMITTED, key } : null;
+}
 
 export const kafka = {
   ...log,
   name: 'kafka',
-  summary: 'log as in Maelstrom: clients send messages, and each polls on from its own position',
+  summary: 'log as in Maelstrom: clients send messages, and each polls on from its own position and commits it',
   needs: ['send', 'poll'],
-  next({ client, draw, key: drawKey, unique, seen }) {
+  next(turn) {
+    const { client, draw, key: drawKey, unique, seen } = turn;
+    const due = followUp(turn);
+    if (due !== null) return due;
     const key = drawKey();
     // Unique across keys too, so that a message served under the wrong key is noticed.
     if (draw(2) === 0) return { f: 'send', key, value: unique('') };
     return { f: 'poll', key, value: progressIn(seen(key)).positions[client] ?? 0 };
   },
-  sees({ f }, result, before, client) {
-    const { highest, positions } = progressIn(before);
+  sees({ f, value }, result, before, client) {
+    const progress = progressIn(before);
+    const { highest, positions, rivals } = progress;
+    if (f === LIST_COMMITTED) return progress;
+    if (f === COMMIT) {
+      const lowered = Object.entries(rivals).map(([one, rival]) => [one, Math.min(rival, Number(value))] as const);
+      const committed = Math.min(Number(value), rivals[client] ?? 0);
+      return { ...progress, rivals: Object.fromEntries(lowered), committed };
+    }
     const last = highestIn(result);
-    return {
-      highest: Math.max(highest, last),
-      positions: f === 'poll' && last >= 0 ? { ...positions, [client]: last + 1 } : positions,
-    };
+    const moved = { positions: { ...positions, [client]: last + 1 }, rivals: { ...rivals, [client]: last } };
+    return { ...progress, highest: Math.max(highest, last), ...(f === 'poll' && last >= 0 && moved) };
   },
-  readOn: (operation, result, seen) => log.readOn(operation, result, progressIn(seen).highest),
+  readOn(operation, result, seen) {
+    const { highest, committed } = progressIn(seen);
+    if (operation.f === LIST_COMMITTED) return Math.max(0, Number(result)) < Number(committed) ? 'behind' : null;
+    const listing = committed === null ? null : { f: LIST_COMMITTED, key: operation.key as string };
+    return log.readOn(operation, result, highest) ?? listing;
+  },
 } satisfies Workload;

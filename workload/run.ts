@@ -185,6 +185,7 @@ export class WorkloadRun {
       },
       previous: this.#previous[client] ?? null,
       seen: (key) => this.#seen.get(key) ?? null,
+      supports: (f) => this.#operations?.has(f) ?? true,
     };
   }
 }

@@ -31,6 +31,8 @@ export interface Turn {
   readonly previous: { readonly operation: Invocation; readonly answer: Completion } | null;
   /** The last value that any client saw for the key, according to `sees`; initially null. */
   seen(key: string): Json;
+  /** Whether the system's client has this operation. */
+  supports(f: string): boolean;
 }
 
 export interface Workload {

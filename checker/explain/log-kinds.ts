@@ -32,4 +32,19 @@ export const LOG_KINDS = {
     'Two messages at one offset',
     'An offset names one message for good. Either nodes disagree about the log, or a message was lost and its offset given out again.',
   ),
+  'lost-commit': kind({
+    title: 'Lost commit',
+    meaning:
+      'Once a commit of an offset is acknowledged, every node must come to list it. Otherwise a new consumer gets messages again that were already processed.',
+    roles: ['read', 'other'],
+    sentence: ({ read, other }) => `${other.name} ${other.acknowledgedBefore(read)}, but ${read.answered()}`,
+  }),
+  'commit-too-high': kind({
+    title: 'Offset that nobody committed',
+    meaning:
+      'A new consumer starts at the committed offset. If that is too high, it skips messages that nobody has processed.',
+    roles: ['read', 'other'],
+    sentence: ({ read, other }, { message, offset }) =>
+      `${read.answered()}, but no client had committed as far as offset ${offset}, where ${other.name} has message ${message}`,
+  }),
 };

@@ -17,7 +17,8 @@ import { services } from './services.ts';
 
 export interface Endpoints {
   /** Sends a line to a node; false if the node cannot receive it. */
-  say(node: NodeId, line: string): boolean;
+  say(node: NodeId, line: string, isFromPeer: boolean): boolean;
+  onSendToPeer(from: NodeId): void;
   onProtocolError(node: NodeId, how: string): void;
   onSend(line: string): void;
   onReceive(line: string): void;
@@ -100,11 +101,8 @@ export class MessageNetwork implements Traffic {
     this.#journal.flush();
   }
 
-  /** Returns an unused client name. */
-  newClient(): string {
-    const name = `c${this.#clients.size + 1}`;
+  addClient(name: string): void {
     this.#clients.add(name);
-    return name;
   }
 
   ask(request: Message, deadline: number): Promise<Reply> {
@@ -113,7 +111,7 @@ export class MessageNetwork implements Traffic {
     const line = this.#lineOf(request);
     this.#ends.onSend(line);
     return new Promise((resolve) => {
-      if (!this.#deliver(request.dest, line)) return void clock.after(0, () => resolve('down'));
+      if (!this.#deliver(request.src, request.dest, line)) return void clock.after(0, () => resolve('down'));
       const finish = (reply: Reply): void => {
         this.#waiting.delete(name);
         cancel();
@@ -150,7 +148,10 @@ export class MessageNetwork implements Traffic {
     if (!isKnown(name))
       return `sent a message ${direction} "${excerpt(name)}", which does not exist; the nodes are ${nodes[0]} to ${nodes.at(-1)}, and the services ${[...this.#services.keys()].join(', ')}`;
     if (this.#delayedBytes > DELAYED_BYTES_MAX) return 'flooded the network: do the nodes pass messages on for ever?';
-    if (from !== dest && nodes.includes(from) && nodes.includes(dest)) this.sentBetweenNodes++;
+    if (nodes.includes(from) && nodes.includes(dest)) {
+      if (from !== dest) this.sentBetweenNodes++;
+      this.#ends.onSendToPeer(from);
+    }
     this.#send(this.#link(from, dest), encodeFrame(line));
     return null;
   }
@@ -185,15 +186,15 @@ export class MessageNetwork implements Traffic {
   }
 
   #link(from: string, to: string): Link {
-    const deliver = (frame: Buffer): boolean => this.#deliver(to, frame.toString('utf8', HEADER_BYTES));
+    const deliver = (frame: Buffer): boolean => this.#deliver(from, to, frame.toString('utf8', HEADER_BYTES));
     const link = this.#links.get(`${from}>${to}`) ?? new Link(from, to, this.#site.seed, deliver, this.#journal.add);
     this.#links.set(`${from}>${to}`, link);
     return link;
   }
 
-  #deliver(to: string, line: string): boolean {
+  #deliver(from: string, to: string, line: string): boolean {
     const service = this.#services.get(to);
-    if (service === undefined && !this.#ends.say(to, line)) return false;
+    if (service === undefined && !this.#ends.say(to, line, this.#site.nodes.includes(from))) return false;
     this.#ends.onReceive(line);
     if (service === undefined) return true;
     const { src, body } = parseMessage(line) as Message;

@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { ABSENT, type Completion, type Invocation, type Json } from '../../history/operation.ts';
+import { COMMIT, LIST_COMMITTED } from '../../history/operation-names.ts';
 import { type Body, excerpt, NO_SUCH_KEY, OTHER_VALUE, problemOf } from './message.ts';
 
 export interface Request {
@@ -34,7 +35,7 @@ const field = <T extends Json>(name: string, schema: z.ZodType<T>) =>
 const answer = (result: Json, error: string | null = null): Completion => ({ outcome: 'ok', result, error });
 
 export const DONE = z.unknown().transform(() => null);
-export const OFFSETS = field('offsets', mapOf(z.int().nullable()));
+const OFFSETS = field('offsets', mapOf(z.int().nullable()));
 const MATCHED = DONE.transform(() => true);
 const ECHO = field('echo', anything);
 const ID = field(
@@ -46,6 +47,7 @@ const VALUE = field('value', anything);
 const SUM = field('value', z.number());
 const POLLED = field('msgs', mapOf(listOf(z.tuple([offset, anything]))));
 const STEPS = field('txn', z.array(z.tuple([z.string(), anything, anything])));
+const LIST_WORKLOADS = ['txn-list-append', 'list-append'];
 /** Replies to a read without a key, by workload. */
 const READS = new Map<string, z.ZodType<Json>>([
   ['broadcast', field('messages', listOf(anything))],
@@ -72,18 +74,30 @@ const REQUESTS: { readonly [f: string]: (operation: Invocation, workload: string
     const answers = from === null ? {} : { [NO_SUCH_KEY]: answer(false, ABSENT), [OTHER_VALUE]: answer(false) };
     return { body: { type: 'cas', key: keyOf(key), from: from ?? 0, to }, reply: MATCHED, answers };
   },
-  txn({ value }) {
+  txn({ value }, workload) {
     const asked = value as unknown as readonly Step[];
     const txn = asked.map(([f, key, given]) => [f, keyOf(key) ?? null, given]);
     const reply = STEPS.refine(
       (steps) =>
         steps.length === txn.length && txn.every(([f, key], at) => steps[at]?.[0] === f && steps[at]?.[1] === key),
       '"txn" must repeat the steps of the request',
-    ).transform((steps) => asked.map(([f, key, given], at) => [f, key, f === 'r' ? (steps[at]?.[2] ?? null) : given]));
+    )
+      .refine(
+        (steps) =>
+          !LIST_WORKLOADS.includes(workload) || steps.every(([f, , found]) => f !== 'r' || Array.isArray(found ?? [])),
+        'a read in "txn" must return a list or null',
+      )
+      .transform((steps) => asked.map(([f, key, given], at) => [f, key, f === 'r' ? (steps[at]?.[2] ?? null) : given]));
     return { body: { type: 'txn', txn }, reply };
   },
   send: ({ key, value }) => ({ body: { type: 'send', key: logKeyOf(key), msg: value }, reply: OFFSET }),
   poll: (operation) => pollRequest(operation, {}),
+  [COMMIT]: ({ key, value }) => ({ body: { type: COMMIT, offsets: { [logKeyOf(key)]: value } }, reply: DONE }),
+  [LIST_COMMITTED]: ({ key }) => ({
+    body: { type: LIST_COMMITTED, keys: [logKeyOf(key)] },
+    reply: OFFSETS.transform((offsets) => offsets[logKeyOf(key)] ?? null),
+    answers: { [NO_SUCH_KEY]: answer(null) },
+  }),
 };
 
 export const OPERATIONS: ReadonlySet<string> = new Set(Object.keys(REQUESTS));
@@ -99,9 +113,12 @@ export const logKeyOf = (key: string | null): string => String(keyOf(key));
 /** Also asks for the keys in `others`, but the result holds only the operation's key. */
 export function pollRequest({ key, value }: Invocation, others: { readonly [key: string]: Json }): Request {
   const name = logKeyOf(key);
+  const offsets = { ...others, [name]: value };
   return {
-    body: { type: 'poll', offsets: { ...others, [name]: value } },
+    body: { type: 'poll', offsets },
     reply: POLLED.transform((polled) => polled[name] ?? []),
+    // With two keys, the error does not say which one is missing.
+    answers: Object.keys(offsets).length === 1 ? { [NO_SUCH_KEY]: answer([]) } : {},
   };
 }
 

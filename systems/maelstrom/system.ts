@@ -20,6 +20,7 @@ import {
   type TrialSystem,
 } from '../running-system.ts';
 import { type ClientContext, MaelstromClient } from './client.ts';
+import { Inbox } from './inbox.ts';
 import type { Body } from './message.ts';
 import { MessageNetwork } from './network.ts';
 import type { NodePrograms } from './node-programs.ts';
@@ -29,6 +30,8 @@ import { topologyOf } from './topology.ts';
 
 /** Timeout for a node's reply to `init`. The startup timeout expires first. */
 const GREETING_TIMEOUT_NS = 3_600_000_000_000;
+/** The clients that send `init` are numbered from here, far above those of the workload. */
+const FIRST_GREETER = 1_000_000;
 
 const capabilities: ReadonlySet<Capability> = new Set([
   'links',
@@ -56,6 +59,7 @@ export const maelstromWith = (programs: NodePrograms): TrialSystem => ({
     return { ...maelstromWith(programs), size: { ...SIZE, firstNumber }, promises: { availability, allowsGaps } };
   },
   operations: OPERATIONS,
+  hasTrustedClient: true,
   // The protocol's sets and counters have no keys, and need only converge.
   unsupportedWorkloads: new Map([
     ['set', 'g-set'],
@@ -68,13 +72,6 @@ export const maelstromWith = (programs: NodePrograms): TrialSystem => ({
   start: (plan, { options }, observer) =>
     start(plan, optionsSchema.parse(options), programs.get(String(options.node)) ?? [], observer),
 });
-
-/** One run of a node's program. */
-interface Life {
-  readonly say: (line: string) => boolean;
-  /** Whether it has answered `init`, and `topology` if it got one. */
-  isReady: boolean;
-}
 
 async function start(
   plan: StartPlan,
@@ -93,33 +90,32 @@ async function start(
   const showing = { ...observer, logLine };
   const site = await openSite(plan, [], equipment.includes('faketime') ? watchingFakeClock(showing) : showing);
   const { clock } = site;
-  const lives = new Map<NodeId, Life>();
-  const isReady = (node: NodeId): boolean => lives.get(node)?.isReady === true;
+  const inboxes = new Map(nodes.map((node) => [node, new Inbox()]));
+  const isReady = (node: NodeId): boolean => inboxes.get(node)?.isReady === true;
+  /** The nodes that have answered `init` at least once. */
+  const started = new Set<NodeId>();
   let isSpoiled = false;
   const onProtocolError = (node: NodeId, how: string): void => {
-    // A node that fails before the handshake completes is a setup error, not a finding.
-    if (!isSpoiled) observer.failure(because('node-broke-protocol', { node, how }), isReady(node) ? { node } : null);
+    // A program that has never answered `init` is a setup error, not a finding. An answer on the line before is still being handled.
+    const report = () =>
+      observer.failure(because('node-broke-protocol', { node, how }), started.has(node) ? { node } : null);
+    if (isSpoiled) return;
     isSpoiled = true;
+    if (started.has(node)) report();
+    else setImmediate(report);
   };
   const network = new MessageNetwork(site, options, {
-    say: (node, line) => lives.get(node)?.say(line) ?? false,
+    say: (node, line, isFromPeer) => inboxes.get(node)?.put(line, isFromPeer) ?? false,
+    onSendToPeer: (node) => inboxes.get(node)?.wroteToPeer(clock),
     onProtocolError,
     onSend: (line) => show('log-net-send', 'send', line),
     onReceive: (line) => show('log-net-recv', 'recv', line),
   });
-  const context: ClientContext = {
-    network,
-    clock,
-    workload,
-    isReady,
-    onProtocolError,
-    committed: new Set(),
-    served: new Set(),
-  };
+  const context: ClientContext = { network, clock, workload, isReady, onProtocolError };
 
-  const greet = async (node: NodeId, life: Life): Promise<void> => {
-    lives.set(node, life);
-    const client = new MaelstromClient(context, node);
+  let greeters = 0;
+  const greet = async (node: NodeId, inbox: Inbox): Promise<void> => {
+    const client = new MaelstromClient(context, node, FIRST_GREETER + greeters++);
     const greetings: Body[] = [{ type: 'init', node_id: node, node_ids: nodes }];
     if (workload === 'broadcast')
       greetings.push({ type: 'topology', topology: topologyOf(options.topology ?? 'line', nodes) });
@@ -127,13 +123,18 @@ async function start(
       const { error } = await client.ask({ body, reply: DONE, mustSucceed: true }, clock.now() + GREETING_TIMEOUT_NS);
       // The supervisor reports a node that is down or silent.
       if (error !== null) return;
+      started.add(node);
     }
-    life.isReady = true;
+    inbox.greeted();
   };
-  const talk = (node: NodeId, say: Life['say']) => {
-    lives.delete(node);
+  const talk = (node: NodeId, say: (line: string) => boolean) => {
+    // What peers sent before the first start is kept. What they sent to an earlier run is lost with it.
+    const waiting = inboxes.get(node);
+    const inbox = waiting?.say === null ? waiting : new Inbox();
+    inbox.say = say;
+    inboxes.set(node, inbox);
     // Deferred until the program is running.
-    queueMicrotask(() => void greet(node, { say, isReady: false }));
+    queueMicrotask(() => void greet(node, inbox));
     return (line: string) => network.take(node, line);
   };
   const programs: NodeCommands = {
@@ -160,7 +161,7 @@ async function start(
     provesService: false,
     operator: withoutOrders(clock, () => null),
     traffic: network,
-    connect: ({ home }) => new MaelstromClient(context, home),
+    connect: ({ home, process }) => new MaelstromClient(context, home, process),
   };
   return inRealTime(system, stop);
 }

@@ -20,7 +20,9 @@ const GROWTH = 1.1;
 
 /** A message or an append that is missing so far may still be read. Only the whole record can show that it is lost. */
 function isAbsence({ shape, facts }: Anomaly, key: string | null): boolean {
-  return shape === 'lost-message' || shape === 'skipped-message' || (key === null && facts.missing !== undefined);
+  return (
+    ['lost-message', 'skipped-message', 'lost-commit'].includes(shape) || (key === null && facts.missing !== undefined)
+  );
 }
 
 export class GrowingHistory {

@@ -10,6 +10,7 @@ import { isBuiltIn } from '../../workload/registry.ts';
 import { WorkloadRun } from '../../workload/run.ts';
 import type { Workload } from '../../workload/workload.ts';
 import type { NodeId } from '../../world/world.ts';
+import { systemOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { Clients, type DriverRecorder, type Trial } from './clients.ts';
 import { FaultsPhase } from './faults.ts';
@@ -228,7 +229,8 @@ export class Driver {
     result.recoveredAfterNs = null;
     // Without a preflight, nothing shows that the client ever worked.
     const neverWorked = result.service === undefined && this.#trial.clients.changedKeys.size === 0;
-    if (exchange !== null && (neverWorked || exchange.answer.isMistake))
+    const { hasTrustedClient } = systemOf(this.#trial.spec);
+    if (exchange !== null && !hasTrustedClient && (neverWorked || exchange.answer.isMistake))
       result.misunderstanding = misunderstandingOf(this.#trial, exchange);
     else result.outage = outage;
   }

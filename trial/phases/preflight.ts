@@ -1,6 +1,7 @@
 /**
  * Preflight: without faults, the client and the store understand each other. Each kind of operation succeeds through some node, and
  * something that was written is read back. The operations are recorded like all others, so the checker judges stale and lost values.
+ * A trusted client misunderstands nothing. Its preflight only waits for the store, and finds out what works.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -10,7 +11,7 @@ import type { Misunderstanding } from '../../checker/verdict.ts';
 import type { Json } from '../../history/operation.ts';
 import { callOf, kindOf } from '../../workload/operation-kinds.ts';
 import type { NodeId } from '../../world/world.ts';
-import { modelOf } from '../spec/definitions.ts';
+import { modelOf, systemOf } from '../spec/definitions.ts';
 import type { Client, Trial } from './clients.ts';
 import { type Exchange, nodesServing, PROBE_PAUSE_NS, probe, probeNodes, type Survey } from './probe.ts';
 import { ReadBack, UNWRITTEN } from './read-back.ts';
@@ -32,11 +33,28 @@ const NEVER_READ_BACK =
 
 export function* preflight(trial: Trial): Steps<Preflight> {
   const founders = trial.system.world.nodes.slice(0, trial.spec.nodes);
-  const misunderstanding = yield* tryOperations(trial, founders);
+  const isTrusted = systemOf(trial.spec).hasTrustedClient === true;
+  if (isTrusted) yield* awaitFirstChange(trial, founders);
+  const misunderstanding = isTrusted ? null : yield* tryOperations(trial, founders);
   if (misunderstanding !== null) return { misunderstanding };
-  const service = yield* countServingNodes(trial, founders);
+  const service = yield* countServingNodes(trial, founders, isTrusted);
   for (const client of trial.clients.all) trial.clients.moveTo(client);
   return { service };
+}
+
+/** The nodes may have to elect a leader first. If they never take a change, the trial goes on, and is vacuous at best. */
+function* awaitFirstChange(trial: Trial, nodes: readonly NodeId[]): Steps {
+  const { spec, system, workload } = trial;
+  const { clock } = system.world;
+  const kinds = workload.unconditionalKinds().filter((kind) => workload.kinds().changes.includes(kind));
+  const deadline = clock.now() + spec.recoveryMs * MS;
+  for (let round = 0; kinds.length > 0 && clock.now() <= deadline; round++) {
+    const survey: Survey = new Map();
+    workload.useNewProbeKey();
+    yield* probeNodes(trial, nodes, kinds, survey, round);
+    if (kinds.some((kind) => nodesServing(survey, kind).length > 0)) return;
+    yield* sleep(clock, Math.min(PROBE_PAUSE_NS * (1 + round), PAUSE_MAX_NS));
+  }
 }
 
 /** Goes from node to node, one operation at a time, until everything has worked once. */
@@ -144,19 +162,24 @@ export function misunderstandingOf(
   };
 }
 
-function* countServingNodes(trial: Trial, nodes: readonly NodeId[]): Steps<Service> {
+function* countServingNodes(trial: Trial, nodes: readonly NodeId[], isTrusted: boolean): Steps<Service> {
   const kinds = trial.workload.unconditionalKinds();
   const service = new Map<string, number>();
+  const worked = new Set(isTrusted ? [] : kinds);
   let before: Survey = new Map();
   for (let surveys = 1; ; surveys++) {
     const survey: Survey = new Map();
     const open = kinds.filter((kind) => service.get(kind) !== nodes.length);
+    // Such a store may refuse to read an unwritten key, as the recovery will ask it to.
+    if (isTrusted) trial.workload.useNewProbeKey();
     // The last survey waits longer, so that a slow node is not excused from recovering.
     yield* probeNodes(trial, nodes, open, survey, surveys === SURVEYS_MAX ? surveys : 0);
     for (const kind of open) {
       const now = nodesServing(survey, kind).length;
+      if (now > 0) worked.add(kind);
       // An election during one survey can make two nodes take writes, so two surveys must agree.
-      service.set(kind, now === nodes.length ? now : Math.max(1, Math.min(now, nodesServing(before, kind).length)));
+      const agreed = now === nodes.length ? now : Math.min(now, nodesServing(before, kind).length);
+      service.set(kind, Math.max(worked.has(kind) ? 1 : 0, agreed));
     }
     if (surveys === SURVEYS_MAX || kinds.every((kind) => service.get(kind) === nodes.length)) return service;
     before = survey;

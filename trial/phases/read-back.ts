@@ -8,7 +8,7 @@ import { shortJson } from '../../checker/models/history-model.ts';
 import { isOffset, isPolled } from '../../checker/models/whole/log.ts';
 import { push } from '../../history/lists.ts';
 import type { Json } from '../../history/operation.ts';
-import { findsSomething, putsValue } from '../../history/operation-names.ts';
+import { COMMIT, findsSomething, LIST_COMMITTED, putsValue } from '../../history/operation-names.ts';
 import { stepsOf } from '../../workload/operation-kinds.ts';
 import type { Exchange } from './probe.ts';
 
@@ -92,7 +92,7 @@ export class ReadBack {
     const { outcome, result } = exchange.answer;
     if (this.#model === 'bank' && f === 'read' && outcome === 'ok' && !isBalances(result))
       return 'an object with the balance of each account, as numbers';
-    if (this.#form === undefined) return null;
+    if (this.#form === undefined || f === COMMIT || f === LIST_COMMITTED) return null;
     if (f === 'txn') return this.#transaction(exchange);
     if (findsSomething(f) || f === 'poll') return outcome === 'ok' ? this.#read(key, result, exchange) : null;
     const [expected, written = null] = f === 'cas' && Array.isArray(argument) ? argument : [undefined, argument];

@@ -3,6 +3,7 @@
 import type { Anomaly, Figures, StableLatency } from '../../checker/verdict.ts';
 import { commonError } from '../../history/common-error.ts';
 import type { Json, Operation } from '../../history/operation.ts';
+import { COMMIT } from '../../history/operation-names.ts';
 import { count, percent } from '../../reports/wording.ts';
 import { oneLine } from '../../runtime/visible.ts';
 import type { DriveResult } from '../phases/driver.ts';
@@ -18,7 +19,9 @@ export function figuresOf(operations: readonly Operation[], drive: DriveResult, 
   const { traffic, finalFrom } = drive;
   const main = mainOf(operations, drive);
   if (traffic === undefined || main.length === 0) return undefined;
-  const counted = traffic.withFinalReads ? [...main, ...operations.slice(finalFrom)] : main;
+  const all = traffic.withFinalReads ? [...main, ...operations.slice(finalFrom)] : main;
+  // Maelstrom counts a poll and its commit as one operation.
+  const counted = all.filter(({ f }) => f !== COMMIT);
   return {
     availability: main.filter(({ outcome }) => outcome === 'ok').length / main.length,
     operations: counted.length,

@@ -15,7 +15,7 @@ export function isMissedDeadline({ violation, shape, facts }: Anomaly, spec: Nam
   const model = modelOf(spec);
   // Nothing tells whether the finding of a user's judge is an absence.
   if (typeof model !== 'string') return shape === 'judged' && workloadOf(spec).agreesInMs !== undefined;
-  if (shape === 'lost-message') return facts.isFinal === true;
+  if (shape === 'lost-message' || shape === 'lost-commit') return facts.isFinal === true;
   return (
     UNCONVERGED.includes(shape) && model !== 'auto' && CONVERGENCE_MODELS.includes(anyModelFor(model) as WholeModel)
   );

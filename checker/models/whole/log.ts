@@ -5,11 +5,13 @@
 
 import { mention } from '../../../history/notation.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
+import { LOG } from '../../../history/operation-names.ts';
 import type { LOG_KINDS } from '../../explain/log-kinds.ts';
 import { found, identity, shown } from '../../explain/part.ts';
 import { refuseKafka } from '../../files/known-tests.ts';
 import { shortJson, wrongOperation } from '../history-model.ts';
 import type { Finding } from '../own-model.ts';
+import { findInCommits } from './committed-offsets.ts';
 import { eachKey, type Findings, type WholeModel } from './whole-model.ts';
 
 export type Polled = readonly (readonly [offset: number, message: Json])[];
@@ -22,13 +24,14 @@ export const isPolled = (result: Json): result is Polled =>
 export const logModel: WholeModel = {
   name: 'log',
   summary: 'append-only logs: no message is lost, duplicated, reordered or skipped, and no offset holds two',
-  conventions: 'append (or send) message → offset, poll offset → [[offset, message], …]; messages are unique per key',
+  conventions:
+    'append (or send) message → offset, poll offset → [[offset, message], …]; messages are unique per key; optionally commit_offsets offset, list_committed_offsets → offset',
   recognises: (operations) => operations.some(({ f }) => f === 'poll') && operations.some(isAppend),
   judge(operations, options) {
     refuseKafka(operations);
     let quietFrom = Number.NEGATIVE_INFINITY;
     for (const one of operations) if (isAppend(one)) quietFrom = Math.max(quietFrom, one.completedAt ?? one.invokedAt);
-    return eachKey(['append', 'send', 'poll'], (ofKey) => findInLog(ofKey, quietFrom))(operations, options);
+    return eachKey(Object.keys(LOG), (ofKey) => findInLog(ofKey, quietFrom))(operations, options);
   },
 };
 
@@ -54,7 +57,7 @@ function findInLog(operations: readonly Operation[], quietFrom: number): Finding
   const finding = brokenRun(polls, log) ?? lostEnd(finalPolls, log) ?? reorderedAppend(appends);
   if (finding !== null) return [finding];
   return log.every(({ isPolled }) => isPolled)
-    ? []
+    ? findInCommits(operations, log)
     : 'some acknowledged messages were never polled: end the history by polling each key from 0 to its end';
 }
 

@@ -5,8 +5,11 @@ import type { Readable } from 'node:stream';
 import type { LogLevel } from '../../host.ts';
 import { isErrorLine, lastWords } from './last-words.ts';
 import { OutputFile } from './output-file.ts';
+import { crashSummary } from './stack-trace.ts';
 
 const LAST_LINES = 20;
+/** A stack trace can be far longer than the last lines. */
+const KEPT_LINES = 1000;
 const LINE_CHARS_MAX = 2000;
 /** Maximum lines forwarded per second; the rest are counted and dropped. */
 const LINES_PER_SECOND_MAX = 500;
@@ -110,13 +113,18 @@ export class Child {
 
   /** The most recent lines of output, oldest first. */
   get lastLines(): readonly string[] {
-    return [...this.#last];
+    return this.#last.slice(-LAST_LINES);
+  }
+
+  /** The error and the user's own frames, if the output ends with a stack trace. */
+  get crash(): string | null {
+    return crashSummary(this.#last);
   }
 
   /** The line that most likely names an error. A usage text or a shutdown may have pushed it out of the last lines. */
   get errorLine(): string | undefined {
-    const thrown = lastWords(this.#last);
-    return /^\S*(?:Error|Exception)\b/.test(thrown) ? thrown : (this.#last.find(isErrorLine) ?? this.#firstError);
+    const thrown = lastWords(this.lastLines);
+    return /^\S*(?:Error|Exception)\b/.test(thrown) ? thrown : (this.lastLines.find(isErrorLine) ?? this.#firstError);
   }
 
   send(message: object): void {
@@ -145,7 +153,7 @@ export class Child {
   #line(text: string, otherwise: LogLevel): void {
     const [, level, rest] = /^\[(debug|info|warn|error)\] (.*)$/.exec(text) ?? [];
     const shown = (rest ?? text).slice(0, LINE_CHARS_MAX);
-    if (this.#last.length >= LAST_LINES) this.#last.shift();
+    if (this.#last.length >= KEPT_LINES) this.#last.shift();
     this.#last.push(shown);
     if (this.#firstError === undefined && isErrorLine(text)) this.#firstError = shown;
     const second = Math.floor(performance.now() / 1000);

@@ -251,7 +251,7 @@ export class Supervisor {
         program: String(file),
         name: howItEnded(end),
         cause: end.output.length === 0 ? '' : lastLines(end.output, lastWords(end.output)),
-        output: words ?? 'it wrote nothing',
+        output: child.crash ?? words ?? 'it wrote nothing',
       }),
       expected: damaged || this.mayEnd || mayExit?.() === true,
     };

@@ -1,0 +1,97 @@
+/**
+ * The offsets that the consumers of one log have committed. A store may keep the highest commit or the latest one, and a listing may be
+ * stale, except at the very end. It may also name the next message to consume, but must never let a consumer skip one.
+ */
+
+import { mention } from '../../../history/notation.ts';
+import type { Operation } from '../../../history/operation.ts';
+import { COMMIT, LIST_COMMITTED } from '../../../history/operation-names.ts';
+import { found, shown } from '../../explain/part.ts';
+import { shortJson, wrongOperation } from '../history-model.ts';
+import type { Finding } from '../own-model.ts';
+import type { Findings } from './whole-model.ts';
+
+/** `operations` are all those of one key, in the order of their start. */
+export function findInCommits(operations: readonly Operation[], log: readonly Placed[]): Findings {
+  const commits = operations.filter(({ f }) => f === COMMIT);
+  const listings = operations.filter(({ f }) => f === LIST_COMMITTED);
+  for (const listing of listings) {
+    const skip = listing.outcome === 'ok' ? skippedBy(listing, commits, log) : null;
+    if (skip !== null) return [skip];
+  }
+  const before = predecessors(operations);
+  const least = leastKept(commits, before);
+  if (least === undefined || offsetOf(least.commit) === 0) return [];
+  // A client that lists straight after its own commit is still consuming.
+  const final = listings.filter((one) => one.invokedAt >= least.since && before.get(one)?.f !== COMMIT);
+  const lastOfNode = [...new Map(final.map((one) => [one.node, one])).values()];
+  const answered = lastOfNode.filter(({ outcome }) => outcome === 'ok');
+  const lacking = answered.find((one) => offsetOf(one) < offsetOf(least.commit));
+  if (lacking !== undefined) return [lost(least.latest, lacking)];
+  return answered.length > 0 && answered.length === lastOfNode.length
+    ? []
+    : `some commits were never read back: end the history with ${LIST_COMMITTED} of each key`;
+}
+
+interface Placed {
+  readonly offset: number;
+  readonly message: Operation['value'];
+  readonly witness: Operation;
+}
+
+/** A consumer starts at 0 if nothing is listed, so null, -1 and 0 mean the same. */
+function offsetOf(operation: Operation): number {
+  const offset = operation.f === COMMIT ? operation.value : (operation.result ?? 0);
+  if (typeof offset !== 'number') throw wrongOperation(operation, `has the offset ${shortJson(offset)}`, 'a number');
+  return Math.max(0, offset);
+}
+
+const endOf = ({ outcome, completedAt }: Operation): number =>
+  outcome === 'info' ? Number.POSITIVE_INFINITY : (completedAt ?? Number.POSITIVE_INFINITY);
+
+/** For each operation, the one before it of the same process. */
+function predecessors(operations: readonly Operation[]): Map<Operation, Operation | undefined> {
+  const latest = new Map<number, Operation>();
+  const before = new Map<Operation, Operation | undefined>();
+  for (const one of operations) {
+    before.set(one, latest.get(one.process));
+    latest.set(one.process, one);
+  }
+  return before;
+}
+
+/**
+ * The commit that was acknowledged last, and the lowest one that may have overwritten it. As in Maelstrom, a commit is under way from the
+ * moment at which its poll returns.
+ */
+function leastKept(commits: readonly Operation[], before: ReadonlyMap<Operation, Operation | undefined>) {
+  const acknowledged = commits.filter(({ outcome }) => outcome === 'ok');
+  if (acknowledged.length === 0) return undefined;
+  const latest = acknowledged.reduce((a, b) => (endOf(b) >= endOf(a) ? b : a));
+  const beganAt = before.get(latest)?.completedAt ?? Number.NEGATIVE_INFINITY;
+  const rivals = commits.filter((one) => one.outcome !== 'fail' && endOf(one) >= beganAt);
+  const commit = rivals.reduce((a, b) => (offsetOf(b) < offsetOf(a) ? b : a), latest);
+  return { latest, commit, since: endOf(latest) };
+}
+
+function lost(commit: Operation, listing: Operation): Finding {
+  const facts = { offset: commit.value, isFinal: true };
+  return {
+    text: `Offset ${commit.value} was committed, but the last listing of ${listing.node ?? mention(listing.process)} has ${listing.result ?? 'none'}.`,
+    operations: [commit, listing],
+    found: found('lost-commit', { read: listing.index, other: commit.index }, facts),
+  };
+}
+
+function skippedBy(listing: Operation, commits: readonly Operation[], log: readonly Placed[]): Finding | null {
+  const begun = commits.filter(({ invokedAt }) => invokedAt <= endOf(listing));
+  const highest = begun.reduce((most, one) => Math.max(most, offsetOf(one)), -1);
+  const next = log.find(({ offset }) => offset > highest);
+  if (next === undefined || next.offset >= offsetOf(listing)) return null;
+  const facts = { message: shown(next.message), offset: next.offset };
+  return {
+    text: `No client had committed offset ${next.offset} or higher, but ${mention(listing.process)} was told ${listing.result}.`,
+    operations: [next.witness, listing],
+    found: found('commit-too-high', { read: listing.index, other: next.witness.index }, facts),
+  };
+}
