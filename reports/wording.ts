@@ -100,6 +100,8 @@ const VERBS: { readonly [f: string]: string } = {
   put: 'write',
   cas: 'compare-and-set',
   txn: 'transaction',
+  commit_offsets: 'commit',
+  list_committed_offsets: 'offset listing',
 };
 
 /** Formats each step of a transaction with its result, e.g. "w x 1" or "get y → 2". Returns null for other operations. */

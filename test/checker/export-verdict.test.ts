@@ -27,7 +27,7 @@ async function historyOf(workload: KnownWorkload, seed: number): Promise<readonl
     expect(verdict.valid).toBe(true);
     return recording.operations;
   }
-  const run = new WorkloadRun(workload, { seed, keys: 2, operationsPerKey: 50 });
+  const run = new WorkloadRun(workload, { seed, keys: 2, operationsPerKey: 50 }, new Set(workload.needs));
   const history: Operation[] = [];
   const play = (asked: Invocation): void => {
     const { f, key, value } = asked;

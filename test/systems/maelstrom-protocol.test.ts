@@ -3,7 +3,7 @@ import { judge } from '../../checker/judge.ts';
 import { parseExactly, stringifyExactly } from '../../history/formats/large-integers.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { parseMessage } from '../../systems/maelstrom/message.ts';
-import { completionOf, requestOf } from '../../systems/maelstrom/requests.ts';
+import { completionOf, pollRequest, requestOf } from '../../systems/maelstrom/requests.ts';
 import { services } from '../../systems/maelstrom/services.ts';
 import { topologyOf } from '../../systems/maelstrom/topology.ts';
 import { BUILT_IN, withProgram } from '../../trial/spec/definitions.ts';
@@ -25,6 +25,20 @@ describe("Maelstrom's protocol", () => {
   it('checks the envelope of a message, but not its body', () => {
     expect(parseMessage('{"src":"n0","dest":"n1","body":{"msg_id":null}}')).toMatchObject({ dest: 'n1' });
     expect(parseMessage('{"src":"n0","body":{}}')).toContain('"dest": ');
+  });
+
+  it('names two messages on one line, and shows where they meet', () => {
+    const one = JSON.stringify({ src: 'n0', dest: 'c1', body: { note: `}{${'x'.repeat(200)}` } });
+    expect(parseMessage(one + one)).toMatch(/^wrote two messages on one line: …x+"}}{"src"/);
+    expect(parseMessage(`${one} done`)).toMatch(/^wrote a line that is not JSON .*"}} done$/);
+    expect(parseMessage(one.slice(0, -1))).toMatch(/^wrote a line that is not JSON/);
+  });
+
+  it('takes a missing key for an empty log only if the poll asked for no other', () => {
+    const poll = { f: 'poll', key: 'k1', value: 0 };
+    const missing = { type: 'error', code: 20 };
+    expect(completionOf(pollRequest(poll, {}), missing)).toMatchObject({ outcome: 'ok', result: [] });
+    expect(completionOf(pollRequest(poll, { 2: 0 }), missing)).toMatchObject({ outcome: 'fail' });
   });
 
   it('keeps large integers exact, and leaves texts and fractions alone', () => {

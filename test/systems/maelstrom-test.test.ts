@@ -57,7 +57,7 @@ describe.concurrent('ordeal maelstrom test', () => {
     ['unique-ids', 'request-id', '', /^Id given out twice/],
     ['kafka', 'none', '', /^Pass/],
     ['kafka', 'ignores-conflicts', BUSY, /at offset/],
-    ['kafka', 'miscommits', '', /^Protocol error.*no client committed it/],
+    ['kafka', 'miscommits', '', /^Offset that nobody committed/],
     ['lin-kv', 'none', CUT, /^Pass/],
     ['lin-kv', 'never-matches', '', /compare-and-set/],
     ['lin-kv', 'says-absent', BUSY, /compare-and-set/],

@@ -162,7 +162,9 @@ export function misunderstandingOf(
   };
 }
 
-function* countServingNodes(trial: Trial, nodes: readonly NodeId[], isTrusted: boolean): Steps<Service> {
+function* countServingNodes(trial: Trial, founders: readonly NodeId[], isTrusted: boolean): Steps<Service> {
+  const { clock } = trial.system.world;
+  let nodes = founders;
   const kinds = trial.workload.unconditionalKinds();
   const service = new Map<string, number>();
   const worked = new Set(isTrusted ? [] : kinds);
@@ -172,8 +174,10 @@ function* countServingNodes(trial: Trial, nodes: readonly NodeId[], isTrusted: b
     const open = kinds.filter((kind) => service.get(kind) !== nodes.length);
     // Such a store may refuse to read an unwritten key, as the recovery will ask it to.
     if (isTrusted) trial.workload.useNewProbeKey();
+    const timeoutAt = clock.now() + trial.clients.calmTimeoutNs();
     // The last survey waits longer, so that a slow node is not excused from recovering.
     yield* probeNodes(trial, nodes, open, survey, surveys === SURVEYS_MAX ? surveys : 0);
+    if (isTrusted && surveys === 1 && clock.now() >= timeoutAt) nodes = yield* withoutSilent(trial, nodes, survey);
     for (const kind of open) {
       const now = nodesServing(survey, kind).length;
       if (now > 0) worked.add(kind);
@@ -183,6 +187,14 @@ function* countServingNodes(trial: Trial, nodes: readonly NodeId[], isTrusted: b
     }
     if (surveys === SURVEYS_MAX || kinds.every((kind) => service.get(kind) === nodes.length)) return service;
     before = survey;
-    yield* sleep(trial.system.world.clock, SURVEY_PAUSE_NS);
+    yield* sleep(clock, SURVEY_PAUSE_NS);
   }
+}
+
+/** Each probe of a silent node takes a whole timeout. One that answered none gets one more, with the longest timeout, and is then left out. */
+function* withoutSilent(trial: Trial, nodes: readonly NodeId[], survey: Survey): Steps<readonly NodeId[]> {
+  const isSilent = (node: NodeId): boolean =>
+    [...survey.values()].every((results) => results.get(node)?.answer.outcome === 'info');
+  yield* probeNodes(trial, nodes.filter(isSilent), [...survey.keys()].slice(0, 1), survey, SURVEYS_MAX);
+  return nodes.filter((node) => !isSilent(node));
 }

@@ -96,10 +96,13 @@ const SOLUTIONS = {
           .slice(0, 5);
       return { msgs: await readKeys(Object.keys(offsets), read) };
     },
-    commit_offsets({ offsets }) {
-      for (const [key, offset] of Object.entries(offsets)) values.set(key, flaw === 'miscommits' ? offset + 1 : offset);
+    async commit_offsets({ offsets }) {
+      for (const [key, offset] of Object.entries(offsets))
+        await update('lin-kv', `committed ${key}`, 0, (old) => (flaw === 'miscommits' ? 1e6 : Math.max(old, offset)));
     },
-    list_committed_offsets: async ({ keys }) => ({ offsets: await readKeys(keys, (key) => values.get(key)) }),
+    list_committed_offsets: async ({ keys }) => ({
+      offsets: await readKeys(keys, (key) => stored(`committed ${key}`)),
+    }),
   },
   'lin-kv': {
     read: (body) => ask('lin-kv', body),

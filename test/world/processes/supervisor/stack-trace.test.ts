@@ -1,0 +1,36 @@
+import { describe, expect, it } from 'vitest';
+import { crashSummary } from '../../../../world/processes/supervisor/stack-trace.ts';
+
+const NODE = 'Error: gone\n    at open (node:fs:573:18)\n    at load (file:///app/a.mjs:2:28)\n\nNode.js v20.20.2';
+
+describe("a crash's summary", () => {
+  it.each([
+    [
+      'Traceback (most recent call last):\n  File "/app/a.py", line 4, in serve\n  File "/app/a.py", line 2, in parse\n  File "/usr/lib/python3.11/json/decoder.py", line 9, in decode\nKeyError: 3',
+      'KeyError: 3; at a.py:2 in parse, called from a.py:4 in serve',
+    ],
+    [NODE, 'Error: gone; at a.mjs:2 in load'],
+    [
+      'panic: nil map\n\ngoroutine 18 [running]:\nsort.Slice()\n\t/usr/local/go/src/sort/slice.go:29 +0xc5\nmain.handle()\n\t/app/main.go:3\n\ngoroutine 1 [sleep]:\nmain.main()\n\t/app/main.go:9 +0x25',
+      'panic: nil map; at main.go:3',
+    ],
+    [
+      "/usr/lib/ruby/3.1.0/json/common.rb:353:in 'parse': bad (ParserError)\n\tfrom a.rb:2:in 'serve'",
+      'bad (ParserError); at a.rb:2 in serve',
+    ],
+    [
+      'Exception in thread "main" java.lang.NumberFormatException: x\n\tat java.base/java.lang.Integer.parseInt(Integer.java:668)\n\tat A.parse(A.java:1)',
+      'Exception in thread "main" java.lang.NumberFormatException: x; at A.java:1 in parse',
+    ],
+    [
+      "thread 'main' panicked at src/a.rs:1:37:\nno value\nstack backtrace:\n   0: unwrap\n             at /rustc/59/library/core/src/option.rs:10:21\n   1: a::main\n             at ./src/a.rs:2:12",
+      'no value; at a.rs:1, called from a.rs:2',
+    ],
+  ])("keeps the user's own frames: %#", (output, expected) => {
+    expect(crashSummary(output.split('\n'))).toBe(`it says: ${expected}`);
+  });
+
+  it('ignores a trace that the program outlived', () => {
+    expect(crashSummary([...NODE.split('\n'), ...Array(20).fill('serving')])).toBeNull();
+  });
+});
