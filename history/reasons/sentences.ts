@@ -82,7 +82,6 @@ export const SENTENCES = {
     `only ${serving} of ${nodes} nodes served clients`,
   'kind-never-succeeded': ({ name, count, cause }: Texts<'name' | 'cause'> & Numbers<'count'>) =>
     `none of ${count} operations "${name}" succeeded${cause === '' ? '' : `; their error: ${cause}`}`,
-  'never-read-back': () => 'no read ever returned what another operation had written',
   'fault-never-happened': ({ name }: Texts<'name'>) => `the fault ${name} was asked for, but never happened`,
   'fault-without-effect': ({ name, times, why }: Texts<'name' | 'why'> & Numbers<'times'>) =>
     `the fault ${name} happened ${times === 1 ? 'once, but showed no effect' : `${times} times, but none of them showed any effect`}${why}`,

@@ -36,7 +36,7 @@ describe.concurrent('a Maelstrom node', () => {
   it.each<[string, string, Partial<SpecInput>, string, string?]>([
     ['keeps its registers', 'none', WEAK, 'pass'],
     ['reads an unwritten key as 0', 'zero', WEAK, 'violation'],
-    ['shows only the writes of the same transaction', 'forgets', WEAK, 'vacuous', 'never-read-back'],
+    ['shows only the writes of the same transaction', 'forgets', WEAK, 'vacuous', 'model-untested'],
     ['refuses every write', 'only-reads', WEAK, 'vacuous', 'kind-never-succeeded'],
     ['reads a list as a number', 'zero', { workload: 'txn-list-append' }, 'violation', 'protocol-error'],
     ['refuses to poll an unwritten key, and keeps the latest commit', 'refuses-new-keys', KAFKA, 'pass'],

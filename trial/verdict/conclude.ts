@@ -20,7 +20,6 @@ import type { CompleteSpec } from '../spec/schema.ts';
 import { figuresOf, unavailability } from './figures.ts';
 import { sortOutGaps } from './gaps.ts';
 import { isMissedDeadline } from './missed-deadline.ts';
-import { neverReadBack } from './never-read-back.ts';
 import { phaseFindings } from './phase-findings.ts';
 
 /** A problem that ended or invalidated the trial, reported by its world. */
@@ -128,7 +127,6 @@ function untestedReasons({ spec, operations, judged, faults, drive, coverage }: 
   return [
     ...neverDoneReasons(main, kindOf).map(onOneLine),
     ...vacuousReasons(statistics, faults, spec.faults),
-    ...neverReadBack(spec, operations),
     ...(neverMet ? [because('few-nodes-served', { serving, nodes: spec.nodes })] : []),
   ];
 }
