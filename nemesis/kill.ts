@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { between, chance, type Draw } from '../seed/draw.ts';
 import type { Evidence, NodeId, World } from '../world/world.ts';
 import type { Fault } from './fault.ts';
-import { drawTarget, forEachOf, resolveTargets, targetSchema } from './targets.ts';
+import { drawTarget, forEachOf, resolveTargets, targetHit, targetSchema } from './targets.ts';
 
 const schema = targetSchema.extend({
   /** How long syncs hang before the kill. */
@@ -37,12 +37,13 @@ export const kill: Fault = {
       done(null);
       return;
     }
+    const hit = targetHit(context, target, nodes);
     holdSyncs(world, nodes, holdNs, (letGo) =>
       forEachOf(nodes, world.kill.bind(world), (evidence) =>
         letGo(() =>
           done({
             targets: nodes,
-            summary: `${nodes.join(', ')} killed (${target.target})${holdNs > 0 ? ` ${holdNs / MS} ms after their disks hung` : ''}`,
+            summary: `${nodes.join(', ')} killed (${hit})${holdNs > 0 ? ` ${holdNs / MS} ms after their disks hung` : ''}`,
             facts: { disksHung: holdNs > 0 },
             evidence,
             heal: (healed) =>

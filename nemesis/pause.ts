@@ -2,7 +2,7 @@
 
 import type { Evidence } from '../world/world.ts';
 import type { Fault } from './fault.ts';
-import { drawTarget, forEachOf, resolveTargets, targetSchema } from './targets.ts';
+import { drawTarget, forEachOf, resolveTargets, targetHit, targetSchema } from './targets.ts';
 
 export const pause: Fault = {
   name: 'pause',
@@ -19,10 +19,11 @@ export const pause: Fault = {
       done(null);
       return;
     }
+    const hit = targetHit(context, target, nodes);
     forEachOf(nodes, world.pause.bind(world), (evidence) =>
       done({
         targets: nodes,
-        summary: `${nodes.join(', ')} paused (${target.target})`,
+        summary: `${nodes.join(', ')} paused (${hit})`,
         evidence,
         heal: (healed) => {
           const still = nodes.filter((node) => world.view(node).state === 'paused');

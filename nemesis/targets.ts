@@ -68,6 +68,11 @@ export function resolveTargets(sight: Sight, asked: Target, states: readonly Nod
   }
 }
 
+/** The kind of target that `nodes` really are. Call it before the fault hits them: 'leader' is only true of a node that says that it leads. */
+export function targetHit(sight: Sight, { target }: Target, nodes: readonly NodeId[]): Target['target'] {
+  return target === 'leader' && currentLeader(sight) !== nodes[0] ? 'one' : target;
+}
+
 /** Returns the voters according to the current leader, or all nodes if they are unknown. */
 export function currentMembers(sight: Sight): readonly NodeId[] {
   const voters = votersNow(sight);

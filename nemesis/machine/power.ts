@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { between, chance } from '../../seed/draw.ts';
 import type { Fault } from '../fault.ts';
 import { kill } from '../kill.ts';
-import { drawTarget, resolveTargets, TARGETS, targetSchema } from '../targets.ts';
+import { drawTarget, resolveTargets, TARGETS, targetHit, targetSchema } from '../targets.ts';
 import { asyncFault, machineOf, restartAll } from './async-fault.ts';
 
 const MS = 1_000_000;
@@ -38,6 +38,7 @@ export const power = asyncFault({
     const { world } = context;
     const running = resolveTargets(context, target, ['running', 'paused']);
     if (running.length === 0) return null;
+    const hit = targetHit(context, target, running);
     // A killed node's unsynced data is still in its machine's memory.
     const nodes = target.target === 'all' ? world.nodes : running;
     const machines = nodes.map((node) => machineOf(context, node));
@@ -47,7 +48,7 @@ export const power = asyncFault({
     const hasWritten = cuts.some(({ writes }) => Number(writes) > 0);
     return {
       targets: nodes,
-      summary: `${nodes.join(', ')} lost power (${target.target})`,
+      summary: `${nodes.join(', ')} lost power (${hit})`,
       evidence: cuts,
       heal: async () => ({
         restarted: await restartAll(context, nodes),

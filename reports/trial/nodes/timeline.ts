@@ -194,10 +194,9 @@ export function faultsDuring(faults: readonly FaultRecord[], from: number, to: n
  * just ended, if any. The clause never claims that a fault was the cause.
  */
 export function faultClause(faults: readonly FaultRecord[], at: number): string {
-  const active = activeWords(faults, at, at);
-  if (active !== null) return `, during ${active}`;
-  const last = lastEnded(faults, at);
-  return last === null ? '' : `, ${duration(at - (last.endedAt as number))} after the ${faultInSentence(last)} ended`;
+  const { active, last } = faultsToName(faults, at, at);
+  if (active.length > 0) return `, during ${activeWords(active)}`;
+  return last === undefined ? '' : `, ${duration(at - endOf(last))} after the ${faultInSentence(last)} ended`;
 }
 
 /**
@@ -210,32 +209,36 @@ export function faultSentence(
   what: string,
   over: string,
 ): string {
-  const active = activeWords(faults, to, from);
-  if (active !== null) return `. ${capital(what)} ran during ${active}`;
-  const last = lastEnded(faults, to);
-  if (last === null) return '';
-  return `. The ${faultInSentence(last)} had ended ${duration(to - (last.endedAt as number))} before ${what} ${over}`;
+  const { active, last } = faultsToName(faults, from, to);
+  if (active.length > 0) return `. ${capital(what)} ran during ${activeWords(active)}`;
+  if (last === undefined) return '';
+  return `. The ${faultInSentence(last)} had ended ${duration(to - endOf(last))} before ${what} ${over}`;
 }
 
-/** Lists the active faults, e.g. "the kill of n1, the pause of n2 and 1 other fault". Returns null if there were none. */
-function activeWords(faults: readonly FaultRecord[], at: number, since: number): string | null {
-  const active = faultsDuring(faults, since, at);
+/** The faults active in from..to, or else the last that ended. Faults without effect give way to one that had an effect, however long ago. */
+function faultsToName(
+  faults: readonly FaultRecord[],
+  from: number,
+  to: number,
+): { readonly active: readonly FaultRecord[]; readonly last?: FaultRecord } {
+  const active = faultsDuring(faults, from, to);
   const effective = active.filter((fault) => !showsNoEffect(fault));
-  const shown = effective.length > 0 ? effective : active;
-  if (shown.length === 0) return null;
+  if (effective.length > 0) return { active: effective };
+  const ended = faults.filter((fault) => endOf(fault) <= to).sort((a, b) => endOf(b) - endOf(a));
+  const last = ended.find(({ bit }) => bit);
+  const isAnyNear = active.length > 0 || ended.some((fault) => to - endOf(fault) <= RECENT_NS);
+  return last !== undefined && isAnyNear ? { active: [], last } : { active };
+}
+
+const endOf = ({ endedAt }: FaultRecord): number => endedAt ?? Number.POSITIVE_INFINITY;
+
+/** Lists faults, e.g. "the kill of n1, the pause of n2 and 1 other fault". */
+function activeWords(shown: readonly FaultRecord[]): string {
   const words = shown
     .slice(0, 2)
     .map((fault) => `the ${faultInSentence(fault)}${showsNoEffect(fault) ? ' (which shows no effect)' : ''}`);
   if (shown.length > 2) words.push(`${shown.length - 2} other ${shown.length === 3 ? 'fault' : 'faults'}`);
   return listed(words);
-}
-
-function lastEnded(faults: readonly FaultRecord[], at: number): FaultRecord | null {
-  let last: FaultRecord | null = null;
-  for (const fault of faults)
-    if (fault.endedAt !== null && fault.endedAt <= at && at - fault.endedAt <= RECENT_NS)
-      if (last === null || fault.endedAt > (last.endedAt as number)) last = fault;
-  return last;
 }
 
 /**
