@@ -1,10 +1,12 @@
 /**
  * The world of an external cluster. The system file says where the nodes are and how to inject faults. This world touches nothing else,
- * and never starts or stops a process itself.
+ * and never starts or stops a process itself. A node's hooks run one after another, in the order in which they were asked for.
  */
 
 import { because } from '../../history/reasons/reason.ts';
-import { messageOf } from '../../runtime/user-answers.ts';
+import type { NodeEvent } from '../../history/trial-records.ts';
+import { inTime } from '../../runtime/in-time.ts';
+import { isResponse, messageOf } from '../../runtime/user-answers.ts';
 import { nodeEvent } from '../node-event.ts';
 import { acceptsConnections, waitUntilReady } from '../processes/supervisor/readiness.ts';
 import { trialClock } from '../processes/trial-clock.ts';
@@ -24,6 +26,12 @@ import {
 
 /** How long a node may take to serve again after its restart. */
 const START_MS = 60_000;
+/** A hook that takes longer hangs. */
+const HOOK_MS = 120_000;
+/** Calls of `cut` take turns, too. */
+const NETWORK = Symbol('network');
+
+type NodeHook = 'kill' | 'restart' | 'pause' | 'resume';
 
 interface RemoteNode {
   readonly id: NodeId;
@@ -32,8 +40,7 @@ interface RemoteNode {
 }
 
 /** The functions through which a system reaches its nodes. */
-export interface RemoteControls<Node>
-  extends Partial<Record<'ready' | 'kill' | 'restart' | 'pause' | 'resume', (node: Node) => unknown>> {
+export interface RemoteControls<Node> extends Partial<Record<'ready' | NodeHook, (node: Node) => unknown>> {
   readonly name: string;
   cut?(links: readonly { readonly from: Node; readonly to: Node }[]): unknown;
 }
@@ -56,9 +63,13 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
   readonly #system: RemoteControls<Node>;
   readonly #observer: WorldObserver;
   readonly #nodes: ReadonlyMap<NodeId, Node>;
+  /** Each node's state once the hooks asked for so far have run, so that no fault picks a node that is being killed. */
   readonly #states = new Map<NodeId, NodeState>();
   readonly #startMs: number;
-  readonly #stopWaiting: (() => void)[] = [];
+  readonly #turns = new Map<NodeId | typeof NETWORK, Promise<unknown>>();
+  /** For each node that is starting, ends the wait for it. */
+  readonly #endStart = new Map<NodeId, () => void>();
+  #isStopped = false;
   /** The cut links, and how often each was cut. Messages are not counted here, so a successful `cut` call is the evidence. */
   readonly #cut = new Map<string, DirectedLink>();
   readonly #cuts = new Map<string, number>();
@@ -81,15 +92,12 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
       if (!rule.cut && !rule.drop) this.#cut.delete(name);
       else if (!this.#cut.has(name)) this.#cut.set(name, { from, to });
     }
-    if ([...this.#cut.keys()].join() === before) {
-      this.clock.after(0, done);
-      return;
-    }
+    const names = [...this.#cut.keys()];
     const links = [...this.#cut.values()].map(({ from, to }) => ({ from: this.#node(from), to: this.#node(to) }));
-    this.#try('cut', () => this.#system.cut?.(links)).then((failed) => {
-      if (failed === null) for (const name of this.#cut.keys()) this.#cuts.set(name, (this.#cuts.get(name) ?? 0) + 1);
-      done();
-    });
+    this.#inTurn(NETWORK, async () => {
+      if (names.join() === before || (await this.#try('cut', () => this.#system.cut?.(links))) !== null) return;
+      for (const name of names) this.#cuts.set(name, (this.#cuts.get(name) ?? 0) + 1);
+    }).then(done);
   }
 
   linkCounts(done: (counts: readonly LinkCounts[]) => void): void {
@@ -100,48 +108,54 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
   }
 
   kill(id: NodeId, done: Done): void {
-    const node = this.#node(id);
-    this.#try('kill', () => this.#system.kill?.(node)).then(async (failed) => {
-      const gone = !(await acceptsConnections(node.host, node.port));
-      if (failed === null) this.#become(id, 'killed');
-      done({ gone, failed });
-    });
+    const { host, port } = this.#node(id);
+    this.#become(id, 'killed');
+    this.#inTurn(id, async () => {
+      const failed = await this.#call('kill', id);
+      if (failed === null) this.#event(id, 'exited');
+      return { gone: !(await acceptsConnections(host, port)), failed };
+    }).then(done);
   }
 
   restart(id: NodeId, done: Done): void {
-    const node = this.#node(id);
-    this.#states.set(id, 'starting');
-    this.#try('restart', () => this.#system.restart?.(node)).then((failed) => {
-      new Promise<Evidence>((started) => {
-        const stop = waitUntilReady(node, this.#system, this.#startMs, {
+    this.#become(id, 'starting');
+    new Promise<Evidence>((started) => {
+      let stopWaiting: (() => void) | undefined;
+      let isOver = false;
+      this.#endStart.set(id, () => {
+        isOver = true;
+        stopWaiting?.();
+        if (!this.#isStopped) started({ served: false, reason: 'was killed while it started' });
+      });
+      this.#inTurn(id, () => {
+        this.#event(id, 'started');
+        return this.#call('restart', id);
+      }).then((failed) => {
+        if (isOver) return;
+        stopWaiting = waitUntilReady(this.#node(id), this.#system, this.#startMs, {
           ready: () => {
-            this.#become(id, 'running');
             started({ served: true, failed });
+            this.#become(id, 'running');
+            this.#event(id, 'serving');
           },
           late: (reason) => started({ served: false, failed, reason }),
         });
-        this.#stopWaiting.push(stop);
-      }).then(done);
-    });
+      });
+    }).then(done);
   }
 
   pause(id: NodeId, done: Done): void {
-    this.#try('pause', () => this.#system.pause?.(this.#node(id))).then((failed) => {
-      if (failed === null) this.#become(id, 'paused');
-      done({ state: this.view(id).state, failed });
-    });
+    this.#signal('pause', id, ['running', 'paused']).then(done);
   }
 
   resume(id: NodeId, done: Done): void {
-    this.#try('resume', () => this.#system.resume?.(this.#node(id))).then((failed) => {
-      if (failed === null) this.#become(id, 'running');
-      done({ state: this.view(id).state, failed });
-    });
+    this.#signal('resume', id, ['paused', 'running']).then(done);
   }
 
   /** Stops asking restarted nodes whether they are ready. */
   stop(): void {
-    for (const stop of this.#stopWaiting) stop();
+    this.#isStopped = true;
+    for (const end of this.#endStart.values()) end();
   }
 
   readonly setClock = refuse;
@@ -150,10 +164,38 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
   readonly wipe = refuse;
   readonly flipBit = refuse;
 
+  async #signal(hook: 'pause' | 'resume', id: NodeId, [from, to]: readonly [NodeState, NodeState]): Promise<Evidence> {
+    const { state } = this.view(id);
+    if (state !== from) return { note: `is ${state}` };
+    this.#become(id, to);
+    return this.#inTurn(id, async () => {
+      const failed = await this.#call(hook, id);
+      if (failed === null) this.#event(id, `${hook}d`);
+      return { state: failed === null ? to : from, failed };
+    });
+  }
+
+  /** Runs `act`, which must not reject, once everything that was asked of this node before has ended. */
+  #inTurn<T>(subject: NodeId | typeof NETWORK, act: () => Promise<T>): Promise<T> {
+    const turn = (this.#turns.get(subject) ?? Promise.resolve()).then(act);
+    this.#turns.set(subject, turn);
+    return turn;
+  }
+
+  async #call(hook: NodeHook, id: NodeId): Promise<string | null> {
+    // Nobody would heal a fault that begins now.
+    if (this.#isStopped && (hook === 'kill' || hook === 'pause')) return 'the trial is over';
+    return this.#try(hook, () => this.#system[hook]?.(this.#node(id)));
+  }
+
   /** Resolves to null, or to the error message. A failure ends the trial, because its fault record can no longer be trusted. */
   async #try(name: string, act: () => unknown): Promise<string | null> {
+    const limitMs = Math.max(HOOK_MS, this.#startMs);
+    const late = `it did not end within ${limitMs / 1000} s (to wait longer, set --start-time)`;
     try {
-      await act();
+      const answer = await inTime(Promise.resolve(act()), limitMs, late);
+      // Otherwise a restart that was refused would look like a store that does not come back.
+      if (isResponse(answer) && answer.status >= 400) throw new Error(`it got HTTP ${answer.status}`);
       return null;
     } catch (error) {
       const failed = messageOf(error);
@@ -162,10 +204,14 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
     }
   }
 
-  #become(node: NodeId, state: NodeState): void {
-    this.#states.set(node, state);
-    const kind = state === 'killed' ? 'exited' : state === 'paused' ? 'paused' : 'resumed';
-    this.#observer.nodeEvent(nodeEvent(this.clock.now(), node, kind, { asked: true }));
+  #become(id: NodeId, state: NodeState): void {
+    this.#endStart.get(id)?.();
+    this.#endStart.delete(id);
+    this.#states.set(id, state);
+  }
+
+  #event(id: NodeId, kind: NodeEvent['kind']): void {
+    if (!this.#isStopped) this.#observer.nodeEvent(nodeEvent(this.clock.now(), id, kind, { asked: true }));
   }
 
   #node(id: NodeId): Node {
