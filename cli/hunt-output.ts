@@ -1,9 +1,12 @@
 /** Formats a hunt's results: as text, as one row per planted bug, or as JSON. */
 
+import { groupBy } from '../history/lists.ts';
+import { identityOf } from '../history/reasons/identity.ts';
+import { NO_PEER_CONNECTED } from '../reports/trial/coverage-words.ts';
 import { plural, shortened } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
-import { type Hunt, type HuntLimits, huntCommandOf } from '../series/hunt/hunt.ts';
+import { type Hunt, type HuntLimits, huntCommandOf, isAlwaysBroken } from '../series/hunt/hunt.ts';
 import type { KeptFind, SmallTrial } from '../series/hunt/keep-finds.ts';
 import type { ProcessPlan } from '../series/hunt/processes/plan.ts';
 import type { KeptTrial } from '../series/keep.ts';
@@ -93,7 +96,7 @@ function untestedIn({ tally, hunt: { plan } }: HuntResult): string[] {
 }
 
 export function asText(result: HuntResult, flags: HuntFlags): string {
-  const { tally, hunt, finds, spoiled, kept } = result;
+  const { tally, hunt, finds, kept } = result;
   const { plan } = hunt;
   const lines = [
     `${tally.outcome.toUpperCase()}  ${describeTotals(result)}${tally.interrupted ? ', interrupted' : ''}`,
@@ -110,13 +113,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
     );
     if (stored?.small != null) lines.push(...smallLines(stored.small, flags));
   }
-  for (const one of spoiled.filter((some, at) => at < SPOILED_SHOWN_MAX || kept[0]?.find === some)) {
-    const report = kept.find(({ find }) => find === one)?.trial.reportPath;
-    lines.push(
-      `  seed ${one.seed} ended ${one.outcome}: ${oneLine(one.summary)}`,
-      ...(report ? [`    report   ${report}`] : []),
-    );
-  }
+  lines.push(...spoiledLines(result));
   if (flags.queue !== undefined && tally.trials === 0) lines.push('  no worker finished a trial');
   const { pass, vacuous, violation, unknown, broken } = tally.outcomes;
   lines.push(
@@ -140,11 +137,29 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
       lines.push(`  untested ${untested.join(', ')}: in no trial that passed; a longer hunt may reach them`);
     lines.push(...leftOutLines(plan?.leftOut ?? {}));
   }
+  if (tally.outcome !== 'pass' && tally.peersConnected === false) lines.push(`  note     ${NO_PEER_CONNECTED}`);
   if (tally.overloaded > 0)
     lines.push(
       `  note     the machine was overloaded during ${plural(tally.overloaded, 'trial')}; a missed deadline there counts only if it recurs alone`,
     );
   return `${lines.join('\n')}\n`;
+}
+
+/** Tells each cause of broken and undecided trials once. */
+function spoiledLines({ hunt, tally, spoiled, kept: [stored] }: HuntResult): string[] {
+  const causes = groupBy(spoiled, ({ outcome, reasons: [reason] }) => `${outcome} ${reason && identityOf(reason)}`);
+  const lines = [...causes.values()].flatMap((alike, at) => {
+    const shown = alike.find((one) => one === stored?.find);
+    const one = shown ?? (at < SPOILED_SHOWN_MAX ? alike[0] : undefined);
+    if (one === undefined) return [];
+    const more = alike.length === 1 ? '' : ` and ${plural(alike.length - 1, 'other')}`;
+    const report = shown && stored?.trial.reportPath;
+    return [
+      `  seed ${one.seed}${more} ended ${one.outcome}: ${oneLine(one.summary)}`,
+      ...(report ? [`    report   ${report}`] : []),
+    ];
+  });
+  return isAlwaysBroken(hunt, tally) ? [...lines, '  stopped  every seed so far was broken'] : lines;
 }
 
 function smallLines({ trial, before, after, minimal, scenario }: SmallTrial, flags: HuntFlags): string[] {
@@ -255,6 +270,7 @@ export function asJson(result: HuntResult, flags: HuntFlags): object {
     outcomes: tally.outcomes,
     vacuous: Object.fromEntries([...tally.vacuous.values()].map(({ text, trials }) => [text, trials])),
     untested: untestedIn(result),
+    peersConnected: tally.peersConnected ?? null,
     interrupted: tally.interrupted,
     firstFind: [...tally.finds.values()][0] ?? null,
     finds: finds.map((find) => {

@@ -15,7 +15,7 @@ import type { TrialData } from '../reports/trial/trial-data.ts';
 import { plural } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
-import type { RecordedTrial } from '../series/runner.ts';
+import type { RecordedTrial } from '../series/summary.ts';
 import { defaultFaults, leftOutOfAll } from '../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { describeOracle } from '../trial/verdict/oracle.ts';

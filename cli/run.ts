@@ -5,6 +5,7 @@ import { Command } from 'commander';
 import { openStore, type Store } from '../history/store/store.ts';
 import type { Runner } from '../series/runner.ts';
 import { runSeries } from '../series/series.ts';
+import type { RecordedTrial } from '../series/summary.ts';
 import { Tally } from '../series/tally.ts';
 import { SYSTEMS } from '../systems/registry.ts';
 import { InputError } from '../trial/input-error.ts';
@@ -26,6 +27,7 @@ import { progressLine } from './progress.ts';
 import { configOption } from './project-flags.ts';
 import { announce, earlyWarning, printTrial } from './run-output.ts';
 import { givenFields, networkOption, withFields } from './spec-flags.ts';
+import { noteTrial } from './supervisor.ts';
 
 interface RunFlags extends ProjectFlags, OutputFlags {
   readonly faults?: string[];
@@ -119,21 +121,24 @@ async function runOne(
   };
   tell(announce(spec, flags.faults));
   const began = performance.now();
+  const show = (trial: RecordedTrial): void => {
+    line.clear();
+    const ms = Math.round(performance.now() - began);
+    printTrial(trial, spec, trialData(options.store, trial.stored.id), { ...flags, ms });
+  };
   const trial = await runner.record(spec, {
     ...options,
     failFast,
     warnsEarly: !quiet,
     onRerun: () => tell('the machine was overloaded, so this failure may not be the store’s: running the trial again'),
     onEvent(event) {
+      if ('began' in event) noteTrial({ store: options.store.directory, id: event.began, json: flags.json === true });
+      if ('fatal' in event) show(event.fatal);
       if ('violation' in event) tell(earlyWarning(event.violation, failFast));
       if ('progress' in event && !quiet) line.update(event.progress);
     },
   });
-  line.clear();
-  printTrial(trial, spec, trialData(options.store, trial.stored.id), {
-    ...flags,
-    ms: Math.round(performance.now() - began),
-  });
+  show(trial);
   return trial;
 }
 

@@ -1,17 +1,35 @@
 /**
  * `run` calls the user's client and model in its own process, where a debugger and the terminal reach them. Node handles no signal while
- * such code loops, so the command runs inside a second process that only waits for Ctrl-C.
+ * such code loops, and a native addon can crash, so the command runs inside a second process that waits for Ctrl-C and for a crash.
  */
 
 import { spawn } from 'node:child_process';
-import { constants } from 'node:os';
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { constants, tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { EXIT_INTERRUPTED } from '../history/outcome.ts';
 import { endWithParent } from '../runtime/end-with-parent.ts';
 import { onEnding, SUPERVISOR } from './ending.ts';
+import { tellFailure } from './failure.ts';
 import { complain } from './print.ts';
+import type { TrialNote } from './run-crash.ts';
 
 const SUPERVISED = ['run', 'maelstrom'];
 const REACT_MS = 6000;
+/** Names the file through which the supervisor learns of the trial. A channel would not reach a process in a private network. */
+const NOTE = 'ORDEAL_SUPERVISOR_NOTE';
+/** These signals ask a process to end. Any other is a crash. */
+const REQUESTS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGPIPE'];
+
+export function noteTrial(note: TrialNote): void {
+  try {
+    if (process.env[NOTE] !== undefined) writeFileSync(process.env[NOTE], JSON.stringify(note));
+  } catch {
+    // A crash is then told without its trial.
+  }
+}
 
 /** Resolves to the command's exit code if another process has run it, and to null if this one should. */
 export async function runSupervised([command = '']: readonly string[]): Promise<number | null> {
@@ -21,15 +39,18 @@ export async function runSupervised([command = '']: readonly string[]): Promise<
     endWithParent();
     return null;
   }
+  const note = join(tmpdir(), `ordeal-run-${randomBytes(8).toString('hex')}.json`);
+  process.once('exit', () => rmSync(note, { force: true }));
   const inner = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
     stdio: 'inherit',
-    env: { ...process.env, npm_lifecycle_event: undefined, [SUPERVISOR]: String(process.pid) },
+    env: { ...process.env, npm_lifecycle_event: undefined, [SUPERVISOR]: String(process.pid), [NOTE]: note },
   });
-  let hasReacted = false;
+  let [wasAsked, hasReacted] = [false, false];
   process.on('SIGUSR2', () => {
     hasReacted = true;
   });
   onEnding(() => {
+    wasAsked = true;
     inner.kill('SIGTERM');
     setTimeout(() => {
       if (hasReacted) return;
@@ -40,10 +61,15 @@ export async function runSupervised([command = '']: readonly string[]): Promise<
       process.exit(EXIT_INTERRUPTED);
     }, REACT_MS).unref();
   });
-  return new Promise((resolve, reject) => {
-    inner.on('error', reject);
-    inner.on('exit', (code, signal) =>
-      resolve(code ?? (signal === 'SIGTERM' ? EXIT_INTERRUPTED : 128 + constants.signals[signal ?? 'SIGKILL'])),
-    );
-  });
+  const [code, killedBy] = await once(inner, 'exit');
+  // The process that enters a private network passes a signal on as an exit code, as a shell does.
+  const signal = killedBy ?? Object.entries(constants.signals).find(([, number]) => code === 128 + number)?.[0];
+  if (signal === 'SIGTERM' || (wasAsked && !hasReacted)) return EXIT_INTERRUPTED;
+  if (signal === undefined || REQUESTS.includes(signal)) return code ?? EXIT_INTERRUPTED;
+  try {
+    const { tellCrash } = await import('./run-crash.ts');
+    return tellCrash(signal, existsSync(note) ? JSON.parse(readFileSync(note, 'utf8')) : null);
+  } catch (error) {
+    return tellFailure(error);
+  }
 }

@@ -1,11 +1,13 @@
 /** `trial`: runs a whole trial from a user's test. */
 
+import { writeSync } from 'node:fs';
 import type { Model } from '../checker/models/own-model.ts';
 import { openStore } from '../history/store/store.ts';
 import { powerLossNotes } from '../reports/trial/sentence/power-loss.ts';
 import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
 import { hasPrivateNetwork } from '../runtime/private-network.ts';
 import { withRunner } from '../series/runner.ts';
+import type { TrialEvent } from '../series/summary.ts';
 import type { System } from '../systems/define/system.ts';
 import { InputError } from '../trial/input-error.ts';
 import { whyNoFailFast } from '../trial/live/live-judge.ts';
@@ -79,7 +81,12 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
   if (withoutEffect !== null) console.warn(`ordeal: ${withoutEffect}`);
   const store = openStore(directory, 'write');
   try {
-    const { stored } = await withRunner({ inProcess: true }, (runner) => runner.record(spec, { store, failFast }));
+    const onEvent = (event: TrialEvent): void => {
+      // The caller's process is ending, so nobody could catch an error.
+      if ('fatal' in event) writeSync(2, `ordeal: broken: ${event.fatal.summary}\n`);
+    };
+    const settings = { store, failFast, onEvent };
+    const { stored } = await withRunner({ inProcess: true }, (runner) => runner.record(spec, settings));
     const { id, reportPath } = stored;
     const data = trialData(store, id);
     const { verdict } = data;

@@ -1,8 +1,13 @@
 /** Finds out where this thread is while it does not return to its event loop. Another thread interrupts it through the inspector. */
 
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
+import { closeSync } from 'node:fs';
+import { url as debuggerUrl } from 'node:inspector';
 import { MessageChannel, type MessagePort, receiveMessageOnPort, threadId, Worker } from 'node:worker_threads';
 import { compiled } from './compiled.ts';
+import { EXIT_BROKEN } from './foreign-exit.ts';
+import { foreignPlace, isOrdeals, stackFrames } from './stack.ts';
 
 export interface StuckSettings {
   readonly threadId: number;
@@ -14,6 +19,8 @@ export interface StuckSettings {
   readonly folders: readonly string[];
   /** Whether to print the place and end the process. */
   readonly isFatal: boolean;
+  /** The key of a symbol of `process`. The function there is called in the middle of the stuck code, and decides instead. */
+  readonly handler?: string;
 }
 
 export interface StuckWatch {
@@ -23,7 +30,9 @@ export interface StuckWatch {
   stop(): void;
 }
 
-export function watchForStuck(settings: Pick<StuckSettings, 'afterMs' | 'folders' | 'isFatal'>): StuckWatch {
+export function watchForStuck(
+  settings: Pick<StuckSettings, 'afterMs' | 'folders' | 'isFatal' | 'handler'>,
+): StuckWatch {
   const beats = new Int32Array(new SharedArrayBuffer(4));
   const { port1: here, port2: port } = new MessageChannel();
   const workerData: StuckSettings = { ...settings, threadId, beats, port };
@@ -49,4 +58,43 @@ export function watchForStuck(settings: Pick<StuckSettings, 'afterMs' | 'folders
       void worker.terminate();
     },
   };
+}
+
+/**
+ * Calls `looped` in the middle of code that is not Ordeal's and has run for `afterMs` without a break. Then ends the process as
+ * broken, because nothing can break out of such code. Returns a function that stops watching.
+ */
+export function onEndlessLoop(afterMs: number, looped: (place: string) => void): () => void {
+  // A breakpoint looks like a loop.
+  if (debuggerUrl() !== undefined) return () => {};
+  const handler = randomUUID();
+  Reflect.set(process, Symbol.for(handler), () => {
+    const running = stackFrames()
+      .slice(1)
+      .filter(({ file }) => !file.startsWith('node:'));
+    // Ordeal's code may be busy with another trial in this process, and must not be interrupted while it writes to the store.
+    const place = isOrdeals(running[0]?.file ?? '') ? null : foreignPlace(running);
+    if (place === null) return;
+    try {
+      looped(place);
+    } finally {
+      exitBroken();
+    }
+  });
+  const watch = watchForStuck({ afterMs, folders: [], isFatal: false, handler });
+  return () => {
+    Reflect.deleteProperty(process, Symbol.for(handler));
+    watch.stop();
+  };
+}
+
+function exitBroken(): void {
+  // Node would add that it waits for a debugger, which is only the watching thread.
+  if (threadId === 0) process.once('exit', () => closeSync(2));
+  try {
+    process.exit(EXIT_BROKEN);
+  } finally {
+    // A test runner may have replaced `process.exit` with a function that throws.
+    process.kill(process.pid, 'SIGKILL');
+  }
 }

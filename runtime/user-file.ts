@@ -5,7 +5,9 @@ import { createHash } from 'node:crypto';
 import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { onForeignExit } from './foreign-exit.ts';
 import { inTime } from './in-time.ts';
+import { framesOf, placeOfFrame } from './stack.ts';
 import { importUserModule } from './user-module.ts';
 
 const IMPORTS = /\b(?:from|import)\s*\(?\s*['"](\.[^'"]+)['"]/g;
@@ -31,11 +33,16 @@ export async function importUserFile(file: string): Promise<UserFile> {
   const source = path.resolve(file);
   if (!existsSync(source)) throw new UserFileError(`${file}: there is no such file`);
   process.setSourceMapsEnabled(true);
+  const ignoreExit = onForeignExit((code, place) =>
+    console.error(`ordeal: broken: process.exit(${code}) at ${place} ended the process while ${file} was loaded`),
+  );
   try {
     const exported = await inTime(importUserModule(source), LOADING_TIMEOUT_MS, NEVER_LOADED);
     return { path: source, sha256: digestOf(source), exported };
   } catch (error) {
     throw new UserFileError(describe(error, file, path.dirname(source)), { cause: error });
+  } finally {
+    ignoreExit();
   }
 }
 
@@ -95,8 +102,8 @@ export function withPlace(error: unknown, folder: string): unknown {
 /** The first stack frame in a file under `folder`, as "my-store.ts:12:7"; null if there is no such frame. */
 export function placeIn(error: unknown, folder: string): string | null {
   const stack = error instanceof Error ? (error.stack ?? '') : '';
-  for (const [, file = '', position = ''] of stack.matchAll(/\(?(?:file:\/\/)?(\/[^()\n]*?):(\d+:\d+)\)?$/gm))
-    if (file.startsWith(`${folder}${path.sep}`) && !file.includes('node_modules'))
-      return `${path.relative(process.cwd(), file)}:${position}`;
-  return null;
+  const frame = framesOf(stack).find(
+    ({ file }) => file.startsWith(folder + path.sep) && !file.includes('node_modules'),
+  );
+  return frame === undefined ? null : placeOfFrame(frame);
 }

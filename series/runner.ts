@@ -16,12 +16,12 @@ import { Threads } from './executors/threads.ts';
 import { Admission, watchLoad } from './machine-load.ts';
 import { isDoubtful, settled } from './overload.ts';
 import type { Executor } from './series.ts';
-import type { StoredTrial, TrialSummary } from './summary.ts';
+import type { RecordedTrial, TrialSummary } from './summary.ts';
 
 export interface RunnerOptions {
   /** The most trials at once. Default: all that the machine carries. */
   readonly max?: number | undefined;
-  /** Runs recorded trials in this process, without a deadline. Systems and models that are objects cannot leave it. */
+  /** Runs recorded trials in this process, which a client that loops or crashes then ends. Systems and models that are objects cannot leave it. */
   readonly inProcess?: boolean;
   /** Shows what users' code prints in child processes. */
   readonly showsOutput?: boolean;
@@ -90,7 +90,7 @@ export class Runner {
     return settled(first.trial, alone?.trial ?? null, options.store);
   }
 
-  /** Runs a trial to its end and records it. Throws if its process crashed or hung. */
+  /** Runs a trial to its end and records it. Throws if its process crashed or hung, and left no verdict. */
   async record(spec: CompleteSpec, options: TrialOptions & { readonly store: Store }): Promise<RecordedTrial> {
     const trial = await this.run(spec, options);
     if (trial?.stored === undefined) {
@@ -165,8 +165,6 @@ export class Runner {
     }
   }
 }
-
-export type RecordedTrial = TrialSummary & { readonly stored: StoredTrial };
 
 const limitOf = (spec: CompleteSpec, options: TrialOptions): number =>
   Math.min(limitMs(spec), options.limitMs ?? Infinity);

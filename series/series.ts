@@ -23,6 +23,8 @@ export interface SeriesOptions {
   readonly tally: Tally;
   /** The series ends at the first trial for which this holds. */
   readonly endsAt?: (trial: TrialSummary) => boolean;
+  /** The series ends once this holds of the trials that it has counted. */
+  readonly isHopeless?: ((tally: Tally) => boolean) | undefined;
   /** Counts the trials in the order of their jobs, so that the result does not depend on which core or machine was fastest. */
   readonly inOrder?: boolean;
   /** No job begins after this time. */
@@ -60,6 +62,7 @@ export async function runSeries<Job>(
       tally.add(trial);
       options.onTrial?.(trial);
     }
+    if (options.isHopeless?.(tally)) endAfter(-1);
   };
   const take = (number: number, trials: readonly TrialSummary[]): void => {
     running.delete(number);

@@ -32,6 +32,8 @@ export interface TrialSummary {
   /** Set if the trial found nothing that load could not explain. `killed`: by SIGKILL, as when memory runs out. */
   readonly doubt?: 'late' | 'crashed' | 'killed' | undefined;
   readonly overloaded?: boolean | undefined;
+  /** Whether any node reached another, if that is known. */
+  readonly peersConnected?: boolean | undefined;
   /** A trial on processes that failed and is in no store comes whole, as a bundle in base64. */
   readonly bundle?: string | undefined;
   /** Present if the trial is in the user's store. */
@@ -44,8 +46,15 @@ export interface TrialSummary {
 
 export type StoredTrial = Pick<TrialResult, 'id' | 'reportPath' | 'reportError' | 'interrupted' | 'recordingNs'>;
 
+export type RecordedTrial = TrialSummary & { readonly stored: StoredTrial };
+
 /** What a running trial tells. */
-export type TrialEvent = { readonly began: string } | { readonly progress: Progress } | { readonly violation: Anomaly };
+export type TrialEvent =
+  | { readonly began: string }
+  | { readonly progress: Progress }
+  | { readonly violation: Anomaly }
+  /** The user's code is ending the process. Whoever hears this in that process cannot wait for anything. */
+  | { readonly fatal: RecordedTrial };
 
 export interface Course extends Pick<DriveResult, 'performed'> {
   /** When the first anomaly showed, from the start of the clients. */
@@ -72,6 +81,7 @@ export function summaryOf(spec: CompleteSpec, { verdict, faults, virtualNs, trac
     traceHash,
     marks,
     tested: [spec.workload, ...new Set(faults.filter(({ bit }) => bit).map(({ kind }) => kind))],
+    peersConnected: verdict.coverage?.peersConnected ?? undefined,
     doubt: spec.world === 'processes' ? doubtOf(spec, verdict) : undefined,
   };
 }

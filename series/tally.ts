@@ -38,6 +38,8 @@ export class Tally {
   counted = 0;
   same = 0;
   interrupted = false;
+  /** Whether a node reached another in any trial. Undefined if no trial could tell. */
+  peersConnected: boolean | undefined;
   /** The violations, each with the work that it took to find it. */
   readonly finds = new Map<TrialSummary, Effort>();
   /** The trials that were broken or undecided. */
@@ -66,6 +68,7 @@ export class Tally {
     this.operations += trial.operations;
     this.virtualNs += trial.virtualNs;
     if (trial.overloaded) this.overloaded++;
+    this.peersConnected ||= trial.peersConnected ?? this.peersConnected;
     const { repeats = null } = this.#options;
     if (isEvidence(trial, repeats)) this.counted++;
     if (sameOracle(trial.oracle, repeats)) this.same++;

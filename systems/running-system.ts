@@ -24,6 +24,8 @@ export interface Answer extends Completion {
   readonly place?: string | undefined;
   /** The error is certainly in the client's code. */
   readonly isMistake?: boolean;
+  /** Nothing was sent, because the system file's `client()` has not returned, or threw. */
+  readonly noClient?: 'waiting' | 'threw';
 }
 
 /** The system as one client sees it. It has one operation open at a time. */
@@ -71,6 +73,11 @@ export interface RunningSystem {
   readonly version?: string | undefined;
   /** Where the system file defines an operation. */
   readonly placeOf?: ((operation: string) => string) | undefined;
+  /**
+   * Looks at nodes that did not serve after healing. If the system file is in the way, it reports a failure, which ends the trial. Otherwise
+   * `done` gets what was seen.
+   */
+  readonly examine?: (nodes: readonly NodeId[], done: (seen: readonly string[]) => void) => void;
   /** The operator's step between healing and recovery. */
   readonly afterHealing?: ((done: () => void) => void) | undefined;
 }

@@ -27,6 +27,8 @@ export interface RunOptions extends DriveOptions {
   readonly origin?: { readonly [name: string]: Json };
   /** Called with the trial's name once the trial is registered in the store. */
   readonly onBegan?: (id: string) => void;
+  /** Called once a system on processes has been stopped, before its history is judged. */
+  readonly onStopped?: () => void;
 }
 
 export interface TrialResult {
@@ -122,6 +124,7 @@ async function perform(spec: CompleteSpec, id: string, options: RunOptions): Pro
       if (!running.failures.some((failure) => failure.reason.text === reason.text)) running.failed(durationNs, reason);
     });
   }
+  options.onStopped?.();
   const operations = [...store.readOperations(id)];
   const verdict = await running.conclude(operations, options.signal?.aborted ?? false);
   const tidyUp = (): void => {

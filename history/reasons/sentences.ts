@@ -34,14 +34,33 @@ export const SENTENCES = {
     'If nodes exchange addresses, each must advertise its shared address.',
 
   // System and workload files
-  'function-failed': ({ name, system, cause }: Texts<'name' | 'system' | 'cause'>) =>
-    `${name} of the system "${system}" failed: ${cause}`,
+  'function-failed': ({ name, system, cause, place }: Texts<'name' | 'system' | 'cause'> & Partial<Texts<'place'>>) =>
+    `${name} of the system "${system}" failed: ${cause}${place === undefined ? '' : ` (see ${place})`}`,
   'heal-failed': ({ name, cause }: Texts<'name' | 'cause'>) => `heal() of the fault "${name}" failed: ${cause}`,
   'fault-mistaken': ({ name, place, cause }: Texts<'name' | 'place' | 'cause'>) =>
     `the fault "${name}" has a mistake in ${place}: ${cause}`,
   'error-unhandled': ({ place, what, cause }: Texts<'place' | 'what' | 'cause'>) =>
     `${place} left ${what} unhandled, so its answers cannot be trusted: ${cause}`,
   'code-looped': ({ place }: Texts<'place'>) => `code outside the nodes loops forever at ${place}`,
+  'code-stuck': ({ place, seconds }: Texts<'place'> & Numbers<'seconds'>) =>
+    `the code at ${place} loops: it kept the trial's process busy for ${seconds} s without a break (to wait longer, set --recovery-time)`,
+  'code-blocked': () =>
+    "a synchronous call blocked the trial's process for 5 min; look for one in the system file, or in a native addon of its client",
+  'code-exited': ({ code, place }: Texts<'place'> & Numbers<'code'>) =>
+    `process.exit(${code}) at ${place} ended the trial's process; throw an error instead`,
+  'process-crashed': ({ name, words }: Texts<'name' | 'words'>) =>
+    `the process that runs the clients crashed (${name}), most likely in a native addon that the system file loads, or for lack of memory${words === '' ? '' : `: ${words}`}`,
+  'client-hung': ({ place, seen }: Texts<'name' | 'place' | 'node' | 'seen'>) =>
+    `client() of ${place} did not return, although ${seen}. If it waits for the store, let it throw after a timeout`,
+  'close-hung': ({
+    place,
+    count,
+    seen,
+    cause,
+  }: Texts<'name' | 'place' | 'node' | 'seen' | 'cause'> & Numbers<'count'>) =>
+    `close() of ${place} did not close ${count === 1 ? 'a client' : `${count} clients`}, and client() now throws "${cause}", although ${seen}`,
+  'ready-mistaken': ({ place, node, seen }: Texts<'name' | 'place' | 'node' | 'seen'>) =>
+    `ready() of ${place} cannot tell whether ${node} came back after its restart: ${seen}`,
   'method-missing': ({ name }: Texts<'name'>) => `the system's client has no method "${name}"`,
   'cas-not-boolean': ({ answer }: Texts<'answer'>) =>
     `client.cas answered ${answer}: it must return true, or false if the value did not match`,

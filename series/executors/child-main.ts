@@ -12,6 +12,7 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { definitionsOf } from '../../trial/spec/user-files.ts';
 import { startSystem } from '../../trial/start-system.ts';
 import { TrialRun } from '../../trial/trial-run.ts';
+import { watchUserCode } from '../fatal-end.ts';
 import { type TrialEvent, type TrialSummary, withoutVerdict } from '../summary.ts';
 import { type RunSettings, runStored } from './stored-run.ts';
 
@@ -41,7 +42,8 @@ async function run(
   const store = openStore(task.directory, 'write');
   try {
     if (!task.isScratch) return await runStored(spec, { ...task.settings, store, signal }, tell);
-    const { stored, ...trial } = await runStored(spec, { store, signal, failFast: true, report: false }, () => {});
+    const tellName = (event: TrialEvent): void => void ('began' in event && tell(event));
+    const { stored, ...trial } = await runStored(spec, { store, signal, failFast: true, report: false }, tellName);
     const isKept = trial.outcome === 'violation' || !(['pass', 'vacuous'].includes(trial.outcome) || signal.aborted);
     return { ...trial, ...(isKept && { bundle: packBundle(store, stored.id).toString('base64') }) };
   } finally {
@@ -50,9 +52,17 @@ async function run(
 }
 
 async function listMethods(spec: CompleteSpec, directory: string): Promise<TrialSummary> {
-  const started = await startSystem(spec, directory, new TrialRun(spec, new MemoryRecorder()).observer);
-  await started.stop();
-  return { ...withoutVerdict(spec.seed, 'vacuous', because('no-operations')), methods: [...started.system.operations] };
+  const watch = watchUserCode(spec, ({ text }) => console.error(text));
+  try {
+    const started = await startSystem(spec, directory, new TrialRun(spec, new MemoryRecorder()).observer);
+    await started.stop();
+    return {
+      ...withoutVerdict(spec.seed, 'vacuous', because('no-operations')),
+      methods: [...started.system.operations],
+    };
+  } finally {
+    watch.stop();
+  }
 }
 
 serveTasks<ChildTask, TrialEvent, ChildResult>(async (task, signal, tell) => {

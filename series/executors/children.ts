@@ -7,14 +7,16 @@ import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { because } from '../../history/reasons/reason.ts';
-import type { Store } from '../../history/store/store.ts';
+import { packBundle } from '../../history/bundle/bundle.ts';
+import { because, type Reason } from '../../history/reasons/reason.ts';
+import { openStore, type Store } from '../../history/store/store.ts';
 import { Child } from '../../runtime/child.ts';
 import { hasPrivateNetwork } from '../../runtime/private-network.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { projectRoot } from '../../trial/project/root.ts';
 import { filesOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { endAsBroken, reasonForDeath } from '../fatal-end.ts';
 import { type TrialEvent, type TrialSummary, withoutVerdict } from '../summary.ts';
 import type { ChildResult, ChildTask } from './child-main.ts';
 import type { RunSettings } from './stored-run.ts';
@@ -51,7 +53,11 @@ export class Children {
     const settings = { failFast, warnsEarly, ...(origin && { origin }) };
     const task = { spec, files: filesOf(spec), settings, directory, isScratch: store === undefined, onlyStart };
     const stop = (): void => child.stop();
-    const ended = child.run(task, limitMs, onEvent);
+    let id: string | undefined;
+    const ended = child.run(task, limitMs, (event) => {
+      if ('began' in event) id = event.began;
+      onEvent(event);
+    });
     signal?.addEventListener('abort', stop);
     if (signal?.aborted) stop();
     const end = await ended;
@@ -71,11 +77,15 @@ export class Children {
       const isOverdue = !signal?.aborted && end.result.reasons[0]?.code === 'interrupted';
       return isOverdue ? { ...end.result, summary: `the trial was stopped: ${why}` } : end.result;
     }
-    if (store === undefined) await rm(directory, { recursive: true, force: true, maxRetries: 5 }).catch(() => {});
-    const reason = end.wasKilled
-      ? because('item-hung', { why })
-      : because('item-exited', { name: end.how, cause: end.words.slice(-1500) });
-    return withoutVerdict(spec.seed, 'broken', reason);
+    const reason = end.wasKilled ? because('item-hung', { why }) : reasonForDeath(end.how, end.words.slice(-1500));
+    try {
+      // A simulated trial records nothing before its end, and an interrupted one is left for `ordeal report` to judge.
+      if (id === undefined || signal?.aborted || spec.world === 'simulator')
+        return withoutVerdict(spec.seed, 'broken', reason);
+      return store === undefined ? bundledAsBroken(directory, id, reason) : endAsBroken(store, id, reason);
+    } finally {
+      if (store === undefined) await rm(directory, { recursive: true, force: true, maxRetries: 5 }).catch(() => {});
+    }
   }
 
   async close(): Promise<void> {
@@ -91,5 +101,15 @@ export class Children {
     });
     this.#trials.set(child, 0);
     return child;
+  }
+}
+
+function bundledAsBroken(directory: string, id: string, reason: Reason): TrialSummary {
+  const scratch = openStore(directory, 'write');
+  try {
+    const { stored: _, ...trial } = endAsBroken(scratch, id, reason);
+    return { ...trial, bundle: packBundle(scratch, id).toString('base64') };
+  } finally {
+    scratch.close();
   }
 }

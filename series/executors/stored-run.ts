@@ -2,7 +2,8 @@
 
 import { type RunOptions, runTrial } from '../../trial/run.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { type StoredTrial, summaryOf, type TrialEvent, type TrialSummary } from '../summary.ts';
+import { endAsBroken, watchUserCode } from '../fatal-end.ts';
+import { type RecordedTrial, summaryOf, type TrialEvent } from '../summary.ts';
 
 export interface RunSettings extends Pick<RunOptions, 'origin' | 'report'> {
   readonly failFast?: boolean | undefined;
@@ -14,14 +15,20 @@ export async function runStored(
   spec: CompleteSpec,
   { warnsEarly, failFast = false, ...settings }: RunSettings & Pick<RunOptions, 'store' | 'signal'>,
   tell: (event: TrialEvent) => void,
-): Promise<TrialSummary & { readonly stored: StoredTrial }> {
+): Promise<RecordedTrial> {
+  let id = '';
+  const watch = watchUserCode(spec, (reason) => tell({ fatal: endAsBroken(settings.store, id, reason) }));
   const { verdict, durationNs, traceHash, marks, ...stored } = await runTrial(spec, {
     ...settings,
     failFast,
-    onBegan: (began) => tell({ began }),
+    onBegan(began) {
+      id = began;
+      tell({ began });
+    },
+    onStopped: watch.allowLoops,
     onProgress: (progress) => tell({ progress }),
     ...(warnsEarly && { onViolation: (violation) => tell({ violation }) }),
-  });
+  }).finally(watch.stop);
   const faults = settings.store.readFaults(stored.id);
   return { ...summaryOf(spec, { verdict, faults, virtualNs: durationNs, traceHash, marks }), stored };
 }

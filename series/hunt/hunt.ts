@@ -22,7 +22,8 @@ export interface Hunt extends ScenarioOptions {
   readonly plan?: ProcessPlan | undefined;
 }
 
-export interface HuntLimits extends Pick<SeriesOptions, 'signal' | 'budgetMs' | 'onProgress' | 'onTrial'> {
+export interface HuntLimits
+  extends Pick<SeriesOptions, 'signal' | 'budgetMs' | 'onProgress' | 'onTrial' | 'isHopeless'> {
   readonly from: number;
   /** Null means no limit. */
   readonly seedsMax: number | null;
@@ -69,16 +70,21 @@ export function runHunt(hunt: Hunt, hunters: Hunters, limits: HuntLimits): Promi
   }
   const isSimulated = hunt.plan === undefined;
   return runSeries(jobs(), hunters, {
+    isHopeless: () => isAlwaysBroken(hunt, tally),
     ...limits,
     tally,
     // A failure on processes may not recur, so there is no point in waiting for a lower seed.
     inOrder: isSimulated && !keepGoing,
-    endsAt: (trial) =>
-      trial.outcome === 'violation'
-        ? !keepGoing && endsAt(trial)
-        : // A system that does not start, or a client that is wrong, would break every further trial.
-          !isSimulated && tally.outcomes.broken === tally.trials,
+    endsAt: (trial) => trial.outcome === 'violation' && !keepGoing && endsAt(trial),
   });
+}
+
+/** Simulated seeds are cheap and differ widely, so a few must be broken before the rest are given up. */
+const BROKEN_SEEDS_MAX = { simulator: 3, processes: 1 };
+
+/** A system that does not start, or a file with a mistake, would break every further trial. */
+export function isAlwaysBroken({ plan }: Hunt, { trials, outcomes }: Tally): boolean {
+  return outcomes.broken === trials && trials >= BROKEN_SEEDS_MAX[plan === undefined ? 'simulator' : 'processes'];
 }
 
 /** `limitMs` shortens the deadline of simulated trials. */

@@ -66,6 +66,7 @@ const summarySchema = z.object({
   marks: z.record(name, count),
   tested: z.array(name),
   overloaded: z.boolean().optional(),
+  peersConnected: z.boolean().optional(),
   bundle: z.string().optional(),
 });
 
@@ -160,7 +161,8 @@ export async function runBatch(
   await runHunt(
     hunt,
     { ...localHunters(hunt, runner), capacity: () => 1 },
-    { from, seedsMax, signal, onTrial, keepGoing: !stopAtFind },
+    // Only the sender sees all seeds, so only it may give up.
+    { from, seedsMax, signal, onTrial, keepGoing: !stopAtFind, isHopeless: undefined },
   );
   return trials;
 }

@@ -4,11 +4,13 @@
  */
 
 import type { Json } from '../../history/operation.ts';
+import { because } from '../../history/reasons/reason.ts';
 import type { Store } from '../../history/store/store.ts';
 import type { TrialListing } from '../../history/store/trial-listing.ts';
 import { bornOf } from '../../history/store/writer-identity.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { Child, killGroup, type TaskEnd } from '../../runtime/child.ts';
+import { endAsBroken, reasonForDeath } from '../../series/fatal-end.ts';
 import type { TrialEvent } from '../../series/summary.ts';
 import type { Definitions } from '../../trial/spec/definitions.ts';
 import { limitMs } from '../../trial/spec/time-limit.ts';
@@ -36,6 +38,8 @@ const CHECK_MS_MAX = 10 * 60_000;
 const HEAP_MB_MAX = { trials: 3072, checks: 1536 } as const;
 const SIMULATED_GRACE_MS = 8000;
 const ERROR_CHARS_MAX = 600;
+
+type Death = Exclude<TaskEnd<TaskResult>, { result: TaskResult }>;
 
 interface Running {
   readonly child: Child<SentTask, TrialEvent, TaskResult>;
@@ -156,6 +160,7 @@ export class JobRunner {
     const { result: ended } = end;
     if (ended?.trial) this.#parts.jobs.trialKnown(number, ended.trial);
     if (ended === undefined) {
+      if (stopping === null) this.#storeDeath(number, end);
       // The child was killed. If it had already stored its result, nothing was lost.
       const outcome = this.#storedOutcome(number);
       const state = stopping ?? (outcome === null ? 'failed' : 'done');
@@ -165,6 +170,19 @@ export class JobRunner {
     else this.#end(number, ended.outcome === null ? 'failed' : 'done', ended.outcome, ended.error);
     if (this.#running.size === 0) this.#whenIdle?.();
     this.#pump();
+  }
+
+  /** A trial on processes that took its process down is broken. */
+  #storeDeath(number: number, { how, words, wasKilled }: Death): void {
+    const { jobs, store } = this.#parts;
+    const { task, trial = null } = jobs.get(number) ?? {};
+    if (trial === null || task?.kind !== 'trial' || task.spec.world === 'simulator') return;
+    const hung = because('item-hung', { why: 'its time was over' });
+    try {
+      endAsBroken(store, trial, wasKilled ? hung : reasonForDeath(how, words.slice(-ERROR_CHARS_MAX)));
+    } catch {
+      // The job then fails, with the way in which its process ended.
+    }
   }
 
   #end(number: number, state: JobState, outcome: TrialOutcome | null, error: string | null): void {
@@ -221,7 +239,7 @@ function limitOf(task: Task, definitions: Definitions): number {
 }
 
 /** Describes a process that exited without a result, quoting its last line of standard error. */
-function deathOf({ how, words, wasKilled }: Exclude<TaskEnd<TaskResult>, { result: TaskResult }>): string {
+function deathOf({ how, words, wasKilled }: Death): string {
   if (wasKilled) return 'it took longer than its limit, and did not stop';
   if (/heap out of memory|heap limit/.test(words)) return 'it needed more memory than the service allows per job';
   return `its process ended (${how})${words === '' ? '' : `: ${words.split('\n').at(-1)}`}`;

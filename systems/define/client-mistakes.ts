@@ -4,7 +4,6 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { isResponse } from '../../runtime/user-answers.ts';
 import { partsOf } from '../../runtime/user-file.ts';
-import type { Client } from './system.ts';
 
 /** Requests that were left unawaited fail as the nodes stop. */
 const AFTERMATH_MS = 1000;
@@ -78,11 +77,11 @@ export function onStrayError(
   };
 }
 
-/** Where the system file, or a file that it imports, probably defines a method: "my-store.js:12". */
-export function placeOfMethod(file: string, client: Client, name: string): string {
+/** Where the system file, or a file that it imports, probably defines a method of the system or of its client: "my-store.js:12". */
+export function placeOfMethod(file: string, owner: object, name: string): string {
   const sources = partsOf(file).map((part) => ({ part, text: readFileSync(part, 'utf8') }));
   // TypeScript is compiled before it runs, so only the method's name may be found.
-  for (const sought of [String(client[name]), ` ${name}:`, ` ${name}(`])
+  for (const sought of [String(Reflect.get(owner, name)), ` ${name}:`, ` ${name}(`])
     for (const { part, text } of sources) {
       const at = text.indexOf(sought);
       if (at >= 0) return `${path.relative(process.cwd(), part)}:${text.slice(0, at).split('\n').length}`;

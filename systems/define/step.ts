@@ -6,11 +6,12 @@ import { messageOf } from '../../runtime/user-answers.ts';
 
 const STEP_TIMEOUT_MS = 60_000;
 
-/** Runs a function of the system file with a timeout. Rejects with an Error that names the function. */
-export async function step<T>(system: string, name: string, act: () => Promise<T>): Promise<T> {
+/** Runs a function of the system file with a timeout. Rejects with an Error that names the function, and its place if that is given. */
+export async function step<T>(system: string, name: string, act: () => Promise<T>, place?: string): Promise<T> {
   try {
     return await inTime(act(), STEP_TIMEOUT_MS, `it did not end within ${STEP_TIMEOUT_MS / 1000} s`);
   } catch (error) {
-    throw new ReasonError(because('function-failed', { name, system, cause: messageOf(error) }), { cause: error });
+    const data = { name, system, cause: messageOf(error), ...(place !== undefined && { place }) };
+    throw new ReasonError(because('function-failed', data), { cause: error });
   }
 }

@@ -28,6 +28,21 @@ export function operationsOf(client: Client): ReadonlySet<string> {
 /** Connects a client, which calls `turnsTo` when it switches to another node. */
 export type Connect = (turnsTo: (node: NodeId) => void) => Promise<Client>;
 
+/** Learns how the clients of each node fare. */
+export interface ClientWatcher {
+  answered(home: NodeId, answer: Answer): void;
+  closing(home: NodeId, closed: Promise<unknown>): void;
+}
+
+export interface ConnectionSettings {
+  /** Is prepended to keys in the system, but not in the history. */
+  readonly prefix?: string;
+  /** The folder of the system file, and the place of its `client`. */
+  readonly folder?: string;
+  readonly place?: string | undefined;
+  readonly watcher?: ClientWatcher;
+}
+
 export class UserConnection implements Connection {
   readonly #clock: Clock;
   readonly #home: NodeId;
@@ -35,27 +50,24 @@ export class UserConnection implements Connection {
   #node: NodeId;
   readonly #connect: Connect;
   readonly #onNonsense: (reason: Reason) => void;
-  readonly #prefix: string;
-  readonly #folder: string;
+  readonly #settings: ConnectionSettings;
   #client: Promise<Client> | null = null;
   #refusals = 0;
 
-  /** `connect` is called on first use. `prefix` is prepended to keys in the system, but not in the history. `folder` has the system file. */
+  /** `connect` is called on first use. */
   constructor(
     clock: Clock,
     home: NodeId,
     connect: Connect,
     onNonsense: (reason: Reason) => void,
-    prefix = '',
-    folder = '.',
+    settings: ConnectionSettings = {},
   ) {
-    this.#folder = folder;
     this.#clock = clock;
     this.#home = home;
     this.#node = home;
     this.#connect = connect;
     this.#onNonsense = onNonsense;
-    this.#prefix = prefix;
+    this.#settings = settings;
   }
 
   open(timeoutNs: number, done: (opened: boolean) => void): void {
@@ -63,31 +75,45 @@ export class UserConnection implements Connection {
   }
 
   invoke(operation: Invocation, timeoutNs: number, done: (answer: Answer) => void): void {
+    const { prefix = '', folder = '.', place: clientPlace, watcher } = this.#settings;
     const tell = (outcome: Outcome): void => {
       this.#refusals = outcome.outcome === 'fail' ? this.#refusals + 1 : 0;
       if (this.#refusals > 0 && this.#refusals % REFUSALS_MAX === 0) this.close();
-      done({ ...outcome, node: this.#node });
+      const answer = { ...outcome, node: this.#node };
+      watcher?.answered(this.#home, answer);
+      done(answer);
     };
     const deadline = this.#clock.now() + timeoutNs;
     this.#withinTime(this.#connected(), timeoutNs, (connected) => {
       // Without a connection nothing was sent, so the operation definitely failed.
-      if (connected === null) return tell({ outcome: 'fail', result: null, error: 'timeout: no connection' });
-      if ('error' in connected) return tell({ outcome: 'fail', result: null, error: messageOf(connected.error) });
-      const answered = answerOf(connected.value, operation, this.#prefix);
+      const unsent = { outcome: 'fail', result: null, place: clientPlace } as const;
+      if (connected === null)
+        return tell({ ...unsent, error: 'timeout: client() has not returned', noClient: 'waiting' });
+      if ('error' in connected) {
+        const { error } = connected;
+        const place = placeIn(error, folder) ?? clientPlace;
+        return tell({ ...unsent, error: messageOf(error), noClient: 'threw', place, isMistake: isMistake(error) });
+      }
+      const answered = answerOf(connected.value, operation, prefix);
       this.#withinTime(answered, deadline - this.#clock.now(), (settled) => {
         if (settled === null) return tell({ outcome: 'info', result: null, error: 'timeout: no answer' });
         const { thrown, ...outcome } = 'value' in settled ? settled.value : failedCall(settled.error);
         if (thrown instanceof NonsenseError) this.#onNonsense(thrown.reason);
         if (outcome.outcome !== 'info') return tell(outcome);
-        const place = placeIn(thrown, this.#folder) ?? undefined;
+        const place = placeIn(thrown, folder) ?? undefined;
         tell({ ...outcome, place, ...(isMistake(thrown) && { isMistake: true }) });
       });
     });
   }
 
   close(): void {
-    // Errors from closing a retired client do not matter.
-    this.#client?.then((client) => client.close?.()).catch(() => {});
+    // Errors from closing a retired client do not end the trial.
+    const close = (client: Client): Promise<unknown> => {
+      const closed = (async () => client.close?.())();
+      this.#settings.watcher?.closing(this.#home, closed);
+      return closed;
+    };
+    this.#client?.then(close).catch(() => {});
     this.#client = null;
   }
 

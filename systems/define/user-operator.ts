@@ -16,6 +16,8 @@ export class UserOperator implements Operator {
   readonly #world: World;
   readonly #nodes: ReadonlyMap<NodeId, Node>;
   readonly #reports = new Map<NodeId, NodeStatus>();
+  /** The nodes for which `status` has ever answered. */
+  readonly answered = new Set<NodeId>();
   readonly #observer: WorldObserver;
   #timer: NodeJS.Timeout | null;
 
@@ -65,6 +67,7 @@ export class UserOperator implements Operator {
     try {
       const report = await this.#system.status?.(node);
       if (report === undefined || this.#timer === null || this.#world.view(node.id).state !== 'running') return;
+      this.answered.add(node.id);
       const { role, term = 0, members = [] } = report;
       if (
         this.#system.raft &&

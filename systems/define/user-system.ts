@@ -26,6 +26,7 @@ import { behindProxies } from './behind-proxies.ts';
 import { onStrayError, placeOfMethod } from './client-mistakes.ts';
 import { type StartedNodes, useExistingCluster } from './existing-cluster.ts';
 import { optionsSchema } from './options.ts';
+import { OutageCheck } from './outage-check.ts';
 import { ownFaults } from './own-faults.ts';
 import { step } from './step.ts';
 import type { Client, ClientAccess, Cluster, Command, Node, Program, System } from './system.ts';
@@ -121,22 +122,33 @@ async function start(
       : nodes;
     const connect = async (node: Node, turnsTo: ClientAccess['turnsTo'] = () => {}): Promise<Client> =>
       system.client({ ...node, urls: forClients.map(({ url }) => url), turnsTo });
-    await step(system.name, 'prepare', async () => system.prepare?.(cluster));
+    const placeOf = (name: string, owner: object = system) => file && placeOfMethod(file, owner, name);
+    const call = <T>(name: string, act: () => Promise<T>, owner?: object): Promise<T> =>
+      step(system.name, name, act, placeOf(name, owner));
+    await call('prepare', async () => system.prepare?.(cluster));
     if (world instanceof MachineWorld) await world.syncAll();
-    const first = await step(system.name, 'client', async () => {
+    const first = await call('client', async () => {
       const client = await connect(forClients[0] as Node);
       if (typeof client !== 'object' || client === null)
         throw new Error(`it returned ${client}, not an object of methods`);
       return client;
     });
     const operations = operationsOf(first);
-    await first.close?.();
-    const version = await step(system.name, 'version', async () =>
+    await call('close', async () => first.close?.(), first);
+    const version = await call('version', async () =>
       typeof system.version === 'function' ? system.version(nodes[0] as Node) : system.version,
     );
     const broken = (reason: Reason): void => observer.failure(reason, null);
     // An external cluster may hold data from earlier trials, which this one must not read.
     const prefix = system.urls === undefined ? '' : `${trial}-`;
+    const outages = new OutageCheck({
+      system,
+      nodes,
+      world,
+      hadStatus: (id) => operator.answered.has(id),
+      placeOf: (name) => placeOf(name, name === 'close' ? first : system) ?? `the system "${system.name}"`,
+    });
+    const settings = { prefix, folder, place: placeOf('client'), watcher: outages };
     const running: RunningSystem = {
       world,
       operator,
@@ -146,20 +158,18 @@ async function start(
       provesService: false,
       version: version === undefined ? undefined : withoutSecrets(String(version).trim()),
       placeOf: file === undefined ? undefined : (operation) => placeOfMethod(file, first, operation),
+      examine: (ids, done) =>
+        void outages.examine(ids).then((found) => {
+          if ('mistake' in found) broken(found.mistake);
+          done('seen' in found ? found.seen : []);
+        }),
       afterHealing: (done) =>
-        void step(system.name, 'afterHealing', async () => system.afterHealing?.(cluster))
+        void call('afterHealing', async () => system.afterHealing?.(cluster))
           .catch((error: Error) => broken(reasonFor(error)))
           .then(done),
       connect({ client, home }) {
         const node = forClients.find(({ id }) => id === home) as Node;
-        const connection = new UserConnection(
-          world.clock,
-          home,
-          (turnsTo) => connect(node, turnsTo),
-          broken,
-          prefix,
-          folder,
-        );
+        const connection = new UserConnection(world.clock, home, (turnsTo) => connect(node, turnsTo), broken, settings);
         connections.set(client, connection);
         return connection;
       },

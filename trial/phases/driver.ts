@@ -57,6 +57,8 @@ export interface DriveResult {
   /** How long after healing the system served again. Null if it did not. */
   readonly recoveredAfterNs: number | null;
   readonly outage?: Outage;
+  /** What the nodes that did not serve showed when they were asked in other ways. */
+  readonly examined?: readonly string[];
   readonly finalReads?: FinalReads;
   /** The messages sent during the main phase, or from its start until the nodes had converged and were read. */
   readonly traffic?: { readonly sent: number; readonly withFinalReads: boolean };
@@ -177,6 +179,8 @@ export class Driver {
     yield* clients.idle();
     this.#countTraffic(false);
     if (!result.abandoned && !spec.idle) yield* this.#recoverAndRead();
+    const silent = result.outage?.nodes ?? (result.finalReads?.unreadable && this.#members());
+    if (silent && system.examine) result.examined = yield* until((done) => system.examine?.(silent, done));
   }
 
   #countTraffic(withFinalReads: boolean): void {

@@ -52,7 +52,7 @@ function failure({ invocation, answer }: Exchange): string {
 
 function stall(
   { schedule, recoveryMs }: CompleteSpec,
-  { healedAt, ordealEndedAt, service }: DriveResult,
+  { healedAt, ordealEndedAt, service, examined = [] }: DriveResult,
   shape: 'no-progress' | 'unreadable',
   summary: string,
   nodes: readonly string[],
@@ -68,6 +68,7 @@ function stall(
       : 'Every fault was healed, every node was started, and all links were open.',
     `Ordeal kept trying for ${recoveryMs / 1000} s (--recovery-time).`,
     ...(exchange === null ? [] : [`At the last try, ${failure(exchange)}.`]),
+    ...examined,
   ];
   return {
     violation: 'liveness',

@@ -1,0 +1,42 @@
+/** Reads stack traces, and tells Ordeal's frames from the user's. */
+
+import path from 'node:path';
+import { compiled, ordealDirectory } from './compiled.ts';
+
+export interface Frame {
+  /** An absolute path, or the name of a part of Node. */
+  readonly file: string;
+  /** "12:7" */
+  readonly position: string;
+}
+
+const FRAMES_MAX = 100;
+
+export function framesOf(stack: string): Frame[] {
+  const found = stack.matchAll(/(?:file:\/\/)?((?:\/|node:)[^()\n]*?):(\d+:\d+)\)?$/gm);
+  return Array.from(found, ([, file = '', position = '']) => ({ file, position }));
+}
+
+/** The frames of the caller, innermost first. */
+export function stackFrames(): Frame[] {
+  const limit = Error.stackTraceLimit;
+  Error.stackTraceLimit = FRAMES_MAX;
+  const trace: { stack?: string } = {};
+  Error.captureStackTrace(trace, stackFrames);
+  Error.stackTraceLimit = limit;
+  return framesOf(String(trace.stack));
+}
+
+/** "my-store.js:12:7" */
+export const placeOfFrame = ({ file, position }: Frame): string => `${path.relative(process.cwd(), file)}:${position}`;
+
+export function isOrdeals(file: string): boolean {
+  return [compiled(path.sep), path.join(ordealDirectory(), 'bin', path.sep)].some((own) => file.startsWith(own));
+}
+
+/** The innermost frame in the user's own files, or else in a library. Null if there are only Ordeal's and Node's. */
+export function foreignPlace(frames: readonly Frame[]): string | null {
+  const foreign = frames.filter(({ file }) => path.isAbsolute(file) && !isOrdeals(file));
+  const frame = foreign.find(({ file }) => !file.includes('node_modules')) ?? foreign[0];
+  return frame === undefined ? null : placeOfFrame(frame);
+}

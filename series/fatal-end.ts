@@ -1,0 +1,78 @@
+/**
+ * A user's client runs in the process of its trial, and can end or block that process: by a crash in a native addon, by `process.exit`, or
+ * by an endless loop. The trial is then stored as broken, by the process itself if it still can, and otherwise by its parent. The trial's
+ * watchdog stops the nodes.
+ */
+
+import { countHistory } from '../checker/statistics.ts';
+import type { Verdict } from '../checker/verdict.ts';
+import { because, type Reason, reasoned } from '../history/reasons/reason.ts';
+import type { Store } from '../history/store/store.ts';
+import { onForeignExit } from '../runtime/foreign-exit.ts';
+import { onEndlessLoop } from '../runtime/stuck.ts';
+import { BUILT_IN } from '../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../trial/spec/schema.ts';
+import { saveJudged, storedVerdict } from '../trial/stored.ts';
+import { writeReport } from '../trial/trial-report.ts';
+import { type RecordedTrial, summaryOf } from './summary.ts';
+
+/** Loading a large library may keep a busy machine in one call for seconds. */
+const LOOP_MS_MIN = 5000;
+/** The signals by which native code crashes. */
+const CRASHES = ['SIGSEGV', 'SIGABRT', 'SIGBUS', 'SIGILL', 'SIGFPE', 'SIGTRAP'];
+
+export interface FatalWatch {
+  /** Call this before judging, which has a time limit of its own. */
+  allowLoops(): void;
+  stop(): void;
+}
+
+/** Calls `tell`, which cannot wait for anything, just before the user's code ends this process. A loop ends it, too. */
+export function watchUserCode(spec: CompleteSpec, tell: (reason: Reason) => void): FatalWatch {
+  const ignoreExit = onForeignExit((code, place) => tell(because('code-exited', { code, place })));
+  const mayLoop =
+    spec.world === 'processes' && !(BUILT_IN.systems.has(spec.system) && BUILT_IN.workloads.has(spec.workload));
+  const limitMs = Math.max(LOOP_MS_MIN, spec.recoveryMs);
+  const looped = (place: string): void => {
+    ignoreExit();
+    tell(because('code-stuck', { place, seconds: limitMs / 1000 }));
+  };
+  const allowLoops = mayLoop ? onEndlessLoop(limitMs, looped) : () => {};
+  return {
+    allowLoops,
+    stop() {
+      allowLoops();
+      ignoreExit();
+    },
+  };
+}
+
+/** Why a trial's process ended without a result. `how` is "signal SIGSEGV" or "exit code 1", and `words` is what it printed last. */
+export function reasonForDeath(how: string, words = ''): Reason {
+  if (how === 'signal SIGALRM') return because('code-blocked');
+  const isCrash = CRASHES.some((signal) => how === `signal ${signal}`);
+  return isCrash
+    ? because('process-crashed', { name: how, words })
+    : because('item-exited', { name: how, cause: words });
+}
+
+/**
+ * Stores a trial as broken, unless it has ended already, and writes its report. Its history is not judged: a client that crashes may have
+ * recorded anything.
+ */
+export function endAsBroken(store: Store, id: string, reason: Reason): RecordedTrial {
+  const { state, spec } = store.getTrial(id);
+  if (state !== 'finished') {
+    const operations = [...store.readOperations(id)];
+    const statistics = { ...countHistory(operations), concurrencyMax: 0, steps: 0, ms: 0 };
+    const nothing = { anomalies: [], keys: [], statistics, ...reasoned([reason]) };
+    const verdict: Verdict = { outcome: 'broken', valid: 'unknown', model: 'auto', ...nothing };
+    saveJudged(store, id, verdict, operations);
+  }
+  const trial = store.getTrial(id);
+  const ran = { verdict: storedVerdict(trial), faults: store.readFaults(id), virtualNs: trial.durationNs ?? 0 };
+  return {
+    ...summaryOf(spec as unknown as CompleteSpec, { ...ran, traceHash: trial.traceHash, marks: {} }),
+    stored: { id, ...writeReport(store, id), interrupted: false, recordingNs: 0 },
+  };
+}
