@@ -159,6 +159,14 @@ describe('fault descriptions', () => {
     expect(faultClause(faults, 2100e6)).toBe(', 100 ms after the kill of n1, n2 and n10 ended');
   });
 
+  test('name the last fault with an effect rather than one without', () => {
+    const faults = [
+      fault(0, 'kill', ['n1'], 1000, 2000, '', null),
+      fault(1, 'pause', ['n2'], 4000, 6000, '', null, false),
+    ];
+    for (const at of [5000e6, 6100e6]) expect(faultClause(faults, at)).toMatch(/after the kill of n1 ended$/);
+  });
+
   test('treat a fault as active through its last instant, then as just ended, then omit it', () => {
     const faults = [fault(0, 'kill', ['n1'], 1000, 2000, 'n1 killed', null)];
     expect(faultClause(faults, 999e6)).toBe('');

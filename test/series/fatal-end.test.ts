@@ -1,0 +1,35 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { openStore } from '../../history/store/store.ts';
+import { ordealIn } from '../cli/command.ts';
+import { scratchDirectory } from '../history/scratch.ts';
+import { writeSolo } from './solo-node.ts';
+
+const CRASH = "process.kill(process.pid, 'SIGSEGV')";
+
+it.each([
+  ['run', 'process.exit(0)', /process\.exit\(0\) at fatal\.mjs:2:/],
+  ['run', 'for (;;);', /fatal\.mjs:2:\d+ loops/],
+  ['run', CRASH, /crashed \(signal SIGSEGV\)/],
+  ['hunt --workload register --threads 1', CRASH, /crashed \(signal SIGSEGV\)/],
+])('%s stores a trial as broken if its client does %s', async (command, statement, words) => {
+  const folder = scratchDirectory();
+  writeFileSync(
+    join(folder, 'fatal.mjs'),
+    `export default { name: 'fatal', nodes: 1, recoveryMs: 1000, command: () => ['sleep', '600'], ready: () => true,
+  client: () => ({ read() { ${statement} }, write() {} }) };`,
+  );
+  const ended = await ordealIn(folder, ...`${command} --system ./fatal.mjs --faults none`.split(' '));
+  expect(ended).toMatchObject({ code: 4, out: expect.stringMatching(words) });
+  const store = openStore(join(folder, 'ordeal-data'), 'read');
+  expect(store.getTrial('latest')).toMatchObject({ state: 'finished', outcome: 'broken' });
+  store.close();
+});
+
+it('a hunt that is broken at every seed stops, and says why once', async () => {
+  const folder = scratchDirectory();
+  writeSolo(folder, 'Math.random();');
+  const { code, out } = await ordealIn(folder, ...'hunt --system ./solo.mjs --budget 1h --keep-going'.split(' '));
+  expect([code, out.match(/Math\.random/g)]).toEqual([4, ['Math.random']]);
+});
