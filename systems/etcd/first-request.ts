@@ -13,6 +13,7 @@ const ANSWER_MS = 3000;
 /** Errors of a member that is down or has no leader yet. Waiting does not mend any other. */
 const TRANSIENT = /refused|timed out|deadline|leader|not capable|UNREACH|ETIMEDOUT|HTTP 50[234]/;
 const REMEDIES: Remedies = [
+  [/CommonName of client/, 'set ETCDCTL_CERT to a certificate without a common name, and ETCDCTL_USER=name:password'],
   [/user name is empty|authentication failed/, 'set ETCDCTL_USER=name:password'],
   [/authentication is not enabled/, 'unset ETCDCTL_USER'],
   [/permission denied/, 'set ETCDCTL_USER=name:password to a user who may read and write the prefix "ordeal_"'],

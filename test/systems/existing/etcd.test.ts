@@ -1,3 +1,5 @@
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { askGateway, base64 } from '../../../systems/etcd/gateway.ts';
 import { isInstalled } from '../installed.ts';
@@ -7,7 +9,7 @@ import { freePort, PASSWORD, PATIENTLY, serverFolder, use } from './servers.ts';
 describe.skipIf(!isInstalled('etcd'))(
   'an existing etcd with TLS and logins (skipped where it is not installed)',
   async () => {
-    const { cert, key, serve } = serverFolder();
+    const { folder, cert, key, serve } = serverFolder();
     const [port, peerPort] = await Promise.all([freePort(), freePort()]);
     const [url, peer] = [`https://127.0.0.1:${port}`, `http://127.0.0.1:${peerPort}`];
     const ask = (path: string, request: object) => askGateway({ url, options: { url } }, path, request);
@@ -34,6 +36,14 @@ describe.skipIf(!isInstalled('etcd'))(
       await run.stop();
       const all = { key: base64('\0'), range_end: base64('\0') };
       expect(await ask('kv/range', all)).toMatchObject({ kvs: [{ key: base64('theirs') }] });
+    });
+
+    it('says what to do about a certificate with a common name', async () => {
+      const named = join(folder, 'named.pem');
+      const request = ['req', '-x509', '-subj', '/CN=root', '-key', key, '-CA', cert, '-CAkey', key, '-out', named];
+      execFileSync('openssl', request, { stdio: 'ignore' });
+      vi.stubEnv('ETCDCTL_CERT', named);
+      await expect(use('etcd', url)).rejects.toThrow('a certificate without a common name, and ETCDCTL_USER');
     });
 
     it.each([
