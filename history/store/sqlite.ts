@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import BetterSqlite, { type Database, type Options } from 'better-sqlite3';
 import { ordealDirectory } from '../../runtime/compiled.ts';
+import { APPROVE_SQLITE, approvesSqlite } from '../../runtime/pnpm.ts';
 import { shellWord } from '../../runtime/shell-word.ts';
 import { StoreError } from './store-error.ts';
 
@@ -14,23 +15,35 @@ export function openSqlite(file: string, options: Options = {}): Database {
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code !== 'ERR_DLOPEN_FAILED' && !message.startsWith('Could not locate the bindings file')) throw error;
-    throw new StoreError('io', `SQLite is not built for this Node (${process.version}) yet: run  ${buildCommand()}`);
+    throw new StoreError(
+      'io',
+      `SQLite is not built for this Node (${process.version}) yet: run  ${buildCommand(ordealDirectory())}`,
+    );
   }
 }
 
+/** The command that builds SQLite for the Ordeal in the folder `ours`. pnpm keeps packages in node_modules/.pnpm. */
+export function buildCommand(ours: string): string {
+  const [, project] = /^(.*)\/node_modules\/\.pnpm\//.exec(ours) ?? [];
+  if (project === undefined) return npmCommand(ours);
+  return inFolder(project, approvesSqlite(project) ? 'pnpm rebuild better-sqlite3' : APPROVE_SQLITE);
+}
+
+function inFolder(folder: string, command: string): string {
+  return relative(folder, process.cwd()) === '' ? command : `cd ${shellWord(folder)} && ${command}`;
+}
+
 /** Since npm 12, a dependency's install script runs only if the project approves it. Our own package.json approves this one. */
-function buildCommand(): string {
+function npmCommand(ours: string): string {
   const ignoresScripts = npm('config', 'get', 'ignore-scripts') === 'true';
   const rebuild = `npm rebuild${ignoresScripts ? ' --ignore-scripts=false' : ''}`;
   const approvesAll = Number.parseInt(npm('--version'), 10) < 12;
-  const ours = ordealDirectory();
   const isDependency = basename(dirname(ours)) === 'node_modules';
   const project = isDependency ? dirname(dirname(ours)) : ours;
   if (!existsSync(join(project, 'package.json')))
     return `${rebuild} --global${approvesAll ? '' : ' --allow-scripts=better-sqlite3'} better-sqlite3`;
-  const there = relative(project, process.cwd()) === '' ? '' : `cd ${shellWord(project)} && `;
   const approve = approvesAll || !isDependency ? '' : 'npm approve-scripts better-sqlite3 && ';
-  return `${there}${approve}${rebuild} better-sqlite3`;
+  return inFolder(project, `${approve}${rebuild} better-sqlite3`);
 }
 
 /** Runs npm and returns its output, or "" if npm is missing or fails. */
