@@ -6,14 +6,14 @@ on:
 permissions: { contents: read }
 jobs:
   date:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     outputs: { today: '${{ steps.date.outputs.today }}' }
     steps:
       - id: date
         run: echo "today=$(date -u +%F)" >> "$GITHUB_OUTPUT"   # one date for all, also around midnight
   shard:
     needs: date
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     strategy:
       fail-fast: false
       matrix: { shard: [1, 2, 3, 4] }
@@ -30,7 +30,7 @@ jobs:
   merge:
     needs: shard
     if: always()
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7

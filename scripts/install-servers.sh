@@ -14,10 +14,25 @@ need /usr/sbin/nats-server nats-server
 need fusermount3 fuse3
 need python3 python3
 need '/usr/lib/*/faketime/libfaketimeMT.so.1' libfaketime
-[ ${#packages[@]} -eq 0 ] && exit 0
 
 as_root=()
 [ "$(id -u)" = 0 ] || as_root=(sudo -n)
+
+# Newer packages confine mariadbd to its own data folder. The tests keep theirs in the temporary folder.
+allow_mariadb() {
+  local profile=/etc/apparmor.d/mariadbd additions=/etc/apparmor.d/local/mariadbd temporary=${TMPDIR:-/tmp}
+  local rule="\"${temporary%/}/ordeal*/{,**}\" rwk,"
+  if [ ! -f "$profile" ] || grep -qsxF "$rule" "$additions"; then return; fi
+  echo "adding $rule to $additions …" >&2
+  {
+    printf '\n%s\n' "$rule" | "${as_root[@]}" tee -a "$additions" && "${as_root[@]}" apparmor_parser -r "$profile"
+  } >/dev/null 2>&1 || echo "that failed, so AppArmor may keep MariaDB from starting" >&2
+}
+
+if [ ${#packages[@]} -eq 0 ]; then
+  allow_mariadb
+  exit 0
+fi
 if ! command -v apt-get >/dev/null || ! "${as_root[@]}" true 2>/dev/null; then
   echo "not installed, so not tested: ${packages[*]}" >&2
   exit 0
@@ -34,3 +49,4 @@ fi
   "${as_root[@]}" apt-get update -qq &&
     "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${packages[@]}"
 } >/dev/null 2>&1 || echo "could not be installed, so not tested: ${packages[*]}" >&2
+allow_mariadb

@@ -22,6 +22,9 @@ export const SENTENCES = {
   'node-threw': ({ node, cause }: Texts<'node' | 'cause'>) => `${node} threw: ${cause}`,
   'node-looped': ({ node, place }: Texts<'node' | 'place'>) => `${node} loops forever at ${place}`,
   'node-not-started': ({ node, cause }: Texts<'node' | 'cause'>) => `node ${node} could not be started: ${cause}`,
+  'start-denied': ({ node, name, output }: Texts<'node' | 'name' | 'output'>) =>
+    `node ${node} was denied access, probably by the AppArmor profile ${name}: allow the folder of --store in /etc/apparmor.d/local/${name}, ` +
+    `and run apparmor_parser -r /etc/apparmor.d/${name}; ${output}`,
   'node-not-ready': ({ node, why, output }: Texts<'node' | 'why' | 'output'>) => `node ${node} ${why}; ${output}`,
   'node-escaped': ({ node, how }: Texts<'node' | 'how'>) =>
     `node ${node} ${how}: the command must stay in the foreground, so that faults reach the server`,
@@ -67,6 +70,8 @@ export const SENTENCES = {
   'ended-early': () => 'the trial was ended before its time',
   'recovery-refused': ({ failure }: Texts<'name' | 'failure'>) =>
     `after the faults, ${failure}, so recovery is not proved; if that refusal is correct, let the client return false instead`,
+  'damage-stopped-service': ({ damage, failure }: Texts<'damage' | 'failure'>) =>
+    `"flip" damaged ${damage}, and nothing shows that the other nodes can serve without it: ${failure}`,
   'final-read-failed': ({ failure }: Texts<'failure'>) =>
     `convergence needs a final read of every node, but ${failure}`,
 

@@ -14,6 +14,7 @@ import { flipBitOnDisk } from '../flip-bit.ts';
 import { inNamespaceOf } from '../network/bytes/namespaces.ts';
 import { type NodeCommand, type NodeCommands, type NodePlace, placeOf } from '../node-commands.ts';
 import type { Site } from '../site.ts';
+import { denyingProfile } from './apparmor.ts';
 import { Child, type ChildEnd } from './child.ts';
 import { howItEnded, lastLines, lastWords, quoteOutput } from './last-words.ts';
 import { family, hasEnded, killFamily, MARKER, processState, signalFamily, startedWith } from './process-family.ts';
@@ -229,22 +230,21 @@ export class Supervisor {
   }
 
   /** One of the programs has ended, and all its output has arrived. */
-  async #gone(
-    life: Life,
-    { command: [file], explain, mayExit }: NodeCommand,
-    child: Child,
-    end: ChildEnd,
-  ): Promise<void> {
+  async #gone(life: Life, { command, explain, mayExit }: NodeCommand, child: Child, end: ChildEnd): Promise<void> {
     // A crash just before the kill is still a crash.
     if (life.ended || (life.killing && end.signal === 'SIGKILL')) return;
     life.ended = true;
     const node = this.place.id;
     if (child.pid === undefined)
       return this.#broken(life, because('node-not-started', { node, cause: end.output.join(' ') }));
+    const [file] = command;
     const how = `${file}: ${howItEnded(end)}`;
     if (await this.#livesOn(life, end)) return this.#escaped(life, `lives on after its command exited (${how})`);
     const damaged = this.#damage !== null;
     const words = quoteOutput(end.output, this.#hasServed ? undefined : child.errorLine, lastWords(end.output));
+    const profile = this.#hasServed ? null : denyingProfile(command, [child.errorLine ?? '', ...end.output]);
+    if (profile !== null)
+      return this.#broken(life, because('start-denied', { node, name: profile, output: words ?? '' }));
     const { reason, ...facts } = explain?.(end, damaged) ?? {
       reason: because('program-exited', {
         node,

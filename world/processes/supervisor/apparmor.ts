@@ -1,0 +1,30 @@
+/** Finds the AppArmor profile that may have denied a program its files. Only root can ask the kernel, so this reads the profiles' folder. */
+
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+
+const ENABLED = '/sys/module/apparmor/parameters/enabled';
+const PROFILES = '/etc/apparmor.d';
+const DENIED = /permission denied|EACCES|(?:errcode|errno|error number):? 13\b/i;
+
+/** The profile's file name; null if nothing was denied, or no program in the command is confined. A shell's arguments count too. */
+export function denyingProfile(command: readonly string[], output: readonly string[]): string | null {
+  if (!output.some((line) => DENIED.test(line)) || textOf(ENABLED).trim() !== 'Y') return null;
+  const programs = command.map((word) => path.basename(word));
+  return programs.flatMap((name) => [name, `usr.sbin.${name}`, `usr.bin.${name}`]).find(isEnforced) ?? null;
+}
+
+/** Packages also ship profiles that hold only comments, or that only give a program a name. */
+function isEnforced(name: string): boolean {
+  const rules = textOf(`${PROFILES}/${name}`).replace(/#.*/g, '');
+  const isLenient = /flags\s*=\s*\([^)]*(?:complain|unconfined)/.test(rules);
+  return rules.includes('{') && !isLenient && !existsSync(`${PROFILES}/disable/${name}`);
+}
+
+function textOf(file: string): string {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch {
+    return '';
+  }
+}
