@@ -10,9 +10,17 @@
 import type { Evidence, NodeId, World } from '../world/world.ts';
 import { forEachOf, type Sight, votersNow } from './targets.ts';
 
+export interface DamagedNode {
+  readonly node: NodeId;
+  readonly how: string;
+  readonly isRunning: boolean;
+}
+
 export class LostNodes {
   /** Every node lost so far. */
   readonly lost = new Set<NodeId>();
+  /** Those of them that are programs with a damaged file, and what was last done to it. */
+  readonly damaged = new Map<NodeId, string>();
   /** Whether a membership change, or a loss and its replacement, is in progress. */
   #busy = false;
 
@@ -26,6 +34,10 @@ export class LostNodes {
   /** Ends the change. If it was not seen to finish, a later leader may still complete it, so no other change may start. */
   end(settled: boolean): void {
     this.#busy = !settled;
+  }
+
+  damagedNodes(world: World): DamagedNode[] {
+    return [...this.damaged].map(([node, how]) => ({ node, how, isRunning: world.view(node).state === 'running' }));
   }
 
   /** Filters out lost nodes, which can never be members again. */

@@ -230,6 +230,10 @@ export interface TrialSystem {
   readonly unsupportedFaults?: System['unsupportedFaults'];
   /** True if Ordeal links its nodes over TCP, so that `--network` chooses how. */
   readonly usesNetworkMode?: boolean;
+  /** Its nodes work only in network namespaces. */
+  readonly needsNamespaces?: boolean;
+  /** It is known to keep its data on a majority: it is a Raft, or it can replace any member. */
+  readonly replicates?: boolean;
   /** Schema of the `--set name=value` options. */
   readonly options: z.ZodType<SystemSettings['options']>;
   /** Returns the system configured with these options, if they affect its capabilities. */

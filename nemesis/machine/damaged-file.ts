@@ -33,10 +33,13 @@ export const damagedFile = asyncFault({
     const [node] = resolveTargets(context, { target, order: order.filter((one) => hasRoom || damaged.includes(one)) });
     if (node === undefined || !lostNodes.begin()) return null;
     const harmed = await machineOf(context, node).damage(damage);
-    if (harmed.damaged === true) lostNodes.lost.add(node);
+    const what = damage.truncate ? `${harmed.file} cut short` : `a bit flipped in ${harmed.file}`;
+    if (harmed.damaged === true) {
+      lostNodes.lost.add(node);
+      lostNodes.damaged.set(node, what);
+    }
     // A damaged node may never become ready, so nothing waits for it.
     world.restart(node, () => {});
-    const what = damage.truncate ? `${harmed.file} cut short` : `a bit flipped in ${harmed.file}`;
     return {
       targets: [node],
       summary: `${node} restarted with ${harmed.damaged === true ? what : 'no file to damage'}`,

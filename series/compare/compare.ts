@@ -47,7 +47,7 @@ function sharedFaults(specs: readonly CompleteSpec[], nodes: number, names: read
       `the fault "${unlike}" is not the same on all of these systems, so they cannot share a schedule`,
     );
   if (!names.includes('all')) return [...names];
-  const possible = specs.map((spec) => possibleFaults({ ...spec, nodes }));
+  const possible = specs.map((spec) => possibleFaults({ ...spec, nodes }, names));
   return (possible[0] ?? []).filter((name) => isAlike(name) && possible.every((list) => list.includes(name)));
 }
 

@@ -198,7 +198,7 @@ export function huntItems(config: Config, day: number, bugs: readonly string[]):
   if (world === 'processes' && config.matrices.length > 0 && share * config.budget < estimateOf(spec)) return [];
   const hunted = {
     ...(written !== null && {
-      faults: possibleFaults(spec).filter((name) => written.includes(name) || written.includes('all')),
+      faults: possibleFaults(spec, written).filter((name) => written.includes(name) || written.includes('all')),
     }),
     ...(world === 'simulator' && { workload: spec.workload }),
     ...fields,

@@ -41,7 +41,7 @@ function formOf(offer: Offer): Markup {
   const workloads = choices.workloads.map(({ name }) => name);
   const usual = parseSpec({ seed: DEFAULT_SEED, workload: workloads[0], ...offer });
   const { options = {} } = usual;
-  const possible = new Set(worlds.flatMap((world) => possibleFaults({ ...usual, world })));
+  const possible = new Set(worlds.flatMap((world) => possibleFaults({ ...usual, world }, ['flip'])));
   // A request may not name a cluster's address.
   const settable = optionChoices(offer).filter(({ name }) => name !== 'url');
   return html`<form class="fields" method="post" action="/start">

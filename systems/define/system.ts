@@ -38,6 +38,8 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
   command?(node: Node<O>): Command | readonly Program[];
   /** Names of the ports of a node, if it listens on several. Clients use the first. */
   readonly ports?: readonly [string, ...string[]];
+  /** 'namespaces' if its nodes use UDP or find each other's addresses by themselves, so that proxies cannot link them. */
+  readonly network?: 'proxies' | 'namespaces';
   /**
    * Polled until the node is ready. Throwing, false and a `fetch` response that is not ok all mean "not yet". Default: the node's first
    * port accepts connections.

@@ -3,6 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import path from 'node:path';
 import { because, type Reason, reasonFor } from '../../history/reasons/reason.ts';
+import { hasPrivateNetwork } from '../../runtime/private-network.ts';
 import { withoutSecrets } from '../../runtime/secrets.ts';
 import { messageOf } from '../../runtime/user-answers.ts';
 import { placeIn, withPlace } from '../../runtime/user-file.ts';
@@ -67,6 +68,8 @@ export function userSystem(system: System, folder: string, file?: string): Trial
     },
     worlds: { processes: capabilitiesOf(system) },
     usesNetworkMode: system.urls === undefined,
+    needsNamespaces: system.urls === undefined && system.network === 'namespaces',
+    replicates: system.raft === true || capabilitiesOf(system).has('membership'),
     start: (plan, { options }, observer) =>
       start(system, folder, file, { ...plan, startMs: plan.startMs ?? system.startMs }, options, observer),
   };
@@ -180,6 +183,8 @@ async function startCommands(
 ): Promise<StartedNodes> {
   const { command, ready, time } = system;
   if (command === undefined) throw new Error(`the system "${system.name}" has neither "command" nor "urls"`);
+  if (system.network === 'namespaces' && !hasPrivateNetwork())
+    throw new Error(`the system "${system.name}" needs network namespaces: start it with \`ordeal run\``);
   const nodeAt = (place: NodePlace): Node => ({
     ...place,
     url: `http://${place.host}:${place.port}`,

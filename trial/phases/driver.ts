@@ -4,6 +4,7 @@
  */
 
 import type { Misunderstanding } from '../../checker/verdict.ts';
+import type { DamagedNode } from '../../nemesis/lost-nodes.ts';
 import { currentLeader, votersNow } from '../../nemesis/targets.ts';
 import type { RunningSystem } from '../../systems/running-system.ts';
 import { isBuiltIn } from '../../workload/registry.ts';
@@ -57,6 +58,8 @@ export interface DriveResult {
   /** How long after healing the system served again. Null if it did not. */
   readonly recoveredAfterNs: number | null;
   readonly outage?: Outage;
+  /** The nodes whose files the fault `flip` damaged. */
+  readonly damaged?: readonly DamagedNode[];
   readonly finalReads?: FinalReads;
   /** The messages sent during the main phase, or from its start until the nodes had converged and were read. */
   readonly traffic?: { readonly sent: number; readonly withFinalReads: boolean };
@@ -255,6 +258,7 @@ export class Driver {
     this.#phase = 'done';
     const { clients, system } = this.#trial;
     if (system.traffic !== undefined) this.#result.stalledShare = system.traffic.stalledNs / system.world.clock.now();
+    this.#result.damaged = this.#faults.lostNodes.damagedNodes(system.world);
     clients.stop();
     this.#faults.stop();
     this.#finished({ ...this.#result, operations: clients.invoked, ok: clients.counts.ok });

@@ -42,6 +42,7 @@ const SCHEMAS = {
     faults: ownFaultsSchema.optional(),
     unsupportedFaults: z.partialRecord(z.enum([...BUILT_IN_FAULTS.keys()]), z.string()).optional(),
     ports: z.array(z.string()).min(1).optional(),
+    network: z.enum(['proxies', 'namespaces']).optional(),
     startMs: specSchema.shape.startMs,
     startOrder: z.enum(['together', 'one-by-one']).optional(),
     urls: z.array(z.url()).min(1).optional(),

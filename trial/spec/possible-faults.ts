@@ -11,18 +11,19 @@ import { faultsOf, onlyByName, refusalByMachine, refusalBySystem } from './syste
 
 type Tested = Named & Pick<Spec, 'world'> & { readonly nodes?: number };
 
-/** What "all" means: the faults that the system and this machine allow. */
-export function possibleFaults(spec: Tested): string[] {
-  const leftOut = leftOutOfAll(spec);
+/** What "all" means: the faults that the system and this machine allow. Some count only if they are among `named`. */
+export function possibleFaults(spec: Tested, named: readonly string[] = []): string[] {
+  const leftOut = leftOutOfAll(spec, named);
   return [...faultsOf(systemOf(spec), spec.world).keys()].filter((name) => !leftOut.has(name));
 }
 
 /** The other faults, each with a reason that follows its name. */
-export function leftOutOfAll(spec: Tested): Map<string, string> {
+export function leftOutOfAll(spec: Tested, named: readonly string[] = []): Map<string, string> {
   const system = systemOf(spec);
   const reasons = new Map<string, string>();
   for (const [name, fault] of faultsOf(system, spec.world)) {
-    const reason = unfitting(fault, system, spec) ?? onlyByName(fault, system) ?? refusalByMachine(fault);
+    const unnamed = named.includes(name) ? null : onlyByName(fault, system, spec.nodes);
+    const reason = unfitting(fault, system, spec) ?? unnamed ?? refusalByMachine(fault);
     if (reason !== null) reasons.set(name, reason);
   }
   return reasons;

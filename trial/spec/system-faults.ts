@@ -1,10 +1,13 @@
 /** The faults of one system, and why the system or this machine rules some of them out. */
 
 import type { Fault } from '../../nemesis/fault.ts';
+import { flip } from '../../nemesis/flip.ts';
+import { damagedFile } from '../../nemesis/machine/damaged-file.ts';
 import { ownFault } from '../../nemesis/machine/own-fault.ts';
 import { hostedPower } from '../../nemesis/machine/power.ts';
 import { wallClock } from '../../nemesis/machine/wall-clock.ts';
 import { BUILT_IN_FAULTS, PROGRAM_FAULTS } from '../../nemesis/registry.ts';
+import { wipe } from '../../nemesis/wipe.ts';
 import { hasPrivateNetwork } from '../../runtime/private-network.ts';
 import type { TrialSystem, WorldKind } from '../../systems/running-system.ts';
 import { refusalOfEquipment } from '../../world/processes/machine/world.ts';
@@ -40,7 +43,7 @@ export function refusalBySystem(
 ): string | null {
   const missing = fault.needs.filter((need) => !capabilities?.has(need));
   if (hasPrivateNetwork() && missing.length > 0 && missing.every((need) => ONLY_WITH_PROXIES.includes(need)))
-    return 'is not possible with --network namespaces, which can only drop packets: use --network proxies';
+    return `is not possible with --network namespaces, which can only drop packets: ${system.needsNamespaces ? 'leave it out' : 'use --network proxies'}`;
   if (missing.length > 0)
     return `needs ${missing.map((need) => NEED_WORDS[need] ?? need).join(', ')}, which the system "${system.name}" (${world}) does not support`;
   const stated = system.unsupportedFaults?.[fault.name];
@@ -55,9 +58,13 @@ export function refusalByMachine({ uses }: Fault): string | null {
 }
 
 /** Why a fault is injected only if it is asked for by name; null for most. */
-export function onlyByName(fault: Fault, system: TrialSystem): string | null {
+export function onlyByName(fault: Fault, system: TrialSystem, nodes = system.size.usual): string | null {
   if (fault === hostedPower) return 'is what "kill" already does to this system';
   if (fault === wallClock && !system.hasTime)
     return 'must be named, because libfaketime misses or breaks some programs; "all" takes it once the system has time()';
+  if ((fault === flip || fault === wipe) && nodes < 3) return 'needs at least 3 nodes';
+  // Several nodes may share one database. Only a system that can replace any member says that it can do without that member's files.
+  if (fault === damagedFile && !system.worlds.processes?.has('membership'))
+    return 'must be named, because it may destroy the only copy of the data';
   return null;
 }

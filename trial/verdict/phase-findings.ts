@@ -9,7 +9,7 @@ import { callOf, kindOf } from '../../workload/operation-kinds.ts';
 import { isBuiltIn } from '../../workload/registry.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import type { Exchange } from '../phases/probe.ts';
-import { workloadOf } from '../spec/definitions.ts';
+import { systemOf, workloadOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 
 export interface PhaseFindings {
@@ -18,7 +18,22 @@ export interface PhaseFindings {
   readonly doubt?: Reason;
 }
 
+/** A node may refuse damaged files. That the others then cannot serve is the store's fault only if they are known to hold the data too. */
 export function phaseFindings(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
+  const findings = lackOfService(spec, drive);
+  const { anomaly } = findings;
+  const { damaged = [], service = new Map<string, number>() } = drive;
+  if (anomaly === undefined || damaged.length === 0) return findings;
+  const damage = oneLine(listed(damaged.map(({ node, how }) => `${node} (${how})`)));
+  const failure = String(anomaly.facts.summary);
+  // Damaged nodes are not probed. Where only the leader serves, a damaged node that runs may be that leader.
+  const mayLead = damaged.some(({ isRunning }) => isRunning) && Math.min(...service.values()) < spec.nodes;
+  if (!systemOf(spec).replicates || mayLead) return { doubt: because('damage-stopped-service', { damage, failure }) };
+  const summary = `"flip" damaged only ${damage}, but ${failure}`;
+  return { anomaly: { ...anomaly, facts: { ...anomaly.facts, summary } } };
+}
+
+function lackOfService(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
   const unreadable = drive.finalReads?.unreadable ?? null;
   if (unreadable !== null) return unreadData(spec, drive, unreadable);
   if (drive.recoveredAfterNs !== null) return {};
@@ -52,7 +67,7 @@ function failure({ invocation, answer }: Exchange): string {
 
 function stall(
   { schedule, recoveryMs }: CompleteSpec,
-  { healedAt, ordealEndedAt, service }: DriveResult,
+  { healedAt, ordealEndedAt, service, damaged = [] }: DriveResult,
   shape: 'no-progress' | 'unreadable',
   summary: string,
   nodes: readonly string[],
@@ -66,6 +81,7 @@ function stall(
     schedule.length === 0
       ? 'No fault was scheduled.'
       : 'Every fault was healed, every node was started, and all links were open.',
+    ...(damaged.length === 0 ? [] : ['A damaged node need not run, but the majority of the replicas was intact.']),
     `Ordeal kept trying for ${recoveryMs / 1000} s (--recovery-time).`,
     ...(exchange === null ? [] : [`At the last try, ${failure(exchange)}.`]),
   ];
