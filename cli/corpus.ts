@@ -10,6 +10,7 @@ import { checkEntry } from '../series/repeat/check-entry.ts';
 import { addToCorpus, CORPUS_DIRECTORY, corpusOf, entryOf, loadCorpus } from '../series/repeat/corpus.ts';
 import { subjectOf } from '../series/repeat/resolve-input.ts';
 import { InputError } from '../trial/input-error.ts';
+import { networkFor } from '../trial/project/network.ts';
 import { openProject, type ProjectFlags } from '../trial/project/project.ts';
 import { loadTrial } from '../trial/project/recorded.ts';
 import { DEFAULT_STORE, positiveFlag } from './flags.ts';
@@ -77,10 +78,11 @@ async function add(reference: string, flags: AddFlags): Promise<number> {
 
 async function run(flags: CorpusFlags): Promise<number> {
   const project = openProject(flags.config);
-  const exitCode = await runInNetwork(project.config.network);
-  if (exitCode !== null) return exitCode;
   const directory = flags.directory ?? corpusOf(project);
   const { entries, notes } = await loadCorpus(directory, flags);
+  const specs = entries.map(({ spec }) => spec);
+  const exitCode = await runInNetwork(networkFor(specs, project.config.network));
+  if (exitCode !== null) return exitCode;
   for (const note of notes) complain(note);
   if (entries.length === 0) {
     print(`VACUOUS  there is no entry to run in ${oneLine(directory)}: nothing was checked\n`);

@@ -7,17 +7,21 @@ import { ordealDirectory } from '../runtime/compiled.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { InputError } from '../trial/input-error.ts';
+import { ignoreOutput } from '../trial/project/gitignore.ts';
 import { type NewFiles, projectFiles } from '../trial/project/init.ts';
+import type { Network } from '../trial/project/network.ts';
 import type { Target } from '../trial/project/project.ts';
 import { CONFIG_FILE } from '../trial/project/root.ts';
 import { settingFlag } from '../trial/spec/flag-values.ts';
 import { writeWhole } from '../trial/write-file.ts';
 import { print, say } from './print.ts';
+import { networkOption } from './spec-flags.ts';
 
 interface InitFlags extends Omit<Target, 'system'> {
   readonly directory: string;
   readonly example?: string;
   readonly force?: boolean;
+  readonly network?: Network;
   readonly system?: string | true;
 }
 
@@ -38,20 +42,21 @@ export function initCommand(finished: (exitCode: number) => void): Command {
     .addOption(
       new Option('--example <store>', 'instead, write the system file of a real store, to use or adapt')
         .choices(EXAMPLES)
-        .conflicts(['system', 'node', 'set', 'workload', 'model']),
+        .conflicts(['system', 'node', 'set', 'workload', 'model', 'network']),
     )
     .option('--node <program>', 'test a node that speaks the Maelstrom protocol')
     .option('--set <name=value>', "set one of the system's options; repeatable", settingFlag)
     .option('--workload <name>', 'what clients do: a name or a file')
     .option('--model <name>', 'model to check against: a name or a file')
+    .addOption(networkOption('how to inject network faults, as for run'))
     .option('--force', 'overwrite existing files')
-    .action(async ({ directory, force, example, system, ...target }: InitFlags) => {
+    .action(async ({ directory, force, example, system, network, ...target }: InitFlags) => {
       const { files, notes } =
         example !== undefined
           ? exampleFiles(example)
           : system === true
             ? starterFiles(directory)
-            : await projectFiles(directory, { ...target, system });
+            : await projectFiles(directory, { ...target, system }, network);
       const there = files.map(([name]) => join(directory, name)).filter((path) => existsSync(path));
       if (there.length > 0 && !force)
         throw new InputError(`${there.join(' and ')} would be overwritten: nothing was written; --force overwrites`);
@@ -60,7 +65,7 @@ export function initCommand(finished: (exitCode: number) => void): Command {
         writeWhole(path, text, 'give --directory another folder');
         print(`${oneLine(path)}\n`);
       }
-      for (const note of notes) say(`${oneLine(note)}\n`);
+      for (const note of [...ignoreOutput(directory), ...notes]) say(`${oneLine(note)}\n`);
       finished(0);
     });
 }

@@ -13,7 +13,8 @@ import { subjectOf } from '../series/repeat/resolve-input.ts';
 import { checkFile } from '../series/shrink/shrink-history.ts';
 import { isImportedHistory } from '../trial/imported/history-source.ts';
 import { InputError, unknownName } from '../trial/input-error.ts';
-import { openProject, type ProjectFlags } from '../trial/project/project.ts';
+import { networkFor } from '../trial/project/network.ts';
+import { loadTarget, networkOf, openProject, type ProjectFlags, targetsOf } from '../trial/project/project.ts';
 import { type LoadedTrial, loadTrial } from '../trial/project/recorded.ts';
 import { PROCESS_TRIES } from '../trial/repro-rate.ts';
 import { integerFlag, listFlag } from '../trial/spec/flag-values.ts';
@@ -77,7 +78,9 @@ export function reproCommand(finished: (exitCode: number) => void): Command {
 async function reproAll(reference: string, flags: ReproFlags): Promise<number> {
   const bundles = bundlesOfNight(reference);
   if (bundles === null) return reproSubject(reference, flags);
-  const exitCode = await runInNetwork(openProject(flags.config).config.network);
+  const { config } = openProject(flags.config);
+  const definitions = await loadTarget(...targetsOf(config));
+  const exitCode = await runInNetwork(networkOf({ ...config, definitions }));
   if (exitCode !== null) return exitCode;
   const codes: number[] = [];
   for (const bundle of bundles) if (!codes.includes(EXIT_INTERRUPTED)) codes.push(await reproSubject(bundle, flags));
@@ -98,6 +101,8 @@ async function reproSubject(reference: string, flags: ReproFlags): Promise<numbe
       const rate = knownRate(store, trial) ?? (subject.kind === 'bundle' ? rateInNight(subject.file) : null);
       return await repro(store, { trial, changes, rate, oracle: oracleOf(storedVerdict(trial)) }, flags);
     }
+    const exitCode = await runInNetwork(networkFor([subject.spec]));
+    if (exitCode !== null) return exitCode;
     // A spec has no recorded run, so run it once to get a baseline for the reruns.
     if (!flags.quiet) say('a spec has no record: running it once as the baseline\n');
     const baseline = await interruptible({ showsOutput: true }, (runner, signal) =>

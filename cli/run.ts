@@ -9,10 +9,10 @@ import { Tally } from '../series/tally.ts';
 import { SYSTEMS } from '../systems/registry.ts';
 import { InputError } from '../trial/input-error.ts';
 import { whyNoFailFast } from '../trial/live/live-judge.ts';
+import { networkFor, refuseUnfitNetwork } from '../trial/project/network.ts';
 import { openProject, type ProjectFlags, respelled, useProject } from '../trial/project/project.ts';
 import { loadSpec, loadTrial } from '../trial/project/recorded.ts';
 import { type Choice, systemChoices, trialChoices } from '../trial/spec/choices.ts';
-import { systemOf } from '../trial/spec/definitions.ts';
 import { FIELD_NAMES, type FieldName, flagOf } from '../trial/spec/fields.ts';
 import { requireEquipment } from '../trial/spec/possible-faults.ts';
 import type { CompleteSpec, SpecInput } from '../trial/spec/schema.ts';
@@ -82,9 +82,8 @@ async function run(typed: RunFlags): Promise<number> {
   const spec = specFromFlags(flags, base);
   const withoutEffect = flags.failFast ? whyNoFailFast(spec) : null;
   if (withoutEffect !== null) complain(withoutEffect);
-  if (flags.network === 'namespaces' && !systemOf(spec).usesNetworkMode)
-    throw new InputError(`--network namespaces: the system "${spec.system}" has a network of its own`);
-  const exitCode = await runInNetwork(flags.network);
+  refuseUnfitNetwork(spec, flags.network);
+  const exitCode = await runInNetwork(networkFor([spec], flags.network));
   if (exitCode !== null) return exitCode;
   return runAndPrint([spec], flags);
 }
@@ -206,7 +205,11 @@ async function startingPoint(typed: RunFlags): Promise<{ flags: RunFlags; base: 
 function startingFrom(base: Record<string, unknown>, flags: RunFlags, network: unknown) {
   const set = (flags.system ?? base.system) === base.system ? (base.options as RunFlags['set']) : undefined;
   return {
-    flags: { ...(typeof network === 'string' && { network }), ...flags, ...(flags.set && set && { set }) },
+    flags: {
+      ...(network === 'namespaces' && { network: 'namespaces' as const }),
+      ...flags,
+      ...(flags.set && set && { set }),
+    },
     base,
   };
 }

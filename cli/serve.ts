@@ -4,7 +4,16 @@ import { Command, InvalidArgumentError } from 'commander';
 import type { Offer } from '../service/offers.ts';
 import { DEFAULT_SERVICE_LIMITS } from '../service/options.ts';
 import { DEFAULT_SYSTEM } from '../systems/registry.ts';
-import { loadTarget, openProject, respelled, specFieldsOf, targetIn, targetsOf } from '../trial/project/project.ts';
+import { needsNamespaces } from '../trial/project/network.ts';
+import {
+  loadTarget,
+  openProject,
+  respelled,
+  specFieldsOf,
+  type Target,
+  targetIn,
+  targetsOf,
+} from '../trial/project/project.ts';
 import { integerFlag, listFlag } from '../trial/spec/flag-values.ts';
 import { withFile } from '../trial/spec/user-files.ts';
 import { onEnding } from './ending.ts';
@@ -84,15 +93,21 @@ export function serveCommand(finished: (exitCode: number) => void): Command {
 /** Loads the files that flags and the configuration name. Requests name the files of flags as they were typed. */
 async function loadOffers({ config: file, node, ...flags }: ServeFlags) {
   const { config } = openProject(file);
-  if (config.network === 'namespaces')
-    complain(`${config.system} needs namespaces, in which the service cannot start trials: use \`ordeal run\``);
-  const configured = config.network === 'namespaces' ? [] : targetsOf(config).map((entry) => targetIn(config, entry));
-  const targets = [...configured, ...(node === undefined ? [] : [respelled({ node }, '.')])];
+  const configured = targetsOf(config).map((entry) => targetIn(config, entry));
+  const targets: Target[] = [...configured, ...(node === undefined ? [] : [respelled({ node }, '.')])];
   const project = { model: config.model, workload: config.workload, expect: config.expect };
   let definitions = await loadTarget(...targets, project);
   for (const role of ['system', 'workload', 'model'] as const)
     for (const name of flags[role] ?? []) definitions = await withFile(definitions, role, name);
-  const offers = targets.map((target): Offer => ({ system: DEFAULT_SYSTEM, ...specFieldsOf(target) }));
+  const isOutOfReach = (target: Target): boolean =>
+    (config.network === 'namespaces' && configured.includes(target)) ||
+    needsNamespaces(specFieldsOf({ ...target, definitions }));
+  const leftOut = targets.find(isOutOfReach);
+  if (leftOut !== undefined)
+    complain(`${leftOut.system} needs namespaces, in which the service cannot start trials: use \`ordeal run\``);
+  const offers = targets
+    .filter((target) => !isOutOfReach(target))
+    .map((target): Offer => ({ system: DEFAULT_SYSTEM, ...specFieldsOf(target) }));
   return { offers, definitions, project };
 }
 

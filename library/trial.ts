@@ -112,9 +112,7 @@ async function testedBy({ system, workload, model, options: set, expect }: Trial
   };
   const target = await useProject<ProjectFlags>({ ...names, set, expect, definitions });
   if (target.network === 'namespaces' && !hasPrivateNetwork())
-    throw new InputError(
-      `ordeal.yaml runs ${target.system} in network namespaces, which trial() cannot enter: use \`ordeal run\``,
-    );
+    throw new InputError(`${target.system} runs in network namespaces, which trial() cannot enter: use \`ordeal run\``);
   return specFieldsOf(target);
 }
 

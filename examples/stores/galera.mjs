@@ -2,7 +2,7 @@
 // so it needs network namespaces.
 //   apt-get install mariadb-server galera-4 rsync iproute2 nftables
 //   npm install --save-dev mariadb
-//   npx ordeal run --system ./galera.mjs --network namespaces --faults none
+//   npx ordeal run --system ./galera.mjs --faults none
 import { setTimeout as sleep } from 'node:timers/promises';
 import mariadb from 'mariadb';
 import { defineSystem, NotDone } from 'ordeal';
@@ -24,6 +24,7 @@ const WRITE = {
 export default defineSystem({
   name: 'galera',
   ports: ['sql', 'group', 'ist', 'sst'],
+  network: 'namespaces',
   options: { 'sync-wait': 0, 'flush-log-at-commit': 1, 'snapshot-isolation': ['on', 'off'] },
   isolation: () => 'strong-snapshot-isolation',
   startOrder: 'one-by-one',
@@ -31,8 +32,6 @@ export default defineSystem({
   recoveryMs: 90_000,
 
   command({ id, nodes, host, ports, directory, addressOf, firstStart, options }) {
-    if (host === '127.0.0.1')
-      throw new Error('Galera needs --network namespaces (in ordeal.yaml: "network: namespaces")');
     const provider = [
       `gmcast.listen_addr=tcp://${host}:${ports.group};ist.recv_addr=${host}:${ports.ist};gcache.size=16M`,
       'evs.keepalive_period=PT0.3S;evs.suspect_timeout=PT1.5S;evs.inactive_timeout=PT3S;evs.install_timeout=PT3S',

@@ -4,9 +4,11 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { InputError } from '../../trial/input-error.ts';
 import type { Config } from '../../trial/project/config.ts';
+import { networkFor } from '../../trial/project/network.ts';
 import {
   completed,
   loadTarget,
+  networkOf,
   openProject,
   type ProjectFlags,
   respelled,
@@ -53,9 +55,13 @@ export async function loadNight(flags: ProjectFlags & { readonly budget?: number
     notes = [],
     definitions = loaded,
   } = hasCorpus ? await loadCorpus(directory, { ...flags, definitions: loaded }) : {};
+  const network = networkFor(
+    entries.map(({ spec }) => spec),
+    networkOf({ ...config, definitions }),
+  );
   return {
     file,
-    config: { ...config, definitions },
+    config: { ...config, definitions, network },
     regressions: entries.map((entry) => ({ directory, entry })),
     notes: [...replaced.map(({ name }) => `--workload replaces the workloads of the matrix "${name}"`), ...notes],
   };

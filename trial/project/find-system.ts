@@ -1,4 +1,4 @@
-/** Finds a project's system files by reading them. Nothing is run. */
+/** Finds a project's source files, and its system files by reading them. Nothing is run. */
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
@@ -11,6 +11,12 @@ const NOT_SOURCE = /^(\..*|node_modules|vendor|dist|build|target|coverage|ordeal
 
 /** Returns names such as "./test/my-store.js". */
 export function findSystemFiles(root: string): string[] {
+  const files = sourceFiles(root).filter((file) => /\.[cm]?[jt]s$/.test(file) && isSystemFile(file));
+  return files.map((file) => inProject(file, root));
+}
+
+/** The paths of the files below `root`, without dependencies and output. */
+export function sourceFiles(root: string): string[] {
   const found: string[] = [];
   const folders = [{ folder: root, depth: 0 }];
   let seen = 0;
@@ -20,7 +26,7 @@ export function findSystemFiles(root: string): string[] {
       if (++seen > FILES_MAX) return found;
       if (entry.isDirectory() && depth < DEPTH_MAX && !NOT_SOURCE.test(entry.name))
         folders.push({ folder: file, depth: depth + 1 });
-      else if (entry.isFile() && /\.[cm]?[jt]s$/.test(file) && isSystemFile(file)) found.push(inProject(file, root));
+      else if (entry.isFile()) found.push(file);
     }
   return found;
 }

@@ -2,11 +2,13 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { APPROVE_SQLITE, approvesSqlite } from '../../runtime/pnpm.ts';
 import { InputError } from '../input-error.ts';
 import { configJsonSchema } from './config.ts';
 import { findSystemFiles } from './find-system.ts';
-import { installCommands, manifestOf } from './install-steps.ts';
-import { loadTarget, openProject, respelled, type Target, targetsOf } from './project.ts';
+import { installCommands, manifestOf, pnpmFolder } from './install-steps.ts';
+import { type Network, networkFor } from './network.ts';
+import { loadTarget, networkOf, openProject, respelled, specFieldsOf, type Target, targetsOf } from './project.ts';
 import { CONFIG_FILE, chooseRoot, foldersUp } from './root.ts';
 import { configTemplate, SCHEMA_FILE, WORKFLOW_FILE, workflowTemplate } from './templates.ts';
 
@@ -18,11 +20,11 @@ export interface NewFiles {
 }
 
 /** A configuration that already names what to test is kept, unless `given` names something. Throws InputError. */
-export async function projectFiles(directory: string, given: Target): Promise<NewFiles> {
+export async function projectFiles(directory: string, given: Target, network?: Network): Promise<NewFiles> {
   const root = path.resolve(directory);
   chooseRoot(root);
   const { system, node, set, workload, model } = respelled(given, root);
-  const isGiven = (system ?? set ?? workload ?? model) !== undefined;
+  const isGiven = (system ?? set ?? workload ?? model ?? network) !== undefined;
   const existing = isGiven ? null : openProject().config;
   const kept = existing !== null && targetsOf(existing).some((one) => one.system !== undefined) ? existing : null;
   const target = kept ?? { system: system ?? onlySystemIn(root), node, set, workload, model };
@@ -31,12 +33,17 @@ export async function projectFiles(directory: string, given: Target): Promise<Ne
 
   // GitHub reads workflows only at the top of a repository.
   const top = foldersUp(root).find((folder) => existsSync(path.join(folder, '.git'))) ?? root;
-  const workflow = workflowTemplate(installCommands(root, targets, kept?.network), path.relative(top, root));
+  const used =
+    kept === null
+      ? networkFor([specFieldsOf({ ...target, definitions })], network)
+      : networkOf({ ...kept, definitions });
+  const workflow = workflowTemplate(installCommands(root, top, targets, used), path.relative(top, root));
   const tested = [...new Set(targets.flatMap((one) => one.node ?? one.system ?? []))];
   const { dependencies, devDependencies } = manifestOf(root);
+  const pnpm = pnpmFolder(root, top);
   return {
     files: [
-      ...(kept === null ? [[CONFIG_FILE, configTemplate({ ...target, definitions })] as const] : []),
+      ...(kept === null ? [[CONFIG_FILE, configTemplate({ ...target, definitions }, network)] as const] : []),
       [SCHEMA_FILE, configJsonSchema()],
       [path.relative(root, path.join(top, WORKFLOW_FILE)), workflow],
     ],
@@ -47,6 +54,11 @@ export async function projectFiles(directory: string, given: Target): Promise<Ne
       ...((devDependencies?.ordeal ?? dependencies?.ordeal) === undefined
         ? ['The workflow needs Ordeal among the devDependencies in package.json.']
         : []),
+      ...(pnpm === undefined || approvesSqlite(pnpm)
+        ? []
+        : [
+            `The workflow needs your approval to build SQLite. Run this, and commit pnpm-workspace.yaml: ${APPROVE_SQLITE}`,
+          ]),
     ],
   };
 }

@@ -4,7 +4,10 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
 import { partsOf } from '../../runtime/user-file.ts';
+import { wordsOf } from '../../systems/maelstrom/node-programs.ts';
 import { isFileName } from '../spec/file-name.ts';
+import { goBuilds } from './go-build.ts';
+import type { Network } from './network.ts';
 import type { Target } from './project.ts';
 
 /** Ubuntu's packages, by the name of a built-in system or of a program that a system file starts. */
@@ -21,16 +24,22 @@ const SERVERS: readonly (readonly [names: string, packages: string])[] = [
 ];
 /** For faults of disks and clocks. */
 const FAULT_PACKAGES = ['fuse3', 'libfaketime'];
+/** Newer packages confine mariadbd to its own data folder, and the nodes' folders are in the workspace. */
+const ALLOW_MARIADB = `if [ -f /etc/apparmor.d/mariadbd ]; then
+  echo "\\"$GITHUB_WORKSPACE/**\\" rwk," | sudo tee -a /etc/apparmor.d/local/mariadbd
+  sudo apparmor_parser -r /etc/apparmor.d/mariadbd
+fi`;
+/** Ubuntu's AppArmor rules leave ordinary users no rights inside a namespace of their own. */
+const ALLOW_NAMESPACES = 'sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0';
 
+const PNPM_INSTALL = 'corepack enable && pnpm install --frozen-lockfile';
 /** Commands by the file that calls for them. Only the first that applies is used. */
 const PACKAGE_MANAGERS = [
-  ['pnpm-lock.yaml', 'corepack enable && pnpm install --frozen-lockfile'],
   ['yarn.lock', 'corepack enable && yarn install'],
   ['package-lock.json', 'npm ci'],
 ] as const;
 /** GitHub's runners have these toolchains. */
 const BUILDS = [
-  ['go.mod', 'go build -o . ./...'],
   ['Cargo.toml', 'cargo build --release'],
   ['requirements.txt', 'python3 -m pip install -r requirements.txt'],
 ] as const;
@@ -47,9 +56,17 @@ export function manifestOf(root: string): z.output<typeof manifestSchema> {
   }
 }
 
-export function installCommands(root: string, targets: readonly Target[], network?: string): string[] {
+/** The folder of pnpm's lock file, if the project uses pnpm. The packages of a workspace share the one at the top. */
+export function pnpmFolder(root: string, top: string): string | undefined {
+  const folders = existsSync(path.join(top, 'pnpm-workspace.yaml')) ? [root, top] : [root];
+  return folders.find((folder) => existsSync(path.join(folder, 'pnpm-lock.yaml')));
+}
+
+/** `top` is the top of the repository. */
+export function installCommands(root: string, top: string, targets: readonly Target[], network?: Network): string[] {
   const applies = ([file]: readonly [string, string]): boolean => existsSync(path.join(root, file));
-  const install = PACKAGE_MANAGERS.find(applies)?.[1] ?? 'npm install';
+  const install =
+    pnpmFolder(root, top) === undefined ? (PACKAGE_MANAGERS.find(applies)?.[1] ?? 'npm install') : PNPM_INSTALL;
   const systems = targets.flatMap(({ system }) => system ?? []);
   if (systems.length === 0) return [install];
   const sourceOf = (file: string): string[] =>
@@ -60,9 +77,29 @@ export function installCommands(root: string, targets: readonly Target[], networ
   const packages = [...servers.map(([, name]) => name), ...FAULT_PACKAGES, ...(hasNamespaces ? ['nftables'] : [])];
   return [
     `sudo apt-get update && sudo apt-get install -y ${packages.join(' ')}`,
-    ...(hasNamespaces ? ['sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0'] : []),
+    ...(packages.includes('mariadb-server') ? [ALLOW_MARIADB] : []),
+    ...(hasNamespaces ? [ALLOW_NAMESPACES] : []),
     install,
     ...(manifestOf(root).scripts?.build === undefined ? [] : ['npm run build']),
+    ...goBuilds(
+      root,
+      top,
+      targets.flatMap((target) => pathsNamedBy(root, target)),
+    ),
     ...BUILDS.filter(applies).map(([, command]) => command),
   ];
+}
+
+/** The relative paths in a node's command or a system file, resolved. Those that begin a list come first, as a command's program does. */
+function pathsNamedBy(root: string, { system = '', node }: Target): string[] {
+  if (node !== undefined)
+    return wordsOf(node, root).filter((word) => path.isAbsolute(word) && !path.relative(root, word).startsWith('..'));
+  if (!isFileName(system)) return [];
+  const file = path.resolve(root, system);
+  const text = partsOf(file)
+    .map((part) => readFileSync(part, 'utf8'))
+    .join('\n');
+  const found = [...text.matchAll(/(\[\s*)?(?:['"`]|\}\/)((?:\.\.?|bin)\/[\w./-]+)(?=['"`])/g)];
+  const ordered = [...found.filter(([, opensList]) => opensList), ...found];
+  return ordered.map(([, , name = '']) => path.resolve(path.dirname(file), name));
 }

@@ -7,6 +7,7 @@ import { BUILT_IN, type Defined, type Definitions, FILE_ROLES, type FileRole } f
 import { isPresent, isUserFile, locate, nameInProject, withFile } from '../spec/user-files.ts';
 import type { Config } from './config.ts';
 import { parseConfig, readConfig } from './config-file.ts';
+import { type Network, networkFor } from './network.ts';
 import { CONFIG_FILE, chooseRoot, projectRoot } from './root.ts';
 
 export type Settings = { readonly [name: string]: string | number | boolean };
@@ -20,7 +21,7 @@ export interface Target extends Names, Defined {
 
 export interface ProjectFlags extends Target {
   readonly config?: string | undefined;
-  readonly network?: string | undefined;
+  readonly network?: Network | undefined;
 }
 
 export interface Project {
@@ -81,7 +82,8 @@ export async function useProject<Flags extends ProjectFlags>(flags: Flags): Prom
   const { config } = openProject(flags.config);
   const target = completed(respelled(flags, '.'), config);
   const definitions = await loadTarget(target);
-  const network = flags.network ?? (target.system === config.system ? config.network : undefined);
+  const chosen = flags.network ?? (target.system === config.system ? config.network : undefined);
+  const network = networkFor([specFieldsOf({ ...target, definitions })], chosen);
   return { ...flags, ...withoutUndefined({ ...target, definitions, network }) };
 }
 
@@ -112,6 +114,12 @@ export function targetIn(config: Target, entry: Target): Target {
 export function targetsOf(config: Config): Target[] {
   const workloads = config.matrices.flatMap(({ workloads = [] }) => workloads.map((workload) => ({ workload })));
   return [config, ...config.matrices, ...workloads, ...(config.canaries ?? [])];
+}
+
+/** The network of a night with this configuration, whose files are loaded. Throws InputError. */
+export function networkOf(config: Config): Network | undefined {
+  const tested = targetsOf(config).map((entry) => specFieldsOf(targetIn(config, entry)));
+  return networkFor(tested, config.network);
 }
 
 /** A target as fields of a spec. */

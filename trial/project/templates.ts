@@ -2,11 +2,14 @@
 
 import { stringify } from 'yaml';
 import { oneLine } from '../../runtime/visible.ts';
+import { ONLY_WITH_PROXIES } from '../../world/processes/world.ts';
 import { offersOf } from '../spec/choices.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { leftOutOfAll } from '../spec/possible-faults.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { parseSpec } from '../spec/spec.ts';
+import { faultsOf } from '../spec/system-faults.ts';
+import { type Network, networkFor, refuseUnfitNetwork } from './network.ts';
 import { specFieldsOf, type Target, withoutUndefined } from './project.ts';
 import { usualFaults, usualWorkloads } from './usual-trials.ts';
 
@@ -14,14 +17,17 @@ export const SCHEMA_FILE = 'ordeal.schema.json';
 export const WORKFLOW_FILE = '.github/workflows/ordeal.yml';
 
 /** Spells out the defaults for a target whose files are loaded. Throws InputError if it cannot run. */
-export function configTemplate(target: Target = {}): string {
+export function configTemplate(target: Target = {}, network?: Network): string {
   const [workload] = usualWorkloads(target);
   const usual = parseSpec({ seed: 0, ...specFieldsOf({ ...target, workload }) });
+  refuseUnfitNetwork(usual, network);
+  const sets = networkFor([usual], network) === 'namespaces' ? inNamespaces(usual) : usualFaults(usual);
   const named = withoutUndefined({
     ...target,
     definitions: undefined,
     system: target.node === undefined ? target.system : undefined,
     workload: workload === 'register' ? target.workload : workload,
+    network,
   });
   const canaries = offersOf(target.system).canaries?.map((canary) => `  - ${inline(canary)}`);
   return `# yaml-language-server: $schema=./${SCHEMA_FILE}
@@ -38,9 +44,7 @@ matrices:
   - name: usual
     world: processes
     faults:
-${usualFaults(usual)
-  .map((set) => `      - [${set.join(', ')}]`)
-  .join('\n')}
+${sets.map((set) => `      - [${set.join(', ')}]`).join('\n')}
 ${machineFaults(usual).join('')}    clients: ${usual.clients}
     rate: ${usual.ratePerSecond}
     # workloads: [${usualWorkloads(target).join(', ')}]
@@ -62,10 +66,17 @@ memory:
 `;
 }
 
+/** `init` itself runs outside the namespaces, where more faults are possible. */
+function inNamespaces(spec: CompleteSpec): string[][] {
+  const faults = faultsOf(systemOf(spec), spec.world);
+  const needsProxies = (name: string) => faults.get(name)?.needs.some((need) => ONLY_WITH_PROXIES.includes(need));
+  return usualFaults(spec, (name) => !needsProxies(name));
+}
+
 /** Lines for the faults of a program's machine and the system's own, with a comment for each that is not possible. */
 function machineFaults(spec: CompleteSpec): string[] {
   const { worlds, ownFaults = {}, faults } = systemOf(spec);
-  const ofMachine = worlds.processes?.has('machine') && faults === undefined ? ['power', 'disk', 'flip', 'clock'] : [];
+  const ofMachine = worlds.processes?.has('machine') && faults === undefined ? ['power', 'disk', 'clock'] : [];
   const [leftOut, usual] = [leftOutOfAll(spec), usualFaults(spec).flat()];
   return [...ofMachine, ...Object.keys(ownFaults)]
     .filter((name) => !usual.includes(name))
@@ -76,6 +87,11 @@ function machineFaults(spec: CompleteSpec): string[] {
 
 function inline(value: unknown): string {
   return stringify(value, { collectionStyle: 'flow' }).trim();
+}
+
+/** A command as the value of a step's `run`. */
+function scalar(command: string): string {
+  return stringify(command, { lineWidth: 0 }).trim().replaceAll('\n', '\n          ');
 }
 
 /** `folder` leads from the top of the repository to the project. */
@@ -101,7 +117,8 @@ concurrency:
   cancel-in-progress: false
 jobs:
   nightly:
-    runs-on: ubuntu-latest
+    # A fixed version, because a new Ubuntu brings other servers and other AppArmor rules.
+    runs-on: ubuntu-24.04
     # Ordeal enforces its own budget; this timeout is only a safety net.
     timeout-minutes: 350
 ${folder === '' ? '' : `    defaults:\n      run:\n        working-directory: ${inline(folder)}\n`}    steps:
@@ -110,7 +127,7 @@ ${folder === '' ? '' : `    defaults:\n      run:\n        working-directory: ${
         with:
           node-version: 24
       # Ordeal is one of the project's devDependencies. Add anything else that your system needs to start.
-${install.map((command) => `      - run: ${command}`).join('\n')}
+${install.map((command) => `      - run: ${scalar(command)}`).join('\n')}
       # Restore the latest database to compare with earlier nights. The first night starts with an empty store.
       - uses: actions/cache/restore@v6
         with:

@@ -35,9 +35,9 @@ export function usualWorkloads({
 }
 
 /** The usual sets of faults, without those that the system does not support or does not claim to survive. */
-export function usualFaults(spec: CompleteSpec): string[][] {
+export function usualFaults(spec: CompleteSpec, isAllowed = (_fault: string) => true): string[][] {
   const survived = systemOf(spec).faults?.(spec.workload);
-  const possible = possibleFaults(spec).filter((name) => survived?.includes(name) ?? true);
+  const possible = possibleFaults(spec).filter((name) => isAllowed(name) && (survived?.includes(name) ?? true));
   const sets = [...EACH_ALONE_AND_TOGETHER, survived ?? []].map((set) => set.filter((name) => possible.includes(name)));
   const distinct = new Map(sets.filter((set) => set.length > 0).map((set) => [set.join(), set]));
   return distinct.size === 0 ? [[]] : [...distinct.values()];

@@ -43,6 +43,11 @@ describe('workflows for GitHub', () => {
     expect(valid({ ...(parse(workflowTemplate([])) as object), job: {} })).toBe(false);
   });
 
+  it('run on one fixed version of Ubuntu', () => {
+    const runners = [...workflows.values()].flatMap((text) => text.match(/(?<=runs-on: ).*/g));
+    expect([...new Set(runners)]).toEqual([expect.stringMatching(/^ubuntu-\d\d\.04$/)]);
+  });
+
   it('name the same versions of the actions everywhere', () => {
     const versions = new Set(
       [...workflows.values()].flatMap((text) => stepsOf(text).flatMap(({ uses }) => uses ?? [])),

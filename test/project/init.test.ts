@@ -1,0 +1,168 @@
+/** What `ordeal init` writes must work on GitHub's runner. */
+
+import { chmodSync, mkdirSync } from 'node:fs';
+import path from 'node:path';
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { parse } from 'yaml';
+import { buildCommand } from '../../history/store/sqlite.ts';
+import { trial } from '../../library/trial.ts';
+import { refusalOfPrivateNetwork } from '../../runtime/private-network.ts';
+import { loadNight } from '../../series/nightly/load-night.ts';
+import { ignoreOutput } from '../../trial/project/gitignore.ts';
+import { projectFiles } from '../../trial/project/init.ts';
+import { installCommands } from '../../trial/project/install-steps.ts';
+import type { Network } from '../../trial/project/network.ts';
+import { type ProjectFlags, type Target, useProject } from '../../trial/project/project.ts';
+import { projectWith, read, shellIn } from './projects.ts';
+
+afterEach(() => {
+  delete process.env.ORDEAL_PROJECT;
+  vi.unstubAllEnvs();
+});
+
+const systemFile = (fields = '', command = "['./store']") =>
+  `export default { name: 'store', ${fields} command: () => ${command}, client: () => ({ read() {}, write() {} }) };`;
+
+async function init(root: string, target: Target = {}, network?: Network) {
+  const { files, notes } = await projectFiles(root, target, network);
+  const parsed = (ending: string) => parse(files.find(([name]) => name.endsWith(ending))?.[1] ?? '');
+  const steps: { run?: string }[] = parsed('ordeal.yml').jobs.nightly.steps;
+  return {
+    config: parsed('ordeal.yaml'),
+    script: steps.flatMap(({ run }) => run ?? []).join('\n'),
+    notes: notes.join('\n'),
+  };
+}
+
+it('the workflow lets mariadbd use the workspace, and changes AppArmor for no other server', async () => {
+  expect((await init(projectWith({}), { system: 'mariadb' })).script).toMatch(
+    /mariadb-server.*\n {2}echo "\\"\$GITHUB_WORKSPACE\/\*\*\\" rwk," .*local\/mariadbd\n {2}sudo apparmor_parser -r/s,
+  );
+  expect((await init(projectWith({}), { system: 'etcd' })).script).not.toMatch(/apparmor|nftables/);
+});
+
+describe('Go programs are built where the system starts them', () => {
+  const [MAIN, MODULE] = ['package main\n', 'module example.org/me/kv/v2\n'];
+
+  // biome-ignore format: a table
+  it.each([
+    [['main.go'], "['./kv']", ['-o kv .']],
+    [['main.go'], "['./node', '--log', './log']", ['-o node .']],
+    [['server/main.go'], "['./server/server']", ['-o server/server ./server']],
+    [['server/main.go'], "['./bin/kv']", ['-o bin/kv ./server']],
+    [['server/main.go'], "['go', 'run', './server']", ['-o bin/ ./...']],
+    [['server/main.go', 'tool/main.go'], "['./server/kv']", ['-o server/kv ./server']],
+    [['cmd/kvd/main.go', 'cmd/kvctl/main.go'], "['./kvd', './data']", ['-o kvd ./cmd/kvd']],
+    [['cmd/kvd/main.go', 'cmd/kvctl/main.go'], "[join(here, 'bin/kvd'), './bin/kvctl']", ['-o bin/kvd ./cmd/kvd', '-o bin/kvctl ./cmd/kvctl']],
+    [['cmd/kvd/main.go', 'cmd/kvctl/main.go'], '[program]', ['-o bin/ ./...']],
+    [['main.go', 'start'], "['./start']", ['-o bin/ ./...']],
+    [['other/go.mod', 'other/cmd/kvd/main.go'], "['./bin/kvd']", ['-C other -o ../bin/kvd ./cmd/kvd']],
+    [[], "['./kv']", []],
+  ])('%j and the command %s', (files, command, builds) => {
+    const sources = Object.fromEntries(files.map((name) => [name, name.endsWith('.go') ? MAIN : MODULE]));
+    const root = projectWith({ 'go.mod': MODULE, ...sources, 'system.js': systemFile('', command) });
+    const commands = installCommands(root, root, [{ system: './system.js' }]);
+    expect(commands.filter((one) => one.startsWith('go '))).toEqual(builds.map((one) => `go build ${one}`));
+  });
+
+  it('also for a Maelstrom node, and from a project in a subfolder', () => {
+    const top = projectWith({
+      'go.mod': MODULE,
+      'echo/main.go': MAIN,
+      'kafka/main.go': MAIN,
+      'tests/bin/echo': '\x7fELF\0',
+    });
+    chmodSync(path.join(top, 'tests/bin/echo'), 0o755);
+    expect(installCommands(path.join(top, 'tests'), top, [{ system: 'maelstrom', node: './bin/echo' }])).toContain(
+      'go build -C .. -o tests/bin/echo ./echo',
+    );
+  });
+});
+
+describe('namespaces', () => {
+  const NEEDING = { 'store.js': systemFile("network: 'namespaces',") };
+  const RUNNER = /nftables\nsudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0/;
+
+  it('get their tools, and no fault that needs proxies, whether a file or the flag asks for them', async () => {
+    const plain = projectWith({ 'store.js': systemFile() });
+    const [byFile, byFlag] = [await init(projectWith(NEEDING)), await init(plain, {}, 'namespaces')];
+    for (const { config, script } of [byFile, byFlag]) {
+      expect(script).toMatch(RUNNER);
+      expect(config.matrices[0].faults).toContainEqual(['partition']);
+      expect(config.matrices[0].faults.flat()).not.toContain('slow');
+    }
+    expect(byFlag.config.network).toBe('namespaces');
+    const { config, script } = await init(plain);
+    expect(script).not.toMatch(RUNNER);
+    expect(config.matrices[0].faults).toContainEqual(['slow']);
+    await expect(init(projectWith({}), {}, 'namespaces')).rejects.toThrow('has a network of its own');
+  });
+
+  it('are chosen for a system that needs them, unless its options name a running cluster', async () => {
+    const fields = "network: 'namespaces', options: { url: '' }, urlsGiven: ({ url }) => (url ? [url] : undefined),";
+    const root = projectWith({ 'store.js': systemFile(fields), 'ordeal.yaml': 'system: ./store.js' });
+    vi.stubEnv('ORDEAL_PROJECT', root);
+    const networkWith = async (flags: ProjectFlags) => (await useProject(flags)).network;
+    expect(await networkWith({})).toBe('namespaces');
+    expect(await networkWith({ system: 'etcd' })).toBeUndefined();
+    expect(await networkWith({ set: { url: 'http://127.0.0.1:1' } })).toBeUndefined();
+    await expect(networkWith({ network: 'proxies' })).rejects.toThrow('needs namespaces');
+    await expect(trial()).rejects.toThrow('trial() cannot enter');
+  });
+
+  it('are chosen for a night if one of its matrices needs them', async () => {
+    const root = projectWith({ ...NEEDING, 'ordeal.yaml': 'matrices: [{ system: ./store.js }]' });
+    expect((await loadNight({ config: path.join(root, 'ordeal.yaml') })).config.network).toBe('namespaces');
+    expect((await init(root)).script).toMatch(RUNNER);
+  });
+
+  it.skipIf(refusalOfPrivateNetwork() !== null)('are entered by the night that init has configured', async () => {
+    const root = projectWith(NEEDING);
+    await shellIn(root)('init', 0);
+    expect(read(root, '.gitignore')).toContain('ordeal-data/\n');
+    expect(await shellIn(root)('nightly --dry-run', 0)).toContain('partition');
+  });
+});
+
+describe('with pnpm', () => {
+  const APPROVED = { 'pnpm-workspace.yaml': 'allowBuilds:\n  better-sqlite3: true\n' };
+  const remedyIn = (root: string) => buildCommand(`${root}/node_modules/.pnpm/ordeal@0.1.0/node_modules/ordeal`);
+
+  it("init and a missing SQLite ask for approval in pnpm's words", async () => {
+    const root = projectWith({ 'pnpm-lock.yaml': '' });
+    expect(remedyIn(root)).toContain(`cd ${root} && pnpm approve-builds better-sqlite3`);
+    expect((await init(root)).notes).toContain('pnpm approve-builds better-sqlite3');
+  });
+
+  it('an approved SQLite only needs a rebuild, also in a package of a workspace', async () => {
+    const top = projectWith({ 'pnpm-lock.yaml': '', ...APPROVED, '.git': '', 'tests/package.json': '{}' });
+    expect(remedyIn(top)).toBe(`cd ${top} && pnpm rebuild better-sqlite3`);
+    const { script, notes } = await init(path.join(top, 'tests'));
+    expect(script).toContain('pnpm install');
+    expect(notes).not.toContain('pnpm');
+  });
+});
+
+describe('.gitignore', () => {
+  const ALL = 'ordeal-data/\nordeal-nightly/\nordeal-isolation/\n';
+
+  it.each([
+    ['is empty', '', ALL],
+    ['has no final newline', 'bin', `\n${ALL}`],
+    ['has CRLF', 'bin\r\nordeal-data\r\ndist', '\r\nordeal-nightly/\r\nordeal-isolation/\r\n'],
+    ['lists everything in other ways', '/ordeal-data/*\n**/ordeal-nightly\n!ordeal-isolation/', ''],
+    ['has only a comment and a longer name', '# ordeal-data\nordeal-data-old/\n', ALL],
+    ['is UTF-16', 'b\0i\0n\0', ''],
+  ])('that %s gets only what it lacks, once', (_, before, added) => {
+    const root = projectWith({ '.gitignore': before });
+    ignoreOutput(root);
+    ignoreOutput(root);
+    expect(read(root, '.gitignore')).toBe(before + added);
+  });
+
+  it('that cannot be written is only a note', () => {
+    const root = projectWith({});
+    mkdirSync(path.join(root, '.gitignore'));
+    expect(ignoreOutput(root)).toEqual([expect.stringContaining('was not changed')]);
+  });
+});

@@ -1,0 +1,25 @@
+/** Keeps Ordeal's output out of a project's repository. */
+
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+
+const OUTPUT = ['ordeal-data', 'ordeal-nightly', 'ordeal-isolation'];
+
+/** Appends the folders that .gitignore does not mention yet, and leaves every existing byte as it is. Returns notes for the user. */
+export function ignoreOutput(directory: string): string[] {
+  const file = path.join(directory, '.gitignore');
+  try {
+    const text = existsSync(file) ? readFileSync(file, 'utf8') : '';
+    if (text.includes('\0')) throw new Error('it is not UTF-8');
+    // A line with "!" is the user's decision to commit that folder.
+    const mentioned = text.split('\n').map((line) => line.trim().replace(/^!?(?:\*\*)?\/?|\/\**$/g, ''));
+    const missing = OUTPUT.filter((name) => !mentioned.includes(name)).map((name) => `${name}/`);
+    if (missing.length === 0) return [];
+    const lines = [...(/(?:^|\n)$/.test(text) ? [] : ['']), ...missing, ''];
+    appendFileSync(file, lines.join(text.includes('\r\n') ? '\r\n' : '\n'));
+    return [`Added to ${file}: ${missing.join(' ')}`];
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    return [`${file} was not changed (${code ?? message}). Have git ignore ${OUTPUT.join(', ')}.`];
+  }
+}
