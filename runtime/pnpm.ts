@@ -3,13 +3,20 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Approves SQLite's script, and declines the two among Ordeal's dependencies that it does not need. */
-export const APPROVE_SQLITE = "pnpm approve-builds better-sqlite3 '!esbuild' '!msgpackr-extract'";
+/** Ordeal's dependencies that work without their scripts. */
+const NOT_NEEDED = ['esbuild', 'msgpackr-extract'];
 
-/** Whether the workspace at `folder` approves SQLite's script: in `allowBuilds`, or in the list of older versions. */
-export function approvesSqlite(folder: string): boolean {
-  const approval = /better-sqlite3['"]?: *true|^ *- *['"]?better-sqlite3|"onlyBuiltDependencies"[^\]]*"better-sqlite3/m;
+/** The command that approves SQLite's script in the workspace at `folder`; null if it is approved. It takes back no other approval. */
+export function sqliteApproval(folder: string): string | null {
+  if (approves(folder, 'better-sqlite3')) return null;
+  const declined = NOT_NEEDED.filter((name) => !approves(folder, name)).map((name) => ` '!${name}'`);
+  return `pnpm approve-builds better-sqlite3${declined.join('')}`;
+}
+
+/** Looks in `allowBuilds`, and in the list of older versions. */
+function approves(folder: string, name: string): boolean {
+  const approval = new RegExp(`${name}['"]?: *true|^ *- *['"]?${name}|"onlyBuiltDependencies"[^\\]]*"${name}`, 'm');
   return ['pnpm-workspace.yaml', 'package.json']
-    .map((name) => join(folder, name))
+    .map((file) => join(folder, file))
     .some((file) => existsSync(file) && approval.test(readFileSync(file, 'utf8')));
 }

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import BetterSqlite, { type Database, type Options } from 'better-sqlite3';
 import { ordealDirectory } from '../../runtime/compiled.ts';
-import { APPROVE_SQLITE, approvesSqlite } from '../../runtime/pnpm.ts';
+import { sqliteApproval } from '../../runtime/pnpm.ts';
 import { shellWord } from '../../runtime/shell-word.ts';
 import { StoreError } from './store-error.ts';
 
@@ -26,7 +26,7 @@ export function openSqlite(file: string, options: Options = {}): Database {
 export function buildCommand(ours: string): string {
   const [, project] = /^(.*)\/node_modules\/\.pnpm\//.exec(ours) ?? [];
   if (project === undefined) return npmCommand(ours);
-  return inFolder(project, approvesSqlite(project) ? 'pnpm rebuild better-sqlite3' : APPROVE_SQLITE);
+  return inFolder(project, sqliteApproval(project) ?? 'pnpm rebuild better-sqlite3');
 }
 
 function inFolder(folder: string, command: string): string {

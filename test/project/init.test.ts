@@ -134,6 +134,11 @@ describe('with pnpm', () => {
     expect((await init(root)).notes).toContain('pnpm approve-builds better-sqlite3');
   });
 
+  it("the remedy takes back none of the project's approvals", () => {
+    const root = projectWith({ 'pnpm-workspace.yaml': 'allowBuilds:\n  esbuild: true\n' });
+    expect(remedyIn(root)).toMatch(/better-sqlite3 '!msgpackr-extract'$/);
+  });
+
   it('an approved SQLite only needs a rebuild, also in a package of a workspace', async () => {
     const top = projectWith({ 'pnpm-lock.yaml': '', ...APPROVED, '.git': '', 'tests/package.json': '{}' });
     expect(remedyIn(top)).toBe(`cd ${top} && pnpm rebuild better-sqlite3`);

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { APPROVE_SQLITE, approvesSqlite } from '../../runtime/pnpm.ts';
+import { sqliteApproval } from '../../runtime/pnpm.ts';
 import { InputError } from '../input-error.ts';
 import { configJsonSchema } from './config.ts';
 import { findSystemFiles } from './find-system.ts';
@@ -41,6 +41,7 @@ export async function projectFiles(directory: string, given: Target, network?: N
   const tested = [...new Set(targets.flatMap((one) => one.node ?? one.system ?? []))];
   const { dependencies, devDependencies } = manifestOf(root);
   const pnpm = pnpmFolder(root, top);
+  const approval = pnpm === undefined ? null : sqliteApproval(pnpm);
   return {
     files: [
       ...(kept === null ? [[CONFIG_FILE, configTemplate({ ...target, definitions }, network)] as const] : []),
@@ -54,11 +55,9 @@ export async function projectFiles(directory: string, given: Target, network?: N
       ...((devDependencies?.ordeal ?? dependencies?.ordeal) === undefined
         ? ['The workflow needs Ordeal among the devDependencies in package.json.']
         : []),
-      ...(pnpm === undefined || approvesSqlite(pnpm)
+      ...(approval === null
         ? []
-        : [
-            `The workflow needs your approval to build SQLite. Run this, and commit pnpm-workspace.yaml: ${APPROVE_SQLITE}`,
-          ]),
+        : [`The workflow needs your approval to build SQLite. Run this, and commit pnpm-workspace.yaml: ${approval}`]),
     ],
   };
 }
