@@ -7,11 +7,10 @@ import { backingOf, type DiskMessage, type DiskOrder } from './control.ts';
 import { Drive } from './drive.ts';
 import { FilePool, loadFolder, saveFolder } from './folder.ts';
 import { serveFuse } from './fuse-server.ts';
-import type { Loss } from './model.ts';
+import { briefly, type Loss } from './loss.ts';
 import { unmount } from './mount.ts';
 
 const TIDY_EVERY_MS = 1000;
-const FILES_TOLD_MAX = 5;
 
 const [directory = '', device] = process.argv.slice(2);
 const trial = process.ppid;
@@ -47,9 +46,7 @@ function end(loss?: Loss): void {
 function cut(tearSeed: number | null): Loss {
   const draw = draws(tearSeed ?? 0, 'disk.tear');
   let drawn = 0;
-  const loss = disk.cut((count) => (tearSeed === null ? 0 : below(draw(drawn++), count + 1)));
-  const files = loss.files.slice(0, FILES_TOLD_MAX);
-  return { ...loss, files: files.map((file) => ({ ...file, path: Buffer.from(file.path, 'latin1').toString() })) };
+  return briefly(disk.cut((count) => (tearSeed === null ? 0 : below(draw(drawn++), count + 1))));
 }
 
 function obey(order: DiskOrder): void {

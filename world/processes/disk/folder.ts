@@ -83,6 +83,9 @@ export function loadFolder(folder: string, pool: FilePool): DiskModel {
         fs.renameSync(child, pool.pathOf(inode.id));
       }
       inode.size = stat.size;
+      // A plain folder does not tell holes and reserved space from data.
+      inode.blocks.fill(0, stat.size);
+      inode.blocks.settle(0, stat.size);
       inode.modifiedAtMs = stat.mtimeMs;
     }
   };

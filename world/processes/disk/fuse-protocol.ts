@@ -1,6 +1,7 @@
 /** The wire format of FUSE 7.31 on little-endian machines; see fuse(4) and linux/fuse.h. */
 
 import { constants } from 'node:os';
+import { BLOCK_BYTES } from './blocks.ts';
 import type { Errno, Inode } from './inode.ts';
 
 export const OPCODES = {
@@ -36,9 +37,8 @@ export const OPCODES = {
   tmpfile: 51,
 } as const;
 
-export const WRITE_BYTES_MAX = 1024 * 1024;
+const WRITE_BYTES_MAX = 1024 * 1024;
 const HEADER_BYTES = 40;
-const BLOCK_BYTES = 4096;
 /** The kernel may cache for long: every change passes through it, and a power cut ends the mount. */
 const CACHE_SECONDS = 3600;
 const [BIG_WRITES, MAX_PAGES, KEEP_CACHE] = [1 << 5, 1 << 22, 1 << 1];

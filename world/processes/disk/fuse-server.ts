@@ -5,13 +5,15 @@
 
 import fs from 'node:fs';
 import type { Drive } from './drive.ts';
-import { OPCODES, OUT, Request, replyHeader, WRITE_BYTES_MAX } from './fuse-protocol.ts';
+import { OPCODES, OUT, Request, replyHeader } from './fuse-protocol.ts';
 import { Errno, type Inode, TYPE } from './inode.ts';
 import type { DiskModel } from './model.ts';
 
 const SETS = { mode: 1, uid: 2, gid: 4, size: 8, mtime: 32 } as const;
 const RENAME = { noReplace: 1, exchange: 2 } as const;
 const FALLOCATE = { keepSize: 1, punchHole: 2, zeroRange: 16 } as const;
+const WRITE_FROM_CACHE = 1;
+const SYNC_DATA_ONLY = 1;
 
 type Reply = (id: bigint, error: Errno | null, body?: Uint8Array) => void;
 /** Returns the body of the reply, or null if the request gets none now. */
@@ -86,10 +88,11 @@ function handlers(request: Request, reply: Reply, served: Served): Record<keyof 
     return OUT.empty;
   };
   const sync: Handler = () => {
-    const [id, inode] = [request.id, subject()];
+    const [id, inode, isDataOnly] = [request.id, subject(), (request.u32(8) & SYNC_DATA_ONLY) !== 0];
+    inode.syncs++;
     // Data becomes durable in the same step that answers, so no answered sync can be lost.
     drive.sync((error) => {
-      if (error === null) disk.sync(inode);
+      if (error === null) disk.sync(inode, isDataOnly);
       reply(id, error);
     });
     return null;
@@ -112,6 +115,7 @@ function handlers(request: Request, reply: Reply, served: Served): Record<keyof 
     getattr: () => OUT.attr(subject()),
     setattr() {
       const [inode, sets] = [subject(), request.u32(0)];
+      disk.touch(inode);
       if (sets & SETS.mode) inode.mode = request.u32(68);
       if (sets & SETS.uid) inode.uid = request.u32(76);
       if (sets & SETS.gid) inode.gid = request.u32(80);
@@ -132,18 +136,19 @@ function handlers(request: Request, reply: Reply, served: Served): Record<keyof 
     rmdir: remove,
     rename: () => rename(8, 0),
     rename2: () => rename(16, request.u32(8)),
-    // After this answer the kernel opens files without asking, and keeps their cached pages.
-    open() {
-      throw new Errno('ENOSYS');
+    open: () => OUT.open,
+    release() {
+      disk.close(subject());
+      return OUT.empty;
     },
-    release: () => OUT.empty,
     read: () => disk.read(subject(), request.u64(8), request.u32(16)),
     write() {
       const [file, at, bytes] = [subject(), request.u64(8), request.rest(40)];
-      drive.write(at + bytes.length > file.size);
-      disk.write(file, at, bytes);
-      // As on a drive whose cache survives a power cut.
-      if (request.u32(32) & fs.constants.O_DIRECT) disk.syncData(file);
+      const isMapped = (request.u32(20) & WRITE_FROM_CACHE) !== 0;
+      // ext4 refuses a mapped page when the program touches it. Refusing it now would drop data that the program takes for written.
+      drive.write(!isMapped && file.blocks.needSpace(at, at + bytes.length));
+      if (!isMapped && request.u32(32) & fs.constants.O_DIRECT) disk.writeDirect(file, at, bytes);
+      else disk.write(file, at, bytes);
       return OUT.write(bytes.length);
     },
     fallocate() {
@@ -151,10 +156,9 @@ function handlers(request: Request, reply: Reply, served: Served): Record<keyof 
       const end = start + request.u64(16);
       const { keepSize, punchHole, zeroRange } = FALLOCATE;
       if (mode & ~(keepSize | punchHole | zeroRange)) throw new Errno('EOPNOTSUPP');
-      drive.write(!(mode & punchHole) && end > file.size);
-      const zeroUntil = mode & (punchHole | zeroRange) ? Math.min(end, file.size) : 0;
-      for (let at = start; at < zeroUntil; at += WRITE_BYTES_MAX)
-        disk.write(file, at, Buffer.alloc(Math.min(WRITE_BYTES_MAX, zeroUntil - at)));
+      drive.write(!(mode & punchHole) && file.blocks.needSpace(start, end));
+      if (mode & (punchHole | zeroRange)) disk.punch(file, start, end);
+      if (!(mode & punchHole)) disk.reserve(file, start, end);
       if (!(mode & keepSize) && end > file.size) disk.truncate(file, end);
       return OUT.empty;
     },

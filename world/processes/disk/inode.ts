@@ -1,5 +1,7 @@
 /** The data that the disk model, the FUSE server and the folder on the real disk share. */
 
+import type { Blocks } from './blocks.ts';
+
 export const TYPE = { mask: 0o170000, directory: 0o040000, file: 0o100000, symlink: 0o120000 } as const;
 
 export interface Ownership {
@@ -15,6 +17,9 @@ export interface Inode extends Ownership {
   links: number;
   modifiedAtMs: number;
   syncedAtMs: number | null;
+  /** How often a sync was called for, even if it failed or still waits. */
+  syncs: number;
+  readonly blocks: Blocks;
   /** The kernel's references. They keep an open file alive after it is deleted. */
   references: number;
   /** Empty unless this is a directory. */

@@ -1,7 +1,8 @@
 /** The trial's handle on one mount of a node's directory. */
 
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { type ChildProcessWithoutNullStreams, execFile, spawn } from 'node:child_process';
 import fs from 'node:fs';
+import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { compiled } from '../../../runtime/compiled.ts';
 import { backingOf, type DiskMessage, type DiskOrder, type DiskReply } from './control.ts';
@@ -73,6 +74,7 @@ export class MountedDisk {
 
   /** After "cut" and "unmount", resolves when the directory is a plain folder again. */
   async ask(order: DiskOrder): Promise<DiskReply | null> {
+    if (order.order === 'sync') await this.#writeBackMappedPages();
     if (this.#isClosed || this.#isEnding) return null;
     const isLast = order.order === 'cut' || order.order === 'unmount';
     this.#isEnding = isLast;
@@ -80,6 +82,15 @@ export class MountedDisk {
     const reply = await this.#reply();
     if (isLast) await this.#closed;
     return reply;
+  }
+
+  /**
+   * Pages written through mmap stay in the kernel, unseen by the disk. Closing any descriptor of their file sends them and waits, which
+   * syncfs does not do on FUSE. Errors are ignored, because a running node may delete a file meanwhile.
+   */
+  #writeBackMappedPages(): Promise<unknown> {
+    const openEach = [path.resolve(this.#directory), '-type', 'f', '-exec', 'head', '-qc0', '{}', '+'];
+    return new Promise((resolve) => execFile('find', openEach, { timeout: REPLY_TIMEOUT_MS }, resolve));
   }
 
   #reply(): Promise<DiskReply | null> {

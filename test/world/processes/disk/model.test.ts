@@ -57,10 +57,12 @@ describe('the disk model', () => {
           for (let end = 512 - (at % 512); end < length + 512; end += 512)
             own.push(written(before, at, bytes.subarray(0, end)));
         } else if (f === 'truncate') {
-          disk.truncate(file, at);
-          own.push(resized(before, at));
-        } else if (f === 'sync') {
+          // A change of size may overtake unsynced writes; another test has that.
           disk.sync(file);
+          disk.truncate(file, at);
+          states.set(file, [before, resized(before, at)]);
+        } else if (f === 'sync') {
+          for (const inode of [file, disk.root]) disk.sync(inode);
           states.set(file, [before]);
           listings.length = 0;
         } else if (f === 'rename') disk.rename(disk.root, name, disk.root, other);
@@ -86,8 +88,89 @@ describe('the disk model', () => {
     clock.ms = 31_000;
     disk.write(log, 3, Buffer.from('recent'));
     disk.tidy();
-    expect(disk.cut(() => 0).files).toEqual([{ path: 'log', bytes: 6, syncedAgoMs: 31_000 }]);
+    expect(disk.cut(() => 0).files).toEqual([{ path: 'log', bytes: 6, syncedAgoMs: 31_000, syncs: 0 }]);
     expect(String(read(log))).toBe('old');
+  });
+
+  it('keeps a rename once it is 5 s old', () => {
+    for (const [ms, left] of [
+      [4999, 'a'],
+      [5000, 'b'],
+    ] as const) {
+      const { disk, clock, open } = inMemory();
+      disk.sync(open('a'));
+      disk.rename(disk.root, 'a', disk.root, 'b');
+      clock.ms = ms;
+      disk.tidy();
+      disk.cut(() => 0);
+      expect([...disk.root.entries.keys()]).toEqual([left]);
+    }
+  });
+
+  it('keeps a committed change of size without the writes before it', () => {
+    const { disk, open, read } = inMemory();
+    disk.write(open('a'), 0, Buffer.from('data'));
+    disk.truncate(open('a'), 6);
+    disk.sync(disk.root);
+    disk.cut(() => 0);
+    expect(read(open('a'))).toEqual(Buffer.alloc(6));
+  });
+
+  it('keeps a direct write over durable bytes, but neither the writes before it nor its part beyond them', () => {
+    const { disk, open, read } = inMemory();
+    const file = open('a');
+    disk.write(file, 0, Buffer.alloc(8192, 'o'));
+    disk.sync(file);
+    disk.write(file, 0, Buffer.from('buffered'));
+    disk.writeDirect(file, 4096, Buffer.alloc(8192, 'd'));
+    expect(disk.cut(() => 0).files).toMatchObject([{ bytes: 4104 }]);
+    expect(String(read(file))).toBe('o'.repeat(4096) + 'd'.repeat(4096));
+  });
+
+  it('leaves a file as it was if its rewrite is not committed', () => {
+    const { disk, open, read } = inMemory();
+    const file = open('a');
+    disk.write(file, 0, Buffer.alloc(4096, 'o'));
+    disk.sync(file);
+    disk.punch(file, 0, 4096);
+    disk.truncate(file, 0);
+    disk.write(file, 0, Buffer.from('new'));
+    disk.close(file);
+    disk.cut(() => 0);
+    expect(String(read(file))).toBe('o'.repeat(4096));
+  });
+
+  it('never loses a synced byte that was not written again, whatever else survives', () => {
+    const f = fc.constantFrom('write', 'writeDirect', 'truncate', 'punch', 'close', 'fsync', 'fdatasync', 'commit');
+    const steps = fc.array(fc.record({ f, at: fc.nat(24), length: fc.integer({ min: 1, max: 12 }) }), {
+      maxLength: 20,
+      size: 'max',
+    });
+    const property = fc.property(steps, fc.nat(), (all, seed) => {
+      const { disk, open, read } = inMemory();
+      const file = open('a');
+      let safe = new Map<number, number>();
+      for (const [index, step] of all.entries()) {
+        const [at, end] = [step.at * 512, (step.at + step.length) * 512];
+        if (step.f === 'fsync' || step.f === 'fdatasync') {
+          disk.sync(file, step.f === 'fdatasync');
+          safe = new Map([...read(file).entries()].filter(([offset]) => offset % 512 === 0));
+        } else if (step.f === 'commit') disk.sync(disk.root);
+        else if (step.f === 'close') disk.close(file);
+        else {
+          if (step.f === 'truncate') disk.truncate(file, at);
+          else if (step.f === 'punch') disk.punch(file, at, end);
+          else disk[step.f](file, at, Buffer.alloc(end - at, index + 1));
+          safe = new Map([...safe].filter(([offset]) => offset < at || (step.f !== 'truncate' && offset >= end)));
+        }
+      }
+      let drawn = 0;
+      disk.cut((count) => (seed % 2 === 0 ? 0 : below(draws(seed, 'cut')(drawn++), count + 1)));
+      const left = read(file);
+      expect([...safe].filter(([offset, byte]) => left[offset] !== byte)).toEqual([]);
+      expect([disk.undoBytes, safe.size === 0 || disk.root.entries.has('a')]).toEqual([0, true]);
+    });
+    fc.assert(property, { seed: 1, numRuns: 200 });
   });
 
   it('frees a deleted file once it is closed', () => {

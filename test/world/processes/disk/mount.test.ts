@@ -1,4 +1,5 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
@@ -16,9 +17,11 @@ const CASES = [
   [NEW, 'mmap_msync mmap_fsync new_fsync new_fsync_dirsync copy_file_range hard_link_read'],
   [NEW, 'fsync_rename_dirsync rename_dirsync rename_across'],
   [OLD, 'write_close mmap fsync_rename unlink unlinked_open locks unix_socket syncfs sync_file_range'],
-  ['', 'new_dirsync truncate_fsync'],
+  [NEW, 'O_DIRECT_append_fdatasync O_DIRECT_append_dirsync rewrite_close_other_fsync rename_append_fdatasync'],
+  [OLD, 'rewrite_close unlink_overwrite_fdatasync'],
+  ['', 'new_dirsync truncate_fsync O_DIRECT_append rewrite_other_fsync'],
   [NEW + ZEROS, 'fallocate_fdatasync'],
-  [ZEROS, 'punch_fsync'],
+  [ZEROS, 'punch_fsync O_DIRECT_hole O_DIRECT_preallocated'],
 ] as const;
 
 async function mount(fill = (directory: string) => fs.writeFileSync(`${directory}/f`, OLD)) {
@@ -43,6 +46,29 @@ describe.skipIf(refusalOfMount() !== null)('a mounted disk', () => {
     execFileSync('python3', ['-IS', WAYS, directory, name]);
     await disk.ask(CUT);
     expect(fs.readFileSync(file, 'latin1')).toBe(left);
+  });
+
+  it.each([
+    ['keeps what was stored through mmap before', true, NEW],
+    ['loses what was stored through mmap without', false, OLD],
+  ])('%s the order to sync', async (_, syncs, left) => {
+    const { directory, file, disk } = await mount();
+    const program = spawn('python3', ['-IS', WAYS, directory, 'mmap_held']);
+    onTestFinished(() => void program.kill('SIGKILL'));
+    await once(program.stdout, 'data');
+    if (syncs) await disk.ask({ order: 'sync' });
+    await disk.ask(CUT);
+    expect(fs.readFileSync(file, 'latin1')).toBe(left);
+  });
+
+  it('when full, takes a write into reserved space, and refuses one into a hole', async () => {
+    const { directory, file, disk } = await mount();
+    execFileSync('python3', ['-IS', WAYS, directory, 'reserve_and_hole']);
+    await disk.ask({ order: 'trouble', trouble: { kind: 'full' } });
+    const descriptor = fs.openSync(file, 'r+');
+    onTestFinished(() => fs.closeSync(descriptor));
+    expect([0, 8192].map((at) => fs.writeSync(descriptor, NEW, at))).toEqual([4096, 4096]);
+    for (const at of [4096, 12_288]) expect(() => fs.writeSync(descriptor, NEW, at)).toThrow('ENOSPC');
   });
 
   it('refuses and names the features that it lacks', async () => {

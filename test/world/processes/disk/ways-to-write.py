@@ -8,6 +8,7 @@ def written(name='f', flags=0):
     aligned[:] = NEW; write(fd, aligned); return fd
 def mapped(name='f'): m = mmap.mmap(opened(name), 4096); m[:] = NEW; return m
 def sync_dir(name='.'): fsync(os.open(name, os.O_RDONLY))
+def empty(): fd = opened(flags=os.O_TRUNC); fsync(fd); os.close(fd); return opened()
 def absent(): os.unlink('f'); sync_dir()
 
 def case_write_close(): os.close(written())
@@ -18,6 +19,16 @@ def case_O_SYNC(): written(flags=O_SYNC)
 def case_O_DSYNC(): written(flags=O_DSYNC)
 def case_RWF_DSYNC(): os.pwritev(opened(), [NEW], 0, os.RWF_DSYNC)
 def case_O_DIRECT(): written(flags=O_DIRECT)
+def case_O_DIRECT_append(): empty(); written(flags=O_DIRECT)
+def case_O_DIRECT_append_fdatasync(): empty(); os.fdatasync(written(flags=O_DIRECT))
+def case_O_DIRECT_append_dirsync(): case_O_DIRECT_append(); sync_dir()
+def case_O_DIRECT_hole(): fd = empty(); os.ftruncate(fd, 4096); fsync(fd); written(flags=O_DIRECT)
+def case_O_DIRECT_preallocated(): fd = empty(); os.posix_fallocate(fd, 0, 4096); fsync(fd); written(flags=O_DIRECT)
+def case_rewrite_close(): os.close(written(flags=os.O_TRUNC))
+def case_rewrite_close_other_fsync(): case_rewrite_close(); fsync(written('t'))
+def case_rewrite_other_fsync(): os.close(os.dup(written(flags=os.O_TRUNC))); fsync(written('t'))
+def case_unlink_overwrite_fdatasync(): fsync(written('t')); os.unlink('f'); os.fdatasync(written('t'))
+def case_rename_append_fdatasync(): case_fsync_rename(); os.fdatasync(written('u'))
 def case_O_DIRECT_O_DSYNC(): written(flags=O_DIRECT | O_DSYNC)
 def case_mmap(): mapped()
 def case_mmap_msync(): mapped().flush()
@@ -46,6 +57,8 @@ def case_locks():
             except BlockingIOError: os._exit(0)
         assert os.wait()[1] == 0
 def case_unix_socket(): s = socket.socket(socket.AF_UNIX); s.bind('s'); s.listen(); socket.socket(socket.AF_UNIX).connect('s')
+def case_mmap_held(): m = mapped(); print(flush=True); sys.stdin.read()
+def case_reserve_and_hole(): fd = opened(); os.ftruncate(fd, 8192); assert libc.fallocate(fd, 1, long(8192), long(4096)) == 0
 def case_O_TMPFILE(): os.open('.', os.O_TMPFILE | O_RDWR)
 def case_xattr(): os.setxattr('f', 'user.a', b'1')
 

@@ -1,0 +1,141 @@
+/** The unsynced changes of files' contents. Changes apply at once, and the log remembers what they replaced until they are durable. */
+
+import type { Contents, Inode } from './inode.ts';
+
+const SECTOR_BYTES = 512;
+/** A generous estimate of the memory of one record, without its data. */
+export const RECORD_BYTES = 400;
+const NO_BYTES = new Uint8Array(0);
+
+/** Says how many of `count` unsynced steps had reached the drive anyway. */
+export type Surviving = (count: number) => number;
+
+/** A write, or with length 0 a change of size. */
+export interface FileChange {
+  readonly atMs: number;
+  readonly at: number;
+  readonly length: number;
+  readonly replaced: Uint8Array;
+  readonly sizeBefore: number;
+  /** It replaces durable bytes, so it can reach the drive without a commit of the journal. */
+  readonly isInPlace: boolean;
+  /** It has no blocks yet. */
+  needsSpace: boolean;
+  /** A durable change stays in the log while an earlier one is not durable. */
+  isDurable: boolean;
+}
+
+export class UndoLog {
+  readonly #contents: Contents;
+  readonly #nowMs: () => number;
+  readonly #changes = new Map<Inode, FileChange[]>();
+  #bytes = 0;
+
+  constructor(contents: Contents, nowMs: () => number) {
+    this.#contents = contents;
+    this.#nowMs = nowMs;
+  }
+
+  /** The memory in use. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  get files(): Inode[] {
+    return [...this.#changes.keys()];
+  }
+
+  unsynced(file: Inode): FileChange[] {
+    return this.#changes.get(file)?.filter(({ isDurable }) => !isDurable) ?? [];
+  }
+
+  read(file: Inode, at: number, length: number): Uint8Array {
+    const available = Math.min(length, file.size - at);
+    return available > 0 ? this.#contents.read(file.id, at, available) : NO_BYTES;
+  }
+
+  write(file: Inode, at: number, bytes: Uint8Array): FileChange {
+    const end = at + bytes.length;
+    const change = this.#remember(file, at, bytes.length, this.read(file, at, bytes.length));
+    if (!change.isInPlace) file.blocks.fill(at, end);
+    this.#put(file, at, bytes);
+    return change;
+  }
+
+  /** Without `canUndo` the bytes that are cut off are not remembered, and the caller must make the change durable at once. */
+  truncate(file: Inode, size: number, canUndo: boolean): FileChange {
+    const change = this.#remember(file, size, 0, canUndo ? this.read(file, size, file.size) : NO_BYTES);
+    this.#resize(file, size);
+    return change;
+  }
+
+  /** Makes these changes of a file durable. */
+  settle(file: Inode, changes = this.unsynced(file)): void {
+    for (const change of changes) {
+      if (!change.isDurable && !change.isInPlace && change.length > 0)
+        file.blocks.settle(change.at, change.at + change.length);
+      change.isDurable = true;
+    }
+    const log = this.#changes.get(file) ?? [];
+    const firstUnsynced = log.findIndex(({ isDurable }) => !isDurable);
+    for (const { replaced } of log.splice(0, firstUnsynced < 0 ? log.length : firstUnsynced))
+      this.#bytes -= RECORD_BYTES + replaced.length;
+    if (log.length === 0) this.#changes.delete(file);
+  }
+
+  /** Plays a file's log backwards, then repeats the changes that were durable. Returns the number of written bytes that were lost. */
+  undo(file: Inode, surviving: Surviving): number {
+    const log = this.#changes.get(file) ?? [];
+    const [torn, ...later] = log.slice(surviving(log.length));
+    const undone = torn === undefined ? [] : [lostPart(torn, surviving), ...later];
+    const durable: [FileChange, Uint8Array][] = [];
+    for (const change of undone.reverse()) {
+      if (change.isDurable) durable.push([change, this.read(file, change.at, change.length)]);
+      if (file.size !== change.sizeBefore) this.#resize(file, change.sizeBefore);
+      if (change.replaced.length > 0) this.#contents.write(file.id, change.at, change.replaced);
+    }
+    for (const [{ at, length, isInPlace }, bytes] of durable.reverse())
+      if (length === 0) this.#resize(file, at);
+      else if (!isInPlace) this.#put(file, at, bytes);
+      else if (at < file.size) this.#put(file, at, bytes.subarray(0, file.size - at));
+    this.#changes.delete(file);
+    for (const { replaced } of log) this.#bytes -= RECORD_BYTES + replaced.length;
+    return undone.reduce((sum, { length, isDurable }) => sum + (isDurable ? 0 : length), 0);
+  }
+
+  #put(file: Inode, at: number, bytes: Uint8Array): void {
+    this.#contents.write(file.id, at, bytes);
+    file.size = Math.max(file.size, at + bytes.length);
+  }
+
+  #resize(file: Inode, size: number): void {
+    this.#contents.resize(file.id, size);
+    file.size = size;
+  }
+
+  #remember(file: Inode, at: number, length: number, replaced: Uint8Array): FileChange {
+    const end = at + length;
+    const isInPlace = length > 0 && end <= file.size && file.blocks.areDurable(at, end);
+    const needsSpace = length > 0 && file.blocks.needSpace(at, end);
+    const atMs = this.#nowMs();
+    const change = { atMs, at, length, replaced, sizeBefore: file.size, isInPlace, needsSpace, isDurable: false };
+    const log = this.#changes.get(file) ?? [];
+    log.push(change);
+    this.#changes.set(file, log);
+    this.#bytes += RECORD_BYTES + replaced.length;
+    file.modifiedAtMs = atMs;
+    return change;
+  }
+}
+
+/** The end of a write, from the first sector that did not reach the drive. */
+function lostPart(change: FileChange, surviving: Surviving): FileChange {
+  const firstSector = Math.floor(change.at / SECTOR_BYTES);
+  const boundaries = Math.floor((change.at + change.length - 1) / SECTOR_BYTES) - firstSector;
+  const sectors = boundaries > 0 ? surviving(boundaries) : 0;
+  if (sectors === 0) return change;
+  const at = (firstSector + sectors) * SECTOR_BYTES;
+  const kept = at - change.at;
+  const sizeBefore = Math.max(change.sizeBefore, at);
+  return { ...change, at, length: change.length - kept, replaced: change.replaced.subarray(kept), sizeBefore };
+}
