@@ -4,11 +4,17 @@ import type { Json } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { field } from '../../json-field.ts';
 import { duration, moment } from '../../times.ts';
-import { plural, withoutMiddle } from '../../wording.ts';
+import { listed, plural, withoutMiddle } from '../../wording.ts';
 import { anomaliesInOrder } from '../primary-anomaly.ts';
 import type { TrialData } from '../trial-data.ts';
 
 const NODES_TOLD_MAX = 3;
+const CHANGE_NOUNS: { readonly [kind: string]: string } = {
+  rename: 'rename',
+  delete: 'deletion',
+  create: 'creation',
+  resize: 'change of size',
+};
 const UNSEEN_SYNCS =
   "Ordeal's disk does not see sync, syncfs or sync_file_range: if the store relies on one of them, this loss may not be real.";
 const MAYBE_UNRELATED =
@@ -27,32 +33,74 @@ export function powerLossNotes(data: TrialData): string[] {
   const isTotal = ({ targets }: FaultRecord): boolean => targets.length >= data.trial.nodes.length;
   const cut = between.find(isTotal) ?? between[0] ?? cuts.at(-1);
   if (cut === undefined) return [];
-  if (core.size > 0) return [...lossesOf(cut).slice(0, NODES_TOLD_MAX), UNSEEN_SYNCS];
+  if (core.size > 0) {
+    const told = nodeLosses(cut).slice(0, NODES_TOLD_MAX);
+    return [...told.map(({ words }) => words), ...(told.every(({ usesFsync }) => usesFsync) ? [] : [UNSEEN_SYNCS])];
+  }
   const failing = [...listOf(anomaly.facts.nodes ?? null), field(anomaly.facts.detail ?? null, 'node')];
   return [...lossesOf(cut, failing).slice(0, NODES_TOLD_MAX), MAYBE_UNRELATED];
 }
 
-/** One sentence for each node that lost something in this fault. */
+/** What each node lost in this fault. */
 export function lossesOf(fault: FaultRecord, nodes: readonly Json[] = fault.targets): string[] {
-  return cutsOf(fault).flatMap((cut) => {
+  return nodeLosses(fault, nodes).map(({ words }) => words);
+}
+
+interface NodeLoss {
+  readonly words: string;
+  /** The store was seen to use fsync on what it lost, so it does not rely on a call that the disk cannot see. */
+  readonly usesFsync: boolean;
+}
+
+function nodeLosses(fault: FaultRecord, nodes: readonly Json[] = fault.targets): NodeLoss[] {
+  return cutsOf(fault).flatMap((cut): NodeLoss[] => {
     const [node, lost] = [field(cut, 'node'), field(cut, 'lost')];
     if (!nodes.includes(node)) return [];
     const when = `the power cut at ${moment(Number(field(cut, 'at')))}`;
-    const [file, ...others] = listOf(field(lost, 'files'));
-    const changes = Number(field(lost, 'directoryChanges'));
-    if (file === undefined)
-      return changes > 0 ? [`${node} lost ${plural(changes, 'unsynced directory change')} in ${when}.`] : [];
-    const agoMs = field(file, 'syncedAgoMs');
-    const synced =
-      agoMs === null
-        ? "not synced between the node's start and"
-        : `last synced ${duration(Number(agoMs) * 1e6)} before`;
-    const also = others
-      .slice(0, 1)
-      .map((other) => `, and ${partOf(other)}${others.length > 1 ? ', among others' : ''}`);
-    return [`${node} lost ${partOf(file)}, ${synced} ${when}${also.join('')}.`];
+    const [files, undone] = [listOf(field(lost, 'files')), listOf(field(lost, 'undone'))];
+    const [change = null] = undone;
+    if (field(change, 'onlyFileSynced') === true) {
+      // The next version of the temporary file is lost too, which is harmless.
+      const [other] = files.filter((file) => field(file, 'path') !== field(change, 'path'));
+      const also = other === undefined ? '' : ` It also lost ${partOf(other)}.`;
+      const words = `${node} lost ${changeWords(change)} in ${when}: it had synced the file, but not the directory.${also}`;
+      return [{ words, usesFsync: true }];
+    }
+    if (files[0] !== undefined) {
+      // The creation of a file that lost data is no news.
+      const paths = files.map((file) => field(file, 'path'));
+      const news = undone.filter((one) => field(one, 'kind') !== 'create' || !paths.includes(field(one, 'path')));
+      const also = news.length === 0 ? '' : ` It also lost ${firstTwo(news.map(changeWords))}.`;
+      // One sync may belong to the file's creation.
+      return [
+        { words: `${node} lost ${dataWords(files, when)}.${also}`, usesFsync: Number(field(files[0], 'syncs')) > 1 },
+      ];
+    }
+    // Older records only count the changes.
+    const count = Number(field(lost, 'directoryChanges'));
+    if (change === null && count === 0) return [];
+    const what = change === null ? plural(count, 'unsynced directory change') : firstTwo(undone.map(changeWords));
+    return [{ words: `${node} lost ${what} in ${when}.`, usesFsync: false }];
   });
 }
+
+function dataWords([file = null, other, ...rest]: readonly Json[], when: string): string {
+  const agoMs = field(file, 'syncedAgoMs');
+  const synced =
+    agoMs === null ? "not synced between the node's start and" : `last synced ${duration(Number(agoMs) * 1e6)} before`;
+  const also = other === undefined ? '' : `, and ${partOf(other)}${rest.length > 0 ? ', among others' : ''}`;
+  return `${partOf(file)}, ${synced} ${when}${also}`;
+}
+
+function changeWords(change: Json): string {
+  const to = field(change, 'to');
+  return `the ${CHANGE_NOUNS[String(field(change, 'kind'))]} of ${pathWords(field(change, 'path'))}${to === null ? '' : ` to ${pathWords(to)}`}`;
+}
+
+const firstTwo = (items: readonly string[]): string =>
+  listed(items.length > 2 ? [...items.slice(0, 2), 'other changes'] : items);
+
+const pathWords = (path: Json): string => withoutMiddle(String(path), 80);
 
 function cutsOf({ kind, effect }: FaultRecord): readonly Json[] {
   return kind === 'power' ? listOf(field(effect, 'atBegin') ?? effect) : [];
@@ -61,7 +109,7 @@ function cutsOf({ kind, effect }: FaultRecord): readonly Json[] {
 const listOf = (json: Json): readonly Json[] => (Array.isArray(json) ? json : []);
 
 function partOf(file: Json): string {
-  return `${size(Number(field(file, 'bytes')))} of ${withoutMiddle(String(field(file, 'path')), 80)}`;
+  return `${size(Number(field(file, 'bytes')))} of ${pathWords(field(file, 'path'))}`;
 }
 
 function size(bytes: number): string {
