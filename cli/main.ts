@@ -4,6 +4,7 @@ import { Command, CommanderError } from 'commander';
 import { EXIT_USAGE } from '../history/outcome.ts';
 import { ordealVersion } from '../runtime/compiled.ts';
 import { visible } from '../runtime/visible.ts';
+import { mountIn } from '../world/processes/disk/mount.ts';
 import { tellFailure } from './failure.ts';
 import { wrappedHelp } from './help-text.ts';
 import { runSupervised } from './supervisor.ts';
@@ -73,7 +74,13 @@ export async function programFor(argv: readonly string[], finished: Parameters<D
     .description('Tests the consistency of a distributed store while its network, processes, clocks and disks fail.')
     .version(ordealVersion())
     .showHelpAfterError('(ordeal --help, or ordeal COMMAND --help, lists the commands and options)')
-    .addHelpText('after', EPILOGUE);
+    .addHelpText('after', EPILOGUE)
+    .hook('preAction', (_, command) => {
+      // `init` has no store, but chooses faults for the one in its directory.
+      const { store, directory } = command.opts<{ store?: string; directory?: string }>();
+      const place = store ?? directory;
+      if (place !== undefined) mountIn(place);
+    });
   for (const load of commandsFor(argv)) program.addCommand((await load())(finished));
   const writeOut = (text: string): void => {
     process.stdout.write(wrappedHelp(text, process.stdout.columns));

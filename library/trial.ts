@@ -16,6 +16,7 @@ import { parseDuration } from '../trial/spec/duration.ts';
 import { fileStem, isFileName } from '../trial/spec/file-name.ts';
 import { requireEquipment } from '../trial/spec/possible-faults.ts';
 import { freshSeed, parseSpec } from '../trial/spec/spec.ts';
+import { mountIn } from '../trial/spec/system-faults.ts';
 import { trialData } from '../trial/trial-report.ts';
 import type { Workload } from '../workload/workload.ts';
 import { OrdealError } from './failure.ts';
@@ -63,10 +64,12 @@ export interface PassedTrial extends Pick<TrialResult, 'verdict'> {
 /** Runs a trial and resolves if it passes. Rejects with OrdealError for any other outcome, and InputError for wrong options. */
 export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
   const { faults, time, faultTime, failFast, rate, store: directory = 'ordeal-data', ...rest } = options;
+  const tested = await testedBy(options);
+  mountIn(directory);
   const spec = parseSpec({
     seed: freshSeed(),
     ...rest,
-    ...(await testedBy(options)),
+    ...tested,
     ...(faults !== undefined && {
       faults: faults === 'all' ? ['all'] : faults === 'none' ? [] : [...faults],
     }),

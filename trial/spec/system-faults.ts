@@ -12,6 +12,8 @@ import { ONLY_WITH_PROXIES } from '../../world/processes/world.ts';
 import type { Capability } from '../../world/world.ts';
 import { BUILT_IN } from './definitions.ts';
 
+export { mountIn } from '../../world/processes/disk/mount.ts';
+
 const NEED_WORDS: { readonly [need in Capability]?: string } = {
   machine: 'nodes that Ordeal starts from a "command"',
   clients: 'TCP clients of nodes that Ordeal starts from a "command"',

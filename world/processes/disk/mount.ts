@@ -34,12 +34,18 @@ export function unmount(directory: string): void {
   spawnSync(program('fusermount3'), ['-uz', '--', directory], { stdio: 'ignore', timeout: TIMEOUT_MS });
 }
 
-let refusal: string | null | undefined;
+/** Says where the nodes' folders will be, to child processes too. AppArmor and fusermount3 allow mounts only in some places. */
+export function mountIn(store: string): void {
+  process.env.ORDEAL_MOUNT_PLACE = path.resolve(store);
+}
 
-/** Why this user cannot mount on this machine, and what to do about it; null if a real mount has worked. */
+const refusals = new Map<string, string | null>();
+
+/** Why this user cannot mount in the store, and what to do about it; null if a real mount has worked. */
 export function refusalOfMount(): string | null {
-  if (refusal === undefined) refusal = missingPart() ?? tryMount();
-  return refusal;
+  const store = process.env.ORDEAL_MOUNT_PLACE ?? tmpdir();
+  if (!refusals.has(store)) refusals.set(store, missingPart() ?? refusalIn(store));
+  return refusals.get(store) ?? null;
 }
 
 function missingPart(): string | null {
@@ -57,14 +63,33 @@ function missingPart(): string | null {
   }
 }
 
-function tryMount(): string | null {
-  const directory = fs.mkdtempSync(path.join(tmpdir(), 'ordeal-mount-'));
+function refusalIn(store: string): string | null {
+  const place = nearestFolder(store);
+  const failure = tryMount(place);
+  if (failure === null) return null;
+  if (place !== tmpdir() && tryMount(tmpdir()) === null)
+    return `a FUSE mount failed in ${place} (${failure}), but works in ${tmpdir()}: use --store with a folder there or in your home`;
+  return `a FUSE mount failed (${failure}); a container needs --cap-add SYS_ADMIN`;
+}
+
+/** The store may not exist yet. */
+function nearestFolder(place: string): string {
+  return fs.existsSync(place) ? place : nearestFolder(path.dirname(place));
+}
+
+/** Returns the error, or null. */
+function tryMount(place: string): string | null {
+  let directory: string;
+  try {
+    directory = fs.mkdtempSync(path.join(place, '.ordeal-mount-'));
+  } catch (error) {
+    return (error as Error).message;
+  }
   const tried = spawnSync(...mountCommand(directory, ['/bin/sh', '-c', ':']), {
     encoding: 'utf8',
     timeout: TIMEOUT_MS,
   });
   unmount(directory);
   fs.rmdirSync(directory);
-  if (tried.status === 0) return null;
-  return `a FUSE mount failed (${tried.error?.message ?? tried.stderr.trim()}); a container needs --cap-add SYS_ADMIN`;
+  return tried.status === 0 ? null : (tried.error?.message ?? tried.stderr.trim());
 }
