@@ -5,7 +5,7 @@ import { constants } from 'node:os';
 import { endWithParent } from './end-with-parent.ts';
 
 const INSIDE = 'ORDEAL_PRIVATE_NETWORK';
-const TOOLS = ['unshare', 'nsenter', 'ip', 'nft'];
+const TOOLS = ['unshare', 'nsenter', 'setpriv', 'ip', 'nft'];
 
 /** Whether this process runs inside the namespace. */
 export function hasPrivateNetwork(): boolean {
@@ -24,8 +24,8 @@ export function refusalOfPrivateNetwork(): string | null {
   });
   if (tried.status === 0) return null;
   return (
-    `this machine does not allow network namespaces (${String(tried.stderr).trim()}): containers and some distributions forbid ` +
-    'them to all but a privileged root'
+    `this machine does not allow network namespaces (${String(tried.stderr).trim()}): on Ubuntu, allow them with ` +
+    '"sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0"; a container must be privileged'
   );
 }
 
@@ -57,7 +57,14 @@ function environment(): NodeJS.ProcessEnv {
   return { ...process.env, PATH: `${process.env.PATH ?? '/usr/bin:/bin'}:/usr/local/sbin:/usr/sbin:/sbin` };
 }
 
-/** Root can create network and mount namespaces without a user namespace. */
+const isRoot = (): boolean => process.getuid?.() === 0;
+
+/** Root needs no user namespace. Other users keep their id in theirs, because some servers refuse to run as root. */
 function options(): readonly string[] {
-  return [process.getuid?.() === 0 ? '-nm' : '-Urnm', '--'];
+  return [...(isRoot() ? [] : ['--map-current-user', '--keep-caps']), '--net', '--mount', '--'];
+}
+
+/** The prefix that runs a command in a network namespace, with no more privileges than its user has. It does not fork an extra process. */
+export function inNamespace(path: string): readonly string[] {
+  return ['nsenter', `--net=${path}`, ...(isRoot() ? [] : ['setpriv', '--inh-caps=-all', '--ambient-caps=-all'])];
 }

@@ -40,7 +40,7 @@ export default defineSystem({
     ];
     const others = nodes.filter((other) => other !== id).map((other) => addressOf(other, 'group'));
     const command = [
-      // In namespaces every node is user 0. The rsync daemon would turn into nobody, and fail to write the state that it receives.
+      // Started by root, the rsync daemon would turn into nobody, and fail to write the state that it receives.
       ...['unshare', '--map-user=1', '--map-group=1'],
       ...['sh', '-ec', firstStart ? (id === nodes[0] ? FOUND : JOIN) : RECOVER, 'start'],
       ...['mariadbd', '--no-defaults', '--skip-grant-tables', '--skip-name-resolve', `--datadir=${directory}/data`],

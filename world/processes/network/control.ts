@@ -23,6 +23,8 @@ export type PortsByName = { readonly [name: string]: number };
 /** The address and ports of one node. */
 export interface NodePorts {
   readonly host: string;
+  /** The path of the node's network namespace, if it has one. */
+  readonly namespace?: string;
   /** The ports reserved for the node to listen on. */
   readonly own: PortsByName;
   /** Proxy ports that all other nodes may use; the proxy identifies the caller. */

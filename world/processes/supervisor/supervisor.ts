@@ -8,10 +8,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Json } from '../../../history/operation.ts';
 import { because, type Reason } from '../../../history/reasons/reason.ts';
 import type { NodeEvent } from '../../../history/trial-records.ts';
+import { inNamespace } from '../../../runtime/private-network.ts';
 import { nodeEvent } from '../../node-event.ts';
 import type { BitChoice, Evidence, NodeId, NodeState } from '../../world.ts';
 import { flipBitOnDisk } from '../flip-bit.ts';
-import { inNamespaceOf } from '../network/bytes/namespaces.ts';
 import { type NodeCommand, type NodeCommands, type NodePlace, placeOf } from '../node-commands.ts';
 import type { Site } from '../site.ts';
 import { Child, type ChildEnd } from './child.ts';
@@ -169,12 +169,13 @@ export class Supervisor {
   }
 
   #run(life: Life, program: NodeCommand): void {
-    const { clock, network, observer, links } = this.#site;
+    const { clock, network, observer, addresses } = this.#site;
     const { id, directory } = this.place;
+    const namespace = addresses.nodes[id]?.namespace;
     if (program.command.length === 0) throw new Error('its command is empty');
     const child: Child = new Child({
       ...program,
-      command: [...(links === 'namespaces' ? inNamespaceOf(id) : []), ...program.command],
+      command: [...(namespace === undefined ? [] : inNamespace(namespace)), ...program.command],
       environment: { ...program.environment, [MARKER]: this.#marker },
       directory: program.directory ?? directory,
       outputFile: `${directory}${life.children.length === 0 ? '' : `.${life.children.length + 1}`}.log`,

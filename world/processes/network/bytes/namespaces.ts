@@ -4,8 +4,8 @@
  * outside and disappears when the last process exits.
  */
 
-import { execFile, execFileSync } from 'node:child_process';
-import { promisify } from 'node:util';
+import { execFile, spawn } from 'node:child_process';
+import { openSync } from 'node:fs';
 import { allLinks, type DirectedLink, type LinkCounts, type NodeId, type RuledLink } from '../../../world.ts';
 import type { Addresses, NetworkConfig, NodePorts } from '../control.ts';
 
@@ -14,13 +14,32 @@ const NETWORK = '10.77.0';
 const TRIAL = `${NETWORK}.254`;
 const FIRST_PORT = 10_000;
 
-/** The prefix for a node's command. It does not fork an extra process. */
-export function inNamespaceOf(node: NodeId): readonly string[] {
-  return ['nsenter', `--net=/run/netns/${node}`];
-}
+const BRIDGE = `
+  ip link set lo up
+  ip link add name ordeal type bridge mcast_snooping 0
+  ip link set ordeal up
+  ip addr add ${TRIAL}/24 dev ordeal`;
+
+/**
+ * A link is a pair of bridge ports, so a cut holds for every protocol and destination. What kernels send to find their neighbours and to
+ * join groups passes uncounted: it is no evidence that nodes talk, and without it a one-way cut would fail in both directions.
+ */
+const FIREWALL = `
+  table bridge ordeal {
+    set links { type ifname . ifname; counter; }
+    set cut { type ifname . ifname; counter; }
+    chain between {
+      type filter hook forward priority 0; policy accept;
+      ether type arp accept
+      ip protocol igmp accept
+      icmpv6 type { nd-router-solicit, nd-neighbor-solicit, nd-neighbor-advert, mld2-listener-report } accept
+      iifname . oifname @links
+      iifname . oifname @cut drop
+    }
+  }`;
 
 interface Link extends DirectedLink {
-  /** The address pair in nftables syntax. */
+  /** The pair of bridge ports in nftables syntax. */
   readonly pair: string;
   /** Packets dropped in earlier cuts. */
   dropped: number;
@@ -29,44 +48,31 @@ interface Link extends DirectedLink {
 
 export class Namespaces {
   readonly #config: NetworkConfig;
-  readonly #addresses: ReadonlyMap<NodeId, string>;
   readonly #links: readonly Link[];
 
   constructor(config: NetworkConfig) {
-    const { nodes } = config;
+    const portOf = (node: NodeId): string => `port${config.nodes.indexOf(node) + 1}`;
     this.#config = config;
-    this.#addresses = new Map(nodes.map((node, at) => [node, `${NETWORK}.${at + 1}`]));
-    this.#links = allLinks(nodes).map(({ from, to }) => {
-      const pair = `${this.#addresses.get(from)} . ${this.#addresses.get(to)}`;
-      return { from, to, pair, dropped: 0, cut: false };
+    this.#links = allLinks(config.nodes).map(({ from, to }) => {
+      return { from, to, pair: `${portOf(from)} . ${portOf(to)}`, dropped: 0, cut: false };
     });
   }
 
   async listen(): Promise<Addresses> {
     const { nodes, ports } = this.#config;
-    execFileSync('sh', ['-ec', this.#script()], { stdio: ['ignore', 'ignore', 'inherit'] });
-    await nft(`
-      table bridge ordeal {
-        set links { type ipv4_addr . ipv4_addr; counter; }
-        set cut { type ipv4_addr . ipv4_addr; counter; }
-        chain between {
-          type filter hook forward priority 0; policy accept;
-          ip saddr . ip daddr @links
-          ip saddr . ip daddr @cut drop
-        }
-      }
-      add element bridge ordeal links { ${this.#links.map(({ pair }) => pair).join()} }`);
+    await run('sh', ['-ec', BRIDGE]);
+    await nft([FIREWALL, ...elements('add', 'links', this.#links)]);
     const own = Object.fromEntries(ports.map((name, at) => [name, FIRST_PORT + at]));
-    const chosen = nodes.map((node): [NodeId, NodePorts] => {
+    const chosen = nodes.map(async (node, at): Promise<[NodeId, NodePorts]> => {
       const from = Object.fromEntries(nodes.filter((other) => other !== node).map((other) => [other, own]));
-      return [node, { host: this.#addresses.get(node) as string, own, shared: own, from }];
+      return [node, { host: `${NETWORK}.${at + 1}`, namespace: await addNamespace(at + 1), own, shared: own, from }];
     });
-    return { relayPort: 0, nodes: Object.fromEntries(chosen) };
+    return { relayPort: 0, nodes: Object.fromEntries(await Promise.all(chosen)) };
   }
 
   /** The firewall supports only one rule: drop everything. */
   async setRules(rules: readonly RuledLink[]): Promise<void> {
-    const change: { readonly [action in 'add' | 'delete']: string[] } = { add: [], delete: [] };
+    const change: { readonly [action in 'add' | 'delete']: Link[] } = { add: [], delete: [] };
     const before = await packetsOf('cut');
     for (const { from, to, rule } of rules) {
       const link = this.#links.find((known) => known.from === from && known.to === to);
@@ -74,13 +80,10 @@ export class Namespaces {
       if (link === undefined || link.cut === cut) continue;
       link.cut = cut;
       if (!cut) link.dropped += before.get(link.pair) ?? 0;
-      change[cut ? 'add' : 'delete'].push(link.pair);
+      change[cut ? 'add' : 'delete'].push(link);
     }
     // Use one transaction, so that a partition begins on all its links at once.
-    const commands = Object.entries(change)
-      .filter(([, pairs]) => pairs.length > 0)
-      .map(([action, pairs]) => `${action} element bridge ordeal cut { ${pairs.join()} }`);
-    if (commands.length > 0) await nft(commands.join('\n'));
+    await nft([...elements('add', 'cut', change.add), ...elements('delete', 'cut', change.delete)]);
   }
 
   async counts(): Promise<readonly LinkCounts[]> {
@@ -92,35 +95,49 @@ export class Namespaces {
       return { from, to, sent: all, delivered: all - dropped, dropped, delayed: 0, duplicated: 0, reordered: 0 };
     });
   }
-
-  /** The script that creates the bridge and one namespace per node, each with one address. */
-  #script(): string {
-    const nodes = [...this.#addresses].map(
-      ([node, address], at) => `
-        ip netns add ${node}
-        ip link add name port${at} type veth peer name eth0 netns ${node}
-        ip link set port${at} master ordeal up
-        ip -n ${node} link set lo up
-        ip -n ${node} addr add ${address}/24 dev eth0
-        ip -n ${node} link set eth0 up`,
-    );
-    return `
-      mount -t tmpfs tmpfs /run
-      mkdir /run/netns
-      ip link set lo up
-      ip link add name ordeal type bridge
-      ip link set ordeal up
-      ip addr add ${TRIAL}/24 dev ordeal
-      ${nodes.join('\n')}`;
-  }
 }
 
-/** Reads each address pair's packet count since the pair was added to the nftables set. */
+/**
+ * Creates the namespace of the node with this number, plugs it into the bridge, and returns its path. An open descriptor keeps it alive:
+ * `ip netns` would need to write under /run, and a mount over /run would hide the programs that some systems keep there.
+ */
+async function addNamespace(number: number): Promise<string> {
+  // The route is for multicast and for broadcasts to 255.255.255.255. The IPv6 address is usable at once, if the kernel has IPv6.
+  const script = `
+    ip link add name eth0 type veth peer name port${number} netns ${process.pid}
+    ip addr add ${NETWORK}.${number}/24 broadcast + dev eth0
+    ip link set eth0 addrgenmode none 2>/dev/null && ip addr add fe80::${number}/64 dev eth0 nodad 2>/dev/null || true
+    ip link set lo up
+    ip link set eth0 up
+    ip route add 224.0.0.0/3 dev eth0
+    echo ready
+    read -r nothing`;
+  const shell = spawn('unshare', ['--net', 'sh', '-ec', script]);
+  await new Promise((resolve, reject) => {
+    let said = '';
+    shell.stderr.on('data', (bytes) => (said += bytes));
+    shell.stdout.on('data', resolve);
+    shell.on('error', reject).on('close', () => reject(failure('unshare', said)));
+  });
+  const descriptor = openSync(`/proc/${shell.pid}/ns/net`, 'r');
+  shell.stdin.end();
+  await run('ip', ['link', 'set', `port${number}`, 'master', 'ordeal', 'up']);
+  return `/proc/${process.pid}/fd/${descriptor}`;
+}
+
+/** The command that changes a set. There is none for no links, because nft rejects an empty list. */
+function elements(action: 'add' | 'delete', set: 'links' | 'cut', links: readonly Link[]): string[] {
+  return links.length === 0
+    ? []
+    : [`${action} element bridge ordeal ${set} { ${links.map(({ pair }) => pair).join()} }`];
+}
+
+/** Reads each link's packet count since the link was added to the nftables set. */
 async function packetsOf(set: 'links' | 'cut'): Promise<ReadonlyMap<string, number>> {
-  const { stdout } = await promisify(execFile)('nft', ['-j', 'list', 'set', 'bridge', 'ordeal', set]);
+  const stdout = await run('nft', ['-j', 'list', 'set', 'bridge', 'ordeal', set]);
   const { nftables } = JSON.parse(stdout) as { readonly nftables: readonly { readonly set?: ListedSet }[] };
-  const elements = nftables.flatMap((entry) => entry.set?.elem ?? []);
-  return new Map(elements.map(({ elem }) => [elem.val.concat.join(' . '), elem.counter.packets]));
+  const listed = nftables.flatMap((entry) => entry.set?.elem ?? []);
+  return new Map(listed.map(({ elem }) => [elem.val.concat.join(' . '), elem.counter.packets]));
 }
 
 interface ListedSet {
@@ -132,9 +149,22 @@ interface ListedSet {
   }[];
 }
 
-function nft(commands: string): Promise<void> {
+async function nft(commands: readonly string[]): Promise<void> {
+  if (commands.length > 0) await run('nft', ['-f', '-'], commands.join('\n'));
+}
+
+function run(program: string, options: readonly string[], input = ''): Promise<string> {
   return new Promise((resolve, reject) => {
-    const child = execFile('nft', ['-f', '-'], (error) => (error === null ? resolve() : reject(error)));
-    child.stdin?.end(commands);
+    const child = execFile(program, options, (error, stdout, stderr) =>
+      error === null ? resolve(stdout) : reject(failure(program, stderr || error.message)),
+    );
+    // A program that ends without reading its input reports why by itself.
+    child.stdin?.on('error', () => {}).end(input);
   });
+}
+
+/** Has one line, because the trial quotes only one. nft follows each message with the command and a line of markers. */
+function failure(program: string, said: string): Error {
+  const lines = said.split('\n').map((line) => line.trim());
+  return new Error(`${program} failed: ${lines.slice(0, 2).filter(Boolean).join(' | ')}`);
 }

@@ -1,0 +1,46 @@
+/**
+ * Re-executes itself in a private network, with the nodes that its arguments name after the directory. If there are several, n1 sends by
+ * every route while its link to n2 is cut, and again after healing. Prints what each node knows, and the traffic counts.
+ */
+
+import { fileURLToPath } from 'node:url';
+import { enterPrivateNetwork } from '../../../../runtime/private-network.ts';
+import type { NodeCommands } from '../../../../world/processes/node-commands.ts';
+import { openSite } from '../../../../world/processes/site.ts';
+import { COMMAND_CAPABILITIES, ProcessesWorld } from '../../../../world/processes/world.ts';
+import { CLEAR_LINK, type LinkCounts } from '../../../../world/world.ts';
+import { QUIET } from '../toy-cluster.ts';
+
+const ROUTES = 6;
+const program = fileURLToPath(new URL('datagram-node.mjs', import.meta.url));
+const system: NodeCommands = { start: ({ host, port }) => [{ command: [process.execPath, program, host, `${port}`] }] };
+
+async function trial([directory = '', ...nodes]: string[]): Promise<number> {
+  const site = await openSite({ nodes, seed: 1, directory }, ['main'], QUIET);
+  const world = await new ProcessesWorld(site, system, COMMAND_CAPABILITIES).start();
+  const ask = async (node: string, method = 'GET', text = '') => {
+    const { host, port } = world.place(node);
+    return (await (await fetch(`http://${host}:${port}/${text}`, { method })).json()) as { heard: string[] };
+  };
+  const cut = (drop: boolean) =>
+    new Promise<void>((resolve) => world.setLinks([{ from: 'n1', to: 'n2', rule: { ...CLEAR_LINK, drop } }], resolve));
+  const counts = () => new Promise<readonly LinkCounts[]>((resolve) => world.linkCounts(resolve));
+  const sendAndWait = async (text: string, receivers: string[]): Promise<void> => {
+    await ask('n1', 'PUT', text);
+    for (const node of receivers) while ((await ask(node)).heard.filter((one) => one.startsWith(text)).length < ROUTES);
+  };
+
+  if (nodes.length > 1) {
+    await cut(true);
+    await sendAndWait('cut', ['n3']);
+    await cut(false);
+    await sendAndWait('healed', ['n2', 'n3']);
+  }
+  const known = await Promise.all(nodes.map((node) => ask(node)));
+  const links = (await counts()).filter(({ sent }) => sent > 0);
+  await world.stop();
+  process.stdout.write(JSON.stringify({ known, links }));
+  return 0;
+}
+
+process.exitCode = (await enterPrivateNetwork()) ?? (await trial(process.argv.slice(2)));
