@@ -49,7 +49,7 @@ export function doctorCommand(finished: (exitCode: number) => void): Command {
         childProcesses(),
         processStates(),
         optional('fuse', 'mount', 'a FUSE mount works', '"power" and "disk"'),
-        optional('faketime', 'faketime', 'libfaketime is installed', '"clock"'),
+        optional('faketime', 'faketime', 'a shifted clock works', '"clock"'),
         machine(),
       ];
       const ok = findings.every((finding) => finding.ok);

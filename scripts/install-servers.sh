@@ -13,7 +13,9 @@ need mariadbd mariadb-server
 need /usr/sbin/nats-server nats-server
 need fusermount3 fuse3
 need python3 python3
-need '/usr/lib/*/faketime/libfaketimeMT.so.1' libfaketime
+need cc gcc
+need /usr/include/stdio.h libc6-dev
+need /usr/sbin/nft nftables
 [ ${#packages[@]} -eq 0 ] && exit 0
 
 as_root=()

@@ -24,7 +24,7 @@ export default defineSystem({
     // "always" needs NATS 2.10.
     sync: ['default', 'always'],
   },
-  unsupportedFaults: { clock: 'libfaketime does not reach Go programs' },
+  unsupportedFaults: { clock: 'the shift does not reach Go programs' },
   failoverMs: 9000,
 
   command({ id, nodes, host, ports, directory, sharedAddress, firstStart, options }) {

@@ -54,8 +54,6 @@ export const SENTENCES = {
   // Ordeal's own parts
   'network-ended': ({ name, cause }: Texts<'name' | 'cause'>) => `the network process ended (${name}): ${cause}`,
   'disk-failed': ({ node, cause }: Texts<'node' | 'cause'>) => `Ordeal's disk for ${node} failed: ${cause}`,
-  'fake-clock-unfit': ({ node, line }: Texts<'node' | 'line'>) =>
-    `${node} reports "${line}"; libfaketime 0.9.10 breaks Python's sleep: install a newer one under /usr/local, or leave out the fault "clock"`,
   'record-unwritten': ({ cause }: Texts<'cause'>) => `the record could not be written: ${cause}`,
 
   // The phases of a trial

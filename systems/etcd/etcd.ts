@@ -27,7 +27,7 @@ export const etcd = defineSystem<typeof options>({
     refuseServerSetting('fsync', url !== '' && fsync === 'off');
     return urlsIn(url);
   },
-  unsupportedFaults: { clock: 'libfaketime does not reach Go programs' },
+  unsupportedFaults: { clock: 'the shift does not reach Go programs' },
   failoverMs: 1000,
   ports: ['client', 'peer'],
   command: (node) => {

@@ -6,7 +6,6 @@
 import { because } from '../../history/reasons/reason.ts';
 import { oneLine } from '../../runtime/visible.ts';
 import { withoutOrders } from '../../world/operator.ts';
-import { watchingFakeClock } from '../../world/processes/machine/fake-clock.ts';
 import { MachineWorld } from '../../world/processes/machine/world.ts';
 import type { NodeCommands } from '../../world/processes/node-commands.ts';
 import { openSite } from '../../world/processes/site.ts';
@@ -90,8 +89,7 @@ async function start(
     show('log-stderr', line.node, line.text);
     observer.logLine(line);
   };
-  const showing = { ...observer, logLine };
-  const site = await openSite(plan, [], equipment.includes('faketime') ? watchingFakeClock(showing) : showing);
+  const site = await openSite(plan, [], { ...observer, logLine });
   const { clock } = site;
   const lives = new Map<NodeId, Life>();
   const isReady = (node: NodeId): boolean => lives.get(node)?.isReady === true;

@@ -57,8 +57,9 @@ export function postgresCommand(directory: string, settings: readonly (string | 
   mkdirSync(data, { recursive: true, mode: 0o700 });
   chownSync(data, NOBODY, NOBODY);
   const asNobody = ['setpriv', `--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups'];
-  // Under the fault "clock", libfaketime has created shared memory that the server must be able to open.
-  const script = `[ -z "$FAKETIME_SHARED" ] || chown ${NOBODY} /dev/shm/*faketime_s?m_$$; exec 9<data; exec "$@"`;
+  // The same goes for the file that holds the offset of the fault "clock".
+  const clock = `chown ${NOBODY} "$ORDEAL_CLOCK"; exec 8<"$ORDEAL_CLOCK"; ORDEAL_CLOCK=/proc/self/fd/8`;
+  const script = `if [ -n "$ORDEAL_CLOCK" ]; then ${clock}; fi; exec 9<data; exec "$@"`;
   return ['sh', '-c', script, 'sh', ...asNobody, 'sh', '-c', START, '/proc/self/fd/9', ...start];
 }
 

@@ -33,7 +33,7 @@ it('every file that the sources refer to is compiled', () => {
   expect(asked.filter((file) => !existsSync(compiled(file)))).toEqual([]);
 });
 
-it('the package contains the regression corpus but no tests', () => {
+it("the package contains the regression corpus and the clock's sources, but no tests", () => {
   const listed = execFileSync('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], {
     cwd: root,
     encoding: 'utf8',
@@ -44,6 +44,10 @@ it('the package contains the regression corpus but no tests', () => {
     corpus.map((file) => `test/corpus/${file}`).sort(),
   );
   expect(files.filter((file) => /\.ts$/.test(file) && !file.startsWith('dist/'))).toEqual([]);
+  expect(files.filter((file) => file.endsWith('.c')).map((file) => path.basename(file))).toEqual([
+    'probe.c',
+    'shift.c',
+  ]);
 });
 
 it('the packed types compile in a project without SQLite types', () => {

@@ -19,8 +19,8 @@ const SERVERS: readonly (readonly [names: string, packages: string])[] = [
   ['memcached', 'memcached'],
   ['rabbitmq-server', 'rabbitmq-server'],
 ];
-/** For faults of disks and clocks. */
-const FAULT_PACKAGES = ['fuse3', 'libfaketime'];
+/** For faults of disks. The runners have the C compiler that `clock` needs. */
+const FAULT_PACKAGES = ['fuse3'];
 
 /** Commands by the file that calls for them. Only the first that applies is used. */
 const PACKAGE_MANAGERS = [

@@ -58,6 +58,6 @@ export function refusalByMachine({ uses }: Fault): string | null {
 export function onlyByName(fault: Fault, system: TrialSystem): string | null {
   if (fault === hostedPower) return 'is what "kill" already does to this system';
   if (fault === wallClock && !system.hasTime)
-    return 'must be named, because libfaketime misses or breaks some programs; "all" takes it once the system has time()';
+    return 'must be named, because Go and statically linked programs do not see the shift; "all" takes it once the system has time()';
   return null;
 }

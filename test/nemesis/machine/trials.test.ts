@@ -1,5 +1,7 @@
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { openStore } from '../../../history/store/store.ts';
 import { powerLossNotes } from '../../../reports/trial/sentence/power-loss.ts';
@@ -75,6 +77,27 @@ describe.skipIf(refusalOfEquipment('faketime') !== null)('a shifted clock', () =
 
   it('does not count if the node keeps the true time', async () => {
     expect((await run(['clock'], {}, { time: Date.now })).told).toMatch(/^vacuous.*does not reach Go/);
+  });
+
+  it('passes a lock with a monotonic lease, and catches one with a lease on the wall clock', async () => {
+    const server = `${folder}/lease-server`;
+    execFileSync('cc', ['-o', server, fileURLToPath(new URL('lease-server.c', import.meta.url))]);
+    const asked = { target: 'all', order: ['n1'], pattern: 'strobe', offsetMs: 200_000 };
+    const schedule = [{ kind: 'clock', at: 0, durationNs: 1e9, asked }];
+    const lockWith = (lease: string) =>
+      run(
+        ['clock'],
+        { workload: 'lock', clients: 5, timeMs: 1200, schedule },
+        {
+          command: ({ port }) => [server, port, lease],
+          client: ({ url }) => ({
+            acquire: (key, owner) => fetch(`${url}/acquire/${key}/${owner}`),
+            release: (key, owner) => fetch(`${url}/release/${key}/${owner}`),
+          }),
+        },
+      );
+    expect((await lockWith('monotonic')).told).toMatch(/^pass/);
+    expect((await lockWith('wall')).told).toMatch(/^violation: (Too many holders|Wrongly refused)/);
   });
 });
 

@@ -9,13 +9,13 @@ import { damageFiles } from '../disk/damage.ts';
 import { MountedDisk } from '../disk/mounted-disk.ts';
 import type { NodeCommand } from '../node-commands.ts';
 import type { Site } from '../site.ts';
-import { family, hasEnded } from '../supervisor/process-family.ts';
 import type { Supervisor } from '../supervisor/supervisor.ts';
-import { FakeClock, removeFakeClockMemory } from './fake-clock.ts';
+import { FakeClock } from './clock/fake-clock.ts';
+import { clockLibrary } from './clock/library.ts';
 
 const STALL_MS_MAX = 3000;
 const TIME_TIMEOUT_MS = 1000;
-const NOT_REACHED = 'libfaketime does not reach Go or statically linked programs';
+const NOT_REACHED = 'the shift does not reach Go or statically linked programs';
 
 export class NodeMachine implements Machine {
   readonly #node: Supervisor;
@@ -33,8 +33,6 @@ export class NodeMachine implements Machine {
   #writesAtStart: number | null = null;
   #isDamaged = false;
   #isOff = false;
-  /** The programs started under libfaketime since the last kill. */
-  readonly #pids: number[] = [];
   readonly #unsupported = new Set<string>();
   /** Faults overlap, so everything that touches the mount takes turns. */
   #turn: Promise<unknown> = Promise.resolve();
@@ -43,7 +41,9 @@ export class NodeMachine implements Machine {
     this.#node = node;
     this.#site = site;
     this.#mounts = equipment.includes('mount');
-    this.#clock = equipment.includes('faketime') ? new FakeClock(`${node.place.directory}.clock`) : null;
+    this.#clock = equipment.includes('faketime')
+      ? new FakeClock(`${node.place.directory}.clock`, clockLibrary())
+      : null;
     this.#askTime = askTime;
   }
 
@@ -63,7 +63,6 @@ export class NodeMachine implements Machine {
       if (['killed', 'exited'].includes(this.#node.state))
         this.#run = { mayFail: isError(this.#trouble), refusedBefore: (await this.#applyTrouble()).refused };
       const ready = this.#node.start();
-      if (this.#clock !== null) this.#pids.push(...this.#node.pids);
       // Wrapped, so that the turn ends before the node is ready.
       return { ready };
     });
@@ -74,7 +73,7 @@ export class NodeMachine implements Machine {
       });
     if (evidence.reason === undefined) return evidence;
     const remarks = [...this.#unsupported].map((feature) => `Ordeal's disk does not support ${feature}`);
-    if (this.#clock !== null) remarks.push('it ran under libfaketime, for the fault "clock"');
+    if (this.#clock !== null) remarks.push('it ran with a preloaded library, for the fault "clock"');
     return { ...evidence, reason: [evidence.reason, ...remarks].join('; ') };
   }
 
@@ -146,7 +145,7 @@ export class NodeMachine implements Machine {
         ? { seen: true, note: 'a process of the node read the shifted clock' }
         : {
             seen: false,
-            note: `no process was seen to read the shifted clock (${NOT_REACHED}; on a noatime mount, add time() to the system)`,
+            note: `no process was seen to read the shifted clock (${NOT_REACHED}; if the node runs as another user, add time() to the system)`,
           };
     try {
       const before = Date.now();
@@ -162,9 +161,7 @@ export class NodeMachine implements Machine {
 
   /** Signals first and waits last: a process in a stalled sync survives SIGKILL until the disk answers or goes away. */
   async #kill(order: DiskOrder): Promise<{ killed: Evidence; reply: DiskReply | null }> {
-    const pids = this.#pids.splice(0).flatMap((pid) => family(pid));
     const [killed, reply] = await Promise.all([this.#node.kill(), this.#ask(order)]);
-    pids.filter(hasEnded).forEach(removeFakeClockMemory);
     return { killed, reply };
   }
 

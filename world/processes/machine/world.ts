@@ -6,7 +6,7 @@ import { refusalOfMount } from '../disk/mount.ts';
 import type { NodeCommands, NodePlace } from '../node-commands.ts';
 import { openSite, type Site, type SitePlan } from '../site.ts';
 import { COMMAND_CAPABILITIES, ProcessesWorld } from '../world.ts';
-import { refusalOfFakeClock, watchingFakeClock } from './fake-clock.ts';
+import { refusalOfFakeClock } from './clock/library.ts';
 import { NodeMachine } from './node-machine.ts';
 
 /** A first start that creates thousands of files, as PostgreSQL's does, is several times slower on a mount. */
@@ -29,10 +29,9 @@ export async function startMachineWorld(
   observer: WorldObserver,
   capabilities = COMMAND_CAPABILITIES,
 ): Promise<MachineWorld> {
-  const watching = plan.equipment.includes('faketime') ? watchingFakeClock(observer) : observer;
   const startMs = plan.startMs ?? (plan.equipment.includes('mount') ? MOUNTED_START_MS : undefined);
   return new MachineWorld(
-    await openSite({ ...plan, startMs }, plan.system.ports ?? ['main'], watching),
+    await openSite({ ...plan, startMs }, plan.system.ports ?? ['main'], observer),
     plan,
     capabilities,
   ).start();

@@ -4,7 +4,6 @@
  */
 
 import type { NodeId } from '../../world.ts';
-import { removeFakeClockMemory } from '../machine/fake-clock.ts';
 import { stallText, watchForStalls } from '../stall-watch.ts';
 import { killFamily, killStrays } from '../supervisor/process-family.ts';
 
@@ -14,7 +13,7 @@ export function guardTrial(token: string): Map<number, NodeId> {
   // Ctrl-C reaches every process on the terminal, but only the trial may stop the network.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => {});
   process.on('disconnect', () => {
-    for (const pid of watched.keys()) killFamily(pid).forEach(removeFakeClockMemory);
+    for (const pid of watched.keys()) killFamily(pid);
     killStrays(token);
     process.exit(0);
   });

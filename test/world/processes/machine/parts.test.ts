@@ -1,4 +1,4 @@
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
 import net from 'node:net';
@@ -8,7 +8,6 @@ import { expect, it, onTestFinished } from 'vitest';
 import { draws } from '../../../../seed/draw.ts';
 import { damageFiles } from '../../../../world/processes/disk/damage.ts';
 import { ClientProxies, PROXY_HOST } from '../../../../world/processes/machine/client-proxies.ts';
-import { FakeClock } from '../../../../world/processes/machine/fake-clock.ts';
 import { refusalOfEquipment } from '../../../../world/processes/machine/world.ts';
 import { hasEnded } from '../../../../world/processes/supervisor/process-family.ts';
 
@@ -33,18 +32,6 @@ it.skipIf(refusalOfEquipment('mount') !== null)(
     await expect.poll(() => pids.filter((pid) => !hasEnded(pid)), { timeout: 20_000 }).toEqual([]);
     expect(fs.readFileSync('/proc/mounts', 'utf8')).not.toContain(folder);
     expect(fs.readFileSync(`${folder}/nodes/n1/journal`, 'utf8')).toBe('["k",7]\n');
-  },
-);
-
-it.skipIf(refusalOfEquipment('faketime') !== null)(
-  'a shifted clock counts as read only once a program reads it',
-  () => {
-    const clock = new FakeClock(`${scratch()}/offset`);
-    clock.shift(-3_600_000);
-    expect(clock.takeWasRead()).toBe(false);
-    const seconds = Number(execFileSync('/bin/date', ['+%s'], { env: clock.environment() }));
-    expect(Math.round((seconds - Date.now() / 1000) / 3600)).toBe(-1);
-    expect(clock.takeWasRead()).toBe(true);
   },
 );
 

@@ -1,0 +1,91 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import fs from 'node:fs';
+import { machine, tmpdir } from 'node:os';
+import { fileURLToPath } from 'node:url';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { FakeClock } from '../../../../world/processes/machine/clock/fake-clock.ts';
+import { clockLibrary, refusalOfFakeClock } from '../../../../world/processes/machine/clock/library.ts';
+
+const HOUR_MS = 3_600_000;
+const JEMALLOC = `/usr/lib/${machine()}-linux-gnu/libjemalloc.so.2`;
+
+afterEach(() => void vi.unstubAllEnvs());
+
+function scratch(): string {
+  const folder = fs.mkdtempSync(`${tmpdir()}/ordeal-clock-test-`);
+  onTestFinished(() => fs.rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+function shifted(offsetMs: number): FakeClock {
+  const clock = new FakeClock(`${scratch()}/clock`, clockLibrary());
+  clock.shift(offsetMs);
+  return clock;
+}
+
+function compile(name: string, ...options: string[]): string {
+  const program = `${scratch()}/program`;
+  execFileSync('cc', ['-pthread', '-o', program, fileURLToPath(new URL(name, import.meta.url)), ...options]);
+  return program;
+}
+
+// Skipped only without a compiler: a refusal for any other reason is a failure.
+describe.skipIf(process.platform !== 'linux' || spawnSync('cc', ['--version']).error)('a shifted clock', () => {
+  it('passes its probe', () => expect(refusalOfFakeClock()).toBeNull());
+
+  it('counts as read only once a program reads it', () => {
+    const clock = shifted(0);
+    const hoursOff = () =>
+      Math.round(
+        Number(execFileSync('/bin/date', ['+%s'], { env: clock.environment() })) / 3600 - Date.now() / HOUR_MS,
+      );
+    expect([Math.abs(hoursOff()), clock.takeWasRead()]).toEqual([0, false]);
+    clock.shift(-HOUR_MS);
+    expect(clock.takeWasRead()).toBe(false);
+    expect([hoursOff(), clock.takeWasRead(), clock.takeWasRead()]).toEqual([-1, true, false]);
+  });
+
+  it('keeps the length of the waits that the probe does not try', () => {
+    const program = compile('waits.c');
+    for (const offsetMs of [HOUR_MS, -HOUR_MS])
+      expect(
+        spawnSync(program, { env: shifted(offsetMs).environment(), encoding: 'utf8', timeout: 20_000 }),
+      ).toMatchObject({
+        stdout: expect.stringMatching(/done\n$/),
+        status: 0,
+      });
+  });
+
+  it.skipIf(!fs.existsSync(JEMALLOC))('leaves a program its own allocator', () => {
+    const { status } = spawnSync(compile('allocator.c', JEMALLOC), {
+      env: shifted(HOUR_MS).environment(),
+      timeout: 20_000,
+    });
+    expect(status).toBe(0);
+  });
+
+  it('is refused, and not cached, if the probe finds a wait that goes wrong', () => {
+    const [folder, cc] = [scratch(), execFileSync('sh', ['-c', 'command -v cc'], { encoding: 'utf8' }).trim()];
+    // This compiler renames the library's timerfd_settime, so that deadlines reach the kernel unchanged.
+    const script = `case "$*" in *-shared*) set -- -Dtimerfd_settime=unused "$@";; esac; exec ${cc} "$@"`;
+    fs.writeFileSync(`${folder}/cc`, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    vi.stubEnv('PATH', `${folder}:${process.env.PATH}`).stubEnv('TMPDIR', folder);
+    expect(clockLibrary).toThrow('timerfd_settime on the wall clock went wrong');
+    expect(fs.readdirSync(`${folder}/ordeal-clock-${process.getuid?.()}`)).toEqual([]);
+  });
+
+  it('is refused without a compiler', () => {
+    const folder = scratch();
+    vi.stubEnv('PATH', folder).stubEnv('TMPDIR', folder);
+    expect(clockLibrary).toThrow(/needs the C compiler cc.*apt-get install gcc/);
+  });
+
+  it('is refused if others can replace the library', () => {
+    const folder = scratch();
+    const cache = `${folder}/ordeal-clock-${process.getuid?.()}`;
+    fs.mkdirSync(cache);
+    fs.chmodSync(cache, 0o777);
+    vi.stubEnv('TMPDIR', folder);
+    expect(clockLibrary).toThrow('another user can change');
+  });
+});
