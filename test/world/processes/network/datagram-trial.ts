@@ -16,7 +16,10 @@ const program = fileURLToPath(new URL('datagram-node.mjs', import.meta.url));
 const system: NodeCommands = { start: ({ host, port }) => [{ command: [process.execPath, program, host, `${port}`] }] };
 
 async function trial([directory = '', ...nodes]: string[]): Promise<number> {
-  const site = await openSite({ nodes, seed: 1, directory }, ['main'], QUIET);
+  const open = () => openSite({ nodes, seed: 1, directory }, ['main'], QUIET);
+  // A trial that is run again comes second in its private network.
+  await (await open()).network.end();
+  const site = await open();
   const world = await new ProcessesWorld(site, system, COMMAND_CAPABILITIES).start();
   const ask = async (node: string, method = 'GET', text = '') => {
     const { host, port } = world.place(node);

@@ -14,9 +14,13 @@ const NETWORK = '10.77.0';
 const TRIAL = `${NETWORK}.254`;
 const FIRST_PORT = 10_000;
 
+/** The group of our interfaces. A trial that is run again finds those of its first run, and the firewall, and removes them. */
+const GROUP = 77;
+
 const BRIDGE = `
+  ip link delete group ${GROUP} 2>/dev/null || true
   ip link set lo up
-  ip link add name ordeal type bridge mcast_snooping 0
+  ip link add name ordeal group ${GROUP} type bridge mcast_snooping 0
   ip link set ordeal up
   ip addr add ${TRIAL}/24 dev ordeal`;
 
@@ -25,6 +29,8 @@ const BRIDGE = `
  * join groups passes uncounted: it is no evidence that nodes talk, and without it a one-way cut would fail in both directions.
  */
 const FIREWALL = `
+  add table bridge ordeal
+  delete table bridge ordeal
   table bridge ordeal {
     set links { type ifname . ifname; counter; }
     set cut { type ifname . ifname; counter; }
@@ -121,7 +127,7 @@ async function addNamespace(number: number): Promise<string> {
   });
   const descriptor = openSync(`/proc/${shell.pid}/ns/net`, 'r');
   shell.stdin.end();
-  await run('ip', ['link', 'set', `port${number}`, 'master', 'ordeal', 'up']);
+  await run('ip', ['link', 'set', `port${number}`, 'group', `${GROUP}`, 'master', 'ordeal', 'up']);
   return `/proc/${process.pid}/fd/${descriptor}`;
 }
 
