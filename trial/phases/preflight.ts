@@ -12,6 +12,7 @@ import type { Json } from '../../history/operation.ts';
 import { callOf, kindOf } from '../../workload/operation-kinds.ts';
 import type { NodeId } from '../../world/world.ts';
 import { modelOf, systemOf } from '../spec/definitions.ts';
+import { findsAbsences } from '../verdict/judging.ts';
 import type { Client, Trial } from './clients.ts';
 import { type Exchange, nodesServing, PROBE_PAUSE_NS, probe, probeNodes, type Survey } from './probe.ts';
 import { ReadBack, UNWRITTEN } from './read-back.ts';
@@ -26,7 +27,7 @@ export type Preflight = { readonly service: Service } | { readonly misunderstand
 const SURVEYS_MAX = 3;
 const SURVEY_PAUSE_NS = 250 * MS;
 const PAUSE_MAX_NS = 500 * MS;
-/** How long a store that answers everything may take to show a write, unless the workload allows more. */
+/** How long a store that answers everything may take to show a write, unless it may be late. */
 const READ_BACK_MS = 10_000;
 const NEVER_READ_BACK =
   'no write was ever read back: either the client reads or writes the wrong thing, or the store keeps nothing';
@@ -87,7 +88,8 @@ function* tryOperations(trial: Trial, nodes: readonly NodeId[]): Steps<Misunders
         attempts.take({ ...earlier, answer: yield* clients.ask(client, earlier.invocation, round) });
       else if (attempts.failing() === null) {
         earlier = attempts.readBack.missed;
-        const waitMs = Math.max(Math.min(READ_BACK_MS, spec.recoveryMs), workload.agreesInMs ?? 0);
+        const usualMs = findsAbsences(spec) ? spec.recoveryMs : Math.min(READ_BACK_MS, spec.recoveryMs);
+        const waitMs = Math.max(usualMs, workload.agreesInMs ?? 0);
         deadline = clock.now() + waitMs * MS;
       }
       if (attempts.certain !== null || attempts.open() === null) return attempts.certain;

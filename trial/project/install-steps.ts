@@ -22,8 +22,8 @@ const SERVERS: readonly (readonly [names: string, packages: string])[] = [
   ['memcached', 'memcached'],
   ['rabbitmq-server', 'rabbitmq-server'],
 ];
-/** For faults of disks and clocks. */
-const FAULT_PACKAGES = ['fuse3', 'libfaketime'];
+/** For faults of disks. The runners have the C compiler that `clock` needs. */
+const FAULT_PACKAGES = ['fuse3'];
 /** Newer packages confine mariadbd to its own data folder, and the nodes' folders are in the workspace. */
 const ALLOW_MARIADB = `if [ -f /etc/apparmor.d/mariadbd ]; then
   echo "\\"$GITHUB_WORKSPACE/**\\" rwk," | sudo tee -a /etc/apparmor.d/local/mariadbd

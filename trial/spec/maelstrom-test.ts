@@ -98,6 +98,8 @@ export function maelstromSpec(test: MaelstromTest, node: string, seed: number, d
     ...((isTransactional || workload === 'kafka') && { operationsPerKey: 2 * test.maxWritesPerKey }),
     ...(isTransactional && { expect: test.consistencyModels }),
     faults: [...new Set(test.nemesis)].filter((name) => nodes > 1 || name !== 'partition'),
+    // As in Maelstrom, some clients of lin-kv only read.
+    ...(workload === 'lin-kv' && { readers: true }),
     schedule: [],
   };
   const spec = parseSpec(input, (field) => FLAG_OF[field] ?? field);

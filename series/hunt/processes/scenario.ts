@@ -129,6 +129,7 @@ function loadOf(seed: number, kind: Kind, spec: CompleteSpec) {
   const clients = Math.min(pick(draw(1), isRace ? [12, 24, 24] : [6, 12, 18]), isRegister ? 24 : 6 * keys);
   return {
     keys,
+    readers: kind === 'failover' || kind === 'outage',
     clients: Math.max(nodes, clients),
     operationsPerKey: own.operationsPerKey ?? pick(draw(2), isRegister ? [30, 150, 500] : [30, 100]),
     ratePerSecond: pick(draw(3), isRace ? [400, 800, 1500] : kind === 'outage' ? [100] : [150, 300, 500]),
