@@ -7,7 +7,6 @@ import { judge } from '../../checker/judge.ts';
 import type { Operation } from '../../history/operation.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
-import { provenance } from '../../trial/provenance.ts';
 import { type Simulated, type SimulateOptions, simulateTrial } from '../../trial/simulate.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import { judgingOf } from '../../trial/verdict/judging.ts';
@@ -57,7 +56,7 @@ const specOf = (tested: Tested, options: object = {}) =>
 const simulate = (tested: Tested, options?: object, more?: SimulateOptions) =>
   simulateTrial(specOf(tested, options), more);
 const sentenceOf = ({ recording, verdict }: Simulated): string =>
-  verdictSentence(trialOfHistory('', recording.operations, verdict, provenance(), []));
+  verdictSentence(trialOfHistory('', recording.operations, verdict, {}, []));
 
 describe.each(LATE)('with $workload', (tested) => {
   it('a store that is 40 s late passes, and a quick one does not wait', async () => {

@@ -18,7 +18,12 @@ async function gapsOf(flaw: string, more?: object): Promise<string> {
 }
 
 async function readsOfCutOffNode(more: object): Promise<number> {
-  const { recording, drive } = await simulate('cut-off', { timeMs: 3000, operationTimeoutMs: 500, recoveryMs: 100, ...more });
+  const { recording, drive } = await simulate('cut-off', {
+    timeMs: 3000,
+    operationTimeoutMs: 500,
+    recoveryMs: 100,
+    ...more,
+  });
   const main = recording.operations.slice(0, drive?.performed.length);
   return main.filter(({ node, f, outcome, result }) => node === 'n3' && f === 'read' && outcome === 'ok' && !result)
     .length;
