@@ -133,11 +133,11 @@ function untestedReasons({ spec, operations, judged, faults, drive, coverage }: 
   ];
 }
 
-/** Nodes that served nothing and let most operations time out are the likely cause of a vacuous trial. */
+/** Nodes that served nothing and did not even refuse in the end are the likely cause of a vacuous trial. */
 function silence({ operations, coverage }: Evidence): Reason[] {
   const nodes = (coverage?.silentNodes ?? []).filter((node) => {
     const outcomes = operations.filter((one) => one.node === node).map(({ outcome }) => outcome);
-    return !outcomes.includes('ok') && outcomes.filter((one) => one === 'info').length > outcomes.length / 2;
+    return !outcomes.includes('ok') && outcomes.at(-1) === 'info';
   });
   return nodes.length === 0 ? [] : [because('nodes-silent', { nodes: listed(nodes) })];
 }
