@@ -118,6 +118,13 @@ describe.each(Object.entries(ROWS))('%s', (outcome, rows) => {
     });
 });
 
+it('a store with a leader for each shard does not wait for a single one', async () => {
+  const sharded = { ...(await import(file)).default, status: () => ({ role: 'leader' }) };
+  const spec = { ...USUAL, system: addSystem('sharded', sharded, path.dirname(file), file), nodes: 2, schedule: [] };
+  const { verdict, durationNs } = await runTrial(ownSpec({ ...spec, timeMs: 1000, recoveryMs: 120_000 }), { store });
+  expect([verdict.anomalies, durationNs < 120e9]).toEqual([[], true]);
+});
+
 describe('on the command line', () => {
   const run = (...flags: string[]) => ordealIn(folder, 'run', '--system', file, '--nodes', '1', ...flags);
 

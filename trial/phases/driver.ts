@@ -19,7 +19,7 @@ import { type FinalReads, finalReads } from './final-reads.ts';
 import { misunderstandingOf, type Preflight, preflight, type Service } from './preflight.ts';
 import { leadersOf, type Outage, recover, recoverByConnecting, writeUsedKeys } from './recovery.ts';
 import { connectClients } from './start.ts';
-import { runSteps, type Steps, until } from './steps.ts';
+import { MS, runSteps, type Steps, until } from './steps.ts';
 
 /** The names in progress reports: 'ordeal' is the phase with faults, and 'healing' includes the recovery. */
 export const PHASES = ['starting', 'preflight', 'ordeal', 'healing', 'final reads', 'done'] as const;
@@ -167,7 +167,7 @@ export class Driver {
     const { traffic } = system;
     if (traffic !== undefined) yield* until((done) => traffic.settle(done));
     this.#sentBefore = traffic?.sent ?? 0;
-    this.#isSharded = leadersOf(system).length > 1;
+    if (spec.world === 'processes') this.#countLeadersBeforeFaults();
 
     this.#phase = 'ordeal';
     result.mainFrom = clients.invoked;
@@ -186,6 +186,15 @@ export class Driver {
     if (!result.abandoned && !spec.idle) yield* this.#recoverAndRead();
     const silent = result.outage?.nodes ?? (result.finalReads?.unreadable && this.#members());
     if (silent && system.examine) result.examined = yield* until((done) => system.examine?.(silent, done));
+  }
+
+  /** As late as possible, because the nodes may not have reported their roles yet. */
+  #countLeadersBeforeFaults(): void {
+    const { spec, system } = this.#trial;
+    const calmNs = spec.schedule.reduce((first, { at }) => Math.min(first, at), spec.timeMs * MS);
+    system.world.clock.after(calmNs, () => {
+      this.#isSharded = leadersOf(system).length > 1;
+    });
   }
 
   #countTraffic(withFinalReads: boolean): void {
