@@ -3,11 +3,17 @@ import { defineConfig } from 'vitest/config';
 
 const results = process.env.ORDEAL_TEST_RESULTS;
 
+/** These mock nothing and change no global state, so their files share a process and load the source once. */
+const SHARED = ['checker/*/test', 'test/{cluster,history,workload}', 'test/world/simulator'].map((folder) => `${folder}/**/*.test.ts`);
+
 export default defineConfig({
   resolve: { alias: { ordeal: fileURLToPath(new URL('index.ts', import.meta.url)) } },
   test: {
     setupFiles: ['test/setup.ts'],
-    include: ['test/**/*.test.ts', 'examples/**/*.test.ts', 'checker/*/test/**/*.test.ts'],
+    projects: [
+      { extends: true, test: { name: 'isolated', include: ['{test,examples}/**/*.test.ts'], exclude: SHARED } },
+      { extends: true, test: { name: 'shared', include: SHARED, isolate: false } },
+    ],
     // Generous: a timeout guards against a hang, it measures nothing, and a machine may be starved.
     testTimeout: 600_000,
     hookTimeout: 600_000,

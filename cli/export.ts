@@ -2,13 +2,16 @@
 
 import { once } from 'node:events';
 import { Command } from 'commander';
+import type { Judging } from '../checker/verdict.ts';
 import { writeBundle } from '../history/bundle/bundle.ts';
 import { writeJepsenEdn } from '../history/formats/jepsen-edn-writer.ts';
 import { writeNdjson } from '../history/formats/ndjson-writer.ts';
 import { hasReason } from '../history/reasons/reason.ts';
 import { changeOf } from '../history/store/changed-history.ts';
 import { openStore } from '../history/store/store.ts';
+import type { TrialRow } from '../history/store/stored-trial.ts';
 import { oneLine, visible } from '../runtime/visible.ts';
+import { checkCommandLine } from '../trial/imported/check-command-line.ts';
 import { InputError, unknownName } from '../trial/input-error.ts';
 import { storedVerdict } from '../trial/stored.ts';
 import { DEFAULT_STORE } from './flags.ts';
@@ -40,8 +43,9 @@ export function exportCommand(finished: (exitCode: number) => void): Command {
           finished(0);
           return;
         }
-        if (trial.verdict === null || hasReason(storedVerdict(trial), 'cut-short'))
-          complain('this trial ended before its final reads were over: check its history with --cut-short');
+        const judging = judgingIfCutShort(trial);
+        if (judging !== undefined)
+          complain(`this trial ended before its final reads were over. To judge its history: ${checkCommandLine('FILE', judging)}`);
         const operations = [...store.readOperations(trial.id)];
         // Escape control characters on a terminal; pipes get the history unchanged.
         const { isTTY } = process.stdout;
@@ -52,4 +56,11 @@ export function exportCommand(finished: (exitCode: number) => void): Command {
       }
       finished(0);
     });
+}
+
+/** A history does not show that it was cut short, and what it lacks would be called lost. */
+function judgingIfCutShort(trial: TrialRow): Judging | undefined {
+  if (trial.verdict === null) return { model: 'MODEL', cutShort: true };
+  const verdict = storedVerdict(trial);
+  return hasReason(verdict, 'cut-short') ? verdict.judging : undefined;
 }

@@ -45,7 +45,7 @@ export const OBJECT_KINDS = {
     meaning: 'Every acknowledged element must come out of a queue that is drained. This one did not.',
     roles: ['add'],
     sentence: ({ add }, { lost }) =>
-      `${add.call} was acknowledged, but no dequeue or drain returned it${lost === 1 ? '' : `; ${lost} elements are missing in all`}`,
+      `${add.call} was acknowledged, but no dequeue or drain returned it${lost === 1 ? '' : `; ${lost} elements of this queue are missing`}`,
   }),
   'wrong-total': kind({
     title: 'Wrong total',

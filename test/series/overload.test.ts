@@ -47,7 +47,7 @@ describe('a failure on a busy machine', () => {
     ],
     ['no recovery without overload', 'register', false, [stalled], 'violation'],
     ['no recovery', 'register', true, [stalled], 'unknown'],
-    ['an element that has not arrived', 'g-set', true, [anomaly('linearizability', 'lost-element')], 'unknown'],
+    ['an element that has not arrived', 'g-set', true, [anomaly('linearizability', 'lost-element', { isFinal: true })], 'unknown'],
     ['a log that ends early', 'log', true, [anomaly('linearizability', 'lost-message', { isFinal: true })], 'unknown'],
     ['a crash', 'register', true, [crash(null, 'panic')], 'unknown'],
     ['a node that was killed beside other trials', 'register', false, [crash('SIGKILL', '')], 'unknown'],

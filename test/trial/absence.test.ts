@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { judge } from '../../checker/judge.ts';
+import { verdictSchema } from '../../checker/verdict-schema.ts';
 import type { Operation } from '../../history/operation.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
@@ -107,6 +108,7 @@ it('no trial of a correct store is a violation, at whatever moment it is interru
           details: false,
         });
         expect(verdict.anomalies, tested.workload).toEqual([]);
+        verdictSchema.parse(verdict);
       }),
       { numRuns: 'lagMs' in options ? 12 : 2 },
     );

@@ -30,7 +30,7 @@ export class GrowingHistory {
   readonly #retired = new Set<string | null>();
 
   constructor(judging: JudgeOptions, operationsPerKey: number) {
-    this.#judging = { ...judging, timeMs: KEY_TIME_MS };
+    this.#judging = { ...judging, cutShort: true, timeMs: KEY_TIME_MS };
     this.#operationsPerKey = operationsPerKey;
   }
 

@@ -16,7 +16,7 @@ import { compiled } from '../../runtime/compiled.ts';
 import type { DriverRecorder } from '../phases/clients.ts';
 import { filesOf, modelOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
-import { unfinishedJudgingOf } from '../verdict/judging.ts';
+import { judgingOf } from '../verdict/judging.ts';
 import type { LiveSettings } from './thread.ts';
 
 const SEND_EVERY_MS = 1000;
@@ -62,7 +62,7 @@ export class LiveJudge {
   /** `onViolation` is called at most once, and only while `isDue` holds. */
   constructor(spec: CompleteSpec, isDue: () => boolean, onViolation: (anomaly: Anomaly) => void) {
     const { workload, model, operationsPerKey } = spec;
-    const judging = { ...unfinishedJudgingOf(spec), model: nameOfModel(modelOf(spec)) };
+    const judging = { ...judgingOf(spec), model: nameOfModel(modelOf(spec)) };
     const workerData: LiveSettings = {
       judging,
       operationsPerKey,

@@ -58,7 +58,8 @@ export class CoverageCounter {
     const main = mainOf(operations, drive);
     const ok = main.filter(({ outcome }) => outcome === 'ok');
     const answering = new Set(ok.map(({ node }) => node));
-    const asked = Math.round((spec.ratePerSecond * (drive.ordealEndedAt - drive.ordealBeganAt)) / 1e9);
+    // An interrupted main phase has no end.
+    const asked = Math.round((spec.ratePerSecond * Math.max(0, drive.ordealEndedAt - drive.ordealBeganAt)) / 1e9);
     const spread = answering.size > 1 ? didWritesSpread(operations) : null;
     const effective = faults.filter(({ bit }) => bit).sort((a, b) => a.startedAt - b.startedAt);
     return {
