@@ -4,7 +4,9 @@ import { defineConfig } from 'vitest/config';
 const results = process.env.ORDEAL_TEST_RESULTS;
 
 /** These mock nothing and change no global state, so their files share a process and load the source once. */
-const SHARED = ['checker/*/test', 'test/{cluster,history,workload}', 'test/world/simulator'].map((folder) => `${folder}/**/*.test.ts`);
+const SHARED = ['checker/*/test', 'test/{cluster,history,workload}', 'test/world/simulator'].map(
+  (folder) => `${folder}/**/*.test.ts`,
+);
 
 export default defineConfig({
   resolve: { alias: { ordeal: fileURLToPath(new URL('index.ts', import.meta.url)) } },

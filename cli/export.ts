@@ -45,7 +45,9 @@ export function exportCommand(finished: (exitCode: number) => void): Command {
         }
         const judging = judgingIfCutShort(trial);
         if (judging !== undefined)
-          complain(`this trial ended before its final reads were over. To judge its history: ${checkCommandLine('FILE', judging)}`);
+          complain(
+            `this trial ended before its final reads were over. To judge its history: ${checkCommandLine('FILE', judging)}`,
+          );
         const operations = [...store.readOperations(trial.id)];
         // Escape control characters on a terminal; pipes get the history unchanged.
         const { isTTY } = process.stdout;

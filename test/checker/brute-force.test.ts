@@ -128,9 +128,13 @@ it('set-full holds if some choice of adds gives the last read, and that has all 
 it('total-queue holds if some choice of enqueues is what came out', () =>
   agree(
     { model: 'total-queue' },
-    (draw) => inARow([...added(draw, 'enqueue'), ...some(4, () => ({ f: 'dequeue', result: draw(3) })), { f: 'dequeue' }]),
+    (draw) =>
+      inARow([...added(draw, 'enqueue'), ...some(4, () => ({ f: 'dequeue', result: draw(3) })), { f: 'dequeue' }]),
     (history) =>
-      mayHold(named(history, 'enqueue'), [...new Set(named(history, 'dequeue').flatMap(({ result }) => result ?? []))].sort()),
+      mayHold(
+        named(history, 'enqueue'),
+        [...new Set(named(history, 'dequeue').flatMap(({ result }) => result ?? []))].sort(),
+      ),
   ));
 
 it('long-fork holds if two reads see prefixes of some order of the writes', () =>
