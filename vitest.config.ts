@@ -3,7 +3,7 @@ import { defineConfig } from 'vitest/config';
 
 const results = process.env.ORDEAL_TEST_RESULTS;
 
-/** These mock nothing and change no global state, so their files share a process and load the source once. */
+/** These mock no module and leave no global state behind, so their files share a process and load the source once. */
 const SHARED = ['checker/*/test', 'test/{cluster,history,workload}', 'test/world/simulator'].map(
   (folder) => `${folder}/**/*.test.ts`,
 );
