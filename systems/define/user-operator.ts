@@ -110,7 +110,9 @@ export class UserOperator implements Operator {
         await admin.transfer?.(node, this.#node(order.to));
         return;
       case 'voters': {
-        const before = this.status(id)?.voters ?? [];
+        // Asked afresh: a node that has just restarted has no report yet, and the last report may be older than the last change.
+        const before = (await this.#system.status?.(node))?.members ?? [];
+        if (before.length === 0) throw new Error(`the status of ${id} names no members`);
         for (const joining of order.voters.filter((voter) => !before.includes(voter))) {
           await admin.add?.(node, this.#node(joining));
           this.#world.mayEnd?.(joining, false);
