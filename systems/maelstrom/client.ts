@@ -61,7 +61,8 @@ export class MaelstromClient implements Connection {
   #requestOf(operation: Invocation): Request {
     if (operation.f !== 'poll') return requestOf(operation, this.#context.workload);
     // A node may serve just one of several keys, so a series of polls, as in the final reads, asks for one at a time.
-    const request = pollRequest(operation, this.#hasJustSent ? this.#lastPoll : {});
+    // So does a poll from 0: the preflight and the recovery must send the same probe.
+    const request = pollRequest(operation, this.#hasJustSent && operation.value !== 0 ? this.#lastPoll : {});
     this.#lastPoll = { [logKeyOf(operation.key)]: operation.value };
     return request;
   }

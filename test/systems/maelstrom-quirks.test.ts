@@ -7,8 +7,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { openStore } from '../../history/store/store.ts';
 import { runTrial } from '../../trial/run.ts';
 import type { SpecInput } from '../../trial/spec/schema.ts';
-import { kafka } from '../../workload/kafka.ts';
-import { addFile, addWorkload, ownSpec } from '../own-definitions.ts';
+import { addFile, ownSpec } from '../own-definitions.ts';
 
 const NODE = path.resolve('test/systems/maelstrom-nodes/quirky.mjs');
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-maelstrom-quirks-'));
@@ -18,19 +17,20 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-for (const quirk of ['none', 'zero', 'forgets', 'only-reads', 'refuses-new-keys', 'starts-late', 'throws'])
+const REFUSALS = ['only-reads', 'refuses-new-keys', 'refuses-the-end', 'refuses-the-middle'];
+for (const quirk of ['none', 'zero', 'forgets', 'starts-late', 'throws', ...REFUSALS])
   await addFile('node', `${NODE} ${quirk}`);
 
 function trialOf(quirk: string, more: Partial<SpecInput>) {
   const node = `${NODE} ${quirk}`;
-  const load = { nodes: 1, clients: 3, keys: 2, ratePerSecond: 400, timeMs: 700, recoveryMs: 300, faults: [] };
+  const load = { nodes: 1, clients: 3, keys: 2, ratePerSecond: 150, timeMs: 2000, recoveryMs: 300, faults: [] };
   const options = { node, 'allow-gaps': true };
   const spec = { seed: 1, system: 'maelstrom', options, operationTimeoutMs: 5000, ...load, ...more };
   return runTrial(ownSpec(spec), { store, report: false });
 }
 
 const WEAK = { workload: 'txn-rw-register', expect: 'read-uncommitted' };
-const KAFKA = { workload: addWorkload('kafka-soon', { ...kafka, agreesInMs: 300 }) };
+const KAFKA = { workload: 'kafka' };
 
 describe.concurrent('a Maelstrom node', () => {
   it.each<[string, string, Partial<SpecInput>, string, string?]>([
@@ -40,6 +40,8 @@ describe.concurrent('a Maelstrom node', () => {
     ['refuses every write', 'only-reads', WEAK, 'vacuous', 'kind-never-succeeded'],
     ['reads a list as a number', 'zero', { workload: 'txn-list-append' }, 'violation', 'protocol-error'],
     ['refuses to poll an unwritten key, and keeps the latest commit', 'refuses-new-keys', KAFKA, 'pass'],
+    ['refuses to poll past the end of a log', 'refuses-the-end', KAFKA, 'pass'],
+    ['refuses to poll what it has acknowledged', 'refuses-the-middle', KAFKA, 'violation'],
     ['discards commits', 'forgets', KAFKA, 'violation', 'lost-commit'],
     ['hears from a peer while it handles init', 'starts-late', { workload: 'echo', nodes: 2 }, 'pass'],
   ])('that %s gets its verdict', async (_, quirk, spec, outcome, why) => {

@@ -100,16 +100,18 @@ class Reader {
     const { clock } = system.world;
     const through = node === null ? this.#nodes : [node];
     let { deadline } = this;
-    for (let invocation of pending) {
+    for (const first of pending) {
+      let invocation = first;
       let timesBehind = 0;
       const keys = keysOf(invocation);
       const isNeeded = keys.some((key) => key === null || clients.changedKeys.has(key));
       while (!this.unreadable.has(node)) {
-        const exchange = yield* retry(this.#trial, client, invocation, isNeeded ? through : []);
+        const isPastEnd = invocation !== first && this.#isPastEnd(invocation);
+        const exchange = yield* retry(this.#trial, client, invocation, isNeeded && !isPastEnd ? through : []);
         const { outcome, result } = exchange.answer;
         if (outcome === 'ok') for (const key of keys) this.read.add(key);
-        else if (isNeeded) this.unreadable.set(node, exchange);
-        const next = outcome === 'ok' ? workload.readOn(invocation, result) : null;
+        else if (isNeeded && !isPastEnd) this.unreadable.set(node, exchange);
+        const next = outcome === 'ok' || isPastEnd ? workload.readOn(invocation, outcome === 'ok' ? result : []) : null;
         if (next !== 'behind') {
           if (next === null || --this.#elementsLeft < 0) break;
           // A node that is catching up gets its full time again.
@@ -121,6 +123,12 @@ class Reader {
         }
       }
     }
+  }
+
+  /** Whether this polls beyond every offset that a client has seen. Nothing acknowledged is there, so a store may refuse it. */
+  #isPastEnd(invocation: Invocation): boolean {
+    const { spec, workload } = this.#trial;
+    return invocation.f === 'poll' && isBuiltIn(spec.workload) && workload.readOn(invocation, []) !== 'behind';
   }
 }
 

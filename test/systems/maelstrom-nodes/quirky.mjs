@@ -36,7 +36,11 @@ const HANDLERS = {
   poll({ offsets }) {
     const keys = Object.keys(offsets);
     if (quirk === 'refuses-new-keys' && keys.some((key) => !values.has(key))) return refusal(20);
-    const from = (key) => [...(values.get(key) ?? []).entries()].slice(offsets[key], offsets[key] + 2);
+    const isPast = (key) => offsets[key] >= (values.get(key) ?? []).length;
+    if (quirk === 'refuses-the-end' && keys.every(isPast)) return refusal(22);
+    if (quirk === 'refuses-the-middle' && keys.some((key) => offsets[key] > 0)) return refusal(22);
+    const page = quirk === 'refuses-the-middle' ? 1 : 2;
+    const from = (key) => [...(values.get(key) ?? []).entries()].slice(offsets[key], offsets[key] + page);
     return { msgs: Object.fromEntries(keys.map((key) => [key, from(key)]).filter(([, some]) => some.length > 0)) };
   },
   commit_offsets({ offsets }) {
