@@ -30,7 +30,7 @@ function cleanRuns({ trial, wanted, rows: [first] }: Repeated): number {
 }
 
 /** Summarises the reruns in which no faults were left out. */
-function headline({ tries, same, other, nearby, sameTrace, tally }: Repetition, wanted: string): string {
+function headline({ tries, same, other, nearby, sameTrace, tally }: Repetition, { trial, wanted }: Repeated): string {
   const failed = wanted !== NO_FAILURE;
   if (tally.outcome !== 'pass' && tally.outcome !== 'violation')
     return `${tally.outcome.toUpperCase()}: ${tally.interrupted ? 'interrupted' : tries === 0 ? 'no rerun gave a usable result' : 'not all reruns gave a usable result'}; before: ${wanted}`;
@@ -39,8 +39,12 @@ function headline({ tries, same, other, nearby, sameTrace, tally }: Repetition, 
     const found = same > 0 ? `the same violation, ${wanted}` : `a different violation; the original was ${wanted}`;
     return `no longer fails as recorded, but ${variant} does: ${found}`;
   }
-  if (same === tries && tries > 0)
-    return failed ? `violation, the same as before: ${wanted}` : 'no violation, the same as before';
+  if (same === tries && tries > 0) {
+    if (failed) return `violation, the same as before: ${wanted}`;
+    return trial.outcome === 'pass'
+      ? 'no violation, the same as before'
+      : `no violation; the recorded trial was ${trial.outcome ?? 'unfinished'}`;
+  }
   if (same > 0) return `${failed ? `violation (${wanted})` : 'no violation'} in ${same} of ${tries} runs`;
   if (other > 0)
     return failed ? `a different violation; the original was ${wanted}` : 'violation, where there was none before';
@@ -52,7 +56,7 @@ export function asText(repeated: Repeated): string {
   const { trial, wanted, judged, rate, rows, page } = repeated;
   const [asRecorded] = rows;
   const lines = [
-    `${trial.id}: ${asRecorded === undefined ? wanted : headline(asRecorded, wanted)}`,
+    `${trial.id}: ${asRecorded === undefined ? wanted : headline(asRecorded, repeated)}`,
     `  history   judged again: ${judged.now === 'pass' ? 'no wrong answer reached a client before the trial ended' : judged.now}, ${judged.agrees ? 'the same as before' : 'by a changed model'}`,
   ];
   for (const row of rows) {
