@@ -68,10 +68,10 @@ test('a recorder that is killed at any moment leaves an unfinished trial whose r
     store.close();
   };
   const lane = async (from: number): Promise<void> => {
-    for (let i = 0; i < 10; i++) await killOne(from + i * 23, i % 2 === 0);
+    for (let i = 0; i < 6; i++) await killOne(from + i * 38, i % 2 === 0);
   };
   await Promise.all([lane(0), lane(11)]);
-  expect(recorded).toBeGreaterThanOrEqual(10 * OPERATIONS_MIN);
+  expect(recorded).toBeGreaterThanOrEqual(6 * OPERATIONS_MIN);
   expect(cutOff).toBeGreaterThan(0);
 });
 

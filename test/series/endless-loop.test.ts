@@ -25,7 +25,7 @@ describe('a node that loops forever', () => {
     expect(told).toMatchObject({ outcome: 'violation', seed: 5, sentence: expect.stringMatching(FINDING) });
     await ordeal(`corpus add ${trial} --directory regressions`);
     const lines = [
-      'hunt --budget 3s --no-shrink',
+      'hunt --seeds 1 --threads 1 --no-shrink',
       `repro ${trial}`,
       `shrink ${trial} --budget 1ms`,
       'corpus run --directory regressions',

@@ -31,7 +31,8 @@ export default {
     appendFileSync(beside('trials'), 'x');
     const isFirst = readFileSync(beside('trials')).length === 1;
     trial = { mood: readFileSync(beside('mood'), 'utf8'), data: new Map(), calls: 0, open: 0, isFirst };
-    while (trial.mood === 'hanging');
+    // The pauses spare the processor.
+    while (trial.mood === 'hanging') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
   },
   client: () => ({
     read: (key) => serve((data) => data.get(key) ?? null),

@@ -6,7 +6,6 @@ import { openStore } from '../../history/store/store.ts';
 import { services } from '../../systems/maelstrom/services.ts';
 import { runTrial } from '../../trial/run.ts';
 import type { SpecInput } from '../../trial/spec/schema.ts';
-import { gSet } from '../../workload/g-set.ts';
 import { register } from '../../workload/register.ts';
 import { ordealIn } from '../cli/command.ts';
 import { addFile, addWorkload, ownSpec } from '../own-definitions.ts';
@@ -70,11 +69,11 @@ describe('a Maelstrom node', () => {
   });
 
   it('that gossips converges, although links lose, duplicate, delay and reorder messages', async () => {
-    addWorkload('soon', { ...gSet, agreesInMs: 1500 });
     const faults = ['lossy', 'slow'];
-    const right = await verdictOn(`${NODES}/gossip.mjs`, { workload: 'soon', faults, timeMs: 5000 });
+    const right = await verdictOn(`${NODES}/gossip.mjs`, { workload: 'g-set', faults, timeMs: 5000 });
     expect([right.outcome, right.reasons]).toEqual(['pass', []]);
-    const wrong = await verdictOn(`${NODES}/gossip.mjs --alone`, { workload: 'soon', faults: [], timeMs: 1000 });
+    const brief = { workload: 'g-set', faults: [], timeMs: 1000, recoveryMs: 2000 };
+    const wrong = await verdictOn(`${NODES}/gossip.mjs --alone`, brief);
     expect(wrong.anomalies[0]?.shape).toBe('lost-element');
   });
 

@@ -56,7 +56,7 @@ const ROWS: Record<string, Row[]> = {
     ['loses all data', { store: 'amnesia' }, /found nothing/],
     ['loses all data and answers 404', { store: 'amnesia+404' }, /found nothing/],
     ['loses the only key, which a probe overwrites', { store: 'amnesia' }, /found nothing/, { workload: oneKey }],
-    ['loses only the oldest of over 1,000 keys', { store: 'loses-oldest' }, /k2\b/, { workload: manyKeys, operationsPerKey: 1 }],
+    ['loses only the oldest of over 1,000 keys', { store: 'loses-oldest' }, /k2\b/, { workload: manyKeys, operationsPerKey: 1, ratePerSecond: 0 }],
     ['loses a write in the preflight', { store: 'loses-first-write' }, /k1\b/, { schedule: [] }],
     ['shows writes late, in the preflight too', { store: 'lags' }, /had been acknowledged/, { schedule: [], recoveryMs: 30_000 }],
     ['never takes a write again', { store: 'read-only' }, /No progress: no write succeeded through n1 \(HTTP 503/],
@@ -110,7 +110,10 @@ describe.each(Object.entries(ROWS))('%s', (outcome, rows) => {
   for (const [name, options, sentence, spec] of rows)
     it.concurrent(name, async () => {
       const recoveryMs = outcome === 'pass' ? 30_000 : 200;
-      const { id, verdict } = await runTrial(ownSpec({ ...USUAL, system, options, recoveryMs, ...spec }), { store });
+      // A pass needs operations that overlap, and so the highest rate.
+      const ratePerSecond = outcome === 'violation' ? 200 : 0;
+      const given = { ...USUAL, system, options, recoveryMs, ratePerSecond, ...spec };
+      const { id, verdict } = await runTrial(ownSpec(given), { store });
       expect([verdict.outcome, verdictSentence(trialData(store, id))]).toEqual([
         outcome,
         expect.stringMatching(sentence),

@@ -18,7 +18,9 @@ it.skipIf(!isInstalled('nats-server') || refusalOfEquipment('mount') !== null)(
     symlinkSync(`${ordealDirectory()}/node_modules`, `${folder}/node_modules`);
     const nats = '--system ./nats.mjs --workload log --keys 1 --time 2s';
     expect((await run(`${nats} --faults none`)).out).toMatch(/^PASS/);
-    expect((await run(`${nats} --faults power --nodes 1`)).out).toMatch(/^VIOLATION.*n1 lost .* of jetstream/s);
+    expect((await run(`${nats} --faults power --nodes 1 --recovery-time 8s`)).out).toMatch(
+      /^VIOLATION.*n1 lost .* of jetstream/s,
+    );
   },
   180_000,
 );

@@ -11,9 +11,8 @@ import { runTrial } from '../../../trial/run.ts';
 import { leftOutOfAll } from '../../../trial/spec/possible-faults.ts';
 import type { SpecInput } from '../../../trial/spec/schema.ts';
 import { trialData } from '../../../trial/trial-report.ts';
-import { log } from '../../../workload/log.ts';
 import { refusalOfEquipment } from '../../../world/processes/machine/world.ts';
-import { addSystem, addWorkload, ownSpec } from '../../own-definitions.ts';
+import { addSystem, ownSpec } from '../../own-definitions.ts';
 import { journal } from './journal.ts';
 
 const folder = mkdtempSync(`${tmpdir()}/ordeal-machine-`);
@@ -23,12 +22,12 @@ afterAll(() => {
   rmSync(folder, { recursive: true });
 });
 
-// One node has nobody to wait for.
-const workload = addWorkload('impatient-log', { ...log, agreesInMs: 0 });
+/** A trial waits for the whole recovery time before it calls a message lost. */
+const IMPATIENT = { recoveryMs: 5000 };
 
 function specOf(faults: string[], rest: Partial<SpecInput> = {}, changes: Partial<System> = {}) {
   const system = addSystem('journal', { ...journal, ...changes }, folder);
-  return ownSpec({ seed: 1, system, workload, faults, timeMs: 2000, keys: 1, ...rest });
+  return ownSpec({ seed: 1, system, workload: 'log', faults, timeMs: 2000, keys: 1, ...rest });
 }
 
 async function run(...given: Parameters<typeof specOf>) {
@@ -48,7 +47,7 @@ describe.skipIf(refusalOfEquipment('mount') !== null)('on a mounted disk', () =>
   });
 
   it('a store that never syncs loses data, and the report says which', async () => {
-    const { told, data, page } = await run(['power'], { options: { sync: 'never' } });
+    const { told, data, page } = await run(['power'], { options: { sync: 'never' }, ...IMPATIENT });
     expect(told).toMatch(/^violation: (Lost message|Two messages at one offset)/);
     expect(powerLossNotes(data)[0]).toMatch(/^n1 lost \d+ (bytes|kB) of journal, not synced/);
     expect(page).toMatch(/of journal, not synced[^<]*syncfs/);
@@ -118,7 +117,7 @@ describe('faults between client and node', () => {
 describe("a fault of one's own", () => {
   it('passes a sound upgrade, and catches one that loses data', async () => {
     expect((await run(['upgrade'])).told).toMatch(/^pass/);
-    expect((await run(['upgrade'], { options: { next: '2' } })).told).toMatch(/^violation: (Lost|Two)/);
+    expect((await run(['upgrade'], { options: { next: '2' }, ...IMPATIENT })).told).toMatch(/^violation: (Lost|Two)/);
   });
 
   it('breaks the trial if its code has a mistake', async () => {

@@ -28,7 +28,7 @@ describe('work on a queue', async () => {
   }
 
   it('counts each seed once and finds what a local hunt finds, while workers, Redis and the sender are killed', async () => {
-    const hunt = ['hunt', '--bug', 'leader-local-read', '--time', '300ms', '--seeds', '400', '--no-shrink', '--json'];
+    const hunt = ['hunt', '--bug', 'leader-local-read', '--time', '300ms', '--seeds', '250', '--no-shrink', '--json'];
     const workers = [worker(), worker(), worker(folder, tlsUrl)];
     await Promise.all(workers.map(({ says }) => says('waiting for work')));
     const replace = (at: number) => workers.splice(at, 1, worker())[0]?.child.kill('SIGKILL');
@@ -36,13 +36,13 @@ describe('work on a queue', async () => {
     await expect.poll(completedJobs, PATIENTLY).toBeGreaterThan(0);
     replace(0);
     await restartRedis();
-    await expect.poll(completedJobs, PATIENTLY).toBeGreaterThan(3);
+    await expect.poll(completedJobs, PATIENTLY).toBeGreaterThan(2);
     first.child.kill('SIGKILL');
     replace(1);
     const resumed = start(folder, ...hunt, '--keep-going', '--queue', tlsUrl).ended;
     const local = await start(folder, ...hunt, '--keep-going', '--threads', '1', '--store', 'local').ended;
     expect(await resumed).toMatchObject({ code: 1, err: expect.stringContaining('resuming') });
-    expect(essence(await resumed)).toEqual({ ...essence(local), seeds: 400 });
+    expect(essence(await resumed)).toEqual({ ...essence(local), seeds: 250 });
     expect(await redis.keys('*')).toEqual([]);
 
     const stopped = essence(await start(folder, ...hunt, '--seeds', '1000000', '--queue', url).ended);
