@@ -32,7 +32,8 @@ export default defineConfig({
     // Generous: a timeout guards against a hang, it measures nothing, and a machine may be starved.
     testTimeout: 600_000,
     hookTimeout: 600_000,
-    maxWorkers: 2,
+    // One more than CI has cores, because many tests wait for their servers.
+    maxWorkers: 3,
     // CI reads the counts of its closing line from the JSON record.
     reporters: results ? ['default', ['json', { outputFile: results }]] : ['default'],
   },

@@ -37,24 +37,26 @@ describe('a node that loops forever', () => {
     }
   });
 
-  it.for([
-    ['on processes', LOOP, 'run --faults none --time 8s'],
-    [
-      'by timers without delay',
-      `const again = () => host.after(0, again); ${LOOP.replace('for (;;)', 'again()')}`,
-      SIMULATED,
-    ],
-    ['while it sends', LOOP.replace('for (;;)', "for (;;) host.send('n1', 1)"), SIMULATED],
-  ] as const)('is found %s', async ([, statement, line], { expect }) => {
-    expect(await projectWith(statement)(line)).toMatchObject({ code: 1, out: expect.stringMatching(FINDING) });
+  it('is found on processes', async ({ expect }) => {
+    const ended = await projectWith(LOOP)('run --faults none --time 8s');
+    expect(ended).toMatchObject({ code: 1, out: expect.stringMatching(FINDING) });
   });
 
-  it('is not blamed for an invariant that loops', async ({ expect }) => {
-    const ordeal = projectWith('', 'invariants: { endless() { for (;;); } },');
-    expect(await ordeal(SIMULATED)).toMatchObject({
-      code: 4,
-      out: expect.stringMatching(/outside the nodes loops forever at solo\.mjs:1:/),
-    });
+  // Each loop runs for a fixed time, so three at once take no longer than one.
+  it('is found by timers without delay and while it sends, and is not blamed for an invariant that loops', async ({
+    expect,
+  }) => {
+    const projects = [
+      projectWith(`const again = () => host.after(0, again); ${LOOP.replace('for (;;)', 'again()')}`),
+      projectWith(LOOP.replace('for (;;)', "for (;;) host.send('n1', 1)")),
+      projectWith('', 'invariants: { endless() { for (;;); } },'),
+    ];
+    const found = { code: 1, out: expect.stringMatching(FINDING) };
+    expect(await Promise.all(projects.map((ordeal) => ordeal(SIMULATED)))).toMatchObject([
+      found,
+      found,
+      { code: 4, out: expect.stringMatching(/outside the nodes loops forever at solo\.mjs:1:/) },
+    ]);
   });
 
   it('is not a node that stalls once, as on a busy machine', async ({ expect }) => {

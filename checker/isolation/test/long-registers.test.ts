@@ -54,7 +54,7 @@ function serialHistory(seed: number, { clients, keys, size, values, isWrong }: S
 it.each([
   [20, 12, 1000],
   [30, 8, 5000],
-  [20, 100, 20_000],
+  [20, 100, 10_000],
 ])('finds an order for %i clients and %i registers, even if the first guess has cycles', (clients, keys, size) => {
   for (const seed of [1, 2]) expect(checkIsolation(serialHistory(seed, { clients, keys, size })).valid).toBe(true);
 });

@@ -24,6 +24,8 @@ afterAll(() => {
 
 /** A trial waits for the whole recovery time before it calls a message lost. */
 const IMPATIENT = { recoveryMs: 5000 };
+/** Which of these shows a loss depends on the messages that later get the lost offsets. */
+const LOSS = /^violation: (Lost message|Skipped message|Reordered message|Two messages at one offset)/;
 
 function specOf(faults: string[], rest: Partial<SpecInput> = {}, changes: Partial<System> = {}) {
   const system = addSystem('journal', { ...journal, ...changes }, folder);
@@ -48,7 +50,7 @@ describe.skipIf(refusalOfEquipment('mount') !== null)('on a mounted disk', () =>
 
   it('a store that never syncs loses data, and the report says which', async () => {
     const { told, data, page } = await run(['power'], { options: { sync: 'never' }, ...IMPATIENT });
-    expect(told).toMatch(/^violation: (Lost message|Two messages at one offset)/);
+    expect(told).toMatch(LOSS);
     expect(powerLossNotes(data)[0]).toMatch(/^n1 lost \d+ (bytes|kB) of journal, not synced/);
     expect(page).toMatch(/of journal, not synced[^<]*syncfs/);
   });
@@ -117,7 +119,7 @@ describe('faults between client and node', () => {
 describe("a fault of one's own", () => {
   it('passes a sound upgrade, and catches one that loses data', async () => {
     expect((await run(['upgrade'])).told).toMatch(/^pass/);
-    expect((await run(['upgrade'], { options: { next: '2' }, ...IMPATIENT })).told).toMatch(/^violation: (Lost|Two)/);
+    expect((await run(['upgrade'], { options: { next: '2' }, ...IMPATIENT })).told).toMatch(LOSS);
   });
 
   it('breaks the trial if its code has a mistake', async () => {
