@@ -5,7 +5,7 @@
 
 import type { Json } from '../../history/operation.ts';
 import { because } from '../../history/reasons/reason.ts';
-import type { Store } from '../../history/store/store.ts';
+import { openStore, type Store } from '../../history/store/store.ts';
 import type { TrialListing } from '../../history/store/trial-listing.ts';
 import { bornOf } from '../../history/store/writer-identity.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
@@ -179,7 +179,13 @@ export class JobRunner {
     if (trial === null || task?.kind !== 'trial' || task.spec.world === 'simulator') return;
     const hung = because('item-hung', { why: 'its time was over' });
     try {
-      endAsBroken(store, trial, wasKilled ? hung : reasonForDeath(how, words.slice(-ERROR_CHARS_MAX)));
+      // The service's own connection only reads.
+      const writable = openStore(store.directory, 'write');
+      try {
+        endAsBroken(writable, trial, wasKilled ? hung : reasonForDeath(how, words.slice(-ERROR_CHARS_MAX)));
+      } finally {
+        writable.close();
+      }
     } catch {
       // The job then fails, with the way in which its process ended.
     }

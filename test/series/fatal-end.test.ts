@@ -1,12 +1,24 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { openStore } from '../../history/store/store.ts';
-import { ordealIn } from '../cli/command.ts';
+import { COMMAND, ordealIn } from '../cli/command.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 import { writeSolo } from './solo-node.ts';
 
 const CRASH = "process.kill(process.pid, 'SIGSEGV')";
+
+function projectWhoseClientDoes(statement: string): string {
+  const folder = scratchDirectory();
+  writeFileSync(
+    join(folder, 'fatal.mjs'),
+    `export default { name: 'fatal', nodes: 1, recoveryMs: 1000, command: () => ['sleep', '600'], ready: () => true,
+  client: () => ({ read() { ${statement} }, write() {} }) };`,
+  );
+  return folder;
+}
 
 it.each([
   ['run', 'process.exit(0)', /process\.exit\(0\) at fatal\.mjs:2:/],
@@ -14,17 +26,30 @@ it.each([
   ['run', CRASH, /crashed \(signal SIGSEGV\)/],
   ['hunt --workload register --threads 1', CRASH, /crashed \(signal SIGSEGV\)/],
 ])('%s stores a trial as broken if its client does %s', async (command, statement, words) => {
-  const folder = scratchDirectory();
-  writeFileSync(
-    join(folder, 'fatal.mjs'),
-    `export default { name: 'fatal', nodes: 1, recoveryMs: 1000, command: () => ['sleep', '600'], ready: () => true,
-  client: () => ({ read() { ${statement} }, write() {} }) };`,
-  );
+  const folder = projectWhoseClientDoes(statement);
   const ended = await ordealIn(folder, ...`${command} --system ./fatal.mjs --faults none`.split(' '));
   expect(ended).toMatchObject({ code: 4, out: expect.stringMatching(words) });
   const store = openStore(join(folder, 'ordeal-data'), 'read');
   expect(store.getTrial('latest')).toMatchObject({ state: 'finished', outcome: 'broken' });
   store.close();
+});
+
+it('the service stores a trial as broken if its client crashes', async () => {
+  const cwd = projectWhoseClientDoes(CRASH);
+  const service = spawn(process.execPath, [COMMAND, 'serve', '--port', '0', '--system', './fatal.mjs'], { cwd });
+  const exited = once(service, 'exit');
+  try {
+    const api = `${String(await Promise.race([once(service.stdout, 'data'), exited])).trim()}/api/v1`;
+    const body = JSON.stringify({ spec: { system: './fatal.mjs', faults: [] } });
+    await fetch(`${api}/trials`, { method: 'POST', headers: { 'content-type': 'application/json' }, body });
+    let job: { readonly endedAt: string | null };
+    do job = (await (await fetch(`${api}/queue/1?wait=30`)).json()) as typeof job;
+    while (job.endedAt === null);
+    expect(job).toMatchObject({ state: 'done', outcome: 'broken' });
+  } finally {
+    service.kill();
+    await exited;
+  }
 });
 
 it('a hunt that is broken at every seed stops, and says why once', async () => {
