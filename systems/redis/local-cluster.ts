@@ -48,11 +48,17 @@ export async function statusOf(node: RedisNode): Promise<NodeReport> {
   return { role: leads ? 'leader' : 'follower', term: Number(epoch) };
 }
 
+/** The host is the loopback address, or one in a private network, whose other hosts Redis would turn away. */
+const listening = (host: string) => [
+  ['bind', host],
+  ['protected-mode', 'no'],
+];
+
 function serverSettings({ id, nodes, host, ports, options, sharedAddress, syncsMatter }: RedisNode): string {
   const [first = id] = nodes;
   return lines(
     ['port', ports.server],
-    ['bind', host],
+    ...listening(host),
     ['save', '""'],
     // Persist writes, so that a master that is killed and restarts at once still has its data.
     ['appendonly', 'yes'],
@@ -70,7 +76,7 @@ function serverSettings({ id, nodes, host, ports, options, sharedAddress, syncsM
 function sentinelSettings({ id, host, ports, sharedAddress }: RedisNode): string {
   return lines(
     ['port', ports.sentinel],
-    ['bind', host],
+    ...listening(host),
     ['sentinel', 'announce-ip', hostOf(sharedAddress(id, 'sentinel'))],
     ['sentinel', 'announce-port', portOf(sharedAddress(id, 'sentinel'))],
   );

@@ -41,9 +41,13 @@ function embeddedPrograms(): string | null {
   }
 }
 
-/** In this script, `$0` is the data folder. The remaining arguments are the two programs and the server's settings. */
-const START =
-  '[ -e "$0/PG_VERSION" ] || "$1" -D "$0" -U ordeal -A trust -N --locale=C -E UTF8; shift; exec "$@" -D "$0"';
+/**
+ * In this script, `$0` is the data folder. The remaining arguments are the two programs and the server's settings. In a private network,
+ * clients have addresses of their own.
+ */
+const START = `[ -e "$0/PG_VERSION" ] ||
+  { "$1" -D "$0" -U ordeal -A trust -N --locale=C -E UTF8 && echo 'host all all samenet trust' >>"$0/pg_hba.conf"; }
+  shift; exec "$@" -D "$0"`;
 /** The id of the user "nobody". */
 const NOBODY = 65_534;
 
