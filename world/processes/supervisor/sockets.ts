@@ -4,30 +4,57 @@
  */
 
 import { execFile } from 'node:child_process';
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { readdirSync, readlinkSync } from 'node:fs';
 import type { NodeId } from '../../world.ts';
 import { childFinder, family, hasEnded, unlessGone } from './process-family.ts';
 import { acceptsConnections } from './readiness.ts';
+import { hasListener, openSockets } from './tcp-table.ts';
 
-/** A listening socket has the remote port 0. */
-export interface NodeConnection {
-  readonly node: NodeId;
+/** An open socket. `node` is null if it belongs to no node. */
+export interface OwnedSocket {
+  readonly node: NodeId | null;
   readonly localPort: number;
   readonly remotePort: number;
 }
 
 type Wanted = (localPort: number, remotePort: number) => boolean;
 
-/** Connections from the given processes and their descendants to any of `ports`, on any host. */
-export async function connectionsTo(
-  ports: { has(port: number): boolean },
-  processes: ReadonlyMap<number, NodeId>,
-  platform = process.platform,
-): Promise<readonly NodeConnection[]> {
-  const wanted: Wanted = (_local, remote) => ports.has(remote);
-  return platform === 'linux'
-    ? listedInProc(wanted, processes, 'self')
-    : ((await listedByLsof(wanted, processes)) ?? []);
+/** A socket may be closed, or handed to a new process, while the nodes' files are being read. */
+const MISSES_MAX = 2;
+
+/** Finds out who owns sockets. It remembers the owners, so that a look which finds no new socket reads no process's files. */
+export class SocketOwners {
+  readonly #processes: ReadonlyMap<number, NodeId>;
+  readonly #platform: string;
+  /** By inode: the socket's node, or how often no node was found to own it. */
+  #known = new Map<string, NodeId | number>();
+  #knownFor = '';
+
+  /** `processes` maps process ids to nodes, and may change. A node includes the descendants of its processes. */
+  constructor(processes: ReadonlyMap<number, NodeId>, platform: string = process.platform) {
+    this.#processes = processes;
+    this.#platform = platform;
+  }
+
+  /** The wanted sockets that are open. One that belongs to no node may be left out the first time. */
+  async find(wanted: Wanted): Promise<readonly OwnedSocket[]> {
+    if (this.#platform !== 'linux') return (await listedByLsof(wanted, this.#processes, 'all')) ?? [];
+    const sockets = openSockets().filter(({ localPort, remotePort }) => wanted(localPort, remotePort));
+    const pids = [...this.#processes.keys()].join();
+    const known = pids === this.#knownFor ? this.#known : new Map<string, number>();
+    [this.#known, this.#knownFor] = [new Map(), pids];
+    let owners: Map<string, NodeId> | undefined;
+    return sockets.flatMap(({ inode, ...ports }) => {
+      let owner = known.get(inode) ?? 0;
+      if (typeof owner === 'number' && owner < MISSES_MAX) {
+        owners ??= new Map([...this.#processes].flatMap(([root, node]) => socketsOf(root).map((one) => [one, node])));
+        owner = owners.get(inode) ?? owner + 1;
+      }
+      this.#known.set(inode, owner);
+      if (typeof owner === 'string') return [{ node: owner, ...ports } as OwnedSocket];
+      return owner < MISSES_MAX ? [] : [{ node: null, ...ports }];
+    });
+  }
 }
 
 /** The first of `ports` that accepts connections although none of these processes or their descendants listens there; null if none. */
@@ -41,8 +68,9 @@ export async function foreignPort(
   const mayOwn = async (port: number): Promise<boolean> => {
     if (roots[0] === undefined) return false;
     const wanted: Wanted = (local, remote) => local === port && remote === 0;
-    if (platform !== 'linux') return (await listedByLsof(wanted, processes))?.length !== 0;
-    return listedInProc(wanted, processes, roots[0]).length > 0 || roots.some((pid) => family(pid).some(hidesFiles));
+    if (platform !== 'linux') return (await listedByLsof(wanted, processes, 'nodes'))?.length !== 0;
+    const isOwn = (inode: string): boolean => roots.some((root) => socketsOf(root).includes(inode));
+    return hasListener(port, roots[0], isOwn) || roots.some((pid) => family(pid).some(hidesFiles));
   };
   // Ask twice: the server may have opened the port in between.
   for (const port of ports)
@@ -50,43 +78,11 @@ export async function foreignPort(
   return null;
 }
 
-/** Runs one lookup at a time. All who ask during one share the next, because the running one may not see their sockets. */
-export function batched<T>(lookUp: () => Promise<T>): () => Promise<T> {
-  let last: Promise<unknown> = Promise.resolve();
-  let next: Promise<T> | null = null;
-  return () => {
-    next ??= last.then(() => {
-      next = null;
-      return lookUp();
-    });
-    last = next;
-    return next;
-  };
-}
-
-/** `viewer` is a process in the network namespace of the sockets. */
-function listedInProc(
-  wanted: Wanted,
-  processes: ReadonlyMap<number, NodeId>,
-  viewer: number | 'self',
-): NodeConnection[] {
-  const tables = ['tcp', 'tcp6'].map((name) => `/proc/${viewer}/net/${name}`);
-  const byInode = new Map<string, Omit<NodeConnection, 'node'>>();
-  for (const line of tables.flatMap((table) => unlessGone(() => readFileSync(table, 'latin1').split('\n')))) {
-    // Columns: row number, local address:port in hexadecimal, remote address:port, …, socket inode (0 once closed).
-    const [, local, remote, , , , , , , inode] = line.trim().split(/\s+/);
-    const [localPort, remotePort] = [local, remote].map((address) => Number.parseInt(address?.split(':')[1] ?? '', 16));
-    if (localPort === undefined || remotePort === undefined || inode === undefined || inode === '0') continue;
-    if (wanted(localPort, remotePort)) byInode.set(`socket:[${inode}]`, { localPort, remotePort });
-  }
-  if (byInode.size === 0) return [];
-  return [...processes].flatMap(([root, node]) =>
-    family(root).flatMap((pid) =>
-      unlessGone(() => readdirSync(`/proc/${pid}/fd`)).flatMap((descriptor) => {
-        const [name = ''] = unlessGone(() => [readlinkSync(`/proc/${pid}/fd/${descriptor}`)]);
-        const connection = byInode.get(name);
-        return connection === undefined ? [] : [{ node, ...connection }];
-      }),
+/** The inodes of the sockets that a process and its descendants have open. */
+function socketsOf(root: number): string[] {
+  return family(root).flatMap((pid) =>
+    unlessGone(() => readdirSync(`/proc/${pid}/fd`)).flatMap((descriptor) =>
+      unlessGone(() => /^socket:\[(\d+)/.exec(readlinkSync(`/proc/${pid}/fd/${descriptor}`))?.slice(1) ?? []),
     ),
   );
 }
@@ -102,23 +98,26 @@ function hidesFiles(pid: number): boolean {
 }
 
 /** Null if lsof is not installed. */
-async function listedByLsof(wanted: Wanted, processes: ReadonlyMap<number, NodeId>): Promise<NodeConnection[] | null> {
+async function listedByLsof(
+  wanted: Wanted,
+  processes: ReadonlyMap<number, NodeId>,
+  of: 'all' | 'nodes',
+): Promise<OwnedSocket[] | null> {
   const childrenOf = childFinder();
   const nodes = new Map(
     [...processes].flatMap(([root, node]) => family(root, childrenOf).map((pid) => [pid, node] as const)),
   );
   if (nodes.size === 0) return [];
   // lsof prints a "p" line with each process id, followed by an "n" line with the addresses of each of its sockets.
-  const lines = await lsof(['-nP', '-iTCP', '-a', '-p', [...nodes.keys()].join(), '-Fn']);
+  const lines = await lsof(['-nP', '-iTCP', '-Fn', ...(of === 'all' ? [] : ['-a', '-p', [...nodes.keys()].join()])]);
   if (lines === null) return null;
-  const found: NodeConnection[] = [];
-  let node: NodeId | undefined;
+  const found: OwnedSocket[] = [];
+  let node: NodeId | null = null;
   for (const line of lines.split('\n')) {
-    if (line.startsWith('p')) node = nodes.get(Number(line.slice(1)));
+    if (line.startsWith('p')) node = nodes.get(Number(line.slice(1))) ?? null;
     const [, local, remote = 0] = /^n[^>]*:(\d+)(?:->.*:(\d+))?$/.exec(line) ?? [];
     const [localPort, remotePort] = [Number(local), Number(remote)];
-    if (node !== undefined && local !== undefined && wanted(localPort, remotePort))
-      found.push({ node, localPort, remotePort });
+    if (local !== undefined && wanted(localPort, remotePort)) found.push({ node, localPort, remotePort });
   }
   return found;
 }
@@ -126,6 +125,8 @@ async function listedByLsof(wanted: Wanted, processes: ReadonlyMap<number, NodeI
 /** Ignores the exit code, because lsof also fails when it has nothing to list. */
 function lsof(options: readonly string[]): Promise<string | null> {
   return new Promise((resolve) =>
-    execFile('lsof', options, (error, output) => resolve(error?.code === 'ENOENT' ? null : output)),
+    execFile('lsof', options, { maxBuffer: 2 ** 26 }, (error, output) =>
+      resolve(error?.code === 'ENOENT' ? null : output),
+    ),
   );
 }

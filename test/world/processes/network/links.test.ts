@@ -4,7 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { NodeCommands, NodePlace } from '../../../../world/processes/node-commands.ts';
-import { connectionsTo } from '../../../../world/processes/supervisor/sockets.ts';
+import { SocketOwners } from '../../../../world/processes/supervisor/sockets.ts';
 import type { ProcessesWorld } from '../../../../world/processes/world.ts';
 import { CLEAR_LINK, type LinkCounts, type LinkRule } from '../../../../world/world.ts';
 import { QUIET, startToys, THREE, TOY, toyProgram } from '../toy-cluster.ts';
@@ -96,6 +96,21 @@ describe.each([
   });
 });
 
+describe('a shared address', () => {
+  it('holds back a node that gave up before it could be identified, and lets a client pass', async () => {
+    await start(SHARED);
+    await setLinks(AROUND_N1, { drop: true });
+    const network = world.pids().at(-1) as number;
+    process.kill(network, 'SIGSTOP');
+    expect(await write('n2', 'unseen')).toBe('not on 2');
+    process.kill(network, 'SIGCONT');
+    const throughProxy = `http://${world.place('n2').sharedAddress('n1')}`;
+    expect(await (await fetch(throughProxy)).text()).toBe('');
+    await setLinks(AROUND_N1, {});
+    await until(() => read('n1'), 'unseen');
+  });
+});
+
 describe('links between nodes', () => {
   it('delay traffic without losing any', async () => {
     await start();
@@ -134,9 +149,13 @@ describe('links between nodes', () => {
       const ports = new Set(world.place('n1').peers.map((peer) => Number(peer.split(':')[1])));
       const [n1 = 0] = world.pids();
       const processes = new Map([[n1, 'n1']]);
-      const found = await connectionsTo(ports, processes, 'linux');
-      expect(found.length).toBeGreaterThanOrEqual(2);
-      expect(await connectionsTo(ports, processes, 'darwin')).toEqual(found);
+      const listed = async (platform: string) =>
+        (await new SocketOwners(processes, platform).find((_local, remote) => ports.has(remote))).toSorted(
+          (a, b) => a.localPort - b.localPort,
+        );
+      const found = await listed('linux');
+      expect(found.filter(({ node }) => node === 'n1').length).toBeGreaterThanOrEqual(2);
+      expect(await listed('darwin')).toEqual(found);
     },
   );
 });

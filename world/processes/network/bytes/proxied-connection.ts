@@ -13,26 +13,31 @@ export interface LinkPair {
   readonly back: ByteLink;
 }
 
+/** A refusal comes this late, so that a node which redials in a loop costs little. */
+const REFUSAL_MS = 50;
+
+export function refuse(caller: net.Socket): void {
+  caller.on('error', () => {});
+  setTimeout(() => caller.destroyed || caller.resetAndDestroy(), REFUSAL_MS);
+}
+
+/** Nothing passes until `belongsTo` is called. */
 export class ProxiedConnection {
-  readonly callerPort: number;
-  readonly proxyPort: number;
   readonly #caller: net.Socket;
   readonly #callee = new net.Socket({ allowHalfOpen: true }).setNoDelay();
   readonly #port: number;
   readonly #there: ByteStream;
   readonly #back: ByteStream;
   #links: LinkPair | null = null;
-  #connecting = false;
+  #state: 'new' | 'blocked' | 'connecting' | 'refused' = 'new';
 
   /** `port`: the target node's listening port. `closed` is called once both sides are closed. */
-  constructor(caller: net.Socket, port: number, links: LinkPair | null, now: () => number, closed: () => void) {
+  constructor(caller: net.Socket, port: number, now: () => number, closed: () => void) {
     this.#caller = caller;
-    this.callerPort = caller.remotePort ?? 0;
-    this.proxyPort = caller.localPort ?? 0;
     this.#port = port;
     this.#there = new ByteStream(caller, this.#callee, null, now);
     this.#back = new ByteStream(this.#callee, caller, null, now);
-    const refused = (): void => void caller.resetAndDestroy();
+    const refused = (): void => this.#refuse();
     this.#callee.once('error', refused).once('connect', () => {
       this.#callee.off('error', refused);
       this.#there.connected();
@@ -40,7 +45,6 @@ export class ProxiedConnection {
     });
     const sockets = [caller, this.#callee];
     for (const socket of sockets) socket.on('close', () => sockets.every(({ destroyed }) => destroyed) && closed());
-    this.belongsTo(links);
   }
 
   /** Null if the caller is not known to be a node. */
@@ -57,25 +61,33 @@ export class ProxiedConnection {
 
   /** Closes the connection if its link is cut; otherwise releases the data that the rule now allows. */
   ruleChanged(): void {
+    if (this.#state === 'refused') return;
     const { there, back } = this.#links ?? {};
     if (there?.rule.cut) {
       there.sent++;
       there.dropped++;
-      this.#destroy();
+      if (this.#state === 'new') this.#refuse();
+      else this.#destroy();
       return;
     }
     // The TCP handshake needs both directions.
-    if (!this.#connecting && !there?.blocked && !back?.blocked) {
-      // The caller has given up. On a real network, its data would never have been sent.
-      if (this.#caller.readableEnded || this.#caller.destroyed) {
-        this.#destroy();
-        return;
-      }
-      this.#connecting = true;
+    if (this.#state !== 'connecting' && (there?.blocked || back?.blocked)) this.#state = 'blocked';
+    else if (this.#state === 'blocked' && (this.#caller.readableEnded || this.#caller.destroyed)) {
+      // On a real network, its data would never have been sent.
+      this.#destroy();
+      return;
+    } else if (this.#state !== 'connecting') {
+      this.#state = 'connecting';
       this.#callee.connect({ host: '127.0.0.1', port: this.#port });
     }
     this.#there.release();
     this.#back.release();
+  }
+
+  #refuse(): void {
+    this.#state = 'refused';
+    this.#callee.destroy();
+    refuse(this.#caller);
   }
 
   #destroy(): void {

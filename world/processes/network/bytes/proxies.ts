@@ -4,17 +4,21 @@
  */
 
 import net from 'node:net';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { because, type Reason } from '../../../../history/reasons/reason.ts';
 import { allLinks, CLEAR_LINK, type LinkCounts, type NodeId, type RuledLink, sameRule } from '../../../world.ts';
-import { batched, connectionsTo } from '../../supervisor/sockets.ts';
+import { type OwnedSocket, SocketOwners } from '../../supervisor/sockets.ts';
 import type { Addresses, NetworkConfig, NodePorts, PortsByName } from '../control.ts';
 import { ByteLink } from './byte-link.ts';
 import { reservePort } from './ports.ts';
-import { type LinkPair, ProxiedConnection } from './proxied-connection.ts';
+import { type LinkPair, ProxiedConnection, refuse } from './proxied-connection.ts';
+import { portsOf, SharedCallers, type Trouble } from './shared-callers.ts';
 
 const HOST = '127.0.0.1';
 /** How often to check for connections that bypass the proxies while a link is cut. */
 const LOOK_EVERY_MS = 250;
+/** After a look, the next one waits this many times as long as it took, so that a flood of connections cannot take a whole core. */
+const PAUSE = { factor: 3, maxMs: 50 };
 
 /** A port that nodes may connect to. */
 interface Address {
@@ -33,11 +37,16 @@ export class Proxies {
   readonly #connections = new Set<ProxiedConnection>();
   /** All ports but the shared ones. */
   readonly #addresses = new Map<number, Address>();
-  readonly #sharedPorts = new Map<number, NodeId>();
-  #looking = false;
+  readonly #owners: SocketOwners;
+  readonly #callers = new SharedCallers(
+    (from, to) => this.#pair(from, to),
+    (node) => this.#troubleAt(node),
+  );
+  #isWatching = false;
+  #isNaming = false;
+  #isLookDue = false;
+  #isBypassed = false;
   #rulesPending = 0;
-  /** The connections to shared ports. Callers that arrive together share one lookup. */
-  readonly #callers = batched(() => connectionsTo(this.#sharedPorts, this.#processes));
 
   constructor(
     config: NetworkConfig,
@@ -47,6 +56,7 @@ export class Proxies {
   ) {
     this.#config = config;
     this.#processes = processes;
+    this.#owners = new SocketOwners(processes);
     this.#now = now;
     this.#bypassed = bypassed;
     const { nodes, seed } = config;
@@ -65,7 +75,6 @@ export class Proxies {
         own[name] = await reservePort(server);
         shared[name] = portOf(server);
         this.#addresses.set(own[name], { to, from: null });
-        this.#sharedPorts.set(shared[name], to);
       }
       const from: { [caller: NodeId]: PortsByName } = {};
       for (const caller of nodes) if (caller !== to) from[caller] = await this.#listenFor(caller, to, own);
@@ -77,7 +86,7 @@ export class Proxies {
   /** Applies the rules. Afterwards, no byte that they forbid is in flight. */
   async setRules(rules: readonly RuledLink[]): Promise<void> {
     this.#rulesPending++;
-    await this.#nameCallers();
+    if (!this.#callers.isEmpty) await this.#look();
     this.#rulesPending--;
     const changed = new Set<ByteLink>();
     for (const { from, to, rule } of rules) {
@@ -90,7 +99,9 @@ export class Proxies {
       const { links } = connection;
       if (links !== null && (changed.has(links.there) || changed.has(links.back))) connection.ruleChanged();
     }
-    if (!this.#looking) void this.#watchForBypass();
+    this.#callers.admitWaiting();
+    void this.#nameWaiting();
+    void this.#watchForBypass();
   }
 
   counts(): readonly LinkCounts[] {
@@ -100,7 +111,7 @@ export class Proxies {
   async #listenFor(caller: NodeId, to: NodeId, own: PortsByName): Promise<PortsByName> {
     const ports: { [name: string]: number } = {};
     for (const [name, port] of Object.entries(own)) {
-      const server = this.#proxy((socket) => this.#take(socket, port, this.#pair(caller, to)));
+      const server = this.#proxy((socket) => this.#take(socket, port).belongsTo(this.#pair(caller, to)));
       await new Promise<void>((resolve) => server.listen(0, HOST, resolve));
       ports[name] = portOf(server);
       this.#addresses.set(ports[name], { to, from: caller });
@@ -118,68 +129,78 @@ export class Proxies {
     return there === undefined || back === undefined ? null : { there, back };
   }
 
-  #take(caller: net.Socket, port: number, links: LinkPair | null): void {
-    const connection = new ProxiedConnection(caller, port, links, this.#now, () =>
-      this.#connections.delete(connection),
-    );
+  #troubleAt(node: NodeId): Trouble {
+    const links = [...this.#links.values()].filter(({ from, to }) => from === node || to === node);
+    if (this.#rulesPending > 0 || links.some(({ blocked }) => blocked)) return 'blocked';
+    return links.every(({ rule }) => sameRule(rule, CLEAR_LINK)) ? 'none' : 'slow';
+  }
+
+  #isAnyBlocked(): boolean {
+    return [...this.#links.values()].some(({ blocked }) => blocked);
+  }
+
+  #take(caller: net.Socket, port: number, closed = (): void => {}): ProxiedConnection {
+    const connection = new ProxiedConnection(caller, port, this.#now, () => {
+      this.#connections.delete(connection);
+      closed();
+    });
     this.#connections.add(connection);
+    return connection;
   }
 
-  /** On a shared port, the caller can be identified only by the process that owns the socket. */
   async #takeUnnamed(caller: net.Socket, to: NodeId, port: number): Promise<void> {
-    // Without /proc a lookup can outlast an election timeout, so a caller waits for it only if a rule could apply.
-    const links = [...this.#links.values()];
-    if (links.every(({ rule }) => sameRule(rule, CLEAR_LINK))) {
-      this.#take(caller, port, null);
-      // Lookups are costly. Once the counts show that peers connect, the next change of rules is soon enough.
-      return this.#rulesPending === 0 && links.some(({ sent }) => sent > 0) ? undefined : this.#nameCallers();
-    }
-    caller.on('error', () => {});
-    const owner = (await this.#callers()).find(
-      ({ localPort, remotePort }) => localPort === caller.remotePort && remotePort === caller.localPort,
-    )?.node;
-    this.#take(caller, port, owner === undefined ? null : this.#pair(owner, to));
+    const isDown = (): boolean => ![...this.#processes.values()].includes(to);
+    // The message that a node has started may arrive in the same turn.
+    if (isDown() && (await nextTurn(true)) && isDown()) return refuse(caller);
+    const ports = portsOf(caller.remotePort, caller.localPort);
+    const connection = this.#take(caller, port, () => this.#callers.remove(connection, ports));
+    this.#callers.add(connection, ports, to);
+    // The counts must show whether peers connect at all, even in a trial without rules.
+    this.#isLookDue ||= [...this.#links.values()].every(({ sent }) => sent === 0);
+    void this.#nameWaiting();
   }
 
-  /** Retries unidentified callers: a process that connected before it was registered would otherwise count as a client forever. */
-  async #nameCallers(): Promise<void> {
-    const unnamed = [...this.#connections].filter(({ links }) => links === null);
-    if (unnamed.length === 0) return;
-    for (const { node, localPort, remotePort } of await this.#callers()) {
-      const connection = unnamed.find(
-        ({ callerPort, proxyPort }) => callerPort === localPort && proxyPort === remotePort,
-      );
-      connection?.belongsTo(this.#pair(node, this.#sharedPorts.get(remotePort) as NodeId));
+  async #nameWaiting(): Promise<void> {
+    if (this.#isNaming) return;
+    this.#isNaming = true;
+    while (this.#isLookDue || this.#callers.needsLook) {
+      this.#isLookDue = false;
+      const began = performance.now();
+      await this.#look();
+      await sleep(Math.min(PAUSE.maxMs, PAUSE.factor * (performance.now() - began)));
     }
+    this.#isNaming = false;
   }
 
-  /**
-   * While any link is cut, keeps trying to identify unknown callers and checks for nodes that bypass their link. Such nodes are not
-   * partitioned from each other, regardless of the rules.
-   */
+  /** Nodes that bypass their link are not partitioned from each other, regardless of the rules. */
   async #watchForBypass(): Promise<void> {
-    this.#looking = true;
-    while ([...this.#links.values()].some(({ blocked }) => blocked)) {
-      const reason = await this.#findBypass();
-      if (reason !== null) {
-        this.#bypassed(reason);
-        return;
-      }
-      await this.#nameCallers();
-      await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS));
-    }
-    this.#looking = false;
+    if (this.#isWatching) return;
+    this.#isWatching = true;
+    for (; this.#isAnyBlocked(); await sleep(LOOK_EVERY_MS)) await this.#look();
+    this.#isWatching = false;
   }
 
-  async #findBypass(): Promise<Reason | null> {
-    for (const { node, remotePort } of await connectionsTo(this.#addresses, this.#processes)) {
-      const { from, to } = this.#addresses.get(remotePort) as Address;
-      const pair = this.#pair(node, to);
-      if (pair === null || from === node || !(pair.there.blocked || pair.back.blocked)) continue;
-      const how = from === null ? 'at its own port' : `at the address that was given to ${from} alone`;
-      return because('link-bypassed', { node, to, how });
-    }
-    return null;
+  /** One list of sockets serves both to name callers and to find a bypass. */
+  #look(): Promise<void> {
+    return this.#callers.name(async (isUnnamed) => {
+      const isBlocked = this.#isAnyBlocked();
+      const sockets = await this.#owners.find(
+        (local, remote) => (isBlocked && this.#addresses.has(remote)) || isUnnamed(portsOf(local, remote)),
+      );
+      for (const socket of sockets) this.#checkForBypass(socket);
+      return sockets;
+    });
+  }
+
+  #checkForBypass({ node, remotePort }: OwnedSocket): void {
+    const address = this.#addresses.get(remotePort);
+    if (this.#isBypassed || node === null || address === undefined || address.from === node) return;
+    const { from, to } = address;
+    const pair = this.#pair(node, to);
+    if (!(pair?.there.blocked || pair?.back.blocked)) return;
+    this.#isBypassed = true;
+    const how = from === null ? 'at its own port' : `at the address that was given to ${from} alone`;
+    this.#bypassed(because('link-bypassed', { node, to, how }));
   }
 }
 

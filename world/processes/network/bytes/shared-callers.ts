@@ -1,0 +1,84 @@
+/**
+ * The connections to shared ports whose caller is not known yet. Only the owner of the calling socket tells it, and looking that up is
+ * costly. So a connection passes without a name while no rule concerns its target, and otherwise waits for the next look.
+ */
+
+import type { NodeId } from '../../../world.ts';
+import type { OwnedSocket } from '../../supervisor/sockets.ts';
+import type { LinkPair, ProxiedConnection } from './proxied-connection.ts';
+
+/** The strictest rule on the links from and to a node. */
+export type Trouble = 'none' | 'slow' | 'blocked';
+
+interface Unnamed {
+  readonly connection: ProxiedConnection;
+  readonly to: NodeId;
+  isWaiting: boolean;
+  looks: number;
+  isClient: boolean;
+}
+
+/** It takes this many looks to be sure that an open socket belongs to no node. */
+const LOOKS_NEEDED = 2;
+
+export class SharedCallers {
+  readonly #unnamed = new Map<string, Unnamed>();
+  readonly #pair: (from: NodeId, to: NodeId) => LinkPair | null;
+  readonly #troubleAt: (node: NodeId) => Trouble;
+
+  constructor(pair: (from: NodeId, to: NodeId) => LinkPair | null, troubleAt: (node: NodeId) => Trouble) {
+    this.#pair = pair;
+    this.#troubleAt = troubleAt;
+  }
+
+  get isEmpty(): boolean {
+    return this.#unnamed.size === 0;
+  }
+
+  /** Whether a connection waits that another look may name. */
+  get needsLook(): boolean {
+    return [...this.#unnamed.values()].some(({ isWaiting, looks }) => isWaiting && looks < LOOKS_NEEDED);
+  }
+
+  /** `ports` are the caller's and the proxy's. */
+  add(connection: ProxiedConnection, ports: string, to: NodeId): void {
+    const unnamed = { connection, to, isWaiting: true, looks: 0, isClient: false };
+    this.#unnamed.set(ports, unnamed);
+    this.#admit(unnamed);
+  }
+
+  remove(connection: ProxiedConnection, ports: string): void {
+    if (this.#unnamed.get(ports)?.connection === connection) this.#unnamed.delete(ports);
+  }
+
+  /** Names the connections that `find` lists. It is told which ports to look for. */
+  async name(find: (isWanted: (ports: string) => boolean) => Promise<readonly OwnedSocket[]>): Promise<void> {
+    const asked = new Map(this.#unnamed);
+    for (const { node, localPort, remotePort } of await find((ports) => asked.has(ports))) {
+      const ports = portsOf(localPort, remotePort);
+      const unnamed = asked.get(ports);
+      if (unnamed === undefined || unnamed !== this.#unnamed.get(ports)) continue;
+      if (node === null) unnamed.isClient = true;
+      else {
+        this.#unnamed.delete(ports);
+        unnamed.connection.belongsTo(this.#pair(node, unnamed.to));
+      }
+    }
+    for (const unnamed of asked.values()) unnamed.looks++;
+    this.admitWaiting();
+  }
+
+  admitWaiting(): void {
+    for (const unnamed of this.#unnamed.values()) if (unnamed.isWaiting) this.#admit(unnamed);
+  }
+
+  /** A caller that closed its socket before the look may have been any node. Its data waits until no link to its target is blocked. */
+  #admit(unnamed: Unnamed): void {
+    const trouble = this.#troubleAt(unnamed.to);
+    if (!(unnamed.isClient || trouble === 'none' || (trouble === 'slow' && unnamed.looks > 0))) return;
+    unnamed.isWaiting = false;
+    unnamed.connection.belongsTo(null);
+  }
+}
+
+export const portsOf = (localPort = 0, remotePort = 0): string => `${localPort}>${remotePort}`;

@@ -1,0 +1,69 @@
+/**
+ * Reads Linux's tables of TCP sockets (proc_net(5)). The kernel writes a table as it is read, and walks all its hash buckets to reach the
+ * end. That takes about 10 ms on an idle machine, and more with every closed connection, so nothing is read or parsed without need.
+ */
+
+import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
+import { unlessGone } from './process-family.ts';
+
+/** A listening socket has the remote port 0. */
+export interface TcpSocket {
+  readonly localPort: number;
+  readonly remotePort: number;
+  readonly inode: string;
+}
+
+/** The columns: local address:port and remote address:port in hexadecimal, the state, five others, and the inode, which is 0 once closed. */
+const OPEN_ROW = /:(\w{4}) \w+:(\w{4}) \w\w (?:\S+ +){5}([1-9]\d*) /g;
+const NOT_LISTENING = /:\w{4} \w+:\w{4} (?!0A)\w\w /;
+/** About one row. The kernel stops once it has written as much as was asked for. */
+const SMALL_READ_BYTES = 150;
+
+/** All open sockets in this process's network. */
+export function openSockets(): TcpSocket[] {
+  return tablesOf('self').flatMap((table) => socketsIn(unlessGone(() => [readFileSync(table, 'latin1')]).join()));
+}
+
+/** Whether a wanted socket listens on this port, in the network of the process `viewer`. */
+export function hasListener(port: number, viewer: number, isWanted: (inode: string) => boolean): boolean {
+  const matches = ({ localPort, remotePort, inode }: TcpSocket): boolean =>
+    localPort === port && remotePort === 0 && isWanted(inode);
+  return tablesOf(viewer).some((table) => {
+    // Listening sockets come first.
+    for (const row of rowsOf(table)) {
+      if (NOT_LISTENING.test(row)) return false;
+      if (socketsIn(row).some(matches)) return true;
+    }
+    return false;
+  });
+}
+
+function tablesOf(viewer: number | 'self'): string[] {
+  const [counts = ''] = unlessGone(() => [readFileSync(`/proc/${viewer}/net/sockstat6`, 'latin1')]);
+  return (/^TCP6: inuse 0$/m.test(counts) ? ['tcp'] : ['tcp', 'tcp6']).map((name) => `/proc/${viewer}/net/${name}`);
+}
+
+function socketsIn(rows: string): TcpSocket[] {
+  return Array.from(rows.matchAll(OPEN_ROW), ([, local = '', remote = '', inode = '']) => ({
+    localPort: Number.parseInt(local, 16),
+    remotePort: Number.parseInt(remote, 16),
+    inode,
+  }));
+}
+
+function* rowsOf(table: string): Generator<string> {
+  const bytes = Buffer.alloc(SMALL_READ_BYTES);
+  let file: number | undefined;
+  try {
+    file = openSync(table, 'r');
+    for (let rest = '', length = readSync(file, bytes); length > 0; length = readSync(file, bytes)) {
+      const rows = (rest + bytes.toString('latin1', 0, length)).split('\n');
+      rest = rows.pop() ?? '';
+      yield* rows;
+    }
+  } catch {
+    // The process has ended.
+  } finally {
+    if (file !== undefined) closeSync(file);
+  }
+}
