@@ -1,10 +1,12 @@
 /** `trial`: runs a whole trial from a user's test. */
 
 import { writeSync } from 'node:fs';
+import { url as debuggerUrl } from 'node:inspector';
 import type { Model } from '../checker/models/own-model.ts';
 import { openStore } from '../history/store/store.ts';
 import { powerLossNotes } from '../reports/trial/sentence/power-loss.ts';
 import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
+import { sayIfKilled } from '../runtime/last-message.ts';
 import { hasPrivateNetwork } from '../runtime/private-network.ts';
 import { withRunner } from '../series/runner.ts';
 import type { TrialEvent } from '../series/summary.ts';
@@ -13,7 +15,7 @@ import { InputError } from '../trial/input-error.ts';
 import { whyNoFailFast } from '../trial/live/live-judge.ts';
 import { type ProjectFlags, specFieldsOf, useProject } from '../trial/project/project.ts';
 import type { TrialResult } from '../trial/run.ts';
-import { BUILT_IN, type Definitions, withModel, withSystem, withWorkload } from '../trial/spec/definitions.ts';
+import { BUILT_IN, type Definitions, filesOf, withModel, withSystem, withWorkload } from '../trial/spec/definitions.ts';
 import { parseDuration } from '../trial/spec/duration.ts';
 import { fileStem, isFileName } from '../trial/spec/file-name.ts';
 import { requireEquipment } from '../trial/spec/possible-faults.ts';
@@ -63,6 +65,10 @@ export interface PassedTrial extends Pick<TrialResult, 'verdict'> {
   readonly report: string | null;
 }
 
+const KILLED =
+  "ordeal: broken: this process was killed during a trial, or a client's native addon crashed. " +
+  'If trial() is given files instead of objects, it survives a crash and names the cause.';
+
 /** Runs a trial and resolves if it passes. Rejects with OrdealError for any other outcome, and InputError for wrong options. */
 export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
   const { faults, time, faultTime, failFast, rate, store: directory = 'ordeal-data', ...rest } = options;
@@ -83,13 +89,18 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
   const withoutEffect = failFast ? whyNoFailFast(spec) : null;
   if (withoutEffect !== null) console.warn(`ordeal: ${withoutEffect}`);
   const store = openStore(directory, 'write');
+  // Objects cannot leave this process, and a debugger would not follow files into another.
+  const hasObjects = [options.system, options.workload, options.model].some((one) => typeof one === 'object');
+  const inProcess =
+    hasObjects || filesOf(spec).length === 0 || spec.world === 'simulator' || debuggerUrl() !== undefined;
+  const cancelMessage = hasObjects && spec.world === 'processes' ? sayIfKilled(KILLED) : () => {};
   try {
     const onEvent = (event: TrialEvent): void => {
       // The caller's process is ending, so nobody could catch an error.
-      if ('fatal' in event) writeSync(2, `ordeal: broken: ${event.fatal.summary}\n`);
+      if (inProcess && 'fatal' in event) writeSync(2, `ordeal: broken: ${event.fatal.summary}\n`);
     };
     const settings = { store, failFast, onEvent };
-    const { stored } = await withRunner({ inProcess: true }, (runner) => runner.record(spec, settings));
+    const { stored } = await withRunner({ inProcess, showsOutput: true }, (runner) => runner.record(spec, settings));
     const { id, reportPath } = stored;
     const data = trialData(store, id);
     const { verdict } = data;
@@ -97,6 +108,7 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
     if (verdict.outcome !== 'pass') throw new OrdealError(sentence, verdict, verdict.outcome, reportPath);
     return { trial: id, seed: spec.seed, sentence, report: reportPath, verdict };
   } finally {
+    cancelMessage();
     store.close();
   }
 }

@@ -133,6 +133,7 @@ class ThreadRecorder implements Recorder {
     this.#batchRowsMax = options.batchRowsMax ?? BATCH_ROWS_MAX;
     this.#worker = new Worker(compiled('recording-thread.mjs'), {
       workerData: { file, trialId, storeBytesMax: options.storeBytesMax ?? null },
+      execArgv: [],
     });
     this.#worker.unref();
     this.#worker.on('message', (message: FromThread) => this.#heard(message));

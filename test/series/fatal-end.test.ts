@@ -2,8 +2,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
 import { openStore } from '../../history/store/store.ts';
+import { compiled } from '../../runtime/compiled.ts';
 import { COMMAND, ordealIn } from '../cli/command.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 import { writeSolo } from './solo-node.ts';
@@ -32,6 +34,17 @@ it.each([
   const store = openStore(join(folder, 'ordeal-data'), 'read');
   expect(store.getTrial('latest')).toMatchObject({ state: 'finished', outcome: 'broken' });
   store.close();
+});
+
+it.each([
+  ['a file', "'./fatal.mjs'", /^broken .*crashed \(signal SIGSEGV\)/],
+  ['an object', "(await import('./fatal.mjs')).default", /^ordeal: broken: .*native addon crashed/],
+])('trial() says that it is broken if the client of %s crashes', async (_what, system, words) => {
+  const script = `import { trial } from ${JSON.stringify(compiled('index.mjs'))};
+await trial({ system: ${system}, faults: 'none' }).catch((error) => console.error(error.outcome, error.message));`;
+  const user = spawn(process.execPath, ['--input-type=module'], { cwd: projectWhoseClientDoes(CRASH) });
+  user.stdin.end(script);
+  expect(await text(user.stderr)).toMatch(words);
 });
 
 it('the service stores a trial as broken if its client crashes', async () => {
