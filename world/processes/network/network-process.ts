@@ -5,6 +5,7 @@ import { compiled } from '../../../runtime/compiled.ts';
 import type { LinkCounts, RuledLink, WorldObserver } from '../../world.ts';
 import { Child, ownProgram } from '../supervisor/child.ts';
 import { howItEnded, lastWords } from '../supervisor/last-words.ts';
+import { withSockDiag } from '../supervisor/sock-diag.ts';
 import { trialClock } from '../trial-clock.ts';
 import type { Addresses, FromNetwork, NetworkConfig, ToNetwork } from './control.ts';
 
@@ -21,6 +22,7 @@ export class NetworkProcess {
 
   constructor(config: NetworkConfig, observer: WorldObserver) {
     const { now } = trialClock(config.origin);
+    const command = ownProgram(compiled('network.cjs'), config);
     this.listening = new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
         void this.end();
@@ -36,7 +38,7 @@ export class NetworkProcess {
         }
       };
       this.#child = new Child({
-        command: ownProgram(compiled('network.cjs'), config),
+        ...(config.links === 'proxies' ? withSockDiag(command) : { command }),
         channel: () => heard,
         line: (level, text) => observer.logLine({ at: now(), node: 'network', level, text }),
         gone: (end) => {

@@ -4,7 +4,8 @@ import net from 'node:net';
 import { inTime } from '../../../runtime/in-time.ts';
 import { isResponse, messageOf } from '../../../runtime/user-answers.ts';
 
-const RETRY_MS = 20;
+/** The pause between checks is a tenth of the time waited so far, within these bounds. */
+const RETRY_MS = { min: 20, max: 200 };
 /** A check that hangs is abandoned and retried after this long. */
 const CHECK_TIMEOUT_MS = 2000;
 
@@ -58,12 +59,14 @@ export function waitUntilReady<Node extends { readonly host: string; readonly po
     over = true;
     clearTimeout(timer);
   };
+  const began = performance.now();
+  const pauseMs = (): number => Math.min(RETRY_MS.max, Math.max(RETRY_MS.min, (performance.now() - began) / 10));
   const attempt = async (): Promise<void> => {
     problem = await inTime(check(), CHECK_TIMEOUT_MS, silent).catch((error) =>
       messageOf(error) === silent ? silent : `its "ready" says: ${messageOf(error)}`,
     );
     if (over) return;
-    if (problem !== null) return void setTimeout(attempt, RETRY_MS).unref();
+    if (problem !== null) return void setTimeout(attempt, pauseMs()).unref();
     stop();
     on.ready();
   };

@@ -1,5 +1,5 @@
 /**
- * Lists the TCP sockets of node processes on this machine. Reads /proc on Linux (proc(5)); elsewhere runs `lsof`, which takes a few
+ * Lists the TCP sockets of node processes on this machine. Asks the kernel on Linux; elsewhere runs `lsof`, which takes a few
  * tenths of a second.
  */
 
@@ -8,6 +8,7 @@ import { readdirSync, readlinkSync } from 'node:fs';
 import type { NodeId } from '../../world.ts';
 import { childFinder, family, hasEnded, unlessGone } from './process-family.ts';
 import { acceptsConnections } from './readiness.ts';
+import { socketsByNetlink } from './sock-diag.ts';
 import { hasListener, openSockets } from './tcp-table.ts';
 
 /** An open socket. `node` is null if it belongs to no node. */
@@ -39,7 +40,9 @@ export class SocketOwners {
   /** The wanted sockets that are open. One that belongs to no node may be left out the first time. */
   async find(wanted: Wanted): Promise<readonly OwnedSocket[]> {
     if (this.#platform !== 'linux') return (await listedByLsof(wanted, this.#processes, 'all')) ?? [];
-    const sockets = openSockets().filter(({ localPort, remotePort }) => wanted(localPort, remotePort));
+    const sockets = (socketsByNetlink() ?? openSockets()).filter(({ localPort, remotePort }) =>
+      wanted(localPort, remotePort),
+    );
     const pids = [...this.#processes.keys()].join();
     const known = pids === this.#knownFor ? this.#known : new Map<string, number>();
     [this.#known, this.#knownFor] = [new Map(), pids];

@@ -18,7 +18,7 @@ const HOST = '127.0.0.1';
 /** How often to check for connections that bypass the proxies while a link is cut. */
 const LOOK_EVERY_MS = 250;
 /** After a look, the next one waits this many times as long as it took, so that a flood of connections cannot take a whole core. */
-const PAUSE = { factor: 3, maxMs: 50 };
+const PAUSE = { factor: 10, maxMs: 50 };
 
 /** A port that nodes may connect to. */
 interface Address {
