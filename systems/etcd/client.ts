@@ -4,6 +4,7 @@
  */
 
 import { randomUUID } from 'node:crypto';
+import { setTimeout as wait } from 'node:timers/promises';
 import type { Json } from '../../history/operation.ts';
 import { type Client, type ClientAccess, type Node, NotDone } from '../define/system.ts';
 import { askGateway, base64, decoded, encoded, fromBase64, Refused } from './gateway.ts';
@@ -13,6 +14,7 @@ type Access = Pick<Node, 'id' | 'url' | 'nodes' | 'options' | 'trial'> & ClientA
 /** Each element of a set or queue has its own key: the collection's key, this separator, and a name. */
 const ELEMENT = '\0';
 const PAST_ELEMENTS = '\x01';
+const PAUSE_MS = { first: 40, max: 320 };
 
 interface Entry {
   readonly key: string;
@@ -43,11 +45,12 @@ export function etcdClient(node: Access, isSerializable: boolean): Client {
   const absent = (key: string): object => ({ target: 'VERSION', key: base64(key), version: '0' });
   const same = (key: string, value: Json): object => ({ target: 'VALUE', key: base64(key), value: encoded(value) });
   const putting = (key: string, value: Json): object => ({ requestPut: { key: base64(key), value: encoded(value) } });
-  /** Retries until no concurrent write interferes. */
+  /** Retries until no concurrent write interferes. Without random pauses, n clients would need n² requests. */
   const untilDone = async <T>(attempt: () => Promise<T | undefined>): Promise<T> => {
-    while (!isClosed) {
+    for (let pauseMs = PAUSE_MS.first; !isClosed; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max)) {
       const done = await attempt();
       if (done !== undefined) return done;
+      await wait(Math.random() * pauseMs);
     }
     throw new NotDone('the client was closed');
   };
@@ -101,19 +104,22 @@ export function etcdClient(node: Access, isSerializable: boolean): Client {
   };
 }
 
+/** A client whose own node has refused it tries that one last for a while. */
+const downUntil = new WeakMap<Access, number>();
+const DOWN_MS = 300;
+
 /** Tries the client's own node first, and moves on to the next whenever the connection is refused. */
-async function askAny<Answer>(
-  { id, url, nodes, urls, options, turnsTo }: Access,
-  path: string,
-  request: object,
-): Promise<Answer> {
+async function askAny<Answer>(node: Access, path: string, request: object): Promise<Answer> {
+  const { id, url, nodes, urls, options, turnsTo } = node;
   const others = urls.map((other, at) => ({ url: other, id: nodes[at] as string })).filter((other) => other.id !== id);
-  for (const asked of [{ id, url }, ...others]) {
+  const isDown = performance.now() < (downUntil.get(node) ?? 0);
+  for (const asked of isDown ? [...others, { id, url }] : [{ id, url }, ...others]) {
     turnsTo(asked.id);
     try {
       return await askGateway<Answer>({ url: asked.url, options }, path, request);
     } catch (error) {
       if (!(error instanceof Refused)) throw error;
+      if (asked.id === id) downUntil.set(node, performance.now() + DOWN_MS);
     }
   }
   throw new NotDone('connection refused by all nodes');

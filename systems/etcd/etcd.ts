@@ -6,8 +6,8 @@ import { type Cluster, defineSystem } from '../define/system.ts';
 import { installedServer, withoutVariables } from '../installed-server.ts';
 import { etcdClient } from './client.ts';
 import { untilServing } from './first-request.ts';
-import { askGateway, base64, type Endpoint } from './gateway.ts';
-import { addMember, beginningOf, membersSeenBy, removeMember } from './members.ts';
+import { askGateway, base64, type Endpoint, tellsVersion } from './gateway.ts';
+import { addMember, beginningOf, memberNames, removeMember } from './members.ts';
 
 const FORM: AddressForm = {
   example: 'http://host1:2379,http://host2:2379',
@@ -18,6 +18,9 @@ const FORM: AddressForm = {
 const DELETE_MS = 10_000;
 
 const options = { reads: ['linearizable', 'serializable'], fsync: ['on', 'off'], url: '' } as const;
+
+/** The trials whose members have all started once. */
+const formed = new Set<string | undefined>();
 
 export const etcd = defineSystem<typeof options>({
   name: 'etcd',
@@ -47,9 +50,17 @@ export const etcd = defineSystem<typeof options>({
     ];
     return { command, environment: withoutVariables(/^ETCD_(?!UNSUPPORTED_ARCH)/) };
   },
-  // etcd opens its port before it knows whether it can start. This endpoint answers without a quorum.
-  ready: async ({ url }) => (await fetch(`${url}/version`)).ok,
-  prepare: untilServing,
+  // A new member asks each peer whether it has joined before, and waits a second for every one that is just starting, too.
+  startOrder: 'one-by-one',
+  // etcd opens its ports before it knows whether it can start. In a new cluster, only the peers' port answers before there is a majority.
+  ready: ({ url, host, ports, options, trial }) => {
+    const isNew = options.url === '' && !formed.has(trial);
+    return tellsVersion({ url: isNew ? `http://${host}:${ports.peer}` : url, options });
+  },
+  prepare: async (cluster) => {
+    formed.add(cluster.nodes[0]?.trial);
+    await untilServing(cluster);
+  },
   cleanUp: deleteKeys,
   version: async (node) => {
     // A member of an existing cluster may be down.
@@ -60,7 +71,7 @@ export const etcd = defineSystem<typeof options>({
   client: (node) => etcdClient(node, node.options.reads === 'serializable'),
   status: async (node) => {
     const { header, leader, raftTerm } = await statusOf(node);
-    const members = (await membersSeenBy(node)).flatMap(({ name }) => name ?? []);
+    const members = await memberNames(node);
     return { role: header.member_id === leader ? 'leader' : 'follower', term: Number(raftTerm), members };
   },
   admin: {

@@ -19,7 +19,10 @@ const REMEDIES: Remedies = [
   [/permission denied/, 'set ETCDCTL_USER=name:password to a user who may read and write the prefix "ordeal_"'],
   [/bad certificate|certificate required/, 'set ETCDCTL_CERT and ETCDCTL_KEY'],
   [/self.signed|unable to (?:verify|get)/, 'set ETCDCTL_CACERT to the certificate of its authority'],
-  [/EPROTO|TLS connection|hang up|ECONNRESET|HTTPS server/, 'check whether it speaks http:// or https://'],
+  [
+    /EPROTO|TLS connection|hang up|ECONNRESET|HTTPS server/,
+    'check whether it speaks http:// or https://; if it asks for a certificate, set ETCDCTL_CERT and ETCDCTL_KEY',
+  ],
 ];
 
 export async function untilServing({ nodes, options }: Cluster): Promise<void> {

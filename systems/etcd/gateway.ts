@@ -1,12 +1,12 @@
 /**
  * Requests to etcd's JSON gateway, which encodes keys and values as base64 and large numbers as strings, and omits false, 0 and empty
- * fields. Uses Node's HTTP client, which takes certificates and never retries; a client that retries can apply a write twice. For an
- * existing cluster, the login and the certificates come from the variables that etcdctl reads.
+ * fields. Uses undici's plainest call, which costs less than Node's HTTP client and never retries; a client that retries can apply a
+ * write twice. For an existing cluster, the login and the certificates come from the variables that etcdctl reads.
  */
 
-import type { IncomingMessage } from 'node:http';
+import type { Dispatcher } from 'undici';
 import type { Json } from '../../history/operation.ts';
-import { type Certificates, readCertificates } from '../address.ts';
+import { readCertificates } from '../address.ts';
 import { type Node, NotDone } from '../define/system.ts';
 
 /**
@@ -18,6 +18,7 @@ const CERTAIN =
 const STALE_TOKEN = /invalid auth token|revision (?:of auth store|in header) is old/;
 /** Frees the socket of a request that is never answered. */
 const SILENCE_MS = 300_000;
+const CONNECT_MS = 3000;
 
 /** The connection was refused, so the request was never sent. */
 export class Refused extends NotDone {}
@@ -25,7 +26,7 @@ export class Refused extends NotDone {}
 export type Endpoint = Pick<Node, 'url' | 'options'>;
 
 interface Credentials {
-  readonly certificates: Certificates;
+  readonly agent: Promise<Dispatcher>;
   readonly login: { readonly name: string; readonly password: string } | null;
   /** By member. All clients share them, because etcd is slow to check a password. */
   readonly tokens: Map<string, Promise<string>>;
@@ -43,7 +44,9 @@ function credentialsOf({ options }: Endpoint): Credentials {
     throw new Error('ETCDCTL_CACERT, ETCDCTL_CERT and ETCDCTL_KEY need https:// addresses');
   const [name = '', ...rest] = (variable('USER') ?? '').split(':');
   const login = name === '' ? null : { name, password: variable('PASSWORD') || rest.join(':') };
-  const read = { certificates, login, tokens: new Map() };
+  // Loaded on first use, so that other commands start no slower.
+  const agent = import('undici').then(({ Agent }) => new Agent({ connect: { ...certificates, timeout: CONNECT_MS } }));
+  const read = { agent, login, tokens: new Map() };
   credentials.set(options, read);
   return read;
 }
@@ -56,8 +59,8 @@ export async function askGateway<Answer>(
   timeoutMs = SILENCE_MS,
 ): Promise<Answer> {
   const { url } = endpoint;
-  const { certificates, login, tokens } = credentialsOf(endpoint);
-  const settings = { ...certificates, timeout: timeoutMs };
+  const { agent, login, tokens } = credentialsOf(endpoint);
+  const settings = { agent: await agent, timeoutMs };
   if (login === null) return post(`${url}/v3/${path}`, request, settings);
   const token =
     tokens.get(url) ??
@@ -78,27 +81,53 @@ export async function askGateway<Answer>(
   }
 }
 
-/** Loaded on first use, so that other commands start no slower. */
-let modules: Promise<[typeof import('node:http'), typeof import('node:https')]> | undefined;
+/** Whether the server at this address answers at all. That takes neither a login nor a quorum. */
+export async function tellsVersion(endpoint: Endpoint): Promise<boolean> {
+  const settings = { agent: await credentialsOf(endpoint).agent, timeoutMs: CONNECT_MS };
+  return (await exchange(`${endpoint.url}/version`, null, settings)).status === 200;
+}
 
-async function post<Answer>(url: string, body: object, settings: object): Promise<Answer> {
-  modules ??= Promise.all([import('node:http'), import('node:https')]);
-  const { request } = (await modules)[/^https:/i.test(url) ? 1 : 0];
-  const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    const sent = request(url, { method: 'POST', ...settings }, resolve);
-    sent.on('timeout', () => sent.destroy(new Error('the request timed out')));
-    sent.on('error', (error: NodeJS.ErrnoException) =>
-      reject(error.code === 'ECONNREFUSED' ? new Refused('connection refused') : error),
-    );
-    sent.end(JSON.stringify(body));
-  });
-  let text = '';
-  for await (const piece of response.setEncoding('utf8')) text += piece;
-  if (!text.startsWith('{')) throw new Error(`HTTP ${response.statusCode}: ${text.trim().slice(0, 200)}`);
+interface Settings {
+  readonly agent: Dispatcher;
+  readonly timeoutMs: number;
+  readonly headers?: Record<string, string>;
+}
+
+function exchange(url: string, body: string | null, { agent, timeoutMs, headers = {} }: Settings) {
+  const { origin, pathname: path } = new URL(url);
+  const timeouts = { headersTimeout: timeoutMs, bodyTimeout: timeoutMs };
+  const pieces: Buffer[] = [];
+  let status = 0;
+  return new Promise<{ readonly status: number; readonly text: string }>((resolve, reject) =>
+    agent.dispatch(
+      { origin, path, method: body === null ? 'GET' : 'POST', body, headers, ...timeouts },
+      {
+        onConnect() {},
+        onHeaders(code) {
+          status = code;
+          return true;
+        },
+        onData: (piece) => pieces.push(piece) > 0,
+        onComplete: () => resolve({ status, text: Buffer.concat(pieces).toString() }),
+        onError: (error) => reject(plainError(error)),
+      },
+    ),
+  );
+}
+
+function plainError(error: NodeJS.ErrnoException): Error {
+  if (error.code === 'ECONNREFUSED') return new Refused('connection refused');
+  if (error.code === 'UND_ERR_SOCKET') return new Error('socket hang up');
+  return /^UND_ERR_.*TIMEOUT$/.test(error.code ?? '') ? new Error('the request timed out') : error;
+}
+
+async function post<Answer>(url: string, body: object, settings: Settings): Promise<Answer> {
+  const { status, text } = await exchange(url, JSON.stringify(body), settings);
+  if (!text.startsWith('{')) throw new Error(`HTTP ${status}: ${text.trim().slice(0, 200)}`);
   const answer = JSON.parse(text) as Answer & { readonly message?: string; readonly error?: string };
-  if (response.statusCode === 200) return answer;
+  if (status === 200) return answer;
   // etcd 3.6 sends only `message`.
-  const reason = answer.message ?? answer.error ?? `HTTP ${response.statusCode}`;
+  const reason = answer.message ?? answer.error ?? `HTTP ${status}`;
   throw CERTAIN.test(reason) ? new NotDone(reason) : new Error(reason);
 }
 

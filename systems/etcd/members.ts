@@ -25,7 +25,7 @@ interface Beginning {
 /** How long a member that was added may take to serve. */
 const JOIN_MS = 15_000;
 
-type Place = Pick<Node, 'id' | 'nodes' | 'url' | 'options' | 'directory' | 'sharedAddress'>;
+type Place = Pick<Node, 'id' | 'nodes' | 'url' | 'options' | 'trial' | 'directory' | 'sharedAddress'>;
 
 export function beginningOf(node: Place): Beginning {
   const file = fileOf(node);
@@ -34,12 +34,25 @@ export function beginningOf(node: Place): Beginning {
   return { data: 'data', cluster, state: 'new' };
 }
 
-export async function membersSeenBy(node: Place): Promise<readonly Member[]> {
+/** By trial: the names of its members, until it first tries to change them. */
+const founders = new Map<string, readonly string[] | 'changed'>();
+
+export async function memberNames(node: Place): Promise<readonly string[]> {
+  const known = founders.get(node.trial);
+  if (typeof known === 'object') return known;
+  const members = await membersSeenBy(node);
+  const names = members.flatMap(({ name }) => name ?? []);
+  if (!founders.has(node.trial) && names.length === members.length) founders.set(node.trial, names);
+  return names;
+}
+
+async function membersSeenBy(node: Place): Promise<readonly Member[]> {
   return (await askGateway<{ readonly members: readonly Member[] }>(node, 'cluster/member/list', {})).members;
 }
 
 /** Adds a member and waits until it serves; the nemesis starts its process. Safe to call again during the wait. */
 export async function addMember(node: Place, joining: Place): Promise<void> {
+  founders.set(node.trial, 'changed');
   const peerUrl = peerUrlOf(joining, joining.id);
   const isJoining = (member: Member): boolean => member.peerURLs.includes(peerUrl);
   let members = await membersSeenBy(node);
@@ -59,6 +72,7 @@ export async function addMember(node: Place, joining: Place): Promise<void> {
 }
 
 export async function removeMember(node: Place, leaving: Place): Promise<void> {
+  founders.set(node.trial, 'changed');
   const member = (await membersSeenBy(node)).find(({ name }) => name === leaving.id);
   if (member !== undefined) await askGateway(node, 'cluster/member/remove', { ID: member.ID });
 }
