@@ -65,9 +65,12 @@ function digestOf(program: string): string {
   return hash.digest('hex').slice(0, 16);
 }
 
+let own: { readonly commit: string | null } | undefined;
+
 /** An installed package may lie inside the checkout of a project, whose commit is not Ordeal's. */
 function ownCommit(): string | null {
-  return existsSync(join(ordealDirectory(), '.git')) ? commitOf(ordealDirectory()) : null;
+  own ??= { commit: existsSync(join(ordealDirectory(), '.git')) ? commitOf(ordealDirectory()) : null };
+  return own.commit;
 }
 
 /** The commit of the user's project, in the form of `Provenance.commit`. */

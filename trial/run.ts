@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import type { Verdict } from '../checker/verdict.ts';
 import type { Json } from '../history/operation.ts';
 import { because, type Reason, reasonFor } from '../history/reasons/reason.ts';
+import { emptyBatch } from '../history/store/batch.ts';
+import { MemoryRecorder } from '../history/store/memory-recorder.ts';
 import { type Recorder, startRecorder } from '../history/store/recorder.ts';
 import type { Store } from '../history/store/store.ts';
 import { hasPrivateNetwork } from '../runtime/private-network.ts';
@@ -23,6 +25,8 @@ export interface RunOptions extends DriveOptions {
   readonly store: Store;
   /** False for a trial whose report nobody will read. */
   readonly report?: boolean;
+  /** Keeps the record in memory, and stores only the faults unless the trial fails. That spares a thread, but a crash loses the record. */
+  readonly storesOnlyFailure?: boolean;
   /** Says what started the trial. It is stored with the trial's provenance. */
   readonly origin?: { readonly [name: string]: Json };
   /** Called with the trial's name once the trial is registered in the store. */
@@ -101,9 +105,9 @@ function unwritten(error: unknown): Reason {
 async function perform(spec: CompleteSpec, id: string, options: RunOptions): Promise<Ended> {
   const { store } = options;
   // A write error ends the trial, because clients must not continue unrecorded.
-  const recorder: Recorder = startRecorder(store.file, id, {
-    onError: (error) => running.observer.failure(unwritten(error), null),
-  });
+  const onError = (error: Error): void => running.observer.failure(unwritten(error), null);
+  const memory = options.storesOnlyFailure ? new MemoryRecorder() : null;
+  const recorder: Recorder = memory ?? startRecorder(store.file, id, { onError });
   const running = new TrialRun(spec, recorder);
   const nodeDirectory = join(store.directory, 'nodes', id);
   let run: SystemRun | null = null;
@@ -125,10 +129,13 @@ async function perform(spec: CompleteSpec, id: string, options: RunOptions): Pro
     });
   }
   options.onStopped?.();
-  const operations = [...store.readOperations(id)];
+  const operations = memory?.recording().operations ?? [...store.readOperations(id)];
   const verdict = await running.conclude(operations, options.signal?.aborted ?? false);
+  const isKept = memory === null || !['pass', 'vacuous'].includes(verdict.outcome);
+  if (memory !== null)
+    store.writeBatch(id, isKept ? memory.batch() : { ...emptyBatch(), faults: [...running.faults.values()] });
   const tidyUp = (): void => {
-    keepMessages(store, id, nodeDirectory, operations, verdict);
+    if (isKept) keepMessages(store, id, nodeDirectory, operations, verdict);
     if (verdict.outcome === 'pass') rmSync(nodeDirectory, { recursive: true, force: true });
   };
   return { verdict, traceHash: null, marks: {}, durationNs, recordingNs: recorder.busyNs, tidyUp };

@@ -32,6 +32,8 @@ export type ChildResult = TrialSummary | { readonly refusal: string };
 
 /** If the parent is killed, this much time is left to heal the faults, stop the nodes and delete their data. */
 const CLEAN_UP_MS = 3000;
+/** The logs and messages of a longer trial may not fit into memory. */
+const IN_MEMORY_MS_MAX = 30_000;
 
 async function run(
   spec: CompleteSpec,
@@ -43,7 +45,9 @@ async function run(
   try {
     if (!task.isScratch) return await runStored(spec, { ...task.settings, store, signal }, tell);
     const tellName = (event: TrialEvent): void => void ('began' in event && tell(event));
-    const { stored, ...trial } = await runStored(spec, { store, signal, failFast: true, report: false }, tellName);
+    const { failFast = true } = task.settings;
+    const settings = { store, signal, failFast, report: false, storesOnlyFailure: spec.timeMs <= IN_MEMORY_MS_MAX };
+    const { stored, ...trial } = await runStored(spec, settings, tellName);
     const isKept = trial.outcome === 'violation' || !(['pass', 'vacuous'].includes(trial.outcome) || signal.aborted);
     return { ...trial, ...(isKept && { bundle: packBundle(store, stored.id).toString('base64') }) };
   } finally {

@@ -22,7 +22,7 @@ import type { ChildResult, ChildTask } from './child-main.ts';
 import type { RunSettings } from './stored-run.ts';
 
 export interface ChildRun extends RunSettings {
-  /** Records the trial here. Without it, a trial ends at its first violation, and only a failure is kept, as a bundle. */
+  /** Records the trial here. Without it, `failFast` is the default, and only a failure is kept, as a bundle. */
   readonly store?: Store | undefined;
   readonly onlyStart?: boolean;
   readonly signal?: AbortSignal | undefined;

@@ -5,7 +5,7 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { endAsBroken, watchUserCode } from '../fatal-end.ts';
 import { type RecordedTrial, summaryOf, type TrialEvent } from '../summary.ts';
 
-export interface RunSettings extends Pick<RunOptions, 'origin' | 'report'> {
+export interface RunSettings extends Pick<RunOptions, 'origin' | 'report' | 'storesOnlyFailure'> {
   readonly failFast?: boolean | undefined;
   /** Judges the history while it grows, to tell a violation early. */
   readonly warnsEarly?: boolean | undefined;
