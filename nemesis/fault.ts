@@ -13,11 +13,13 @@ import type { Capability, NodeId, World } from '../world/world.ts';
 import type { LinkTable } from './links.ts';
 import type { LostNodes } from './lost-nodes.ts';
 
-/** Everything a fault may use. */
+/** Everything a fault may use. */ import type { Sight } from './targets.ts';
+
 export interface NemesisContext {
   readonly world: World;
   /** Reports and changes the leader and the membership. */
   readonly operator: Operator;
+  readonly busiestNode?: Sight['busiestNode'];
   /** The initial members, restored when a membership change is healed. */
   readonly founders: readonly NodeId[];
   /** All link faults go through here, so that two of them on one link add up instead of undoing each other. */

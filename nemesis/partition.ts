@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { type Draw, pick, shuffled } from '../seed/draw.ts';
 import { allLinks, type DirectedLink, type NodeId } from '../world/world.ts';
 import type { Fault } from './fault.ts';
-import { currentLeader, currentMembers } from './targets.ts';
+import { currentMembers, likelyLeader } from './targets.ts';
 import { group } from './voters.ts';
 
 export const PARTITION_SHAPES = [
@@ -47,7 +47,7 @@ export const partition: Fault = {
     const { shape, mode, order } = schema.parse(asked);
     const closes = mode === 'cut' && context.world.capabilities.has('close');
     const known = membersFirst(order, currentMembers(context));
-    const arranged = shape.startsWith('leader') ? leaderFirst(known, currentLeader(context)) : known;
+    const arranged = shape.startsWith('leader') ? leaderFirst(known, likelyLeader(context)) : known;
     const blocked = blockedLinks(shape, arranged);
     const rule = closes ? { cut: true } : { drop: true };
     context.links.impose(blocked, rule, (lift) =>

@@ -9,6 +9,8 @@ import type { NodeId, NodeState, World } from '../world/world.ts';
 export interface Sight {
   readonly world: World;
   readonly operator: Operator;
+  /** For a system that names no leader: the node that acts like one. */
+  readonly busiestNode?: (() => NodeId | null) | undefined;
 }
 
 export const TARGETS = ['one', 'minority', 'majority', 'all', 'leader'] as const;
@@ -42,9 +44,12 @@ export function currentLeader({ world, operator }: Sight): NodeId | null {
   return leader;
 }
 
+/** Whom a fault on the leader should hit. */
+export const likelyLeader = (sight: Sight): NodeId | null => currentLeader(sight) ?? sight.busiestNode?.() ?? null;
+
 /**
  * Resolves a target to nodes that are in one of `states`. Sizes refer to the current members (all nodes before the first status). Without
- * a known leader, 'leader' means any one node.
+ * a likely leader, 'leader' means any one node.
  */
 export function resolveTargets(sight: Sight, asked: Target, states: readonly NodeState[] = ['running']): NodeId[] {
   const members = currentMembers(sight);
@@ -62,7 +67,7 @@ export function resolveTargets(sight: Sight, asked: Target, states: readonly Nod
     case 'all':
       return eligible;
     case 'leader': {
-      const leader = currentLeader(sight);
+      const leader = likelyLeader(sight);
       return leader !== null && eligible.includes(leader) ? [leader] : eligible.slice(0, 1);
     }
   }

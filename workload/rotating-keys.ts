@@ -13,6 +13,7 @@ export interface WorkloadShape {
   /** A key is replaced after this many operations, so that its history stays short enough to check. */
   readonly operationsPerKey: number;
   readonly readPercent?: number | undefined;
+  readonly bursts?: boolean | undefined;
 }
 
 export class RotatingKeys {
@@ -25,25 +26,35 @@ export class RotatingKeys {
   /** How many key numbers were taken before the rotation began. */
   #skipped = 0;
 
-  constructor(shape: WorkloadShape, draw: Draw) {
+  /** The calm key has a slot of its own, which `next` never picks. */
+  constructor(shape: WorkloadShape, draw: Draw, hasCalmKey = false) {
     this.#shape = shape;
     this.#draw = draw;
-    this.#invokedOn = new Array<number>(shape.keys).fill(0);
+    this.#invokedOn = new Array<number>(shape.keys + (hasCalmKey ? 1 : 0)).fill(0);
   }
 
-  /** Picks key number `which` (from 0) for a client's `count`-th operation, and counts the use towards that key's quota. */
-  next(client: number, count: number, which: number): string {
-    const slot = below(this.#draw(client, count, which), this.#shape.keys);
-    const invoked = this.#invokedOn[slot] ?? 0;
-    this.#invokedOn[slot] = invoked + 1;
-    return this.#keyOf(slot, invoked);
+  /**
+   * Picks key number `which` (from 0) for a client's `count`-th operation, and counts the use towards that key's quota. All operations of
+   * a burst have the same first key.
+   */
+  next(client: number, count: number, which: number, burst?: number): string {
+    const drawn = burst === undefined || which > 0 ? this.#draw(client, count, which) : this.#draw(-1, burst);
+    return this.#use(below(drawn, this.#shape.keys));
+  }
+
+  get calm(): string {
+    return this.#keyOf(this.#shape.keys, this.#invokedOn[this.#shape.keys] ?? 0);
+  }
+
+  useCalm(): string {
+    return this.#use(this.#shape.keys);
   }
 
   /** A key outside the rotation, for use before it begins or after it has ended. */
   extra(): string {
-    const { keys, operationsPerKey } = this.#shape;
+    const { operationsPerKey } = this.#shape;
     const most = Math.max(...this.#invokedOn);
-    const rotated = most === 0 ? 0 : (Math.floor(most / operationsPerKey) + 1) * keys;
+    const rotated = most === 0 ? 0 : (Math.floor(most / operationsPerKey) + 1) * this.#invokedOn.length;
     if (most === 0) this.#skipped++;
     const key = `k${rotated + this.#extra.length + 1}`;
     this.#extra.push(key);
@@ -62,7 +73,13 @@ export class RotatingKeys {
     return [...keys, ...this.#extra];
   }
 
+  #use(slot: number): string {
+    const invoked = this.#invokedOn[slot] ?? 0;
+    this.#invokedOn[slot] = invoked + 1;
+    return this.#keyOf(slot, invoked);
+  }
+
   #keyOf(slot: number, invoked: number): string {
-    return `k${Math.floor(invoked / this.#shape.operationsPerKey) * this.#shape.keys + slot + 1 + this.#skipped}`;
+    return `k${Math.floor(invoked / this.#shape.operationsPerKey) * this.#invokedOn.length + slot + 1 + this.#skipped}`;
   }
 }

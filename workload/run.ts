@@ -5,7 +5,10 @@ import type { Completion, Invocation, Json } from '../history/operation.ts';
 import { findsSomething, hasRole } from '../history/operation-names.ts';
 import { because, ReasonError } from '../history/reasons/reason.ts';
 import { below, draws } from '../seed/draw.ts';
+import { CalmKey } from './calm-key.ts';
+import { linKv } from './lin-kv.ts';
 import { kindOf, onlyReads } from './operation-kinds.ts';
+import { register } from './register.ts';
 import { RotatingKeys, type WorkloadShape } from './rotating-keys.ts';
 import type { Step, Turn, Workload } from './workload.ts';
 
@@ -33,6 +36,7 @@ export class WorkloadRun {
   /** The operations that clients support; null means all. */
   readonly #operations: ReadonlySet<string> | null;
   readonly #keys: RotatingKeys;
+  readonly #calm: CalmKey | null;
   readonly #draw;
   readonly #options: Turn['options'];
   readonly #readPercent: number | undefined;
@@ -54,21 +58,26 @@ export class WorkloadRun {
     this.#workload = workload;
     this.#operations = operations;
     this.#readPercent = shape.readPercent;
-    this.#keys = new RotatingKeys(shape, draws(shape.seed, `${workload.name}.key`));
+    const swaps = [register.next, linKv.next].includes(workload.next as never) && (operations?.has('cas') ?? true);
+    const hasCalmKey = shape.bursts === true && swaps;
+    this.#keys = new RotatingKeys(shape, draws(shape.seed, `${workload.name}.key`), hasCalmKey);
+    this.#calm = hasCalmKey ? new CalmKey(this.#keys) : null;
     this.#draw = draws(shape.seed, `${workload.name}.f`);
   }
 
   /** Generates a client's `count`-th operation, counting from 0. It depends only on the seed, the arguments and earlier completions. */
-  next(client: number, count: number, mustRead = false): Invocation {
-    return this.#supported(this.#turn(client, count, this.#firstDraw(client, count, mustRead)));
+  next(client: number, count: number, mustRead = false, burst?: number): Invocation {
+    const readPercent = mustRead ? 100 : burst === undefined ? this.#readPercent : undefined;
+    const turn = this.#turn(client, count, this.#firstDraw(client, count, readPercent), burst);
+    const drawn = this.#supported(turn);
+    return this.#calm?.take(drawn.f, turn.unique) ?? drawn;
   }
 
   /** Changes the share of reads in any workload, by looking ahead for draws that give the wanted kind. */
-  #firstDraw(client: number, count: number, mustRead: boolean): number {
-    const readPercent = mustRead ? 100 : this.#readPercent;
+  #firstDraw(client: number, count: number, readPercent: number | undefined): number {
     if (readPercent === undefined) return 0;
     const wantsRead = below(this.#draw(client, count, -1), 100) < readPercent;
-    for (let first = 0; first < (mustRead ? MIX.readerTries : MIX.tries) * MIX.stride; first += MIX.stride) {
+    for (let first = 0; first < (readPercent === 100 ? MIX.readerTries : MIX.tries) * MIX.stride; first += MIX.stride) {
       const sample = this.#supported({ ...this.#turn(client, count, first), key: () => 'k1', unique: () => 1 });
       if (onlyReads(sample) === wantsRead) return first;
     }
@@ -141,6 +150,7 @@ export class WorkloadRun {
   completed(client: number, operation: Invocation, answer: Completion): Completion {
     this.#previous[client] = { operation, answer };
     const completion = recordedAs(operation.f, answer);
+    this.#calm?.completed(operation, completion);
     if (completion.outcome !== 'ok') return completion;
     const seen = this.#workload.sees?.(operation, completion.result, this.#seenOn(operation), client);
     if (seen !== undefined && operation.key !== null) this.#seen.set(operation.key, seen);
@@ -173,7 +183,7 @@ export class WorkloadRun {
     return key === null ? null : (this.#seen.get(key) ?? null);
   }
 
-  #turn(client: number, count: number, firstDraw = 0): Turn {
+  #turn(client: number, count: number, firstDraw = 0, burst?: number): Turn {
     let drawn = firstDraw;
     let keys = 0;
     return {
@@ -181,7 +191,7 @@ export class WorkloadRun {
       count,
       options: this.#options,
       draw: (limit) => below(this.#draw(client, count, drawn++), limit),
-      key: () => this.#keys.next(client, count, keys++),
+      key: () => this.#keys.next(client, count, keys++, burst),
       unique: (key) => {
         const value = (this.#written.get(key) ?? 0) + 1;
         this.#written.set(key, value);

@@ -72,6 +72,7 @@ const general = {
   faults: sometimes(fc.subarray(['partition', 'kill', 'pause'])),
   clients: between(1, 1000),
   readers: fc.constant(undefined),
+  bursts: fc.constant(undefined),
   ratePerSecond: sometimes(fc.constantFrom(0, 0.5, 400, 1234)),
   keys: between(1, 100),
   operationsPerKey: between(1, 1000),

@@ -1,17 +1,23 @@
 /** The main phase: clients run the workload at the spec's rate while the nemesis runs its schedule. */
 
+import type { FaultRecord } from '../../history/trial-records.ts';
+import { watchBusiestNode } from '../../nemesis/busiest-node.ts';
 import { LinkTable } from '../../nemesis/links.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
 import { type Nemesis, startNemesis } from '../../nemesis/nemesis.ts';
-import { below, draws } from '../../seed/draw.ts';
+import { currentLeader } from '../../nemesis/targets.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { faultsOf } from '../spec/system-faults.ts';
 import type { Client, Trial } from './clients.ts';
+import { Pacing } from './pacing.ts';
 import { Readers } from './readers.ts';
 import { MS, type Steps, until } from './steps.ts';
 
 const OVERLOAD_PAUSE_NS = 50 * MS;
 const OVERTIME_STEP_NS = 100 * MS;
+const LOOK_FOR_LEADER_NS = 50 * MS;
+/** Operations of each client in the burst after a fault begins or heals, or the leader changes. */
+const BURST_AT_CHANGE = 4;
 
 export class FaultsPhase {
   /** The operations in invocation order. Each is a pair of client and sequence number. */
@@ -19,18 +25,15 @@ export class FaultsPhase {
   readonly lostNodes = new LostNodes();
   nemesis: Nemesis | null = null;
   readonly #trial: Trial;
-  readonly #pacing;
+  #pacing!: Pacing;
   readonly #readers: Readers;
   /** The operations that each client should run, as sorted sequence numbers. Null means all operations. */
   readonly #chosen: readonly (readonly number[])[] | null;
-  /** When each client's next operation is due. */
-  #dueAt: number[] = [];
   /** Null unless the phase is running. */
   #end: (() => void) | null = null;
 
   constructor(trial: Trial) {
     this.#trial = trial;
-    this.#pacing = draws(trial.spec.seed, 'client.pacing');
     this.#readers = new Readers(trial);
     this.#chosen = chosenCounts(trial.spec);
   }
@@ -50,19 +53,26 @@ export class FaultsPhase {
         founders,
         links: new LinkTable(world),
         lostNodes: this.lostNodes,
+        busiestNode: this.#guessesLeader() ? watchBusiestNode(world, () => this.#end === null) : undefined,
+      };
+      const fault = (record: FaultRecord): void => {
+        recorder.fault(record);
+        // A delay changes nothing at one stroke.
+        if (spec.bursts && record.kind !== 'slow') world.clock.after(0, () => this.#pacing.burst(BURST_AT_CHANGE));
       };
       this.nemesis = startNemesis(
         context,
         spec.schedule,
-        recorder,
+        { fault },
         clients.changedAt,
         faultsOf(systemOf(spec), spec.world),
       );
-      this.#dueAt = clients.all.map(() => world.clock.now());
+      this.#pacing = new Pacing(spec, world.clock);
       world.clock.after(spec.timeMs * MS, () => this.#stopAfterOvertime(0));
       if (spec.idle) return;
       if (spec.clientsAfterMs === null) for (const client of clients.all) this.#schedule(client);
       else this.#joinLater(spec.clientsAfterMs);
+      if (spec.bursts) this.#keepBursting(currentLeader(system), world.clock.now());
     });
   }
 
@@ -78,6 +88,24 @@ export class FaultsPhase {
     const owedNs = Math.min((this.nemesis?.heldNs() ?? 0) - (spec.timeMs * MS) / 2, (spec.overtimeMs ?? 0) * MS);
     if (this.#end === null || spentNs >= owedNs) this.stop();
     else system.world.clock.after(OVERTIME_STEP_NS, () => this.#stopAfterOvertime(spentNs + OVERTIME_STEP_NS));
+  }
+
+  /** Only links that can delay traffic count it cheaply. */
+  #guessesLeader(): boolean {
+    const { spec, system } = this.#trial;
+    const isWatched = spec.world === 'processes' && system.world.capabilities.has('delay');
+    return isWatched && spec.nodes > 2 && spec.schedule.length > 0 && !systemOf(spec).hasStatus;
+  }
+
+  #keepBursting(leader: string | null, dueAt: number): void {
+    if (this.#end === null) return;
+    const { system } = this.#trial;
+    const { clock } = system.world;
+    const now = currentLeader(system) ?? leader;
+    const isDue = clock.now() >= dueAt;
+    if (now !== leader || isDue) this.#pacing.burst(now === leader ? 1 : BURST_AT_CHANGE);
+    const nextAt = isDue ? clock.now() + this.#pacing.burstEveryNs : dueAt;
+    clock.after(LOOK_FOR_LEADER_NS, () => this.#keepBursting(now, nextAt));
   }
 
   /** Faults began during the first election. Each client joins as soon as it connects. */
@@ -101,12 +129,12 @@ export class FaultsPhase {
       this.#chosen === null ? client.count : this.#chosen[client.number]?.find((one) => one >= client.count);
     if (count === undefined) return;
     // Omitted operations still use their time slots, so that later ones keep their timing.
-    for (; client.count < count; client.count++) this.#makeDue(client, 0);
-    const dueAt = this.#makeDue(client, now);
-    const next = (): void => {
+    for (; client.count < count; client.count++) this.#pacing.advance(client.number, client.count);
+    this.#pacing.advance(client.number, client.count, now);
+    const next = (burst?: number): void => {
       if (this.#end === null) return;
       this.performed.push([client.number, client.count]);
-      const invocation = workload.next(client.number, client.count++, this.#readers.mustRead(client));
+      const invocation = workload.next(client.number, client.count++, this.#readers.mustRead(client), burst);
       clients.operate(client, invocation, spec.operationTimeoutMs * MS, (answer) => {
         this.#readers.answered(client, invocation, answer);
         const { nodes } = system.world;
@@ -117,20 +145,7 @@ export class FaultsPhase {
     };
     // If the store cannot keep up, slow the clients down rather than drop records.
     if (recorder.overloaded) clock.after(OVERLOAD_PAUSE_NS, () => this.#schedule(client));
-    else if (dueAt > now) clock.after(dueAt - now, next);
-    else next();
-  }
-
-  /** Sets and returns the due time of the client's current operation. */
-  #makeDue({ number, count }: Client, now: number): number {
-    const { ratePerSecond, clients } = this.#trial.spec;
-    if (ratePerSecond === 0) return now;
-    // Wait between 0.5 and 1.5 times the mean interval, chosen uniformly. A client that falls behind does not try to catch up.
-    const intervalNs = Math.round((clients * 1e9) / ratePerSecond);
-    const waitNs = Math.floor(intervalNs / 2) + below(this.#pacing(number, count), intervalNs);
-    const dueAt = Math.max((this.#dueAt[number] ?? 0) + waitNs, now);
-    this.#dueAt[number] = dueAt;
-    return dueAt;
+    else this.#pacing.whenDue(client.number, now, next);
   }
 }
 

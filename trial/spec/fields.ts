@@ -79,6 +79,12 @@ export const FIELDS = {
     toField: (readers: boolean) => (readers ? undefined : false),
     print: (readers: boolean, flag) => (readers ? [] : [flag]),
   },
+  bursts: {
+    flag: '--no-bursts',
+    help: 'keep an even pace (default: on processes, clients now and then act all at once on one key)',
+    toField: (bursts: boolean) => (bursts ? undefined : false),
+    print: (bursts: boolean, flag) => (bursts ? [] : [flag]),
+  },
   ratePerSecond: {
     flag: '--rate <n>',
     help: 'total operations per second; 0: as fast as possible (default: 400)',
@@ -160,8 +166,9 @@ const ALWAYS: readonly string[] = [
 
 /** The command that runs a spec whose schedule was drawn from its seed. */
 export function runCommandOf(given: CompleteSpec): string {
-  // Specs from before readers were the default have none.
-  const spec = given.world === 'processes' && given.faults.length > 0 ? { readers: false, ...given } : given;
+  // Specs from before readers and bursts were the default have none.
+  const older = { ...(given.faults.length > 0 && { readers: false }), bursts: false };
+  const spec = given.world === 'processes' ? { ...older, ...given } : given;
   const named = Object.entries(spec).filter(([name]) => name in FIELDS);
   let fields: Fields = Object.fromEntries(named);
   // A given time would take away the overtime, and change the schedule.

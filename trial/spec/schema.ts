@@ -39,7 +39,7 @@ export const specSchema = z.strictObject({
   idle: z.boolean().optional(),
   keys: z.number().int().min(1).max(10_000).default(4),
   operationsPerKey: z.number().int().min(1).max(1_000_000).default(500),
-  /** The share of operations that only read. Default: the workload's own mix. */
+  /** The share of operations that only read, outside bursts. Default: the workload's own mix. */
   readPercent: z.number().int().min(1).max(99).optional(),
   /** How long clients and faults run, excluding startup, healing and final reads. */
   timeMs: z.number().int().min(100).max(86_400_000).default(DEFAULT_TIME_MS),
@@ -63,6 +63,8 @@ export const specSchema = z.strictObject({
   clientsMoveOn: z.boolean().optional(),
   /** Some clients only read, so that a node that is cut off is still asked while its writes hang. */
   readers: z.boolean().optional(),
+  /** Clients now and then act all at once on one key, and some compare-and-sets use a key that no other client is changing. */
+  bursts: z.boolean().optional(),
   /** The fault schedule; null to generate it from the seed. */
   schedule: z.array(scheduledFaultSchema).max(100_000).nullable().default(null),
   /** If set, clients run only these operations. Each is a pair of client and zero-based sequence number. */

@@ -112,6 +112,7 @@ function defaultsOf(spec: Written, given: SpecInput, system: TrialSystem) {
     faults,
     // A spec with a schedule is complete, and keeps the clients that it had.
     ...(spec.schedule === null && spec.world === 'processes' && faults.length > 0 && { readers: spec.readers ?? true }),
+    ...(spec.schedule === null && spec.world === 'processes' && { bursts: spec.bursts ?? true }),
     spares: spec.spares ?? (losingFault({ ...spec, faults }, system) === undefined ? 0 : 1),
   };
 }
