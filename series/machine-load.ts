@@ -16,7 +16,7 @@ export interface LoadSample {
 const SAMPLE_EVERY_MS = 250;
 /** A timer this late shows a stall or a container's throttling, which the processors' times do not. */
 const LATE_MS = 150;
-const RUNNABLE_PER_CORE_MAX = 5;
+const CROWDED = { busy: 0.95, threadsPerCore: 5 };
 
 /** Samples the load until the returned function is called. */
 export function watchLoad(take: (sample: LoadSample) => void): () => void {
@@ -26,7 +26,8 @@ export function watchLoad(take: (sample: LoadSample) => void): () => void {
     const ms = now.at - before.at;
     // This process may be confined to some of the cores, and then the others' idle time is of no use.
     const busy = (now.busyMs - before.busyMs) / (ms * availableParallelism());
-    const isCrowded = runnableThreads() > RUNNABLE_PER_CORE_MAX * now.cores;
+    // Newer kernels count threads that have just gone to sleep as runnable, so the count alone says little.
+    const isCrowded = busy > CROWDED.busy && runnableThreads() > CROWDED.threadsPerCore * now.cores;
     const isOverloaded = ms > SAMPLE_EVERY_MS + LATE_MS || isCrowded;
     before = now;
     take({ ms, busy: Math.min(1, busy), freeBytes: freeBytes(), isOverloaded });
@@ -63,38 +64,50 @@ function textOf(file: string): string {
   }
 }
 
-const BUSY = { low: 0.8, high: 0.95 };
+/** The share of the processors to aim at, and the share above which no further trial begins. */
+const BUSY = { aim: 0.85, full: 0.93 };
+/** A full machine does not show how much more its programs wanted. */
+const DEMAND_WHEN_FULL = 1.2;
 const SPARE_BYTES = 1e9;
 const GROW_EVERY_MS = 750;
-/** Trials take seconds to end, so a lower limit shows its effect late. */
-const SHRINK_EVERY_MS = 3000;
+/** Over about this many samples the load is averaged: now, and in the long run. */
+const SAMPLES = { now: 4, long: 40 };
 
-/** How many trials may run at once. It grows while the machine has room, and shrinks when it has none. */
+/**
+ * How many trials may run at once. A trial's load comes and goes with its faults, so a quiet moment is no reason to add one. The limit
+ * follows what a trial costs in the long run, and while the machine is full, a trial that ends is not replaced.
+ */
 export class Admission {
   limit: number;
   readonly #max: number;
   readonly #usual: number;
-  #busy = BUSY.low;
+  #steady: number;
+  #busyNow = 0;
+  readonly #long = { busy: 0, running: 0 };
   #unchangedMs = 0;
 
   constructor(max: number) {
     this.#max = max;
     this.#usual = Math.min(max, 2);
+    this.#steady = this.#usual;
     this.limit = this.#usual;
   }
 
   take({ ms, busy, freeBytes, isOverloaded }: LoadSample, running: number): void {
-    this.#busy += ((isOverloaded ? 1 : busy) - this.#busy) / 5;
+    const load = isOverloaded ? 1 : busy;
+    const long = this.#long;
+    this.#busyNow += (load - this.#busyNow) / SAMPLES.now;
+    long.busy += ((load > BUSY.full ? DEMAND_WHEN_FULL : load) - long.busy) / SAMPLES.long;
+    long.running += (running - long.running) / SAMPLES.long;
     this.#unchangedMs += ms;
-    const isShort = freeBytes < SPARE_BYTES / 2;
-    if ((this.#busy > BUSY.high || isShort) && this.#unchangedMs >= SHRINK_EVERY_MS && running <= this.limit)
-      this.#set(Math.max(isShort ? 1 : this.#usual, Math.floor(this.limit * 0.9)));
-    const hasRoom = this.#busy < BUSY.low && freeBytes > SPARE_BYTES;
-    if (hasRoom && this.#unchangedMs >= GROW_EVERY_MS && running >= this.limit) this.#set(Math.ceil(this.limit * 1.1));
-  }
-
-  #set(limit: number): void {
-    this.limit = Math.min(this.#max, limit);
-    this.#unchangedMs = 0;
+    const carried = Math.round((BUSY.aim * long.running) / Math.max(long.busy, Number.EPSILON));
+    const hasRoom = this.#busyNow < BUSY.aim && freeBytes > SPARE_BYTES && running >= this.#steady;
+    const grows = hasRoom && this.#unchangedMs >= GROW_EVERY_MS;
+    if (grows) this.#unchangedMs = 0;
+    const wanted = Math.min(this.#max, carried, grows ? Math.ceil(this.#steady * 1.1) : this.#steady);
+    this.#steady = Math.max(this.#usual, wanted);
+    const isFull = this.#busyNow > BUSY.full;
+    this.limit = isFull ? Math.max(this.#usual, Math.min(this.#steady, running - 1)) : this.#steady;
+    if (freeBytes < SPARE_BYTES / 2) this.limit = 1;
   }
 }

@@ -25,6 +25,18 @@ function limitAfter(sample: LoadSample): number {
   return admission.limit;
 }
 
+it('quiet moments admit no more trials than the machine carries on average', () => {
+  const admission = new Admission(12);
+  const limits = Array.from({ length: 400 }, (_, step) => {
+    // Each trial takes a fifth of the machine on average, but all of them are idle for two seconds in eight.
+    const busy = step % 32 < 8 ? 0 : Math.min(1, (admission.limit * 0.2) / 0.75);
+    admission.take({ ms: 250, busy, freeBytes: 8e9, isOverloaded: false }, admission.limit);
+    return admission.limit;
+  });
+  expect(Math.max(...limits.slice(40))).toBeLessThanOrEqual(6);
+  expect(Math.max(...limits.slice(40))).toBeGreaterThanOrEqual(4);
+});
+
 describe('a low figure for free memory', () => {
   const cache = 'anon 5\ninactive_file 600000000\nactive_file 900000000\n';
 
