@@ -90,9 +90,15 @@ function duration(seconds: number): string {
 }
 
 /** The faults and workloads that were planned or tried, and are in no trial that passed. */
-function untestedIn({ tally, hunt: { plan } }: HuntResult): string[] {
+function untestedIn({ tally, hunt: { plan } }: Pick<HuntResult, 'tally' | 'hunt'>): string[] {
   const planned = plan === undefined ? tally.idle : [...plan.workloads, ...plan.faults];
   return [...new Set([...tally.untested, ...planned])].filter((name) => !tally.tested.has(name));
+}
+
+/** The end of the progress line of a hunt on processes. */
+export function describeUntested(hunt: Hunt, tally: Tally): string {
+  const untested = hunt.plan === undefined ? [] : untestedIn({ hunt, tally });
+  return untested.length === 0 ? '' : `; ${untested.length} untested: ${oneLine(untested.join(', '))}`;
 }
 
 export function asText(result: HuntResult, flags: HuntFlags): string {
@@ -138,6 +144,8 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
     lines.push(...leftOutLines(plan?.leftOut ?? {}));
   }
   if (tally.outcome !== 'pass' && tally.peersConnected === false) lines.push(`  note     ${NO_PEER_CONNECTED}`);
+  if (tally.stopped.length > 0)
+    lines.push(`  note     still running when the budget was over, and not counted: seed ${tally.stopped.join(', ')}`);
   if (tally.overloaded > 0)
     lines.push(
       `  note     the machine was overloaded during ${plural(tally.overloaded, 'trial')}; a missed deadline there counts only if it recurs alone`,
@@ -267,6 +275,8 @@ export function asJson(result: HuntResult, flags: HuntFlags): object {
     cpuMs: Math.round(effort.cpuMs),
     virtualMs: Math.round(tally.virtualNs / 1e6),
     ops: tally.operations,
+    ok: tally.ok,
+    stopped: tally.stopped,
     outcomes: tally.outcomes,
     vacuous: Object.fromEntries([...tally.vacuous.values()].map(({ text, trials }) => [text, trials])),
     untested: untestedIn(result),

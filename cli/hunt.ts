@@ -28,6 +28,7 @@ import {
   describePlan,
   describeProgress,
   describeRest,
+  describeUntested,
   type HuntFlags,
   type HuntResult,
   summaryOfAll,
@@ -41,6 +42,7 @@ import { givenFields, networkOption, withFields } from './spec-flags.ts';
 
 const SIMULATED_MS = 5000;
 const DEFAULT_BUDGET_MS = 60_000;
+const BUDGET_LEFT_MIN_MS = 1000;
 /** A hunt stores at most this many violations with a report. For the rest, it prints only the seeds. */
 const STORED_MAX = 5;
 const SHRINK_BUDGET_MS = { simulator: 30_000, processes: 60_000 };
@@ -105,16 +107,25 @@ async function huntAll(typed: HuntFlags): Promise<number> {
   if (inNetwork !== null) return inNetwork;
   if (flags.learn === true) complain('--learn has no effect any more: it did not find violations sooner');
   return interruptible({ max: flags.threads }, async (runner, signal) => {
+    const began = performance.now();
     const { hunt, asked } = await huntOf(flags, hunts[0] ?? [], runner, signal);
+    const budget = budgetLeft(flags, hunt.plan === undefined ? 0 : performance.now() - began);
     checkStore(flags.store);
     if (hunt.plan !== undefined && !flags.quiet) say(describePlan(hunt.plan));
     const results: HuntResult[] = [];
     for (const bugs of hunts)
-      if (!signal.aborted) results.push(await huntOne({ ...hunt, bugs }, new Tally({ asked }), flags, runner, signal));
+      if (!signal.aborted)
+        results.push(await huntOne({ ...hunt, bugs }, new Tally({ asked }), { ...flags, ...budget }, runner, signal));
     if (isAll(flags.bug) && !flags.json) print(summaryOfAll(results, hunts, flags.system));
     const worst = worstOf(results.map(({ tally }) => tally.outcome));
     return signal.aborted && worst !== 'violation' ? EXIT_INTERRUPTED : exitCodeOf(worst);
   });
+}
+
+/** Finding out which workloads fit a system takes trials, which count against the budget. */
+function budgetLeft({ budget, seeds }: HuntFlags, spentMs: number): Pick<HuntFlags, 'budget'> {
+  const ms = budget ?? (seeds === undefined ? DEFAULT_BUDGET_MS : undefined);
+  return ms === undefined ? {} : { budget: Math.max(ms - spentMs, Math.min(ms, BUDGET_LEFT_MIN_MS)) };
 }
 
 /** Also draws the first trial, so that a wrong flag is refused before anything runs. */
@@ -149,7 +160,9 @@ async function huntOne(
     from,
     seedsMax,
     keepGoing,
-    budgetMs: flags.budget ?? (seedsMax === null ? DEFAULT_BUDGET_MS : null),
+    budgetMs: flags.budget ?? null,
+    // A job's time on a queue includes its wait for a worker, so it cannot be called overdue.
+    ...(url !== undefined && { graceMs: null }),
   };
   const line = passingLine(process.stderr, flags.quiet === true);
   const tell = (text: string): void => {
@@ -170,7 +183,7 @@ async function huntOne(
       ...limits,
       tally,
       signal,
-      onProgress: () => line.show(progress),
+      onProgress: () => line.show(() => progress() + describeUntested(hunt, tally)),
     });
     const { effort } = tally;
     line.clear();

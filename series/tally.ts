@@ -32,6 +32,7 @@ export class Tally {
   readonly outcomes = { pass: 0, violation: 0, unknown: 0, vacuous: 0, broken: 0 };
   trials = 0;
   operations = 0;
+  ok = 0;
   virtualNs = 0;
   overloaded = 0;
   /** The trials that are evidence, and among them those that failed like the repeated one. */
@@ -44,6 +45,8 @@ export class Tally {
   readonly finds = new Map<TrialSummary, Effort>();
   /** The trials that were broken or undecided. */
   readonly spoiled: TrialSummary[] = [];
+  /** The seeds whose trials were stopped at the end of the budget, and do not count. */
+  readonly stopped: number[] = [];
   /** For each cause of vacuous trials, one of its sentences and their number. */
   readonly vacuous = new Map<string, { readonly text: string; trials: number }>();
   readonly marks = new Map<string, { readonly times: number; readonly seeds: number }>();
@@ -66,6 +69,7 @@ export class Tally {
     this.trials++;
     this.outcomes[outcome]++;
     this.operations += trial.operations;
+    this.ok += trial.ok;
     this.virtualNs += trial.virtualNs;
     if (trial.overloaded) this.overloaded++;
     this.peersConnected ||= trial.peersConnected ?? this.peersConnected;

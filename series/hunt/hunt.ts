@@ -1,6 +1,7 @@
-/** A hunt tries seeds, in order, until it finds a violation or reaches a limit. */
+/** A hunt tries seeds until it finds a violation or reaches a limit. */
 
 import { because } from '../../history/reasons/reason.ts';
+import { abortAfter } from '../../runtime/abort-after.ts';
 import { ordealCommand } from '../../runtime/shell-word.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
@@ -10,10 +11,11 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { sameOracle } from '../../trial/verdict/oracle.ts';
 import type { Runner } from '../runner.ts';
 import { type Executor, runSeries, type SeriesOptions } from '../series.ts';
-import type { TrialSummary } from '../summary.ts';
+import { type TrialSummary, withoutVerdict } from '../summary.ts';
 import { Tally } from '../tally.ts';
 import type { ProcessPlan } from './processes/plan.ts';
 import { processSpec } from './processes/scenario.ts';
+import { SeedOrder } from './processes/seed-order.ts';
 import { type Hunted, type ScenarioOptions, scenarioSpec } from './scenario-spec.ts';
 
 /** What a seed means in one hunt. A worker on another machine gets the same. */
@@ -30,6 +32,8 @@ export interface HuntLimits
   /** Which violations end the hunt. Default: all. */
   readonly endsAt?: ((find: TrialSummary) => boolean) | undefined;
   readonly keepGoing?: boolean;
+  /** How long after the budget trials on processes are stopped. Null lets them end. */
+  readonly graceMs?: number | null;
   /** Continues an earlier count. */
   readonly tally?: Tally;
 }
@@ -55,6 +59,14 @@ export const askedOf = ({ faults = [], workload }: Hunted = {}): string[] => [
   ...(workload === undefined ? [] : [workload]),
 ];
 
+const GRACE_MS = 11_000;
+/** A trial begins only if it is expected to end within this share of the grace time. */
+const PLANNED_GRACE = 0.3;
+/** A trial that is stopped after it has waited this share of its recovery time may have been about to find an outage. */
+const SUSPECT_WAIT = 1 / 4;
+/** Judging a trial while it runs takes a thread, which saves a short trial less time than it costs. */
+const JUDGED_LIVE_FROM_MS = 10_000;
+
 export function runHunt(hunt: Hunt, hunters: Hunters, limits: HuntLimits): Promise<Tally> {
   const {
     from,
@@ -64,12 +76,11 @@ export function runHunt(hunt: Hunt, hunters: Hunters, limits: HuntLimits): Promi
     tally = new Tally({ asked: askedOf(hunt.hunted) }),
   } = limits;
   const end = Math.min(from + (seedsMax ?? Infinity), SEED_MAX + 1);
-  function* jobs(): Generator<Seeds> {
-    for (let seed = from; seed < end; seed += hunters.seedsPerJob)
-      yield { from: seed, count: Math.min(hunters.seedsPerJob, end - seed) };
-  }
   const isSimulated = hunt.plan === undefined;
-  return runSeries(jobs(), hunters, {
+  const { jobs, executor } = isSimulated
+    ? { jobs: batches(from, end, hunters.seedsPerJob), executor: hunters }
+    : ordered(hunt, hunters, end, { ...limits, tally });
+  return runSeries(jobs, executor, {
     isHopeless: () => isAlwaysBroken(hunt, tally),
     ...limits,
     tally,
@@ -77,6 +88,34 @@ export function runHunt(hunt: Hunt, hunters: Hunters, limits: HuntLimits): Promi
     inOrder: isSimulated && !keepGoing,
     endsAt: (trial) => trial.outcome === 'violation' && !keepGoing && endsAt(trial),
   });
+}
+
+function* batches(from: number, end: number, size: number): Generator<Seeds> {
+  for (let seed = from; seed < end; seed += size) yield { from: seed, count: Math.min(size, end - seed) };
+}
+
+/** Seeds on processes, in the order that tests most, and stopped once the budget is well over. */
+function ordered(hunt: Hunt, hunters: Hunters, end: number, limits: HuntLimits & { readonly tally: Tally }) {
+  const { from, tally, budgetMs = null, graceMs = GRACE_MS } = limits;
+  const endsAt = performance.now() + (budgetMs ?? Infinity) + PLANNED_GRACE * (graceMs ?? GRACE_MS);
+  const order = new SeedOrder((seed) => specOfSeed(seed, hunt), tally, { from, end, endsAt });
+  const over = budgetMs === null || graceMs === null ? new AbortController().signal : abortAfter(budgetMs + graceMs);
+  function* jobs(): Generator<Seeds> {
+    for (let seed = order.next(); seed !== null; seed = order.next()) yield { from: seed, count: 1 };
+  }
+  const run: Hunters['run'] = async (seeds, { signal, closing }) => {
+    const trials = await hunters.run(seeds, { signal: AbortSignal.any([signal, over]), closing });
+    const { spec, lateMs } = order.ended(seeds.from);
+    if (trials.length > 0 || signal.aborted || !over.aborted) return trials;
+    const command = huntCommandOf(hunt, spec.seed, 1);
+    if (lateMs > SUSPECT_WAIT * spec.recoveryMs)
+      return [
+        withoutVerdict(spec.seed, 'unknown', because('budget-ended', { seconds: Math.round(lateMs / 1000), command })),
+      ];
+    tally.stopped.push(spec.seed);
+    return [];
+  };
+  return { jobs: jobs(), executor: { capacity: () => hunters.capacity(), run } };
 }
 
 /** Simulated seeds are cheap and differ widely, so a few must be broken before the rest are given up. */
@@ -94,7 +133,9 @@ export function localHunters(hunt: Hunt, runner: Runner, limitMs?: () => number)
     capacity: () => runner.capacity(hunt.plan === undefined ? 'simulator' : 'processes'),
     async run({ from: seed }, signals) {
       const spec = specOfSeed(seed, hunt);
-      const trial = await runner.run(spec, { ...signals, limitMs: hunt.plan === undefined ? limitMs?.() : undefined });
+      const settings =
+        hunt.plan === undefined ? { limitMs: limitMs?.() } : { failFast: spec.timeMs >= JUDGED_LIVE_FROM_MS };
+      const trial = await runner.run(spec, { ...signals, ...settings });
       if (trial === null) return [];
       // An aid disables a second safeguard. If the seed fails the same way with only the aid, the bug was not caught.
       const [bug, another] = spec.world === 'simulator' && trial.oracle !== null ? spec.bugs : [];

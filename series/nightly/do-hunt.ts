@@ -45,6 +45,7 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
       from: next,
       seedsMax: null,
       budgetMs: left(),
+      graceMs: doing.hunters === undefined ? FINISHING_MS - ENDING_MS : null,
       tally,
       signal,
       onTrial: ({ seed }) => {

@@ -105,6 +105,7 @@ describe.each([
 it('compare, isolation and trial() take the system, its options and the promise from ordeal.yaml', async ({
   expect,
 }) => {
+  machine.limitMs = 600_000;
   const { folder } = caseOf('configured', 'fine');
   writeFileSync(
     join(folder, 'ordeal.yaml'),

@@ -1,7 +1,4 @@
-/**
- * Turns a seed into a trial on processes. A hunt there has tens of trials, not thousands, so consecutive seeds take the kinds of scenario in
- * turn instead of drawing them.
- */
+/** Turns a seed into a trial on processes. */
 
 import type { Fault } from '../../../nemesis/fault.ts';
 import { chance, draws, pick, shuffled } from '../../../seed/draw.ts';
@@ -12,18 +9,13 @@ import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
 import { faultsOf } from '../../../trial/spec/system-faults.ts';
 import { isBuiltIn } from '../../../workload/registry.ts';
 import type { Hunted } from '../scenario-spec.ts';
+import { KINDS, type Kind, mixed, race, type Timing } from './kinds.ts';
 import type { ProcessPlan } from './plan.ts';
-import { faultSequence, type Rhythm, unevenDelays } from './schedule.ts';
+import { faultSequence } from './schedule.ts';
 
-/**
- * race: many clients on a hot key, over uneven links. flicker: many brief faults, for what goes wrong as one begins or ends. failover:
- * the leader is taken away again and again. mixed: any faults. outage: faults that outlast long timeouts and leases.
- */
-type Kind = 'race' | 'flicker' | 'failover' | 'mixed' | 'outage';
-
-// biome-ignore format: one turn of the cycle
-const KINDS: readonly Kind[] = ['outage', 'failover', 'race', 'flicker', 'mixed', 'race', 'flicker', 'failover', 'mixed', 'race', 'flicker', 'mixed'];
-const SHORT_MS = 5000;
+const CHANGE_MEMBERS = ['membership', 'wipe', 'flip'];
+/** A change of members comes late in a trial, which then lasts this much longer. */
+const MEMBERSHIP_MS = 2000;
 const GUESSED_FAILOVER_MS = 1000;
 
 export function processSpec(
@@ -37,7 +29,7 @@ export function processSpec(
   const canDelay = plan.faults.includes('slow');
   const inTurn = KINDS[seed % KINDS.length] as Kind;
   // Whoever names the faults expects them in every trial.
-  const kind = inTurn === 'race' && !canDelay && hunted.faults !== undefined ? 'mixed' : inTurn;
+  const kind = inTurn.faults === 'none' && !canDelay && hunted.faults !== undefined ? mixed : inTurn;
   const workload = pick(draw(0), chance(draw(1), 300_000) ? workloads.slice(0, 1) : workloads);
   const nodes = pick(draw(2), chance(draw(3), 500_000) ? sizes.slice(0, 1) : sizes);
   const given = { ...hunted, seed, world: 'processes', workload, nodes, bugs, startMs, recoveryMs };
@@ -49,20 +41,19 @@ export function processSpec(
   );
   const usual = parseSpec({ ...given, faults: kinds.map(({ name }) => name), schedule: [] });
 
-  const { lastsMs, ...rhythm } = rhythmOf(kinds.length === 0 ? 'race' : kind, systemOf(usual), seed);
-  const timeMs = plan.timeMs ?? lastsMs;
+  const { lastsMs, ...rhythm } = (kinds.length === 0 ? race : kind).rhythm(timingOf(systemOf(usual), seed));
+  const timeMs = plan.timeMs ?? lastsMs + (kinds.some(({ name }) => name === 'membership') ? MEMBERSHIP_MS : 0);
   const stage = { seed, nodes: nodesOf({ ...usual, nodes, schedule: null }), timeMs };
-  const isUneven = canDelay && nodes > 1 && (kinds.length === 0 || chance(draw(4), 600_000));
-  const delayMaxMs = isUneven ? pick(draw(5), [20, 60, 60, 120, 250]) : 0;
+  const isUneven = canDelay && nodes > 1 && (kinds.length === 0 || chance(draw(4), kind.delayedPpm));
+  const delayMaxMs = isUneven ? pick(draw(5), kind.delaysMaxMs) : 0;
   const periods = kinds.length === 0 ? 5 : rhythm.holdMs === undefined ? 2 : 1;
-  const delays = isUneven ? unevenDelays(stage, periods, delayMaxMs) : [];
+  const delays = isUneven ? kind.delays(stage, periods, delayMaxMs) : [];
   return parseSpec({
     ...given,
     ...loadOf(seed, kind, usual),
     spares: usual.spares,
     timeMs,
-    // A short timeout frees the clients of a lost node. A long one lets them see its late answers.
-    operationTimeoutMs: Math.max(8 * delayMaxMs, pick(draw(6), [400, 1000, 1000, 3000])),
+    operationTimeoutMs: Math.max(8 * delayMaxMs, pick(draw(6), kind.timeoutsMs)),
     faults: undefined,
     schedule: [...delays, ...faultSequence(stage, kinds, rhythm)].sort((a, b) => a.at - b.at),
   });
@@ -70,50 +61,26 @@ export function processSpec(
 
 /** A few kinds at a time, so that each occurs often and none hides another (swarm testing). */
 function faultKinds(seed: number, kind: Kind, possible: readonly Fault[]): Fault[] {
-  if (kind === 'race') return [];
+  if (kind.faults === 'none') return [];
   const draw = draws(seed, 'hunt.kinds');
-  const all = shuffled(draw, 0, possible);
+  const drawn = shuffled(draw, 0, possible);
+  // One change of members excludes the next, so a short trial has room for only one such kind.
+  const changing = drawn.filter(({ name }) => CHANGE_MEMBERS.includes(name));
+  const all = drawn.filter((fault) => !changing.slice(1).includes(fault));
   const removing = all.filter(({ atLeader }) => atLeader !== undefined);
-  if (kind === 'mixed' || removing.length === 0) return all.slice(0, pick(draw(1), [2, 3, 4]));
-  // Only a partition leaves the old leader serving its clients, and only a restart shows what a node forgets.
-  const favourite = removing.filter(({ name }) => name === (kind === 'flicker' ? 'kill' : 'partition'));
-  const ordered = chance(draw(2), 500_000) ? new Set([...favourite, ...removing]) : removing;
-  const chosen = [...ordered].slice(0, pick(draw(3), [1, 2]));
+  if (kind.faults === 'any' || removing.length === 0) return all.slice(0, pick(draw(1), mixed.faultKinds));
+  const favourite = chance(draw(2), kind.favouritePpm ?? 0) ? all.filter(({ name }) => name === kind.favourite) : [];
+  const chosen = [...new Set([...favourite, ...removing])].slice(0, pick(draw(3), kind.faultKinds));
   const others = all.filter((fault) => !removing.includes(fault) && fault.name !== 'slow');
-  return kind === 'flicker' && chance(draw(4), 600_000) ? [...chosen, ...others.slice(0, 1)] : chosen;
+  return chance(draw(4), kind.otherPpm ?? 0) ? [...chosen, ...others.slice(0, 1)] : chosen;
 }
 
-function rhythmOf(kind: Kind, { failoverMs, hasStatus }: TrialSystem, seed: number): Rhythm & { lastsMs: number } {
-  const overMs = failoverMs || GUESSED_FAILOVER_MS;
-  switch (kind) {
-    case 'race':
-    case 'flicker':
-      return { lastsMs: SHORT_MS, lengthMs: [20, 400], calmMs: [200, 700], atLeaderPpm: 300_000 };
-    case 'mixed':
-      return {
-        lastsMs: SHORT_MS + overMs,
-        lengthMs: [200, 500 + 2 * overMs],
-        calmMs: [200, 800],
-        atLeaderPpm: 300_000,
-      };
-    case 'failover': {
-      const lastsMs = SHORT_MS + 3 * overMs;
-      const isHeld = hasStatus && failoverMs !== 0 && chance(draws(seed, 'hunt.hold')(), 600_000);
-      const lengthMs = [Math.ceil(0.8 * overMs), 3 * overMs] as const;
-      return {
-        lastsMs,
-        lengthMs,
-        calmMs: [300, 1000],
-        atLeaderPpm: 800_000,
-        ...(isHeld && { holdMs: lastsMs - 1500 }),
-      };
-    }
-    case 'outage': {
-      const longestMs = Math.max(3 * overMs, failoverMs === undefined ? 16_000 : 8000);
-      const lengthMs = [Math.ceil(longestMs / 3), longestMs] as const;
-      return { lastsMs: longestMs + 3000, lengthMs, calmMs: [500, 1500], atLeaderPpm: 700_000 };
-    }
-  }
+function timingOf({ failoverMs, hasStatus = false }: TrialSystem, seed: number): Timing {
+  return {
+    failoverMs: failoverMs || GUESSED_FAILOVER_MS,
+    isStated: failoverMs !== undefined,
+    waitsForLeader: hasStatus && failoverMs !== 0 && chance(draws(seed, 'hunt.hold')(), 600_000),
+  };
 }
 
 /** A hot key makes operations race. Many keys, or short-lived ones, keep a lost write from being overwritten before it is read. */
@@ -121,18 +88,18 @@ function loadOf(seed: number, kind: Kind, spec: CompleteSpec) {
   const { workload, nodes } = spec;
   const draw = draws(seed, 'hunt.load');
   const own = workloadOf(spec);
-  const isRace = kind === 'race';
-  const drawnKeys = pick(draw(0), isRace ? [1, 1, 1, 2] : [1, 2, 4, 16, 32]);
-  const keys = own.keys === undefined ? drawnKeys : isBuiltIn(workload) ? pick(draw(0), [3, own.keys]) : own.keys;
-  // Checking is quick for registers. For other types it can take exponential time in the number of clients on a key.
+  const keys = pick(draw(0), own.keys === undefined ? kind.keys : isBuiltIn(workload) ? [3, own.keys] : [own.keys]);
+  // Checking is quick for registers and IDs. For other types it can take exponential time in the number of clients on a key.
   const isRegister = own.model === 'cas-register';
-  const clients = Math.min(pick(draw(1), isRace ? [12, 24, 24] : [6, 12, 18]), isRegister ? 24 : 6 * keys);
-  return {
+  const clientsMax = isRegister || workload === 'unique-ids' ? Infinity : 6 * keys;
+  const load = {
     keys,
-    readers: kind === 'failover' || kind === 'outage',
-    clients: Math.max(nodes, clients),
+    bursts: true,
+    readers: kind.hasReaders ?? false,
     operationsPerKey: own.operationsPerKey ?? pick(draw(2), isRegister ? [30, 150, 500] : [30, 100]),
-    ratePerSecond: pick(draw(3), isRace ? [400, 800, 1500] : kind === 'outage' ? [100] : [150, 300, 500]),
-    readPercent: pick(draw(4), isRace ? [undefined, 75, 85, 90] : [undefined, undefined, 20, 70, 85]),
+    ratePerSecond: pick(draw(3), kind.rates),
+    readPercent: pick(draw(4), kind.readPercents),
+    ...(isRegister && isBuiltIn(workload) && pick(draw(5), kind.registerLoads)),
   };
+  return { ...load, clients: Math.max(nodes, load.clients ?? Math.min(pick(draw(1), kind.clients), clientsMax)) };
 }

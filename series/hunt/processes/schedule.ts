@@ -3,7 +3,7 @@
 import type { Fault } from '../../../nemesis/fault.ts';
 import type { ScheduledFault } from '../../../nemesis/schedule.ts';
 import { between, chance, draws, pick, shuffled } from '../../../seed/draw.ts';
-import { allLinks } from '../../../world/world.ts';
+import { allLinks, type DirectedLink } from '../../../world/world.ts';
 import { magnitude } from '../scenarios/ranges.ts';
 
 const MS = 1_000_000;
@@ -19,6 +19,8 @@ export interface Rhythm {
   /** The time without faults, in which operations can succeed and show the damage. */
   readonly calmMs: readonly [min: number, max: number];
   readonly atLeaderPpm: number;
+  /** Every fault is followed by calm. */
+  readonly isCalm?: boolean;
   /** If set, a fault on the leader lasts until the failover, at most this long. */
   readonly holdMs?: number;
 }
@@ -34,11 +36,14 @@ export function faultSequence(
 ): ScheduledFault[] {
   const draw = draws(seed, 'hunt.sequence');
   const schedule: ScheduledFault[] = [];
-  const freeAt = new Map<Fault, number>();
+  // Stores such as etcd refuse to change their members just after they have started.
+  const late = kinds.filter(({ name }) => name === 'membership');
+  const freeAt = new Map(late.map((fault) => [fault, Math.floor(timeMs / 3)]));
+  const firstRound = [...kinds.filter((fault) => !late.includes(fault)), ...late];
   const endMs = Math.floor(timeMs * 0.92);
   let at = Math.min(between(draw(), 200, 600), Math.floor(timeMs / 8));
   for (let which = 0; kinds.length > 0; which++) {
-    const fault = kinds[which] ?? pick(draw(which, 1), kinds);
+    const fault = firstRound[which] ?? pick(draw(which, 1), kinds);
     at = Math.max(at, freeAt.get(fault) ?? 0);
     const lengthMs = Math.min(magnitude(draw(which, 2), ...rhythm.lengthMs), endMs - at);
     if (which > 0 && lengthMs < rhythm.lengthMs[0]) break;
@@ -56,7 +61,8 @@ export function faultSequence(
     schedule.push(planned);
     freeAt.set(fault, at + lengthMs + 1);
     const overlapping = between(draw(which, 5), 1, lengthMs);
-    at += pick(draw(which, 6), [overlapping, lengthMs + 1, lengthMs + calmMs, lengthMs + calmMs]);
+    const usual = lengthMs + calmMs;
+    at += rhythm.isCalm ? usual : pick(draw(which, 6), [overlapping, lengthMs + 1, usual, usual]);
   }
   return schedule;
 }
@@ -83,16 +89,33 @@ export function unevenDelays({ seed, nodes, timeMs }: Stage, periods: number, de
       outgoing,
       all.filter(({ to }) => to === node),
       all,
-    ]).map(({ from, to }) => ({ from, to }));
+    ]);
     const totalNs = magnitude(draw(which, 3), Math.ceil(delayMaxMs / 4), delayMaxMs) * MS;
     const jitterNs = links.length === all.length ? totalNs : pick(draw(which, 4), [0, totalNs, totalNs]);
-    const parameters = {
-      delayNs: totalNs - jitterNs,
-      jitterNs,
-      reorderPpm: jitterNs > 0 ? 200_000 : 0,
-      bytesPerSecond: 0,
-    };
-    const asked = { target: { target: 'all', order: [...nodes] }, links, parameters };
-    return [{ kind: 'slow', at: Math.floor(which / 2) * periodMs * MS, durationNs: periodMs * MS, asked }];
+    return [slowLinks(nodes, links, Math.floor(which / 2), periodMs, totalNs - jitterNs, jitterNs)];
   }).flat();
+}
+
+/** In each period, one node's messages are late by random amounts, so that they overtake each other while all other nodes go on. */
+export function stragglers({ seed, nodes, timeMs }: Stage, periods: number, delayMaxMs: number): ScheduledFault[] {
+  const draw = draws(seed, 'hunt.delays');
+  return Array.from({ length: periods }, (_, period) => {
+    const node = pick(draw(period), nodes);
+    const links = allLinks(nodes).filter(({ from }) => from === node);
+    return slowLinks(nodes, links, period, Math.floor(timeMs / periods), 0, delayMaxMs * MS);
+  });
+}
+
+function slowLinks(
+  nodes: readonly string[],
+  links: readonly DirectedLink[],
+  period: number,
+  periodMs: number,
+  delayNs: number,
+  jitterNs: number,
+): ScheduledFault {
+  const parameters = { delayNs, jitterNs, reorderPpm: jitterNs > 0 ? 200_000 : 0, bytesPerSecond: 0 };
+  const plain = links.map(({ from, to }) => ({ from, to }));
+  const asked = { target: { target: 'all', order: [...nodes] }, links: plain, parameters };
+  return { kind: 'slow', at: period * periodMs * MS, durationNs: periodMs * MS, asked };
 }

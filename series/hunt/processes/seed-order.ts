@@ -1,0 +1,86 @@
+/**
+ * Chooses the next seed of a hunt on processes. What a seed means is fixed, so that it can be tried again. Only the order is free: among
+ * the next few seeds, one goes first if it has a fault or workload that is still untested, and one is left out if it cannot end in time.
+ */
+
+import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import type { Tally } from '../../tally.ts';
+
+export interface SeedRange {
+  readonly from: number;
+  /** Exclusive. */
+  readonly end: number;
+  /** When every trial should have ended, on the clock of `performance.now`. */
+  readonly endsAt: number;
+}
+
+/** No seed runs further ahead of the lowest one that is waiting. */
+const WINDOW = 48;
+/** A fault may be unable to reach the system, and must not take over the hunt. */
+const PREFERRED_TIMES_MAX = 4;
+/** The time for starting, recovering and judging, until trials have shown it. */
+const GUESSED_OVERHEAD_MS = 2000;
+const OVERHEADS_KEPT = 9;
+
+export class SeedOrder {
+  readonly #specOf: (seed: number) => CompleteSpec;
+  readonly #tally: Tally;
+  readonly #range: SeedRange;
+  #waiting: CompleteSpec[] = [];
+  #drawn: number;
+  readonly #running = new Map<number, { readonly spec: CompleteSpec; readonly began: number }>();
+  readonly #preferred = new Map<string, number>();
+  readonly #overheadsMs: number[] = [];
+
+  constructor(specOf: (seed: number) => CompleteSpec, tally: Tally, range: SeedRange) {
+    this.#specOf = specOf;
+    this.#tally = tally;
+    this.#range = range;
+    this.#drawn = range.from;
+  }
+
+  /** Null if no seed is left that can end in time. */
+  next(): number | null {
+    const { end, endsAt } = this.#range;
+    const leftMs = endsAt - performance.now() - this.#usualOverheadMs();
+    const [first] = this.#waiting;
+    this.#waiting = this.#waiting.filter(({ timeMs }) => timeMs <= leftMs);
+    const last = Math.min(end, (this.#waiting[0]?.seed ?? this.#drawn) + WINDOW);
+    const drawn = Array.from({ length: last - this.#drawn }, () => this.#specOf(this.#drawn++));
+    this.#waiting.push(...drawn.filter(({ timeMs }) => timeMs <= leftMs));
+    // A hunt without any trial would be of no use.
+    const isFirst = first === undefined && this.#tally.trials === 0 && this.#running.size === 0;
+    const spec = this.#best() ?? (isFirst ? drawn.sort((a, b) => a.timeMs - b.timeMs)[0] : undefined);
+    if (spec === undefined) return null;
+    this.#waiting = this.#waiting.filter((one) => one !== spec);
+    this.#running.set(spec.seed, { spec, began: performance.now() });
+    return spec.seed;
+  }
+
+  /** Returns how much longer than usual the trial took, and its spec. */
+  ended(seed: number): { readonly spec: CompleteSpec; readonly lateMs: number } {
+    const { spec, began } = this.#running.get(seed) as { spec: CompleteSpec; began: number };
+    this.#running.delete(seed);
+    const overheadMs = performance.now() - began - spec.timeMs;
+    const lateMs = overheadMs - this.#usualOverheadMs();
+    this.#overheadsMs.push(Math.max(0, overheadMs));
+    this.#overheadsMs.splice(0, this.#overheadsMs.length - OVERHEADS_KEPT);
+    return { spec, lateMs };
+  }
+
+  #best(): CompleteSpec | undefined {
+    const underWay = new Set([...this.#running.values()].flatMap(({ spec }) => namesIn(spec)));
+    const isWanted = (name: string): boolean =>
+      !this.#tally.tested.has(name) && !underWay.has(name) && (this.#preferred.get(name) ?? 0) < PREFERRED_TIMES_MAX;
+    const spec = this.#waiting.find((one) => namesIn(one).some(isWanted));
+    for (const name of spec === undefined ? [] : namesIn(spec).filter(isWanted))
+      this.#preferred.set(name, (this.#preferred.get(name) ?? 0) + 1);
+    return spec ?? this.#waiting[0];
+  }
+
+  #usualOverheadMs(): number {
+    return this.#overheadsMs.toSorted((a, b) => a - b)[this.#overheadsMs.length >> 1] ?? GUESSED_OVERHEAD_MS;
+  }
+}
+
+const namesIn = ({ workload, faults }: CompleteSpec): string[] => [workload, ...faults];

@@ -1,0 +1,70 @@
+/** The order of seeds and the budget of a hunt on processes, with trials that only take virtual time. */
+
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { because } from '../../../history/reasons/reason.ts';
+import { type Hunt, type Hunters, runHunt, specOfSeed } from '../../../series/hunt/hunt.ts';
+import { withoutVerdict } from '../../../series/summary.ts';
+
+const plan = {
+  workloads: ['register', 'set', 'queue', 'counter', 'lock'],
+  sizes: [3],
+  faults: ['partition', 'kill', 'pause', 'slow', 'membership', 'transfer', 'compact', 'wipe', 'chase'],
+  timeMs: null,
+  startMs: undefined,
+  leftOut: {},
+};
+const hunt: Hunt = { hunted: { system: 'raft' }, bugs: [], timeMs: 0, plan };
+
+beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'setInterval', 'clearInterval', 'performance'] }));
+afterEach(() => void vi.useRealTimers());
+
+/** Every trial passes after its own time and `overheadMs`. */
+async function huntFor(budgetMs: number | null, seedsMax: number | null, overheadMs = (_seed: number) => 1000) {
+  const seeds: number[] = [];
+  const hunters: Hunters = {
+    seedsPerJob: 1,
+    capacity: () => 2,
+    run: ({ from: seed }, { signal }) =>
+      new Promise((resolve) => {
+        const { timeMs, workload, faults } = specOfSeed(seed, hunt);
+        const passed = { ...withoutVerdict(seed, 'pass', because('interrupted')), tested: [workload, ...faults] };
+        seeds.push(seed);
+        setTimeout(() => resolve([passed]), timeMs + overheadMs(seed));
+        signal.addEventListener('abort', () => resolve([]));
+      }),
+  };
+  const began = performance.now();
+  const ended = runHunt(hunt, hunters, { from: 1, seedsMax, budgetMs }).then((tally) => ({
+    tally,
+    seeds,
+    ms: performance.now() - began,
+  }));
+  await vi.advanceTimersByTimeAsync(200_000);
+  return ended;
+}
+
+it('seeds go first to what no passing trial has tested', async () => {
+  const { tally, seeds } = await huntFor(40_000, null);
+  const all = [...plan.workloads, ...plan.faults];
+  expect([...tally.tested.keys()].sort()).toEqual(all.sort());
+  const inOrder = seeds.map((_, at) => specOfSeed(1 + at, hunt)).flatMap((spec) => [spec.workload, ...spec.faults]);
+  expect(new Set(inOrder).size).toBeLessThan(all.length);
+});
+
+it('every seed of a range runs once', async () => {
+  const { seeds } = await huntFor(null, 20);
+  expect(seeds.sort((a, b) => a - b)).toEqual(Array.from({ length: 20 }, (_, at) => at + 1));
+});
+
+it.each([1, 9000, 25_000, 60_000])('no trial starts that cannot end with a budget of %i ms', async (budgetMs) => {
+  const { tally, ms } = await huntFor(budgetMs, null);
+  expect([tally.outcome, tally.stopped]).toEqual(['pass', []]);
+  expect(ms).toBeLessThanOrEqual(Math.max(6000, budgetMs + 3500));
+});
+
+it('a trial that is long overdue is stopped, and the hunt does not pass', async () => {
+  const { tally, ms } = await huntFor(20_000, null, (seed) => (seed === 1 ? 100_000 : 1000));
+  expect(ms).toBeLessThan(35_000);
+  expect(tally.outcome).toBe('unknown');
+  expect(tally.spoiled[0]?.summary).toMatch(/budget ended .* hunt .*--from 1 --seeds 1/);
+});
