@@ -2,7 +2,7 @@
 
 import { groupBy } from '../history/lists.ts';
 import { identityOf } from '../history/reasons/identity.ts';
-import { NO_PEER_CONNECTED } from '../reports/trial/coverage-words.ts';
+import { NO_PEER_CONNECTED, neverAnswered } from '../reports/trial/coverage-words.ts';
 import { plural, shortened } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
@@ -141,6 +141,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
     const untested = untestedIn(result);
     if (untested.length > 0)
       lines.push(`  untested ${untested.join(', ')}: in no trial that passed; a longer hunt may reach them`);
+    if (tally.silentNodes?.length) lines.push(`  gaps     ${neverAnswered(tally.silentNodes)}`);
     lines.push(...leftOutLines(plan?.leftOut ?? {}));
   }
   if (tally.outcome !== 'pass' && tally.peersConnected === false) lines.push(`  note     ${NO_PEER_CONNECTED}`);
@@ -280,6 +281,7 @@ export function asJson(result: HuntResult, flags: HuntFlags): object {
     outcomes: tally.outcomes,
     vacuous: Object.fromEntries([...tally.vacuous.values()].map(({ text, trials }) => [text, trials])),
     untested: untestedIn(result),
+    silentNodes: tally.silentNodes ?? [],
     peersConnected: tally.peersConnected ?? null,
     interrupted: tally.interrupted,
     firstFind: [...tally.finds.values()][0] ?? null,

@@ -34,6 +34,8 @@ export interface TrialSummary {
   readonly overloaded?: boolean | undefined;
   /** Whether any node reached another, if that is known. */
   readonly peersConnected?: boolean | undefined;
+  /** The nodes through which no operation succeeded. Only on processes. */
+  readonly silentNodes?: readonly string[] | undefined;
   /** A trial on processes that failed and is in no store comes whole, as a bundle in base64. */
   readonly bundle?: string | undefined;
   /** Present if the trial is in the user's store. */
@@ -82,6 +84,7 @@ export function summaryOf(spec: CompleteSpec, { verdict, faults, virtualNs, trac
     marks,
     tested: [spec.workload, ...new Set(faults.filter(({ bit }) => bit).map(({ kind }) => kind))],
     peersConnected: verdict.coverage?.peersConnected ?? undefined,
+    silentNodes: spec.world === 'processes' ? verdict.coverage?.silentNodes : undefined,
     doubt: spec.world === 'processes' ? doubtOf(verdict) : undefined,
   };
 }

@@ -25,7 +25,7 @@ export function notCovered(coverage: Coverage, nodes: number, model: string): st
   const hasState = !STATELESS.includes(model);
   const needsLeader = nodes > 1 && !LEADERLESS.includes(model);
   const gaps: readonly (readonly [applies: boolean, text: string])[] = [
-    [silentNodes.length > 0, `${listed(silentNodes)} never answered a client with success while the workload ran`],
+    [silentNodes.length > 0, neverAnswered(silentNodes)],
     [coverage.writesSpread === false, "no node saw another node's write"],
     [ran < SHARE_MIN * asked, `only ${count(ran)} of the ${count(asked)} operations that the rate asked for were run`],
     [ok < SHARE_MIN * ran, `only ${count(ok)} of ${count(ran)} operations succeeded`],
@@ -41,3 +41,6 @@ export function notCovered(coverage: Coverage, nodes: number, model: string): st
 
 export const NO_PEER_CONNECTED =
   'no peer connected: nodes must reach each other over TCP, at the addresses in "peers"; for UDP, use --network namespaces';
+
+export const neverAnswered = (nodes: readonly string[]): string =>
+  `${listed(nodes)} never answered a client with success while the workload ran`;

@@ -3,7 +3,7 @@
 import { because } from '../../history/reasons/reason.ts';
 import { NOTHING_MEASURED } from '../../history/store/night-records.ts';
 import { duration } from '../../reports/times.ts';
-import { NO_PEER_CONNECTED } from '../../reports/trial/coverage-words.ts';
+import { NO_PEER_CONNECTED, neverAnswered } from '../../reports/trial/coverage-words.ts';
 import { plural } from '../../reports/wording.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { type Hunt, huntCommandOf, localHunters, runHunt } from '../hunt/hunt.ts';
@@ -74,6 +74,7 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
     (bad === undefined ? '' : `; seed ${bad.seed} ended ${bad.outcome}: ${bad.summary}`) +
     (untested === undefined ? '' : `; ${tally.untested.join(', ')} took effect in no trial that passed`) +
     (outcome === 'vacuous' && tally.peersConnected === false ? `; ${NO_PEER_CONNECTED}` : '') +
+    (outcome === 'pass' && tally.silentNodes?.length ? `; ${neverAnswered(tally.silentNodes)}` : '') +
     (tally.interrupted ? '; interrupted' : '');
   const own = {
     ...bareResult(item, outcome, sentence),

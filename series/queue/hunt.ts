@@ -67,6 +67,7 @@ const summarySchema = z.object({
   tested: z.array(name),
   overloaded: z.boolean().optional(),
   peersConnected: z.boolean().optional(),
+  silentNodes: z.array(name).optional(),
   bundle: z.string().optional(),
 });
 

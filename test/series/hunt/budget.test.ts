@@ -27,7 +27,11 @@ async function huntFor(budgetMs: number | null, seedsMax: number | null, overhea
     run: ({ from: seed }, { signal }) =>
       new Promise((resolve) => {
         const { timeMs, workload, faults } = specOfSeed(seed, hunt);
-        const passed = { ...withoutVerdict(seed, 'pass', because('interrupted')), tested: [workload, ...faults] };
+        const passed = {
+          ...withoutVerdict(seed, 'pass', because('interrupted')),
+          tested: [workload, ...faults],
+          silentNodes: ['n3', `n${1 + (seed % 2)}`],
+        };
         seeds.push(seed);
         setTimeout(() => resolve([passed]), timeMs + overheadMs(seed));
         signal.addEventListener('abort', () => resolve([]));
@@ -49,6 +53,10 @@ it('seeds go first to what no passing trial has tested', async () => {
   expect([...tally.tested.keys()].sort()).toEqual(all.sort());
   const inOrder = seeds.map((_, at) => specOfSeed(1 + at, hunt)).flatMap((spec) => [spec.workload, ...spec.faults]);
   expect(new Set(inOrder).size).toBeLessThan(all.length);
+});
+
+it('only a node that served in no trial is a gap of the hunt', async () => {
+  expect((await huntFor(null, 2)).tally.silentNodes).toEqual(['n3']);
 });
 
 it('every seed of a range runs once', async () => {
