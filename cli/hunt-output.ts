@@ -145,8 +145,8 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
     lines.push(...leftOutLines(plan?.leftOut ?? {}));
   }
   if (tally.outcome !== 'pass' && tally.peersConnected === false) lines.push(`  note     ${NO_PEER_CONNECTED}`);
-  if (tally.stopped.length > 0)
-    lines.push(`  note     still running when the budget was over, and not counted: seed ${tally.stopped.join(', ')}`);
+  for (const seed of tally.stopped)
+    lines.push(`  stopped  seed ${seed} did not end within the budget; to run it: ${huntAgain({ seed }, hunt, flags)}`);
   if (tally.overloaded > 0)
     lines.push(
       `  note     the machine was overloaded during ${plural(tally.overloaded, 'trial')}; a missed deadline there counts only if it recurs alone`,
@@ -191,7 +191,7 @@ function trialLines({ id, reportPath }: KeptTrial, flags: HuntFlags): string[] {
 }
 
 /** The command that reruns a failing seed whose trial was not stored. */
-function huntAgain({ seed }: TrialSummary, hunt: Hunt, { config, network, store }: HuntFlags): string {
+function huntAgain({ seed }: Pick<TrialSummary, 'seed'>, hunt: Hunt, { config, network, store }: HuntFlags): string {
   const named = Object.entries({ '--config': config, '--network': network }).flatMap(([flag, value]) =>
     value ? [flag, value] : [],
   );

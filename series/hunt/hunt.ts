@@ -62,8 +62,6 @@ export const askedOf = ({ faults = [], workload }: Hunted = {}): string[] => [
 const GRACE_MS = 11_000;
 /** A trial begins only if it is expected to end within this share of the grace time. */
 const PLANNED_GRACE = 0.3;
-/** A trial that is stopped after it has waited this share of its recovery time may have been about to find an outage. */
-const SUSPECT_WAIT = 1 / 4;
 /** Judging a trial while it runs takes a thread, which saves a short trial less time than it costs. */
 const JUDGED_LIVE_FROM_MS = 10_000;
 
@@ -105,14 +103,13 @@ function ordered(hunt: Hunt, hunters: Hunters, end: number, limits: HuntLimits &
   }
   const run: Hunters['run'] = async (seeds, { signal, closing }) => {
     const trials = await hunters.run(seeds, { signal: AbortSignal.any([signal, over]), closing });
-    const { spec, lateMs } = order.ended(seeds.from);
+    const seed = seeds.from;
+    const seconds = order.ended(seed, trials.length > 0);
     if (trials.length > 0 || signal.aborted || !over.aborted) return trials;
-    const command = huntCommandOf(hunt, spec.seed, 1);
-    if (lateMs > SUSPECT_WAIT * spec.recoveryMs)
-      return [
-        withoutVerdict(spec.seed, 'unknown', because('budget-ended', { seconds: Math.round(lateMs / 1000), command })),
-      ];
-    tally.stopped.push(spec.seed);
+    // An overdue trial may have been about to find an outage.
+    const command = huntCommandOf(hunt, seed, 1);
+    if (seconds !== null) return [withoutVerdict(seed, 'unknown', because('budget-ended', { seconds, command }))];
+    tally.stopped.push(seed);
     return [];
   };
   return { jobs: jobs(), executor: { capacity: () => hunters.capacity(), run } };

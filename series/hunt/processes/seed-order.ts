@@ -21,6 +21,7 @@ const PREFERRED_TIMES_MAX = 4;
 /** The time for starting, recovering and judging, until trials have shown it. */
 const GUESSED_OVERHEAD_MS = 2000;
 const OVERHEADS_KEPT = 9;
+const OVERDUE = { minMs: 8000, factor: 1.5 };
 
 export class SeedOrder {
   readonly #specOf: (seed: number) => CompleteSpec;
@@ -30,7 +31,8 @@ export class SeedOrder {
   #drawn: number;
   readonly #running = new Map<number, { readonly spec: CompleteSpec; readonly began: number }>();
   readonly #preferred = new Map<string, number>();
-  readonly #overheadsMs: number[] = [];
+  #overheadsMs: number[] = [];
+  #longestOverheadMs = 0;
 
   constructor(specOf: (seed: number) => CompleteSpec, tally: Tally, range: SeedRange) {
     this.#specOf = specOf;
@@ -57,15 +59,17 @@ export class SeedOrder {
     return spec.seed;
   }
 
-  /** Returns how much longer than usual the trial took, and its spec. */
-  ended(seed: number): { readonly spec: CompleteSpec; readonly lateMs: number } {
+  /** Returns the seconds for which the trial ran beyond its own time, if that is far more than any other trial needed. Otherwise null. */
+  ended(seed: number, hasResult: boolean): number | null {
     const { spec, began } = this.#running.get(seed) as { spec: CompleteSpec; began: number };
     this.#running.delete(seed);
-    const overheadMs = performance.now() - began - spec.timeMs;
-    const lateMs = overheadMs - this.#usualOverheadMs();
-    this.#overheadsMs.push(Math.max(0, overheadMs));
-    this.#overheadsMs.splice(0, this.#overheadsMs.length - OVERHEADS_KEPT);
-    return { spec, lateMs };
+    const overheadMs = Math.max(0, performance.now() - began - spec.timeMs);
+    const isOverdue = overheadMs > Math.max(OVERDUE.minMs, OVERDUE.factor * this.#longestOverheadMs);
+    if (hasResult) {
+      this.#overheadsMs = [...this.#overheadsMs, overheadMs].slice(-OVERHEADS_KEPT);
+      this.#longestOverheadMs = Math.max(this.#longestOverheadMs, overheadMs);
+    }
+    return isOverdue ? Math.round(overheadMs / 1000) : null;
   }
 
   #best(): CompleteSpec | undefined {
