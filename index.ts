@@ -14,12 +14,14 @@ export { type PassedTrial, type TrialOptions, trial } from './library/trial.ts';
 export { type DefinedHost, defineNode, type Handlers, type NodeDefinition, type Reply } from './systems/define/node.ts';
 export type {
   Client,
+  ClientProgram,
   Cluster,
   Command,
   FaultAccess,
   Node,
   NodeReport,
   OwnFault,
+  Role,
   System,
 } from './systems/define/system.ts';
 export { defineSystem, NotDone } from './systems/define/system.ts';

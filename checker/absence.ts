@@ -30,6 +30,7 @@ export const mayStillPass = ({ outcome, anomalies }: Verdict): boolean =>
 /** Says how long a trial waited for what is absent. Null for other anomalies. */
 export function waitedSentence({ shape, facts: { waitedMs } }: Pick<Anomaly, 'shape' | 'facts'>): string | null {
   if (typeof waitedMs !== 'number') return null;
+  if (shape === 'job-never-done') return `Ordeal had waited ${waitedMs / 1000} s (--recovery-time).`;
   const state = ['lost-element', 'lost-message', 'lost-commit', 'never-taken'].includes(shape) ? 'not there' : 'wrong';
   return `It was still ${state} after ${waitedMs / 1000} s (--recovery-time).`;
 }

@@ -1,4 +1,4 @@
-/** The promises that `--expect` names: isolation levels, also under Elle's names, and consistency models of registers. */
+/** The promises that `--expect` names: isolation levels, also under Elle's names, consistency models of registers, and how often a job is done. */
 
 import { type AnomalyName, LEVEL_NAMES, type LevelName } from './isolation/src/index.ts';
 
@@ -6,6 +6,9 @@ import { type AnomalyName, LEVEL_NAMES, type LevelName } from './isolation/src/i
 export const WEAKER_PROMISES = ['sequential', 'read-your-writes', 'monotonic-reads'] as const;
 export type WeakerPromise = (typeof WEAKER_PROMISES)[number];
 export type RegisterPromise = 'linearizable' | WeakerPromise;
+
+const JOB_PROMISES = ['at-least-once', 'exactly-once'] as const;
+export type JobPromise = (typeof JOB_PROMISES)[number];
 
 /** A level is broken if the weaker one is, or if an anomaly occurs that it forbids. It holds if the stronger one does. */
 export interface Bounds {
@@ -26,7 +29,7 @@ const BOUNDED = {
 } as const satisfies { readonly [name: string]: Bounds };
 
 export type IsolationPromise = LevelName | keyof typeof BOUNDED;
-export type Expectation = IsolationPromise | RegisterPromise;
+export type Expectation = IsolationPromise | RegisterPromise | JobPromise;
 
 /** Other names for the same level. Without predicates, repeatable read is serializability; PostgreSQL's is snapshot isolation. */
 const SYNONYMS: ReadonlyMap<string, Expectation> = new Map([
@@ -44,6 +47,7 @@ export const EXPECTATIONS = [
   ...WEAKER_PROMISES,
   ...LEVEL_NAMES,
   ...Object.keys(BOUNDED),
+  ...JOB_PROMISES,
 ] as readonly Expectation[];
 
 export const EXPECTED_NAMES: readonly string[] = [...EXPECTATIONS, ...SYNONYMS.keys()];
@@ -58,6 +62,10 @@ export const isWeakerPromise = (level: Expectation): level is WeakerPromise =>
   WEAKER_PROMISES.some((one) => one === level);
 export const isRegisterPromise = (level: Expectation): level is RegisterPromise =>
   level === 'linearizable' || isWeakerPromise(level);
+
+export const isJobPromise = (level: Expectation): level is JobPromise => JOB_PROMISES.some((one) => one === level);
+export const isIsolationPromise = (level: Expectation): level is IsolationPromise =>
+  !isRegisterPromise(level) && !isJobPromise(level);
 
 export const boundsOf = (level: IsolationPromise): Bounds =>
   level in BOUNDED

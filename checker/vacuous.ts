@@ -4,6 +4,7 @@
  */
 
 import { commonError } from '../history/common-error.ts';
+import { namesOfFault } from '../history/fault-names.ts';
 import type { Json, Operation } from '../history/operation.ts';
 import { dependsOnState, observes } from '../history/operation-names.ts';
 import { because, type Reason, reasoned, reasonsOf } from '../history/reasons/reason.ts';
@@ -38,7 +39,7 @@ export function vacuousReasons(
   if (overlappingPairs < OVERLAPPING_PAIRS_MIN)
     reasons.push(because('few-overlapped', { pairs: overlappingPairs, needed: OVERLAPPING_PAIRS_MIN }));
   for (const kind of new Set(asked)) {
-    const ofKind = faults.filter((fault) => fault.kind === kind);
+    const ofKind = faults.filter((fault) => namesOfFault(fault).includes(kind));
     if (ofKind.length === 0) reasons.push(because('fault-never-happened', { name: kind }));
     else if (!ofKind.some((fault) => fault.bit))
       reasons.push(because('fault-without-effect', { name: kind, times: ofKind.length, why: whyNoEffect(ofKind) }));

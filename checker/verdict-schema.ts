@@ -7,7 +7,7 @@ import { z } from 'zod';
 import type { Json } from '../history/operation.ts';
 import { reasonSchema } from '../history/reasons/schema.ts';
 import { OUTCOMES } from '../history/trial-records.ts';
-import { EXPECTATIONS, type IsolationPromise, isRegisterPromise, WEAKER_PROMISES } from './expectations.ts';
+import { EXPECTATIONS, isIsolationPromise, WEAKER_PROMISES } from './expectations.ts';
 import { KIND_OF } from './explain/kind-of-isolation-anomaly.ts';
 import { type KindName, STORED_NAMES } from './explain/kinds.ts';
 import { type AnomalyName, LEVEL_NAMES } from './isolation/src/index.ts';
@@ -93,7 +93,7 @@ const edge = z.object({
 
 /** The fields are described at IsolationResult in isolation/. */
 const isolationSchema = z.object({
-  expected: list(z.enum(EXPECTATIONS.filter((one): one is IsolationPromise => !isRegisterPromise(one)))),
+  expected: list(z.enum(EXPECTATIONS.filter(isIsolationPromise))),
   /** The level proved by replaying an order of all transactions; null if the level that holds has no such certificate. */
   proved: level.nullable(),
   strongest: level.or(z.literal('none')),
@@ -132,6 +132,8 @@ const coverageSchema = z.object({
   writesSpread: z.boolean().exactOptional(),
   /** The main phase's operations: how many its rate asked for (0 without a rate), ran and succeeded. */
   load: z.object({ asked: count, ran: count, ok: count }).exactOptional(),
+  /** How often the client program crashed or hung. */
+  clientRestarts: count.exactOptional(),
   /** What would have made the trial vacuous, had it not been allowed. */
   allowedGaps: list(z.string()).exactOptional(),
 });

@@ -13,8 +13,11 @@ import type { KeptTrial } from '../series/keep.ts';
 import type { TrialSize } from '../series/shrink/shrink.ts';
 import type { TrialSummary } from '../series/summary.ts';
 import type { Effort, Tally } from '../series/tally.ts';
+import type { TrialSystem } from '../systems/running-system.ts';
 import type { ProjectFlags } from '../trial/project/project.ts';
 import { offersOf, plantedBugs } from '../trial/spec/choices.ts';
+import { namedSystem } from '../trial/spec/definitions.ts';
+import { aimedNames } from '../trial/spec/system-faults.ts';
 import { describeOracle } from '../trial/verdict/oracle.ts';
 import { type OutputFlags, storeWords } from './flags.ts';
 import { validityOf } from './run-output.ts';
@@ -90,9 +93,16 @@ function duration(seconds: number): string {
 }
 
 /** The faults and workloads that were planned or tried, and are in no trial that passed. */
-function untestedIn({ tally, hunt: { plan } }: Pick<HuntResult, 'tally' | 'hunt'>): string[] {
-  const planned = plan === undefined ? tally.idle : [...plan.workloads, ...plan.faults];
+function untestedIn({ tally, hunt: { plan, hunted } }: Pick<HuntResult, 'tally' | 'hunt'>): string[] {
+  const planned =
+    plan === undefined ? tally.idle : [...plan.workloads, ...withRoles(plan.faults, namedSystem(hunted ?? {}))];
   return [...new Set([...tally.untested, ...planned])].filter((name) => !tally.tested.has(name));
+}
+
+/** Adds the roles that faults which stop nodes should each have hit: "kill", and "kill:cache". */
+function withRoles(faults: readonly string[], system: TrialSystem): string[] {
+  const stopping = system.roles === undefined ? [] : faults.filter((name) => name === 'kill' || name === 'pause');
+  return [...faults, ...stopping.flatMap((name) => aimedNames(system, name))];
 }
 
 /** The end of the progress line of a hunt on processes. */

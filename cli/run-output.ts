@@ -16,8 +16,10 @@ import { plural } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
 import type { RecordedTrial } from '../series/summary.ts';
+import { systemOf } from '../trial/spec/definitions.ts';
 import { defaultFaults, leftOutOfAll } from '../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
+import { nodesOf } from '../trial/spec/spec.ts';
 import { describeOracle } from '../trial/verdict/oracle.ts';
 import { storeWords } from './flags.ts';
 import { complain, print, printJson } from './print.ts';
@@ -29,8 +31,9 @@ export function announce(spec: CompleteSpec, named: readonly string[] | undefine
   const leftOut = named === undefined ? defaultFaults(spec).leftOut.filter((name) => !spec.faults.includes(name)) : [];
   const notInAll = named?.includes('all') ? [...leftOutOfAll(spec)].filter(([name]) => !named.includes(name)) : [];
   const without = leftOut.length === 0 ? '' : ` (not with ${spec.system}: ${leftOut.join(', ')})`;
+  const nodes = systemOf(spec).roles === undefined ? plural(spec.nodes, 'node') : nodesOf(spec).join(', ');
   return (
-    `seed ${spec.seed}: ${plural(spec.nodes, 'node')} (${spec.world}), ${plural(spec.clients, 'client')} at ${rate} for ${spec.timeMs / 1000} s; ` +
+    `seed ${spec.seed}: ${nodes} (${spec.world}), ${plural(spec.clients, 'client')} at ${rate} for ${spec.timeMs / 1000} s; ` +
     `${faults}${without}${bugs}` +
     notInAll.map(([name, why]) => `\n  left out: ${name} ${oneLine(why)}`).join('')
   );

@@ -61,3 +61,9 @@ export interface MessageRecord {
 
 /** The `loss` of a message that was neither delivered nor lost. It is a stored code: never reword it. */
 export const UNDER_WAY = 'under way when the trial ended';
+
+/** The role or shard of the node in a status event. Each group has its own leader and terms. Empty if all nodes are one group. */
+export function groupOfEvent({ detail }: Pick<NodeEvent, 'detail'>): string {
+  const { group } = (detail ?? {}) as { readonly group?: Json };
+  return typeof group === 'string' ? group : '';
+}

@@ -10,7 +10,7 @@ import { sayIfKilled } from '../runtime/last-message.ts';
 import { hasPrivateNetwork } from '../runtime/private-network.ts';
 import { withRunner } from '../series/runner.ts';
 import type { TrialEvent } from '../series/summary.ts';
-import type { System } from '../systems/define/system.ts';
+import type { AnySystem } from '../systems/define/system.ts';
 import { InputError } from '../trial/input-error.ts';
 import { whyNoFailFast } from '../trial/live/live-judge.ts';
 import { type ProjectFlags, specFieldsOf, useProject } from '../trial/project/project.ts';
@@ -28,7 +28,7 @@ import { OrdealError } from './failure.ts';
 /** As for `ordeal run`, ordeal.yaml supplies the system, its options, the workload, the model and the promise that are left open. */
 export interface TrialOptions {
   /** A system object, the path of a system file, or a built-in name. Paths inside an object are relative to the working directory. */
-  readonly system?: System | string;
+  readonly system?: AnySystem | string;
   /** Values for the system's options. */
   readonly options?: { readonly [name: string]: string | number | boolean };
   /** Default: "register". */

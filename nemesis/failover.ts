@@ -21,6 +21,8 @@ export function afterFailover(
   const { clock } = world;
   const deadline = clock.now() + limitNs;
   const others = world.nodes.filter((node) => !targets.includes(node));
+  const groups = targets.map((node) => operator.groupOf?.(node));
+  const successors = others.filter((node) => groups.includes(operator.groupOf?.(node)));
   const oldTerm = Math.max(0, ...targets.map((node) => operator.status(node)?.term ?? 0));
   const leads = (node: NodeId): boolean => {
     const status = operator.status(node);
@@ -28,7 +30,7 @@ export function afterFailover(
   };
   let electedAt = Number.POSITIVE_INFINITY;
   const look = (): void => {
-    if (others.some(leads)) electedAt = Math.min(electedAt, clock.now());
+    if (successors.some(leads)) electedAt = Math.min(electedAt, clock.now());
     const hasWritten = others.some((node) => (changedAt.get(node) ?? -1) >= electedAt);
     if (hasWritten) cancel = clock.after(LINGER_NS, () => done(true));
     else if (clock.now() >= deadline) done(false);

@@ -8,18 +8,13 @@ import type { z } from 'zod';
 import type { Json } from '../history/operation.ts';
 import type { Draw } from '../seed/draw.ts';
 import type { ClientLinks, Equipment, OwnFaults } from '../world/machines.ts';
-import type { Operator } from '../world/operator.ts';
-import type { Capability, NodeId, World } from '../world/world.ts';
+import type { Capability, NodeId } from '../world/world.ts';
 import type { LinkTable } from './links.ts';
 import type { LostNodes } from './lost-nodes.ts';
+import type { Sight } from './targets.ts';
 
-/** Everything a fault may use. */ import type { Sight } from './targets.ts';
-
-export interface NemesisContext {
-  readonly world: World;
-  /** Reports and changes the leader and the membership. */
-  readonly operator: Operator;
-  readonly busiestNode?: Sight['busiestNode'];
+/** Everything a fault may use. */
+export interface NemesisContext extends Sight {
   /** The initial members, restored when a membership change is healed. */
   readonly founders: readonly NodeId[];
   /** All link faults go through here, so that two of them on one link add up instead of undoing each other. */
@@ -45,10 +40,14 @@ export interface ActiveFault {
 
 export interface Fault {
   readonly name: string;
+  /** Set if the name includes a role, as "kill:cache" does: the kind of fault, "kill". */
+  readonly kind?: string;
   readonly summary: string;
   readonly needs: readonly Capability[];
   readonly uses?: Equipment;
   readonly nodesMin?: number;
+  /** The only role that it can aim at. */
+  readonly role?: string | undefined;
   /** Schema of the parameters. They are validated before a trial, because a schedule may be handwritten. */
   readonly asked: z.ZodType;
   /** Generates the parameters for the fault's `which`-th occurrence. They are stored in the schedule, so they must be plain data. */

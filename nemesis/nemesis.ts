@@ -2,7 +2,7 @@
 
 import type { Json } from '../history/operation.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
-import { allLinks, type Capability, CLEAR_LINK, type Evidence } from '../world/world.ts';
+import { allLinks, type Capability, CLEAR_LINK, type Evidence, type NodeId } from '../world/world.ts';
 import { setSteady } from './clock.ts';
 import { afterFailover, type ChangedAt } from './failover.ts';
 import type { ActiveFault, NemesisContext } from './fault.ts';
@@ -50,6 +50,8 @@ export function startNemesis(
   const hold = { totalNs: 0, since: null as number | null, isBrief: false };
   const heldNs = (): number => hold.totalNs + (hold.since === null ? 0 : world.clock.now() - hold.since);
 
+  const mayLead = (node: NodeId): boolean => context.operator.mayLead?.(node) ?? true;
+
   const stepDone = (): void => {
     underWay--;
     if (stopping !== null && underWay === 0) {
@@ -78,7 +80,7 @@ export function startNemesis(
     if (stopping !== null || kind === undefined) return;
     if (planned.until !== undefined) {
       hold.since = firstTriedAt;
-      if (currentLeader(context) === null) {
+      if (currentLeader(context) === null && world.nodes.some(mayLead)) {
         // Without a leader there is nothing to fail over from.
         if (world.clock.now() - firstTriedAt >= Math.min(PATIENCE_NS, planned.durationNs / 2)) resumeAfter(index);
         else cancels.push(world.clock.after(RETRY_NS, () => begin(planned, index, firstTriedAt)));
@@ -87,7 +89,7 @@ export function startNemesis(
     }
     underWay++;
     const startedAt = world.clock.now();
-    const base = { index, kind: planned.kind, startedAt, asked: planned.asked as Json };
+    const base = { index, kind: kind.kind ?? planned.kind, startedAt, asked: planned.asked as Json };
     kind.begin(context, planned.asked as Json, (fault) => {
       const triedNs = world.clock.now() - firstTriedAt;
       if (fault === null && triedNs < Math.max(PATIENCE_NS, planned.durationNs) && stopping === null) {
@@ -124,7 +126,8 @@ export function startNemesis(
       hold.isBrief = !failedOver && !hold.isBrief;
       end(index);
     };
-    cancels.push(afterFailover(context, targets, changedAt, hold.isBrief ? BRIEF_HOLD_NS : limitNs, ended));
+    if (!targets.some(mayLead)) cancels.push(world.clock.after(Math.min(BRIEF_HOLD_NS, limitNs), () => end(index)));
+    else cancels.push(afterFailover(context, targets, changedAt, hold.isBrief ? BRIEF_HOLD_NS : limitNs, ended));
   };
 
   /** Sets the timers from one entry of the schedule up to the next that waits for a failover. */

@@ -3,8 +3,8 @@
 import { z } from 'zod';
 import { type Draw, pick, shuffled } from '../seed/draw.ts';
 import { allLinks, type DirectedLink, type NodeId } from '../world/world.ts';
-import type { Fault } from './fault.ts';
-import { currentMembers, likelyLeader } from './targets.ts';
+import type { ActiveFault, Fault, NemesisContext } from './fault.ts';
+import { currentMembers, inGroup, likelyLeader } from './targets.ts';
 import { group } from './voters.ts';
 
 export const PARTITION_SHAPES = [
@@ -45,22 +45,33 @@ export const partition: Fault = {
   }),
   begin(context, asked, done) {
     const { shape, mode, order } = schema.parse(asked);
-    const closes = mode === 'cut' && context.world.capabilities.has('close');
-    const known = membersFirst(order, currentMembers(context));
-    const arranged = shape.startsWith('leader') ? leaderFirst(known, likelyLeader(context)) : known;
-    const blocked = blockedLinks(shape, arranged);
-    const rule = closes ? { cut: true } : { drop: true };
-    context.links.impose(blocked, rule, (lift) =>
-      done({
-        targets: isolated(shape, arranged),
-        summary: `${describe(shape, arranged)}${closes ? ' (connections cut)' : ''}`,
-        evidence: { blockedLinks: blocked.map((link) => `${link.from}>${link.to}`) },
-        heal: (healed) =>
-          lift(({ dropped, delivered }) => healed({ evidence: { dropped, delivered }, tookEffect: dropped > 0 })),
-      }),
-    );
+    const sight = inGroup(context, order);
+    const inScope = order.filter((node) => sight.scope?.includes(node) ?? true);
+    const known = membersFirst(inScope, currentMembers(sight));
+    const arranged = shape.startsWith('leader') ? leaderFirst(known, likelyLeader(sight)) : known;
+    const told = { targets: isolated(shape, arranged), summary: describe(shape, arranged) };
+    block(context, blockedLinks(shape, arranged), mode, told, done);
   },
 };
+
+export function block(
+  { world, links }: NemesisContext,
+  blocked: readonly DirectedLink[],
+  mode: 'drop' | 'cut',
+  { targets, summary }: Pick<ActiveFault, 'targets' | 'summary'>,
+  done: (active: ActiveFault) => void,
+): void {
+  const closes = mode === 'cut' && world.capabilities.has('close');
+  links.impose(blocked, closes ? { cut: true } : { drop: true }, (lift) =>
+    done({
+      targets,
+      summary: `${summary}${closes ? ' (connections cut)' : ''}`,
+      evidence: { blockedLinks: blocked.map((link) => `${link.from}>${link.to}`) },
+      heal: (healed) =>
+        lift(({ dropped, delivered }) => healed({ evidence: { dropped, delivered }, tookEffect: dropped > 0 })),
+    }),
+  );
+}
 
 /** Non-members get no traffic, so isolating one would have no effect. */
 function membersFirst(order: readonly NodeId[], members: readonly NodeId[]): readonly NodeId[] {

@@ -5,6 +5,7 @@
  */
 
 import { z } from 'zod';
+import { withAim } from '../history/fault-names.ts';
 import { between, chance, draws } from '../seed/draw.ts';
 import type { NodeId } from '../world/world.ts';
 import type { Fault } from './fault.ts';
@@ -20,6 +21,9 @@ export const scheduledFaultSchema = z.object({
 });
 
 export type ScheduledFault = z.infer<typeof scheduledFaultSchema>;
+
+/** A fault's name with the role that it aims at, if any: "kill:cache". */
+export const aimedName = ({ kind, asked }: ScheduledFault): string => withAim(kind, asked);
 
 /** How long faults last, where they should not all be short. */
 export interface Lengths {

@@ -11,6 +11,17 @@ export interface Sight {
   readonly operator: Operator;
   /** For a system that names no leader: the node that acts like one. */
   readonly busiestNode?: (() => NodeId | null) | undefined;
+  /** The nodes among which "leader" and "minority" are meant. Default: all. */
+  readonly scope?: readonly NodeId[];
+}
+
+/** Narrows the scope to the group of the first node in `order`, if the nodes have several leaders by design. */
+export function inGroup(sight: Sight, order: readonly NodeId[]): Sight {
+  const { world, operator, scope = world.nodes } = sight;
+  const first = order.find((node) => scope.includes(node));
+  if (operator.groupOf === undefined || first === undefined) return sight;
+  const group = scope.filter((node) => operator.groupOf?.(node) === operator.groupOf?.(first));
+  return group.length === scope.length ? sight : { ...sight, scope: group };
 }
 
 export const TARGETS = ['one', 'minority', 'majority', 'all', 'leader'] as const;
@@ -30,10 +41,10 @@ export function drawTarget(
 }
 
 /** The running node that claims leadership in the highest term, or null. */
-export function currentLeader({ world, operator }: Sight): NodeId | null {
+export function currentLeader({ world, operator, scope = world.nodes }: Sight): NodeId | null {
   let leader: NodeId | null = null;
   let term = -1;
-  for (const node of world.nodes) {
+  for (const node of scope) {
     if (world.view(node).state !== 'running') continue;
     const status = operator.status(node);
     if (status?.role === 'leader' && status.term > term) {
@@ -51,7 +62,8 @@ export const likelyLeader = (sight: Sight): NodeId | null => currentLeader(sight
  * Resolves a target to nodes that are in one of `states`. Sizes refer to the current members (all nodes before the first status). Without
  * a likely leader, 'leader' means any one node.
  */
-export function resolveTargets(sight: Sight, asked: Target, states: readonly NodeState[] = ['running']): NodeId[] {
+export function resolveTargets(whole: Sight, asked: Target, states: readonly NodeState[] = ['running']): NodeId[] {
+  const sight = asked.target === 'all' ? whole : inGroup(whole, asked.order);
   const members = currentMembers(sight);
   const eligible = asked.order.filter(
     (node) => members.includes(node) && states.includes(sight.world.view(node).state),
@@ -75,13 +87,13 @@ export function resolveTargets(sight: Sight, asked: Target, states: readonly Nod
 
 /** The kind of target that `nodes` really are. Call it before the fault hits them: 'leader' is only true of a node that says that it leads. */
 export function targetHit(sight: Sight, { target }: Target, nodes: readonly NodeId[]): Target['target'] {
-  return target === 'leader' && currentLeader(sight) !== nodes[0] ? 'one' : target;
+  return target === 'leader' && currentLeader(inGroup(sight, nodes)) !== nodes[0] ? 'one' : target;
 }
 
 /** Returns the voters according to the current leader, or all nodes if they are unknown. */
 export function currentMembers(sight: Sight): readonly NodeId[] {
   const voters = votersNow(sight);
-  return voters.length > 0 ? voters : sight.world.nodes;
+  return voters.length > 0 ? voters : (sight.scope ?? sight.world.nodes);
 }
 
 /** The voters according to the leader; empty if there is no leader. */

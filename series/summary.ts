@@ -1,6 +1,7 @@
 /** What a series needs to know of one trial. It is plain data, because it comes from a thread, a process or another machine. */
 
 import type { Anomaly, Verdict } from '../checker/verdict.ts';
+import { namesOfFault } from '../history/fault-names.ts';
 import { hasReason, type Reason, reasonsOf } from '../history/reasons/reason.ts';
 import type { FaultRecord, TrialOutcome } from '../history/trial-records.ts';
 import { oneLine } from '../runtime/visible.ts';
@@ -82,7 +83,7 @@ export function summaryOf(spec: CompleteSpec, { verdict, faults, virtualNs, trac
     virtualNs,
     traceHash,
     marks,
-    tested: [spec.workload, ...new Set(faults.filter(({ bit }) => bit).map(({ kind }) => kind))],
+    tested: [spec.workload, ...new Set(faults.filter(({ bit }) => bit).flatMap(namesOfFault))],
     peersConnected: verdict.coverage?.peersConnected ?? undefined,
     silentNodes: spec.world === 'processes' ? verdict.coverage?.silentNodes : undefined,
     doubt: spec.world === 'processes' ? doubtOf(verdict) : undefined,

@@ -1,5 +1,6 @@
 /** Checks "one leader a term" on the roles and terms that nodes report. It needs nothing else, so it works in both worlds. */
 
+import { groupOfEvent } from '../history/trial-records.ts';
 import { oneLeaderPerTerm } from '../world/raft-rules/election-safety.ts';
 import type { SystemObserver } from './running-system.ts';
 
@@ -12,15 +13,17 @@ export function checkingLeaders(observer: SystemObserver, isRaft: boolean | unde
   const campaigns = new Map<string, number>();
   let now = 0;
   let reported = false;
-  const leads = oneLeaderPerTerm({
-    get now() {
-      return now;
-    },
-    broken(invariant, summary, nodes, facts) {
-      reported = true;
-      observer.invariantBroken({ invariant, kind: 'safety', summary, nodes, event: null, at: now, facts }, null);
-    },
-  });
+  const rules = new Map<string, ReturnType<typeof oneLeaderPerTerm>>();
+  const newRule = () =>
+    oneLeaderPerTerm({
+      get now() {
+        return now;
+      },
+      broken(invariant, summary, nodes, facts) {
+        reported = true;
+        observer.invariantBroken({ invariant, kind: 'safety', summary, nodes, event: null, at: now, facts }, null);
+      },
+    });
   return {
     ...observer,
     nodeEvent(event) {
@@ -30,6 +33,8 @@ export function checkingLeaders(observer: SystemObserver, isRaft: boolean | unde
       if (reported || kind !== 'status' || term === null || term === 0) return;
       now = event.at;
       if (role === 'candidate') campaigns.set(node, term);
+      const leads = rules.get(groupOfEvent(event)) ?? newRule();
+      rules.set(groupOfEvent(event), leads);
       if (role === 'leader' && (isRaft || commitIndex !== null || campaigns.get(node) === term)) leads(node, term);
     },
   };

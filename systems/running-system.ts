@@ -8,6 +8,7 @@ import type { LevelName } from '../checker/isolation/src/index.ts';
 import type { Completion, Invocation } from '../history/operation.ts';
 import type { ClientLinks, Equipment, OwnFaults } from '../world/machines.ts';
 import type { Operator } from '../world/operator.ts';
+import type { Role } from '../world/roles.ts';
 import type { LoopGuard } from '../world/simulator/loop-guard.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
 import type { InvariantViolation } from '../world/simulator/watch.ts';
@@ -72,7 +73,9 @@ export interface RunningSystem {
   /** The version of the software under test. */
   readonly version?: string | undefined;
   /** Where the system file defines an operation. */
-  readonly placeOf?: ((operation: string) => string) | undefined;
+  readonly placeOf?: ((operation: string) => string | undefined) | undefined;
+  /** How often the client program had to be started again. */
+  readonly clientRestarts?: (() => number) | undefined;
   /** Present where a simulation forbids the real clock. The checker needs it for its time limit. */
   readonly withRealClock?: (<T>(work: () => T) => T) | undefined;
   /**
@@ -215,6 +218,9 @@ export interface TrialSystem {
   readonly name: string;
   readonly summary: string;
   readonly size: ClusterSize;
+  /** Present if its nodes are of several kinds. They then have the names that the roles give them. */
+  readonly roles?: readonly Role[] | undefined;
+  readonly hasClientProgram?: boolean;
   readonly promises?: Promises;
   readonly selfTest?: SelfTest;
   /** The fault capabilities in each world that the system runs in. */

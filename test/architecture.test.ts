@@ -22,7 +22,7 @@ const MAY_IMPORT: readonly (readonly [room: string, may: readonly string[]])[] =
   ['systems/raft', ['systems', 'world', 'cluster', 'history', 'seed']],
   ['systems', ['world', 'history', 'checker/isolation', 'seed', 'runtime']],
   ['workload', ['history', 'checker', 'seed']],
-  ['nemesis', ['world/world.ts', 'world/operator.ts', 'world/machines.ts', 'history', 'seed']],
+  ['nemesis', ['world/world.ts', 'world/operator.ts', 'world/machines.ts', 'world/roles.ts', 'history', 'seed']],
   ['reports', ['history', 'checker', 'seed', 'runtime']],
   ['trial', ['history', 'checker', 'world', 'systems', 'workload', 'nemesis', 'reports', 'seed', 'runtime']],
   ['series', ['trial', 'history', 'checker', 'world', 'systems', 'workload', 'nemesis', 'reports', 'seed', 'runtime']],

@@ -14,6 +14,7 @@ import type { SystemRun } from '../systems/running-system.ts';
 import { keepMessages } from './keep-messages.ts';
 import { projectCommit, provenance } from './provenance.ts';
 import { simulateTrial } from './simulate.ts';
+import { systemOf } from './spec/definitions.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { nodesOf } from './spec/spec.ts';
 import { storedFilesOf } from './spec/user-files.ts';
@@ -59,6 +60,7 @@ type Ended = Pick<TrialResult, 'verdict' | 'traceHash' | 'durationNs' | 'recordi
 export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise<TrialResult> {
   const { store } = options;
   const files = storedFilesOf(spec);
+  const { roles, hasClientProgram } = systemOf(spec);
   const id = store.createTrial({
     spec: spec as unknown as Json,
     seed: spec.seed,
@@ -71,6 +73,8 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
       ...provenance(),
       ...(files.length > 0 && { files, projectCommit: projectCommit() }),
       ...(hasPrivateNetwork() && { network: 'namespaces' }),
+      ...(roles && { roles: Object.fromEntries(roles.map(({ name, nodes }) => [name, nodes])) }),
+      ...(hasClientProgram && { client: 'program' }),
       ...options.origin,
     },
   });

@@ -8,8 +8,10 @@ import { counter } from './counter.ts';
 import { echo } from './echo.ts';
 import { gCounter } from './g-counter.ts';
 import { gSet } from './g-set.ts';
+import { jobs } from './jobs.ts';
 import { kafka } from './kafka.ts';
 import { kv } from './kv.ts';
+import { lease } from './lease.ts';
 import { linKv } from './lin-kv.ts';
 import { listAppend } from './list-append.ts';
 import { lock } from './lock.ts';
@@ -51,6 +53,8 @@ const BUILT_IN: readonly Workload[] = [
   txnListAppend,
   txnRwRegister,
   echo,
+  jobs,
+  lease,
 ];
 
 export const WORKLOADS: ReadonlyMap<string, KnownWorkload> = new Map(

@@ -157,6 +157,10 @@ export class WorkloadRun {
     return completion;
   }
 
+  get mayRefuse(): boolean {
+    return this.#workload.mayRefuse === true;
+  }
+
   /** Null if the nodes must always agree. */
   get agreesInMs(): number | null {
     return this.#workload.agreesInMs ?? null;

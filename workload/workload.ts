@@ -47,6 +47,10 @@ export interface Workload {
   /** Defaults for the number of keys in use at a time, and the number of operations before a key is retired. */
   readonly keys?: number;
   readonly operationsPerKey?: number;
+  /** Default for the operations per second, if 400 would be too many. Hunts stay below it, too. */
+  readonly ratePerSecond?: number;
+  /** Set this if the store may refuse any operation on a key that was used before. It must then show its service on new keys. */
+  readonly mayRefuse?: boolean;
   next(turn: Turn): Step;
   /** Final operations on the used keys, run after all faults are healed; typically reads. A dequeue is repeated until it finds nothing. */
   last?(keys: readonly string[]): readonly Step[];

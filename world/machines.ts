@@ -45,6 +45,8 @@ export function hasMachines(world: World): world is World & { machine(node: Node
 export type ClientTrouble = { readonly sharePpm: number } & (
   | { readonly kind: 'late-request'; readonly delayMs: number }
   | { readonly kind: 'lost-reply' }
+  /** Nothing passes in either direction until the trouble ends. */
+  | { readonly kind: 'partition' }
 );
 
 export interface ClientLinks {

@@ -36,6 +36,10 @@ export interface Operator {
   readonly refusesOrders?: boolean;
   /** Null before a node's first report. Always null if the system reports no status, in which case no fault can target its leader. */
   status(node: NodeId): NodeStatus | null;
+  /** Names the nodes that share a leader: those of one role, or of one shard. Without it, all do. */
+  groupOf?(node: NodeId): string;
+  /** False if waiting for this node or one of its group to lead would be in vain. */
+  mayLead?(node: NodeId): boolean;
   /** Sends the order to one node, without retries. Calls `done` exactly once, within `timeoutNs`. */
   ask(node: NodeId, order: Order, timeoutNs: number, done: (answer: OrderAnswer) => void): void;
 }

@@ -1,7 +1,10 @@
-/** Anomalies of queues, stacks, priority queues, sets, counters and locks. */
+/** Anomalies of queues, stacks, priority queues, sets, counters, locks and jobs. */
 
 import { kind } from './kind.ts';
 import { part } from './register-kinds.ts';
+
+const otherJobs = (more: unknown, what: string): string =>
+  more === 0 ? '' : `; ${more === 1 ? 'one more job is' : `${more} more jobs are`} ${what}`;
 
 export const OBJECT_KINDS = {
   'never-added': kind({
@@ -123,6 +126,26 @@ export const OBJECT_KINDS = {
     roles: ['read', 'other'],
     sentence: ({ read, other }) =>
       `${read.answered()}, although ${other.name} ${other.hadAnswered} ${other.before(read)}`,
+  }),
+  'token-given-twice': kind({
+    title: 'Fencing token given out twice',
+    meaning: 'Two owners got the same token, so the resource cannot tell which of them is the stale one.',
+    roles: ['read', 'other'],
+    sentence: ({ read, other }) => `${read.answered()}, and so did ${other.call}`,
+  }),
+  'job-never-done': kind({
+    title: 'Job never done',
+    meaning: 'Every job that was accepted must be done in the end. This one was not.',
+    roles: ['read', 'submit'],
+    sentence: ({ read, submit }, { job, more }) =>
+      `${submit.call} was accepted, but ${read.call} does not list job ${job} as done${otherJobs(more, 'missing')}`,
+  }),
+  'job-done-twice': kind({
+    title: 'Job done twice',
+    meaning: 'A job must take effect exactly once, even if its worker fails halfway. This one took effect again.',
+    roles: ['read', 'submit'],
+    sentence: ({ read, submit }, { job, times, more }) =>
+      `${read.call} lists job ${job} ${times === 2 ? 'twice' : `${times} times`}, after ${submit.name}${otherJobs(more, 'repeated')}`,
   }),
   'id-given-twice': kind({
     title: 'Id given out twice',

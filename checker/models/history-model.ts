@@ -27,8 +27,16 @@ export interface NamedModel {
   readonly summary: string;
   /** A one-line description of the operation format, shown in --help and the reference. */
   readonly conventions: string;
-  /** The options that it uses; others are refused. `isolation` and `sessions` are the two families of `expect`. */
-  readonly takes?: readonly ('initial' | 'nilReads' | 'total' | 'negativeBalances' | 'isolation' | 'sessions')[];
+  /** The options that it uses; others are refused. `isolation`, `sessions` and `jobs` are the families of `expect`. */
+  readonly takes?: readonly (
+    | 'initial'
+    | 'nilReads'
+    | 'total'
+    | 'negativeBalances'
+    | 'isolation'
+    | 'sessions'
+    | 'jobs'
+  )[];
 }
 
 /** A model of a linearizable object. */

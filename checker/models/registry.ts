@@ -38,6 +38,8 @@ import { fencedLockModel, uniqueIdsModel } from './services.ts';
 import { bankModel } from './whole/bank.ts';
 import { CONVERGENCE_MODELS } from './whole/convergence.ts';
 import { echoModel } from './whole/echo.ts';
+import { jobsModel } from './whole/jobs.ts';
+import { leaseModel } from './whole/lease.ts';
 import { logModel } from './whole/log.ts';
 import { setFullModel } from './whole/set-full.ts';
 import { totalQueueModel } from './whole/total-queue.ts';
@@ -140,6 +142,8 @@ const WHOLE_MODELS: readonly WholeModel[] = [
   totalQueueModel,
   logModel,
   echoModel,
+  jobsModel,
+  leaseModel,
 ];
 
 /** The models that users can choose from, with their descriptions. */

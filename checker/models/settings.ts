@@ -1,6 +1,6 @@
 /** Refuses options that a model would ignore: its verdict would answer another question than the one that was asked. */
 
-import { type Expectation, isRegisterPromise } from '../expectations.ts';
+import { type Expectation, isJobPromise, isRegisterPromise } from '../expectations.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import type { NamedModel } from './history-model.ts';
 
@@ -23,7 +23,9 @@ export function unusedSetting(model: NamedModel, options: JudgeOptions): string 
     ? 'isolation levels, such as serializable'
     : model.takes?.includes('sessions')
       ? 'linearizable, sequential, read-your-writes and monotonic-reads'
-      : `only ${'judge' in model ? 'its own promise' : 'linearizability'}`;
+      : model.takes?.includes('jobs')
+        ? 'at-least-once and exactly-once'
+        : `only ${'judge' in model ? 'its own promise' : 'linearizability'}`;
   return `${level} cannot be decided with the model ${model.name}, which checks ${instead}`;
 }
 
@@ -34,6 +36,7 @@ export function withUsualExpect(model: NamedModel, options: JudgeOptions): Judge
 }
 
 function decides(model: NamedModel, level: Expectation): boolean {
+  if (isJobPromise(level)) return model.takes?.includes('jobs') === true;
   if ('judge' in model) return model.takes?.includes('isolation') === true && !isRegisterPromise(level);
   // For single operations, strict serializability is linearizability.
   if (level === 'linearizable' || level === 'strict-serializable') return true;

@@ -73,6 +73,18 @@ export const SENTENCES = {
     `the workload "${name}" uses no operation that the system's client supports`,
   'nothing-listens': ({ addresses }: Texts<'addresses'>) => `nothing listens at ${addresses}`,
 
+  // Client programs
+  'client-not-started': ({ program, cause }: Texts<'program' | 'cause'>) =>
+    `the client program (${program}) did not get as far as its "ready" line: ${cause}`,
+  'client-not-ready': ({ program, seconds, output }: Texts<'program' | 'output'> & Numbers<'seconds'>) =>
+    `the client program (${program}) must first write a line such as {"ready":["read","write"]} and flush it, but did not in ${seconds} s; ${output}`,
+  'client-broke-protocol': ({ program, name, line }: Texts<'program' | 'name' | 'line'>) =>
+    `the client program (${program}) wrote ${name}: ${line}`,
+  'client-crashed': ({ program, cause }: Texts<'program' | 'cause'>) =>
+    `the client program (${program}) keeps exiting (${cause}); it must catch errors, and answer "unknown"`,
+  'client-silent': ({ program }: Texts<'program'>) =>
+    `the client program (${program}) left requests unanswered after the faults were healed, although the nodes are up. If it waits for the store, let it answer "unknown" after a few seconds`,
+
   // Ordeal's own parts
   'network-ended': ({ name, cause }: Texts<'name' | 'cause'>) => `the network process ended (${name}): ${cause}`,
   'disk-failed': ({ node, cause }: Texts<'node' | 'cause'>) => `Ordeal's disk for ${node} failed: ${cause}`,
@@ -122,6 +134,9 @@ export const SENTENCES = {
     `${nodes === '' ? 'no node was read after the last change' : `there is no final read of ${nodes}`}: convergence could not be checked`,
   'queue-undrained': ({ what }: Texts<'what'>) =>
     `${what}, but the queue was never drained: after the last enqueue, dequeue until it is empty`,
+  'jobs-unread': () => 'no read succeeded after the last job was submitted, so it is not known which jobs were done',
+  'jobs-still-running': ({ count }: Numbers<'count'>) =>
+    `${count} ${count === 1 ? 'job was' : 'jobs were'} not done yet, but the workers were still catching up: lower --rate, or raise --recovery-time`,
   'cut-short': () => 'something is missing, but may only be late: the history ends before its final reads were over',
   'rejection-unconfirmed': ({ part }: Texts<'part'>) =>
     `${part} was rejected, but no independent method confirmed it in time`,

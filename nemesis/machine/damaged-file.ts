@@ -8,7 +8,7 @@ import { z } from 'zod';
 import { chance } from '../../seed/draw.ts';
 import type { Evidence } from '../../world/world.ts';
 import { replace } from '../node-loss.ts';
-import { currentMembers, drawTarget, resolveTargets, targetSchema } from '../targets.ts';
+import { currentMembers, drawTarget, inGroup, resolveTargets, targetSchema } from '../targets.ts';
 import { asyncFault, killAll, machineOf } from './async-fault.ts';
 
 export const damagedFile = asyncFault({
@@ -27,7 +27,7 @@ export const damagedFile = asyncFault({
     const { world, lostNodes } = context;
     const canReplace = world.capabilities.has('membership');
     if (canReplace && lostNodes.votersToSpare(context) === null) return null;
-    const members = currentMembers(context);
+    const members = currentMembers(inGroup(context, order));
     const damaged = members.filter((node) => lostNodes.lost.has(node));
     const hasRoom = 2 * (damaged.length + 1) < members.length;
     const [node] = resolveTargets(context, { target, order: order.filter((one) => hasRoom || damaged.includes(one)) });

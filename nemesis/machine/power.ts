@@ -40,7 +40,7 @@ export const power = asyncFault({
     if (running.length === 0) return null;
     const hit = targetHit(context, target, running);
     // A killed node's unsynced data is still in its machine's memory.
-    const nodes = target.target === 'all' ? world.nodes : running;
+    const nodes = target.target === 'all' ? (context.scope ?? world.nodes) : running;
     const machines = nodes.map((node) => machineOf(context, node));
     await Promise.all(machines.map((machine) => machine.stallSyncs()));
     await new Promise<void>((resolve) => world.clock.after(holdNs, resolve));

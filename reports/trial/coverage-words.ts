@@ -7,7 +7,7 @@ import { count, listed, plural } from '../wording.ts';
 /** What a model's workload cannot cover is no gap. */
 const STATELESS = ['echo'];
 const UNREAD = [...STATELESS, 'unique-ids', 'mutex', 'fenced-lock', 'semaphore'];
-const LEADERLESS = [...STATELESS, 'unique-ids', ...CONVERGENCE_MODELS.map(({ name }) => name)];
+const LEADERLESS = [...STATELESS, 'unique-ids', 'jobs', ...CONVERGENCE_MODELS.map(({ name }) => name)];
 /** Fewer operations than this share of those asked for, or fewer successes among them, are a gap. */
 const SHARE_MIN = 0.5;
 
@@ -21,11 +21,12 @@ export function covered({ leaderChanges, restarts, okDuringFaults, keysRead }: C
 }
 
 export function notCovered(coverage: Coverage, nodes: number, model: string): string[] {
-  const { silentNodes = [], load: { asked = 0, ran = 0, ok = 0 } = {} } = coverage;
+  const { silentNodes = [], clientRestarts = 0, load: { asked = 0, ran = 0, ok = 0 } = {} } = coverage;
   const hasState = !STATELESS.includes(model);
   const needsLeader = nodes > 1 && !LEADERLESS.includes(model);
   const gaps: readonly (readonly [applies: boolean, text: string])[] = [
     [silentNodes.length > 0, neverAnswered(silentNodes)],
+    [clientRestarts > 0, `the client program crashed or hung, and was restarted ${plural(clientRestarts, 'time')}`],
     [coverage.writesSpread === false, "no node saw another node's write"],
     [ran < SHARE_MIN * asked, `only ${count(ran)} of the ${count(asked)} operations that the rate asked for were run`],
     [ok < SHARE_MIN * ran, `only ${count(ok)} of ${count(ran)} operations succeeded`],

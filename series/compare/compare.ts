@@ -8,7 +8,7 @@ import type { Fields } from '../../trial/spec/fields.ts';
 import { faultsFor } from '../../trial/spec/fitting.ts';
 import { possibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec, SpecInput } from '../../trial/spec/schema.ts';
-import { nodeNames, parseSpec } from '../../trial/spec/spec.ts';
+import { nodeNames, nodesOf, parseSpec } from '../../trial/spec/spec.ts';
 import { faultsOf } from '../../trial/spec/system-faults.ts';
 
 /** Parses a name such as "redis:wait=1,min-replicas=1". A setting's value may itself contain colons and commas. */
@@ -25,10 +25,13 @@ export function contestantOf(name: string): { readonly system: string; readonly 
  */
 export function comparisonSpecs(contestants: readonly Fields[], common: Partial<SpecInput>): CompleteSpec[] {
   const specs = contestants.map((tested) => parseSpec({ ...common, ...tested, faults: [] }));
+  const namings = new Set(specs.map((spec) => systemOf(spec).roles && nodesOf(spec).join()));
+  if (namings.size > 1) throw new InputError('these systems have different roles, so they cannot share a schedule');
+  const [names] = namings;
   const nodes = common.nodes ?? Math.min(...specs.map((spec) => spec.nodes));
   const faults = sharedFaults(specs, nodes, common.faults ?? (specs.every(canBeCut) ? ['partition'] : []));
   const timeMs = Math.max(...specs.map((spec) => spec.timeMs));
-  let schedule = common.faults === undefined && faults.length > 0 ? [leaderCutOff(timeMs, nodes)] : null;
+  let schedule = common.faults === undefined && faults.length > 0 && !names ? [leaderCutOff(timeMs, nodes)] : null;
   return contestants.map((tested) => {
     const spec = parseSpec({ readers: true, bursts: true, ...common, ...tested, nodes, faults, timeMs, schedule });
     // A fault that waits for a failover would last a different time on each system.

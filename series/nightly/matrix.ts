@@ -4,9 +4,9 @@ import { InputError } from '../../trial/input-error.ts';
 import type { Matrix } from '../../trial/project/config.ts';
 import { specFieldsOf, type Target, targetIn, withoutUndefined } from '../../trial/project/project.ts';
 import { usualFaults, usualWorkloads } from '../../trial/project/usual-trials.ts';
-import { systemOf } from '../../trial/spec/definitions.ts';
+import { systemOf, workloadOf } from '../../trial/spec/definitions.ts';
 import { fileStem } from '../../trial/spec/file-name.ts';
-import type { CompleteSpec, SpecInput } from '../../trial/spec/schema.ts';
+import { type CompleteSpec, DEFAULT_RATE, type SpecInput } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 
 /** Overhead of a trial on processes: startup, healing, final reads, judging and the report. */
@@ -31,7 +31,7 @@ export function cellsOf(project: Target, matrix: Matrix, bugs: readonly string[]
       ...withoutUndefined({ timeMs: matrix.time, operationTimeoutMs: matrix.opTimeout }),
       world: matrix.world,
       clients: matrix.clients,
-      ratePerSecond: matrix.rate,
+      ratePerSecond: matrix.rate ?? workloadOf({ ...project, workload }).ratePerSecond ?? DEFAULT_RATE,
       bugs: [...bugs],
     };
     const usual = configuredSpec(where, { ...common, seed: 0, faults: [] });

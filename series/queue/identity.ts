@@ -6,6 +6,7 @@ import path from 'node:path';
 import { z } from 'zod';
 import { partsOf } from '../../runtime/user-file.ts';
 import { wordsOf } from '../../systems/maelstrom/node-programs.ts';
+import { sourcesOf } from '../../trial/project/described-system.ts';
 import { CONFIG_FILE, projectRoot } from '../../trial/project/root.ts';
 import { projectCommit, provenance } from '../../trial/provenance.ts';
 import type { GivenFile } from '../../trial/spec/definitions.ts';
@@ -35,9 +36,9 @@ export function ownIdentity(loaded: readonly GivenFile[]): Identity {
 
 /** A file, what it imports, and the programs that it names, such as the store itself. */
 function filesBehind({ role, path: file }: GivenFile): string[] {
-  const named = (part: string): string[] =>
-    Array.from(readFileSync(part, 'utf8').matchAll(RELATIVE_PATH), ([, name = '']) => path.resolve(part, '..', name));
-  const programs = role === 'node' ? wordsOf(file).filter(path.isAbsolute) : [file, ...partsOf(file).flatMap(named)];
+  const named = (part: ReturnType<typeof sourcesOf>[number]): string[] =>
+    Array.from(part.text.matchAll(RELATIVE_PATH), ([, name = '']) => path.resolve(part.file, '..', name));
+  const programs = role === 'node' ? wordsOf(file).filter(path.isAbsolute) : [file, ...sourcesOf(file).flatMap(named)];
   return programs.filter(isFile).flatMap((program) => (/\.[cm]?[jt]s$/.test(program) ? partsOf(program) : program));
 }
 

@@ -3,6 +3,7 @@
 import { type ReproCount, saveReproCount } from '../../history/store/repro-counts.ts';
 import type { Store } from '../../history/store/store.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
+import { aimedName } from '../../nemesis/schedule.ts';
 import { isThisCode, provenance, testedCommit } from '../../trial/provenance.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
@@ -84,8 +85,9 @@ export async function repeat(
   options: RepeatOptions,
 ): Promise<Repetition> {
   const { runner, without, signal, atOnce = 1 } = options;
-  const schedule = spec.schedule.filter(({ kind }) => !without.includes(kind));
-  const faults = spec.faults.filter((name) => !without.includes(name));
+  const isKept = (name: string): boolean => !without.includes(name) && !without.includes(name.replace(/:.*/, ''));
+  const schedule = spec.schedule.filter((fault) => isKept(aimedName(fault)));
+  const faults = spec.faults.filter(isKept);
   const rerun = async (one: CompleteSpec) => {
     const tally = new Tally({ needed: options.tries, repeats: oracle });
     const trials: TrialSummary[] = [];

@@ -9,7 +9,10 @@ import type { World } from '../../world/world.ts';
 import { hostAndPort, addressOf as parsed } from '../address.ts';
 import type { SystemObserver } from '../running-system.ts';
 import { step } from './step.ts';
-import type { Node, System } from './system.ts';
+import type { AnySystem, Node } from './system.ts';
+
+/** What is the same for all nodes of a trial. */
+export type Common = Pick<Node, 'trial' | 'options' | 'workload'>;
 
 export interface StartedNodes {
   readonly world: World;
@@ -19,9 +22,9 @@ export interface StartedNodes {
 }
 
 export async function useExistingCluster(
-  system: System,
+  system: AnySystem,
   urls: readonly string[],
-  common: Pick<Node, 'trial' | 'options'>,
+  common: Common,
   observer: SystemObserver,
   startMs?: number,
 ): Promise<StartedNodes> {
@@ -34,16 +37,21 @@ export async function useExistingCluster(
     return place === undefined ? '' : hostAndPort(place);
   };
   const ids = places.map(({ id }) => id);
-  const nodes = places.map((place): Node => {
+  const nodes = places.map((place, at): Node => {
     const peers = ids.filter((id) => id !== place.id).map(addressOf);
     const ports = { main: place.port };
     return {
       ...place,
       nodes: ids,
+      role: '',
+      number: at + 1,
+      roles: {},
       ports,
       peers,
       addressOf,
+      addressesOf: () => [],
       sharedAddress: addressOf,
+      output: '',
       directory: '',
       firstStart: false,
       ...common,

@@ -5,9 +5,9 @@ import { ReasonError } from '../../history/reasons/reason.ts';
 import { learnSecrets, withoutSecrets } from '../../runtime/secrets.ts';
 import type { SystemObserver, TrialSystem } from '../running-system.ts';
 import { secretDefaults } from './options.ts';
-import type { System } from './system.ts';
+import type { AnySystem } from './system.ts';
 
-export function hidingSecrets(adapted: TrialSystem, system: System): TrialSystem {
+export function hidingSecrets(adapted: TrialSystem, system: AnySystem): TrialSystem {
   const hidden = secretDefaults(system.options ?? {});
   return {
     ...adapted,

@@ -11,7 +11,8 @@ import { acceptsConnections } from '../../world/processes/supervisor/readiness.t
 import type { NodeId, World } from '../../world/world.ts';
 import type { Answer } from '../running-system.ts';
 import { isMistake } from './client-mistakes.ts';
-import type { Node, System } from './system.ts';
+import { functionOf } from './roles.ts';
+import type { AnySystem, Node } from './system.ts';
 import type { ClientWatcher } from './user-client.ts';
 
 const ANSWER_MS = 2000;
@@ -33,11 +34,13 @@ interface Signs {
 }
 
 export interface OutageParts {
-  readonly system: System;
+  readonly system: AnySystem;
   readonly nodes: readonly Node[];
   readonly world: Pick<World, 'view'>;
   /** Whether `status` has ever answered for a node. */
   hadStatus(node: NodeId): boolean;
+  /** Why the client program cannot show that the store was down; null if it can. */
+  readonly doubtOfProgram?: (() => Reason | null) | undefined;
   /** Where a function is defined: "my-store.js:12", or the system's name if it has no file. */
   placeOf(name: 'client' | 'ready' | 'close'): string;
 }
@@ -80,7 +83,7 @@ export class OutageCheck implements ClientWatcher {
     const asked = this.#parts.nodes.filter(({ id }) => ids.includes(id) || turnedTo.includes(id));
     const all = await Promise.all(asked.map((node) => this.#signsOf(node)));
     const mistakes = all.map((signs) => this.#mistakeOf(signs));
-    const mistake = mistakes.find((one) => one !== null);
+    const mistake = this.#parts.doubtOfProgram?.() ?? mistakes.find((one) => one !== null);
     const isDown = all.some((signs, at) => mistakes[at] === null && this.#isDown(signs));
     if (mistake !== undefined && !isDown) return { mistake };
     return { seen: all.map((signs) => `At the end, ${wordsOf(signs)}${this.#leakWords(signs.id)}.`) };
@@ -136,10 +139,10 @@ export class OutageCheck implements ClientWatcher {
   }
 
   async #ask(name: 'ready' | 'status', node: Node): Promise<Check | undefined> {
-    const { system } = this.#parts;
-    if (system[name] === undefined) return undefined;
+    const ask = functionOf(this.#parts.system, node.role, name);
+    if (ask === undefined) return undefined;
     const call = async (): Promise<Check> => {
-      const answer: unknown = await system[name]?.(node);
+      const answer: unknown = await ask(node);
       if (isResponse(answer)) answer.arrayBuffer().catch(() => {});
       if (isResponse(answer) && !answer.ok) return { result: 'no', words: `gets HTTP ${answer.status}` };
       return answer === false ? { result: 'no', words: 'returns false' } : { result: 'yes', words: 'answers' };

@@ -11,7 +11,7 @@ import type { Effect, OwnFaults } from '../../world/machines.ts';
 import type { Evidence, World, WorldObserver } from '../../world/world.ts';
 import { bodyOf, isNotDone } from './call-outcome.ts';
 import { isMistake } from './client-mistakes.ts';
-import type { Cluster, FaultAccess, Node, OwnFault, System } from './system.ts';
+import type { AnySystem, Cluster, FaultAccess, Node, OwnFault } from './system.ts';
 
 const STEP_MS = 60_000;
 /** Another fault may keep a heal from working for a while. */
@@ -20,7 +20,7 @@ const RETRY_MS = 250;
 const EVIDENCE_CHARS_MAX = 1000;
 
 export function ownFaults(
-  system: System,
+  system: AnySystem,
   cluster: Cluster,
   world: World,
   observer: WorldObserver,

@@ -17,16 +17,24 @@ import type { LevelName } from '../../checker/isolation/src/index.ts';
 import type { Json } from '../../history/operation.ts';
 
 /** Returns its argument; exists only for type inference. */
-export function defineSystem<const O extends OptionDefaults = Record<never, never>>(system: System<O>): System<O> {
+export function defineSystem<const O extends OptionDefaults = Record<never, never>>(
+  system: System<O, ClientProgram>,
+): System<O, ClientProgram>;
+export function defineSystem<const O extends OptionDefaults = Record<never, never>>(system: System<O>): System<O>;
+export function defineSystem(system: AnySystem): AnySystem {
   return system;
 }
 
-export interface System<O extends OptionDefaults = OptionDefaults> {
+export type AnySystem = System<OptionDefaults, Connect | ClientProgram>;
+
+export interface System<O extends OptionDefaults = OptionDefaults, C = Connect<O>> {
   readonly name: string;
   /** A one-line description, shown in lists. */
   readonly summary?: string;
   /** Size of the cluster, unless `--nodes` says otherwise. Default: 3, or as many as `urls`. */
   readonly nodes?: number;
+  /** In place of `nodes` and `command`, for nodes of several kinds: `{ db: { … }, web: { count: 2, … } }`. */
+  readonly roles?: { readonly [name: string]: Role<O> };
   /** Options for `--set name=value`. Each has a default value, or a list of allowed values with the default first. */
   readonly options?: O;
 
@@ -59,8 +67,8 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
 
   /** Called once when all nodes are ready, for example to create a table or form the cluster. */
   prepare?(cluster: Cluster<O>): unknown;
-  /** Connects one client to the given node. The client may also contact other nodes. */
-  client(node: Node<O> & ClientAccess): GivenClient | Promise<GivenClient>;
+  /** A function that connects one client to the given node, or a program in any language that serves all clients. */
+  readonly client: C;
   /** Called at the end of a trial on an external cluster, to remove the trial's data. */
   cleanUp?(cluster: Cluster<O>): unknown;
   /** The isolation level that its transactions promise. Default: strict serializability. */
@@ -103,11 +111,39 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
   cut?(links: readonly { readonly from: Node<O>; readonly to: Node<O> }[]): unknown;
 }
 
+/** The client may also contact other nodes. */
+export type Connect<O extends OptionDefaults = OptionDefaults> = {
+  connect(node: Node<O> & ClientAccess): GivenClient | Promise<GivenClient>;
+}['connect'];
+
+/** One process that speaks JSON lines (docs/any-language.md). It runs in the folder of the system file. */
+export type ClientProgram = Program;
+
+/**
+ * One kind of node. The only node of the role "db" is called "db"; several are "db1", "db2" and so on. What a role leaves out is taken from
+ * the system, except for `prepare`, which is called once the role's nodes are ready.
+ */
+export interface Role<O extends OptionDefaults = OptionDefaults>
+  extends Pick<System<O>, 'command' | 'ready' | 'startOrder' | 'prepare' | 'status' | 'time'> {
+  /** Default: 1. */
+  readonly count?: number;
+  /** The roles that must be ready before its first start. Restarts never wait. */
+  readonly after?: readonly string[];
+  /** Whether clients connect to its nodes. At least one role must take clients. */
+  readonly clients?: boolean;
+  /** False if it keeps no data in its directory, so that the faults of disks pass it by. */
+  readonly disk?: boolean;
+  /** Names of the ports of each node; empty if it listens on none. */
+  readonly ports?: readonly string[];
+}
+
 /** A fault such as an upgrade or a shard move. `injected` is what `inject` returned. */
 export interface OwnFault<O extends OptionDefaults = OptionDefaults> {
   readonly summary?: string;
   /** Each occurrence hits one of these. Default: one node. */
   readonly targets?: readonly ('one' | 'minority' | 'majority' | 'all' | 'leader')[];
+  /** The role whose nodes it hits. Default: each in turn. */
+  readonly role?: string;
   /** Throw NotDone to be called again a little later. */
   inject(fault: FaultAccess<O>): unknown;
   /** Called just before `heal`. Returns what shows that the fault took effect, or a falsy value if it did not. */
@@ -155,7 +191,7 @@ type GivenClient =
   | (KnownOperations & object);
 
 interface KnownOperations
-  extends Partial<Record<'add' | 'inc' | 'enqueue' | 'dequeue' | 'acquire' | 'release', Method>> {
+  extends Partial<Record<'add' | 'inc' | 'enqueue' | 'dequeue' | 'acquire' | 'release' | 'submit', Method>> {
   read?(key: string): unknown;
   write?(key: string, value: Json): unknown;
   /** Returns true, or false if the value was not the expected one. */
@@ -194,6 +230,12 @@ export interface Node<O extends OptionDefaults = OptionDefaults> {
   readonly id: string;
   /** Names of all nodes. */
   readonly nodes: readonly string[];
+  /** The name of its role; empty in a system without roles. */
+  readonly role: string;
+  /** Its number among the nodes of its role, from 1. */
+  readonly number: number;
+  /** Names of the nodes of each role. */
+  readonly roles: { readonly [role: string]: readonly string[] };
   /** The node must listen here; clients connect here. */
   readonly host: string;
   readonly port: number;
@@ -201,20 +243,26 @@ export interface Node<O extends OptionDefaults = OptionDefaults> {
   readonly url: string;
   /** The node's port for each name in the system's `ports`. */
   readonly ports: { readonly [name: string]: number };
-  /** The addresses at which this node reaches the others. Faults cut and delay these links. */
+  /** The addresses at which this node reaches the others of its role. Faults cut and delay these links. */
   readonly peers: readonly string[];
   /** Like `peers`, for a single node and optionally one of its named ports. */
   addressOf(node: string, port?: string): string;
+  /** Like `addressOf`, for all nodes of a role. */
+  addressesOf(role: string, port?: string): string[];
   /** One address at which all other nodes reach a node, for systems that advertise a single address per member. */
   sharedAddress(node: string, port?: string): string;
   /** The node's data directory, which survives restarts. */
   readonly directory: string;
   /** True if the node starts for the first time or after a wipe; false after any other restart. */
   readonly firstStart: boolean;
+  /** The last thousand lines that it has written since its latest start. */
+  readonly output: string;
   /** True if the trial has the fault `power` or `disk`, so that it matters what the node syncs. */
   readonly syncsMatter?: boolean;
   /** An identifier unique to this trial, for naming tables and topics in a shared cluster. */
   readonly trial: string;
+  /** The name of the trial's workload, for a client whose operations depend on it. */
+  readonly workload: string;
   readonly options: OptionValues<O>;
 }
 
@@ -230,7 +278,7 @@ export type Command = readonly (string | number)[] | Program;
 export interface Program {
   readonly command: readonly (string | number)[];
   /** Added to Ordeal's own environment. A value of undefined removes the variable. */
-  readonly environment?: { readonly [name: string]: string | undefined };
+  readonly environment?: { readonly [name: string]: string | number | undefined };
 }
 
 export interface NodeReport {
@@ -238,6 +286,8 @@ export interface NodeReport {
   readonly role: string;
   /** Increases with each new leader. If two nodes claim leadership, the higher term wins. */
   readonly term?: number;
+  /** Nodes of different shards have different leaders, and so have nodes of different roles. */
+  readonly shard?: string | number;
   /** Names of the members, if they can change. */
   readonly members?: readonly string[];
 }

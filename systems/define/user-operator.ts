@@ -5,30 +5,35 @@ import { messageOf } from '../../runtime/user-answers.ts';
 import type { NodeStatus, Operator, Order } from '../../world/operator.ts';
 import { type NodeId, nodeIn, type World, type WorldObserver } from '../../world/world.ts';
 import { isMistake } from './client-mistakes.ts';
-import type { Node, System } from './system.ts';
+import { functionOf } from './roles.ts';
+import type { AnySystem, Node } from './system.ts';
 
 const ASK_EVERY_MS = 200;
 /** A node that does not answer within this time is asked again. */
 const ANSWER_MS = 2000;
 
 export class UserOperator implements Operator {
-  readonly #system: System;
+  readonly #system: AnySystem;
   readonly #world: World;
   readonly #nodes: ReadonlyMap<NodeId, Node>;
   readonly #reports = new Map<NodeId, NodeStatus>();
   /** The nodes for which `status` has ever answered. */
   readonly answered = new Set<NodeId>();
+  readonly #shards = new Map<NodeId, string>();
+  /** The groups in which some node has led. */
+  readonly #led = new Set<string>();
   readonly #observer: WorldObserver;
   #timer: NodeJS.Timeout | null;
 
-  constructor(system: System, world: World, nodes: readonly Node[], observer: WorldObserver) {
+  constructor(system: AnySystem, world: World, nodes: readonly Node[], observer: WorldObserver) {
     this.#observer = observer;
     this.#system = system;
     this.#world = world;
     this.#nodes = new Map(nodes.map((node) => [node.id, node]));
+    const reporting = nodes.filter((node) => this.#statusOf(node) !== undefined);
     const asked = new Map<NodeId, number>();
     const askAll = (): void => {
-      for (const node of nodes) {
+      for (const node of reporting) {
         const { state } = world.view(node.id);
         if (state !== 'running' && state !== 'paused') this.#reports.delete(node.id);
         if (state !== 'running' || Date.now() - (asked.get(node.id) ?? 0) < ANSWER_MS) continue;
@@ -36,7 +41,7 @@ export class UserOperator implements Operator {
         void this.#askStatus(node).finally(() => asked.delete(node.id));
       }
     };
-    this.#timer = system.status === undefined ? null : setInterval(askAll, ASK_EVERY_MS).unref();
+    this.#timer = reporting.length === 0 ? null : setInterval(askAll, ASK_EVERY_MS).unref();
   }
 
   stop(): void {
@@ -46,6 +51,16 @@ export class UserOperator implements Operator {
 
   status(node: NodeId): NodeStatus | null {
     return this.#reports.get(node) ?? null;
+  }
+
+  groupOf(id: NodeId): string {
+    return [this.#node(id).role, this.#shards.get(id)].filter(Boolean).join(' ');
+  }
+
+  /** One `status` may serve roles that never lead. */
+  mayLead(id: NodeId): boolean {
+    const node = this.#node(id);
+    return this.#statusOf(node) !== undefined && (node.role === '' || this.#led.has(this.groupOf(id)));
   }
 
   ask(id: NodeId, order: Order, timeoutNs: number, done: Parameters<Operator['ask']>[3]): void {
@@ -65,8 +80,14 @@ export class UserOperator implements Operator {
 
   async #askStatus(node: Node): Promise<void> {
     try {
-      const report = await this.#system.status?.(node);
-      if (report === undefined || this.#timer === null || this.#world.view(node.id).state !== 'running') return;
+      const report = await this.#statusOf(node)?.(node);
+      if (
+        report === undefined ||
+        report === null ||
+        this.#timer === null ||
+        this.#world.view(node.id).state !== 'running'
+      )
+        return;
       this.answered.add(node.id);
       const { role, term = 0, members = [] } = report;
       if (
@@ -76,6 +97,9 @@ export class UserOperator implements Operator {
         this.#fail('with "raft: true", it must return a "role", and for a leader an integer "term"');
         return;
       }
+      if (report.shard !== undefined && report.shard !== null) this.#shards.set(node.id, `shard ${report.shard}`);
+      const group = this.groupOf(node.id);
+      if (role === 'leader') this.#led.add(group);
       const before = this.status(node.id);
       if (typeof role === 'string' && (role !== before?.role || !Object.is(term, before.term))) {
         const told = {
@@ -83,8 +107,9 @@ export class UserOperator implements Operator {
           term: Number.isSafeInteger(report.term) ? term : null,
           commitIndex: null,
           appliedIndex: null,
+          detail: group === '' ? null : { group },
         };
-        this.#observer.nodeEvent({ at: this.#world.clock.now(), node: node.id, kind: 'status', ...told, detail: null });
+        this.#observer.nodeEvent({ at: this.#world.clock.now(), node: node.id, kind: 'status', ...told });
       }
       this.#reports.set(node.id, { role, term, voters: members, firstIndex: 0, lastIndex: 0, commitIndex: 0 });
     } catch (error) {
@@ -92,6 +117,10 @@ export class UserOperator implements Operator {
       if (!isMistake(error) || this.#timer === null) return;
       this.#fail(messageOf(error));
     }
+  }
+
+  #statusOf(node: Node): AnySystem['status'] {
+    return functionOf(this.#system, node.role, 'status');
   }
 
   #fail(cause: string): void {

@@ -3,16 +3,14 @@
 import { randomBytes } from 'node:crypto';
 import path from 'node:path';
 import { because, type Reason, reasonFor } from '../../history/reasons/reason.ts';
-import { hasPrivateNetwork } from '../../runtime/private-network.ts';
 import { withoutSecrets } from '../../runtime/secrets.ts';
 import { messageOf } from '../../runtime/user-answers.ts';
-import { placeIn, withPlace } from '../../runtime/user-file.ts';
+import { placeIn } from '../../runtime/user-file.ts';
 import { ClientProxies } from '../../world/processes/machine/client-proxies.ts';
-import { MachineWorld, startMachineWorld } from '../../world/processes/machine/world.ts';
-import type { NodeCommand, NodePlace } from '../../world/processes/node-commands.ts';
+import { MachineWorld } from '../../world/processes/machine/world.ts';
 import { COMMAND_CAPABILITIES } from '../../world/processes/world.ts';
 import { elsewhereCapabilities } from '../../world/remote/world.ts';
-import type { Capability } from '../../world/world.ts';
+import type { Capability, Clock } from '../../world/world.ts';
 import { checkingLeaders } from '../one-leader.ts';
 import {
   type Connection,
@@ -25,12 +23,15 @@ import {
 } from '../running-system.ts';
 import { behindProxies } from './behind-proxies.ts';
 import { onStrayError, placeOfMethod } from './client-mistakes.ts';
-import { type StartedNodes, useExistingCluster } from './existing-cluster.ts';
+import { ClientProcess } from './client-program/client-process.ts';
+import { type Common, type StartedNodes, useExistingCluster } from './existing-cluster.ts';
 import { optionsSchema } from './options.ts';
 import { OutageCheck } from './outage-check.ts';
 import { ownFaults } from './own-faults.ts';
+import { layoutOf, NODES_OF_ROLES_MAX } from './roles.ts';
+import { startNodes } from './start-nodes.ts';
 import { step } from './step.ts';
-import type { Client, ClientAccess, Cluster, Command, Node, Program, System } from './system.ts';
+import type { AnySystem, Client, ClientAccess, Cluster, Node, System } from './system.ts';
 import { operationsOf, UserConnection } from './user-client.ts';
 import { UserOperator } from './user-operator.ts';
 
@@ -46,14 +47,21 @@ export function builtInSystem(system: System): TrialSystem {
 }
 
 /** `folder` contains the system file; relative paths resolve against it. */
-export function userSystem(system: System, folder: string, file?: string): TrialSystem {
+export function userSystem(system: AnySystem, folder: string, file?: string): TrialSystem {
+  const roles = layoutOf(system);
+  const count = system.urls?.length ?? system.nodes ?? roles?.flatMap(({ nodes }) => nodes).length;
+  const parts = [system, ...Object.values(system.roles ?? {})];
+  const hasClientProgram = typeof system.client !== 'function';
   return {
     name: system.name,
     summary: system.summary ?? '',
-    size: { usual: system.urls?.length ?? system.nodes ?? NODES, isFixed: (system.urls ?? system.nodes) !== undefined },
+    size: { usual: count ?? NODES, isFixed: count !== undefined, ...(roles && { max: NODES_OF_ROLES_MAX }) },
+    roles,
+    hasClientProgram,
     options: optionsSchema(system.options ?? {}, system),
-    hasStatus: system.status !== undefined,
-    hasTime: system.time !== undefined,
+    // A client program says only at its start whether it answers `status`.
+    hasStatus: hasClientProgram || parts.some(({ status }) => status !== undefined),
+    hasTime: parts.some(({ time }) => time !== undefined),
     ownFaults: system.faults,
     unsupportedFaults: system.unsupportedFaults,
     recoveryMs: system.recoveryMs,
@@ -76,7 +84,7 @@ export function userSystem(system: System, folder: string, file?: string): Trial
   };
 }
 
-function capabilitiesOf(system: System): ReadonlySet<Capability> {
+function capabilitiesOf(system: AnySystem): ReadonlySet<Capability> {
   const { admin, status } = system;
   const can = new Set<Capability>(
     system.urls === undefined ? [...COMMAND_CAPABILITIES, 'machine', 'clients'] : elsewhereCapabilities(system),
@@ -91,7 +99,7 @@ function capabilitiesOf(system: System): ReadonlySet<Capability> {
 }
 
 async function start(
-  system: System,
+  written: AnySystem,
   folder: string,
   file: string | undefined,
   plan: StartPlan,
@@ -99,10 +107,8 @@ async function start(
   observer: SystemObserver,
 ): Promise<SystemRun> {
   const trial = `ordeal_${randomBytes(4).toString('hex')}`;
-  const { world, nodes, stop } =
-    system.urls === undefined
-      ? await startCommands(system, folder, plan, { trial, options }, observer)
-      : await useExistingCluster(system, system.urls, { trial, options }, observer, plan.startMs);
+  const common = { trial, options, workload: plan.workload };
+  const { system, program, world, nodes, stop } = await startParts(written, folder, plan, common, observer);
   const cluster: Cluster = { nodes, urls: nodes.map(({ url }) => url), options };
   const operator = new UserOperator(system, world, nodes, checkingLeaders(observer, system.raft === true));
   const connections = new Map<number, Connection>();
@@ -117,6 +123,7 @@ async function start(
     // Open connections to an external server would keep this process alive.
     for (const connection of connections.values()) connection.close();
     clientLinks.close();
+    await program?.stop();
     await ignoreStrayErrors(() => stop(connections.size > 0));
   };
   try {
@@ -126,12 +133,14 @@ async function start(
     const connect = async (node: Node, turnsTo: ClientAccess['turnsTo'] = () => {}): Promise<Client> =>
       system.client({ ...node, urls: forClients.map(({ url }) => url), turnsTo });
     const placeOf = (name: string, owner: object = system) => file && placeOfMethod(file, owner, name);
+    const home = forClients.find(({ role }) => system.roles?.[role]?.clients) ?? (forClients[0] as Node);
     const call = <T>(name: string, act: () => Promise<T>, owner?: object): Promise<T> =>
       step(system.name, name, act, placeOf(name, owner));
     await call('prepare', async () => system.prepare?.(cluster));
+    await call('prepare', async () => program?.prepare({ ...home, urls: cluster.urls }));
     if (world instanceof MachineWorld) await world.syncAll();
     const first = await call('client', async () => {
-      const client = await connect(forClients[0] as Node);
+      const client = await connect(home);
       if (typeof client !== 'object' || client === null)
         throw new Error(`it returned ${client}, not an object of methods`);
       return client;
@@ -148,6 +157,7 @@ async function start(
       system,
       nodes,
       world,
+      doubtOfProgram: program && (() => program.doubt()),
       hadStatus: (id) => operator.answered.has(id),
       placeOf: (name) => placeOf(name, name === 'close' ? first : system) ?? `the system "${system.name}"`,
     });
@@ -160,14 +170,18 @@ async function start(
       ownFaults: ownFaults(system, cluster, world, observer, folder),
       provesService: false,
       version: version === undefined ? undefined : withoutSecrets(String(version).trim()),
-      placeOf: file === undefined ? undefined : (operation) => placeOfMethod(file, first, operation),
+      placeOf: (operation) => program?.name ?? placeOf(operation, first),
+      clientRestarts: program && (() => program.restarts),
       examine: (ids, done) =>
         void outages.examine(ids).then((found) => {
           if ('mistake' in found) broken(found.mistake);
           done('seen' in found ? found.seen : []);
         }),
       afterHealing: (done) =>
-        void call('afterHealing', async () => system.afterHealing?.(cluster))
+        void call('afterHealing', async () => {
+          await system.afterHealing?.(cluster);
+          program?.healed();
+        })
           .catch((error: Error) => broken(reasonFor(error)))
           .then(done),
       connect({ client, home }) {
@@ -184,62 +198,33 @@ async function start(
   }
 }
 
-async function startCommands(
-  system: System,
+/** Starts the nodes, and at the same time the client program, if there is one. The result's `system` has a function as its client. */
+async function startParts(
+  written: AnySystem,
   folder: string,
-  { nodes, directory, seed, startMs, equipment = [] }: StartPlan,
-  common: Pick<Node, 'trial' | 'options'>,
+  plan: StartPlan,
+  common: Common,
   observer: SystemObserver,
-): Promise<StartedNodes> {
-  const { command, ready, time } = system;
-  if (command === undefined) throw new Error(`the system "${system.name}" has neither "command" nor "urls"`);
-  if (system.network === 'namespaces' && !hasPrivateNetwork())
-    throw new Error(`the system "${system.name}" needs network namespaces: start it with \`ordeal run\``);
-  const nodeAt = (place: NodePlace): Node => ({
-    ...place,
-    url: `http://${place.host}:${place.port}`,
-    ...common,
-    syncsMatter: equipment.includes('mount'),
-    get firstStart() {
-      return place.firstStart;
-    },
+): Promise<StartedNodes & { readonly system: System; readonly program?: ClientProcess }> {
+  const starting =
+    written.urls === undefined
+      ? startNodes(written, folder, plan, common, observer, capabilitiesOf(written))
+      : useExistingCluster(written, written.urls, common, observer, plan.startMs);
+  if (typeof written.client === 'function') return { ...(await starting), system: written as System };
+  let clock: Clock | undefined;
+  const program = new ClientProcess(written.client, folder, plan, {
+    log: (text) => observer.logLine({ at: clock?.now() ?? 0, node: 'client', level: 'info', text }),
+    failed: (reason) => observer.failure(reason, { spoilsHistory: true }),
   });
-  const world = await startMachineWorld(
-    {
-      nodes,
-      directory,
-      seed,
-      startMs,
-      equipment,
-      time: time && ((place) => time.call(system, nodeAt(place))),
-      system: {
-        ports: system.ports ?? ['main'],
-        startOrder: system.startOrder,
-        start(place) {
-          try {
-            return programsOf(command.call(system, nodeAt(place)), folder);
-          } catch (error) {
-            throw withPlace(error, folder);
-          }
-        },
-        ...(ready && { ready: async (place: NodePlace) => ready.call(system, nodeAt(place)) }),
-      },
-    },
-    observer,
-    capabilitiesOf(system),
-  );
-  return { world, nodes: nodes.map((id) => nodeAt(world.place(id))), stop: () => world.stop() };
-}
-
-/** Resolves relative paths, because each program runs in its own folder. */
-function programsOf(given: Command | readonly Program[], folder: string): NodeCommand[] {
-  if (typeof given !== 'object' || given === null)
-    throw new Error(`command returned ${JSON.stringify(given)}, not a list like ['./my-store', '--port', port]`);
-  const programs = 'command' in given ? [given] : isCommand(given) ? [{ command: given }] : given;
-  const placed = (part: string): string => (/^\.\.?\//.test(part) ? path.resolve(folder, part) : part);
-  return programs.map((program) => ({ ...program, command: program.command.map((part) => placed(String(part))) }));
-}
-
-function isCommand(given: readonly (string | number)[] | readonly Program[]): given is readonly (string | number)[] {
-  return typeof given[0] !== 'object';
+  try {
+    const [started, names] = await Promise.all([starting, program.started]);
+    clock = started.world.clock;
+    const urls = started.nodes.map(({ url }) => url);
+    const status = names.includes('status') && { status: (node: Node) => program.status({ ...node, urls }) };
+    return { ...started, program, system: { ...status, ...written, client: (node) => program.connect(node) } };
+  } catch (error) {
+    const stopNodes = starting.then(({ stop }) => stop(false));
+    await Promise.allSettled([stopNodes, program.stop()]);
+    throw error;
+  }
 }

@@ -8,6 +8,7 @@ import { nameOfModel } from '../../checker/models/own-model.ts';
 import { anyModelFor, MODELS } from '../../checker/models/registry.ts';
 import { bankModel } from '../../checker/models/whole/bank.ts';
 import { echoModel } from '../../checker/models/whole/echo.ts';
+import { leaseModel } from '../../checker/models/whole/lease.ts';
 import { logModel } from '../../checker/models/whole/log.ts';
 import { TRANSACTION_MODELS } from '../../checker/transactions/models.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
@@ -25,7 +26,9 @@ const SEND_EVERY_MS = 1000;
  * The models whose violations no later operation can excuse, but for those that GrowingHistory passes over. The others need the final
  * reads: without them they would miss the violation, or take elements that are only late for lost.
  */
-const JUDGED_EARLY = [...MODELS, ...TRANSACTION_MODELS, bankModel, logModel, echoModel].map(({ name }) => name);
+const JUDGED_EARLY = [...MODELS, ...TRANSACTION_MODELS, bankModel, logModel, echoModel, leaseModel].map(
+  ({ name }) => name,
+);
 
 /** Why a trial can't be ended at its first violation, as a sentence for the user. Null if it can. */
 export function whyNoFailFast(spec: CompleteSpec): string | null {

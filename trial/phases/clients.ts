@@ -6,7 +6,9 @@ import type { Answer, Connection, RunningSystem } from '../../systems/running-sy
 import { keysOf, onlyReads } from '../../workload/operation-kinds.ts';
 import type { WorkloadRun } from '../../workload/run.ts';
 import type { NodeId } from '../../world/world.ts';
+import { systemOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
+import { clientNodesOf } from '../spec/spec.ts';
 import { findsAbsences } from '../verdict/judging.ts';
 import { MS, type Steps, together, until } from './steps.ts';
 
@@ -42,6 +44,8 @@ const PATIENT_TIMEOUT_MS = 8000;
 
 export class Clients {
   readonly all: readonly Client[];
+  /** The initial members that take clients. */
+  readonly nodes: readonly NodeId[];
   readonly counts = { ok: 0, fail: 0, info: 0 };
   /** The keys with an acknowledged change. Null stands for an object without keys. */
   readonly changedKeys = new Set<string | null>();
@@ -60,6 +64,9 @@ export class Clients {
 
   constructor(trial: Omit<Trial, 'clients'>) {
     this.#trial = trial;
+    this.nodes = systemOf(trial.spec).roles
+      ? clientNodesOf(trial.spec)
+      : trial.system.world.nodes.slice(0, trial.spec.nodes);
     this.#keepsHistory = findsAbsences(trial.spec);
     this.all = Array.from({ length: trial.spec.clients }, (_, number) => {
       const home = this.#firstHome(number);
@@ -84,10 +91,11 @@ export class Clients {
   visit(nodes: readonly NodeId[], act: (client: Client) => Steps): Steps {
     const { world } = this.#trial.system;
     const clients = this;
+    const inTurn = [...new Set([...this.nodes, ...world.nodes])];
     return together(
       this.all.map(function* (client) {
         for (const node of nodes) {
-          if (world.nodes.indexOf(node) % clients.all.length !== client.number) continue;
+          if (inTurn.indexOf(node) % clients.all.length !== client.number) continue;
           clients.moveTo(client, node);
           yield* act(client);
         }
@@ -161,7 +169,6 @@ export class Clients {
   }
 
   #firstHome(client: number): NodeId {
-    const { system, spec } = this.#trial;
-    return system.world.nodes[client % spec.nodes] as NodeId;
+    return this.nodes[client % this.nodes.length] as NodeId;
   }
 }

@@ -17,7 +17,14 @@ import { Clients, type DriverRecorder, type Trial } from './clients.ts';
 import { FaultsPhase } from './faults.ts';
 import { type FinalReads, finalReads } from './final-reads.ts';
 import { misunderstandingOf, type Preflight, preflight, type Service } from './preflight.ts';
-import { leadersOf, type Outage, recover, recoverByConnecting, writeUsedKeys } from './recovery.ts';
+import {
+  awaitOtherRoles,
+  hasRivalLeaders,
+  type Outage,
+  recover,
+  recoverByConnecting,
+  writeUsedKeys,
+} from './recovery.ts';
 import { connectClients } from './start.ts';
 import { MS, runSteps, type Steps, until } from './steps.ts';
 
@@ -69,6 +76,7 @@ export interface DriveResult {
   readonly stalledShare?: number;
   /** No node ever sent a message to another. */
   readonly peersSilent?: boolean;
+  readonly clientRestarts?: number | undefined;
   /** The trial was aborted, so missing results prove nothing. */
   readonly abandoned: boolean;
 }
@@ -193,7 +201,7 @@ export class Driver {
     const { spec, system } = this.#trial;
     const calmNs = spec.schedule.reduce((first, { at }) => Math.min(first, at), spec.timeMs * MS);
     system.world.clock.after(calmNs, () => {
-      this.#isSharded = leadersOf(system).length > 1;
+      this.#isSharded = hasRivalLeaders(system);
     });
   }
 
@@ -216,10 +224,12 @@ export class Driver {
     // In the simulator, the system's invariants watch each node, so one new connection is proof enough.
     const connects = system.provesService && spec.world === 'simulator';
     // A user's own workload may have rules against writing a key again.
-    const usedKeys = isBuiltIn(spec.workload) ? [...clients.changedKeys] : [];
+    const usedKeys = isBuiltIn(spec.workload) && !workload.mayRefuse ? [...clients.changedKeys] : [];
     const probeWith = (kinds: readonly string[]) =>
       recover(this.#trial, () => this.#members(), kinds, result.service ?? null, this.#isSharded);
 
+    const unready = yield* awaitOtherRoles(this.#trial, this.#faults.lostNodes.sound(system.world.nodes));
+    if (unready !== null) return this.#didNotRecover(unready);
     const outage = yield* connects
       ? recoverByConnecting(this.#trial)
       : probeWith(converges ? workload.kinds().reads : workload.unconditionalKinds());
@@ -251,11 +261,11 @@ export class Driver {
     else result.outage = outage;
   }
 
-  /** The initial members that no fault has removed or destroyed. */
+  /** The initial members that take clients, and that no fault has removed or destroyed. */
   #members(): readonly NodeId[] {
-    const { spec, system } = this.#trial;
+    const { clients, system } = this.#trial;
     const voters = system.world.capabilities.has('membership') ? votersNow(system) : [];
-    const founders = this.#faults.lostNodes.sound(system.world.nodes.slice(0, spec.nodes));
+    const founders = this.#faults.lostNodes.sound(clients.nodes);
     const kept = founders.filter((node) => voters.includes(node));
     return [kept, voters, founders].find((nodes) => nodes.length > 0) ?? system.world.nodes;
   }
@@ -274,6 +284,7 @@ export class Driver {
     const { clients, system } = this.#trial;
     if (system.traffic !== undefined) this.#result.stalledShare = system.traffic.stalledNs / system.world.clock.now();
     this.#result.damaged = this.#faults.lostNodes.damagedNodes(system.world);
+    if (system.clientRestarts !== undefined) this.#result.clientRestarts = system.clientRestarts();
     clients.stop();
     this.#faults.stop();
     this.#finished({ ...this.#result, operations: clients.invoked, ok: clients.counts.ok });

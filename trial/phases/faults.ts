@@ -94,7 +94,9 @@ export class FaultsPhase {
   #guessesLeader(): boolean {
     const { spec, system } = this.#trial;
     const isWatched = spec.world === 'processes' && system.world.capabilities.has('delay');
-    return isWatched && spec.nodes > 2 && spec.schedule.length > 0 && !systemOf(spec).hasStatus;
+    const { hasStatus, roles } = systemOf(spec);
+    const isTold = hasStatus && system.world.nodes.some((node) => system.operator.mayLead?.(node) ?? true);
+    return isWatched && spec.nodes > 2 && spec.schedule.length > 0 && !isTold && roles === undefined;
   }
 
   #keepBursting(leader: string | null, dueAt: number): void {
@@ -137,9 +139,9 @@ export class FaultsPhase {
       const invocation = workload.next(client.number, client.count++, this.#readers.mustRead(client), burst);
       clients.operate(client, invocation, spec.operationTimeoutMs * MS, (answer) => {
         this.#readers.answered(client, invocation, answer);
-        const { nodes } = system.world;
+        const { nodes } = clients;
         if (spec.clientsMoveOn && answer.outcome === 'fail')
-          clients.moveTo(client, nodes[(nodes.indexOf(client.home) + 1) % spec.nodes]);
+          clients.moveTo(client, nodes[(nodes.indexOf(client.home) + 1) % nodes.length]);
         this.#schedule(client);
       });
     };

@@ -6,10 +6,12 @@
 import { isAbsence, mayStillPass } from '../../checker/absence.ts';
 import { verdictOrObjection } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
+import { AGREE_MS } from '../../checker/models/whole/convergence.ts';
 import type { Invocation } from '../../history/operation.ts';
 import { keysOf } from '../../workload/operation-kinds.ts';
 import { isBuiltIn } from '../../workload/registry.ts';
 import type { NodeId } from '../../world/world.ts';
+import { systemOf } from '../spec/definitions.ts';
 import { findsAbsences, judgingOf } from '../verdict/judging.ts';
 import type { Client, Trial } from './clients.ts';
 import { type Exchange, PROBE_PAUSE_NS } from './probe.ts';
@@ -44,6 +46,9 @@ export function* finalReads(trial: Trial, nodes: readonly NodeId[]): Steps<Final
   // Our models excuse a read that came too early. A user's judge may not.
   const excusesEarlyReads = repeats && typeof usual.model === 'string' && usual.model !== 'auto';
   if (agreesInMs !== null && !excusesEarlyReads && !workload.readsInPieces) yield* sleep(clock, agreesInMs * MS);
+  // A job whose worker failed halfway looks done, until another worker takes it over.
+  if (usual.expect?.includes('exactly-once') && spec.schedule.length > 0)
+    yield* sleep(clock, (systemOf(spec).failoverMs || AGREE_MS) * MS);
   for (let round = 0; ; round++) {
     const [from, isLast] = [clients.invoked, clock.now() > reader.deadline];
     yield* reader.readEverything();
@@ -104,7 +109,7 @@ class Reader {
       let invocation = first;
       let timesBehind = 0;
       const keys = keysOf(invocation);
-      const isNeeded = keys.some((key) => key === null || clients.changedKeys.has(key));
+      const isNeeded = !workload.mayRefuse && keys.some((key) => key === null || clients.changedKeys.has(key));
       while (!this.unreadable.has(node)) {
         const isPastEnd = invocation !== first && this.#isPastEnd(invocation);
         const exchange = yield* retry(this.#trial, client, invocation, isNeeded && !isPastEnd ? through : []);

@@ -33,7 +33,7 @@ const NEVER_READ_BACK =
   'no write was ever read back: either the client reads or writes the wrong thing, or the store keeps nothing';
 
 export function* preflight(trial: Trial): Steps<Preflight> {
-  const founders = trial.system.world.nodes.slice(0, trial.spec.nodes);
+  const founders = trial.clients.nodes;
   const isTrusted = systemOf(trial.spec).hasTrustedClient === true;
   if (isTrusted) yield* awaitFirstChange(trial, founders);
   const misunderstanding = isTrusted ? null : yield* tryOperations(trial, founders);

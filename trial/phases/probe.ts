@@ -11,6 +11,7 @@ export const PROBE_PAUSE_NS = 100 * MS;
 /** A workload may insist on other operations first, such as the release of a lock. */
 const DETOURS_MAX = 3;
 const TRIES_MIN = 3;
+const REFUSED = { outcome: 'fail', error: 'refused, although nobody had used the key' } as const;
 
 export interface Exchange {
   readonly invocation: Invocation;
@@ -29,8 +30,12 @@ export function* probe(
   observe?: (exchange: Exchange) => void,
 ): Steps<Exchange | null> {
   for (let detours = 0; detours <= DETOURS_MAX; detours++) {
-    const invocation = trial.workload.probe(client.number, client.count++, kind);
-    const exchange = { invocation, answer: yield* trial.clients.ask(client, invocation, failures) };
+    const { workload, clients } = trial;
+    if (workload.mayRefuse) workload.useNewProbeKey();
+    const invocation = workload.probe(client.number, client.count++, kind);
+    const answer = yield* clients.ask(client, invocation, failures);
+    const isRefused = workload.mayRefuse && answer.outcome === 'ok' && answer.result === false;
+    const exchange = { invocation, answer: isRefused ? { ...answer, ...REFUSED } : answer };
     observe?.(exchange);
     if (kindOf(invocation) === kind) return exchange;
   }

@@ -59,7 +59,7 @@ const FORMS = new Map<string, Form>([
   ...['register', 'cas-register', 'rw-register', 'queue', 'unordered-queue', 'stack'].map(
     (name) => [name, value] as const,
   ),
-  ...['set', 'g-set', 'broadcast', 'list-append'].map((name) => [name, list] as const),
+  ...['set', 'g-set', 'broadcast', 'list-append', 'jobs'].map((name) => [name, list] as const),
   ['counter', sum],
   ['pn-counter', sum],
   ['kv', text],
@@ -92,6 +92,8 @@ export class ReadBack {
     const { outcome, result } = exchange.answer;
     if (this.#model === 'bank' && f === 'read' && outcome === 'ok' && !isBalances(result))
       return 'an object with the balance of each account, as numbers';
+    if (this.#model === 'lease' && f === 'acquire' && outcome === 'ok' && typeof result !== 'number')
+      return 'the fencing token as a number, or false';
     if (this.#form === undefined || f === COMMIT || f === LIST_COMMITTED) return null;
     if (f === 'txn') return this.#transaction(exchange);
     if (findsSomething(f) || f === 'poll') return outcome === 'ok' ? this.#read(key, result, exchange) : null;

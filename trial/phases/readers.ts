@@ -18,8 +18,9 @@ export class Readers {
   readonly #count: number | null;
   readonly #readsLeft = new Map<Client, number>();
 
-  constructor({ spec, workload }: Trial) {
-    const { readers, nodes, clients } = spec;
+  constructor({ spec, workload, clients: { nodes: homes } }: Trial) {
+    const { readers, clients } = spec;
+    const nodes = homes.length;
     // Stale reads are no finding where nodes only converge, and a user's workload may give its clients roles of its own.
     const fits = readers && nodes > 1 && isBuiltIn(spec.workload) && workload.agreesInMs === null;
     this.#nodes = nodes;

@@ -1,6 +1,7 @@
 /** Recovery: after healing, the store takes reads and writes again, through as many nodes as in the preflight. */
 
 import type { NodeId } from '../../world/world.ts';
+import { systemOf } from '../spec/definitions.ts';
 import type { Client, Trial } from './clients.ts';
 import type { Service } from './preflight.ts';
 import { type Exchange, nodesServing, PROBE_PAUSE_NS, probeNodes, type Survey } from './probe.ts';
@@ -41,6 +42,17 @@ export function* recover(
   for (const client of clients.all)
     if (!serving.includes(client.home)) clients.moveTo(client, serving[client.number % serving.length]);
   return null;
+}
+
+/** No probe reaches the nodes that take no clients, but they must be ready again, too. */
+export function* awaitOtherRoles({ spec, system, clients }: Trial, nodes: readonly NodeId[]): Steps<Outage | null> {
+  const { world } = system;
+  const others = systemOf(spec).roles === undefined ? [] : nodes.filter((node) => !clients.nodes.includes(node));
+  for (const deadline = world.clock.now() + spec.recoveryMs * MS; ; yield* sleep(world.clock, PROBE_PAUSE_NS)) {
+    const starting = others.filter((node) => world.view(node).state === 'starting');
+    if (starting.length === 0) return null;
+    if (world.clock.now() > deadline) return { nodes: starting, exchange: null };
+  }
 }
 
 /** Once they have been read, the keys that were in use must take writes again, too. A crash may have left them locked. */
@@ -110,11 +122,17 @@ function* agreement({ spec, system }: Trial, deadline: number): Steps {
     committed ||= leaders[0]?.commitIndex ?? 0;
     const isBehind = (node: NodeId): boolean =>
       world.view(node).state === 'running' && (operator.status(node)?.commitIndex ?? 0) < committed;
-    if (leaders.length <= 1 && !(spec.world === 'simulator' && leaders[0]?.voters.some(isBehind))) return;
-    yield* sleep(world.clock, leaders.length > 1 ? PROBE_PAUSE_NS : CATCH_UP_PAUSE_NS);
+    const areRivals = hasRivalLeaders(system);
+    if (!areRivals && !(spec.world === 'simulator' && leaders[0]?.voters.some(isBehind))) return;
+    yield* sleep(world.clock, areRivals ? PROBE_PAUSE_NS : CATCH_UP_PAUSE_NS);
   }
 }
 
-/** The status of each node that says it leads. A store with several before any fault is taken to be sharded. */
-export const leadersOf = ({ world, operator }: Trial['system']) =>
+const leadersOf = ({ world, operator }: Trial['system']) =>
   world.nodes.map((node) => operator.status(node)).filter((status) => status?.role === 'leader');
+
+/** Whether two nodes of one role and shard say that they lead. A store in which they do before any fault is taken to be sharded. */
+export function hasRivalLeaders({ world, operator }: Trial['system']): boolean {
+  const leaders = world.nodes.filter((node) => operator.status(node)?.role === 'leader');
+  return new Set(leaders.map((node) => operator.groupOf?.(node))).size < leaders.length;
+}

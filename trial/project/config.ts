@@ -7,6 +7,7 @@ import { z } from 'zod';
 import { MODEL_NAMES } from '../../checker/models/registry.ts';
 import { VIOLATION_KINDS } from '../../checker/verdict-schema.ts';
 import { MEMORY_NIGHTS } from '../../reports/nightly/trends.ts';
+import { checkedDescription } from '../../systems/define/described/checked.ts';
 import { SYSTEMS } from '../../systems/registry.ts';
 import { WORLD_KINDS } from '../../systems/running-system.ts';
 import { WORKLOADS } from '../../workload/registry.ts';
@@ -31,7 +32,7 @@ function nameOrFile(builtIn: Iterable<string>) {
     .refine((name) => names.includes(name) || isFileName(name), {
       error: ({ input }) => unknownName('value', String(input), names),
     })
-    .meta({ anyOf: [{ enum: names }, { pattern: '/|\\.[cm]?[jt]s$' }] });
+    .meta({ anyOf: [{ enum: names }, { pattern: '/|\\.([cm]?[jt]s|ya?ml)$' }] });
 }
 const workload = nameOrFile(WORKLOADS.keys());
 /** A system may have faults of its own, so names are checked when a night is planned. */
@@ -80,8 +81,8 @@ const matrixSchema = z.strictObject({
     .int()
     .min(0)
     .max(1_000_000)
-    .default(400)
-    .describe('operations per second across all clients; 0: unlimited'),
+    .optional()
+    .describe('operations per second across all clients; 0: unlimited (default: 400; for jobs, 50)'),
   seeds: z
     .number()
     .int()
@@ -132,6 +133,10 @@ export const canarySchema = oneCanarySchema
 export const configSchema = z.strictObject({
   $schema: z.string().optional(),
   ...target,
+  system: z
+    .union([nameOrFile(SYSTEMS.keys()), checkedDescription])
+    .optional()
+    .describe('the system under test: a name, a file such as ./store.js, or its description'),
   workload: workload.optional().describe('what clients do: a name or a file'),
   expect,
   network: z.enum(['proxies', 'namespaces']).optional().describe('as with --network'),
@@ -168,7 +173,7 @@ export const configSchema = z.strictObject({
     .prefault({}),
 });
 
-export type Config = z.output<typeof configSchema> & Defined;
+export type Config = Omit<z.output<typeof configSchema>, 'system'> & { system?: string | undefined } & Defined;
 export type Matrix = Config['matrices'][number];
 export type Canary = z.output<typeof canarySchema>;
 

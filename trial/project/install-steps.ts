@@ -3,9 +3,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
-import { partsOf } from '../../runtime/user-file.ts';
 import { wordsOf } from '../../systems/maelstrom/node-programs.ts';
 import { isFileName } from '../spec/file-name.ts';
+import { sourcesOf } from './described-system.ts';
 import { goBuilds } from './go-build.ts';
 import type { Network } from './network.ts';
 import type { Target } from './project.ts';
@@ -15,7 +15,7 @@ const SERVERS: readonly (readonly [names: string, packages: string])[] = [
   ['etcd', 'etcd-server'],
   ['redis|redis-server', 'redis-server'],
   ['redis-sentinel', 'redis-sentinel'],
-  ['postgres|initdb|pg_ctl', 'postgresql'],
+  ['postgres|postgres.sh|initdb|pg_ctl', 'postgresql'],
   ['mariadb|mariadbd', 'mariadb-server'],
   ['libgalera_smm.so', 'galera-4 rsync'],
   ['nats-server', 'nats-server'],
@@ -69,8 +69,7 @@ export function installCommands(root: string, top: string, targets: readonly Tar
     pnpmFolder(root, top) === undefined ? (PACKAGE_MANAGERS.find(applies)?.[1] ?? 'npm install') : PNPM_INSTALL;
   const systems = targets.flatMap(({ system }) => system ?? []);
   if (systems.length === 0) return [install];
-  const sourceOf = (file: string): string[] =>
-    partsOf(path.resolve(root, file)).map((part) => readFileSync(part, 'utf8'));
+  const sourceOf = (file: string): string[] => sourcesOf(path.resolve(root, file)).map(({ text }) => text);
   const text = systems.flatMap((system) => (isFileName(system) ? sourceOf(system) : `'${system}'`)).join('\n');
   const servers = SERVERS.filter(([programs]) => new RegExp(`['"\`/](${programs})['"\` ]`).test(text));
   const hasNamespaces = network === 'namespaces';
@@ -96,8 +95,8 @@ function pathsNamedBy(root: string, { system = '', node }: Target): string[] {
     return wordsOf(node, root).filter((word) => path.isAbsolute(word) && !path.relative(root, word).startsWith('..'));
   if (!isFileName(system)) return [];
   const file = path.resolve(root, system);
-  const text = partsOf(file)
-    .map((part) => readFileSync(part, 'utf8'))
+  const text = sourcesOf(file)
+    .map((part) => part.text)
     .join('\n');
   const found = [...text.matchAll(/(\[\s*)?(?:['"`]|\}\/)((?:\.\.?|bin)\/[\w./-]+)(?=['"`])/g)];
   const ordered = [...found.filter(([, opensList]) => opensList), ...found];

@@ -3,12 +3,13 @@
 import { stringify } from 'yaml';
 import { oneLine } from '../../runtime/visible.ts';
 import { ONLY_WITH_PROXIES } from '../../world/processes/world.ts';
+import { CLIENTS } from '../../world/roles.ts';
 import { offersOf } from '../spec/choices.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { leftOutOfAll } from '../spec/possible-faults.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { parseSpec } from '../spec/spec.ts';
-import { faultsOf } from '../spec/system-faults.ts';
+import { aimedNames, faultsOf } from '../spec/system-faults.ts';
 import { type Network, networkFor, refuseUnfitNetwork } from './network.ts';
 import { specFieldsOf, type Target, withoutUndefined } from './project.ts';
 import { usualFaults, usualWorkloads } from './usual-trials.ts';
@@ -45,11 +46,10 @@ matrices:
     world: processes
     faults:
 ${sets.map((set) => `      - [${set.join(', ')}]`).join('\n')}
-${machineFaults(usual).join('')}    clients: ${usual.clients}
+${machineFaults(usual).join('')}${roleHint(usual)}    clients: ${usual.clients}
     rate: ${usual.ratePerSecond}
     # workloads: [${usualWorkloads(target).join(', ')}]
-    # nodes: [${usual.nodes}]
-    # time: ${usual.timeMs / 1000}s    # without it, a trial lasts as long as the system's failovers need
+${systemOf(usual).roles === undefined ? `    # nodes: [${usual.nodes}]\n` : ''}    # time: ${usual.timeMs / 1000}s    # without it, a trial lasts as long as the system's failovers need
 
 # Trials that must fail, to show that the checkers work. If one passes, the night is reported as broken.
 ${canaries === undefined ? '# canaries:\n#   - { set: { OPTION: UNSAFE-VALUE }, faults: [partition] }' : `canaries:\n${canaries.join('\n')}`}
@@ -83,6 +83,17 @@ function machineFaults(spec: CompleteSpec): string[] {
     .map((name) =>
       leftOut.has(name) ? `      # [${name}] ${oneLine(leftOut.get(name) ?? '')}\n` : `      - [${name}]\n`,
     );
+}
+
+function roleHint(spec: CompleteSpec): string {
+  const system = systemOf(spec);
+  const examples = [
+    aimedNames(system, 'kill')[0],
+    aimedNames(system, 'partition').findLast((name) => !name.includes(CLIENTS)),
+  ];
+  return system.roles === undefined
+    ? ''
+    : `      # These take the roles in turn. To aim at one: [${examples.join(', ')}]\n`;
 }
 
 function inline(value: unknown): string {

@@ -5,7 +5,7 @@ import { DEFAULT_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
 import { type PlantedBug, type SelfTest, WORLD_KINDS, type WorldKind } from '../../systems/running-system.ts';
 import { BUILT_IN } from './definitions.ts';
 import { faultsFor, workloadsFor } from './fitting.ts';
-import { faultsOf } from './system-faults.ts';
+import { kindsOf } from './system-faults.ts';
 
 export interface Choice {
   readonly name: string;
@@ -46,7 +46,9 @@ export function trialChoices(name?: string, definitions = BUILT_IN): TrialChoice
   return {
     worlds: WORLD_KINDS.filter((world) => system.worlds[world] !== undefined),
     workloads: workloads.filter((one) => fittingWorkloads.includes(one.name)),
-    faults: [...faultsOf(system, 'processes').values()].map(choice).filter((one) => fittingFaults.includes(one.name)),
+    faults: kindsOf(system, 'processes')
+      .map(choice)
+      .filter((one) => fittingFaults.includes(one.name)),
     bugs,
   };
 }

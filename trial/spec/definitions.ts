@@ -8,7 +8,8 @@ import { MODEL_NAMES, ownModel } from '../../checker/models/registry.ts';
 import { hidingSecrets } from '../../systems/define/hiding-secrets.ts';
 import type { NodeDefinition } from '../../systems/define/node.ts';
 import { nodeSystem } from '../../systems/define/node-system.ts';
-import type { System } from '../../systems/define/system.ts';
+import { problemOfRoles } from '../../systems/define/roles.ts';
+import type { AnySystem } from '../../systems/define/system.ts';
 import { userSystem } from '../../systems/define/user-system.ts';
 import type { NodePrograms } from '../../systems/maelstrom/node-programs.ts';
 import { maelstromWith } from '../../systems/maelstrom/system.ts';
@@ -111,14 +112,16 @@ const added = <T>(map: ReadonlyMap<string, T>, name: string, value: T) => new Ma
 export function withSystem(
   definitions: Definitions,
   name: string,
-  system: System | NodeDefinition,
+  system: AnySystem | NodeDefinition,
   folder: string,
   file?: string,
 ): Definitions {
+  const problem = isNode(system) ? null : problemOfRoles(system);
+  if (problem !== null) throw new InputError(`the system ${name} has no valid "roles": ${problem}`);
   const defined =
     isNode(system) && file !== undefined
       ? nodeSystem(system, file)
-      : hidingSecrets(userSystem(system as System, folder, file), system as System);
+      : hidingSecrets(userSystem(system as AnySystem, folder, file), system as AnySystem);
   return { ...definitions, systems: added(definitions.systems, name, defined) };
 }
 

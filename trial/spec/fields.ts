@@ -54,7 +54,7 @@ export const FIELDS = {
   },
   expect: {
     flag: '--expect <level>',
-    help: "promise required to pass. For transactions, an isolation level (default: the system's); for registers, sequential, read-your-writes or monotonic-reads (default: linearizable)",
+    help: "promise required to pass. For transactions, an isolation level (default: the system's); for registers, sequential, read-your-writes or monotonic-reads (default: linearizable); for jobs, exactly-once",
     parse: appendingFlag,
   },
   nodes: { flag: '--nodes <n>', help: 'size of the cluster (default: 5, unless the system sets its own)', ...whole },
@@ -65,7 +65,7 @@ export const FIELDS = {
   },
   faults: {
     flag: '--faults <list>',
-    help: 'kinds of faults, "all" or "none" (default: partition,kill,pause,clock)',
+    help: 'kinds of faults, "all" or "none"; with roles also kill:cache, partition:web-db (default: partition,kill,pause,clock)',
     parse: listFlag,
     toField: (names: string[]) => (names.join() === 'none' ? [] : names),
     print: (names: string[], flag) => [flag, names.join() || 'none'],
@@ -87,7 +87,7 @@ export const FIELDS = {
   },
   ratePerSecond: {
     flag: '--rate <n>',
-    help: 'total operations per second; 0: as fast as possible (default: 400)',
+    help: 'total operations per second; 0: as fast as possible (default: 400; for jobs, 50)',
     parse: numberFlag,
   },
   keys: { flag: '--keys <n>', help: 'keys in use at the same time (default: 4)', ...whole },

@@ -4,6 +4,7 @@ import { isMainThread } from 'node:worker_threads';
 import { z } from 'zod';
 import { BUILT_IN_FAULTS } from '../../nemesis/registry.ts';
 import { TARGETS } from '../../nemesis/targets.ts';
+import { NODES_OF_ROLES_MAX } from '../../systems/define/roles.ts';
 import type { System } from '../../systems/define/system.ts';
 import { nearest } from '../input-error.ts';
 import { specSchema } from './schema.ts';
@@ -18,6 +19,7 @@ const ownFaultsSchema = z
     z.strictObject({
       summary: z.string().optional(),
       targets: z.array(z.enum(TARGETS)).min(1).optional(),
+      role: z.string().optional(),
       inject: method,
       evidence: method,
       heal: method.optional(),
@@ -27,10 +29,27 @@ const ownFaultsSchema = z
     (faults) => Object.keys(faults).every(isFreeFaultName),
     'each name must be one word that no built-in fault has',
   );
+const programSchema = z.strictObject({
+  command: z.array(z.union([z.string(), z.number()]), 'must be a list, such as ["python3", "./client.py"]').min(1),
+  environment: z.record(z.string(), z.unknown()).optional(),
+});
+const roleSchema = z.strictObject({
+  count: z.number().int().min(1).max(NODES_OF_ROLES_MAX).optional(),
+  after: z.array(z.string()).optional(),
+  clients: z.boolean().optional(),
+  disk: z.boolean().optional(),
+  ports: z.array(z.string()).optional(),
+  startOrder: z.enum(['together', 'one-by-one']).optional(),
+  ...Object.fromEntries(['command', 'ready', 'prepare', 'status', 'time'].map((name) => [name, method.optional()])),
+});
 const SCHEMAS = {
   system: z.looseObject({
     name: z.string().min(1),
-    client: method,
+    client: z.union(
+      [method, programSchema],
+      'must be a function, or a program: { command: ["python3", "./client.py"] }',
+    ),
+    roles: z.record(z.string(), roleSchema).optional(),
     command: method.optional(),
     version: z.union([z.string(), method]).optional(),
     failoverMs: z.union([z.number().int().min(0).max(600_000), method], 'must be a number of milliseconds').optional(),
@@ -93,9 +112,11 @@ export function problemOfExport(role: keyof typeof SCHEMAS, value: unknown): str
     }
   const { error } = SCHEMAS[role].safeParse(value);
   const [issue] = error?.issues ?? [];
-  if (issue === undefined)
-    return role === 'system' && (value as System).raft && !(value as System).status
-      ? 'has "raft", but no "status"'
-      : null;
+  if (issue === undefined) return role === 'system' ? problemOfSystem(value as System) : null;
   return issue.path.length === 0 ? `is not a ${role}` : `has no valid "${issue.path.join('.')}": ${issue.message}`;
+}
+
+function problemOfSystem(system: System): string | null {
+  const hasStatus = [system, ...Object.values(system.roles ?? {})].some(({ status }) => status !== undefined);
+  return system.raft && !hasStatus && typeof system.client === 'function' ? 'has "raft", but no "status"' : null;
 }

@@ -14,7 +14,9 @@ type Tested = Named & Pick<Spec, 'world'> & { readonly nodes?: number };
 /** What "all" means: the faults that the system and this machine allow. Some count only if they are among `named`. */
 export function possibleFaults(spec: Tested, named: readonly string[] = []): string[] {
   const leftOut = leftOutOfAll(spec, named);
-  return [...faultsOf(systemOf(spec), spec.world).keys()].filter((name) => !leftOut.has(name));
+  const faults = [...faultsOf(systemOf(spec), spec.world).values()];
+  const wanted = faults.filter(({ name, kind }) => kind === undefined || named.includes(name));
+  return wanted.map(({ name }) => name).filter((name) => !leftOut.has(name));
 }
 
 /** The other faults, each with a reason that follows its name. */
@@ -22,6 +24,7 @@ export function leftOutOfAll(spec: Tested, named: readonly string[] = []): Map<s
   const system = systemOf(spec);
   const reasons = new Map<string, string>();
   for (const [name, fault] of faultsOf(system, spec.world)) {
+    if (fault.kind !== undefined && !named.includes(name)) continue;
     const unnamed = named.includes(name) ? null : onlyByName(fault, system, spec.nodes);
     const reason = unfitting(fault, system, spec) ?? unnamed ?? refusalByMachine(fault);
     if (reason !== null) reasons.set(name, reason);

@@ -11,6 +11,8 @@ import { DEFAULT_RECOVERY_MS, DEFAULT_TIME_MS, RECOVERY_MAX_MS } from './timing.
 
 export const DEFAULT_FAULTS = ['partition', 'kill', 'pause', 'clock'];
 
+export const DEFAULT_RATE = 400;
+
 export const specSchema = z.strictObject({
   version: z.literal(1).default(1),
   seed: z.number().int().min(0).max(SEED_MAX),
@@ -34,7 +36,7 @@ export const specSchema = z.strictObject({
     .min(0)
     .max(1_000_000)
     .refine((rate) => rate === 0 || rate >= 0.01, 'too small, it must be 0 or at least 0.01')
-    .default(400),
+    .default(DEFAULT_RATE),
   /** Sends no request at all, to watch the nodes on their own. Such a trial cannot pass. */
   idle: z.boolean().optional(),
   keys: z.number().int().min(1).max(10_000).default(4),

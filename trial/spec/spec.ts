@@ -13,7 +13,7 @@ import { refuseUndecidable } from './expect.ts';
 import { refuseUnfitWorkload } from './fitting.ts';
 import { capabilitiesOf, defaultFaults, possibleFaults, refuseImpossibleFaults } from './possible-faults.ts';
 import { type CompleteSpec, type Spec, type SpecInput, specSchema } from './schema.ts';
-import { faultNames, faultsOf } from './system-faults.ts';
+import { aimedNames, faultNames, faultsOf } from './system-faults.ts';
 import { defaultLength, defaultRecoveryMs, scheduleFor } from './timing.ts';
 
 /** Faults that lose a node permanently. */
@@ -74,9 +74,14 @@ function unknownNames(
     ...check('system', 'system', system, [...definitions.systems.keys()]),
     ...check('workload', 'workload', workload, [...definitions.workloads.keys()]),
     ...check('model', 'model', model, [...definitions.models.keys()]),
-    ...check('faults', 'fault', faults, [...faultNames(definitions), 'all']),
+    ...check('faults', 'fault', Array.isArray(faults) ? faults.map(kindInName) : faults, [
+      ...faultNames(definitions),
+      'all',
+    ]),
   ];
 }
+
+const kindInName = (name: unknown): unknown => (typeof name === 'string' ? name.replace(/:.*/s, '') : name);
 
 function optionsOf(spec: Named, { options: schema }: TrialSystem): SystemSettings['options'] {
   const { data, error } = schema.safeParse(spec.options ?? {});
@@ -98,7 +103,11 @@ function refuseUnfitting(spec: Written, system: TrialSystem): void {
 
 /** The values of the fields whose defaults depend on the system, the workload or each other. */
 function defaultsOf(spec: Written, given: SpecInput, system: TrialSystem) {
-  const { keys = spec.keys, operationsPerKey = spec.operationsPerKey } = workloadOf(spec);
+  const {
+    keys = spec.keys,
+    operationsPerKey = spec.operationsPerKey,
+    ratePerSecond = spec.ratePerSecond,
+  } = workloadOf(spec);
   const sized = { ...spec, nodes: given.nodes ?? system.size.usual };
   const scheduled = spec.schedule?.map(({ kind }) => kind);
   const named = given.faults ?? scheduled ?? defaultFaults(sized).taken;
@@ -107,6 +116,7 @@ function defaultsOf(spec: Written, given: SpecInput, system: TrialSystem) {
     nodes: sized.nodes,
     ...(given.timeMs === undefined && defaultLength(sized, system)),
     recoveryMs: given.recoveryMs ?? defaultRecoveryMs(system),
+    ratePerSecond: given.ratePerSecond ?? ratePerSecond,
     keys: given.keys ?? keys,
     operationsPerKey: given.operationsPerKey ?? operationsPerKey,
     faults,
@@ -123,6 +133,15 @@ function losingFault({ faults, schedule, world }: Written, system: TrialSystem):
 }
 
 function refuseImpossible(spec: Spec, system: TrialSystem, nameOf: NameOf): void {
+  if (system.roles !== undefined && (spec.nodes !== system.size.usual || spec.spares > 0))
+    throw new InputError(
+      `${nameOf(spec.spares > 0 ? 'spares' : 'nodes')}: a system with roles sets the "count" of each`,
+    );
+  for (const name of spec.faults.filter((one) => one.includes(':'))) {
+    const aimed = aimedNames(system, String(kindInName(name)));
+    if (system.roles === undefined) throw new InputError(`the fault "${name}" names a role, but the system has none`);
+    if (!aimed.includes(name)) throw new InputError(`${nameOf('faults')}: ${unknownName('fault', name, aimed)}`);
+  }
   if (spec.schedule === null && (spec.faultTimeMs?.[1] ?? 0) > spec.timeMs)
     throw new InputError(`${nameOf('faultTimeMs')} is longer than the trial (${nameOf('timeMs')})`);
   const losing = losingFault(spec, system);
@@ -197,10 +216,18 @@ export function nodeNames(count: number, first = 1): string[] {
 /** The names of a trial's nodes, spares last. */
 export function nodesOf(spec: Named & Pick<Spec, 'nodes' | 'spares'> & Partial<Pick<Spec, 'schedule'>>): string[] {
   const count = spec.nodes + spec.spares;
-  const { firstNumber = 1 } = systemOf(spec).size;
+  const { roles, size } = systemOf(spec);
+  if (roles !== undefined) return roles.flatMap(({ nodes }) => nodes);
+  const { firstNumber = 1 } = size;
   // A stored schedule may date from when all systems counted from n1.
   const scheduled = firstNumber === 1 ? '' : JSON.stringify(spec.schedule ?? []);
   return nodeNames(count, scheduled.includes(`"n${count}"`) && !scheduled.includes('"n0"') ? 1 : firstNumber);
+}
+
+/** The nodes that clients connect to. */
+export function clientNodesOf(spec: Parameters<typeof nodesOf>[0]): string[] {
+  const taking = systemOf(spec).roles?.filter(({ takesClients }) => takesClients);
+  return taking?.flatMap(({ nodes }) => nodes) ?? nodesOf(spec).slice(0, spec.nodes);
 }
 
 /** A random seed that is short enough to type. A keyed draw won't work here, because there is no seed yet. */

@@ -7,6 +7,8 @@ import { ownFault } from '../../nemesis/machine/own-fault.ts';
 import { hostedPower } from '../../nemesis/machine/power.ts';
 import { wallClock } from '../../nemesis/machine/wall-clock.ts';
 import { BUILT_IN_FAULTS, PROGRAM_FAULTS } from '../../nemesis/registry.ts';
+import { withAims } from '../../nemesis/roles/aimed-faults.ts';
+import { aimsOf } from '../../nemesis/roles/aims.ts';
 import { wipe } from '../../nemesis/wipe.ts';
 import { hasPrivateNetwork } from '../../runtime/private-network.ts';
 import type { TrialSystem, WorldKind } from '../../systems/running-system.ts';
@@ -28,12 +30,25 @@ export function faultNames({ systems } = BUILT_IN): string[] {
   return [...new Set([...BUILT_IN_FAULTS.keys(), ...own])];
 }
 
-/** What each name means for this system, including faults that it does not support. */
-export function faultsOf({ worlds, ownFaults = {} }: TrialSystem, world: WorldKind): ReadonlyMap<string, Fault> {
+/** What each name means for this system, including faults that it does not support, and those that aim at its roles. */
+export function faultsOf({ worlds, ownFaults = {}, roles }: TrialSystem, world: WorldKind): ReadonlyMap<string, Fault> {
   const variants = worlds[world]?.has('machine') ? PROGRAM_FAULTS : worlds[world]?.has('disk') ? [hostedPower] : [];
-  const own = Object.entries(ownFaults).map(([name, { summary, targets }]) => ownFault(name, summary, targets));
-  return new Map([...BUILT_IN_FAULTS.values(), ...variants, ...own].map((fault) => [fault.name, fault]));
+  const own = Object.entries(ownFaults).map(([name, one]) => ({
+    ...ownFault(name, one.summary, one.targets),
+    role: one.role,
+  }));
+  const byName = (faults: readonly Fault[]) => new Map(faults.map((fault) => [fault.name, fault]));
+  const plain = byName([...BUILT_IN_FAULTS.values(), ...variants, ...own]);
+  return roles === undefined ? plain : byName([...plain.values()].flatMap((fault) => withAims(fault, roles)));
 }
+
+/** Those of a system's faults whose names include no role. */
+export const kindsOf = (system: TrialSystem, world: WorldKind): Fault[] =>
+  [...faultsOf(system, world).values()].filter(({ kind }) => kind === undefined);
+
+/** The names under which a kind of fault aims at the system's roles. */
+export const aimedNames = (system: TrialSystem, kind: string): string[] =>
+  [...faultsOf(system, 'processes').values()].filter((fault) => fault.kind === kind).map(({ name }) => name);
 
 /** Why the system cannot get this fault on any machine, in words that follow "the fault X"; null if it can. */
 export function refusalBySystem(
@@ -48,8 +63,10 @@ export function refusalBySystem(
     return `is not possible with --network namespaces, which can only drop packets: ${system.needsNamespaces ? 'leave it out' : 'use --network proxies'}`;
   if (missing.length > 0)
     return `needs ${missing.map((need) => NEED_WORDS[need] ?? need).join(', ')}, which the system "${system.name}" (${world}) does not support`;
-  const stated = system.unsupportedFaults?.[fault.name];
+  const stated = system.unsupportedFaults?.[fault.kind ?? fault.name];
   if (typeof stated === 'string') return `does not apply to the system "${system.name}": ${stated}`;
+  if (system.roles !== undefined && fault.kind === undefined && aimsOf(fault, system.roles).length === 0)
+    return `fits no role of the system "${system.name}"`;
   return nodes < (fault.nodesMin ?? 1) ? `needs at least ${fault.nodesMin} nodes` : null;
 }
 
@@ -62,11 +79,11 @@ export function refusalByMachine({ uses }: Fault): string | null {
 /** Why a fault is injected only if it is asked for by name; null for most. */
 export function onlyByName(fault: Fault, system: TrialSystem, nodes = system.size.usual): string | null {
   if (fault === hostedPower) return 'is what "kill" already does to this system';
-  if (fault === wallClock && !system.hasTime)
+  if (fault.uses === wallClock.uses && !system.hasTime)
     return 'must be named, because Go and statically linked programs do not see the shift; "all" takes it once the system has time()';
   if ((fault === flip || fault === wipe) && nodes < 3) return 'needs at least 3 nodes';
   // Several nodes may share one database. Only a system that can replace any member says that it can do without that member's files.
-  if (fault === damagedFile && !system.worlds.processes?.has('membership'))
+  if (fault.name === damagedFile.name && fault.needs.includes('machine') && !system.worlds.processes?.has('membership'))
     return 'must be named, because it may destroy the only copy of the data';
   return null;
 }

@@ -14,11 +14,12 @@ import type { System } from '../../systems/define/system.ts';
 import { interpreterProblem, wordsOf } from '../../systems/maelstrom/node-programs.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { InputError } from '../input-error.ts';
+import { readDescribedSystem } from '../project/described-system.ts';
 import { inProject, projectRoot } from '../project/root.ts';
 import type { Definitions, FileRole, GivenFile, Named } from './definitions.ts';
 import { BUILT_IN, filesOf, isNode, withModel, withProgram, withSystem, withWorkload } from './definitions.ts';
 import { problemOfExport, warnOfMisspeltFields } from './file-checks.ts';
-import { isFileName } from './file-name.ts';
+import { isFileName, isYaml } from './file-name.ts';
 
 export const isUserFile = (role: FileRole, name: string): boolean => role === 'node' || isFileName(name);
 
@@ -51,7 +52,7 @@ export async function withFile(known: Definitions, role: FileRole, name: string,
   if (role === 'node') return withCommand(known, name, file);
   let imported: Awaited<ReturnType<typeof importUserFile>>;
   try {
-    imported = await importUserFile(file);
+    imported = role === 'system' && isYaml(file) ? readDescribedSystem(file) : await importUserFile(file);
   } catch (error) {
     if (error instanceof UserFileError) throw new InputError(`the ${role} ${error.message}`);
     throw error;
@@ -60,7 +61,7 @@ export async function withFile(known: Definitions, role: FileRole, name: string,
   const { default: value = exported } = exported;
   const problem = problemOfExport(role === 'system' && isNode(value) ? 'node' : role, value);
   if (problem !== null) throw new InputError(`the ${role} ${file}: its default export ${problem}`);
-  if (role === 'system' && !isNode(value)) warnOfMisspeltFields(name, value as System);
+  if (role === 'system' && !isNode(value) && !isYaml(file)) warnOfMisspeltFields(name, value as System);
   const definitions = { ...known, files: [...known.files, { role, name, path: absolute, sha256 }] };
   if (role === 'system') return withSystem(definitions, name, value as System, path.dirname(absolute), absolute);
   return role === 'workload'

@@ -17,6 +17,7 @@ import type { InvariantViolation } from '../../world/simulator/watch.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import { systemOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
+import { clientNodesOf } from '../spec/spec.ts';
 import { figuresOf, unavailability } from './figures.ts';
 import { sortOutGaps } from './gaps.ts';
 import { isMissedDeadline } from './missed-deadline.ts';
@@ -124,12 +125,13 @@ function untestedReasons({ spec, operations, judged, faults, drive, coverage }: 
   const main = mainFrom === undefined ? operations : operations.slice(mainFrom, mainFrom + performed.length);
   const counted = finalReads === undefined ? operations : [...main, ...operations.slice(finalReads.from)];
   const statistics = { ...judged.statistics, ...(counted.length < operations.length && countHistory(counted)) };
-  const serving = Math.max(...(service?.values() ?? [spec.nodes]));
-  const neverMet = coverage?.peersConnected === false && serving < spec.nodes;
+  const nodes = clientNodesOf(spec).length;
+  const serving = Math.max(...(service?.values() ?? [nodes]));
+  const neverMet = coverage?.peersConnected === false && serving < nodes;
   return [
     ...neverDoneReasons(main, kindOf).map(onOneLine),
     ...vacuousReasons(statistics, faults, spec.faults),
-    ...(neverMet ? [because('few-nodes-served', { serving, nodes: spec.nodes })] : []),
+    ...(neverMet ? [because('few-nodes-served', { serving, nodes })] : []),
   ];
 }
 

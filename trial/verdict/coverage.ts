@@ -2,12 +2,12 @@
 
 import type { Coverage } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { FaultRecord, NodeEvent } from '../../history/trial-records.ts';
+import { type FaultRecord, groupOfEvent, type NodeEvent } from '../../history/trial-records.ts';
 import { killLosesUnsynced } from '../../nemesis/kill.ts';
 import type { NodeId, World } from '../../world/world.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
-import { nodesOf } from '../spec/spec.ts';
+import { clientNodesOf } from '../spec/spec.ts';
 import { mainOf } from './figures.ts';
 import { didWritesSpread } from './write-spread.ts';
 
@@ -17,7 +17,8 @@ export class CoverageCounter {
   readonly #roles = new Map<NodeId, string | null>();
   readonly #started = new Set<NodeId>();
   readonly #leaderChangedAt: number[] = [];
-  #leader: NodeEvent | null = null;
+  /** The latest leader of each role or shard. */
+  readonly #leaders = new Map<string, NodeEvent>();
   #restarts = 0;
   #killLosesUnsynced = false;
   #peersConnected: boolean | null = null;
@@ -27,12 +28,13 @@ export class CoverageCounter {
     if (kind === 'started' && this.#started.has(node)) this.#restarts++;
     if (kind === 'started' || kind === 'exited') this.#started.add(node);
     if (kind !== 'status') return;
-    const lastTerm = this.#leader?.term ?? 0;
+    const leader = this.#leaders.get(groupOfEvent(event));
+    const lastTerm = leader?.term ?? 0;
     const isNew = (term ?? 0) > lastTerm || ((term ?? 0) === lastTerm && this.#roles.get(node) !== role);
     this.#roles.set(node, role);
     if (role !== 'leader' || !isNew) return;
-    if (this.#leader !== null && this.#leader.node !== node) this.#leaderChangedAt.push(at);
-    this.#leader = event;
+    if (leader !== undefined && leader.node !== node) this.#leaderChangedAt.push(at);
+    this.#leaders.set(groupOfEvent(event), event);
   }
 
   /** Call this at the end of a trial, before the world stops. */
@@ -63,15 +65,17 @@ export class CoverageCounter {
     const spread = answering.size > 1 ? didWritesSpread(operations) : null;
     const effective = faults.filter(({ bit }) => bit).sort((a, b) => a.startedAt - b.startedAt);
     return {
-      leaderChanges: this.#leader && this.#leaderChangedAt.filter((at) => at >= drive.ordealBeganAt).length,
+      leaderChanges:
+        this.#leaders.size === 0 ? null : this.#leaderChangedAt.filter((at) => at >= drive.ordealBeganAt).length,
       restarts: this.#restarts,
       okDuringFaults: okDuring(effective, operations),
       keysRead: drive.finalReads?.keysRead ?? 0,
       unsyncedDropped: effective.some(({ kind }) => kind === 'power' || (kind === 'kill' && this.#killLosesUnsynced)),
       peersConnected: this.#peersConnected,
       ...(drive.peersSilent !== undefined && { peersSilent: drive.peersSilent }),
-      silentNodes: nodesOf({ ...spec, spares: 0 }).filter((node) => !answering.has(node)),
+      silentNodes: clientNodesOf({ ...spec, spares: 0 }).filter((node) => !answering.has(node)),
       ...(spread !== null && { writesSpread: spread }),
+      ...(drive.clientRestarts ? { clientRestarts: drive.clientRestarts } : {}),
       load: { asked: spec.idle || spec.operations !== null ? 0 : asked, ran: main.length, ok: ok.length },
     };
   }

@@ -11,6 +11,7 @@ import type { DriveResult } from '../phases/driver.ts';
 import type { Exchange } from '../phases/probe.ts';
 import { systemOf, workloadOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
+import { clientNodesOf } from '../spec/spec.ts';
 
 export interface PhaseFindings {
   readonly anomaly?: Anomaly;
@@ -27,7 +28,8 @@ export function phaseFindings(spec: CompleteSpec, drive: DriveResult): PhaseFind
   const damage = oneLine(listed(damaged.map(({ node, how }) => `${node} (${how})`)));
   const failure = String(anomaly.facts.summary);
   // Damaged nodes are not probed. Where only the leader serves, a damaged node that runs may be that leader.
-  const mayLead = damaged.some(({ isRunning }) => isRunning) && Math.min(...service.values()) < spec.nodes;
+  const mayLead =
+    damaged.some(({ isRunning }) => isRunning) && Math.min(...service.values()) < clientNodesOf(spec).length;
   if (!systemOf(spec).replicates || mayLead) return { doubt: because('damage-stopped-service', { damage, failure }) };
   const summary = `"flip" damaged only ${damage}, but ${failure}`;
   return { anomaly: { ...anomaly, facts: { ...anomaly.facts, summary } } };
@@ -55,7 +57,7 @@ function lackOfService(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
 function unreadData(spec: CompleteSpec, drive: DriveResult, exchange: Exchange): PhaseFindings {
   const { invocation, answer } = exchange;
   const converges = workloadOf(spec).agreesInMs !== undefined;
-  if (converges && (drive.service?.get(kindOf(invocation)) ?? 0) < spec.nodes)
+  if (converges && (drive.service?.get(kindOf(invocation)) ?? 0) < clientNodesOf(spec).length)
     return { doubt: because('final-read-failed', { failure: failure(exchange) }) };
   const summary = `${callOf(invocation)} did not succeed through ${converges ? answer.node : 'any node'} (${oneLine(answer.error ?? '')})`;
   return { anomaly: stall(spec, drive, 'unreadable', summary, [answer.node], exchange) };

@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { Reason } from '../../history/reasons/reason.ts';
 import type { HostedStatus } from '../hosted-node.ts';
 import type { Evidence, NodeId } from '../world.ts';
-import type { PortsByName } from './network/control.ts';
+import { type PortsByName, portNamesOf } from './network/control.ts';
 import type { Site } from './site.ts';
 import type { ChildEnd, Program } from './supervisor/child.ts';
 
@@ -16,8 +16,10 @@ export interface NodeCommands {
   start(place: NodePlace): readonly NodeCommand[];
   /** Polled after a start (supervisor/readiness.ts). Without it a node is ready as soon as its first port accepts connections. */
   readonly ready?: (place: NodePlace) => unknown;
-  /** Whether each node's first start waits until the node before it is ready. */
-  readonly startOrder?: 'together' | 'one-by-one' | undefined;
+  /** Takes the place of `ready` where nodes differ. */
+  readonly readyOf?: (node: NodeId) => NodeCommands['ready'];
+  /** Starts each node for the first time; `start` resolves once it is ready. Default: all at once. */
+  readonly startAll?: (start: (node: NodeId) => Promise<NodePlace>) => Promise<unknown>;
   /** The node's last known status, which is recorded with its events. */
   status?(node: NodeId): HostedStatus | null;
 }
@@ -38,8 +40,10 @@ export interface NodePlace {
   readonly directory: string;
   /** Whether the latest start was the first one, or the first after a wipe. */
   readonly firstStart: boolean;
+  /** The latest lines that its programs have written since their start. */
+  readonly output: string;
   readonly host: string;
-  /** The node's listening ports: the first one, and all of them by name. */
+  /** The node's listening ports: the first one (0 if it has none), and all of them by name. */
   readonly port: number;
   readonly ports: PortsByName;
   /** The address of every other node's first port. Only this node may use them, so that its links can be cut individually. */
@@ -56,14 +60,15 @@ export interface NodePlace {
 /** Builds one node's NodePlace from the ports of all nodes. */
 export function placeOf(id: NodeId, site: Site): NodePlace {
   const { nodes, home } = site;
-  const [firstPort = ''] = site.ports;
+  const firstPortOf = (node: NodeId): string => portNamesOf(site, node)[0] ?? '';
   const all = site.addresses.nodes;
   const address = (node: NodeId, ports: PortsByName | undefined, name: string): string => {
+    if (all[node] === undefined) throw new Error(`there is no node "${node}"; there are: ${nodes.join(', ')}`);
     const port = ports?.[name];
-    if (port === undefined) throw new Error(`there is no node "${node}", or it has no port "${name}"`);
-    return `${all[node]?.host}:${port}`;
+    if (port === undefined) throw new Error(`the node "${node}" has no port${name === '' ? '' : ` "${name}"`}`);
+    return `${all[node].host}:${port}`;
   };
-  const addressOf = (node: NodeId, name = firstPort): string =>
+  const addressOf = (node: NodeId, name = firstPortOf(node)): string =>
     address(node, node === id ? all[id]?.own : all[node]?.from[id], name);
   const { host = '', own = {} } = all[id] ?? {};
   return {
@@ -71,13 +76,14 @@ export function placeOf(id: NodeId, site: Site): NodePlace {
     nodes,
     directory: path.join(home, id),
     firstStart: true,
+    output: '',
     host,
-    port: own[firstPort] as number,
+    port: own[firstPortOf(id)] ?? 0,
     ports: own,
     peers: Object.keys(all)
-      .filter((node) => node !== id)
+      .filter((node) => node !== id && firstPortOf(node) !== '')
       .map((node) => addressOf(node)),
     addressOf,
-    sharedAddress: (node, name = firstPort) => address(node, all[node]?.shared, name),
+    sharedAddress: (node, name = firstPortOf(node)) => address(node, all[node]?.shared, name),
   };
 }

@@ -9,7 +9,7 @@ import type { Addresses, NetworkConfig } from './network/control.ts';
 import { NetworkProcess } from './network/network-process.ts';
 import { trialClock } from './trial-clock.ts';
 
-export interface SitePlan {
+export interface SitePlan extends Pick<NetworkConfig, 'portsOf'> {
   /** All nodes that will run, in the order of `World.nodes`. */
   readonly nodes: readonly NodeId[];
   readonly seed: number;
@@ -30,7 +30,7 @@ export interface Site extends SitePlan, NetworkConfig {
 
 /** Nodes with `ports` get links that carry bytes; nodes without any get links that carry messages. */
 export async function openSite(plan: SitePlan, ports: readonly string[], observer: WorldObserver): Promise<Site> {
-  const { nodes, seed } = plan;
+  const { nodes, seed, portsOf } = plan;
   checkNames(nodes);
   const home = path.resolve(plan.directory, 'nodes');
   makeDirectory(home);
@@ -39,6 +39,7 @@ export async function openSite(plan: SitePlan, ports: readonly string[], observe
   const config: NetworkConfig = {
     nodes,
     ports,
+    portsOf,
     links,
     seed,
     token,

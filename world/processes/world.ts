@@ -43,14 +43,14 @@ export class ProcessesWorld implements World {
 
   /** Resolves when every node is ready. On failure, stops all processes, keeps the files for inspection and rejects with the cause. */
   async start(): Promise<this> {
-    const start = async (node: NodeId): Promise<void> => {
+    const start = async (node: NodeId): Promise<NodePlace> => {
       const { served, reason } = await new Promise<Evidence>((resolve) => this.restart(node, resolve));
       if (served !== true)
         throw new ReasonError(this.supervisor(node).lastFailure ?? reasonFor(`node ${node} ${reason}`));
+      return this.place(node);
     };
     try {
-      if (this.#system.startOrder === 'one-by-one') for (const node of this.nodes) await start(node);
-      else await Promise.all(this.nodes.map(start));
+      await (this.#system.startAll?.(start) ?? Promise.all(this.nodes.map(start)));
     } catch (error) {
       await this.stop();
       throw error;

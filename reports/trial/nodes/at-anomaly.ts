@@ -9,6 +9,7 @@ import { type SentenceContext, sentenceContext, witnessesOf } from '../sentence/
 import { scaleFor } from '../sentence/precision.ts';
 import { deedOf, situationOf } from '../sentence/situation.ts';
 import type { TrialData } from '../trial-data.ts';
+import { groupOf, hasGroups } from './groups.ts';
 import { type MinorityLeader, minorityLeaders, minorityLeaderWords } from './minority-leaders.ts';
 import { shareOf, sidesAt } from './partition-sides.ts';
 import { inOrder, type NodeSpan, nodeStateAt, roleWords } from './timeline.ts';
@@ -57,15 +58,21 @@ export function nodesThen(
       ? nodes.map(chip)
       : parted.sides.map((side) => {
           const { has, of, unit } = shareOf(data, side, at);
-          return html`<span class="side"><span class="then">${has} of ${of} ${unit}:</span> ${inOrder(side)
+          const size = hasGroups(data) ? 'one side' : `${has} of ${of} ${unit}`;
+          return html`<span class="side"><span class="then">${size}:</span> ${inOrder(side)
             .filter((node) => nodes.includes(node))
             .map(chip)}</span> `;
         });
   const when = data.timeless === true ? '' : ` (${moment(at, scale)})`;
   const what = culprit === null ? 'then' : `when that ${verb(culprit.f)} ${late ? 'was answered' : 'began'}${when}`;
+  const rivalsAt = (time: number, introduction: string): Markup | undefined =>
+    (hasGroups(data) ? nodes.map((node) => groupOf(data, node)) : [nodes])
+      .map((group) => leadersThen(group, spans, time, introduction, split))
+      .find((found) => found !== null);
   const rivals =
-    leadersThen(nodes, spans, at, '', split) ??
-    (answeredAt === null ? null : leadersThen(nodes, spans, answeredAt, `When it was answered, there were `, split));
+    rivalsAt(at, '') ??
+    (answeredAt === null ? null : rivalsAt(answeredAt, 'When it was answered, there were ')) ??
+    null;
   const grave = split.map((leader) => minorityLeaderWords(leader, scale));
   return html`${grave.length === 0 ? null : html`<p class="situation"><strong class="grave">${grave.join(' ')}</strong></p>`}${line}<p class="nodes-then"><span class="then">The nodes ${what}:</span> ${groups}${rivals}</p>`;
 }

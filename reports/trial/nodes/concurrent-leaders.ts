@@ -20,7 +20,8 @@ export function concurrentLeaders(spans: ReadonlyMap<string, readonly NodeSpan[]
   for (let i = 0; i + 1 < cuts.length; i++) {
     const from = cuts[i] as number;
     const to = cuts[i + 1] as number;
-    const ruling = reigns.filter((span) => span.from <= from && span.to >= to);
+    const leading = reigns.filter((span) => span.from <= from && span.to >= to);
+    const ruling = leading.filter((span) => leading.some((other) => other !== span && other.group === span.group));
     if (ruling.length < 2) continue;
     const words = ruling.map((span) => `${span.node} t${span.term ?? '?'}`).join(', ');
     const before = out.at(-1);

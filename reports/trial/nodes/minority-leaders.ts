@@ -52,7 +52,7 @@ function minorityLeader(
   const split = sidesAt(data, electedAt);
   const side = split?.sides.find((one) => one.includes(node));
   if (split === null || side === undefined || electedAt - split.fault.startedAt <= WORD_TAKES_NS) return null;
-  const share = shareOf(data, side, electedAt);
+  const share = shareOf(data, side, electedAt, node);
   if (share.majority) return null;
   const until = Math.min(split.fault.endedAt ?? data.trial.durationNs, lastOfTerm(own, first, now.term));
   const changes = data.operations.filter(

@@ -31,8 +31,17 @@ export function linesAround(
   const operations = data.operations.filter(({ index }) => members.has(index));
   const moments = [at, ...operations.flatMap((operation) => [operation.invokedAt, ended(operation)])];
   const named = [...operations.map(({ node }) => node), ...nodesIn(facts.nodes), ...nodesIn(facts.detail)];
-  const nodes = inOrder([...new Set(named.filter((node) => node !== null))]);
   const away = (line: LogLine): number => Math.min(...moments.map((one) => Math.abs(line.at - one)));
+  // With roles, the cause is often behind the node that answered.
+  const { roles, client } = data.trial.provenance;
+  const others = new Set([
+    ...(roles === undefined ? [] : data.trial.nodes),
+    ...(client === undefined ? [] : ['client']),
+  ]);
+  const alsoLogged = data.logs
+    .filter((line) => others.has(line.node) && away(line) <= AROUND_NS)
+    .map(({ node }) => node);
+  const nodes = inOrder([...new Set([...named.filter((node) => node !== null), ...alsoLogged])]);
   const perNode = Math.ceil(LINES_MAX / Math.max(1, nodes.length));
   const lines = nodes.flatMap((node) =>
     nearest(

@@ -5,6 +5,7 @@ import { sidesOfSummary } from '../../../history/reasons/stored-sentences.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { field } from '../../json-field.ts';
 import type { TrialData } from '../trial-data.ts';
+import { groupOf } from './groups.ts';
 import { showsNoEffect } from './timeline.ts';
 
 /** A partition that splits all nodes into groups that cannot reach each other. */
@@ -55,7 +56,7 @@ function sidesAsked(fault: FaultRecord, nodes: readonly string[]): readonly (rea
   return sides?.flat().sort().join() === [...nodes].sort().join() ? sides : null;
 }
 
-/** The size of one side, e.g. "2 of 4 voters". Uses the voter list last reported on that side, or all nodes if there is none. */
+/** The size of one side, e.g. "2 of 4 voters". Uses the voter list last reported on that side, or else the nodes of the group of `node`. */
 export interface Share {
   readonly has: number;
   readonly of: number;
@@ -63,7 +64,7 @@ export interface Share {
   readonly majority: boolean;
 }
 
-export function shareOf(data: TrialData, side: readonly string[], at: number): Share {
+export function shareOf(data: TrialData, side: readonly string[], at: number, node = side[0] ?? ''): Share {
   let voters: readonly string[] | null = null;
   let told = Number.NEGATIVE_INFINITY;
   for (const event of data.nodeEvents) {
@@ -73,7 +74,7 @@ export function shareOf(data: TrialData, side: readonly string[], at: number): S
     voters = list as readonly string[];
     told = event.at;
   }
-  const all = voters ?? data.trial.nodes;
-  const has = side.filter((node) => all.includes(node)).length;
+  const all = voters ?? groupOf(data, node);
+  const has = side.filter((one) => all.includes(one)).length;
   return { has, of: all.length, unit: voters === null ? 'nodes' : 'voters', majority: 2 * has > all.length };
 }

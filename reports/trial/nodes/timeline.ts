@@ -18,6 +18,8 @@ export interface NodeState {
   readonly term: number | null;
   /** The leader that a follower reported, if any. */
   readonly leader: string | null;
+  /** Its role in the system or its shard, if leaders are meant within these. */
+  readonly group?: string;
 }
 
 /** A period in which a node's role, term and liveness did not change. The last span runs to the end of the record. */
@@ -60,6 +62,7 @@ export function nodeSpans(events: readonly NodeEvent[], endNs: number): Readonly
  */
 function after(state: NodeState | null, event: NodeEvent): NodeState {
   const before: NodeState = state ?? { up: true, paused: false, role: null, term: null, leader: null };
+  const group = textField(event.detail, 'group');
   switch (event.kind) {
     case 'exited':
       return { up: false, paused: false, role: null, term: null, leader: null };
@@ -79,6 +82,7 @@ function after(state: NodeState | null, event: NodeEvent): NodeState {
         role: event.role,
         term: event.term,
         leader: event.role === 'follower' ? textField(event.detail, 'leader') : null,
+        ...(group !== null && { group }),
       };
   }
 }

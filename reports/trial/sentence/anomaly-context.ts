@@ -47,5 +47,5 @@ function ledMinority({ data, spans }: SentenceContext, operation: Operation): bo
   const split = sidesAt(data, ended(operation));
   const side = split?.sides.find((one) => one.includes(node));
   if (split === null || side === undefined || split.fault.startedAt > invokedAt) return false;
-  return !shareOf(data, side, ended(operation)).majority;
+  return !shareOf(data, side, ended(operation), node).majority;
 }

@@ -5,6 +5,7 @@ import { exampleSentence, levelWords, lostSentence } from '../../../checker/expl
 import type { Told } from '../../../checker/explain/kind.ts';
 import { kindOf } from '../../../checker/explain/kinds.ts';
 import { SYSTEM_KINDS } from '../../../checker/explain/system-kinds.ts';
+import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { ended, type Json, type Operation } from '../../../history/operation.ts';
 import { hasReason } from '../../../history/reasons/reason.ts';
@@ -75,6 +76,8 @@ function passSentence({ verdict, faults }: TrialData): string {
     return `none of ${plural(operations, 'transaction')} saw anything that ${verdict.isolation.expected.map(levelWords).join(' or ')} forbids${active}.`;
   if (verdict.promises !== undefined)
     return `${plural(operations, 'operation')}${on} kept ${listed(verdict.promises.expected.map((one) => PROMISE_WORDS[one]))}${active}.`;
+  if (verdict.model === 'jobs')
+    return `every accepted job was done ${verdict.judging?.expect?.includes('exactly-once') ? 'exactly' : 'at least'} once, in ${plural(operations, 'operation')}${active}.`;
   return `no inconsistency found in ${plural(operations, 'operation')}${on}${active}.`;
 }
 
@@ -110,8 +113,19 @@ export function headedAnomaly(data: TrialData, anomaly: Anomaly): HeadedSentence
   const sentences = [
     `${told(sentenceContext(data, anomaly), scaleFor(data, anomaly))}.`,
     waitedSentence(anomaly) ?? [],
+    data.trial.provenance.client === 'program' && reliesOnFail(data, anomaly) ? CHECK_FAIL : [],
   ];
   return headed(anomalyTitle(data, anomaly), sentences.flat().join(' '));
+}
+
+const CHECK_FAIL =
+  'The client program answered "fail", which means that the operation surely did not happen. If it may have, the program must answer "unknown" (docs/any-language.md, "The three outcomes").';
+
+/** Whether the anomaly is that a failed operation took effect. Its sentence quotes the client's reason. */
+function reliesOnFail({ operations }: TrialData, { shape, core }: Anomaly): boolean {
+  const hasFailed = (one: Operation): boolean =>
+    one.outcome === 'fail' && !isObservedMismatch(one) && core.includes(one.index);
+  return shape === 'failed-write-read' || shape === 'failed-add-seen' || operations.some(hasFailed);
 }
 
 function told(context: SentenceContext, scale: TimeScale): string {

@@ -8,6 +8,7 @@ import type { FaultRecord } from '../../../history/trial-records.ts';
 import { field } from '../../json-field.ts';
 import { moment, stretch, type TimeScale } from '../../times.ts';
 import { capital, count, inWords, isRead, listed, shortened, verb } from '../../wording.ts';
+import { hasGroups } from '../nodes/groups.ts';
 import { killTimes } from '../nodes/kill-times.ts';
 import { shareOf, sidesAt } from '../nodes/partition-sides.ts';
 import { attendance, inOrder, nodeStateAt, showsNoEffect } from '../nodes/timeline.ts';
@@ -58,6 +59,10 @@ function sideFacts(context: SentenceContext, witnesses: Witnesses): string[] {
       out.push(`${who} was on the same side.`);
       continue;
     }
+    if (hasGroups(data)) {
+      out.push(`${who} was cut off from ${listed(data.trial.nodes.filter((node) => !side.includes(node)))}.`);
+      continue;
+    }
     const { has, of, unit, majority } = shareOf(data, side, at);
     const { call, end } = attendance(context.spans, operation);
     // Don't mention a majority if the node's role or term changed since the call. It would wrongly seem to justify the answer.
@@ -96,7 +101,8 @@ function laterFaults({ data }: SentenceContext, { seen, other }: Witnesses, scal
     } else if (fault.kind === 'kill') {
       const all = data.trial.nodes.length > 1 && data.trial.nodes.every((node) => fault.targets.includes(node));
       const met = [seen.node, other.node].some((node) => node !== null && fault.targets.includes(node));
-      if (!all && !met) continue;
+      // With roles, the data is often not on the node that answered.
+      if (!all && !met && !hasGroups(data)) continue;
       const who = all ? `All ${inWords(data.trial.nodes.length)} nodes` : listed(inOrder(fault.targets));
       const were = all || fault.targets.length > 1 ? 'were' : 'was';
       const order =

@@ -110,7 +110,9 @@ async function workloadsOf(
 /** The built-in workloads that fit the client and ask no more than the system promises. */
 export function promisedWorkloads(usual: CompleteSpec, operations: ReadonlySet<string>): string[] {
   const system = systemOf(usual);
-  const fitting = workloadsFor({ ...system, operations }).filter((name) => isBuiltIn(name) && !ALIASES.includes(name));
+  const all = workloadsFor({ ...system, operations }).filter((name) => isBuiltIn(name) && !ALIASES.includes(name));
+  // Whatever passes as a lock passes as a lease.
+  const fitting = all.filter((name) => name !== 'lease' || !all.includes('lock'));
   const withLevels = fitting.filter((workload) => judgingOf({ ...usual, workload }).expect !== undefined);
   if (withLevels.length > 0) return withLevels;
   const strict = fitting.filter((name) => WORKLOADS.get(name)?.agreesInMs === undefined);

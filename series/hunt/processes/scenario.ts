@@ -69,7 +69,9 @@ function faultKinds(seed: number, kind: Kind, possible: readonly Fault[]): Fault
   const all = drawn.filter((fault) => !changing.slice(1).includes(fault));
   const removing = all.filter(({ atLeader }) => atLeader !== undefined);
   if (kind.faults === 'any' || removing.length === 0) return all.slice(0, pick(draw(1), mixed.faultKinds));
-  const favourite = chance(draw(2), kind.favouritePpm ?? 0) ? all.filter(({ name }) => name === kind.favourite) : [];
+  const favourite = chance(draw(2), kind.favouritePpm ?? 0)
+    ? all.filter((one) => (one.kind ?? one.name) === kind.favourite)
+    : [];
   const chosen = [...new Set([...favourite, ...removing])].slice(0, pick(draw(3), kind.faultKinds));
   const others = all.filter((fault) => !removing.includes(fault) && fault.name !== 'slow');
   return chance(draw(4), kind.otherPpm ?? 0) ? [...chosen, ...others.slice(0, 1)] : chosen;
@@ -97,7 +99,7 @@ function loadOf(seed: number, kind: Kind, spec: CompleteSpec) {
     bursts: true,
     readers: kind.hasReaders ?? false,
     operationsPerKey: own.operationsPerKey ?? pick(draw(2), isRegister ? [30, 150, 500] : [30, 100]),
-    ratePerSecond: pick(draw(3), kind.rates),
+    ratePerSecond: Math.min(pick(draw(3), kind.rates), own.ratePerSecond ?? Infinity),
     readPercent: pick(draw(4), kind.readPercents),
     ...(isRegister && isBuiltIn(workload) && pick(draw(5), kind.registerLoads)),
   };

@@ -3,6 +3,7 @@
  * the next few seeds, one goes first if it has a fault or workload that is still untested, and one is left out if it cannot end in time.
  */
 
+import { aimedName } from '../../../nemesis/schedule.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import type { Tally } from '../../tally.ts';
 
@@ -87,4 +88,6 @@ export class SeedOrder {
   }
 }
 
-const namesIn = ({ workload, faults }: CompleteSpec): string[] => [workload, ...faults];
+const namesIn = ({ workload, faults, schedule }: CompleteSpec): string[] => [
+  ...new Set([workload, ...faults, ...schedule.map(aimedName)]),
+];

@@ -1,6 +1,6 @@
 /** Smaller versions of a trial on processes. Each list has the most promising first. */
 
-import type { ScheduledFault } from '../../../nemesis/schedule.ts';
+import { aimedName, type ScheduledFault } from '../../../nemesis/schedule.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf } from '../../../trial/spec/spec.ts';
@@ -19,7 +19,7 @@ const WITHOUT_FAULTS_MS = 5000;
 const endOf = ({ at, durationNs }: ScheduledFault): number => at + durationNs;
 
 export function withSchedule(spec: CompleteSpec, schedule: readonly ScheduledFault[]): CompleteSpec {
-  return { ...spec, overtimeMs: 0, faults: [...new Set(schedule.map(({ kind }) => kind))], schedule: [...schedule] };
+  return { ...spec, overtimeMs: 0, faults: [...new Set(schedule.map(aimedName))], schedule: [...schedule] };
 }
 
 /** A trial of only these faults, without the idle time around them. */
@@ -50,7 +50,7 @@ export function firstGuesses(spec: CompleteSpec, suspects: readonly ScheduledFau
 function singles(spec: CompleteSpec, faults: readonly ScheduledFault[]): ScheduledFault[][] {
   const { hasStatus, failoverMs = 0 } = systemOf(spec);
   const likeliest = faults.slice(0, SINGLES_MAX);
-  const onePerKind = faults.filter((fault, at) => faults.findIndex(({ kind }) => kind === fault.kind) === at);
+  const onePerKind = faults.filter((fault, at) => faults.map(aimedName).indexOf(aimedName(fault)) === at);
   const aimed = onePerKind.flatMap((fault) => {
     const atLeader = faultsOf(systemOf(spec), spec.world).get(fault.kind)?.atLeader;
     if (atLeader === undefined || faults.length === 1) return [];
@@ -67,9 +67,9 @@ function singles(spec: CompleteSpec, faults: readonly ScheduledFault[]): Schedul
 
 /** Delta debugging: single faults, then the schedule without each kind, each half, each quarter, and so on. */
 export function fewerFaults(spec: CompleteSpec): CompleteSpec[] {
-  const { schedule, faults } = spec;
+  const { schedule } = spec;
   if (schedule.length === 0) return [];
-  const rests = faults.map((name) => schedule.filter(({ kind }) => kind !== name));
+  const rests = [...new Set(schedule.map(aimedName))].map((name) => schedule.filter((one) => aimedName(one) !== name));
   for (let parts = 2; parts < 2 * schedule.length && parts <= 16; parts *= 2) {
     const size = Math.ceil(schedule.length / parts);
     for (let from = 0; from < schedule.length; from += size) rests.push(schedule.toSpliced(from, size));

@@ -2,7 +2,7 @@
 
 import type { Json } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
-import type { ScheduledFault } from '../../../nemesis/schedule.ts';
+import { aimedName, type ScheduledFault } from '../../../nemesis/schedule.ts';
 import { field } from '../../../reports/json-field.ts';
 import { capital, listed, plural } from '../../../reports/wording.ts';
 import type { Runs } from './search.ts';
@@ -28,15 +28,13 @@ export function scenarioWords(
   if (first === undefined)
     return `No fault is needed: run ${plural(clients, 'client')} for ${time(timeMs * 1e6)}. ${rate}.`;
   const steps = schedule.slice(0, STEPS_MAX).map((fault, at) => {
-    const step = stepWords(
-      fault,
-      records.find(({ index }) => index === at),
-    );
+    const record = records.find(({ index }) => index === at);
+    const step = `${stepWords(fault, record)}${aimedName(fault).includes(':') ? ` (${aimedName(fault)})` : ''}`;
     return second === undefined ? `${capital(step)}.` : `At ${time(fault.at)}, ${step}.`;
   });
   if (schedule.length > STEPS_MAX)
     steps.push(`The timeline shows ${plural(schedule.length - STEPS_MAX, 'more fault')}.`);
-  const cause = second === undefined ? (NOUNS[first.kind] ?? 'fault') : 'faults';
+  const cause = second === undefined ? (NOUNS[records[0]?.kind ?? first.kind] ?? 'fault') : 'faults';
   const without = control?.tries
     ? `without the ${cause} in ${control.same} of ${control.tries}`
     : `no time was left to try without the ${cause}`;
@@ -48,8 +46,9 @@ function stepWords({ kind, durationNs, asked, until }: ScheduledFault, record: F
   const summary = field(record?.asked ?? null, 'summary');
   if (record === undefined || typeof summary !== 'string') return `apply the fault "${kind}" ${length}`;
   const nodes = listed(record.targets);
-  switch (kind) {
+  switch (record.kind) {
     case 'partition':
+      if (field(record.asked, 'aim') != null) return `partition ${summary} ${length}`;
       return /^(ring|bridge|one-way)/.test(String(field(asked as Json, 'shape')))
         ? `partition the network ${length} (${summary})`
         : `cut ${nodes} off ${length}`;

@@ -15,7 +15,7 @@ export const PROXY_HOST = '127.0.0.1';
 interface ActiveTrouble {
   readonly nodes: readonly NodeId[];
   readonly trouble: ClientTrouble;
-  /** Each function delivers a request that is being held. */
+  /** Each function delivers bytes that are being held. */
   readonly held: Set<() => void>;
   hits: number;
 }
@@ -70,7 +70,7 @@ export class ClientProxies implements ClientLinks {
       transform: (bytes, _encoding, pass) => {
         if (awaitsReply && this.#hit(node, 'lost-reply') !== undefined) client.destroy();
         awaitsReply = false;
-        pass(null, bytes);
+        this.#whenOpen(node, () => pass(null, bytes));
       },
     });
     client.pipe(requests).pipe(server).pipe(replies).pipe(client);
@@ -86,7 +86,14 @@ export class ClientProxies implements ClientLinks {
     });
   }
 
-  #delay(node: NodeId, pass: () => void): void {
+  #whenOpen(node: NodeId, pass: () => void): void {
+    const partition = this.#hit(node, 'partition');
+    if (partition === undefined) pass();
+    else partition.held.add(() => this.#whenOpen(node, pass));
+  }
+
+  #delay(node: NodeId, arrive: () => void): void {
+    const pass = (): void => this.#whenOpen(node, arrive);
     const active = this.#hit(node, 'late-request');
     if (active?.trouble.kind !== 'late-request') {
       pass();

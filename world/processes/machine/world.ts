@@ -15,8 +15,10 @@ const MOUNTED_START_MS = 90_000;
 export interface MachinePlan extends SitePlan {
   readonly system: NodeCommands;
   readonly equipment: readonly Equipment[];
-  /** Asks a node for its wall clock, in milliseconds since 1970. */
-  readonly time?: ((place: NodePlace) => unknown) | undefined;
+  /** The nodes that keep no data, and so get no mount. */
+  readonly diskless?: readonly NodeId[];
+  /** How to ask a node for its wall clock, in milliseconds since 1970. */
+  readonly timeOf?: (node: NodeId) => ((place: NodePlace) => unknown) | undefined;
 }
 
 /** Why this computer cannot provide the equipment; null if it can. */
@@ -40,12 +42,15 @@ export async function startMachineWorld(
 export class MachineWorld extends ProcessesWorld {
   readonly #machines: ReadonlyMap<NodeId, NodeMachine>;
 
-  constructor(site: Site, { system, equipment, time }: MachinePlan, capabilities = COMMAND_CAPABILITIES) {
+  constructor(site: Site, { system, equipment, diskless, timeOf }: MachinePlan, capabilities = COMMAND_CAPABILITIES) {
     const machines = new Map<NodeId, NodeMachine>();
     const start = (place: NodePlace) => system.start(place).map((program) => nodeIn(machines, place.id).equip(program));
     super(site, { ...system, start }, capabilities);
-    for (const id of site.nodes)
-      machines.set(id, new NodeMachine(this.supervisor(id), site, equipment, time && (() => time(this.place(id)))));
+    for (const id of site.nodes) {
+      const time = timeOf?.(id);
+      const own = diskless?.includes(id) ? equipment.filter((part) => part !== 'mount') : equipment;
+      machines.set(id, new NodeMachine(this.supervisor(id), site, own, time && (() => time(this.place(id)))));
+    }
     this.#machines = machines;
   }
 

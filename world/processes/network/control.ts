@@ -10,6 +10,8 @@ export interface NetworkConfig {
   readonly links: 'messages' | 'proxies' | 'namespaces';
   /** Names of the ports that each node listens on, if links carry bytes. */
   readonly ports: readonly string[];
+  /** For the nodes that have other ports, or none. */
+  readonly portsOf?: { readonly [node: NodeId]: readonly string[] } | undefined;
   /** Where the journal of messages is written. */
   readonly directory: string;
   readonly seed: number;
@@ -17,6 +19,9 @@ export interface NetworkConfig {
   /** Identifies this trial's connections and processes. */
   readonly token: string;
 }
+
+export const portNamesOf = ({ ports, portsOf }: NetworkConfig, node: NodeId): readonly string[] =>
+  portsOf?.[node] ?? ports;
 
 export type PortsByName = { readonly [name: string]: number };
 

@@ -27,9 +27,11 @@ export interface Program {
   readonly directory?: string;
   /**
    * For a program that communicates over stdin and stdout. Receives `say`, which writes a line to the program (false if the program can't
-   * accept it), and returns the handler for the program's output lines. Only stderr is then logged.
+   * accept it), and returns the handler for the program's output lines. Only stderr is then logged, and what the handler passes to `log`.
    */
-  readonly talk?: (say: (line: string) => boolean) => (line: string) => void;
+  readonly talk?: (say: (line: string) => boolean, log: (line: string) => void) => (line: string) => void;
+  /** With `talk`: a line is passed on unfinished once it is longer than this. */
+  readonly talkCharsMax?: number;
   /** Like `talk`, for our own programs, which communicate over an IPC channel and give their log lines a level. */
   readonly channel?: (send: (message: object) => void) => (message: never) => void;
   /** The process has exited; its output may still be arriving. */
@@ -70,7 +72,12 @@ export class Child {
   constructor(options: ChildOptions) {
     this.#options = options;
     const [program = '', ...words] = options.command;
-    const said = options.talk?.((line) => this.#say(line));
+    const file = options.outputFile === undefined ? null : new OutputFile(options.outputFile);
+    const log = (line: string): void => {
+      file?.write(`${line}\n`);
+      this.#line(line, 'info');
+    };
+    const said = options.talk?.((line) => this.#say(line), log);
     const heard = options.channel?.((message) => this.send(message));
     this.#process = spawn(program, words, {
       stdio: [said ? 'pipe' : 'ignore', 'pipe', 'pipe', ...(heard ? (['ipc'] as const) : [])],
@@ -79,7 +86,6 @@ export class Child {
       cwd: options.directory,
       env: { ...environment(), ...options.environment },
     });
-    const file = options.outputFile === undefined ? null : new OutputFile(options.outputFile);
     // Ignore failed writes to a process that has exited.
     this.#process.stdin?.on('error', () => {});
     for (const stream of [said ? null : this.#process.stdout, this.#process.stderr])
@@ -91,7 +97,7 @@ export class Child {
       this.#last.push(error.message);
       this.#end(null, null);
     });
-    if (said !== undefined) eachLine(this.#process.stdout, said, Number.POSITIVE_INFINITY);
+    if (said !== undefined) eachLine(this.#process.stdout, said, options.talkCharsMax ?? Number.POSITIVE_INFINITY);
     else eachLine(this.#process.stdout, (text) => this.#line(text, 'info'));
     eachLine(this.#process.stderr, (text) => this.#line(text, 'error'));
     this.#process.on('exit', (code, signal) => {
@@ -114,6 +120,10 @@ export class Child {
   /** The most recent lines of output, oldest first. */
   get lastLines(): readonly string[] {
     return this.#last.slice(-LAST_LINES);
+  }
+
+  get keptLines(): readonly string[] {
+    return this.#last;
   }
 
   /** The error and the user's own frames, if the output ends with a stack trace. */
@@ -179,7 +189,8 @@ function eachLine(output: Readable | null, line: (text: string) => void, charsMa
   let rest = '';
   output?.setEncoding('utf8');
   output?.on('data', (chunk: string) => {
-    const parts = (rest + chunk).split('\n');
+    const parts = chunk.split('\n');
+    parts[0] = rest + parts[0];
     rest = parts.pop() ?? '';
     for (const part of parts) line(part);
     if (rest.length > charsMax) {

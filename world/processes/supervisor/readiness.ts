@@ -3,6 +3,8 @@
 import net from 'node:net';
 import { inTime } from '../../../runtime/in-time.ts';
 import { isResponse, messageOf } from '../../../runtime/user-answers.ts';
+import type { NodeId } from '../../world.ts';
+import type { NetworkProcess } from '../network/network-process.ts';
 
 /** The pause between checks is a tenth of the time waited so far, within these bounds. */
 const RETRY_MS = { min: 20, max: 200 };
@@ -10,6 +12,8 @@ const RETRY_MS = { min: 20, max: 200 };
 const CHECK_TIMEOUT_MS = 2000;
 
 const START_MS = 30_000;
+/** A program that cannot start has usually exited by then. */
+const QUIET_START_MS = 2000;
 
 /** Connects and hangs up. Resolves to "connect", "timeout" or an error code. */
 function probe(host: string, port: number): Promise<string | undefined> {
@@ -27,6 +31,16 @@ export async function acceptsConnections(host: string, port: number): Promise<bo
 /** Whether the host actively refuses connections to the port. A timeout does not count as a refusal. */
 export async function refusesConnections(host: string, port: number): Promise<boolean> {
   return (await probe(host, port)) === 'ECONNREFUSED';
+}
+
+/** The check for a node without a port. It is ready once it sends something to another node, or has run for a while. */
+export function callsAnother(node: NodeId, network: NetworkProcess): () => Promise<boolean> {
+  const sent = (): Promise<number> =>
+    new Promise((resolve) =>
+      network.counts((links) => resolve(links.reduce((sum, link) => sum + (link.from === node ? link.sent : 0), 0))),
+    );
+  const [began, before] = [performance.now(), sent()];
+  return async () => (await sent()) > (await before) || performance.now() - began > QUIET_START_MS;
 }
 
 /**

@@ -12,13 +12,14 @@ import { inNamespace } from '../../../runtime/private-network.ts';
 import { nodeEvent } from '../../node-event.ts';
 import type { BitChoice, Evidence, NodeId, NodeState } from '../../world.ts';
 import { flipBitOnDisk } from '../flip-bit.ts';
+import { portNamesOf } from '../network/control.ts';
 import { type NodeCommand, type NodeCommands, type NodePlace, placeOf } from '../node-commands.ts';
 import type { Site } from '../site.ts';
 import { denyingProfile } from './apparmor.ts';
 import { Child, type ChildEnd } from './child.ts';
 import { howItEnded, lastLines, lastWords, quoteOutput } from './last-words.ts';
 import { family, hasEnded, killFamily, MARKER, processState, signalFamily, startedWith } from './process-family.ts';
-import { waitUntilReady } from './readiness.ts';
+import { callsAnother, waitUntilReady } from './readiness.ts';
 import { foreignPort } from './sockets.ts';
 
 /** How long a signal may take to show in the state of a process. */
@@ -49,6 +50,7 @@ export class Supervisor {
   readonly #system: NodeCommands;
   readonly #site: Site;
   readonly #marker: string;
+  readonly #ports: readonly string[];
   #life: Life | null = null;
   #starts = 0;
   #isEmpty = true;
@@ -58,7 +60,9 @@ export class Supervisor {
   #dismissed = false;
 
   constructor(id: NodeId, system: NodeCommands, site: Site) {
-    this.place = placeOf(id, site);
+    const output = (): string => (this.#life?.children ?? []).flatMap(({ keptLines }) => keptLines).join('\n');
+    this.place = Object.defineProperty(placeOf(id, site), 'output', { get: output });
+    this.#ports = portNamesOf(site, id);
     this.#system = system;
     this.#site = site;
     this.#marker = `${site.token}/${id}/`;
@@ -92,7 +96,9 @@ export class Supervisor {
         return this.#broken(life, because('node-not-started', { node: place.id, cause: (error as Error).message }));
       }
       this.#event('started', { pids: this.pids, starts: this.#starts, firstStart: place.firstStart }, life.startedAt);
-      life.stopWaiting = waitUntilReady(place, this.#system, this.#site.startMs, {
+      const own = this.#system.readyOf?.(place.id) ?? this.#system.ready;
+      const ready = own ?? (this.#ports.length === 0 ? callsAnother(place.id, this.#site.network) : undefined);
+      life.stopWaiting = waitUntilReady(place, { ...(ready && { ready }) }, this.#site.startMs, {
         ready: () => void this.#ready(life),
         late: (why) => {
           const lines = life.children.flatMap((child) => child.lastLines);
@@ -193,7 +199,7 @@ export class Supervisor {
 
   async #ready(life: Life): Promise<void> {
     // Only the clients' port is probed: a connection to another one can disturb a transfer between nodes.
-    const port = await this.#foreignPort(this.#site.ports.slice(0, 1));
+    const port = await this.#foreignPort(this.#ports.slice(0, 1));
     if (!this.#isAlive(life)) return;
     if (port !== null) return this.#escaped(life, `answers at port ${port}, but from a process outside its command`);
     life.serving = true;
@@ -264,13 +270,13 @@ export class Supervisor {
   async #livesOn(life: Life, { code }: ChildEnd): Promise<boolean> {
     if (code === null || life !== this.#life || life.killing) return false;
     if ((await this.#foreignPort()) !== null) return true;
-    if (code !== 0 || (life.serving && this.#site.ports.length > 0)) return false;
+    if (code !== 0 || (life.serving && this.#ports.length > 0)) return false;
     const marked = startedWith(`${MARKER}=${this.#marker}`);
     const members = this.pids.flatMap((pid) => family(pid));
     return marked.some((pid) => !members.includes(pid));
   }
 
-  #foreignPort(names = this.#site.ports): Promise<number | null> {
+  #foreignPort(names = this.#ports): Promise<number | null> {
     const ports = names.flatMap((name) => this.place.ports[name] ?? []);
     return foreignPort(this.place.host, ports, this.pids);
   }

@@ -198,7 +198,9 @@ describe('a start', () => {
     const { kill, wipe, restart } = await start(
       { nodeEvent: ({ kind }) => kind === 'serving' && steps.push('ready') },
       {
-        startOrder: 'one-by-one',
+        async startAll(startOne) {
+          for (const id of ['n1', 'n2', 'n3']) await startOne(id);
+        },
         ready: () => true,
         start({ id, firstStart }) {
           steps.push(`${id} ${firstStart}`);

@@ -7,7 +7,7 @@
 import { execFile, spawn } from 'node:child_process';
 import { openSync } from 'node:fs';
 import { allLinks, type DirectedLink, type LinkCounts, type NodeId, type RuledLink } from '../../../world.ts';
-import type { Addresses, NetworkConfig, NodePorts } from '../control.ts';
+import { type Addresses, type NetworkConfig, type NodePorts, portNamesOf } from '../control.ts';
 
 const NETWORK = '10.77.0';
 /** The trial's own address, which reaches every node regardless of partitions. */
@@ -65,11 +65,11 @@ export class Namespaces {
   }
 
   async listen(): Promise<Addresses> {
-    const { nodes, ports } = this.#config;
+    const { nodes } = this.#config;
     await run('sh', ['-ec', BRIDGE]);
     await nft([FIREWALL, ...elements('add', 'links', this.#links)]);
-    const own = Object.fromEntries(ports.map((name, at) => [name, FIRST_PORT + at]));
     const chosen = nodes.map(async (node, at): Promise<[NodeId, NodePorts]> => {
+      const own = Object.fromEntries(portNamesOf(this.#config, node).map((name, at) => [name, FIRST_PORT + at]));
       const from = Object.fromEntries(nodes.filter((other) => other !== node).map((other) => [other, own]));
       return [node, { host: `${NETWORK}.${at + 1}`, namespace: await addNamespace(at + 1), own, shared: own, from }];
     });

@@ -8,7 +8,7 @@ import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promi
 import { because, type Reason } from '../../../../history/reasons/reason.ts';
 import { allLinks, CLEAR_LINK, type LinkCounts, type NodeId, type RuledLink, sameRule } from '../../../world.ts';
 import { type OwnedSocket, SocketOwners } from '../../supervisor/sockets.ts';
-import type { Addresses, NetworkConfig, NodePorts, PortsByName } from '../control.ts';
+import { type Addresses, type NetworkConfig, type NodePorts, type PortsByName, portNamesOf } from '../control.ts';
 import { ByteLink } from './byte-link.ts';
 import { reservePort } from './ports.ts';
 import { type LinkPair, ProxiedConnection, refuse } from './proxied-connection.ts';
@@ -65,12 +65,12 @@ export class Proxies {
 
   /** Opens all proxies, and chooses the ports of the nodes. */
   async listen(): Promise<Addresses> {
-    const { nodes, ports } = this.#config;
+    const { nodes } = this.#config;
     const chosen: { [node: NodeId]: NodePorts } = {};
     for (const to of nodes) {
       const own: { [name: string]: number } = {};
       const shared: { [name: string]: number } = {};
-      for (const name of ports) {
+      for (const name of portNamesOf(this.#config, to)) {
         const server = this.#proxy((caller) => this.#takeUnnamed(caller, to, own[name] as number));
         own[name] = await reservePort(server);
         shared[name] = portOf(server);

@@ -1,0 +1,56 @@
+/**
+ * Leases: a hold may expire at any time, so two holders prove nothing, and neither does a refusal. What protects the resource is the fencing
+ * token: each grant must have a higher one than every grant that ended before it began, and no two owners may get the same.
+ */
+
+import { ended, type Operation } from '../../../history/operation.ts';
+import { found } from '../../explain/part.ts';
+import { shortJson, wrongOperation } from '../history-model.ts';
+import type { Finding } from '../own-model.ts';
+import { eachKey, type Findings, type WholeModel } from './whole-model.ts';
+
+export const leaseModel: WholeModel = {
+  name: 'lease',
+  summary: 'a lock whose holds may expire and whose refusals prove nothing; each new owner gets a higher fencing token',
+  conventions:
+    'acquire → the token, or false; release. The value names the owner; the same owner may renew with the same token',
+  judge: eachKey(['acquire', 'release'], findInLease),
+};
+
+function findInLease(operations: readonly Operation[]): Findings {
+  const grants = operations.filter(isGrant).sort((a, b) => a.invokedAt - b.invokedAt);
+  const byEnd = grants.toSorted((a, b) => ended(a) - ended(b));
+  const byToken = new Map<number, Operation>();
+  let highest: Operation | undefined;
+  let over = 0;
+  for (const grant of grants) {
+    for (let one = byEnd[over]; one !== undefined && ended(one) < grant.invokedAt; one = byEnd[++over])
+      if (highest === undefined || tokenOf(one) > tokenOf(highest)) highest = one;
+    if (highest !== undefined && tokenOf(grant) <= tokenOf(highest) && !renews(grant, highest))
+      return [finding('token-not-higher', grant, highest)];
+    const same = byToken.get(tokenOf(grant));
+    if (same !== undefined && !renews(grant, same)) return [finding('token-given-twice', grant, same)];
+    byToken.set(tokenOf(grant), grant);
+  }
+  return highest === undefined ? { vacuous: 'no lease was granted twice, so no tokens could be compared' } : [];
+}
+
+function isGrant(operation: Operation): boolean {
+  const { f, outcome, result } = operation;
+  if (f !== 'acquire' || outcome !== 'ok' || result === false) return false;
+  if (typeof result === 'number') return true;
+  throw wrongOperation(operation, `answered ${shortJson(result)}`, 'the fencing token, a number, or false');
+}
+
+const tokenOf = ({ result }: Operation): number => result as number;
+
+const renews = (grant: Operation, earlier: Operation): boolean =>
+  grant.result === earlier.result && grant.value !== null && grant.value === earlier.value;
+
+function finding(kind: 'token-not-higher' | 'token-given-twice', grant: Operation, other: Operation): Finding {
+  return {
+    text: `The token ${grant.result} is not higher than the token ${other.result} of an earlier owner.`,
+    operations: [other, grant],
+    found: found(kind, { read: grant.index, other: other.index }),
+  };
+}

@@ -1,0 +1,154 @@
+/** One run of a client program, from its start to its exit. It matches replies to requests, and names mistakes in the protocol. */
+
+import { spawn } from 'node:child_process';
+import { because, type Reason, ReasonError } from '../../../history/reasons/reason.ts';
+import { Child, type ChildEnd, type Program } from '../../../world/processes/supervisor/child.ts';
+import { howItEnded, lastWords, quoteOutput } from '../../../world/processes/supervisor/last-words.ts';
+import { killFamily } from '../../../world/processes/supervisor/process-family.ts';
+import { LINE_CHARS_MAX, type Reply, readLine } from './protocol.ts';
+
+/** A line that resembles a reply was only logged if the real reply follows within this time. */
+const REAL_REPLY_MS = 500;
+const QUOTED_CHARS_MAX = 100;
+
+export interface RunSettings extends Program {
+  /** The command as the user wrote it. */
+  readonly name: string;
+  readonly outputFile: string;
+  readonly startMs: number;
+  log(text: string): void;
+  mistaken(reason: Reason): void;
+  /** It exited by itself after it was ready. */
+  crashed(how: string): void;
+}
+
+export class ProgramRun {
+  /** Resolves to the names that the program answers. Rejects with a ReasonError if it does not get that far. */
+  readonly ready: Promise<readonly string[]>;
+  readonly #settings: RunSettings;
+  readonly #child: Child;
+  readonly #gone: Promise<void>;
+  readonly #pending = new Map<number, (reply: Reply) => void>();
+  #say: (line: string) => boolean = () => false;
+  #onReady: { resolve(names: readonly string[]): void; reject(error: Error): void } | null = null;
+  #requests = 0;
+  #isOver = false;
+
+  constructor(settings: RunSettings) {
+    this.#settings = settings;
+    this.ready = new Promise((resolve, reject) => {
+      this.#onReady = { resolve, reject };
+    });
+    let onGone = (): void => {};
+    this.#gone = new Promise((resolve) => {
+      onGone = resolve;
+    });
+    this.#child = new Child({
+      ...settings,
+      talkCharsMax: LINE_CHARS_MAX,
+      talk: (say, log) => {
+        this.#say = say;
+        return (text) => this.#read(text, log);
+      },
+      line: (_, text) => settings.log(text),
+      // What it has started may keep its pipes open.
+      ended: () => this.#kill(),
+      gone: (end) => {
+        this.#exited(end);
+        onGone();
+      },
+    });
+    const timer = setTimeout(() => {
+      const output = quoteOutput(this.#child.lastLines) ?? 'it has written nothing';
+      this.#fail(because('client-not-ready', { program: settings.name, seconds: settings.startMs / 1000, output }));
+    }, settings.startMs);
+    const stopTimer = (): void => clearTimeout(timer);
+    this.ready.then(stopTimer, stopTimer);
+    if (this.#child.pid !== undefined) void this.#gone.then(killIfOrphaned(this.#child.pid));
+  }
+
+  get isOver(): boolean {
+    return this.#isOver || this.#child.ended;
+  }
+
+  /** `fields` is the request's JSON without its braces and its id. Resolves to null if nothing could be sent. */
+  ask(fields: string): Promise<Reply | null> {
+    const id = this.#requests + 1;
+    if (this.isOver || this.#onReady !== null || !this.#say(`{"id":${id},${fields}}`)) return Promise.resolve(null);
+    this.#requests = id;
+    return new Promise((resolve) => this.#pending.set(id, resolve));
+  }
+
+  /** Kills the program and all that it has started. Its open requests get an unknown outcome. */
+  stop(why: string): Promise<void> {
+    this.#isOver = true;
+    this.#onReady?.reject(new Error(why));
+    for (const [id, answer] of this.#pending) answer({ id, outcome: 'unknown', value: why });
+    this.#pending.clear();
+    if (!this.#child.ended) this.#kill();
+    return this.#gone;
+  }
+
+  #kill(): void {
+    if (this.#child.pid !== undefined) killFamily(this.#child.pid);
+  }
+
+  #read(text: string, log: (text: string) => void): void {
+    if (this.#isOver) return;
+    const line = readLine(text);
+    if (line.is === 'mistake') this.#mistaken(line.problem, text);
+    else if (line.is === 'reply') this.#replied(line, text);
+    else if (line.is === 'ready') {
+      this.#onReady?.resolve(line.names);
+      this.#onReady = null;
+    } else {
+      log(text);
+      const { resembles: id = 0 } = line;
+      const problem = 'a reply that is not one line of valid JSON, perhaps because it is mixed with other output';
+      if (this.#pending.has(id))
+        setTimeout(() => this.#pending.has(id) && this.#mistaken(problem, text), REAL_REPLY_MS).unref();
+    }
+  }
+
+  #replied(reply: Reply, text: string): void {
+    const answer = this.#pending.get(reply.id);
+    const wasAsked = Number.isInteger(reply.id) && reply.id >= 1 && reply.id <= this.#requests;
+    if (answer === undefined)
+      this.#mistaken(wasAsked ? 'a second reply to one request' : 'a reply with an "id" that no request had', text);
+    this.#pending.delete(reply.id);
+    answer?.(reply);
+  }
+
+  #mistaken(problem: string, text: string): void {
+    const line = text.length > QUOTED_CHARS_MAX ? `${text.slice(0, QUOTED_CHARS_MAX)}…` : text;
+    this.#fail(because('client-broke-protocol', { program: this.#settings.name, name: problem, line }));
+  }
+
+  #fail(reason: Reason): void {
+    if (this.#isOver) return;
+    if (this.#onReady === null) this.#settings.mistaken(reason);
+    else this.#onReady.reject(new ReasonError(reason));
+    void this.stop('the client program was stopped');
+  }
+
+  #exited(end: ChildEnd): void {
+    if (this.#isOver) return;
+    const said = this.#child.crash ?? lastWords(end.output);
+    const how = this.#child.pid === undefined ? said : `${howItEnded(end)}: ${said}`;
+    if (this.#onReady !== null) this.#fail(because('client-not-started', { program: this.#settings.name, cause: how }));
+    else {
+      void this.stop(`the client program exited (${how})`);
+      this.#settings.crashed(how);
+    }
+  }
+}
+
+/** A shell kills the program's process group if this process dies first. The returned function dismisses it. */
+function killIfOrphaned(pid: number): () => void {
+  const shell = spawn('sh', ['-c', 'read _; kill -s KILL -- "-$0"', String(pid)], {
+    stdio: ['pipe', 'ignore', 'ignore'],
+    detached: true,
+  });
+  shell.on('error', () => {});
+  return () => void shell.kill('SIGKILL');
+}

@@ -1,0 +1,110 @@
+/** Starts the nodes of a system file from their commands. */
+
+import path from 'node:path';
+import { hasPrivateNetwork } from '../../runtime/private-network.ts';
+import { withPlace } from '../../runtime/user-file.ts';
+import { startMachineWorld } from '../../world/processes/machine/world.ts';
+import type { NodeCommand, NodePlace } from '../../world/processes/node-commands.ts';
+import type { Capability, NodeId } from '../../world/world.ts';
+import type { StartPlan, SystemObserver } from '../running-system.ts';
+import type { Common, StartedNodes } from './existing-cluster.ts';
+import { functionOf, layoutOf, startInOrder } from './roles.ts';
+import { step } from './step.ts';
+import type { AnySystem, Command, Node, Program } from './system.ts';
+
+export async function startNodes(
+  system: AnySystem,
+  folder: string,
+  { nodes, directory, seed, startMs, equipment = [] }: StartPlan,
+  common: Common,
+  observer: SystemObserver,
+  capabilities: ReadonlySet<Capability>,
+): Promise<StartedNodes> {
+  if ((system.command ?? system.roles) === undefined)
+    throw new Error(`the system "${system.name}" has neither "command" nor "urls"`);
+  if (system.network === 'namespaces' && !hasPrivateNetwork())
+    throw new Error(`the system "${system.name}" needs network namespaces: start it with \`ordeal run\``);
+  const named = layoutOf(system);
+  const layout = named ?? [{ name: '', nodes, after: [], keepsData: true }];
+  const roles = Object.fromEntries((named ?? []).map((role) => [role.name, role.nodes]));
+  const roleOf = (id: NodeId) => layout.find((role) => role.nodes.includes(id)) as (typeof layout)[number];
+  const nodeAt = (place: NodePlace): Node => {
+    const role = roleOf(place.id);
+    const hasPort = place.port > 0;
+    return {
+      ...place,
+      ...common,
+      url: hasPort ? `http://${place.host}:${place.port}` : '',
+      role: role.name,
+      number: role.nodes.indexOf(place.id) + 1,
+      roles,
+      peers: role.nodes.filter((id) => hasPort && id !== place.id).map((id) => place.addressOf(id)),
+      addressesOf(name, port) {
+        if (!Object.hasOwn(roles, name))
+          throw new Error(`there is no role "${name}"; there are: ${Object.keys(roles).join(', ') || 'none'}`);
+        return (roles[name] ?? []).map((id) => place.addressOf(id, port));
+      },
+      syncsMatter: equipment.includes('mount'),
+      get firstStart() {
+        return place.firstStart;
+      },
+      get output() {
+        return place.output;
+      },
+    };
+  };
+  const asking = (name: 'ready' | 'time') => (id: NodeId) => {
+    const ask = functionOf(system, roleOf(id).name, name);
+    return ask && (async (place: NodePlace) => ask(nodeAt(place)));
+  };
+  const start = (place: NodePlace): NodeCommand[] => {
+    try {
+      return programsOf(functionOf(system, roleOf(place.id).name, 'command')?.(nodeAt(place)), folder);
+    } catch (error) {
+      throw withPlace(error, folder);
+    }
+  };
+  const prepare = (role: string, own: readonly Node[]) =>
+    step(system.name, `prepare of ${role}`, async () =>
+      system.roles?.[role]?.prepare?.({ nodes: own, urls: own.map(({ url }) => url), options: common.options }),
+    );
+  const ports = system.ports ?? ['main'];
+  const world = await startMachineWorld(
+    {
+      nodes,
+      directory,
+      seed,
+      startMs,
+      equipment,
+      portsOf: Object.fromEntries(nodes.map((id) => [id, system.roles?.[roleOf(id).name]?.ports ?? ports])),
+      diskless: nodes.filter((id) => !roleOf(id).keepsData),
+      timeOf: asking('time'),
+      system: {
+        ports,
+        start,
+        readyOf: asking('ready'),
+        startAll: (startOne) => startInOrder(system, layout, (id) => startOne(id).then(nodeAt), prepare),
+      },
+    },
+    observer,
+    capabilities,
+  );
+  return { world, nodes: nodes.map((id) => nodeAt(world.place(id))), stop: () => world.stop() };
+}
+
+/** Resolves relative paths, because each program runs in its own folder. */
+export function programsOf(given: Command | readonly Program[] | undefined, folder: string): NodeCommand[] {
+  if (typeof given !== 'object' || given === null)
+    throw new Error(`command returned ${JSON.stringify(given)}, not a list like ['./my-store', '--port', port]`);
+  const programs = 'command' in given ? [given] : isCommand(given) ? [{ command: given }] : given;
+  const placed = (part: string): string => (/^\.\.?\//.test(part) ? path.resolve(folder, part) : part);
+  return programs.map(({ command, environment = {}, ...rest }: Program) => ({
+    ...rest,
+    command: command.map((part) => placed(String(part))),
+    environment: Object.fromEntries(Object.entries(environment).map(([name, value]) => [name, value?.toString()])),
+  }));
+}
+
+function isCommand(given: readonly (string | number)[] | readonly Program[]): given is readonly (string | number)[] {
+  return typeof given[0] !== 'object';
+}

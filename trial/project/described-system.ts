@@ -1,0 +1,35 @@
+/** Reads a system from the `system` key of a YAML file: of the configuration itself, or of a file of its own. */
+
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { z } from 'zod';
+import { partsOf, type UserFile, UserFileError } from '../../runtime/user-file.ts';
+import { checkedDescription } from '../../systems/define/described/checked.ts';
+import type { Description } from '../../systems/define/described/schema.ts';
+import { translated } from '../../systems/define/described/translate.ts';
+import { isYaml } from '../spec/file-name.ts';
+import { parseYaml, yamlTextOf } from './yaml-file.ts';
+
+const hasDescription = z.looseObject({ system: z.looseObject({}, 'this key must hold the description of the system') });
+const fileSchema = z.looseObject({ system: checkedDescription });
+
+function descriptionIn(file: string): Description {
+  const [text, name] = [yamlTextOf(file), path.relative('.', file)];
+  parseYaml(text, name, hasDescription);
+  return parseYaml(text, name, fileSchema).system;
+}
+
+/** Like `importUserFile`. The digest covers only the description, and not the rest of a configuration. Throws InputError. */
+export function readDescribedSystem(file: string): UserFile {
+  if (!existsSync(file)) throw new UserFileError(`${file}: there is no such file`);
+  const [absolute, description] = [path.resolve(file), descriptionIn(file)];
+  const sha256 = createHash('sha256').update(JSON.stringify(description)).digest('hex');
+  return { path: absolute, sha256, exported: { default: translated(description, path.dirname(absolute)) } };
+}
+
+/** The parts of a system file, for finding the programs and paths that it names. Each word stands in quotes, as in JavaScript. */
+export function sourcesOf(file: string): { readonly file: string; readonly text: string }[] {
+  if (isYaml(file)) return [{ file, text: JSON.stringify(descriptionIn(file)) }];
+  return partsOf(file).map((part) => ({ file: part, text: readFileSync(part, 'utf8') }));
+}

@@ -1,0 +1,106 @@
+/** Reads a YAML file against a schema, and reports each problem with its line number and a suggested fix. */
+
+import { readFileSync, statSync } from 'node:fs';
+import { isMap, isScalar, LineCounter, parseDocument } from 'yaml';
+import { z } from 'zod';
+import { InputError, unknownName } from '../input-error.ts';
+
+const FILE_BYTES_MAX = 1_000_000;
+const PROBLEMS_MAX = 10;
+
+/** Throws InputError. */
+export function yamlTextOf(file: string): string {
+  try {
+    if (statSync(file).size > FILE_BYTES_MAX)
+      throw new InputError(`${file} is larger than ${FILE_BYTES_MAX} bytes: is it a configuration?`);
+    return readFileSync(file, 'utf8');
+  } catch (error) {
+    if (error instanceof InputError) throw error;
+    throw new InputError(
+      `cannot read ${file} (${(error as NodeJS.ErrnoException).code}): \`ordeal init\` writes a configuration`,
+    );
+  }
+}
+
+/** Throws an InputError with one line per problem, giving the file, line, field and fix. `file` is used only there. */
+export function parseYaml<T>(text: string, file: string, schema: z.ZodType<T>): T {
+  const lines = new LineCounter();
+  // The parser's alias limit rejects "billion laughs" documents.
+  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, uniqueKeys: true });
+  const [broken] = document.errors;
+  if (broken !== undefined)
+    throw new InputError(
+      `${file}:${lines.linePos(broken.pos[0]).line}: invalid YAML: ${broken.message}${hintAt(text, broken.pos[0])}`,
+    );
+  let input: unknown;
+  try {
+    input = document.toJS({ maxAliasCount: 100 }) ?? {};
+  } catch (error) {
+    throw new InputError(`${file}: ${error instanceof Error ? error.message : String(error)}`);
+  }
+  const parsed = schema.safeParse(input);
+  if (parsed.success) return parsed.data;
+
+  const lineOf = (path: readonly PropertyKey[], key?: string): number => {
+    for (let depth = path.length; depth >= 0; depth--) {
+      const node = depth === 0 ? document.contents : document.getIn(path.slice(0, depth), true);
+      if (key !== undefined && depth === path.length && isMap(node)) {
+        const pair = node.items.find((item) => isScalar(item.key) && item.key.value === key);
+        const range = isScalar(pair?.key) ? pair.key.range : undefined;
+        if (range) return lines.linePos(range[0]).line;
+      }
+      const range = (node as { range?: readonly number[] | null } | null | undefined)?.range;
+      if (range) return lines.linePos(range[0] ?? 0).line;
+    }
+    return 1;
+  };
+  const problems = parsed.error.issues.flatMap(ofLikeliestBranch).flatMap((issue) => {
+    const where = issue.path.map(String).join('.');
+    const at = (line: number, problem: string): string =>
+      `${file}:${line}: ${where === '' ? '' : `${where}: `}${problem}`;
+    if (issue.code === 'unrecognized_keys')
+      return issue.keys.map((key) => at(lineOf(issue.path, key), unknownName('key', key, keysAt(schema, issue.path))));
+    const line = lineOf(issue.path);
+    if (issue.code === 'invalid_value')
+      return [at(line, unknownName('value', String(valueAt(input, issue.path)), issue.values.map(String)))];
+    return [at(line, issue.message)];
+  });
+  const more = problems.length > PROBLEMS_MAX ? `\n… and ${problems.length - PROBLEMS_MAX} more problems` : '';
+  throw new InputError(`${problems.slice(0, PROBLEMS_MAX).join('\n')}${more}`, true);
+}
+
+function valueAt(input: unknown, path: readonly PropertyKey[]): unknown {
+  return path.reduce<unknown>((at, key) => (at as Record<PropertyKey, unknown> | undefined)?.[key], input);
+}
+
+function hintAt(text: string, position: number): string {
+  const line = text.slice(text.lastIndexOf('\n', position - 1) + 1).split('\n', 1)[0] ?? '';
+  return /[^\s"',[]\{[a-z][\w.()]*\}|\{[a-z][\w.()]*\}[^\s"',\]]/i.test(line)
+    ? '; put each word that has a placeholder in quotes'
+    : '';
+}
+
+/** Where a value may have several types, only the complaints about the type that it has are of use. */
+function ofLikeliestBranch(issue: z.core.$ZodIssue): z.core.$ZodIssue[] {
+  const isOtherType = ({ code, path }: z.core.$ZodIssue): boolean => code === 'invalid_type' && path.length === 0;
+  const branch = issue.code === 'invalid_union' ? issue.errors.find((all) => !all.some(isOtherType)) : undefined;
+  return branch?.flatMap((inner) => ofLikeliestBranch({ ...inner, path: [...issue.path, ...inner.path] })) ?? [issue];
+}
+
+interface SchemaNode {
+  readonly properties?: { readonly [key: string]: SchemaNode };
+  readonly additionalProperties?: SchemaNode;
+  readonly items?: SchemaNode;
+  readonly anyOf?: readonly SchemaNode[];
+}
+
+/** The keys allowed at this path. */
+function keysAt(schema: z.ZodType, path: readonly PropertyKey[]): string[] {
+  const asMap = (at: SchemaNode | undefined) => at?.anyOf?.find(({ properties }) => properties !== undefined) ?? at;
+  const node = path.reduce<SchemaNode | undefined>(
+    (at, key) =>
+      asMap(typeof key === 'number' ? at?.items : (at?.properties?.[String(key)] ?? at?.additionalProperties)),
+    z.toJSONSchema(schema, { io: 'input' }) as SchemaNode,
+  );
+  return Object.keys(node?.properties ?? {});
+}

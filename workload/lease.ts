@@ -1,0 +1,19 @@
+/** Clients take leases, each time as a new owner, and give them back if the client can. Only the fencing tokens are judged. */
+
+import type { Workload } from './workload.ts';
+
+export const lease = {
+  name: 'lease',
+  summary: 'locks that may expire or be refused; each new owner must get a higher fencing token',
+  model: 'lease',
+  needs: ['acquire'],
+  mayRefuse: true,
+  next({ client, count, key, previous, supports }) {
+    const { operation, answer } = previous ?? {};
+    const mayHold = operation?.f === 'acquire' && answer?.outcome !== 'fail' && answer?.result !== false;
+    if (mayHold && supports('release')) return { f: 'release', key: operation.key as string, value: operation.value };
+    return { f: 'acquire', key: key(), value: `owner-${client}-${count}` };
+  },
+  // A token that was forgotten in the last fault shows only in one more grant.
+  last: (keys) => keys.map((key) => ({ f: 'acquire', key, value: 'last-owner' })),
+} satisfies Workload;
