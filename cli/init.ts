@@ -3,31 +3,35 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command, Option } from 'commander';
-import { ordealDirectory } from '../runtime/compiled.ts';
-import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { InputError } from '../trial/input-error.ts';
 import { ignoreOutput } from '../trial/project/gitignore.ts';
-import { type NewFiles, projectFiles } from '../trial/project/init.ts';
+import { projectFiles } from '../trial/project/init.ts';
 import type { Network } from '../trial/project/network.ts';
 import type { Target } from '../trial/project/project.ts';
 import { CONFIG_FILE } from '../trial/project/root.ts';
+import {
+  clientFiles,
+  EXAMPLES,
+  exampleFiles,
+  LANGUAGES,
+  type Language,
+  starterFiles,
+} from '../trial/project/starters.ts';
+import { SCHEMA_FILE } from '../trial/project/templates.ts';
 import { settingFlag } from '../trial/spec/flag-values.ts';
 import { writeWhole } from '../trial/write-file.ts';
 import { print, say } from './print.ts';
 import { networkOption } from './spec-flags.ts';
 
 interface InitFlags extends Omit<Target, 'system'> {
+  readonly client?: Language;
   readonly directory: string;
   readonly example?: string;
   readonly force?: boolean;
   readonly network?: Network;
   readonly system?: string | true;
 }
-
-/** A system file, and the toy store that it starts. */
-const FIRST_SYSTEM = ['my-store.js', 'store.mjs'];
-const EXAMPLES = ['nats', 'mongodb', 'galera'];
 
 export function initCommand(finished: (exitCode: number) => void): Command {
   return new Command('init')
@@ -40,9 +44,20 @@ export function initCommand(finished: (exitCode: number) => void): Command {
       'the system to test: a name or a file. Without a value: instead, write a starter system file and a toy store',
     )
     .addOption(
-      new Option('--example <store>', 'instead, write the system file of a real store, to use or adapt')
+      new Option(
+        '--example <store>',
+        'instead, write the system file of a real store or an application, to use or adapt',
+      )
         .choices(EXAMPLES)
         .conflicts(['system', 'node', 'set', 'workload', 'model', 'network']),
+    )
+    .addOption(
+      new Option(
+        '--client <language>',
+        `instead, write a client program, a toy store, and an ${CONFIG_FILE} that describes both`,
+      )
+        .choices(LANGUAGES)
+        .conflicts(['example', 'system', 'node', 'set', 'workload', 'model', 'network']),
     )
     .option('--node <program>', 'test a node that speaks the Maelstrom protocol')
     .option('--set <name=value>', "set one of the system's options; repeatable", settingFlag)
@@ -50,14 +65,19 @@ export function initCommand(finished: (exitCode: number) => void): Command {
     .option('--model <name>', 'model to check against: a name or a file')
     .addOption(networkOption('how to inject network faults, as for run'))
     .option('--force', 'overwrite existing files')
-    .action(async ({ directory, force, example, system, network, ...target }: InitFlags) => {
+    .action(async ({ client, directory, force, example, system, network, ...target }: InitFlags) => {
       const { files, notes } =
         example !== undefined
           ? exampleFiles(example)
-          : system === true
-            ? starterFiles(directory)
-            : await projectFiles(directory, { ...target, system }, network);
-      const there = files.map(([name]) => join(directory, name)).filter((path) => existsSync(path));
+          : client !== undefined
+            ? clientFiles(client)
+            : system === true
+              ? starterFiles(directory)
+              : await projectFiles(directory, { ...target, system }, network);
+      const differs = ([name, text]: readonly [string, string]): boolean =>
+        existsSync(join(directory, name)) &&
+        (name !== SCHEMA_FILE || readFileSync(join(directory, name), 'utf8') !== text);
+      const there = files.filter(differs).map(([name]) => join(directory, name));
       if (there.length > 0 && !force)
         throw new InputError(`${there.join(' and ')} would be overwritten: nothing was written; --force overwrites`);
       for (const [name, text] of files) {
@@ -68,23 +88,4 @@ export function initCommand(finished: (exitCode: number) => void): Command {
       for (const note of [...ignoreOutput(directory), ...notes]) say(`${oneLine(note)}\n`);
       finished(0);
     });
-}
-
-function starterFiles(directory: string): NewFiles {
-  const next = existsSync(join(directory, CONFIG_FILE))
-    ? `${CONFIG_FILE} was not changed. To replace it with one that tests this system: npx ordeal init --force --system ./my-store.js`
-    : 'To make it the system of every command and of a nightly job: npx ordeal init';
-  return {
-    files: FIRST_SYSTEM.map((name) => [name, readFileSync(join(ordealDirectory(), 'examples', name), 'utf8')]),
-    notes: [next],
-  };
-}
-
-/** The indented lines at the head of an example are the commands that install and run it. */
-function exampleFiles(store: string): NewFiles {
-  const name = `${store}.mjs`;
-  const text = readFileSync(join(ordealDirectory(), 'examples', 'stores', name), 'utf8');
-  const commands = text.match(/(?<=^\/\/ {3}).+/gm) ?? [];
-  const nightly = `To make it the system of every command and of a nightly job: ${ordealCommand('init', '--system', `./${name}`)}`;
-  return { files: [[name, text]], notes: ['To try it:', ...commands, nightly] };
 }

@@ -1,0 +1,65 @@
+/** The files that `ordeal init` copies from the examples, to start from. */
+
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ordealDirectory } from '../../runtime/compiled.ts';
+import { ordealCommand } from '../../runtime/shell-word.ts';
+import { configJsonSchema } from './config.ts';
+import type { NewFiles } from './init.ts';
+import { CONFIG_FILE } from './root.ts';
+import { SCHEMA_FILE } from './templates.ts';
+
+const TOY_STORE = 'store.mjs';
+const STORES = ['nats', 'mongodb', 'galera'];
+/** Each has a folder, with a system file of its own name. */
+const APPLICATIONS = ['shop', 'bullmq'];
+export const EXAMPLES = [...STORES, ...APPLICATIONS];
+
+/** For each language: the client's file, and the words that run it. */
+const CLIENTS = {
+  python: ['client.py', 'python3'],
+  go: ['client.go', 'go, run'],
+  java: ['Client.java', 'java'],
+} as const;
+export type Language = keyof typeof CLIENTS;
+export const LANGUAGES = Object.keys(CLIENTS);
+
+const example = (...parts: string[]): string => readFileSync(join(ordealDirectory(), 'examples', ...parts), 'utf8');
+
+export function starterFiles(directory: string): NewFiles {
+  const next = existsSync(join(directory, CONFIG_FILE))
+    ? `${CONFIG_FILE} was not changed. To replace it with one that tests this system: npx ordeal init --force --system ./my-store.js`
+    : 'To make it the system of every command and of a nightly job: npx ordeal init';
+  return { files: ['my-store.js', TOY_STORE].map((name) => [name, example(name)]), notes: [next] };
+}
+
+export function clientFiles(language: Language): NewFiles {
+  const [name, words] = CLIENTS[language];
+  return {
+    files: [
+      [name, example('clients', name)],
+      [TOY_STORE, example(TOY_STORE)],
+      [
+        CONFIG_FILE,
+        example('clients', CONFIG_FILE)
+          .replace('python3, ./client.py', `${words}, ./${name}`)
+          .replace('../store', './store'),
+      ],
+      [SCHEMA_FILE, configJsonSchema()],
+    ],
+    notes: [
+      'To try it: npx ordeal run',
+      "With the toy store's bug: npx ordeal run --set reads=copy",
+      `Then put your store into ${CONFIG_FILE} and ${name}. To add a nightly job: npx ordeal init`,
+    ],
+  };
+}
+
+/** The indented lines at the head of an example are the commands that install and run it. */
+export function exampleFiles(store: string): NewFiles {
+  const [folder, main] = [APPLICATIONS.includes(store) ? store : 'stores', `${store}.mjs`];
+  const names = folder === 'stores' ? [main] : readdirSync(join(ordealDirectory(), 'examples', folder));
+  const commands = example(folder, main).match(/(?<=^\/\/ {3}).+/gm) ?? [];
+  const nightly = `To make it the system of every command and of a nightly job: ${ordealCommand('init', '--system', `./${main}`)}`;
+  return { files: names.map((name) => [name, example(folder, name)]), notes: ['To try it:', ...commands, nightly] };
+}
