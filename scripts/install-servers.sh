@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the Debian packages of the servers that tests need, if possible. Tests of a missing server are skipped.
+# Installs the Debian packages of the servers and compilers that tests need, if possible. Tests of a missing server are skipped.
 set -u
 packages=()
 # Arguments: a program (or a glob for its path) and the package that provides it.
@@ -13,6 +13,8 @@ need mariadbd mariadb-server
 need /usr/sbin/nats-server nats-server
 need fusermount3 fuse3
 need python3 python3
+need go golang-go
+need javac default-jdk-headless
 need cc gcc
 need /usr/include/stdio.h libc6-dev
 need /usr/sbin/nft nftables

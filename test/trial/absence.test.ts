@@ -42,6 +42,7 @@ const LATE = [
   { workload: 'set', model: 'set-full' },
   { workload: 'queue', model: 'total-queue' },
   { workload: 'log' },
+  { workload: 'jobs' },
   { workload: judged },
 ];
 
@@ -69,7 +70,9 @@ describe.each(LATE)('with $workload', (tested) => {
   it('a store that loses data is caught, and the sentence says how long it was given', async () => {
     const trial = await simulate(tested, { flaw: 'loses' });
     expect(trial.verdict.outcome).toBe('violation');
-    expect(sentenceOf(trial)).toMatch(/It was still (not there|wrong) after 60 s \(--recovery-time\)\.$/);
+    expect(sentenceOf(trial)).toMatch(
+      /(It was still (not there|wrong) after|Ordeal had waited) 60 s \(--recovery-time\)\.$/,
+    );
     expect(trial.virtualNs).toBeGreaterThan(60e9);
   });
 

@@ -9,8 +9,8 @@ import type { DriveResult } from '../phases/driver.ts';
 import { modelOf, systemOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 
-/** These models judge no order of operations, so they need no concurrent ones. */
-const ORDERLESS = ['echo', 'jobs', ...CONVERGENCE_MODELS.map(({ name }) => name)];
+/** These models judge no order among concurrent operations, so they need none. */
+const ORDERLESS = ['echo', 'jobs', 'lease', ...CONVERGENCE_MODELS.map(({ name }) => name)];
 const LINK_FAULTS = ['partition', 'slow', 'lossy'];
 const SILENT = 'the nodes sent each other nothing, so network faults had nothing to act on';
 

@@ -47,7 +47,7 @@ export class ClientProcess {
   #isStopped = false;
   #silence: { timer?: NodeJS.Timeout | undefined; limitMs: number } = { limitMs: SILENCE_MS };
   /** When each of these last happened. */
-  readonly #latest = { healing: 0, crash: -1, error: -1, timeout: -1 };
+  readonly #latest = { healing: 0, crash: -1, error: -1, unanswered: -1 };
   #lastCrash = '';
 
   constructor(program: ClientProgram, folder: string, { directory, startMs }: StartPlan, observer: ProgramObserver) {
@@ -83,7 +83,8 @@ export class ClientProcess {
           ? null
           : await this.#run.ask(`${fields},"f":${JSON.stringify(f)},"args":${JSON.stringify(args)}`);
         isWaiting = false;
-        if (reply !== null && !this.#run.isOver) this.#heard(reply);
+        if (reply === null || this.#run.isOver) this.#latest.unanswered = performance.now();
+        else this.#heard(reply);
         node.turnsTo(node.nodes.find((id) => id === reply?.node) ?? node.id);
         return resultOf(reply);
       };
@@ -118,10 +119,10 @@ export class ClientProcess {
 
   /** Why the program cannot show that the store has been down since the healing; null if it can. */
   doubt(): Reason | null {
-    const { healing, crash, error, timeout } = this.#latest;
+    const { healing, crash, error, unanswered } = this.#latest;
     const lately = (healing + performance.now()) / 2;
-    if (crash > lately) return because('client-crashed', { program: this.name, cause: this.#lastCrash });
-    return timeout > lately && error < lately ? because('client-silent', { program: this.name }) : null;
+    if (crash > healing) return because('client-crashed', { program: this.name, cause: this.#lastCrash });
+    return unanswered > lately && error < lately ? because('client-silent', { program: this.name }) : null;
   }
 
   async stop(): Promise<void> {
@@ -139,7 +140,7 @@ export class ClientProcess {
   }
 
   #timedOut(): void {
-    this.#latest.timeout = performance.now();
+    this.#latest.unanswered = performance.now();
     const { limitMs } = this.#silence;
     this.#silence.timer ??= setTimeout(() => {
       this.#silence = { limitMs: 2 * limitMs };

@@ -7,8 +7,8 @@ import { hasPlaceholder, scriptWithPlaceholder } from './placeholders.ts';
 
 /** Without quotes, YAML reads `{port}` as a map with one empty entry. */
 const bare = z
-  .record(z.string(), z.null())
-  .refine((map) => Object.keys(map).length === 1, 'put this placeholder in quotes')
+  .record(z.string(), z.unknown())
+  .refine((map) => JSON.stringify(Object.values(map)) === '[null]', 'put each word that has a placeholder in quotes')
   .transform((map) => `{${Object.keys(map)[0]}}`);
 const word = z.union([z.string(), z.number().transform(String), z.boolean().transform(String), bare]);
 const command = z

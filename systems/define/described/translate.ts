@@ -17,13 +17,9 @@ type Words = {
 /** Paths that begin with "./" are relative to `folder`. */
 export function translated(description: Description, folder: string): AnySystem {
   const { roles, isolation, environment: shared } = description;
-  const ofRoles = Object.entries(roles ?? {}).map(([name, role]) => {
-    const whole = {
-      ...role,
-      command: role.command ?? description.command,
-      environment: { ...shared, ...role.environment },
-    };
-    return [name, { ...whole, ...functionsOf(whole, folder) }];
+  const ofRoles = Object.entries(roles ?? {}).map(([name, { environment, ...role }]) => {
+    const whole = { ...role, command: role.command ?? description.command, environment: { ...shared, ...environment } };
+    return [name, { ...role, ...functionsOf(whole, folder) }];
   });
   return {
     ...description,

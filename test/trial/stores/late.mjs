@@ -10,7 +10,7 @@ export default defineNode({
   name: 'late',
   nodes: 1,
   options: { counts: false, lagMs: 0, lateMs: 0, flaw: ['none', 'loses', 'loses-and-invents', 'stops-serving'] },
-  operations: ['add', 'broadcast', 'inc', 'dec', 'read', 'enqueue', 'dequeue', 'append', 'poll', 'echo'],
+  operations: ['submit', 'add', 'broadcast', 'inc', 'dec', 'read', 'enqueue', 'dequeue', 'append', 'poll', 'echo'],
   start(host) {
     const { counts, lagMs, lateMs, flaw } = host.options;
     const [lists, lengths] = [new Map(), new Map()];

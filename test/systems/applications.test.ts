@@ -1,0 +1,36 @@
+/** Each example application is caught with its bug, and passes the same trial with its fix. */
+
+import path from 'node:path';
+import { expect, it } from 'vitest';
+import { scratchDirectory } from '../history/scratch.ts';
+import { CHECKOUT, projectWith, shellIn } from '../project/projects.ts';
+import { hasPostgres, isInstalled } from './installed.ts';
+
+function runner(name: string, spec: object) {
+  const ordeal = shellIn(projectWith({ 'spec.json': JSON.stringify({ seed: 1, ...spec }) }));
+  const system = path.join(CHECKOUT, 'examples', name, `${name}.mjs`);
+  return (setting: string, exitCode: number) =>
+    ordeal(`run --system ${system} --spec spec.json --set ${setting} --store ${scratchDirectory()}`, exitCode);
+}
+
+it.skipIf(!isInstalled('redis-server') || !hasPostgres())('the cache of the shop serves stale values', async () => {
+  const parameters = { delayNs: 2e7, jitterNs: 2e7, reorderPpm: 0, bytesPerSecond: 0 };
+  const asked = { target: { target: 'one', order: ['web1'] }, parameters };
+  const schedule = [{ kind: 'slow:web-db', at: 0, durationNs: 2e9, asked }];
+  const run = runner('shop', { timeMs: 2000, keys: 1, ratePerSecond: 200, schedule });
+  expect(await run('caching=aside', 1)).toMatch(/via web[12]/);
+  await run('caching=versioned', 0);
+});
+
+it.skipIf(!isInstalled('redis-server'))('a job is done twice if its worker is killed', async () => {
+  const kill = {
+    kind: 'kill:worker',
+    at: 1e9,
+    durationNs: 1e8,
+    asked: { target: 'all', order: ['worker1', 'worker2'] },
+  };
+  const jobs = { workload: 'jobs', expect: 'exactly-once', ratePerSecond: 100, bursts: false };
+  const run = runner('bullmq', { ...jobs, timeMs: 1500, schedule: [kill] });
+  expect(await run('charge=blindly', 1)).toContain('Job done twice');
+  expect(await run('charge=once', 0)).toContain('Every accepted job was done exactly once');
+});

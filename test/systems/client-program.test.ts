@@ -1,0 +1,114 @@
+/** A flawed client program never accuses the store, never passes without evidence, and leaves no process behind. */
+
+import { spawn } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, describe, expect, it } from 'vitest';
+import { openStore } from '../../history/store/store.ts';
+import { notCovered } from '../../reports/trial/coverage-words.ts';
+import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { readLine } from '../../systems/define/client-program/protocol.ts';
+import type { AnySystem } from '../../systems/define/system.ts';
+import { runTrial } from '../../trial/run.ts';
+import { BUILT_IN, withSystem } from '../../trial/spec/definitions.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
+import { trialData } from '../../trial/trial-report.ts';
+import { startedWith } from '../../world/processes/supervisor/process-family.ts';
+import { COMMAND } from '../cli/command.ts';
+import { projectWith } from '../project/projects.ts';
+
+const folder = fileURLToPath(new URL('programs', import.meta.url));
+const scratch = mkdtempSync(path.join(tmpdir(), 'ordeal-programs-'));
+const store = openStore(scratch, 'write');
+afterAll(() => {
+  store.close();
+  rmSync(scratch, { recursive: true, force: true });
+});
+
+async function trialWith(flaw: string, changes: Partial<AnySystem> = {}, fields: object = {}) {
+  const note = path.join(scratch, `${flaw}.note`);
+  const system: AnySystem = {
+    name: 'registers',
+    nodes: 1,
+    command: ({ port }) => ['python3', './store.py', port],
+    client: { command: ['python3', './client.py'], environment: { FLAW: flaw, NOTE: note } },
+    ...changes,
+  };
+  const definitions = withSystem(BUILT_IN, 'registers', system, folder);
+  const usual = { seed: 1, clients: 6, keys: 1, ratePerSecond: 150, timeMs: 1500, faults: [] };
+  const { id, verdict } = await runTrial(parseSpec({ ...usual, ...fields, system: 'registers', definitions }), {
+    store,
+    report: false,
+  });
+  const gaps = verdict.coverage === undefined ? [] : notCovered(verdict.coverage, 1, verdict.model);
+  const data = trialData(store, id);
+  return { told: [verdictSentence(data), ...gaps].join(' '), data, left: startedWith(`NOTE=${note}`) };
+}
+
+const QUICK = { recoveryMs: 1500 };
+
+describe('a client program', () => {
+  it.concurrent.each<[string, RegExp, object?]>([
+    ['exits', /^Broken.*client program \(python3 \.\/client\.py\) keeps exiting \(exit code 3/, QUICK],
+    ['exits once', /^Pass.*was restarted 1 time/, { timeMs: 3000 }],
+    ['hangs', /^Broken.*left requests unanswered/, { recoveryMs: 500 }],
+    ['logs', /^Pass/],
+    ['answers twice', /^Broken.*a second reply to one request: \{"id": \d+, "ok"/],
+    ['wrong id', /^Broken.*"id" that no request had: \{"id": 1000\d+/],
+    ['no outcome', /^Broken.*none of "ok", "fail" and "unknown".*: \{"id": \d+\}/],
+    ['glued', /^Broken.*not one line of valid JSON.*: working\.\.\.\{"id"/],
+    ['long line', /^Broken.*a line of more than 32 MB: \{"id": \d+, "ok": "xxx/, { timeMs: 20_000 }],
+    ['wrong fail', /^Failed write was read.*“timed out”.*must answer "unknown"/],
+  ])('with the flaw "%s"', async (flaw, expected, fields) => {
+    const { told, left } = await trialWith(flaw, {}, fields);
+    expect(told).toMatch(expected);
+    expect(left).toEqual([]);
+  });
+
+  it('is named if it does not start', async () => {
+    const { told } = await trialWith('missing', { client: { command: ['python3', '-c', 'import no_such_library'] } });
+    expect(told).toMatch(/^Broken.*did not get as far as its "ready" line.*no_such_library/);
+  });
+
+  it('does not hide a store that accepts connections and answers nothing', async () => {
+    const deaf =
+      'import socket,sys,time; s=socket.create_server(("127.0.0.1",int(sys.argv[1])),backlog=999); time.sleep(600)';
+    const command: AnySystem['command'] = ({ port, firstStart }) => [
+      'python3',
+      ...(firstStart ? ['./store.py'] : ['-c', deaf]),
+      port,
+    ];
+    const schedule = [{ kind: 'kill', at: 5e8, durationNs: 1e8, asked: { target: 'leader', order: ['n1'] } }];
+    const { told, data } = await trialWith('none', { command }, { ...QUICK, faults: ['kill'], schedule });
+    expect(told).toMatch(/^No progress/);
+    expect(data.nodeEvents).toContainEqual(expect.objectContaining({ role: 'leader', term: 1 }));
+  });
+
+  it('ends when Ordeal is killed', async () => {
+    const marker = `ORPHAN=${process.pid}`;
+    const client = `{ command: [sh, -c, 'exec sleep 600'], environment: { ORPHAN: ${process.pid} } }`;
+    const cwd = projectWith({ 'ordeal.yaml': `system: { command: [sleep, 600], nodes: 1, client: ${client} }` });
+    const ordeal = spawn(process.execPath, [COMMAND, 'run'], { cwd, detached: true, stdio: 'ignore' });
+    await expect.poll(() => startedWith(marker), { timeout: 60_000 }).toHaveLength(1);
+    process.kill(-(ordeal.pid as number), 'SIGKILL');
+    await expect.poll(() => startedWith(marker), { timeout: 60_000 }).toEqual([]);
+  });
+});
+
+it.each<[string, object]>([
+  ['\uFEFF{"id":7.0,"ok":null}\r', { is: 'reply', id: 7, outcome: 'ok', value: null }],
+  ['{"id":7,"ok":false,"fail":null,"unknown":null}', { outcome: 'ok', value: false }],
+  ['{"id":7,"ok":null,"fail":"","unknown":""}', { outcome: 'ok' }],
+  ['{"id":7,"ok":null,"fail":"refused","unknown":""}', { outcome: 'fail', value: 'refused' }],
+  ['{"id":7,"ok":null,"unknown":""}', { outcome: 'unknown' }],
+  ['{"id":7,"fail":""}', { outcome: 'unknown' }],
+  ['{"id":7,"ok":5,"fail":"refused"}', { is: 'mistake' }],
+  ['{"id":"7","ok":5}', { is: 'mistake' }],
+  ['{"id":7,"ok":[9007199254740993]}', { is: 'mistake' }],
+  ['{"ok":5}', { is: 'mistake' }],
+  ['{"ready":true}', { is: 'mistake' }],
+  ['{"id":"a1","level":"info","msg":"connected"}', { is: 'log' }],
+  ["{'id': 7, 'ok': None}", { is: 'log', resembles: 7 }],
+])('reads the line %s', (text, expected) => expect(readLine(text)).toMatchObject(expected));
