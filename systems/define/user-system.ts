@@ -154,7 +154,8 @@ async function start(
     // An external cluster may hold data from earlier trials, which this one must not read.
     const prefix = system.urls === undefined ? '' : `${trial}-`;
     const outages = new OutageCheck({
-      system,
+      // A status that comes through a client program in trouble says nothing about the node.
+      system: written,
       nodes,
       world,
       doubtOfProgram: program && (() => program.doubt()),
