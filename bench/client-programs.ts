@@ -9,7 +9,7 @@ import { parseArgs } from 'node:util';
 import { ordeal } from './command.ts';
 
 const { values } = parseArgs({ options: { rounds: { type: 'string', default: '3' } } });
-const system = fileURLToPath(new URL('etcd-clients/system.mjs', import.meta.url));
+const system = fileURLToPath(new URL('etcd-clients/system.ts', import.meta.url));
 const SECONDS = 8;
 
 function run(client: string, ...flags: readonly (string | number)[]) {

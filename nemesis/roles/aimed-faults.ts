@@ -8,7 +8,7 @@ import type { Json } from '../../history/operation.ts';
 import { chance, type Draw, shuffled } from '../../seed/draw.ts';
 import { CLIENTS, type Role } from '../../world/roles.ts';
 import type { Fault } from '../fault.ts';
-import { type Aim, aimsOf } from './aims.ts';
+import { type Aim, aimsOf, isOnLinks } from './aims.ts';
 import { beginBetween } from './between-roles.ts';
 
 /** These may also hit all nodes of all roles at once. */
@@ -60,7 +60,7 @@ function beginAt(fault: Fault, { name, nodes, others }: Aim): Fault['begin'] {
     const context = { ...whole, scope: nodes };
     const named: typeof done = (active) => done(active && { ...active, facts: { ...active.facts, aim: name } });
     // Within a role, a delay covers the links among its nodes.
-    const ends = others ?? (fault.name !== 'partition' && fault.needs.includes('links') ? nodes : undefined);
+    const ends = others ?? (fault.name !== 'partition' && isOnLinks(fault) ? nodes : undefined);
     if (ends === undefined) fault.begin(context, asked, named);
     else beginBetween(fault, ends, context, asked, named);
   };

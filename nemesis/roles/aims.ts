@@ -15,11 +15,14 @@ export interface Aim {
   readonly isUsual: boolean;
 }
 
+/** A chase also cuts links, but aims at a node. */
+export const isOnLinks = ({ needs }: Fault): boolean => needs.includes('links') && !needs.includes('kill');
+
 export function aimsOf(fault: Fault, roles: readonly Role[]): Aim[] {
-  if (fault.needs.includes('links')) return roles.flatMap((role) => linksOf(role, roles));
+  if (isOnLinks(fault)) return roles.flatMap((role) => linksOf(role, roles));
   const fits = ({ name, nodes, keepsData, takesClients }: Role): boolean =>
-    nodes.length >= (fault.nodesMin ?? 1) &&
-    (keepsData || !(fault.uses === 'mount' || fault.name === 'flip')) &&
+    nodes.length >= (fault.name === 'chase' ? 2 : (fault.nodesMin ?? 1)) &&
+    (keepsData || !(fault.uses === 'mount' || fault.name === 'flip' || fault.name === 'chase')) &&
     (takesClients || fault.uses !== 'client-proxy') &&
     name === (fault.role ?? name);
   return roles.filter(fits).map(({ name, nodes }) => ({ name, nodes, isUsual: true }));

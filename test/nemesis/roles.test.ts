@@ -94,6 +94,7 @@ it('a partition of the clients leaves the links between nodes alone', () => {
 it('a plain fault takes the roles in turn, and disk faults only those that keep data', () => {
   const names = (kind: string) => new Set(specOf({ faults: [kind], timeMs: 120_000 }).schedule.map(aimedName));
   expect(names('pause')).toEqual(new Set(['pause:db', 'pause:cache', 'pause:web']));
+  expect(names('chase')).toEqual(new Set(['chase:db']));
   expect(names('disk')).toEqual(new Set(['disk:db']));
   expect(names('partition')).toEqual(
     new Set(['db', 'db-db', 'cache', 'web', 'web-db', 'web-cache'].map((aim) => `partition:${aim}`)),

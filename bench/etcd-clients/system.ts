@@ -1,16 +1,17 @@
-// The built-in etcd with reads and writes only, through the client that CLIENT names.
+/** The built-in etcd with reads and writes only, through the client that CLIENT names. */
+
 import { etcd } from '../../systems/etcd/etcd.ts';
 
-const PROGRAMS = {
+const PROGRAMS: { readonly [language: string]: readonly string[] } = {
   python: ['python3', './client.py'],
   go: ['go', 'run', './client.go'],
   java: ['java', './Client.java'],
 };
-const command = PROGRAMS[process.env.CLIENT];
+const command = PROGRAMS[process.env.CLIENT ?? ''];
 const { status, admin: _, ...nodes } = etcd;
 
-function client(node) {
-  const { read, write, close } = etcd.client(node);
+async function client(node: Parameters<typeof etcd.client>[0]) {
+  const { read, write, close } = await etcd.client(node);
   return { read, write, close };
 }
 
