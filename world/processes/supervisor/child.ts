@@ -145,7 +145,10 @@ export class Child {
   #say(line: string): boolean {
     const { stdin } = this.#process;
     if (this.#ended || stdin === null || stdin.writableLength > UNREAD_BYTES_MAX) return false;
+    // The lines of one turn go out in one system call.
+    stdin.cork();
     stdin.write(`${line}\n`);
+    process.nextTick(() => stdin.uncork());
     return true;
   }
 
