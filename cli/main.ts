@@ -10,7 +10,7 @@ import { wrappedHelp } from './help-text.ts';
 import { runSupervised } from './supervisor.ts';
 
 /** Defines a subcommand, which calls `finished` with its exit code. */
-type Define = (finished: (exitCode: number) => void) => Command;
+type Define = (finished: (exitCode: number) => void, argv: readonly string[]) => Command | Promise<Command>;
 
 /** The subcommands, in the order that help lists them. Each is loaded on demand, because they share few dependencies. */
 const COMMANDS: { readonly [name: string]: () => Promise<Define> } = {
@@ -81,7 +81,7 @@ export async function programFor(argv: readonly string[], finished: Parameters<D
       const place = store ?? directory;
       if (place !== undefined) mountIn(place);
     });
-  for (const load of commandsFor(argv)) program.addCommand((await load())(finished));
+  for (const load of commandsFor(argv)) program.addCommand(await (await load())(finished, argv));
   const writeOut = (text: string): void => {
     process.stdout.write(wrappedHelp(text, process.stdout.columns));
   };

@@ -7,13 +7,11 @@ import type { Runner } from '../series/runner.ts';
 import { runSeries } from '../series/series.ts';
 import type { RecordedTrial } from '../series/summary.ts';
 import { Tally } from '../series/tally.ts';
-import { SYSTEMS } from '../systems/registry.ts';
 import { InputError } from '../trial/input-error.ts';
 import { whyNoFailFast } from '../trial/live/live-judge.ts';
 import { networkFor, refuseUnfitNetwork } from '../trial/project/network.ts';
 import { openProject, type ProjectFlags, respelled, useProject } from '../trial/project/project.ts';
 import { loadSpec, loadTrial } from '../trial/project/recorded.ts';
-import { type Choice, systemChoices, trialChoices } from '../trial/spec/choices.ts';
 import { FIELD_NAMES, type FieldName, flagOf } from '../trial/spec/fields.ts';
 import { requireEquipment } from '../trial/spec/possible-faults.ts';
 import type { CompleteSpec, SpecInput } from '../trial/spec/schema.ts';
@@ -25,6 +23,7 @@ import { runInNetwork } from './network.ts';
 import { complain, say } from './print.ts';
 import { progressLine } from './progress.ts';
 import { configOption } from './project-flags.ts';
+import { choicesText } from './run-help.ts';
 import { announce, earlyWarning, printTrial } from './run-output.ts';
 import { givenFields, networkOption, withFields } from './spec-flags.ts';
 import { noteTrial } from './supervisor.ts';
@@ -48,7 +47,8 @@ Examples:
 Faults are generated from the seed, so the same seed gives the same schedule. Without concurrent operations, a
 trial cannot pass: it is "vacuous" (inconclusive, exit code 3).`;
 
-export function runCommand(finished: (exitCode: number) => void): Command {
+export async function runCommand(finished: (exitCode: number) => void, argv: readonly string[]): Promise<Command> {
+  const choices = await choicesText(argv);
   const command = new Command('run')
     .description('run one trial: start a cluster, run clients, inject faults, check the history, write a report')
     .addOption(configOption());
@@ -63,20 +63,8 @@ export function runCommand(finished: (exitCode: number) => void): Command {
     .option('--spec <file>', 'a spec as JSON; flags override its fields')
     .option('--spec-of <trial>', 'the spec of an earlier trial ("latest", or part of its name); flags override');
   return withOutputFlags(command)
-    .addHelpText('after', ({ command }) => `${choicesText(command.opts<RunFlags>().system)}${EXAMPLES}`)
+    .addHelpText('after', () => `${choices()}${EXAMPLES}`)
     .action(async (flags: RunFlags) => finished(await run(flags)));
-}
-
-/** Lists systems, faults and workloads. With `--system`, lists only the faults and workloads that it supports. */
-function choicesText(system?: string): string {
-  const { faults, workloads } = trialChoices(system);
-  const width = Math.max(...[...faults, ...workloads].map(({ name }) => name.length)) + 2;
-  const list = (title: string, choices: readonly Choice[]): string =>
-    `\n${title}:\n${choices.map(({ name, summary }) => `  ${name.padEnd(width)}${summary}\n`).join('')}`;
-  const [title, fitting] = SYSTEMS.has(system ?? '')
-    ? ['', ` for ${system}`]
-    : [list('Systems (ordeal run --system NAME --help lists only what that system supports)', systemChoices()), ''];
-  return `${title}${list(`Faults${fitting}`, faults)}${list(`Workloads${fitting}`, workloads)}`;
 }
 
 async function run(typed: RunFlags): Promise<number> {
