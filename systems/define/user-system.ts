@@ -51,7 +51,7 @@ export function userSystem(system: AnySystem, folder: string, file?: string): Tr
   const roles = layoutOf(system);
   const count = system.urls?.length ?? system.nodes ?? roles?.flatMap(({ nodes }) => nodes).length;
   const parts = [system, ...Object.values(system.roles ?? {})];
-  const hasClientProgram = typeof system.client !== 'function';
+  const hasClientProgram = typeof system.client === 'object';
   return {
     name: system.name,
     summary: system.summary ?? '',
@@ -207,16 +207,17 @@ async function startParts(
   common: Common,
   observer: SystemObserver,
 ): Promise<StartedNodes & { readonly system: System; readonly program?: ClientProcess }> {
-  const starting =
+  const startAll = () =>
     written.urls === undefined
       ? startNodes(written, folder, plan, common, observer, capabilitiesOf(written))
       : useExistingCluster(written, written.urls, common, observer, plan.startMs);
-  if (typeof written.client === 'function') return { ...(await starting), system: written as System };
+  if (typeof written.client !== 'object') return { ...(await startAll()), system: written as System };
   let clock: Clock | undefined;
   const program = new ClientProcess(written.client, folder, plan, {
     log: (text) => observer.logLine({ at: clock?.now() ?? 0, node: 'client', level: 'info', text }),
     failed: (reason) => observer.failure(reason, { spoilsHistory: true }),
   });
+  const starting = startAll();
   try {
     const [started, names] = await Promise.all([starting, program.started]);
     clock = started.world.clock;
