@@ -129,6 +129,8 @@ export const nightSchema = z.strictObject({
   system: text.optional(),
   node: text.optional(),
   workload: text.optional(),
+  /** The combinations that the budget had no room for. */
+  unplanned: z.array(text).max(NIGHT_ITEMS_MAX).optional(),
   startedAt: count,
   /** Null while the night is running, and stays null if it was killed. */
   endedAt: count.nullable(),

@@ -53,11 +53,16 @@ export function sentenceOfNight(night: Night): string {
   const result = found.length > 0 ? listed(found) : `no inconsistency found in ${plural(operations, 'operation')}`;
   const state = night.interrupted ? ' Interrupted:' : night.endedAt === null ? ' Still running:' : '';
   const left = items.filter(({ outcome }) => outcome === null);
-  if (left.length === 0) return `${which}: ${result}.${state} ${plural(items.length, 'check')} ran.`;
-  const names = left.slice(0, NAMED_MAX).map(({ id }) => shortened(id, 80));
-  if (left.length > NAMED_MAX) names.push(`${left.length - NAMED_MAX} more`);
+  const { unplanned = [] } = night;
+  const noRoom = unplanned.length === 0 ? '' : ` The budget had no room for ${someOf(unplanned)}.`;
+  if (left.length === 0) return `${which}: ${result}.${state} ${plural(items.length, 'check')} ran.${noRoom}`;
   const ran = `${count(items.length - left.length)} of ${plural(items.length, 'check')} ran`;
-  return `${which}: ${result}.${state} ${ran}; not run: ${listed(names)}.`;
+  return `${which}: ${result}.${state} ${ran}; not run: ${someOf(left.map(({ id }) => id))}.${noRoom}`;
+}
+
+function someOf(ids: readonly string[]): string {
+  const names = ids.slice(0, NAMED_MAX).map((id) => shortened(id, 80));
+  return listed(ids.length > NAMED_MAX ? [...names, `${ids.length - NAMED_MAX} more`] : names);
 }
 
 /** Introduces the commands that repeat a night's failures. */

@@ -125,7 +125,7 @@ export function canarySpec(
 }
 
 /** Plans rounds of trials until the time in `room` is used up. Each round covers every cell once, in a new random order. */
-export function trialItems(config: Config, day: number, bugs: readonly string[], room: number): TrialItem[] {
+export function trialItems(config: Config, day: number, bugs: readonly string[], room: number) {
   const all = withoutTwins(
     config.matrices.flatMap((matrix) => cellsOf(config, matrix, bugs)),
     'matrix cell',
@@ -139,6 +139,7 @@ export function trialItems(config: Config, day: number, bugs: readonly string[],
     );
   const order = draws(day, 'nightly.order');
   const items: TrialItem[] = [];
+  const unplanned = new Set(all.map(({ id }) => id));
   let [left, isFull] = [room, false];
   for (let [round, before] = [0, -1]; items.length > before && items.length <= NIGHT_ITEMS_MAX; round++) {
     before = items.length;
@@ -147,10 +148,11 @@ export function trialItems(config: Config, day: number, bugs: readonly string[],
       isFull ||= matrix.seeds === null && left < estimateMs;
       if (matrix.seeds === null ? isFull : round >= matrix.seeds) continue;
       items.push(trialItem(cell, day, round));
+      unplanned.delete(cell.id);
       left -= estimateMs;
     }
   }
-  return items;
+  return { items, unplanned: [...unplanned] };
 }
 
 function trialItem({ id, matrix, spec: unseeded, estimateMs }: Cell, day: number, round: number): TrialItem {

@@ -4,7 +4,7 @@
  */
 
 import { hostname } from 'node:os';
-import type { Night, NightItem } from '../../history/store/night-records.ts';
+import { NIGHT_ITEMS_MAX, type Night, type NightItem } from '../../history/store/night-records.ts';
 import { ordealVersion } from '../../runtime/compiled.ts';
 import { projectCommit, provenance } from '../../trial/provenance.ts';
 import { type Runner, withRunner } from '../runner.ts';
@@ -60,6 +60,7 @@ export async function runNight(plan: Plan, options: NightOptions): Promise<Night
     budgetMs,
     config: options.config,
     ...options.own,
+    ...(plan.unplanned.length > 0 && { unplanned: plan.unplanned.slice(0, NIGHT_ITEMS_MAX) }),
     startedAt: Date.now(),
     endedAt: null,
     interrupted: false,

@@ -20,6 +20,8 @@ export interface Plan {
   readonly definitions: Definitions;
   /** A hash of the fields above, as twelve hexadecimal digits. */
   readonly hash: string;
+  /** The combinations that the budget has no room for on this date. */
+  readonly unplanned: readonly string[];
 }
 
 /** The shards start hunting this many seeds apart, so that their ranges never overlap. */
@@ -39,7 +41,8 @@ export function planNight(
   const first = [...corpusItems(config, regressions), ...canaryItems(config, day)];
   const spent = first.reduce((sum, { estimateMs }) => sum + estimateMs, 0);
   const room = budgetMs * (1 - config.hunt.share) - spent;
-  const items: PlanItem[] = [...first, ...trialItems(config, day, bugs, room)];
+  const { items: trials, unplanned } = trialItems(config, day, bugs, room);
+  const items: PlanItem[] = [...first, ...trials];
   if (config.hunt.share > 0) items.push(...huntItems(config, day, bugs));
   if (items.length > NIGHT_ITEMS_MAX)
     throw new InputError(`the plan has ${items.length} items, more than ${NIGHT_ITEMS_MAX}: give it a smaller budget`);
@@ -48,6 +51,7 @@ export function planNight(
     budgetMs,
     bugs,
     items,
+    unplanned,
     definitions: config.definitions ?? BUILT_IN,
     hash: hashOf([date, budgetMs, bugs, items.map(withoutPaths)]),
   };

@@ -79,6 +79,16 @@ describe('the plan of a night', () => {
     expect(items).toHaveLength(12);
   });
 
+  it('names the combinations that the budget has no room for', () => {
+    const text =
+      'corpus: null\ncanaries: []\nmatrices: [{ faults: [[kill], [pause]], time: 3s }]\nhunt: { share: 0 }\n';
+    const [short, long] = [15_000, 60_000].map((budget) =>
+      planNight({ ...parseConfig(text, 'x'), budget }, { date: '2026-11-21', bugs: [] }),
+    );
+    expect([short?.items.length, short?.unplanned.length, long?.unplanned]).toEqual([1, 3, []]);
+    expect(short?.items[0]?.id).not.toContain(short?.unplanned[0]);
+  });
+
   it('rejects a budget too small for a trial, and duplicate cell names', () => {
     expect(() => plan('2026-11-21', 30_000)).toThrow(/no time for a single trial/);
     const twins = parseConfig('matrices: [{ faults: [[kill], [kill]] }]', 'x');
