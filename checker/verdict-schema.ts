@@ -132,6 +132,9 @@ const coverageSchema = z.object({
   writesSpread: z.boolean().exactOptional(),
   /** The main phase's operations: how many its rate asked for (0 without a rate), ran and succeeded. */
   load: z.object({ asked: count, ran: count, ok: count }).exactOptional(),
+  /** In a system with roles: those that no fault hit, and the nodes that exchanged nothing with any other. */
+  sparedRoles: list(z.string()).exactOptional(),
+  unconnected: list(z.string()).exactOptional(),
   /** How often the client program crashed or hung. */
   clientRestarts: count.exactOptional(),
   /** What would have made the trial vacuous, had it not been allowed. */

@@ -90,7 +90,10 @@ export function huntCommand(finished: (exitCode: number) => void): Command {
     .addOption(networkOption('how to inject network faults, as for run'))
     .option('--keep-going', 'continue after a violation')
     .option('--learn', 'has no effect; accepted for compatibility')
-    .option('--no-shrink', 'keep only the trial that was found; do not look for a smaller one that fails the same way')
+    .option(
+      '--no-shrink',
+      'keep only the trial that was found; do not spend up to a minute more on a smaller one that fails the same way',
+    )
     .option('--threads <n>', 'the most trials to run at once (default: all that the machine carries)', threadsFlag)
     .option('--queue <url>', 'hand the trials to `ordeal worker` on other machines, through this Redis server');
   return withOutputFlags(command, 'one JSON object for each hunt')

@@ -3,7 +3,7 @@
 import { kindOf } from '../checker/explain/kinds.ts';
 import type { Anomaly, Verdict } from '../checker/verdict.ts';
 import { commonError } from '../history/common-error.ts';
-import { hasReason } from '../history/reasons/reason.ts';
+import { reasonsOf } from '../history/reasons/reason.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
 import { moment } from '../reports/times.ts';
 import { covered, NO_PEER_CONNECTED, notCovered } from '../reports/trial/coverage-words.ts';
@@ -121,7 +121,11 @@ function isForWantOfTime({ verdict, virtualNs }: Result): boolean {
     verdict.outcome === 'vacuous' &&
     virtualNs < 30e9 &&
     verdict.coverage?.peersConnected !== false &&
-    hasReason(verdict, 'fault-never-happened', 'fault-without-effect')
+    // Links that a fault names may never carry anything.
+    reasonsOf(verdict).some(
+      ({ code, data }) =>
+        code === 'fault-never-happened' || (code === 'fault-without-effect' && !String(data.name).includes(':')),
+    )
   );
 }
 

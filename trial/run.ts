@@ -83,7 +83,10 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
   try {
     ended = spec.world === 'simulator' ? await simulate(spec, id, options) : await perform(spec, id, options);
   } catch (error) {
-    if (error instanceof Error && error.name === 'InputError') store.deleteTrial(id);
+    if (error instanceof Error && error.name === 'InputError') {
+      store.deleteTrial(id);
+      rmSync(join(store.directory, 'nodes', id), { recursive: true, force: true });
+    }
     throw error;
   }
   const { verdict, traceHash, durationNs, recordingNs, marks } = ended;

@@ -144,7 +144,7 @@ export class TrialRun {
     const seen = { operations, judged, faults: [...faults.values()], failures, anomalies };
     const coverage =
       drive?.mainFrom === undefined ? undefined : this.#coverage.coverage(spec, operations, seen.faults, drive);
-    return conclude({ spec, ...seen, drive, interrupted, coverage });
+    return conclude({ spec, ...seen, drive, interrupted, coverage, unconnected: this.#coverage.unconnected });
   }
 
   #driverRecorder(): DriverRecorder {

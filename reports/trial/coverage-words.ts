@@ -21,12 +21,20 @@ export function covered({ leaderChanges, restarts, okDuringFaults, keysRead }: C
 }
 
 export function notCovered(coverage: Coverage, nodes: number, model: string): string[] {
-  const { silentNodes = [], clientRestarts = 0, load: { asked = 0, ran = 0, ok = 0 } = {} } = coverage;
+  const {
+    silentNodes = [],
+    clientRestarts = 0,
+    sparedRoles = [],
+    unconnected = [],
+    load: { asked = 0, ran = 0, ok = 0 } = {},
+  } = coverage;
   const hasState = !STATELESS.includes(model);
-  const needsLeader = nodes > 1 && !LEADERLESS.includes(model);
+  const needsLeader = nodes > 1 && !LEADERLESS.includes(model) && coverage.sparedRoles === undefined;
   const gaps: readonly (readonly [applies: boolean, text: string])[] = [
     [silentNodes.length > 0, neverAnswered(silentNodes)],
     [clientRestarts > 0, `the client program crashed or hung, and was restarted ${plural(clientRestarts, 'time')}`],
+    [sparedRoles.length > 0, `no fault hit ${sparedRoles.join(', ')}`],
+    [unconnected.length > 0 && coverage.peersConnected === true, neverConnected(unconnected)],
     [coverage.writesSpread === false, "no node saw another node's write"],
     [ran < SHARE_MIN * asked, `only ${count(ran)} of the ${count(asked)} operations that the rate asked for were run`],
     [ok < SHARE_MIN * ran, `only ${count(ok)} of ${count(ran)} operations succeeded`],
@@ -45,3 +53,6 @@ export const NO_PEER_CONNECTED =
 
 export const neverAnswered = (nodes: readonly string[]): string =>
   `${listed(nodes)} never answered a client with success while the workload ran`;
+
+export const neverConnected = (nodes: readonly string[]): string =>
+  `${listed(nodes)} exchanged nothing with any other node`;

@@ -76,7 +76,7 @@ export async function startNodes(
       seed,
       startMs,
       equipment,
-      portsOf: Object.fromEntries(nodes.map((id) => [id, system.roles?.[roleOf(id).name]?.ports ?? ports])),
+      portsOf: named && Object.fromEntries(nodes.map((id) => [id, system.roles?.[roleOf(id).name]?.ports ?? ports])),
       diskless: nodes.filter((id) => !roleOf(id).keepsData),
       timeOf: asking('time'),
       system: {

@@ -30,6 +30,7 @@ it.each([
   ['command: [./store, {host}:{port}]', /:2: system.command.1: .*in quotes/],
   ['command: [./store, --port={port}]', /:2: invalid YAML.*in quotes/],
   ['comand: [./store]', /:2: system: unknown key "comand" \(did you mean "command"/],
+  ['command: [python3 store.py]', /separate its words with commas/],
   ['nodes: 3', /needs one of command, roles and urls/],
   [
     'roles: { web: { command: [./web, "{addressOf(db)}"] } }',
@@ -51,6 +52,6 @@ it.for([
   await ordeal(`init --client ${language}`, 0);
   expect(await ordeal('run --faults none --time 2s --rate 100 --keys 1 --op-timeout 5s --seed 1', 0)).toContain('PASS');
   if (language !== 'python') return;
-  expect(await ordeal('init', 0)).toContain('ordeal.yaml tests ./ordeal.yaml');
+  expect(await ordeal('init', 0)).toContain('tests the system that it describes');
   expect(read(root, 'ordeal.yaml')).toContain('./client.py');
 });

@@ -60,6 +60,19 @@ it('grants are rejected exactly if two of them share a token, or a later one has
     { numRuns: 300 },
   ));
 
+it('tokens beyond 2^53 are compared exactly', async () => {
+  const outcomeOf = async (...tokens: string[]) =>
+    (
+      await judge(historyOf(tokens.map((token, at) => ['acquire', `o${at}`, token, 2 * at, 2 * at + 1])), {
+        model: 'lease',
+      })
+    ).outcome;
+  expect([await outcomeOf('9', '9007199254740992', '9007199254740993'), await outcomeOf('10', '9')]).toEqual([
+    'pass',
+    'violation',
+  ]);
+});
+
 const submits: Step[] = [1, 2, 3].map((job) => ['submit', job, null, 0, 1]);
 const reads = (...results: number[][]): Step[] =>
   results.map((done, at) => ['read', null, done, 10 * (at + 1), 10 * (at + 1) + 1]);

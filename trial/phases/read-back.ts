@@ -5,6 +5,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { shortJson } from '../../checker/models/history-model.ts';
+import { isToken } from '../../checker/models/whole/lease.ts';
 import { isOffset, isPolled } from '../../checker/models/whole/log.ts';
 import { push } from '../../history/lists.ts';
 import type { Json } from '../../history/operation.ts';
@@ -92,7 +93,7 @@ export class ReadBack {
     const { outcome, result } = exchange.answer;
     if (this.#model === 'bank' && f === 'read' && outcome === 'ok' && !isBalances(result))
       return 'an object with the balance of each account, as numbers';
-    if (this.#model === 'lease' && f === 'acquire' && outcome === 'ok' && typeof result !== 'number')
+    if (this.#model === 'lease' && f === 'acquire' && outcome === 'ok' && !isToken(result))
       return 'the fencing token as a number, or false';
     if (this.#form === undefined || f === COMMIT || f === LIST_COMMITTED) return null;
     if (f === 'txn') return this.#transaction(exchange);

@@ -51,7 +51,7 @@ export async function projectFiles(directory: string, given: Target, network?: N
     notes: [
       tested.length === 0
         ? "No system file was found, so this tests Ordeal's built-in cluster. To test your store: init --force --system FILE"
-        : `${CONFIG_FILE} tests ${tested.join(', ')}. Check the workflow's install steps, and try: npx ordeal run`,
+        : `${CONFIG_FILE} tests ${tested.map((name) => (name === `./${CONFIG_FILE}` ? 'the system that it describes' : name)).join(', ')}. Check the workflow's install steps, and try: npx ordeal run`,
       ...((devDependencies?.ordeal ?? dependencies?.ordeal) === undefined
         ? ['The workflow needs Ordeal among the devDependencies in package.json.']
         : []),

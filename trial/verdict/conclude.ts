@@ -9,7 +9,7 @@ import type { Anomaly, AnomalyShape, Coverage, Misunderstanding, Verdict } from 
 import type { Json, Operation } from '../../history/operation.ts';
 import { because, type Reason, reasoned, reasonsOf } from '../../history/reasons/reason.ts';
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
-import { NO_PEER_CONNECTED } from '../../reports/trial/coverage-words.ts';
+import { NO_PEER_CONNECTED, neverConnected } from '../../reports/trial/coverage-words.ts';
 import { listed, percent, shortened } from '../../reports/wording.ts';
 import { oneLine } from '../../runtime/visible.ts';
 import { kindOf } from '../../workload/operation-kinds.ts';
@@ -45,6 +45,8 @@ export interface Evidence {
   readonly drive: DriveResult | null;
   readonly interrupted: boolean;
   readonly coverage?: Coverage | undefined;
+  /** The nodes that exchanged nothing with any other. It is known even if the preflight failed. */
+  readonly unconnected?: readonly string[];
 }
 
 /** If Ordeal held up the nodes' messages for more of the trial than this, the nodes are not blamed for being late. */
@@ -54,8 +56,11 @@ export function conclude(evidence: Evidence): Verdict {
   const { spec, judged, failures, drive, coverage } = evidence;
   const misunderstanding = drive?.misunderstanding;
   const hint = coverage?.peersConnected === false ? [NO_PEER_CONNECTED] : [];
+  const { unconnected = [] } = systemOf(spec).roles === undefined ? {} : evidence;
+  const idle =
+    unconnected.length === 0 ? [] : [`${neverConnected(unconnected)}: see the logs in the store's folder "nodes"`];
   if (misunderstanding !== undefined)
-    return { ...untrusted(judged, preflightReasons(misunderstanding)), misunderstanding };
+    return { ...untrusted(judged, [...preflightReasons(misunderstanding), ...idle]), misunderstanding };
   const spoiling = failures.find((failure) => has(failure, 'spoilsHistory'));
   if (spoiling !== undefined) return untrusted(judged, [spoiling.reason]);
 

@@ -6,6 +6,7 @@ import { type FaultRecord, groupOfEvent, type NodeEvent } from '../../history/tr
 import { killLosesUnsynced } from '../../nemesis/kill.ts';
 import type { NodeId, World } from '../../world/world.ts';
 import type { DriveResult } from '../phases/driver.ts';
+import { systemOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clientNodesOf } from '../spec/spec.ts';
 import { mainOf } from './figures.ts';
@@ -22,6 +23,8 @@ export class CoverageCounter {
   #restarts = 0;
   #killLosesUnsynced = false;
   #peersConnected: boolean | null = null;
+  /** The nodes that neither sent anything to another node, nor were sent anything. */
+  unconnected: readonly NodeId[] = [];
 
   nodeEvent(event: NodeEvent): void {
     const { kind, node, role, term, at } = event;
@@ -46,6 +49,9 @@ export class CoverageCounter {
       const cancel = world.clock.after(COUNTS_TIMEOUT_NS, () => resolve(null));
       world.linkCounts((counts) => {
         cancel();
+        this.unconnected = world.nodes.filter(
+          (node) => !counts.some(({ from, to, sent }) => sent > 0 && [from, to].includes(node)),
+        );
         resolve(counts.some(({ sent }) => sent > 0));
       });
     });
@@ -64,6 +70,10 @@ export class CoverageCounter {
     const asked = Math.round((spec.ratePerSecond * Math.max(0, drive.ordealEndedAt - drive.ordealBeganAt)) / 1e9);
     const spread = answering.size > 1 ? didWritesSpread(operations) : null;
     const effective = faults.filter(({ bit }) => bit).sort((a, b) => a.startedAt - b.startedAt);
+    const { roles } = systemOf(spec);
+    const spared = roles?.filter(
+      ({ nodes }) => !effective.some(({ targets }) => targets.some((node) => nodes.includes(node))),
+    );
     return {
       leaderChanges:
         this.#leaders.size === 0 ? null : this.#leaderChangedAt.filter((at) => at >= drive.ordealBeganAt).length,
@@ -76,6 +86,7 @@ export class CoverageCounter {
       silentNodes: clientNodesOf({ ...spec, spares: 0 }).filter((node) => !answering.has(node)),
       ...(spread !== null && { writesSpread: spread }),
       ...(drive.clientRestarts ? { clientRestarts: drive.clientRestarts } : {}),
+      ...(spared && { sparedRoles: spared.map(({ name }) => name), unconnected: this.unconnected }),
       load: { asked: spec.idle || spec.operations !== null ? 0 : asked, ran: main.length, ok: ok.length },
     };
   }

@@ -3,7 +3,7 @@
  * token: each grant must have a higher one than every grant that ended before it began, and no two owners may get the same.
  */
 
-import { ended, type Operation } from '../../../history/operation.ts';
+import { ended, type Json, type Operation } from '../../../history/operation.ts';
 import { found } from '../../explain/part.ts';
 import { shortJson, wrongOperation } from '../history-model.ts';
 import type { Finding } from '../own-model.ts';
@@ -20,7 +20,7 @@ export const leaseModel: WholeModel = {
 function findInLease(operations: readonly Operation[]): Findings {
   const grants = operations.filter(isGrant).sort((a, b) => a.invokedAt - b.invokedAt);
   const byEnd = grants.toSorted((a, b) => ended(a) - ended(b));
-  const byToken = new Map<number, Operation>();
+  const byToken = new Map<number | bigint, Operation>();
   let highest: Operation | undefined;
   let over = 0;
   for (const grant of grants) {
@@ -38,11 +38,16 @@ function findInLease(operations: readonly Operation[]): Findings {
 function isGrant(operation: Operation): boolean {
   const { f, outcome, result } = operation;
   if (f !== 'acquire' || outcome !== 'ok' || result === false) return false;
-  if (typeof result === 'number') return true;
+  if (isToken(result)) return true;
   throw wrongOperation(operation, `answered ${shortJson(result)}`, 'the fencing token, a number, or false');
 }
 
-const tokenOf = ({ result }: Operation): number => result as number;
+/** An integer that is too large for a number comes as a string. */
+export const isToken = (result: Json): boolean =>
+  typeof result === 'number' || (typeof result === 'string' && /^\d{1,100}$/.test(result));
+
+const tokenOf = ({ result }: Operation): number | bigint =>
+  typeof result === 'string' || Number.isInteger(result) ? BigInt(result as string | number) : (result as number);
 
 const renews = (grant: Operation, earlier: Operation): boolean =>
   grant.result === earlier.result && grant.value !== null && grant.value === earlier.value;

@@ -4,7 +4,7 @@ import { aimedName, type ScheduledFault } from '../../../nemesis/schedule.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf } from '../../../trial/spec/spec.ts';
-import { faultsOf } from '../../../trial/spec/system-faults.ts';
+import { aimedNames, faultsOf } from '../../../trial/spec/system-faults.ts';
 
 const MS = 1_000_000;
 /** Clients need some time before the first fault to write, and after the last to see the damage. */
@@ -48,11 +48,14 @@ export function firstGuesses(spec: CompleteSpec, suspects: readonly ScheduledFau
  * leader, and for longer.
  */
 function singles(spec: CompleteSpec, faults: readonly ScheduledFault[]): ScheduledFault[][] {
-  const { hasStatus, failoverMs = 0 } = systemOf(spec);
+  const { hasStatus, failoverMs = 0, roles } = systemOf(spec);
   const likeliest = faults.slice(0, SINGLES_MAX);
   const onePerKind = faults.filter((fault, at) => faults.map(aimedName).indexOf(aimedName(fault)) === at);
-  const aimed = onePerKind.flatMap((fault) => {
+  const aimed = onePerKind.flatMap((fault): ScheduledFault[] => {
     const atLeader = faultsOf(systemOf(spec), spec.world).get(fault.kind)?.atLeader;
+    // A fault that hit all nodes is tried on each role.
+    if (roles !== undefined && atLeader !== undefined && !aimedName(fault).includes(':'))
+      return aimedNames(systemOf(spec), fault.kind).map((kind) => ({ ...fault, kind }));
     if (atLeader === undefined || faults.length === 1) return [];
     const nodes = nodesOf(spec);
     // If the nodes do not say who leads, it is usually the first or the last.
@@ -75,7 +78,7 @@ export function fewerFaults(spec: CompleteSpec): CompleteSpec[] {
     for (let from = 0; from < schedule.length; from += size) rests.push(schedule.toSpliced(from, size));
   }
   const smaller = [...singles(spec, schedule), ...rests]
-    .filter(({ length }) => length > 0 && length < schedule.length)
+    .filter((rest) => rest.length > 0 && (rest.length < schedule.length || rest[0]?.kind !== schedule[0]?.kind))
     .sort((a, b) => a.length - b.length);
   // A store may need the idle time, for example to fill its log.
   const inPlace = smaller.filter((rest) => rests.includes(rest) && around(spec, rest).timeMs < spec.timeMs / 2);

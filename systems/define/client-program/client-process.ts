@@ -12,7 +12,7 @@ import { killStrays, MARKER } from '../../../world/processes/supervisor/process-
 import type { StartPlan } from '../../running-system.ts';
 import { programsOf } from '../start-nodes.ts';
 import { type Client, type ClientAccess, type ClientProgram, type Node, type NodeReport, NotDone } from '../system.ts';
-import type { Reply } from './protocol.ts';
+import { ERROR_AS_RESULT, type Reply } from './protocol.ts';
 import { ProgramRun, type RunSettings } from './run.ts';
 
 /** Leaves time for `go run` to compile the standard library. */
@@ -23,6 +23,8 @@ const SILENCE_MS = 5000;
 const CRASHES_WITHOUT_REPLY_MAX = 3;
 /** What a program may answer besides operations. */
 const EXTRAS = ['status', 'close', 'prepare'];
+/** Operations for which false can only be meant as an error. */
+const NEVER_FALSE = ['write', 'put', 'append', 'enqueue', 'submit', 'txn'];
 
 type Addressed = Node & Pick<ClientAccess, 'urls'>;
 
@@ -44,6 +46,7 @@ export class ClientProcess {
   #restarted: Promise<unknown> = Promise.resolve();
   #sessions = 0;
   #hasReplied = false;
+  #isMistaken = false;
   #isStopped = false;
   #silence: { timer?: NodeJS.Timeout | undefined; limitMs: number } = { limitMs: SILENCE_MS };
   /** When each of these last happened. */
@@ -85,6 +88,8 @@ export class ClientProcess {
         isWaiting = false;
         if (reply === null || this.#run.isOver) this.#latest.unanswered = performance.now();
         else this.#heard(reply);
+        if (reply?.outcome === 'ok' && reply.value === false && NEVER_FALSE.includes(f))
+          this.#mistaken(ERROR_AS_RESULT, { id: reply.id, ok: false });
         node.turnsTo(node.nodes.find((id) => id === reply?.node) ?? node.id);
         return resultOf(reply);
       };
@@ -101,11 +106,7 @@ export class ClientProcess {
     const report = resultOf(await this.#run.ask(`${fieldsOf(node, 0)},"f":"status","args":[]`)) as NodeReport | null;
     if (report === null) throw new Error(`${node.id} has no status`);
     if (typeof report.role === 'string') return report;
-    const problem = 'a status without a "role", such as {"role": "leader", "term": 3}';
-    this.#observer.failed(
-      because('client-broke-protocol', { program: this.name, name: problem, line: JSON.stringify(report) }),
-    );
-    throw new Error(problem);
+    return this.#mistaken('a status without a "role", such as {"role": "leader", "term": 3}', report);
   }
 
   async prepare(node: Addressed): Promise<void> {
@@ -130,6 +131,14 @@ export class ClientProcess {
     clearTimeout(this.#silence.timer);
     await this.#run.stop('the trial is over');
     killStrays(this.#token);
+  }
+
+  #mistaken(problem: string, written: object): never {
+    const line = JSON.stringify(written);
+    if (!this.#isMistaken)
+      this.#observer.failed(because('client-broke-protocol', { program: this.name, name: problem, line }));
+    this.#isMistaken = true;
+    throw new Error(problem);
   }
 
   #heard({ outcome }: Reply): void {

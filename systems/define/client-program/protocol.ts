@@ -21,6 +21,8 @@ export type Line =
   /** `resembles` is the id of the request that it seems to answer, although it is no JSON. */
   | { readonly is: 'log'; readonly resembles?: number };
 
+export const ERROR_AS_RESULT = 'an error as "ok", which always means success (answer "fail" or "unknown")';
+
 const mistake = (problem: string): Line => ({ is: 'mistake', problem });
 
 export function readLine(text: string): Line {
@@ -45,6 +47,7 @@ export function readLine(text: string): Line {
   if (outcome === undefined)
     return mistake('a reply with none of "ok", "fail" and "unknown" (some libraries leave out "ok": null)');
   if (another !== undefined) return mistake(`a reply with both "${outcome}" and "${another}"`);
+  if (outcome === 'ok' && (fields.error || fields.err)) return mistake(ERROR_AS_RESULT);
   const value = fields[outcome] ?? null;
   if (outcome === 'ok' && /\d{16}/.test(text) && hasInexact(value))
     return mistake('a number that is too large to be exact (send it as a string)');

@@ -30,6 +30,8 @@ function wrongPlaceholders(description: Description): { path: (string | number)[
   const addressOf = (id: string, port?: string): string => {
     const own = portsOf(id);
     const nodes = layout?.flatMap((role) => role.nodes).join(', ') ?? 'n1, n2, …';
+    if (own === undefined && Object.hasOwn(roles, id))
+      throw new Error(`the role ${id} has several nodes: write {addressesOf(${id})}, or name one of ${nodes}`);
     if (own === undefined) throw new Error(`there is no node "${id}"; there are: ${nodes}`);
     if (own.length === 0 || (port !== undefined && !own.includes(port)))
       throw new Error(`the node ${id} has no port${port === undefined ? '' : ` "${port}"`}`);
@@ -47,6 +49,7 @@ function wrongPlaceholders(description: Description): { path: (string | number)[
       );
     const own = Object.fromEntries((portsOf(id) ?? []).map((name) => [name, 0]));
     try {
+      if (portsOf(id)?.length === 0 && /\{(port|url)\}/.test(String(value))) throw new Error(`${id} has no port`);
       filled(String(value), {
         id,
         ports: own,

@@ -14,6 +14,7 @@ const word = z.union([z.string(), z.number().transform(String), z.boolean().tran
 const command = z
   .array(word, 'must be a list of words, such as [python3, ./store.py, --port, "{port}"]')
   .min(1)
+  .refine((words) => words.length > 1 || !/^[^/]* /.test(String(words[0])), 'separate its words with commas')
   .refine(
     (words) => scriptWithPlaceholder(words) < 0,
     'a placeholder must not become shell text: pass it after the script and use "$1", or put it into "environment"',

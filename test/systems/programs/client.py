@@ -49,6 +49,8 @@ def answer(request, flaw):
         reply = {"id": request["id"]}
     if flaw == "wrong fail" and request["f"] == "write":
         reply = {"id": request["id"], "fail": "timed out"}
+    if flaw == "false for an error" and request["f"] == "write":
+        reply["ok"] = False
     if flaw == "long line":
         reply["ok"] = "x" * 100_000_000
     say(("working..." if flaw == "glued" else "") + json.dumps(reply))

@@ -103,8 +103,15 @@ export class Supervisor {
         late: (why) => {
           const lines = life.children.flatMap((child) => child.lastLines);
           const error = life.children.map((child) => child.errorLine).find(Boolean);
+          const hint =
+            own === undefined && place.id in (this.#site.portsOf ?? {}) && !this.#hasServed
+              ? '; if its role listens on no port, set "ports" to []'
+              : '';
           const output = quoteOutput(lines, error) ?? 'it has written nothing';
-          started({ served: false, reason: this.#failed(because('node-not-ready', { node: place.id, why, output })) });
+          started({
+            served: false,
+            reason: this.#failed(because('node-not-ready', { node: place.id, why: why + hint, output })),
+          });
         },
       });
     });
