@@ -23,7 +23,7 @@ const code = (name: string): string => `\`${name}\``;
 function systemsFor(name: string, fitting: (system: TrialSystem) => readonly string[]): string {
   const systems = [...SYSTEMS.values()];
   const names = systems.filter((system) => fitting(system).includes(name)).map((system) => system.name);
-  return names.length === systems.length ? 'all' : names.join(', ');
+  return names.length === systems.length ? 'all' : names.join(', ') || 'a system of your own';
 }
 
 /** The whole page. */
