@@ -21,6 +21,7 @@ export type {
   Node,
   NodeReport,
   OwnFault,
+  ProgramSystem,
   Role,
   System,
 } from './systems/define/system.ts';

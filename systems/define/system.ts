@@ -18,16 +18,21 @@ import type { Json } from '../../history/operation.ts';
 
 /** Returns its argument; exists only for type inference. */
 export function defineSystem<const O extends OptionDefaults = Record<never, never>>(
-  system: System<O, ClientProgram>,
-): System<O, ClientProgram>;
+  system: ProgramSystem<O>,
+): ProgramSystem<O>;
 export function defineSystem<const O extends OptionDefaults = Record<never, never>>(system: System<O>): System<O>;
 export function defineSystem(system: AnySystem): AnySystem {
   return system;
 }
 
-export type AnySystem = System<OptionDefaults, Connect | ClientProgram>;
+export type AnySystem = System | ProgramSystem;
 
-export interface System<O extends OptionDefaults = OptionDefaults, C = Connect<O>> {
+/** A system whose client is a program in any language. */
+export interface ProgramSystem<O extends OptionDefaults = OptionDefaults> extends Omit<System<O>, 'client'> {
+  readonly client: ClientProgram;
+}
+
+export interface System<O extends OptionDefaults = OptionDefaults> {
   readonly name: string;
   /** A one-line description, shown in lists. */
   readonly summary?: string;
@@ -67,8 +72,8 @@ export interface System<O extends OptionDefaults = OptionDefaults, C = Connect<O
 
   /** Called once when all nodes are ready, for example to create a table or form the cluster. */
   prepare?(cluster: Cluster<O>): unknown;
-  /** A function that connects one client to the given node, or a program in any language that serves all clients. */
-  readonly client: C;
+  /** Connects one client to the given node. The client may also contact other nodes. */
+  client(node: Node<O> & ClientAccess): GivenClient | Promise<GivenClient>;
   /** Called at the end of a trial on an external cluster, to remove the trial's data. */
   cleanUp?(cluster: Cluster<O>): unknown;
   /** The isolation level that its transactions promise. Default: strict serializability. */
@@ -110,11 +115,6 @@ export interface System<O extends OptionDefaults = OptionDefaults, C = Connect<O
   /** Blocks exactly these links and opens all others. An empty list heals the network. */
   cut?(links: readonly { readonly from: Node<O>; readonly to: Node<O> }[]): unknown;
 }
-
-/** The client may also contact other nodes. */
-export type Connect<O extends OptionDefaults = OptionDefaults> = {
-  connect(node: Node<O> & ClientAccess): GivenClient | Promise<GivenClient>;
-}['connect'];
 
 /** One process that speaks JSON lines (docs/any-language.md). It runs in the folder of the system file. */
 export type ClientProgram = Program;

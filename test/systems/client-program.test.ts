@@ -10,7 +10,7 @@ import { openStore } from '../../history/store/store.ts';
 import { notCovered } from '../../reports/trial/coverage-words.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { readLine } from '../../systems/define/client-program/protocol.ts';
-import type { AnySystem } from '../../systems/define/system.ts';
+import type { ProgramSystem } from '../../systems/define/system.ts';
 import { runTrial } from '../../trial/run.ts';
 import { BUILT_IN, withSystem } from '../../trial/spec/definitions.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -27,9 +27,9 @@ afterAll(() => {
   rmSync(scratch, { recursive: true, force: true });
 });
 
-async function trialWith(flaw: string, changes: Partial<AnySystem> = {}, fields: object = {}) {
+async function trialWith(flaw: string, changes: Partial<ProgramSystem> = {}, fields: object = {}) {
   const note = path.join(scratch, `${flaw}.note`);
-  const system: AnySystem = {
+  const system: ProgramSystem = {
     name: 'registers',
     nodes: 1,
     command: ({ port }) => ['python3', './store.py', port],
@@ -76,7 +76,7 @@ describe('a client program', () => {
   it('does not hide a store that accepts connections and answers nothing', async () => {
     const deaf =
       'import socket,sys,time; s=socket.create_server(("127.0.0.1",int(sys.argv[1])),backlog=999); time.sleep(600)';
-    const command: AnySystem['command'] = ({ port, firstStart }) => [
+    const command: ProgramSystem['command'] = ({ port, firstStart }) => [
       'python3',
       ...(firstStart ? ['./store.py'] : ['-c', deaf]),
       port,
@@ -89,10 +89,10 @@ describe('a client program', () => {
 
   it('ends when Ordeal is killed', async () => {
     const marker = `ORPHAN=${process.pid}`;
-    const client = `{ command: [sh, -c, 'exec sleep 600'], environment: { ORPHAN: ${process.pid} } }`;
+    const client = `{ command: [sh, -c, 'setsid sleep 600 & exec sleep 600'], environment: { ORPHAN: ${process.pid} } }`;
     const cwd = projectWith({ 'ordeal.yaml': `system: { command: [sleep, 600], nodes: 1, client: ${client} }` });
     const ordeal = spawn(process.execPath, [COMMAND, 'run'], { cwd, detached: true, stdio: 'ignore' });
-    await expect.poll(() => startedWith(marker), { timeout: 60_000 }).toHaveLength(1);
+    await expect.poll(() => startedWith(marker), { timeout: 60_000 }).toHaveLength(2);
     process.kill(-(ordeal.pid as number), 'SIGKILL');
     await expect.poll(() => startedWith(marker), { timeout: 60_000 }).toEqual([]);
   });

@@ -8,7 +8,7 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Json } from '../../../history/operation.ts';
 import { because, type Reason, reasonFor } from '../../../history/reasons/reason.ts';
-import { killStrays, MARKER } from '../../../world/processes/supervisor/process-family.ts';
+import { killStrays } from '../../../world/processes/supervisor/process-family.ts';
 import type { StartPlan } from '../../running-system.ts';
 import { programsOf } from '../start-nodes.ts';
 import { type Client, type ClientAccess, type ClientProgram, type Node, type NodeReport, NotDone } from '../system.ts';
@@ -41,7 +41,6 @@ export class ClientProcess {
   restarts = 0;
   readonly #settings: RunSettings;
   readonly #observer: ProgramObserver;
-  readonly #token = randomBytes(12).toString('hex');
   #run: ProgramRun;
   #restarted: Promise<unknown> = Promise.resolve();
   #sessions = 0;
@@ -60,7 +59,8 @@ export class ClientProcess {
     this.#settings = {
       name: this.name,
       command,
-      environment: { PYTHONUNBUFFERED: '1', ...environment, [MARKER]: this.#token },
+      environment: { PYTHONUNBUFFERED: '1', ...environment },
+      token: randomBytes(12).toString('hex'),
       directory: folder,
       outputFile: path.join(directory, 'client.log'),
       startMs: startMs ?? START_MS,
@@ -130,7 +130,7 @@ export class ClientProcess {
     this.#isStopped = true;
     clearTimeout(this.#silence.timer);
     await this.#run.stop('the trial is over');
-    killStrays(this.#token);
+    killStrays(this.#settings.token);
   }
 
   #mistaken(problem: string, written: object): never {

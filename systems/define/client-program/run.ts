@@ -1,10 +1,10 @@
 /** One run of a client program, from its start to its exit. It matches replies to requests, and names mistakes in the protocol. */
 
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { because, type Reason, ReasonError } from '../../../history/reasons/reason.ts';
 import { Child, type ChildEnd, type Program } from '../../../world/processes/supervisor/child.ts';
 import { howItEnded, lastWords, quoteOutput } from '../../../world/processes/supervisor/last-words.ts';
-import { killFamily } from '../../../world/processes/supervisor/process-family.ts';
+import { killFamily, MARKER } from '../../../world/processes/supervisor/process-family.ts';
 import { LINE_CHARS_MAX, type Reply, readLine } from './protocol.ts';
 
 /** A line that resembles a reply was only logged if the real reply follows within this time. */
@@ -14,6 +14,8 @@ const QUOTED_CHARS_MAX = 100;
 export interface RunSettings extends Program {
   /** The command as the user wrote it. */
   readonly name: string;
+  /** Marks the program's processes in their environment. */
+  readonly token: string;
   readonly outputFile: string;
   readonly startMs: number;
   log(text: string): void;
@@ -43,8 +45,10 @@ export class ProgramRun {
     this.#gone = new Promise((resolve) => {
       onGone = resolve;
     });
+    const guard = killIfOrphaned(settings.token);
     this.#child = new Child({
       ...settings,
+      environment: { ...settings.environment, [MARKER]: settings.token },
       talkCharsMax: LINE_CHARS_MAX,
       talk: (say, log) => {
         this.#say = say;
@@ -64,7 +68,8 @@ export class ProgramRun {
     }, settings.startMs);
     const stopTimer = (): void => clearTimeout(timer);
     this.ready.then(stopTimer, stopTimer);
-    if (this.#child.pid !== undefined) void this.#gone.then(killIfOrphaned(this.#child.pid));
+    if (this.#child.pid !== undefined) guard.stdin?.write(`${this.#child.pid}\n`);
+    void this.#gone.then(() => guard.kill('SIGKILL'));
   }
 
   get isOver(): boolean {
@@ -143,12 +148,13 @@ export class ProgramRun {
   }
 }
 
-/** A shell kills the program's process group if this process dies first. The returned function dismisses it. */
-function killIfOrphaned(pid: number): () => void {
-  const shell = spawn('sh', ['-c', 'read _; kill -s KILL -- "-$0"', String(pid)], {
-    stdio: ['pipe', 'ignore', 'ignore'],
-    detached: true,
-  });
-  shell.on('error', () => {});
-  return () => void shell.kill('SIGKILL');
+/** Waits for the program's id and then for the end of its input. On Linux, the marker also finds what has left the process group. */
+const GUARD = `read pid; read _; [ -z "$pid" ] || kill -s KILL -- "-$pid"
+  for file in $(grep -las "${MARKER}=$0" /proc/[0-9]*/environ); do pid=\${file#/proc/}; kill -s KILL "\${pid%/*}"; done`;
+
+/** Starts a shell that kills the program if this process dies first. */
+function killIfOrphaned(token: string): ChildProcess {
+  const shell = spawn('sh', ['-c', GUARD, token], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
+  shell.on('error', () => {}).stdin?.on('error', () => {});
+  return shell;
 }

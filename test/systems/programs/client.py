@@ -1,4 +1,4 @@
-"""A client of store.py. The environment's FLAW sets in with the 60th request of each process."""
+"""A client of store.py. The environment's FLAW sets in with the 40th request of each process."""
 
 import json
 import os
@@ -61,6 +61,6 @@ if FLAW is not None:
     had_exited = FLAW == "exits" and os.path.exists(os.environ["NOTE"])
 say(json.dumps({"ready": ["read", "write", "status"]}))
 for count, line in enumerate(sys.stdin):
-    last = {"long line": 60, "wrong fail": 120}.get(FLAW, count)
-    is_due = FLAW is not None and (60 <= count <= last or had_exited)
+    last = {"long line": 40, "wrong fail": 120}.get(FLAW, count)
+    is_due = FLAW is not None and (40 <= count <= last or had_exited)
     threading.Thread(target=answer, args=(json.loads(line), FLAW if is_due else None), daemon=True).start()
