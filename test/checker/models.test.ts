@@ -1,8 +1,10 @@
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { checkHistory } from '../../checker/files/check-files.ts';
+import { judge } from '../../checker/judge.ts';
 import { MODELS } from '../../checker/models/registry.ts';
 import { readHistory } from '../../history/files/read-history.ts';
+import type { Operation } from '../../history/operation.ts';
 
 /** Events as "process f value → answer", one after the other; times are positions. */
 interface Told {
@@ -298,4 +300,44 @@ describe('models of recorded histories', () => {
     expect(error?.length).toBeLessThan(250);
     expect((await judged(line('dance'), {})).error).toContain('no model knows dance (');
   });
+});
+
+it('a lock is decided quickly despite many operations of unknown outcome that could not have changed it', async () => {
+  const usual = { key: 'k', error: null, node: null };
+  const unknown = Array.from({ length: 40 }, (_, index) => {
+    return {
+      ...usual,
+      f: 'release',
+      value: `c${index}`,
+      outcome: 'info',
+      result: null,
+      invokedAt: index,
+      completedAt: null,
+    } as const;
+  });
+  const grants = [7, 8].map((token, at) => {
+    return {
+      ...usual,
+      f: 'acquire',
+      value: `owner ${at}`,
+      outcome: 'ok',
+      result: token,
+      invokedAt: 50 + 2 * at,
+      completedAt: 51 + 2 * at,
+    } as const;
+  });
+  const late = {
+    ...grants[1],
+    f: 'release',
+    value: 'owner 0',
+    outcome: 'info',
+    result: null,
+    invokedAt: 51.5,
+    completedAt: null,
+  } as const;
+  const history = [...unknown, grants[0], late, grants[1]].map(
+    (one, index) => ({ ...one, index, process: index }) as Operation,
+  );
+  const verdict = await judge(history, { model: 'fenced-lock', stepsMax: 10_000 });
+  expect([verdict.outcome, verdict.statistics.steps < 20]).toEqual(['pass', true]);
 });

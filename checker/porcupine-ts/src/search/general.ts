@@ -12,6 +12,8 @@
  * Same effect, earliest deadline: among open operations that are interchangeable in every state, only the one that returns first is tried.
  * If a linearization has another one first, the two can be swapped. Operations that never return come last, in call order, so that they are
  * used only when needed.
+ *
+ * No idle steps: an operation that never returns is not tried where it would leave the state as it is. Leaving it open allows all the same.
  */
 
 import type { Model } from '../model.ts';
@@ -280,6 +282,7 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
       // An observer that is not linearized yet is not allowed in this state.
       if (this.isObserver[index]) continue;
       const next = this.table.step(this.state, index);
+      if (next === this.state && this.timeline.returns[index] === events.length) continue;
       if (next !== ILLEGAL && this.take(index, slot, next, isLastRound)) return true;
     }
     return false;
