@@ -160,6 +160,14 @@ const figuresSchema = z.object({
     .exactOptional(),
 });
 
+/** A rule of Raft that the nodes' messages broke. */
+const clueSchema = z.object({
+  text: z.string(),
+  at: z.number(),
+  nodes: list(z.string()),
+  messages: list(z.object({ from: z.string(), to: z.string(), sentAt: z.number() })),
+});
+
 const misunderstandingSchema = z.object({
   call: z.string(),
   node: z.string(),
@@ -204,6 +212,8 @@ export const verdictSchema = z
     coverage: coverageSchema.exactOptional(),
     /** Present for a trial of Maelstrom nodes that ran to its end. */
     figures: figuresSchema.exactOptional(),
+    /** Beside a violation: what may explain it, although the trial did not ask for these rules. */
+    clues: list(clueSchema).exactOptional(),
     /** Present for a trial that failed its preflight. */
     misunderstanding: misunderstandingSchema.exactOptional(),
     /** Present for registers with unique values, if a weaker promise was expected or linearizability is broken. */

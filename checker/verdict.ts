@@ -19,6 +19,8 @@ export type IsolationVerdict = Part<'isolation'>;
 export type Coverage = Part<'coverage'>;
 /** How well the nodes did their work, measured as in Maelstrom. */
 export type Figures = Part<'figures'>;
+
+export type Clue = Part<'clues'>[number];
 export type StableLatency = NonNullable<Figures['stableLatency']>;
 /** A call that did not work although no fault was active. */
 export type Misunderstanding = Part<'misunderstanding'>;

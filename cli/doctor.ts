@@ -21,6 +21,7 @@ import { exitCodeOf } from '../history/outcome.ts';
 import { openSqlite } from '../history/store/sqlite.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { refusalOfEquipment } from '../world/processes/machine/world.ts';
+import { refusalOfSimulator } from '../world/simulator/programs/site.ts';
 import { DEFAULT_STORE } from './flags.ts';
 import { print, printJson } from './print.ts';
 
@@ -36,7 +37,7 @@ const FREE_BYTES_MIN = 500e6;
 
 export function doctorCommand(finished: (exitCode: number) => void): Command {
   return new Command('doctor')
-    .description('check that this machine can run trials: Node, SQLite, sockets, disk, processes, FUSE')
+    .description('check that this machine can run trials: Node, SQLite, sockets, disk, processes, FUSE, ptrace')
     .option('--store <dir>', 'directory of the store whose disk is checked', DEFAULT_STORE)
     .option('--json', 'print one JSON object')
     .action(async (options: { json?: boolean; store: string }) => {
@@ -50,6 +51,7 @@ export function doctorCommand(finished: (exitCode: number) => void): Command {
         processStates(),
         optional('fuse', 'mount', 'a FUSE mount works', '"power" and "disk"'),
         optional('faketime', 'faketime', 'a shifted clock works', '"clock"'),
+        await simulator(),
         machine(),
       ];
       const ok = findings.every((finding) => finding.ok);
@@ -156,6 +158,12 @@ function optional(name: string, equipment: 'mount' | 'faketime', present: string
   const refusal = refusalOfEquipment(equipment);
   if (refusal === null) return { ok: true, name, found: `${present}: other programs can get ${faults}` };
   return { ok: true, limited: true, name, found: `other programs cannot get ${faults}: ${refusal}` };
+}
+
+async function simulator(): Promise<Finding> {
+  const [name, refusal] = ['simulator', await refusalOfSimulator()];
+  if (refusal === null) return { ok: true, name, found: 'cc and ptrace work: Maelstrom programs can be simulated' };
+  return { ok: true, limited: true, name, found: `Maelstrom programs run on real processes only: ${refusal}` };
 }
 
 function machine(): Finding {

@@ -9,6 +9,7 @@ import { oneLine } from '../runtime/visible.ts';
 import { type Hunt, type HuntLimits, huntCommandOf, isAlwaysBroken } from '../series/hunt/hunt.ts';
 import type { KeptFind, SmallTrial } from '../series/hunt/keep-finds.ts';
 import type { ProcessPlan } from '../series/hunt/processes/plan.ts';
+import { type HuntParts, notSimulated } from '../series/hunt/worlds.ts';
 import type { KeptTrial } from '../series/keep.ts';
 import type { TrialSize } from '../series/shrink/shrink.ts';
 import type { TrialSummary } from '../series/summary.ts';
@@ -36,7 +37,7 @@ export interface HuntFlags extends ProjectFlags, OutputFlags {
   readonly threads?: number;
 }
 
-export interface HuntResult {
+export interface HuntResult extends Pick<HuntParts, 'onProcesses' | 'unsimulated'> {
   readonly hunt: Hunt;
   readonly tally: Tally;
   /** The hunt's work, without storing and shrinking. */
@@ -50,9 +51,13 @@ export interface HuntResult {
 const ROW_INDENT = 30;
 const SPOILED_SHOWN_MAX = 5;
 
-export function describePlan({ workloads, sizes, faults, leftOut }: ProcessPlan): string {
+export function describeParts({ main: { plan, programs }, onProcesses, unsimulated }: HuntParts): string {
+  const { sizes = [], faults = [], leftOut = {} } = plan ?? programs ?? {};
+  const where = plan ? 'on processes' : `in the simulator${onProcesses ? ', then on processes' : ''}`;
+  const pace = programs?.electionMs ? `; a Raft that campaigns after ${programs.electionMs} ms` : '';
   const lines = [
-    `hunting on processes: ${sizes.join(' or ')} node${sizes.join() === '1' ? '' : 's'}; ${workloads.join(', ')}; ${faults.join(', ') || 'no faults'}`,
+    `hunting ${where}: ${sizes.join(' or ')} node${sizes.join() === '1' ? '' : 's'}; ${plan?.workloads.join(', ') ?? programs?.workload}; ${faults.join(', ') || 'no faults'}${pace}`,
+    ...(unsimulated === undefined ? [] : [`  ${notSimulated(unsimulated)}`]),
     ...leftOutLines(leftOut),
   ];
   return `${lines.map(oneLine).join('\n')}\n`;
@@ -80,10 +85,12 @@ export function describeRest({ effort: { trials, wallMs } }: Tally, { seedsMax, 
   return `${((1000 * trials) / wallMs).toFixed(1)} trials/s, ${left.join(' or ')} left`;
 }
 
-function describeTotals({ effort: { trials, wallMs, virtualNs }, tally, hunt }: HuntResult): string {
+function describeTotals({ effort: { trials, wallMs, virtualNs }, tally, hunt, onProcesses }: HuntResult): string {
   const perSecond = (trials / Math.max(0.001, wallMs / 1000)).toFixed(1);
   const work =
-    hunt.plan === undefined ? `${duration(virtualNs / 1e9)} of virtual time` : plural(tally.operations, 'operation');
+    (hunt.plan ?? onProcesses) === undefined
+      ? `${duration(virtualNs / 1e9)} of virtual time`
+      : plural(tally.operations, 'operation');
   return `${plural(trials, 'seed')} in ${duration(wallMs / 1000)} (${perSecond}/s), ${work}, ${plural(tally.finds.size, 'violation')}`;
 }
 
@@ -93,9 +100,11 @@ function duration(seconds: number): string {
 }
 
 /** The faults and workloads that were planned or tried, and are in no trial that passed. */
-function untestedIn({ tally, hunt: { plan, hunted } }: Pick<HuntResult, 'tally' | 'hunt'>): string[] {
+function untestedIn({ tally, hunt: { plan, programs, hunted } }: Pick<HuntResult, 'tally' | 'hunt'>): string[] {
   const planned =
-    plan === undefined ? tally.idle : [...plan.workloads, ...withRoles(plan.faults, namedSystem(hunted ?? {}))];
+    plan === undefined
+      ? [...tally.idle, ...(programs?.faults ?? [])]
+      : [...plan.workloads, ...withRoles(plan.faults, namedSystem(hunted ?? {}))];
   return [...new Set([...tally.untested, ...planned])].filter((name) => !tally.tested.has(name));
 }
 
@@ -114,6 +123,7 @@ export function describeUntested(hunt: Hunt, tally: Tally): string {
 export function asText(result: HuntResult, flags: HuntFlags): string {
   const { tally, hunt, finds, kept } = result;
   const { plan } = hunt;
+  const real = result.onProcesses ?? hunt;
   const lines = [
     `${tally.outcome.toUpperCase()}  ${describeTotals(result)}${tally.interrupted ? ', interrupted' : ''}`,
   ];
@@ -125,7 +135,9 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
     const stored = kept.find((candidate) => candidate.find === find);
     lines.push(`  seed ${find.seed}: ${stored?.sentence ?? describeFinding(find)}`);
     lines.push(
-      ...(stored === undefined ? [`    again    ${huntAgain(find, hunt, flags)}`] : trialLines(stored.trial, flags)),
+      ...(stored === undefined
+        ? [`    again    ${huntAgain(find, find.traceHash === null ? real : hunt, flags)}`]
+        : trialLines(stored.trial, flags)),
     );
     if (stored?.small != null) lines.push(...smallLines(stored.small, flags));
   }
@@ -135,6 +147,9 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
   lines.push(
     `  outcomes ${violation} violation, ${broken} broken, ${unknown} unknown, ${vacuous} vacuous, ${pass} pass`,
   );
+  if (result.onProcesses !== undefined)
+    lines.push(`  worlds   ${tally.trials - tally.onProcesses} simulated, ${tally.onProcesses} on processes`);
+  if (result.unsimulated !== undefined) lines.push(`  note     ${oneLine(notSimulated(result.unsimulated))}`);
   // Coverage is meaningless if the hunt stopped at its first failure.
   const isWhole = finds.length === 0 || flags.keepGoing;
   for (const { text, trials } of isWhole
@@ -152,11 +167,11 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
     if (untested.length > 0)
       lines.push(`  untested ${untested.join(', ')}: in no trial that passed; a longer hunt may reach them`);
     if (tally.silentNodes?.length) lines.push(`  gaps     ${neverAnswered(tally.silentNodes)}`);
-    lines.push(...leftOutLines(plan?.leftOut ?? {}));
+    lines.push(...leftOutLines(real.plan?.leftOut ?? hunt.programs?.leftOut ?? {}));
   }
   if (tally.outcome !== 'pass' && tally.peersConnected === false) lines.push(`  note     ${NO_PEER_CONNECTED}`);
   for (const seed of tally.stopped)
-    lines.push(`  stopped  seed ${seed} did not end within the budget; to run it: ${huntAgain({ seed }, hunt, flags)}`);
+    lines.push(`  stopped  seed ${seed} did not end within the budget; to run it: ${huntAgain({ seed }, real, flags)}`);
   if (tally.overloaded > 0)
     lines.push(
       `  note     the machine was overloaded during ${plural(tally.overloaded, 'trial')}; a missed deadline there counts only if it recurs alone`,
@@ -268,7 +283,7 @@ export function summaryOfAll(
 
 export function asJson(result: HuntResult, flags: HuntFlags): object {
   const { hunt, tally, effort, finds, spoiled, kept } = result;
-  const { bugs, plan } = hunt;
+  const { bugs, plan } = result.onProcesses ?? hunt;
   const { outcome } = tally;
   // On processes, the marks are the workloads and faults of passes.
   const reached = [...tally.tested, ['machine overloaded', tally.overloaded] as const].filter(([, seeds]) => seeds > 0);
@@ -278,7 +293,9 @@ export function asJson(result: HuntResult, flags: HuntFlags): object {
     outcome,
     valid: validityOf(outcome),
     bugs,
-    world: plan === undefined ? 'simulator' : 'processes',
+    world: hunt.plan === undefined ? 'simulator' : 'processes',
+    ...(result.unsimulated !== undefined && { unsimulated: result.unsimulated }),
+    seedsOnProcesses: hunt.plan === undefined && plan === undefined ? 0 : tally.onProcesses,
     plan: plan ?? null,
     from: flags.from,
     seeds: tally.trials,

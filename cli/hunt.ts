@@ -6,10 +6,11 @@ import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
 import { openStore } from '../history/store/store.ts';
 import { StoreError } from '../history/store/store-error.ts';
 import { SEED_MAX } from '../seed/draw.ts';
-import { askedOf, type Hunt, localHunters, runHunt, specOfSeed } from '../series/hunt/hunt.ts';
-import { type KeepOptions, type KeptFind, keepFinds, NotRepeatable } from '../series/hunt/keep-finds.ts';
-import { planHunt, usualWorld } from '../series/hunt/processes/plan.ts';
-import type { Hunted } from '../series/hunt/scenario-spec.ts';
+import { askedOf, type Hunt, specOfSeed } from '../series/hunt/hunt.ts';
+import type { Hunted } from '../series/hunt/hunted.ts';
+import { type KeepOptions, type KeptFind, keepFinds } from '../series/hunt/keep-finds.ts';
+import { chooseWorlds, type HuntParts, NotRepeatable } from '../series/hunt/worlds.ts';
+import type { Sender } from '../series/queue/sender.ts';
 import type { Runner } from '../series/runner.ts';
 import { Tally } from '../series/tally.ts';
 import { InputError } from '../trial/input-error.ts';
@@ -18,21 +19,10 @@ import { offersOf, plantedBugs } from '../trial/spec/choices.ts';
 import { systemOf } from '../trial/spec/definitions.ts';
 import { durationFlag, integerFlag } from '../trial/spec/flag-values.ts';
 import { possibleFaults } from '../trial/spec/possible-faults.ts';
-import { parseSpec } from '../trial/spec/spec.ts';
 import { unwritable } from '../trial/write-file.ts';
 import { threadsFlag, withOutputFlags } from './flags.ts';
-import {
-  asJson,
-  asRow,
-  asText,
-  describePlan,
-  describeProgress,
-  describeRest,
-  describeUntested,
-  type HuntFlags,
-  type HuntResult,
-  summaryOfAll,
-} from './hunt-output.ts';
+import { asJson, asRow, asText, describeParts, type HuntFlags, type HuntResult, summaryOfAll } from './hunt-output.ts';
+import { runParts } from './hunt-parts.ts';
 import { interruptible } from './interruptible.ts';
 import { runInNetwork } from './network.ts';
 import { complain, print, printJson, say } from './print.ts';
@@ -40,7 +30,6 @@ import { passingLine } from './progress.ts';
 import { configOption } from './project-flags.ts';
 import { givenFields, networkOption, withFields } from './spec-flags.ts';
 
-const SIMULATED_MS = 5000;
 const DEFAULT_BUDGET_MS = 60_000;
 const BUDGET_LEFT_MIN_MS = 1000;
 /** A hunt stores at most this many violations with a report. For the rest, it prints only the seeds. */
@@ -55,6 +44,7 @@ Examples:
   ordeal hunt --bug commit-previous-term      how soon is a planted bug found?
   ordeal hunt --bug all --budget 20s          20 s per planted bug; shrinks and stores its first failure
   ordeal hunt --system ./my-node.js           your own node, written with defineNode
+  ordeal hunt --node ./raft.py                a Maelstrom node in any language
   ordeal hunt --system ./my-store.js          your own store, on real processes
   ordeal hunt --system redis --faults kill    pin one choice; the seeds vary the rest
   ordeal hunt --seeds 10000 --keep-going      the same seeds each time; do not stop at the first failure
@@ -72,8 +62,10 @@ export function huntCommand(finished: (exitCode: number) => void): Command {
     .option('--from <seed>', 'the first seed; the next ones count up from it', integerFlag, 1)
     .addOption(configOption());
   withFields(command, {
-    timeMs: 'maximum time per trial (default: 5s; on processes, longer for failovers)',
-    world: 'where trials run: processes or simulator (default: simulator, if the system runs there)',
+    timeMs:
+      'maximum time per trial (default: 5s; for a Maelstrom node, 14 election timeouts; on processes, longer for failovers)',
+    world:
+      'where trials run: processes or simulator (default: simulator, if the system runs there; for a Maelstrom node, both)',
     system: true,
     node: true,
     options: true,
@@ -111,14 +103,17 @@ async function huntAll(typed: HuntFlags): Promise<number> {
   if (flags.learn === true) complain('--learn has no effect any more: it did not find violations sooner');
   return interruptible({ max: flags.threads }, async (runner, signal) => {
     const began = performance.now();
-    const { hunt, asked } = await huntOf(flags, hunts[0] ?? [], runner, signal);
-    const budget = budgetLeft(flags, hunt.plan === undefined ? 0 : performance.now() - began);
+    const { parts, asked } = await huntOf(flags, hunts[0] ?? [], runner, signal);
+    const isPlanned = (parts.main.plan ?? parts.main.programs) !== undefined;
+    const budget = budgetLeft(flags, isPlanned ? performance.now() - began : 0);
     checkStore(flags.store);
-    if (hunt.plan !== undefined && !flags.quiet) say(describePlan(hunt.plan));
+    if (isPlanned && !flags.quiet) say(describeParts(parts));
     const results: HuntResult[] = [];
-    for (const bugs of hunts)
+    for (const bugs of hunts) {
+      const planted = { ...parts, main: { ...parts.main, bugs } };
       if (!signal.aborted)
-        results.push(await huntOne({ ...hunt, bugs }, new Tally({ asked }), { ...flags, ...budget }, runner, signal));
+        results.push(await huntOne(planted, new Tally({ asked }), { ...flags, ...budget }, runner, signal));
+    }
     if (isAll(flags.bug) && !flags.json) print(summaryOfAll(results, hunts, flags.system));
     const worst = worstOf(results.map(({ tally }) => tally.outcome));
     return signal.aborted && worst !== 'violation' ? EXIT_INTERRUPTED : exitCodeOf(worst);
@@ -135,80 +130,49 @@ function budgetLeft({ budget, seeds }: HuntFlags, spentMs: number): Pick<HuntFla
 async function huntOf(flags: HuntFlags, bugs: readonly string[], runner: Runner, signal: AbortSignal) {
   const { world, timeMs, startMs, recoveryMs, bugs: _, faults, ...fields } = givenFields(flags);
   const hunted: Hunted = { ...fields, ...(faults !== undefined && !isAll(faults) && { faults }) };
-  let hunt: Hunt = { hunted, bugs, timeMs: timeMs ?? SIMULATED_MS };
-  if ((world ?? usualWorld(hunted)) === 'processes')
-    hunt = { ...hunt, plan: await planHunt(hunted, runner, { startMs, recoveryMs, timeMs: timeMs ?? null, signal }) };
-  else {
-    parseSpec({ ...hunted, seed: flags.from, world: world ?? 'simulator' }, (field) =>
-      field === 'world' ? '--world' : field,
-    );
-    if ((startMs ?? recoveryMs) !== undefined)
-      throw new InputError('--start-time and --recovery-time need --world processes');
-  }
-  const first = specOfSeed(flags.from, hunt);
-  const all = hunt.plan?.faults ?? possibleFaults({ ...first, nodes: hunted.nodes ?? systemOf(first).size.usual });
-  return { hunt, asked: askedOf({ ...hunted, faults: faults?.flatMap((name) => (name === 'all' ? all : name)) }) };
+  const parts = await chooseWorlds(hunted, runner, {
+    world,
+    bugs,
+    startMs,
+    recoveryMs,
+    timeMs: timeMs ?? null,
+    signal,
+  });
+  const { plan, programs } = parts.main;
+  const first = specOfSeed(flags.from, parts.main);
+  const all =
+    (plan ?? programs)?.faults ?? possibleFaults({ ...first, nodes: hunted.nodes ?? systemOf(first).size.usual });
+  return { parts, asked: askedOf({ ...hunted, faults: faults?.flatMap((name) => (name === 'all' ? all : name)) }) };
 }
 
 async function huntOne(
-  hunt: Hunt,
+  parts: HuntParts,
   tally: Tally,
   flags: HuntFlags,
   runner: Runner,
   signal: AbortSignal,
 ): Promise<HuntResult> {
-  const { bugs, plan } = hunt;
-  const { from, seeds: seedsMax = null, queue: url, keepGoing = false } = flags;
-  const limits = {
-    from,
-    seedsMax,
-    keepGoing,
-    budgetMs: flags.budget ?? null,
-    // A job's time on a queue includes its wait for a worker, so it cannot be called overdue.
-    ...(url !== undefined && { graceMs: null }),
-  };
-  const line = passingLine(process.stderr, flags.quiet === true);
-  const tell = (text: string): void => {
-    line.clear();
-    complain(text);
-  };
-  const queued =
-    url === undefined ? null : await (await import('../series/queue/hunt.ts')).queueHunt(hunt, limits, { url, tell });
-  if (queued !== null) runner.inTurn = queued.sender.inTurn;
-  const progress = (): string => {
-    const counts = `${bugs.length === 0 ? '' : `${bugs.join(', ')}: `}${describeProgress(tally)}`;
-    if (queued !== null) return `${queued.sender.status}; ${describeRest(tally, limits)}; ${counts}`;
-    return plan === undefined ? counts : `${counts}; up to ${runner.capacity('processes')} at once`;
-  };
+  const { main: hunt } = parts;
+  const senders: Sender[] = [];
   let isFinished = false;
   try {
-    await runHunt(hunt, queued ?? localHunters(hunt, runner), {
-      ...limits,
-      tally,
-      signal,
-      onProgress: () => line.show(() => progress() + describeUntested(hunt, tally)),
-    });
+    await runParts(parts, { flags, runner, signal, tally, senders });
     const { effort } = tally;
-    line.clear();
-    await queued?.sender.withdraw();
     const finds = [...tally.finds.keys()].sort((a, b) => a.seed - b.seed);
     const spoiled = tally.spoiled.toSorted((a, b) => a.seed - b.seed);
-    const { kept, error } = await keep({ finds, spoiled }, flags, {
-      ...hunt,
-      runner,
-      signal,
-      isResumed: queued?.sender.isResumed ?? false,
-    });
-    const result = { hunt, tally, effort, finds, spoiled, kept };
+    const isResumed = senders.some((sender) => sender.isResumed);
+    const { kept, error } = await keep({ finds, spoiled }, flags, { ...hunt, runner, signal, isResumed });
+    const result = { ...parts, hunt, tally, effort, finds, spoiled, kept };
     if (flags.json) printJson(asJson(result, flags));
     else print(isAll(flags.bug) ? asRow(result, flags) : asText(result, flags));
     if (error instanceof NotRepeatable) throw error;
     if (error !== null) complain(`SOME FAILURES COULD NOT BE STORED: ${error.message}`);
     isFinished = !tally.interrupted && error === null;
-    if (queued !== null && !isFinished) tell('the results so far stay in Redis: the same command resumes this hunt');
+    if (senders.length > 0 && !isFinished)
+      complain('the results so far stay in Redis: the same command resumes this hunt');
     return result;
   } finally {
-    await queued?.sender.close(isFinished);
+    for (const sender of senders) await sender.close(isFinished);
   }
 }
 
@@ -219,7 +183,8 @@ async function keep(
   options: Hunt & Omit<KeepOptions, 'store' | 'shrinkMs'>,
 ) {
   const all = isAll(flags.bug);
-  const world = options.plan === undefined ? 'simulator' : 'processes';
+  const isSimulated = options.plan === undefined && (finds[0]?.traceHash ?? null) !== null;
+  const world = isSimulated ? 'simulator' : 'processes';
   const recorded = (some: typeof finds) => some.filter(({ bundle }) => bundle !== undefined);
   const violations = (world === 'simulator' ? finds : recorded(finds)).slice(0, all ? 1 : STORED_MAX);
   const wanted = violations.length > 0 ? violations : recorded(spoiled).slice(0, 1);
@@ -252,8 +217,8 @@ function bugsToHunt({ bug, system }: HuntFlags): (readonly string[])[] {
   return hunts;
 }
 
-function checkLimits({ time = SIMULATED_MS, from, seeds = 1 }: HuntFlags): void {
-  if (time < 100) throw new InputError('--time: a trial takes at least 100ms');
+function checkLimits({ time, from, seeds = 1 }: HuntFlags): void {
+  if (time !== undefined && time < 100) throw new InputError('--time: a trial takes at least 100ms');
   if (from + seeds - 1 > SEED_MAX)
     throw new InputError(`--from: seeds go up to ${SEED_MAX}, and this hunt would exceed that`);
 }

@@ -59,7 +59,7 @@ export type TrialEvent =
   /** The user's code is ending the process. Whoever hears this in that process cannot wait for anything. */
   | { readonly fatal: RecordedTrial };
 
-export interface Course extends Pick<DriveResult, 'performed'> {
+export interface Course extends Pick<DriveResult, 'performed' | 'elections'> {
   /** When the first anomaly showed, from the start of the clients. */
   readonly shownAfterNs: number;
 }

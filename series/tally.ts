@@ -31,6 +31,8 @@ const IDLE_FAULT = ['fault-without-effect', 'fault-never-happened'];
 export class Tally {
   readonly outcomes = { pass: 0, violation: 0, unknown: 0, vacuous: 0, broken: 0 };
   trials = 0;
+  /** The trials that ran on real processes. */
+  onProcesses = 0;
   operations = 0;
   ok = 0;
   virtualNs = 0;
@@ -69,6 +71,7 @@ export class Tally {
   add(trial: TrialSummary): void {
     const { outcome, reasons } = trial;
     this.trials++;
+    if (trial.traceHash === null) this.onProcesses++;
     this.outcomes[outcome]++;
     this.operations += trial.operations;
     this.ok += trial.ok;

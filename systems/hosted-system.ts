@@ -15,9 +15,15 @@ import {
 } from '../world/simulator/options.ts';
 import type { InvariantViolation } from '../world/simulator/watch.ts';
 import { SimulatedWorld } from '../world/simulator/world.ts';
-import { inRealTime, type RunningSystem, type SystemRun, type TrialSystem } from './running-system.ts';
+import {
+  inRealTime,
+  type RunningSystem,
+  type SimulatedRun,
+  type SystemRun,
+  type TrialSystem,
+} from './running-system.ts';
 
-const CALM = { network: CALM_NETWORK, disk: CALM_DISK, process: CALM_PROCESS, clock: TRUE_CLOCKS };
+export const CALM = { network: CALM_NETWORK, disk: CALM_DISK, process: CALM_PROCESS, clock: TRUE_CLOCKS };
 
 export interface HostedSystem<P extends Protocol>
   extends SimulatorParts<P>,
@@ -63,11 +69,13 @@ export async function startHosted<P extends Protocol>(
       }
     },
     calm: () => world.calm(),
-    simulated: {
-      traceHash: () => world.traceHash(),
-      events: () => world.events,
-      marks: () => Object.fromEntries(world.marks),
-    },
+    simulated: simulatedRun(world),
     stop: async () => world.stop(),
   };
 }
+
+export const simulatedRun = (world: Pick<SimulatedWorld, 'traceHash' | 'events' | 'marks'>): SimulatedRun => ({
+  traceHash: () => world.traceHash(),
+  events: () => world.events,
+  marks: () => Object.fromEntries(world.marks),
+});

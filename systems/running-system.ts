@@ -58,6 +58,11 @@ export interface Traffic {
   settle(done: () => void): void;
 }
 
+export interface Elections {
+  /** The shortest time for which a follower did without its leader before it campaigned; null if none has. */
+  readonly timeoutNs: number | null;
+}
+
 export interface RunningSystem {
   /** Present if nodes can reach each other only through Ordeal, and their messages are counted. */
   readonly traffic?: Traffic;
@@ -76,6 +81,8 @@ export interface RunningSystem {
   readonly placeOf?: ((operation: string) => string | undefined) | undefined;
   /** How often the client program had to be started again. */
   readonly clientRestarts?: (() => number) | undefined;
+  /** Returns nothing unless the nodes' messages are Raft's. */
+  readonly elections?: () => Elections | undefined;
   /** Present where a simulation forbids the real clock. The checker needs it for its time limit. */
   readonly withRealClock?: (<T>(work: () => T) => T) | undefined;
   /**
@@ -92,7 +99,7 @@ export interface SystemRun {
   readonly system: RunningSystem;
   /** Lets time pass until `over()`; `slice` is called now and then in between. */
   advance(over: () => boolean, slice: () => void): Promise<void>;
-  /** Stops the world's background faults, as part of the final healing. */
+  /** The faults are over: stops the world's background faults, too. */
   calm(): void;
   /** Null where runs are not repeatable. */
   readonly simulated: SimulatedRun | null;
@@ -120,6 +127,8 @@ export interface SimulatedRun {
 export interface SystemObserver extends WorldObserver {
   /** Reports a violated invariant. `client` is the client waiting for the offending response, if any. */
   invariantBroken(violation: InvariantViolation, client: number | null): void;
+  /** Reports a broken rule that the system was not asked to keep. It is shown only beside a violation. */
+  clue?(violation: InvariantViolation): void;
 }
 
 /** Recording and checking options for a simulated world. They do not affect the execution. */
@@ -221,6 +230,8 @@ export interface TrialSystem {
   /** Present if its nodes are of several kinds. They then have the names that the roles give them. */
   readonly roles?: readonly Role[] | undefined;
   readonly hasClientProgram?: boolean;
+  /** Its nodes are ordinary programs, also in the simulator. Only a probe can show whether they repeat there. */
+  readonly runsPrograms?: boolean;
   readonly promises?: Promises;
   readonly selfTest?: SelfTest;
   /** The fault capabilities in each world that the system runs in. */

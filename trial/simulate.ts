@@ -5,7 +5,7 @@
 
 import path from 'node:path';
 import type { Verdict } from '../checker/verdict.ts';
-import { because, reasonFor } from '../history/reasons/reason.ts';
+import { because, ReasonError, reasonFor } from '../history/reasons/reason.ts';
 import type { Batch } from '../history/store/batch.ts';
 import { MemoryRecorder, type Recording } from '../history/store/memory-recorder.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
@@ -13,13 +13,14 @@ import { watchForStuck } from '../runtime/stuck.ts';
 import type { RunningSystem, SystemRun } from '../systems/running-system.ts';
 import { LoopGuard } from '../world/simulator/loop-guard.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
+import { firstDifference } from '../world/simulator/trace-difference.ts';
 import { InputError } from './input-error.ts';
 import type { DriveResult, Driver } from './phases/driver.ts';
 import type { Preflight } from './phases/preflight.ts';
 import { projectRoot } from './project/root.ts';
-import { type Definitions, filesOf } from './spec/definitions.ts';
+import { type Definitions, filesOf, systemOf } from './spec/definitions.ts';
 import type { CompleteSpec } from './spec/schema.ts';
-import { parseSpec } from './spec/spec.ts';
+import { nodesOf, parseSpec } from './spec/spec.ts';
 import { startSystem } from './start-system.ts';
 import { type DriveOptions, TrialRun } from './trial-run.ts';
 
@@ -123,8 +124,8 @@ const preflights = new WeakMap<Definitions, Map<string, Promise<Preflight | unde
 
 /** Simulated faults begin with the first event, so the preflight is a calm simulation of its own. All seeds share its result. */
 function preflightOf(spec: CompleteSpec): Promise<Preflight | undefined> {
-  const { system, options, workload, model, nodes, recoveryMs, definitions } = spec;
-  const tested = { system, options, workload, model, nodes, recoveryMs, definitions };
+  const { system, options, workload, model, nodes, startMs, recoveryMs, definitions } = spec;
+  const tested = { system, options, workload, model, nodes, startMs, recoveryMs, definitions };
   const known = preflights.get(definitions) ?? new Map<string, Promise<Preflight | undefined>>();
   const name = JSON.stringify(tested);
   const result =
@@ -136,13 +137,26 @@ function preflightOf(spec: CompleteSpec): Promise<Preflight | undefined> {
 
 /** Returns nothing if a node crashed. The trial itself then shows that. */
 async function simulatePreflight(spec: CompleteSpec): Promise<Preflight | undefined> {
-  const { running } = await pastStandstills(
-    spec,
-    { details: false },
-    async () => (driver) => driver.startPreflightOnly(),
-  );
+  const run = async (options: SimulateOptions = {}): Promise<TrialRun> => {
+    const start: Start = async () => (driver) => driver.startPreflightOnly();
+    return (await pastStandstills(spec, { ...options, details: false }, start)).running;
+  };
+  const running = await (systemOf(spec).runsPrograms ? probed(spec, run) : run());
   const { service, misunderstanding } = running.result ?? {};
   return misunderstanding === undefined ? service && { service } : { misunderstanding };
+}
+
+/** Runs ordinary programs twice. Throws the reason if the simulator cannot run them, or if the runs differ. */
+async function probed(spec: CompleteSpec, run: (options: SimulateOptions) => Promise<TrialRun>): Promise<TrialRun> {
+  const [first, second]: [TraceEvent[], TraceEvent[]] = [[], []];
+  const running = await run({ trace: (event) => first.push(event) });
+  const refusal = running.failures.find(({ reason }) => ['program-unfit', 'program-ran-away'].includes(reason.code));
+  if (refusal !== undefined) throw new ReasonError(refusal.reason);
+  if (running.failures.length > 0) return running;
+  await run({ trace: (event) => second.push(event) });
+  const difference = firstDifference(first, second, nodesOf(spec));
+  if (difference !== null) throw new ReasonError(because('program-unrepeatable', { difference }));
+  return running;
 }
 
 /** Records only the data needed for a verdict. */

@@ -1,7 +1,7 @@
 /** Drives a trial in a world that has already started, and gathers the evidence for its outcome. */
 
 import { judge } from '../checker/judge.ts';
-import type { Anomaly, Verdict } from '../checker/verdict.ts';
+import type { Anomaly, Clue, Verdict } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
 import { type Reason, reasonFor } from '../history/reasons/reason.ts';
 import type { Recorder } from '../history/store/recorder.ts';
@@ -40,6 +40,7 @@ export class TrialRun {
   readonly observer: SystemObserver;
   readonly workload: KnownWorkload;
   readonly #reportedLast: Anomaly[] = [];
+  readonly #clues: Clue[] = [];
   readonly #coverage = new CoverageCounter();
   #live: LiveJudge | null = null;
   #drive: DriveResult | null = null;
@@ -63,6 +64,8 @@ export class TrialRun {
         this.failures.push({ at: this.#now(), reason, detail });
         this.#onSpoiled();
       },
+      clue: ({ summary: text, at, nodes, facts }) =>
+        this.#clues.push({ text, at, nodes, messages: facts.messages as Clue['messages'] }),
       invariantBroken: (violation, client) => {
         const anomaly = brokenInvariant(violation, client === null ? null : this.#operationOf(client));
         if (systemOf(spec).selfTest?.reportedLast.includes(violation.invariant)) this.#reportedLast.push(anomaly);
@@ -141,7 +144,7 @@ export class TrialRun {
     const anomalies = this.anomalies.length > 0 ? this.anomalies : this.#reportedLast;
     const drive = this.#drive;
     const judged = await judge(operations, drive?.finalReads?.judging ?? unfinishedJudgingOf(spec));
-    const seen = { operations, judged, faults: [...faults.values()], failures, anomalies };
+    const seen = { operations, judged, faults: [...faults.values()], failures, anomalies, clues: this.#clues };
     const coverage =
       drive?.mainFrom === undefined ? undefined : this.#coverage.coverage(spec, operations, seen.faults, drive);
     return conclude({ spec, ...seen, drive, interrupted, coverage, unconnected: this.#coverage.unconnected });

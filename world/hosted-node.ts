@@ -14,6 +14,8 @@ export interface PeerFrame {
   readonly term: number;
   /** Content that is recorded. A frame's further fields are only summarized. */
   readonly message?: Json;
+  /** In the simulator: a delay on top of the link's, during which later frames may overtake this one. */
+  readonly delayNs?: number;
 }
 
 export interface NodeRequest {
@@ -59,6 +61,8 @@ export interface HostedNode<P extends Protocol = Protocol> {
   onFrame(from: NodeId, frame: PeerFrame): void;
   onRequest(connection: number, request: P['request']): void;
   status(): P['status'];
+  /** In the simulator: the node has been killed or has exited. */
+  onEnd?(): void;
 }
 
 /** The result of a client request: the node's response, or why none arrived. */

@@ -36,6 +36,17 @@ export const SENTENCES = {
     `${node} stayed connected to ${to} while their link was cut: it reached it ${how}, bypassing Ordeal's network. ` +
     'If nodes exchange addresses, each must advertise its shared address.',
 
+  // Programs in the simulator
+  'simulator-unavailable': ({ cause }: Texts<'cause'>) => `programs cannot be simulated on this machine: ${cause}`,
+  'program-unfit': ({ node, how }: Texts<'node' | 'name' | 'how'>) => `node ${node} ${how}; try --world processes`,
+  'program-ran-away': ({ node, how }: Texts<'node' | 'name' | 'how'>) => `node ${node} ${how}, and was stopped`,
+  'program-unrepeatable': ({ difference }: Texts<'difference'>) =>
+    `the program did not repeat itself with the same seed (${difference}): it reads something that the simulator does not control, such as /proc, a file's time, or a file outside its directory`,
+  'raft-unrecognised': ({ types }: Texts<'types'>) =>
+    `no leader was recognised among the messages (${types}), so Raft's rules were not checked; name yours with --set append-entries=TYPE and --set request-vote=TYPE`,
+  'raft-state-unusable': ({ node, cause }: Texts<'node' | 'cause'>) =>
+    `the raft_state of ${node} is of no use: ${cause}`,
+
   // System and workload files
   'function-failed': ({ name, system, cause, place }: Texts<'name' | 'system' | 'cause'> & Partial<Texts<'place'>>) =>
     `${name} of the system "${system}" failed: ${cause}${place === undefined ? '' : ` (see ${place})`}`,

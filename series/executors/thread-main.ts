@@ -22,7 +22,7 @@ export async function simulate({ spec: text, files, withCourse }: ThreadTask): P
   loaded.set(key, definitions);
   const spec: CompleteSpec = { ...JSON.parse(text), definitions: await definitions };
   const ran = await simulateTrial(spec, { details: false });
-  const { performed = [], ordealBeganAt = 0 } = ran.drive ?? {};
+  const { performed = [], ordealBeganAt = 0, elections } = ran.drive ?? {};
   const shownAfterNs = (ran.verdict.anomalies[0]?.at ?? Number.MAX_SAFE_INTEGER) - ordealBeganAt;
-  return { ...summaryOf(spec, ran), ...(withCourse && { course: { performed, shownAfterNs } }) };
+  return { ...summaryOf(spec, ran), ...(withCourse && { course: { performed, shownAfterNs, elections } }) };
 }

@@ -13,10 +13,11 @@ import type { Runner } from '../runner.ts';
 import { type Executor, runSeries, type SeriesOptions } from '../series.ts';
 import { type TrialSummary, withoutVerdict } from '../summary.ts';
 import { Tally } from '../tally.ts';
+import type { Hunted } from './hunted.ts';
 import type { ProcessPlan } from './processes/plan.ts';
 import { processSpec } from './processes/scenario.ts';
 import { SeedOrder } from './processes/seed-order.ts';
-import { type Hunted, type ScenarioOptions, scenarioSpec } from './scenario-spec.ts';
+import { type ScenarioOptions, scenarioSpec } from './scenario-spec.ts';
 
 /** What a seed means in one hunt. A worker on another machine gets the same. */
 export interface Hunt extends ScenarioOptions {
@@ -147,15 +148,15 @@ export function localHunters(hunt: Hunt, runner: Runner, limitMs?: () => number)
 
 /** The command that tries these seeds again. */
 export function huntCommandOf(
-  { hunted, bugs, timeMs, plan }: Hunt,
+  { hunted, bugs, timeMs, plan, programs }: Hunt,
   from: number,
   seeds: number,
   ...more: readonly string[]
 ): string {
-  const { startMs, recoveryMs } = plan ?? {};
+  const { startMs, recoveryMs } = plan ?? programs ?? {};
   const fields: Fields =
     plan === undefined
-      ? { world: 'simulator', timeMs }
+      ? { world: 'simulator', timeMs, startMs, recoveryMs }
       : { world: 'processes', timeMs: plan.timeMs ?? undefined, startMs, recoveryMs };
   const flags = flagsOf({ system: DEFAULT_SYSTEM, ...hunted, ...fields, bugs: [...bugs] });
   return ordealCommand('hunt', ...flags, '--from', from, '--seeds', seeds, ...more);

@@ -11,6 +11,7 @@ import { shrinkByRerunning } from '../shrink/processes/shrink.ts';
 import { shrinkSpec, type TrialSize } from '../shrink/shrink.ts';
 import type { TrialSummary } from '../summary.ts';
 import { type ScenarioOptions, scenarioSpec } from './scenario-spec.ts';
+import { NotRepeatable } from './worlds.ts';
 
 /** A failing seed, its stored trial, and the shrunk version. */
 export interface KeptFind {
@@ -46,11 +47,6 @@ export interface KeepOptions extends ScenarioOptions {
   readonly onProgress?: (text: string) => void;
 }
 
-/** Thrown when rerunning a failing seed produces a different trace. */
-export class NotRepeatable extends Error {
-  override readonly name = 'NotRepeatable';
-}
-
 /** On an error, returns it along with the failures stored so far. Skips failures on processes that came without their trial. */
 export async function keepFinds(
   finds: readonly TrialSummary[],
@@ -84,11 +80,16 @@ async function storeFind({ seed, bundle, traceHash }: TrialSummary, options: Kee
   const trial = await options.runner.record(spec, { store });
   if (trial.traceHash === traceHash) return trial.stored;
   throw new NotRepeatable(
-    `seed ${seed} did not repeat: trace ${trial.traceHash} instead of ${traceHash}; ` +
-      (hunted?.system === undefined
-        ? 'the simulator is not deterministic here, which is a bug in Ordeal'
-        : `perhaps ${hunted.system} keeps state outside "start", where all nodes and trials share it`),
+    `seed ${seed} did not repeat: trace ${trial.traceHash} instead of ${traceHash}; ${whyUnrepeatable(options)}`,
   );
+}
+
+function whyUnrepeatable({ hunted, programs }: KeepOptions): string {
+  if (programs !== undefined)
+    return 'the program reads something that the simulator does not control: try --world processes';
+  return hunted?.system === undefined
+    ? 'the simulator is not deterministic here, which is a bug in Ordeal'
+    : `perhaps ${hunted.system} keeps state outside "start", where all nodes and trials share it`;
 }
 
 /** Null if the failure does not recur. */

@@ -2,27 +2,27 @@
 
 import { namedSystem } from '../../trial/spec/definitions.ts';
 import { possibleFaults } from '../../trial/spec/possible-faults.ts';
-import type { CompleteSpec, SpecInput } from '../../trial/spec/schema.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import type { Hunted } from './hunted.ts';
+import type { ProgramPlan } from './programs/plan.ts';
+import { programSpec } from './programs/scenario.ts';
 import { drawScenario, drawSmallLimits } from './scenarios/draw-scenario.ts';
 import { effective, forUserNode } from './scenarios/fitting.ts';
 import { scheduleOf } from './scenarios/schedule.ts';
-
-/** The target of a hunt. Default: the built-in cluster. `nodes` and `faults` pin what seeds would vary. */
-export type Hunted = Pick<
-  SpecInput,
-  'system' | 'options' | 'workload' | 'model' | 'nodes' | 'faults' | 'expect' | 'check' | 'definitions'
->;
 
 export interface ScenarioOptions {
   readonly hunted?: Hunted;
   readonly bugs: readonly string[];
   /** How long clients and faults run, in virtual milliseconds. */
   readonly timeMs: number;
+  /** Present if the simulated nodes are ordinary programs. */
+  readonly programs?: ProgramPlan | undefined;
 }
 
 export function scenarioSpec(seed: number, options: ScenarioOptions): CompleteSpec {
-  const { hunted = {} } = options;
+  const { hunted = {}, programs } = options;
+  if (programs !== undefined) return programSpec(seed, hunted, programs, options.timeMs);
   const system = namedSystem(hunted);
   const possible = possibleFaults({ ...hunted, world: 'simulator', nodes: hunted.nodes ?? system.size.usual });
   const general = drawScenario(seed, hunted.faults ?? possible);

@@ -6,9 +6,9 @@ import { duration } from '../../reports/times.ts';
 import { NO_PEER_CONNECTED, neverAnswered } from '../../reports/trial/coverage-words.ts';
 import { plural } from '../../reports/wording.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
-import { type Hunt, huntCommandOf, localHunters, runHunt } from '../hunt/hunt.ts';
-import { keepFinds, NotRepeatable } from '../hunt/keep-finds.ts';
-import { planHunt } from '../hunt/processes/plan.ts';
+import { type Hunt, huntCommandOf, isAlwaysBroken, localHunters, runHunt } from '../hunt/hunt.ts';
+import { keepFinds } from '../hunt/keep-finds.ts';
+import { chooseWorlds, NotRepeatable, notSimulated, PROCESS_SHARE } from '../hunt/worlds.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
 import { fingerprintOfReason } from './fingerprint.ts';
@@ -16,7 +16,6 @@ import { bareResult, type ItemContext, type ItemResult } from './item.ts';
 import type { HuntItem } from './plan-item.ts';
 import { resultOfTrial } from './trial-result.ts';
 
-const VIRTUAL_MS = 5000;
 const SHRINK_MS = { simulator: 20_000, processes: 120_000 };
 /** Time reserved for closing files after a hunt. */
 const ENDING_MS = 500;
@@ -30,44 +29,56 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
   const { runner } = doing;
   const deadline = performance.now() + doing.budgetMs - ENDING_MS;
   const left = (): number => deadline - performance.now();
-  const isSimulated = item.world === 'simulator';
-  const signal =
-    isSimulated && doing.hunters === undefined ? doing.signal : abortAfter(left() + FINISHING_MS, doing.signal);
-  const plan = isSimulated ? undefined : await planHunt(item.hunted, runner, { timeMs: item.timeMs, signal });
-  const hunt: Hunt = { hunted: item.hunted, bugs: item.bugs, timeMs: item.timeMs ?? VIRTUAL_MS, plan };
-  const hunters = doing.hunters?.(hunt) ?? localHunters(hunt, runner, () => Math.max(0, left()) + HANGING_MS);
+  const late = abortAfter(left() + FINISHING_MS, doing.signal);
+  const world = item.mayUseBothWorlds ? undefined : item.world;
+  const parts = await chooseWorlds(item.hunted, runner, { world, bugs: item.bugs, timeMs: item.timeMs, signal: late });
+  const { main: hunt, onProcesses, unsimulated } = parts;
+  const isSimulated = hunt.plan === undefined;
   const tally = new Tally({ asked: item.asked });
   const finds: ItemResult[] = [];
   let next = item.seed;
-  while (left() > 0 && finds.length < item.finds && !signal.aborted) {
-    const known = tally.finds.size;
-    await runHunt(hunt, hunters, {
-      from: next,
-      seedsMax: null,
-      budgetMs: left(),
-      graceMs: doing.hunters === undefined ? FINISHING_MS - ENDING_MS : null,
-      tally,
-      signal,
-      onTrial: ({ seed }) => {
-        next = Math.max(next, seed + 1);
-      },
-      onProgress: () => doing.onProgress(`${plural(tally.trials, 'seed')}, ${plural(finds.length, 'find')}`),
-    });
-    const find = [...tally.finds.keys()][known];
-    if (find === undefined) break;
-    finds.push(await keep(find, hunt, item, { ...doing, signal }, Math.min(SHRINK_MS[item.world], left())));
-  }
+  /** Hunts until only `reservedMs` are left. */
+  const run = async (part: Hunt, reservedMs: number): Promise<void> => {
+    const signal = part.plan === undefined && doing.hunters === undefined ? doing.signal : late;
+    const hunters = doing.hunters?.(part) ?? localHunters(part, runner, () => Math.max(0, left()) + HANGING_MS);
+    while (left() > reservedMs && finds.length < item.finds && !signal.aborted) {
+      const known = tally.finds.size;
+      await runHunt(part, hunters, {
+        from: next,
+        seedsMax: null,
+        budgetMs: left() - reservedMs,
+        graceMs: doing.hunters === undefined ? FINISHING_MS - ENDING_MS : null,
+        tally,
+        signal,
+        onTrial: ({ seed }) => {
+          next = Math.max(next, seed + 1);
+        },
+        onProgress: () => doing.onProgress(`${plural(tally.trials, 'seed')}, ${plural(finds.length, 'find')}`),
+      });
+      const find = [...tally.finds.keys()][known];
+      if (find === undefined) break;
+      const shrinkMs = Math.min(SHRINK_MS[part.plan === undefined ? 'simulator' : 'processes'], left());
+      finds.push(await keep(find, part, item, { ...doing, signal }, shrinkMs));
+    }
+  };
+  await run(hunt, onProcesses === undefined ? 0 : left() * PROCESS_SHARE.ofTime);
+  const mainSeeds = Math.max(1, next - item.seed);
+  if (onProcesses !== undefined && !isAlwaysBroken(hunt, tally)) await run(onProcesses, 0);
   // Trials that were cut off at the end of the budget are no interruption.
   tally.interrupted = doing.signal.aborted;
   // Each violation is an item of its own.
   const bad = tally.spoiled.find(({ outcome }) => outcome === 'broken') ?? tally.spoiled[0];
   const outcome = bad?.outcome ?? (finds.length > 0 ? 'pass' : tally.outcome);
-  const shown = bad?.bundle === undefined ? null : await keep(bad, hunt, item, doing, 0);
+  const shown = bad?.bundle === undefined ? null : await keep(bad, onProcesses ?? hunt, item, doing, 0);
   const [untested] = outcome === 'vacuous' ? tally.untested : [];
   const reason = bad?.reasons[0] ?? (untested === undefined ? undefined : because('never-tested', { name: untested }));
   const { trials: seeds, operations, virtualNs, outcomes } = tally;
+  const where =
+    onProcesses === undefined
+      ? `${duration(virtualNs)} ${isSimulated ? 'of virtual time' : 'on processes'}`
+      : `${tally.onProcesses} of them on processes and the others simulated`;
   const sentence =
-    `${plural(seeds, 'seed')}, ${duration(virtualNs)} ${isSimulated ? 'of virtual time' : 'on processes'}: ${finds.length === 0 ? 'no violation' : `no violation besides the ${finds.length} listed separately`}` +
+    `${plural(seeds, 'seed')}, ${where}: ${finds.length === 0 ? 'no violation' : `no violation besides the ${finds.length} listed separately`}` +
     (outcomes.vacuous === 0
       ? ''
       : `, ${outcomes.vacuous} ${isSimulated ? 'seeds in which some fault had no effect' : 'inconclusive'}`) +
@@ -75,13 +86,14 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
     (untested === undefined ? '' : `; ${tally.untested.join(', ')} took effect in no trial that passed`) +
     (outcome === 'vacuous' && tally.peersConnected === false ? `; ${NO_PEER_CONNECTED}` : '') +
     (outcome === 'pass' && tally.silentNodes?.length ? `; ${neverAnswered(tally.silentNodes)}` : '') +
+    (unsimulated === undefined ? '' : `; ${notSimulated(unsimulated)}`) +
     (tally.interrupted ? '; interrupted' : '');
   const own = {
     ...bareResult(item, outcome, sentence),
     fingerprint: reason === undefined ? null : fingerprintOfReason(outcome, reason, item.system),
     trial: shown?.trial ?? null,
     report: shown?.report ?? null,
-    again: huntCommandOf(hunt, item.seed, Math.max(1, next - item.seed)),
+    again: huntCommandOf(hunt, item.seed, mainSeeds),
     measures: { ...NOTHING_MEASURED, seeds, operations, virtualNs: isSimulated ? virtualNs : null },
   };
   return [own, ...finds];

@@ -210,6 +210,7 @@ export function huntItems(config: Config, day: number, bugs: readonly string[]):
     kind: 'hunt',
     system: spec.system,
     world,
+    ...(config.hunt.world === undefined && systemOf(spec).runsPrograms && { mayUseBothWorlds: true }),
     check: hashOf(['hunt', world, hunted]),
     title: 'hunting in the time that remains',
     seed: draws(day, 'nightly.hunt')(),

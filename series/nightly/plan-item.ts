@@ -5,7 +5,7 @@ import type { WorldKind } from '../../systems/running-system.ts';
 import type { Canary } from '../../trial/project/config.ts';
 import type { Named } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import type { Hunted } from '../hunt/scenario-spec.ts';
+import type { Hunted } from '../hunt/hunted.ts';
 import type { CorpusEntry } from '../repeat/corpus.ts';
 
 /** One planned item. `estimateMs` is the time budgeted for it; after `limitMs` it is considered hung and is stopped. */
@@ -57,6 +57,8 @@ export interface HuntItem extends Planned {
   readonly bugs: readonly string[];
   readonly hunted: Hunted;
   readonly world: WorldKind;
+  /** Set for ordinary programs, unless the configuration names the world. */
+  readonly mayUseBothWorlds?: true;
   /** The length of each trial; null for the hunt's default. */
   readonly timeMs: number | null;
   /** The part of the budget that spare trials must leave to it. */

@@ -14,7 +14,7 @@ import { openProject, targetsOf } from '../../trial/project/project.ts';
 import { type Defined, filesOf } from '../../trial/spec/definitions.ts';
 import { storedVerdict } from '../../trial/stored.ts';
 import { trialData } from '../../trial/trial-report.ts';
-import type { Hunted } from '../hunt/scenario-spec.ts';
+import type { Hunted } from '../hunt/hunted.ts';
 import type { KeptTrial } from '../keep.ts';
 import { fingerprintOf } from './fingerprint.ts';
 import type { ItemResult, Places } from './item.ts';

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import type { ProjectFlags } from '../../trial/project/project.ts';
 import { completed, loadTarget, openProject, respelled, targetsOf } from '../../trial/project/project.ts';
+import { refusalOfSimulator } from '../../world/simulator/programs/site.ts';
 import { acceptHunt, huntWorkSchema } from './hunt.ts';
 import { acceptNight, nightWorkSchema } from './night-worker.ts';
 import { type WorkerOptions, work } from './worker.ts';
@@ -23,6 +24,8 @@ export async function workForQueue(
     async accept(offered, signal) {
       const { data, error } = workSchema.safeParse(offered);
       if (data === undefined) throw new Error(`the offered work is not valid: ${z.prettifyError(error)}`);
+      const refusal = data.kind === 'hunt' && data.programs !== undefined ? await refusalOfSimulator() : null;
+      if (refusal !== null) throw new Error(`this worker cannot simulate programs: ${refusal}`);
       return data.kind === 'night'
         ? acceptNight(data, flags, signal)
         : acceptHunt(data, { targets, definitions }, flags.threads);

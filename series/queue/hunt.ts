@@ -16,6 +16,7 @@ import { parseSpec } from '../../trial/spec/spec.ts';
 import { oracleSchema } from '../../trial/verdict/oracle.ts';
 import { type Hunt, type Hunters, type HuntLimits, localHunters, runHunt, type Seeds } from '../hunt/hunt.ts';
 import { planSchema } from '../hunt/processes/plan.ts';
+import { programPlanSchema } from '../hunt/programs/plan.ts';
 import { Runner } from '../runner.ts';
 import { type TrialSummary, withoutVerdict } from '../summary.ts';
 import { decode, ifSendable } from './payload.ts';
@@ -24,6 +25,7 @@ import type { Assignment } from './worker.ts';
 
 /** About a second of work, against a round trip to Redis. */
 export const SEEDS_PER_BATCH = 32;
+const PROGRAM_SEEDS_PER_BATCH = 4;
 /** Jobs wait in Redis, so that a worker that joins or finishes has its next one at once. */
 const AHEAD = { times: 2, least: 16 };
 
@@ -45,6 +47,7 @@ export const huntWorkSchema = z.object({
     })
     .partial(),
   plan: planSchema.optional(),
+  programs: programPlanSchema.optional(),
   bugs: z.array(name),
   timeMs: specSchema.shape.timeMs,
   stopAtFind: z.boolean(),
@@ -90,9 +93,9 @@ export function sharesFaults(hunted: Named): boolean {
 }
 
 /** `more` is what a job needs besides its seeds and the offer. */
-export function huntersOn(sender: Sender, { plan }: Hunt, more: object = {}): Hunters {
+export function huntersOn(sender: Sender, { plan, programs }: Hunt, more: object = {}): Hunters {
   return {
-    seedsPerJob: plan === undefined ? SEEDS_PER_BATCH : 1,
+    seedsPerJob: plan === undefined ? (programs === undefined ? SEEDS_PER_BATCH : PROGRAM_SEEDS_PER_BATCH) : 1,
     capacity: () => Math.max(AHEAD.least, AHEAD.times * sender.capacity),
     async run(seeds, signals) {
       const end = await sender.run(`seed-${seeds.from}`, { ...seeds, ...more }, signals);

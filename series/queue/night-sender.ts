@@ -96,7 +96,8 @@ function broughtHome(item: PlanItem, sent: unknown, places: Places, definitions:
 /** The workers run the batches. This machine stores and shrinks what they find. */
 function hunt(sender: Sender, item: HuntItem, options: ItemOptions & Defined, counts: { trials: number }) {
   const hunters = (planned: Hunt): Hunters => {
-    const remote = huntersOn(sender, planned, { plan: planned.plan, timeMs: planned.timeMs });
+    const { plan, programs, timeMs } = planned;
+    const remote = huntersOn(sender, planned, { plan, programs, timeMs });
     const run: Hunters['run'] = async (seeds, signals) => {
       const trials = await remote.run(seeds, signals);
       counts.trials += trials.length;

@@ -7,12 +7,14 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
+import type { WorldKind } from '../../systems/running-system.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
 import { CONFIG_FILE } from '../../trial/project/root.ts';
 import type { Definitions } from '../../trial/spec/definitions.ts';
 import { requireEquipment } from '../../trial/spec/possible-faults.ts';
 import { specSchema } from '../../trial/spec/schema.ts';
 import { planSchema } from '../hunt/processes/plan.ts';
+import { programPlanSchema } from '../hunt/programs/plan.ts';
 import { doItem } from '../nightly/do-item.ts';
 import type { ItemResult } from '../nightly/item.ts';
 import { loadNight } from '../nightly/load-night.ts';
@@ -33,7 +35,11 @@ export const nightWorkSchema = z.object({
 
 const jobSchema = z.union([
   z.strictObject({ item: z.string() }),
-  batchJobSchema.extend({ plan: planSchema.optional(), timeMs: specSchema.shape.timeMs }),
+  batchJobSchema.extend({
+    plan: planSchema.optional(),
+    programs: programPlanSchema.optional(),
+    timeMs: specSchema.shape.timeMs,
+  }),
 ]);
 
 /** Throws if this worker plans another night, or misses a canary. */
@@ -58,14 +64,14 @@ export async function acceptNight(
   }
   const runner = new Runner({ max: threads });
   const hunt = items.find((item) => item.kind === 'hunt');
-  let isHunting = false;
+  let huntedIn: WorldKind | null = null;
   return {
     title: `the night of ${date}`,
     // The trials of a matrix have the machine to themselves, because their latencies are compared from night to night.
-    capacity: () => (isHunting && hunt !== undefined ? runner.capacity(hunt.world) : 1),
+    capacity: () => (huntedIn === null ? 1 : runner.capacity(huntedIn)),
     async run(data, stop) {
       const job = decode('job', data, jobSchema);
-      isHunting = 'from' in job;
+      huntedIn = 'from' in job ? (job.plan === undefined ? 'simulator' : 'processes') : null;
       if ('from' in job && hunt !== undefined)
         return runBatch({ ...job, hunted: hunt.hunted, bugs }, job, runner, stop);
       const item = items.find(({ id, kind }) => 'item' in job && id === job.item && kind !== 'hunt');

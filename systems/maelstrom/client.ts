@@ -3,12 +3,14 @@
 import type { Completion, Invocation, Json } from '../../history/operation.ts';
 import type { Clock, NodeId } from '../../world/world.ts';
 import type { Answer, Connection } from '../running-system.ts';
-import type { MessageNetwork } from './network.ts';
 import { completionOf, logKeyOf, pollRequest, type Request, requestOf } from './requests.ts';
+import type { Reply, Router } from './router.ts';
+
+const LOOK_EVERY_NS = 10_000_000;
 
 /** What the clients of a trial share. */
 export interface ClientContext {
-  readonly network: MessageNetwork;
+  readonly router: Router;
   readonly clock: Clock;
   readonly workload: string;
   isReady(node: NodeId): boolean;
@@ -28,11 +30,14 @@ export class MaelstromClient implements Connection {
     this.#context = context;
     this.#node = node;
     this.#name = `c${process}`;
-    context.network.addClient(this.#name);
+    context.router.addClient(this.#name);
   }
 
-  open(_timeoutNs: number, done: (opened: boolean) => void): void {
-    this.#context.clock.after(0, () => done(true));
+  /** Waits until the node has answered `init`. */
+  open(timeoutNs: number, done: (opened: boolean) => void): void {
+    const { clock, isReady } = this.#context;
+    if (isReady(this.#node) || timeoutNs <= 0) clock.after(0, () => done(isReady(this.#node)));
+    else clock.after(LOOK_EVERY_NS, () => this.open(timeoutNs - LOOK_EVERY_NS, done));
   }
 
   invoke(operation: Invocation, timeoutNs: number, done: (answer: Answer) => void): void {
@@ -40,21 +45,23 @@ export class MaelstromClient implements Connection {
     const node = this.#node;
     const tell = (completion: Completion): void => done({ ...completion, node });
     if (!isReady(node)) clock.after(0, () => tell({ outcome: 'fail', result: null, error: `${node} is starting` }));
-    else void this.ask(this.#requestOf(operation), clock.now() + timeoutNs).then(tell);
+    else this.ask(this.#requestOf(operation), clock.now() + timeoutNs, tell);
     this.#hasJustSent = operation.f === 'send';
   }
 
   close(): void {}
 
-  async ask(request: Request, deadline: number): Promise<Completion> {
-    const { network, onProtocolError } = this.#context;
-    const body = { ...request.body, msg_id: ++this.#requests };
-    const reply = await network.ask({ src: this.#name, dest: this.#node, body }, deadline);
+  ask(request: Request, deadline: number, done: (completion: Completion) => void): void {
+    const message = { src: this.#name, dest: this.#node, body: { ...request.body, msg_id: ++this.#requests } };
+    this.#context.router.ask(message, deadline, (reply) => done(this.#completionOf(request, reply)));
+  }
+
+  #completionOf(request: Request, reply: Reply): Completion {
     if (reply === 'down') return { outcome: 'fail', result: null, error: `${this.#node} is down` };
     if (reply === 'timeout') return { outcome: 'info', result: null, error: 'timeout: no answer' };
     const completion = completionOf(request, reply);
     if (typeof completion !== 'string') return completion;
-    onProtocolError(this.#node, completion);
+    this.#context.onProtocolError(this.#node, completion);
     return { outcome: 'info', result: null, error: completion };
   }
 

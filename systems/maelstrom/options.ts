@@ -18,6 +18,7 @@ const nameIn = <Name extends string>(table: Record<Name, unknown>) =>
 const integer = (min: number, max: number) =>
   z.coerce.number('expected a number').int().min(min).max(max).exactOptional();
 const flag = z.union([z.boolean(), z.stringbool()], 'expected true or false').exactOptional();
+const name = z.string().min(1).max(100).exactOptional();
 const share = z.coerce.number('expected "total" or a number from 0 to 1').min(0).max(1);
 
 export const optionsSchema = z.strictObject({
@@ -30,6 +31,12 @@ export const optionsSchema = z.strictObject({
   'read-percent': integer(0, 90),
   'max-txn-length': integer(1, 100),
   'allow-gaps': flag,
+  raft: flag,
+  'raft-state': flag,
+  'request-vote': name,
+  'append-entries': name,
+  'term-field': name,
+  'granted-field': name,
   'log-stderr': flag,
   'log-net-send': flag,
   'log-net-recv': flag,

@@ -6,7 +6,7 @@
 import type { Misunderstanding } from '../../checker/verdict.ts';
 import type { DamagedNode } from '../../nemesis/lost-nodes.ts';
 import { currentLeader, votersNow } from '../../nemesis/targets.ts';
-import type { RunningSystem } from '../../systems/running-system.ts';
+import type { Elections, RunningSystem } from '../../systems/running-system.ts';
 import { isBuiltIn } from '../../workload/registry.ts';
 import { WorkloadRun } from '../../workload/run.ts';
 import type { Workload } from '../../workload/workload.ts';
@@ -77,6 +77,7 @@ export interface DriveResult {
   /** No node ever sent a message to another. */
   readonly peersSilent?: boolean;
   readonly clientRestarts?: number | undefined;
+  readonly elections?: Elections | undefined;
   /** The trial was aborted, so missing results prove nothing. */
   readonly abandoned: boolean;
 }
@@ -285,6 +286,7 @@ export class Driver {
     if (system.traffic !== undefined) this.#result.stalledShare = system.traffic.stalledNs / system.world.clock.now();
     this.#result.damaged = this.#faults.lostNodes.damagedNodes(system.world);
     if (system.clientRestarts !== undefined) this.#result.clientRestarts = system.clientRestarts();
+    if (system.elections !== undefined) this.#result.elections = system.elections();
     clients.stop();
     this.#faults.stop();
     this.#finished({ ...this.#result, operations: clients.invoked, ok: clients.counts.ok });

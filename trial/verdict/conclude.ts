@@ -5,7 +5,7 @@
 
 import { countHistory } from '../../checker/statistics.ts';
 import { neverDoneReasons, vacuousReasons } from '../../checker/vacuous.ts';
-import type { Anomaly, AnomalyShape, Coverage, Misunderstanding, Verdict } from '../../checker/verdict.ts';
+import type { Anomaly, AnomalyShape, Clue, Coverage, Misunderstanding, Verdict } from '../../checker/verdict.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { because, type Reason, reasoned, reasonsOf } from '../../history/reasons/reason.ts';
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
@@ -41,6 +41,7 @@ export interface Evidence {
   readonly failures: readonly Failure[];
   /** Violated invariants and other findings from the replicas' internal state. */
   readonly anomalies: readonly Anomaly[];
+  readonly clues?: readonly Clue[];
   /** Null if only the stored record is available, so the trial's progress is unknown. */
   readonly drive: DriveResult | null;
   readonly interrupted: boolean;
@@ -53,7 +54,7 @@ export interface Evidence {
 const STALLED_SHARE_MAX = 0.4;
 
 export function conclude(evidence: Evidence): Verdict {
-  const { spec, judged, failures, drive, coverage } = evidence;
+  const { spec, judged, failures, drive, coverage, clues = [] } = evidence;
   const misunderstanding = drive?.misunderstanding;
   const hint = coverage?.peersConnected === false ? [NO_PEER_CONNECTED] : [];
   const { unconnected = [] } = systemOf(spec).roles === undefined ? {} : evidence;
@@ -121,6 +122,7 @@ export function conclude(evidence: Evidence): Verdict {
     anomalies: found,
     ...(coverage !== undefined && { coverage: { ...coverage, ...(allowedGaps.length > 0 && { allowedGaps }) } }),
     ...(figures !== undefined && { figures }),
+    ...(outcome === 'violation' && clues.length > 0 && { clues }),
   };
 }
 

@@ -7,6 +7,8 @@ export const RATE_PPM_MIN = -900_000;
 export const RATE_PPM_MAX = 9_000_000;
 
 export class NodeClock {
+  /** The sum of its jumps. */
+  jumpedNs = 0;
   private baseTrue = 0;
   private baseLocal = 0;
   private rate = 0;
@@ -31,6 +33,7 @@ export class NodeClock {
       throw new RangeError(`clock rate must be an integer from ${RATE_PPM_MIN} to ${RATE_PPM_MAX} ppm, not ${ratePpm}`);
     if (!Number.isSafeInteger(offsetNs)) throw new RangeError(`clock offset must be an integer, not ${offsetNs}`);
     this.baseLocal = this.read(now) + offsetNs;
+    this.jumpedNs += offsetNs;
     this.baseTrue = now;
     this.rate = ratePpm;
   }

@@ -173,7 +173,7 @@ export class SimulatedLink {
       this.lastArrival = at;
     }
     if (delayed && copy === 0) this.delayed++;
-    return at;
+    return at + (frame.delayNs ?? 0);
   }
 }
 

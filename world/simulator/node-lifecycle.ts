@@ -156,6 +156,7 @@ export class NodeLifecycle implements Surroundings {
     }
     if (life.hosted !== null && node.hasReported) node.lastStatus = life.hosted.status();
     this.core.watch?.onEnd?.(node);
+    life.hosted?.onEnd?.();
     life.alive = false;
     node.life = null;
     for (const { kind, subject } of node.queue.splice(0))

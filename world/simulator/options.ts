@@ -140,7 +140,7 @@ export const TRUE_CLOCKS: ClockOptions = { offsetMaxNs: 0, rateMaxPpm: 0 };
 
 /** Longest latency, delay or outage accepted: a virtual hour. */
 const DURATION_MAX_NS = 3_600_000_000_000;
-export const NODES_MAX = 64;
+export const NODES_MAX = 100;
 
 /** Throws RangeError that names the field for anything outside its limits. */
 export function checkOptions(options: SimulatorOptions): void {

@@ -28,13 +28,13 @@ import { within } from './network.ts';
 import type { DiskDone, NodeTimer, OpenRequest, SimulatedNode } from './node.ts';
 import { NodeLifecycle } from './node-lifecycle.ts';
 import { CALM_DISK, CALM_NETWORK, checkOptions, type SimulatorOptions } from './options.ts';
-import { digestOfData, digestOfName, EVENT } from './trace.ts';
+import { digestOfData, digestOfName, digestOfText, EVENT } from './trace.ts';
 import type { InvariantViolation } from './watch.ts';
 
 export class SimulatedWorld<P extends Protocol = Protocol> implements HostedWorld<P> {
   readonly kind = 'simulator';
   readonly clock: Clock;
-  readonly capabilities: ReadonlySet<Capability> = new Set(CAPABILITIES);
+  readonly capabilities: ReadonlySet<Capability>;
   readonly nodes: readonly NodeId[];
   readonly members: readonly SimulatedNode[];
 
@@ -49,6 +49,7 @@ export class SimulatedWorld<P extends Protocol = Protocol> implements HostedWorl
     checkOptions(options);
     const core = new Core(options, observer, parts);
     this.core = core;
+    this.capabilities = parts.capabilities ?? new Set(CAPABILITIES);
     this.nodes = options.nodes;
     this.members = core.nodes;
     this.carrier = new Carrier(core);
@@ -272,6 +273,17 @@ export class SimulatedWorld<P extends Protocol = Protocol> implements HostedWorl
    */
   crashBefore(id: NodeId, point: { readonly diskOperation: number }): void {
     this.node(id).crashAtDiskOperation = point.diskOperation;
+  }
+
+  /** Adds what a program wrote to the trace. Unlike our own nodes' frames, it does not follow from the events before. */
+  wrote(node: SimulatedNode, line: string): void {
+    this.core.traced(EVENT.sent, node.index, digestOfText(line), line);
+  }
+
+  /** Records that a node's program has ended without being killed. */
+  exited(node: SimulatedNode, detail: Json): void {
+    this.lives.end(node, 'exited');
+    this.core.report(node, 'exited', detail);
   }
 
   /** A node by its name. Throws RangeError if there is none. */

@@ -30,7 +30,9 @@ export function chooseMessages(
   const before = ordered.filter((message) => timeOf(message) <= focus.at);
   const past = new Past(before.length > 0 || focus.anomaly !== null ? before : ordered.slice(0, max));
   const [elected = [], ...electedEarlier] = focus.elections.map((election) => past.votesFor(election));
+  const decisive = ordered.filter((message) => isDecisive(message, focus));
   const threads = [
+    ...firstOfEach(decisive, signatureOf).map((message) => new Past(ordered).withRequests([message])),
     past.lastHeardBy(focus.nodes, focus.at),
     focus.sinceAt === null ? [] : past.lastHeardBy(focus.nodes, focus.sinceAt),
     ...focus.operations.map((operation) => past.serving(operation, focus.nodes)),
@@ -52,8 +54,12 @@ export function chooseMessages(
   for (const exchange of electedEarlier.flat()) take(exchange);
   for (const message of firstOfEach(past.all, signatureOf).reverse())
     if (chosen.size < max && !isUnderWay(message)) take([message]);
-  return past.all.filter((message) => chosen.has(message));
+  return ordered.filter((message) => chosen.has(message));
 }
+
+/** Whether it is one of the messages that broke a rule. */
+export const isDecisive = ({ from, to, sentAt }: MessageRecord, { clues }: Focus): boolean =>
+  clues.some(({ messages }) => messages.some((one) => one.sentAt === sentAt && one.from === from && one.to === to));
 
 const arrived = ({ arrivedAt }: MessageRecord): boolean => arrivedAt !== null;
 const routeOf = (one: MessageRecord): string => `${one.from} ${one.to} ${termOf(one)} ${arrived(one)}`;
@@ -92,7 +98,7 @@ class Past {
     const since = Math.min(asked?.sentAt ?? at, timeOf(deciding));
     const votes = heard.filter((one) => one.type === deciding.type && timeOf(one) >= since).slice(0, EXCHANGES_MAX);
     // The requests are all alike, so one is enough at first.
-    return [[this.#requestOf(deciding), ...votes.slice(0, 4)], [], [], ...this.#withRequests(votes)];
+    return [[this.#requestOf(deciding), ...votes.slice(0, 4)], [], [], ...this.withRequests(votes)];
   }
 
   /** The messages that carried an operation's value, those to `nodes` first. Otherwise, what its node sent and missed meanwhile. */
@@ -125,10 +131,10 @@ class Past {
     const crash = events.findLast(({ kind }) => kind === 'exited');
     const said = this.all.filter(({ from, sentAt }) => from === crash?.node && sentAt <= crash.at);
     const news = firstOfEach(said, signatureOf).reverse();
-    return this.#withRequests(firstOfEach(news, ({ type }) => type).slice(0, 2));
+    return this.withRequests(firstOfEach(news, ({ type }) => type).slice(0, 2));
   }
 
-  #withRequests(replies: readonly MessageRecord[]): Thread {
+  withRequests(replies: readonly MessageRecord[]): Thread {
     return replies.map((reply) => [this.#requestOf(reply), reply]);
   }
 

@@ -33,7 +33,7 @@ export function messageDiagram(context: Context): Markup | null {
       : null;
   const hasTerms = few.some((message) => termOf(message) !== null);
   return html`<section id="messages" aria-labelledby="messages-title"><h2 id="messages-title">${focus.anomaly === null ? 'A sample of the messages' : 'The messages that led to it'}</h2>
-<p class="sequence-key">${count(few.length)} of ${plural(data.messageTotal ?? data.messages.length, 'recorded message')}, each at its arrival. Time runs down, not to scale.${hasTerms ? ' Colours are terms.' : ''}${focus.elections.length > 0 ? ' A thick line is a leader.' : ''} A grey band is a node that is down or paused; an amber band is another fault.</p>
+<p class="sequence-key">${count(few.length)} of ${plural(data.messageTotal ?? data.messages.length, 'recorded message')}, each at its arrival. Time runs down, not to scale.${focus.clues.length > 0 ? ' Those that broke a rule of Raft are marked, and stand where they were sent.' : ''}${hasTerms ? ' Colours are terms.' : ''}${focus.elections.length > 0 ? ' A thick line is a leader.' : ''} A grey band is a node that is down or paused; an amber band is another fault.</p>
 ${diagram(context, focus, few)}
 ${more.length > few.length ? html`<details><summary>Show ${more.length} messages</summary>${diagram(context, focus, more)}</details>` : null}
 </section>`;

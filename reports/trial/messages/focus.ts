@@ -1,6 +1,6 @@
 /** What the diagram of messages is about: a moment, and the nodes, operations, elections and log entry that led to it. */
 
-import type { Anomaly } from '../../../checker/verdict.ts';
+import type { Anomaly, Clue } from '../../../checker/verdict.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { NodeEvent } from '../../../history/trial-records.ts';
 import { anomaliesInOrder } from '../primary-anomaly.ts';
@@ -19,6 +19,8 @@ export interface Focus {
   readonly elections: readonly NodeEvent[];
   /** The position in the log that a broken invariant names. */
   readonly index: number | null;
+  /** The rules that messages broke, each with those messages. */
+  readonly clues: readonly Clue[];
 }
 
 const OPERATIONS_MAX = 4;
@@ -32,7 +34,7 @@ export function focusOf(data: TrialData): Focus {
     const { durationNs, nodes } = data.trial;
     const at = Math.min(durationNs, (data.faults.find(({ bit }) => bit)?.startedAt ?? durationNs / 2) + REACTION_NS);
     const elections = electionsUntil(data, at).slice(0, 1);
-    return { anomaly: null, at, sinceAt: null, nodes, operations: [], elections, index: null };
+    return { anomaly: null, at, sinceAt: null, nodes, operations: [], elections, index: null, clues: [] };
   }
   const { facts, core, culprit } = anomaly;
   const stale = staleAnswerOf(data, anomaly);
@@ -55,17 +57,25 @@ export function focusOf(data: TrialData): Focus {
     operations,
     elections: elections.slice(0, ELECTIONS_MAX),
     index: typeof index === 'number' ? index : null,
+    clues: cluesOf(data, anomaly),
   };
+}
+
+/** An anomaly that is itself a broken rule of messages comes first, without a text: it has its own row. */
+export function cluesOf({ verdict }: TrialData, { at, facts }: Anomaly): Clue[] {
+  const own = Array.isArray(facts.messages) ? [{ text: '', at, nodes: [], messages: facts.messages }] : [];
+  return [...(own as Clue[]), ...(verdict.clues ?? [])];
 }
 
 /** The times around which the diagram needs the messages. */
 export function diagramMoments(data: TrialData): number[] {
-  const { at, sinceAt, operations, elections } = focusOf(data);
+  const { at, sinceAt, operations, elections, clues } = focusOf(data);
   return [
     at,
     sinceAt ?? at,
     ...operations.flatMap(({ invokedAt, completedAt }) => [invokedAt, completedAt ?? invokedAt]),
     ...elections.map((election) => election.at),
+    ...clues.flatMap(({ messages }) => messages.map(({ sentAt }) => sentAt)),
   ];
 }
 

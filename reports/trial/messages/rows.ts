@@ -8,11 +8,12 @@ import type { Context } from '../first-screen.ts';
 import { faultsDuring, faultWords, type NodeSpan, nodeStateAt, roleWords, showsNoEffect } from '../nodes/timeline.ts';
 import { nearest } from '../page-data/selection.ts';
 import { anomalyTitle } from '../sentence/sentence.ts';
+import { isDecisive } from './choose.ts';
 import { contentOf, fieldsOf, fieldText, isUnderWay, termOf, timeOf } from './content.ts';
 import type { Focus } from './focus.ts';
 
 export interface Row {
-  readonly kind: 'message' | 'state' | 'log' | 'client' | 'fault' | 'anomaly';
+  readonly kind: 'message' | 'decisive' | 'state' | 'log' | 'client' | 'fault' | 'anomaly';
   readonly at: number;
   /** The nodes whose lines get a mark. */
   readonly nodes: readonly string[];
@@ -36,7 +37,10 @@ export function rowsOf(
   lanes: readonly string[],
 ): Row[] {
   const { data, spans } = context;
-  const main = [...messages.map((message) => messageRow(context, message)), ...clientRows(focus)];
+  const main = [
+    ...messages.map((message) => messageRow(context, message, isDecisive(message, focus))),
+    ...clientRows(focus),
+  ];
   const times = [...main.map(({ at }) => at), focus.at];
   const [from, to] = [Math.min(...times), Math.max(...times)];
   const distance = ({ at }: { readonly at: number }): number => Math.min(...times.map((time) => Math.abs(time - at)));
@@ -80,9 +84,10 @@ export function rowsOf(
   ].sort((a, b) => a.at - b.at);
 }
 
-function messageRow({ data, spans }: Context, message: MessageRecord): Row {
+function messageRow({ data, spans }: Context, message: MessageRecord, breaksRule: boolean): Row {
   const { id, from, to, type, sentAt, arrivedAt } = message;
-  const at = timeOf(message);
+  // A rule is broken when the message is sent.
+  const at = breaksRule ? sentAt : timeOf(message);
   const term = termOf(message);
   const fields = Object.entries(contentOf(message))
     .filter(([name]) => name !== 'term' || term === null)
@@ -97,7 +102,7 @@ function messageRow({ data, spans }: Context, message: MessageRecord): Row {
     (at - sentAt > SLOW_NS || role !== '') && `sent ${duration(at - sentAt)} earlier${role && `, as ${role}`}`,
   ].filter((note) => note !== false);
   const words = html`${shortened(from, 16)} → ${shortened(to, 16)} <b>${shortened(type, 40)}</b>${termWords(term)} <code>${fields.slice(0, FIELDS_MAX).join(' ')}${fields.length > FIELDS_MAX ? ' …' : ''}</code>${notes.length === 0 ? null : html` <em>${notes.join('; ')}</em>`}`;
-  return { kind: 'message', at, nodes: [], words, message };
+  return { kind: breaksRule ? 'decisive' : 'message', at, nodes: [], words, message };
 }
 
 function termWords(term: number | null): Markup | null {
@@ -154,9 +159,19 @@ function faultRows(context: Context, from: number, to: number, max: number): Row
     });
 }
 
-function anomalyRows({ data }: Context, { anomaly, at, nodes }: Focus): Row[] {
+function anomalyRows({ data }: Context, { anomaly, at, nodes, clues }: Focus): Row[] {
   if (anomaly === null) return [];
   const { summary } = anomaly.facts;
   const words = html`<b>${anomalyTitle(data, anomaly)}</b>${typeof summary === 'string' ? `: ${shortened(summary, 2 * TEXT_MAX)}` : null}`;
-  return [{ kind: 'anomaly', at, nodes, words }];
+  const beside = clues
+    .filter(({ text }) => text !== '')
+    .map(
+      (clue): Row => ({
+        kind: 'anomaly',
+        at: clue.at,
+        nodes: clue.nodes.slice(0, 1),
+        words: html`<b>${clue.text}</b>`,
+      }),
+    );
+  return [...beside, { kind: 'anomaly', at, nodes, words }];
 }

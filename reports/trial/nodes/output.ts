@@ -27,10 +27,15 @@ export function linesAround(
   data: TrialData,
   { at, core, facts }: Anomaly,
 ): { readonly nodes: readonly string[]; readonly lines: readonly LogLine[] } {
+  const { clues = [] } = data.verdict;
   const members = new Set(core);
   const operations = data.operations.filter(({ index }) => members.has(index));
   const moments = [at, ...operations.flatMap((operation) => [operation.invokedAt, ended(operation)])];
+  // The node that answered may only have forwarded the request.
+  const leaders = moments.map((one) => leaderAt(data, one));
+  moments.push(...clues.map((clue) => clue.at));
   const named = [...operations.map(({ node }) => node), ...nodesIn(facts.nodes), ...nodesIn(facts.detail)];
+  named.push(...leaders, ...clues.flatMap((clue) => clue.nodes));
   const away = (line: LogLine): number => Math.min(...moments.map((one) => Math.abs(line.at - one)));
   // With roles, the cause is often behind the node that answered.
   const { roles, client } = data.trial.provenance;
@@ -51,6 +56,13 @@ export function linesAround(
     ),
   );
   return { nodes, lines: lines.sort((a, b) => a.at - b.at) };
+}
+
+/** The node that became leader last. */
+function leaderAt({ nodeEvents }: TrialData, at: number): string | null {
+  return (
+    nodeEvents.findLast((event) => event.kind === 'status' && event.role === 'leader' && event.at <= at)?.node ?? null
+  );
 }
 
 /** Extracts the node names from one of an anomaly's facts. */

@@ -40,9 +40,10 @@ export function headedVerdict(data: TrialData): HeadedSentence {
   switch (data.trial.outcome) {
     case 'violation': {
       const first = anomaliesInOrder(data)[0];
-      return first === undefined
-        ? headed('Violation', reasonsOr(verdict.reasons, 'no details were recorded'))
-        : headedAnomaly(data, first);
+      if (first === undefined) return headed('Violation', reasonsOr(verdict.reasons, 'no details were recorded'));
+      const { whole, body } = headedAnomaly(data, first);
+      const clues = (verdict.clues ?? []).map(({ text, at }) => ` At ${moment(at)}, ${text}.`).join('');
+      return { whole: whole + clues, body: body + clues };
     }
     case 'pass':
       return headed('Pass', passSentence(data));

@@ -14,7 +14,7 @@ import { faultsOf } from '../../../trial/spec/system-faults.ts';
 import { judgingOf } from '../../../trial/verdict/judging.ts';
 import { isBuiltIn, WORKLOADS } from '../../../workload/registry.ts';
 import type { Runner } from '../../runner.ts';
-import type { Hunted } from '../scenario-spec.ts';
+import type { Hunted } from '../hunted.ts';
 
 const names = z.array(z.string().max(1000)).max(100);
 
@@ -42,9 +42,10 @@ const TIMING_FAULTS = ['slow', 'pause'];
 /** Workloads that are Maelstrom's variants of others. */
 const ALIASES = ['lin-kv', 'g-counter', 'kafka', 'txn-list-append', 'txn-rw-register'];
 
-/** The simulator, if the system runs there. */
+/** The simulator, if the system is sure to run there. */
 export function usualWorld({ system = DEFAULT_SYSTEM, definitions = BUILT_IN }: Named): WorldKind {
-  return definitions.systems.get(system)?.worlds.simulator === undefined ? 'processes' : 'simulator';
+  const { worlds, runsPrograms } = definitions.systems.get(system) ?? {};
+  return worlds?.simulator === undefined || runsPrograms ? 'processes' : 'simulator';
 }
 
 /** May start the system, to see which operations its client has. Throws InputError. */

@@ -8,7 +8,7 @@ import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
 import { faultsOf } from '../../../trial/spec/system-faults.ts';
 import { isBuiltIn } from '../../../workload/registry.ts';
-import type { Hunted } from '../scenario-spec.ts';
+import type { Hunted } from '../hunted.ts';
 import { KINDS, type Kind, mixed, race, type Timing } from './kinds.ts';
 import type { ProcessPlan } from './plan.ts';
 import { faultSequence } from './schedule.ts';

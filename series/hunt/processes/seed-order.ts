@@ -52,7 +52,7 @@ export class SeedOrder {
     const drawn = Array.from({ length: last - this.#drawn }, () => this.#specOf(this.#drawn++));
     this.#waiting.push(...drawn.filter(({ timeMs }) => timeMs <= leftMs));
     // A hunt without any trial would be of no use.
-    const isFirst = first === undefined && this.#tally.trials === 0 && this.#running.size === 0;
+    const isFirst = first === undefined && this.#tally.onProcesses === 0 && this.#running.size === 0;
     const spec = this.#best() ?? (isFirst ? drawn.sort((a, b) => a.timeMs - b.timeMs)[0] : undefined);
     if (spec === undefined) return null;
     this.#waiting = this.#waiting.filter((one) => one !== spec);

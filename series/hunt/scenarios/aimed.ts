@@ -224,7 +224,7 @@ export function drawChased(seed: number, faults: readonly string[]): Scenario {
 }
 
 /** If `snapshots` is set, some snapshot is always in flight, and faults target snapshots more often. */
-function drawNetwork(draw: Draw, latencyMax: number, electionNs: number, snapshots: boolean): NetworkOptions {
+export function drawNetwork(draw: Draw, latencyMax: number, electionNs: number, snapshots: boolean): NetworkOptions {
   const drawn = shuffled(draw, 0, FRAMES).slice(0, pick(draw(1), [1, 1, 2, 3]));
   const focused = snapshots && chance(draw(14), 250_000) ? [...new Set([...drawn, 'snapshot'])] : drawn;
   const calm = { ...CALM_NETWORK, latencyNs: { min: below(draw(2), latencyMax), max: latencyMax } };

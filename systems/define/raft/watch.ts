@@ -1,6 +1,7 @@
 /** Checks Raft's safety rules (world/raft-rules) on a user's nodes after each simulated event, if they show their log. */
 
 import { isDeepStrictEqual } from 'node:util';
+import type { HostedNode } from '../../../world/hosted-node.ts';
 import { commitRule } from '../../../world/raft-rules/commit-rule.ts';
 import { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
 import { leaderAppendOnly } from '../../../world/raft-rules/leader-append-only.ts';
@@ -13,9 +14,10 @@ import { electionSteps, truncationSteps } from '../../../world/raft-rules/steps.
 import type { Core } from '../../../world/simulator/core.ts';
 import type { SimulatedNode } from '../../../world/simulator/node.ts';
 import type { Watch } from '../../../world/simulator/watch.ts';
-import type { DefinedNode } from '../defined-node.ts';
-import { type ShownEntry, ShownNode, ShownState } from './shown-state.ts';
+import { type ShownEntry, type ShownLog, ShownNode, ShownState } from './shown-state.ts';
 import { mistakeInCompaction, mistakeInNumbering } from './status-mistakes.ts';
+
+type Showing = HostedNode & { shownLog(): ShownLog | undefined };
 
 export class RaftWatch implements Watch, RaftGroup {
   readonly nodes: readonly ShownNode[];
@@ -82,7 +84,7 @@ export class RaftWatch implements Watch, RaftGroup {
 
   /** Updates the node's view. Returns null if there is nothing to check. */
   #read(node: SimulatedNode, isStart: boolean): ShownNode | null {
-    const report = (node.life?.hosted as DefinedNode | undefined)?.shownLog();
+    const report = (node.life?.hosted as Showing | undefined)?.shownLog();
     if (this.#isOff || report === undefined) return null;
     const seen = this.nodes[node.index] as ShownNode;
     if (this.#origin === undefined && this.#refuses(mistakeInNumbering(report))) return null;

@@ -1,17 +1,15 @@
 /** Compiles shift.c at its first use on a machine, and keeps the library only if probe.c finds that it works there. */
 
 import { spawnSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { cacheFolder, digestOfSources, runCompiler } from '../../../../runtime/c-compiler.ts';
 import { ordealDirectory } from '../../../../runtime/compiled.ts';
 import { FakeClock } from './fake-clock.ts';
 
-const COMPILE_TIMEOUT_MS = 60_000;
 const PROBE_TIMEOUT_MS = 20_000;
 const PROBE_OFFSETS_MS = [-3_600_500, 3_600_500];
-const INSTALL = 'on Debian and Ubuntu: apt-get install gcc libc6-dev';
 
 let refusal: string | null | undefined;
 
@@ -29,25 +27,12 @@ export function refusalOfFakeClock(): string | null {
 /** The path of the library. Throws an Error that says why this machine cannot have it. */
 export function clockLibrary(): string {
   if (process.platform !== 'linux') throw new Error('it needs Linux: use a Linux VM or CI');
-  const hash = createHash('sha256').update(process.arch);
-  for (const name of ['shift.c', 'probe.c']) hash.update(fs.readFileSync(source(name)));
-  const library = path.join(cacheFolder(), `shift-${hash.digest('hex').slice(0, 16)}.so`);
+  const library = path.join(cacheFolder('clock'), `shift-${digestOfSources(['shift.c', 'probe.c'].map(source))}.so`);
   if (!fs.existsSync(library)) build(library);
   return library;
 }
 
 const source = (name: string): string => path.join(ordealDirectory(), 'world/processes/machine/clock', name);
-
-/** Not in the home folder, because a server that switches to another user must still be able to load the library. */
-function cacheFolder(): string {
-  const folder = path.resolve(tmpdir(), `ordeal-clock-${process.getuid?.()}`);
-  fs.mkdirSync(folder, { recursive: true, mode: 0o755 });
-  const { uid, mode } = fs.lstatSync(folder);
-  if (uid !== process.getuid?.() || (mode & 0o022) !== 0)
-    throw new Error(`another user can change ${folder}: remove it, or set TMPDIR`);
-  fs.chmodSync(folder, 0o755);
-  return folder;
-}
 
 /** Builds in a folder of its own, because several trials may do so at once. */
 function build(library: string): void {
@@ -66,16 +51,7 @@ function build(library: string): void {
 }
 
 function compile(name: string, output: string, ...options: readonly string[]): void {
-  const { status, error, stderr } = spawnSync(
-    'cc',
-    ['-O2', '-Wall', '-Wextra', '-Werror', '-pthread', ...options, '-o', output, source(name)],
-    { encoding: 'utf8', timeout: COMPILE_TIMEOUT_MS, env: { ...process.env, LC_ALL: 'C' } },
-  );
-  if (status === 0) return;
-  if ((error as NodeJS.ErrnoException | undefined)?.code === 'ENOENT')
-    throw new Error(`it needs the C compiler cc; ${INSTALL}`);
-  const said = error?.message ?? /error: .*/.exec(stderr)?.[0] ?? stderr.trim();
-  throw new Error(`cc could not compile ${name} (${said}); if headers are missing, ${INSTALL}`);
+  runCompiler(name, ['-pthread', ...options, '-o', output, source(name)]);
 }
 
 function runProbe(probe: string, clock: FakeClock, offsetMs: number): void {

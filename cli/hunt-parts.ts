@@ -1,0 +1,75 @@
+/** Runs the seeds of a hunt, here or on a queue, and shows its progress. */
+
+import { type Hunt, type HuntLimits, isAlwaysBroken, localHunters, runHunt } from '../series/hunt/hunt.ts';
+import { type HuntParts, PROCESS_SHARE } from '../series/hunt/worlds.ts';
+import type { Sender } from '../series/queue/sender.ts';
+import type { Runner } from '../series/runner.ts';
+import type { Tally } from '../series/tally.ts';
+import { describeProgress, describeRest, describeUntested, type HuntFlags } from './hunt-output.ts';
+import { complain } from './print.ts';
+import { passingLine } from './progress.ts';
+
+interface Hunting {
+  readonly flags: HuntFlags;
+  readonly runner: Runner;
+  readonly signal: AbortSignal;
+  readonly tally: Tally;
+  /** Gets the queues that were used. The caller closes them once the finds are stored. */
+  readonly senders: Sender[];
+}
+
+type Share = Pick<HuntLimits, 'from' | 'seedsMax'> & { readonly budgetMs: number | null };
+
+/** Real processes come last, so that a failure that both worlds can show is found where it repeats exactly. */
+export async function runParts({ main, onProcesses }: HuntParts, hunting: Hunting): Promise<void> {
+  const { flags, tally, signal } = hunting;
+  const { from, seeds = null, budget = null } = flags;
+  if (onProcesses === undefined) return runPart(main, { from, seedsMax: seeds, budgetMs: budget }, hunting);
+  const realSeeds = seeds === null ? null : Math.min(seeds - 1, Math.ceil(seeds * PROCESS_SHARE.ofSeeds));
+  const simulated = {
+    from,
+    seedsMax: seeds === null ? null : seeds - (realSeeds ?? 0),
+    budgetMs: budget === null ? null : budget * (1 - PROCESS_SHARE.ofTime),
+  };
+  await runPart(main, simulated, hunting);
+  if (signal.aborted || realSeeds === 0 || isAlwaysBroken(main, tally) || (tally.finds.size > 0 && !flags.keepGoing))
+    return;
+  const budgetMs = budget === null ? null : Math.max(1, budget - tally.effort.wallMs);
+  await runPart(
+    onProcesses,
+    { from: from + (simulated.seedsMax ?? tally.trials), seedsMax: realSeeds, budgetMs },
+    hunting,
+  );
+}
+
+async function runPart(hunt: Hunt, share: Share, { flags, runner, signal, tally, senders }: Hunting): Promise<void> {
+  const { bugs, plan } = hunt;
+  const { queue: url, keepGoing = false, seeds: seedsMax = null, budget: budgetMs = null } = flags;
+  // A job's time on a queue includes its wait for a worker, so it cannot be called overdue.
+  const limits = { ...share, keepGoing, ...(url !== undefined && { graceMs: null }) };
+  const line = passingLine(process.stderr, flags.quiet === true);
+  const tell = (text: string): void => {
+    line.clear();
+    complain(text);
+  };
+  const queued =
+    url === undefined ? null : await (await import('../series/queue/hunt.ts')).queueHunt(hunt, limits, { url, tell });
+  if (queued !== null) {
+    senders.push(queued.sender);
+    runner.inTurn = queued.sender.inTurn;
+  }
+  const progress = (): string => {
+    const counts = `${bugs.length === 0 ? '' : `${bugs.join(', ')}: `}${describeProgress(tally)}`;
+    if (queued !== null)
+      return `${queued.sender.status}; ${describeRest(tally, { ...share, seedsMax, budgetMs })}; ${counts}`;
+    return plan === undefined ? counts : `${counts}; up to ${runner.capacity('processes')} at once`;
+  };
+  await runHunt(hunt, queued ?? localHunters(hunt, runner), {
+    ...limits,
+    tally,
+    signal,
+    onProgress: () => line.show(() => progress() + describeUntested(hunt, tally)),
+  });
+  line.clear();
+  await queued?.sender.withdraw();
+}

@@ -1,0 +1,42 @@
+/** Compiles Ordeal's C files at their first use on a machine, and keeps the results. */
+
+import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+
+const COMPILE_TIMEOUT_MS = 120_000;
+const INSTALL = 'on Debian and Ubuntu: apt-get install gcc libc6-dev';
+
+/** Not in the home folder, because a server that switches to another user must still be able to load a library from it. */
+export function cacheFolder(name: string): string {
+  const folder = path.resolve(tmpdir(), `ordeal-${name}-${process.getuid?.()}`);
+  fs.mkdirSync(folder, { recursive: true, mode: 0o755 });
+  const { uid, mode } = fs.lstatSync(folder);
+  if (uid !== process.getuid?.() || (mode & 0o022) !== 0)
+    throw new Error(`another user can change ${folder}: remove it, or set TMPDIR`);
+  fs.chmodSync(folder, 0o755);
+  return folder;
+}
+
+/** Names what is compiled from these files. */
+export function digestOfSources(files: readonly string[]): string {
+  const hash = createHash('sha256').update(process.arch);
+  for (const file of files) hash.update(fs.readFileSync(file));
+  return hash.digest('hex').slice(0, 16);
+}
+
+/** Returns what the compiler printed. Throws an Error that says why `what` could not be compiled. */
+export function runCompiler(what: string, words: readonly string[]): string {
+  const { status, error, stdout, stderr } = spawnSync('cc', ['-O2', '-Wall', '-Wextra', '-Werror', ...words], {
+    encoding: 'utf8',
+    timeout: COMPILE_TIMEOUT_MS,
+    env: { ...process.env, LC_ALL: 'C' },
+  });
+  if (status === 0) return stdout;
+  if ((error as NodeJS.ErrnoException | undefined)?.code === 'ENOENT')
+    throw new Error(`it needs the C compiler cc; ${INSTALL}`);
+  const said = error?.message ?? /error: .*/.exec(stderr)?.[0] ?? stderr.trim();
+  throw new Error(`cc could not compile ${what} (${said}); if headers are missing, ${INSTALL}`);
+}

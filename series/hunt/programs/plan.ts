@@ -1,0 +1,92 @@
+/** Finds out whether ordinary programs can be hunted in the simulator, and at what pace. */
+
+import { z } from 'zod';
+import type { Reason } from '../../../history/reasons/reason.ts';
+import { possibleFaults } from '../../../trial/spec/possible-faults.ts';
+import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
+import type { Runner } from '../../runner.ts';
+import type { Hunted } from '../hunted.ts';
+import { type PlanOptions, planHunt, planSchema } from '../processes/plan.ts';
+
+export const programPlanSchema = planSchema.omit({ workloads: true, timeMs: true }).extend({
+  workload: z.string().max(1000),
+  /** The nodes' election timeout; null if they are not known to be a Raft. */
+  electionMs: z.number().int().min(1).nullable(),
+});
+
+/** The probe is simulated, too, so the plan is the same whenever the hunt is repeated. */
+export type ProgramPlan = z.output<typeof programPlanSchema>;
+
+export interface Probed {
+  readonly plan: ProgramPlan;
+  /** Why the simulator cannot repeat these programs' trials; null if it can. */
+  readonly refusal: string | null;
+}
+
+const MS = 1_000_000;
+/** Reasons that say nothing against the programs on real processes. */
+const REFUSALS = ['simulator-unavailable', 'program-unfit', 'program-unrepeatable'];
+/** A short trial is enough for most. Maelstrom's own Raft waits 2 to 4 s for its leader. */
+const PROBES_MS = [1500, 15_000];
+const PROBE_OPERATIONS = 30;
+
+/** Throws InputError. */
+export async function planProgramHunt(hunted: Hunted, runner: Runner, options: PlanOptions): Promise<Probed> {
+  const { signal, startMs, recoveryMs } = options;
+  const usual = await planHunt({ ...hunted, faults: undefined }, runner);
+  const [workload = 'register'] = usual.workloads;
+  const tested = {
+    ...hunted,
+    workload,
+    startMs,
+    recoveryMs,
+    seed: 0,
+    world: 'simulator',
+    nodes: usual.sizes[0] ?? 3,
+  } as const;
+  const possible = possibleFaults(tested);
+  const faults = [...(hunted.faults ?? usual.faults)];
+  const leftOut = Object.fromEntries(Object.entries(usual.leftOut).filter(([name]) => possible.includes(name)));
+  const sizes = usual.sizes.length > 1 ? [3, 4, 5] : usual.sizes;
+  const plan = {
+    workload,
+    sizes,
+    faults,
+    startMs,
+    recoveryMs,
+    electionMs: null,
+    leftOut: hunted.faults === undefined ? leftOut : {},
+  };
+  const impossible = faults.find((name) => !possible.includes(name));
+  if (impossible !== undefined) return { plan, refusal: `the fault "${impossible}" needs real processes` };
+
+  for (const timeMs of PROBES_MS) {
+    const spec = probeSpec(tested, timeMs);
+    const trials = await Promise.all([0, 1].map(() => runner.run(spec, { signal, withCourse: true })));
+    const [first, second] = trials;
+    const refusal = trials.flatMap((trial) => trial?.reasons ?? []).find(({ code }) => REFUSALS.includes(code));
+    if (refusal !== undefined) return { plan, refusal: withoutAdvice(refusal) };
+    if (first && second && first.traceHash !== second.traceHash)
+      return { plan, refusal: `two runs of one seed differed (traces ${first.traceHash} and ${second.traceHash})` };
+    const { elections } = first?.course ?? {};
+    if (elections?.timeoutNs)
+      return { plan: { ...plan, electionMs: Math.ceil(elections.timeoutNs / MS) }, refusal: null };
+    if (first?.outcome === 'broken' || (elections === undefined && first?.ok !== 0)) break;
+  }
+  return { plan, refusal: null };
+}
+
+const withoutAdvice = ({ text }: Reason): string => text.replace(/; try --world processes$/, '');
+
+/** Pauses the leader for the second half, so that its followers show how long they wait for it. */
+function probeSpec(tested: Hunted & { readonly nodes: number }, timeMs: number) {
+  const calm = parseSpec({
+    ...tested,
+    timeMs,
+    faults: [],
+    ratePerSecond: Math.ceil((1000 * PROBE_OPERATIONS) / timeMs),
+  });
+  const asked = { target: 'leader', order: nodesOf(calm) };
+  const pause = { kind: 'pause', at: (timeMs * MS) / 2, durationNs: (timeMs * MS) / 2, asked };
+  return parseSpec({ ...calm, faults: ['pause'], schedule: [pause] });
+}

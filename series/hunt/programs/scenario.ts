@@ -1,0 +1,157 @@
+/**
+ * Turns a seed into a simulated trial of ordinary programs. Their events cost a hundred times those of our own nodes, so trials are short
+ * and dense, and all their times are multiples of the nodes' own election timeout.
+ */
+
+import { drawHops, type Hop } from '../../../nemesis/chase-hops.ts';
+import { FAULTS } from '../../../nemesis/registry.ts';
+import { drawSchedule, type ScheduledFault } from '../../../nemesis/schedule.ts';
+import { between, chance, type Draw, draws, pick, shuffled } from '../../../seed/draw.ts';
+import { TUNING } from '../../../systems/raft/raft.ts';
+import { workloadOf } from '../../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
+import {
+  CALM_DISK,
+  CALM_NETWORK,
+  CALM_PROCESS,
+  type NetworkOptions,
+  TRUE_CLOCKS,
+} from '../../../world/simulator/options.ts';
+import type { Hunted } from '../hunted.ts';
+import { magnitude } from '../scenarios/ranges.ts';
+import type { ProgramPlan } from './plan.ts';
+
+const MS = 1_000_000;
+/** For nodes that are not known to be a Raft. */
+const GUESSED_ELECTION_MS = 200;
+const ELECTIONS_PER_TRIAL = 14;
+/** The timeout for which the hops of a chase were made. */
+const HOP_ELECTION_MS = 100;
+/** After the faults, clients use the state that they left. */
+const FAULTS_END_AT = 0.8;
+
+const electionMsOf = ({ electionMs }: ProgramPlan): number => Math.max(20, electionMs ?? GUESSED_ELECTION_MS);
+
+export const usualTimeMs = (plan: ProgramPlan): number => ELECTIONS_PER_TRIAL * electionMsOf(plan);
+
+export function programSpec(seed: number, hunted: Hunted, plan: ProgramPlan, timeMs: number): CompleteSpec {
+  const draw = draws(seed, 'hunt.program');
+  const electionMs = electionMsOf(plan);
+  const nodes = pick(draw(0), chance(draw(1), 500_000) ? plan.sizes.slice(0, 1) : plan.sizes);
+  const { workload, startMs, recoveryMs } = plan;
+  const given = { ...hunted, seed, world: 'simulator', workload, nodes, timeMs, startMs, recoveryMs };
+  const stage = {
+    seed,
+    plan,
+    electionMs,
+    names: nodesOf({ ...given, spares: 0 }),
+    windowNs: Math.floor(timeMs * MS * FAULTS_END_AT),
+  };
+  const isChased = nodes > 1 && chance(draw(2), plan.electionMs === null ? 200_000 : 750_000);
+  const chase = isChased ? drawChase(stage) : [];
+  const schedule = [...chase, ...drawFaults(stage, chase.length > 0)].sort((a, b) => a.at - b.at);
+  const own = workloadOf(given);
+  const crashes = plan.faults.includes('kill') && chance(draw(3), 250_000);
+  return parseSpec({
+    ...given,
+    faults: undefined,
+    schedule,
+    clients: Math.max(nodes, pick(draw(4), [3, 5, 8])),
+    keys: own.keys ?? pick(draw(5), [1, 2, 3]),
+    bursts: true,
+    clientsMoveOn: chance(draw(6), 850_000),
+    ratePerSecond: Math.ceil((pick(draw(7), [4, 6, 9]) * 1000) / electionMs),
+    operationTimeoutMs:
+      Math.round(electionMs * pick(draw(8), plan.electionMs === null ? [2, 5] : [0.3, 0.6, 1.5])) +
+      4 * latencyMsOf(hunted),
+    simulation: {
+      replica: TUNING,
+      network: drawNetwork(draws(seed, 'hunt.program.network'), plan.faults, electionMs * MS),
+      disk: CALM_DISK,
+      process: {
+        ...CALM_PROCESS,
+        startNs: { min: MS, max: pick(draw(9), [5, 20, 150]) * MS },
+        crashAtEventPpm: crashes ? magnitude(draw(10), 100, 2000) : 0,
+        downNs: { min: MS, max: electionMs * MS },
+      },
+      clock: TRUE_CLOCKS,
+    },
+  });
+}
+
+const latencyMsOf = ({ options }: Hunted): number => Number(options?.latency ?? 0);
+
+interface Stage {
+  readonly seed: number;
+  readonly plan: ProgramPlan;
+  readonly electionMs: number;
+  readonly names: readonly string[];
+  readonly windowNs: number;
+}
+
+/** A few kinds at a time, so that none hides another. */
+function drawFaults({ seed, plan, electionMs, names, windowNs }: Stage, isChased: boolean): ScheduledFault[] {
+  const draw = draws(seed, 'hunt.program.faults');
+  const kinds = shuffled(draw, 0, plan.faults)
+    .slice(0, isChased ? pick(draw(1), [0, 0, 0, 1]) : pick(draw(1), [1, 1, 2]))
+    .flatMap((name) => FAULTS.get(name) ?? []);
+  const allMs = [Math.ceil(electionMs / 2), 3 * electionMs] as const;
+  return drawSchedule(seed, kinds, names, windowNs, Math.max(1, Math.round(pick(draw(2), [800, 1600]) / electionMs)), {
+    allMs,
+  });
+}
+
+/** The faults of which each strike is made. Most programs keep nothing on disk, and are killed only on request. */
+const NEEDS: { readonly [strike in Hop['strike']]: readonly string[] } = {
+  isolate: ['partition'],
+  narrow: ['partition'],
+  deafen: ['partition'],
+  mute: ['partition'],
+  kill: ['kill'],
+  pause: ['pause'],
+  bounce: ['partition', 'kill'],
+  spare: [],
+};
+
+function drawChase({ seed, plan, electionMs, names, windowNs }: Stage): ScheduledFault[] {
+  const isAllowed = (strike: Hop['strike']): boolean =>
+    plan.faults.includes('chase') || NEEDS[strike].every((name) => plan.faults.includes(name));
+  const strikes = (['isolate', 'kill', 'pause'] as const).filter(isAllowed);
+  if (strikes.length === 0) return [];
+  const draw = draws(seed, 'nemesis.chase');
+  const scale = electionMs / HOP_ELECTION_MS;
+  const hops = drawHops(draw, 0).map(
+    (hop, at): Hop => ({
+      ...hop,
+      order: 'none',
+      moment: hop.moment === 'members' || hop.moment === 'behind' ? 'elected' : hop.moment,
+      strike: isAllowed(hop.strike) && hop.strike !== 'spare' ? hop.strike : pick(draw(1, at), strikes),
+      patienceNs: Math.round(Math.min(hop.patienceNs, 100 * MS) * scale),
+    }),
+  );
+  const asked = { order: shuffled(draw, 2, names), lookNs: Math.ceil((scale * MS) / 4), hops };
+  return [{ kind: 'chase', at: 0, durationNs: windowNs, asked }];
+}
+
+/** Any network may delay and reorder messages. Losing one is a short partition. Only `lossy` duplicates them, as Maelstrom never does. */
+function drawNetwork(draw: Draw, faults: readonly string[], electionNs: number): NetworkOptions {
+  const latencyMax = Math.min(pick(draw(0), [MS / 2, 2 * MS, 10 * MS]), Math.floor(electionNs / 12));
+  const calm = { ...CALM_NETWORK, latencyNs: { min: Math.ceil(latencyMax / 5), max: latencyMax } };
+  if (faults.length === 0 || chance(draw(1), 250_000)) return calm;
+  const sometimes = (which: number, maxPpm: number): number =>
+    chance(draw(which, 0), 500_000) ? between(draw(which, 1), 20_000, maxPpm) : 0;
+  const repeats = faults.includes('lossy');
+  return {
+    ...calm,
+    // Trouble for a few types of messages, while the others get through, reaches states that even trouble rarely does.
+    troubledChoice: chance(draw(2), 700_000) ? between(draw(3), 1, 1_000_000) : 0,
+    lossPpm: repeats || faults.includes('partition') ? sometimes(4, 300_000) : 0,
+    duplicatePpm: repeats ? sometimes(5, 300_000) : 0,
+    oldMessagesPpm: repeats ? sometimes(6, 500_000) : 0,
+    reorderPpm: sometimes(7, 800_000),
+    reorderNs: { min: 0, max: Math.ceil(electionNs / pick(draw(8), [2, 5, 20])) },
+    veryLatePpm: sometimes(9, 300_000),
+    veryLateNs: { min: latencyMax, max: electionNs * between(draw(10), 1, 4) },
+  };
+}

@@ -1,0 +1,60 @@
+/** Chooses where a hunt runs. Ordinary programs are hunted in both worlds: the simulator cannot show a race between two of their calls. */
+
+import type { WorldKind } from '../../systems/running-system.ts';
+import { InputError } from '../../trial/input-error.ts';
+import { namedSystem } from '../../trial/spec/definitions.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
+import type { Runner } from '../runner.ts';
+import type { Hunt } from './hunt.ts';
+import type { Hunted } from './hunted.ts';
+import { type PlanOptions, planHunt, usualWorld } from './processes/plan.ts';
+import { planProgramHunt } from './programs/plan.ts';
+import { usualTimeMs } from './programs/scenario.ts';
+
+export interface WorldOptions extends PlanOptions {
+  /** Present if the user has chosen. */
+  readonly world?: WorldKind | undefined;
+  readonly bugs: readonly string[];
+}
+
+export interface HuntParts {
+  readonly main: Hunt;
+  /** The hunt on processes that follows one of simulated programs. */
+  readonly onProcesses?: Hunt;
+  /** Why programs are hunted on processes alone. */
+  readonly unsimulated?: string;
+}
+
+/** The simulator cannot do what the user has asked of it. */
+export class NotRepeatable extends Error {
+  override readonly name = 'NotRepeatable';
+}
+
+const SIMULATED_MS = 5000;
+/** What real processes get of a hunt in both worlds. */
+export const PROCESS_SHARE = { ofTime: 0.2, ofSeeds: 0.01 };
+
+/** May run a few trials. Throws InputError. */
+export async function chooseWorlds(hunted: Hunted, runner: Runner, options: WorldOptions): Promise<HuntParts> {
+  const { world, bugs, timeMs = null } = options;
+  const simulated: Hunt = { hunted, bugs, timeMs: timeMs ?? SIMULATED_MS };
+  const onProcesses = async (): Promise<Hunt> => ({ ...simulated, plan: await planHunt(hunted, runner, options) });
+  const { runsPrograms = false } = namedSystem(hunted);
+  const mayBeBoth = runsPrograms && world === undefined;
+  if (!mayBeBoth && (world ?? usualWorld(hunted)) === 'processes') return { main: await onProcesses() };
+  if (!mayBeBoth) {
+    parseSpec({ ...hunted, seed: 0, world: world ?? 'simulator' }, (field) => (field === 'world' ? '--world' : field));
+    if (!runsPrograms && (options.startMs ?? options.recoveryMs) !== undefined)
+      throw new InputError('--start-time and --recovery-time need --world processes');
+  }
+  if (!runsPrograms) return { main: simulated };
+
+  const real = mayBeBoth ? await onProcesses() : undefined;
+  const { plan: programs, refusal } = await planProgramHunt(hunted, runner, options);
+  if (refusal !== null && real === undefined) throw new NotRepeatable(`--world simulator: ${refusal}`);
+  if (refusal !== null && real !== undefined) return { main: real, unsimulated: refusal };
+  const main = { ...simulated, programs, timeMs: timeMs ?? usualTimeMs(programs) };
+  return real === undefined ? { main } : { main, onProcesses: real };
+}
+
+export const notSimulated = (why: string): string => `not simulated, so a failure may not repeat: ${why}`;

@@ -1,0 +1,80 @@
+/** Starts Maelstrom nodes as real processes. */
+
+import { nodeEvent } from '../../../world/node-event.ts';
+import { MachineWorld } from '../../../world/processes/machine/world.ts';
+import type { NodeCommands } from '../../../world/processes/node-commands.ts';
+import { openSite } from '../../../world/processes/site.ts';
+import type { Capability } from '../../../world/world.ts';
+import { inRealTime, type StartPlan, type SystemObserver, type SystemRun } from '../../running-system.ts';
+import { MaelstromCluster } from '../cluster.ts';
+import { type Message, parseMessage } from '../message.ts';
+import type { MaelstromOptions } from '../options.ts';
+import { RaftMessages } from '../raft/messages.ts';
+import { ProcessLinks } from './links.ts';
+
+export const ON_PROCESSES: ReadonlySet<Capability> = new Set([
+  'links',
+  'delay',
+  'messages',
+  'kill',
+  'pause',
+  'wipe',
+  'machine',
+]);
+
+export async function startProcesses(
+  plan: StartPlan,
+  options: MaelstromOptions,
+  command: readonly string[],
+  observer: SystemObserver,
+): Promise<SystemRun> {
+  const { nodes, equipment = [] } = plan;
+  const site = await openSite(plan, [], observer);
+  const { clock } = site;
+  const raft = new RaftMessages(options, observer, clock, (node, status) =>
+    observer.nodeEvent(nodeEvent(clock.now(), node, 'status', null, status)),
+  );
+  const links = new ProcessLinks(site, (from, to, line) => {
+    const isDelivered = cluster.router.deliver(from, to, line);
+    if (isDelivered && raft.isRecognised && nodes.includes(from) && nodes.includes(to) && isRunning(to))
+      raft.received(from, to, (parseMessage(line) as Message).body);
+    return isDelivered;
+  });
+  const cluster: MaelstromCluster = new MaelstromCluster({ ...plan, clock, options, observer, transport: links, raft });
+  const programs: NodeCommands = {
+    start: ({ id }) => [
+      {
+        command,
+        talk(say) {
+          const greet = cluster.attach(id, say);
+          // Deferred until the program is running.
+          queueMicrotask(() => greet());
+          return (line) => cluster.router.take(id, line);
+        },
+      },
+    ],
+    ready: ({ id }) => cluster.isSpoiled || cluster.isReady(id),
+    status: (node) => raft.statusOf(node),
+  };
+  const { setLinks, linkCounts } = links;
+  const world = Object.assign(new MachineWorld(site, { ...plan, system: programs, equipment }, ON_PROCESSES), {
+    setLinks,
+    linkCounts,
+  });
+  const isRunning = (node: string): boolean => world.view(node).state !== 'paused';
+  const close = (): void => {
+    cluster.router.close();
+    links.close();
+  };
+  await world.start().catch((error: unknown) => {
+    close();
+    throw error;
+  });
+  await world.syncAll();
+  const system = cluster.running(world, (node) => raft.statusOf(node));
+  const stop = (): Promise<void> => {
+    close();
+    return world.stop();
+  };
+  return { ...inRealTime(system, stop), calm: () => raft.requireRecognition() };
+}

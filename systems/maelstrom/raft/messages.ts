@@ -1,0 +1,158 @@
+/** Learns roles and terms from the messages between nodes, so that faults can aim at the leader of any Raft. */
+
+import { because } from '../../../history/reasons/reason.ts';
+import type { NodeStatus } from '../../../world/operator.ts';
+import type { Clock, NodeId } from '../../../world/world.ts';
+import type { Elections, SystemObserver } from '../../running-system.ts';
+import type { Body } from '../message.ts';
+import type { MaelstromOptions } from '../options.ts';
+import type { Parcel } from '../router.ts';
+import { ElectionRules } from './election-rules.ts';
+import { RaftNames, type Reading } from './names.ts';
+
+/** A request for a vote that a node has received. */
+interface Asked {
+  readonly from: NodeId;
+  readonly id: unknown;
+  readonly term: number | undefined;
+  readonly isPreVote: boolean;
+}
+
+const REQUESTS_KEPT = 64;
+const TYPES_NAMED = 8;
+/** With fewer messages than this, faults may have kept the nodes from electing anyone. */
+const UNRECOGNISED_MAX = 10;
+const UNKNOWN: NodeStatus = { role: 'running', term: 0, voters: [], firstIndex: 0, lastIndex: 0, commitIndex: 0 };
+
+export class RaftMessages {
+  /** Whether any node has sent one of Raft's requests. */
+  isRecognised = false;
+  readonly #isRaft: boolean | undefined;
+  readonly #names: RaftNames;
+  readonly #rules: ElectionRules;
+  readonly #observer: SystemObserver;
+  readonly #clock: Clock;
+  readonly #changed: (node: NodeId, status: NodeStatus) => void;
+  readonly #statuses = new Map<NodeId, NodeStatus>();
+  readonly #asked = new Map<NodeId, Asked[]>();
+  /** When each follower last heard from a leader. */
+  readonly #heardAt = new Map<NodeId, number>();
+  #timeoutNs: number | null = null;
+  /** Until there is a leader: the types of messages, with their numbers. */
+  #types: Map<string, number> | null = new Map();
+
+  /** `changed` hears of each new role or term. */
+  constructor(
+    options: MaelstromOptions,
+    observer: SystemObserver,
+    clock: Clock,
+    changed: (node: NodeId, status: NodeStatus) => void,
+  ) {
+    this.#isRaft = options.raft ?? (options['raft-state'] || undefined);
+    this.#names = new RaftNames(options);
+    this.#rules = new ElectionRules((violation) =>
+      this.#isRaft ? observer.invariantBroken(violation, null) : observer.clue?.(violation),
+    );
+    this.#observer = observer;
+    this.#clock = clock;
+    this.#changed = changed;
+  }
+
+  get elections(): Elections | undefined {
+    return this.isRecognised ? { timeoutNs: this.#timeoutNs } : undefined;
+  }
+
+  statusOf(node: NodeId): NodeStatus | null {
+    return this.#statuses.get(node) ?? null;
+  }
+
+  restarted(node: NodeId): void {
+    this.#heardAt.delete(node);
+    if (this.#statuses.has(node)) this.#statuses.set(node, UNKNOWN);
+  }
+
+  sent({ from, message: { dest: to, body }, sentAt }: Parcel): void {
+    if (this.#isRaft === false) return;
+    this.#countType(String(body.type));
+    if (!this.isRecognised && !this.#names.isRequest(body)) return;
+    const reading = this.#names.read(body);
+    const { kind, term } = reading;
+    if (reading.granted === true) this.#granted(reading, body, from, to, sentAt);
+    if (term === undefined) return;
+    if (kind === 'request-vote') {
+      this.#campaigned(from);
+      this.#rules.campaigned(term, { from, to, sentAt });
+      // Threads may send a request after the votes have come in.
+      if (term !== this.statusOf(from)?.term || this.statusOf(from)?.role !== 'leader')
+        this.#set(from, 'candidate', term);
+    } else if (kind === 'append-entries') {
+      this.#types = null;
+      this.#set(from, 'leader', term, reading);
+      this.#rules.led(term, { from, to, sentAt });
+    }
+  }
+
+  /** Only needed once Raft is recognised. */
+  received(from: NodeId, to: NodeId, body: Body): void {
+    const { kind, term, granted } = this.#names.read(body);
+    if (kind === 'request-vote' || (kind === 'pre-vote' && granted === undefined)) {
+      const asked = { from, id: body.msg_id, term, isPreVote: kind === 'pre-vote' };
+      this.#asked.set(to, [asked, ...(this.#asked.get(to) ?? []).slice(0, REQUESTS_KEPT)]);
+    }
+    if (term === undefined || kind === 'pre-vote' || from === to) return;
+    const own = this.statusOf(to) ?? UNKNOWN;
+    const isLed = kind === 'append-entries' && term >= own.term;
+    if (isLed) this.#heardAt.set(to, this.#clock.now());
+    if (term > own.term || (isLed && own.role !== 'leader')) this.#set(to, 'follower', term);
+  }
+
+  /** A user who asks for Raft's rules must not get a pass from rules that saw nothing. */
+  requireRecognition(): void {
+    const types = [...(this.#types ?? [])];
+    const unknown = types.filter(([type]) => !/vote/i.test(type)).reduce((sum, [, count]) => sum + count, 0);
+    if (!this.#isRaft || (this.isRecognised && unknown <= UNRECOGNISED_MAX) || types.length === 0) return;
+    const names = types.slice(0, TYPES_NAMED).map(([type]) => type.slice(0, 40));
+    this.#observer.failure(because('raft-unrecognised', { types: names.join(', ') }), null);
+  }
+
+  #countType(type: string): void {
+    const count = this.#types?.get(type) ?? 0;
+    if (this.#types !== null && (count > 0 || this.#types.size < 100)) this.#types.set(type, count + 1);
+  }
+
+  /** It counts as a vote only if the request that it answers is certain. */
+  #granted({ kind, term, isPreVote }: Reading, body: Body, from: NodeId, to: NodeId, sentAt: number): void {
+    if (kind === 'pre-vote') return;
+    const requests = (this.#asked.get(from) ?? []).filter((asked) => asked.from === to);
+    const [request, ...others] = body.in_reply_to
+      ? requests.filter(({ id }) => id === body.in_reply_to)
+      : requests.filter((asked) => kind === 'vote' && (term ?? asked.term) === asked.term);
+    if (request?.term === undefined || (kind !== 'vote' && term !== undefined && term !== request.term)) return;
+    const isUnclear = term === undefined && others.some((other) => other.term !== request.term);
+    const mayBePreVote =
+      request.isPreVote || (!body.in_reply_to && isPreVote !== false && requests.some((one) => one.isPreVote));
+    if (!isUnclear && !mayBePreVote) this.#rules.voted(request.term, { from, to, sentAt });
+  }
+
+  #campaigned(node: NodeId): void {
+    const heardAt = this.#heardAt.get(node);
+    this.#heardAt.delete(node);
+    if (heardAt !== undefined) this.#timeoutNs = Math.min(this.#timeoutNs ?? Infinity, this.#clock.now() - heardAt);
+  }
+
+  #set(node: NodeId, role: string, term: number, { lastIndex = 0, commitIndex = 0 }: Partial<Reading> = {}): void {
+    this.isRecognised = true;
+    const before = this.statusOf(node) ?? UNKNOWN;
+    const isSame = before.role === role && before.term === term;
+    if (isSame && lastIndex <= before.lastIndex && commitIndex <= before.commitIndex) return;
+    const status = {
+      ...UNKNOWN,
+      role,
+      term,
+      lastIndex: Math.max(lastIndex, isSame ? before.lastIndex : 0),
+      commitIndex,
+    };
+    this.#statuses.set(node, status);
+    if (!isSame) this.#changed(node, status);
+  }
+}

@@ -1,0 +1,119 @@
+/** Reads Raft's messages by the names in the paper, in any spelling, or by those that the user has set. */
+
+import type { Json } from '../../../history/operation.ts';
+import type { Body } from '../message.ts';
+import type { MaelstromOptions } from '../options.ts';
+
+type Fields = { readonly [name: string]: Json | undefined };
+
+/** What a message says, as far as Raft goes. A field that it lacks is undefined. */
+export interface Reading {
+  /** 'vote' is any other message about votes, usually the reply. A pre-vote promises nothing. */
+  readonly kind: 'request-vote' | 'append-entries' | 'vote' | 'pre-vote' | 'other';
+  readonly term: number | undefined;
+  readonly granted: boolean | undefined;
+  /** Whether a field says that it is a pre-vote, or that it is none. */
+  readonly isPreVote: boolean | undefined;
+  readonly lastIndex: number | undefined;
+  readonly commitIndex: number | undefined;
+}
+
+const REQUEST_VOTE = /(requestvotes?|voterequest)(request|req|rpc|args|msg|message)?$/;
+const APPEND_ENTRIES = /appendentr(y|ies)(request|req|rpc|args|msg|message)?$/;
+const PRE_VOTE = /pre(request)?vote/;
+const FIELDS = {
+  term: /^(current|candidate|leader)?term$/,
+  granted: /^(is)?(vote)?grant(ed)?$|^vote$/,
+  success: /^(success|ok|accepted)$/,
+  preVote: /^(is)?prevote$/,
+  previous: /^prev(log)?(index|idx)$/,
+  entries: /^(log)?entries$/,
+  commit: /^(leader)?commit(index|idx)?$/,
+};
+type Meaning = keyof typeof FIELDS;
+/** Names may hold data, so what is remembered of them is limited. */
+const NAMES_MAX = 1000;
+
+export const plainName = (name: string): string => name.toLowerCase().replace(/[^a-z0-9]/g, '');
+
+export class RaftNames {
+  readonly #options: MaelstromOptions;
+  readonly #kindOf = remembering((type) => this.#findKind(plainName(type)));
+  readonly #meaningOf = remembering((field) => this.#findMeaning(plainName(field)));
+
+  constructor(options: MaelstromOptions) {
+    this.#options = options;
+  }
+
+  /** A quick look, for the many programs that are no Raft. */
+  isRequest({ type }: Body): boolean {
+    const kind = this.#kindOf(String(type));
+    return kind === 'request-vote' || kind === 'append-entries';
+  }
+
+  read(body: Body): Reading {
+    const found: { [meaning in Meaning]?: Json | undefined } = {};
+    this.#collect(body, found, true);
+    const named = this.#kindOf(String(body.type));
+    const granted = boolean(found.granted) ?? boolean(found.success);
+    // Some nodes give a reply the type of its request.
+    const isReply = granted !== undefined || Boolean(body.in_reply_to);
+    const replyKind = named === 'request-vote' ? 'vote' : named === 'append-entries' ? 'other' : named;
+    const previous = integer(found.previous);
+    return {
+      kind: found.preVote === true ? 'pre-vote' : isReply ? replyKind : named,
+      term: integer(found.term),
+      granted,
+      isPreVote: boolean(found.preVote),
+      lastIndex:
+        previous === undefined ? undefined : previous + (Array.isArray(found.entries) ? found.entries.length : 0),
+      commitIndex: integer(found.commit),
+    };
+  }
+
+  /** The fields may be wrapped once, as in `{ type, args: { term } }`. */
+  #collect(fields: Fields, found: { [meaning in Meaning]?: Json | undefined }, isOuter: boolean): void {
+    for (const name in fields) {
+      const meaning = this.#meaningOf(name);
+      if (meaning !== null && (meaning !== 'granted' || typeof fields[name] === 'boolean'))
+        found[meaning] ??= fields[name];
+    }
+    if (!isOuter || found.term !== undefined) return;
+    for (const inner of Object.values(fields))
+      if (typeof inner === 'object' && inner !== null && !Array.isArray(inner))
+        this.#collect(inner as Fields, found, false);
+  }
+
+  #findKind(type: string): Reading['kind'] {
+    const [vote, append] = [this.#options['request-vote'], this.#options['append-entries']];
+    if (vote === undefined ? !PRE_VOTE.test(type) && REQUEST_VOTE.test(type) : type === plainName(vote))
+      return 'request-vote';
+    if (append === undefined ? APPEND_ENTRIES.test(type) : type === plainName(append)) return 'append-entries';
+    if (PRE_VOTE.test(type)) return 'pre-vote';
+    return type.includes('vote') || (vote !== undefined && type.startsWith(plainName(vote))) ? 'vote' : 'other';
+  }
+
+  #findMeaning(field: string): Meaning | null {
+    const set: { [meaning in Meaning]?: string | undefined } = {
+      term: this.#options['term-field'],
+      granted: this.#options['granted-field'],
+    };
+    const fits = (meaning: Meaning): boolean =>
+      set[meaning] === undefined ? FIELDS[meaning].test(field) : plainName(set[meaning]) === field;
+    return (Object.keys(FIELDS) as Meaning[]).find(fits) ?? null;
+  }
+}
+
+const integer = (json: Json | undefined): number | undefined =>
+  Number.isSafeInteger(json) ? (json as number) : undefined;
+const boolean = (json: Json | undefined): boolean | undefined => (typeof json === 'boolean' ? json : undefined);
+
+function remembering<T>(find: (name: string) => T): (name: string) => T {
+  const known = new Map<string, T>();
+  return (name) => {
+    if (known.has(name)) return known.get(name) as T;
+    const found = find(name);
+    if (known.size < NAMES_MAX) known.set(name, found);
+    return found;
+  };
+}

@@ -1,0 +1,97 @@
+/** Starts Maelstrom nodes in the simulator. */
+
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { because } from '../../../history/reasons/reason.ts';
+import type { Core } from '../../../world/simulator/core.ts';
+import type { Life } from '../../../world/simulator/node.ts';
+import { ProgramSite } from '../../../world/simulator/programs/site.ts';
+import type { Watch } from '../../../world/simulator/watch.ts';
+import { SimulatedWorld } from '../../../world/simulator/world.ts';
+import type { Capability } from '../../../world/world.ts';
+import { RaftWatch } from '../../define/raft/watch.ts';
+import { CALM, simulatedRun } from '../../hosted-system.ts';
+import type { StartPlan, SystemObserver, SystemRun, SystemSettings, Watching } from '../../running-system.ts';
+import { MaelstromCluster } from '../cluster.ts';
+import type { MaelstromOptions } from '../options.ts';
+import { RaftMessages } from '../raft/messages.ts';
+import { type NodeParts, ProgramNode } from './program-node.ts';
+import { SimulatedTransport } from './transport.ts';
+
+export const IN_SIMULATOR: ReadonlySet<Capability> = new Set(['links', 'delay', 'messages', 'kill', 'pause', 'clock']);
+
+const START_MS = 30_000;
+/** Real time between checks for signals and progress. */
+const SLICE_MS = 50;
+
+export async function startSimulated(
+  plan: StartPlan & { readonly options: MaelstromOptions; readonly command: readonly string[] },
+  { simulation }: SystemSettings,
+  given: SystemObserver,
+  { invariants, recordMessages, trace }: Watching,
+): Promise<SystemRun> {
+  const { nodes, founders, seed, options, command, startMs = START_MS } = plan;
+  const site = await ProgramSite.open();
+  const observer = invariants ? given : { ...given, invariantBroken: () => {} };
+  const asksForState = options['raft-state'] === true;
+  const { network, disk, process, clock } = simulation ?? CALM;
+  const world: SimulatedWorld = new SimulatedWorld(
+    { nodes, founders, seed, network, disk, process, clock, recordMessages, settings: {}, frames: 'share' },
+    { ...observer, invariantBroken: (violation) => observer.invariantBroken(violation, null) },
+    {
+      createNode: (host) => new ProgramNode(parts, host as Life),
+      capabilities: IN_SIMULATOR,
+      ...(trace && { trace }),
+      ...(asksForState && invariants && { createWatch: (core: Core) => watchOfStates(core, observer) }),
+    },
+  );
+  const raft = new RaftMessages(options, observer, world.clock, (node, status) => {
+    if (!asksForState) world.node(node).life?.statusChanged(status);
+  });
+  const deliver = (from: string, to: string, line: string): boolean => cluster.router.deliver(from, to, line);
+  const transport = new SimulatedTransport(world, seed, deliver, recordMessages ? observer.message : null);
+  const cluster: MaelstromCluster = new MaelstromCluster({ ...plan, clock: world.clock, observer, transport, raft });
+  const parts: NodeParts = { world, site, cluster, transport, raft, observer, command, seed, startMs, asksForState };
+  const system = cluster.running(world, (node) => {
+    const status = world.status(node);
+    return status && { firstIndex: 0, lastIndex: 0, commitIndex: 0, ...status };
+  });
+  return {
+    system,
+    // The supervisor ends a program that loops. A step must not be interrupted, so the guard of other nodes is of no use.
+    async advance(over, slice) {
+      while (!over()) {
+        const until = performance.now() + SLICE_MS;
+        world.runUntil(() => over() || (world.events % 16 === 0 && performance.now() > until), world.now + 1e9);
+        if (!over()) slice();
+        await nextTurn();
+      }
+    },
+    calm() {
+      world.calm();
+      if (!asksForState) raft.requireRecognition();
+    },
+    simulated: simulatedRun(world),
+    async stop() {
+      world.stop();
+      site.close();
+    },
+  };
+}
+
+/** Runs Raft's rules on each state that a node shows. The first of a run is what the node has restored. */
+function watchOfStates(core: Core, observer: SystemObserver): Watch {
+  const rules = new RaftWatch(core, (cause) =>
+    observer.failure(because('raft-state-unusable', { node: core.lastNode ?? 'a node', cause }), null),
+  );
+  const seen = new WeakMap<ProgramNode, number>();
+  return {
+    afterEvent(node) {
+      const hosted = node.life?.hosted as ProgramNode;
+      const before = seen.get(hosted) ?? 0;
+      if (hosted.statesShown === before) return;
+      seen.set(hosted, hosted.statesShown);
+      if (before === 0) rules.onStart(node);
+      else rules.afterEvent(node);
+    },
+  };
+}

@@ -1,0 +1,216 @@
+/**
+ * Speaks to the supervisor (supervisor/main.c). The simulator is synchronous, and so is each request. One supervisor runs all programs of a
+ * trial, and is kept for the next trial, because starting a process from Node takes longer than a short trial's start.
+ */
+
+import { type ChildProcess, spawn } from 'node:child_process';
+import fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { builtSupervisor } from './build.ts';
+
+/** How a step ended, in the order of supervisor.h. */
+const OUTCOMES = [
+  'waiting',
+  'exited',
+  'not-started',
+  'unhandled-call',
+  'uses-socket',
+  'spins',
+  'blocks',
+  'forks',
+  'floods',
+  'lost',
+] as const;
+
+export interface Step {
+  /** After anything but 'waiting', the program is gone. */
+  readonly outcome: (typeof OUTCOMES)[number];
+  /** The wait status, or the number of the call. */
+  readonly detail: number;
+  /** When it must run next; null if it waits for input only. */
+  readonly nextNs: number | null;
+  /** Valid until the next request. */
+  readonly output: Buffer;
+  readonly errors: Buffer;
+}
+
+export interface Launch {
+  readonly command: readonly string[];
+  readonly environment: readonly string[];
+  readonly directory: string;
+  readonly seed: number;
+  /** How often the slot's program has started before in this trial. */
+  readonly run: number;
+}
+
+const COMMANDS = { start: 0, step: 1, kill: 2 };
+const REQUEST_BYTES = 40;
+const REPLY_BYTES = 24;
+const SLOTS = 128;
+/** Programs see process ids above the kernel's highest, and below 2^30, which is all that a mutex can hold. */
+const IDS = { first: 5_000_000, perRun: 100_000, runsMax: 80 };
+const IDLE_MS = 1000;
+/** Files in memory are much quicker to replace. */
+const MEMORY_FOLDER = '/dev/shm';
+
+const idle: Supervisor[] = [];
+
+export class Supervisor {
+  /** For the programs' files. It is removed with the supervisor. */
+  readonly folder: string;
+  readonly #requests: number;
+  readonly #replies: number;
+  #request = Buffer.alloc(1 << 16);
+  #reply = Buffer.alloc(1 << 16);
+  #idleTimer: NodeJS.Timeout | undefined;
+  #isClosed = false;
+
+  private constructor(folder: string) {
+    this.folder = folder;
+    this.#requests = fs.openSync(path.join(folder, 'requests'), 'w');
+    this.#replies = fs.openSync(path.join(folder, 'replies'), 'r');
+  }
+
+  /** Rejects with an Error that says why this machine cannot run one. */
+  static async take(): Promise<Supervisor> {
+    const waiting = idle.pop();
+    if (waiting !== undefined) {
+      clearTimeout(waiting.#idleTimer);
+      return waiting;
+    }
+    const { supervisor, vdso } = builtSupervisor();
+    const folder = newFolder();
+    // It has a session of its own, so that Ctrl-C reaches only Ordeal.
+    const child = spawn(supervisor, [folder, vdso], { detached: true, stdio: ['pipe', 'pipe', 'ignore'] });
+    try {
+      await ready(child);
+      return new Supervisor(folder);
+    } catch (error) {
+      fs.rmSync(folder, { recursive: true, force: true });
+      throw error;
+    } finally {
+      child.stdin?.destroy();
+      child.stdout?.destroy();
+      child.unref();
+    }
+  }
+
+  /** Call this once its programs are killed. */
+  giveBack(): void {
+    if (this.#isClosed) return;
+    if (!process.listeners('exit').includes(closeIdle)) process.on('exit', closeIdle);
+    idle.push(this);
+    this.#idleTimer = setTimeout(() => this.close(), IDLE_MS).unref();
+  }
+
+  /** Returns when the supervisor has cleaned up. */
+  close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    if (idle.includes(this)) idle.splice(idle.indexOf(this), 1);
+    fs.closeSync(this.#requests);
+    while (fs.readSync(this.#replies, this.#reply) > 0);
+    fs.closeSync(this.#replies);
+    fs.rmSync(this.folder, { recursive: true, force: true });
+  }
+
+  /** The program runs nothing before its first step. */
+  start(slot: number, { command, environment, directory, seed, run }: Launch): Step {
+    const text = [directory, command.length, ...command, ...environment, ''].join('\0');
+    const request = this.#prepare(COMMANDS.start, slot, text);
+    request.writeUInt32LE(seed, 8);
+    request.writeUInt32LE(IDS.first + ((run % IDS.runsMax) * SLOTS + slot) * IDS.perRun, 12);
+    return this.#ask();
+  }
+
+  /** Sets the program's clocks, adds to its input, and runs it until all its threads wait. */
+  step(slot: number, steadyNs: number, wallOriginMs: number, input: string): Step {
+    const request = this.#prepare(COMMANDS.step, slot, input);
+    request.writeDoubleLE(steadyNs, 16);
+    request.writeDoubleLE(wallOriginMs, 24);
+    return this.#ask();
+  }
+
+  kill(slot: number): void {
+    if (this.#isClosed) return;
+    this.#prepare(COMMANDS.kill, slot, '');
+    this.#ask();
+  }
+
+  #prepare(command: number, slot: number, text: string): Buffer {
+    const bytesMax = REQUEST_BYTES + 3 * text.length;
+    if (bytesMax > this.#request.length) this.#request = Buffer.alloc(bytesMax);
+    const request = this.#request;
+    request.writeUInt32LE(command, 0);
+    request.writeUInt32LE(slot, 4);
+    request.writeUInt32LE(text === '' ? 0 : request.write(text, REQUEST_BYTES), 32);
+    return request;
+  }
+
+  #ask(): Step {
+    const length = REQUEST_BYTES + this.#request.readUInt32LE(32);
+    try {
+      for (let sent = 0; sent < length; ) sent += fs.writeSync(this.#requests, this.#request, sent, length - sent);
+    } catch {
+      throw this.#ended();
+    }
+    const got = this.#receive(0, REPLY_BYTES);
+    const outputEnd = REPLY_BYTES + this.#reply.readUInt32LE(16);
+    const end = outputEnd + this.#reply.readUInt32LE(20);
+    this.#receive(got, end);
+    const reply = this.#reply;
+    const outcome = OUTCOMES[reply.readInt32LE(0)];
+    if (outcome === undefined) throw this.#ended(reply.toString('utf8', REPLY_BYTES, end));
+    const nextNs = reply.readDoubleLE(8);
+    return {
+      outcome,
+      detail: reply.readInt32LE(4),
+      nextNs: nextNs < 0 ? null : nextNs,
+      output: outputEnd === REPLY_BYTES ? NOTHING : reply.subarray(REPLY_BYTES, outputEnd),
+      errors: end === outputEnd ? NOTHING : reply.subarray(outputEnd, end),
+    };
+  }
+
+  #receive(have: number, wanted: number): number {
+    if (wanted > this.#reply.length) this.#reply = Buffer.concat([this.#reply], wanted);
+    let length = have;
+    while (length < wanted) {
+      const got = fs.readSync(this.#replies, this.#reply, length, this.#reply.length - length, null);
+      if (got === 0) throw this.#ended();
+      length += got;
+    }
+    return length;
+  }
+
+  #ended(lastWords = 'it was killed'): Error {
+    this.close();
+    return new SupervisorError(`the simulator's supervisor ended (${lastWords})`);
+  }
+}
+
+export class SupervisorError extends Error {}
+
+const NOTHING = Buffer.alloc(0);
+
+function closeIdle(): void {
+  for (const supervisor of idle.splice(0)) supervisor.close();
+}
+
+function newFolder(): string {
+  try {
+    return fs.mkdtempSync(path.join(MEMORY_FOLDER, 'ordeal-'));
+  } catch {
+    return fs.mkdtempSync(path.join(tmpdir(), 'ordeal-'));
+  }
+}
+
+/** Its first line is "ready", or else why it is not. */
+function ready(child: ChildProcess): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const refuse = (why: string): void => reject(new Error(`the supervisor did not start (${why})`));
+    child.once('error', ({ message }) => refuse(`${message}; if ${tmpdir()} is mounted noexec, set TMPDIR`));
+    child.once('close', () => refuse('it crashed'));
+    child.stdout?.once('data', (line) => (String(line) === 'ready\n' ? resolve() : refuse(String(line).trim())));
+  });
+}

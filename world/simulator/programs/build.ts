@@ -1,0 +1,61 @@
+/** Compiles the supervisor at its first use on a machine. */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import { cacheFolder, digestOfSources, runCompiler } from '../../../runtime/c-compiler.ts';
+import { ordealDirectory } from '../../../runtime/compiled.ts';
+
+export interface Built {
+  readonly supervisor: string;
+  readonly vdso: string;
+}
+
+const VDSO_OPTIONS = ['-fPIC', '-shared', '-nostdlib', '-fno-stack-protector', '-fno-asynchronous-unwind-tables', '-s'];
+
+const sourceFolder = (): string => path.join(ordealDirectory(), 'world/simulator/programs/supervisor');
+const filesIn = (folder: string): Built => ({
+  supervisor: path.join(folder, 'ordeal-supervisor'),
+  vdso: path.join(folder, 'vdso.so'),
+});
+
+/** Throws an Error that says why this machine cannot have it. */
+export function builtSupervisor(): Built {
+  if (process.platform !== 'linux' || process.arch !== 'x64')
+    throw new Error(`it needs Linux on x86-64, and this is ${process.platform} on ${process.arch}`);
+  const sources = fs
+    .readdirSync(sourceFolder())
+    .sort()
+    .map((name) => path.join(sourceFolder(), name));
+  const folder = path.join(cacheFolder('supervisor'), digestOfSources(sources));
+  if (!isComplete(folder)) build(sources, folder);
+  return filesIn(folder);
+}
+
+const isComplete = (folder: string): boolean => Object.values(filesIn(folder)).every(fs.existsSync);
+
+/** Builds in a folder of its own, because several trials may do so at once. */
+function build(sources: readonly string[], folder: string): void {
+  const drafts = fs.mkdtempSync(`${folder}-`);
+  try {
+    const [draft, final] = [filesIn(drafts), filesIn(folder)];
+    const [vdso, layout] = ['vdso.c', 'vdso.lds'].map((name) => path.join(sourceFolder(), name)) as [string, string];
+    const own = sources.filter((file) => file.endsWith('.c') && file !== vdso);
+    runCompiler('the supervisor', ['-std=gnu11', '-o', draft.supervisor, ...own]);
+    const linking = ['-T', layout, '-Wl,--hash-style=both,-soname,linux-vdso.so.1,--build-id=none'];
+    runCompiler('the supervisor', [...VDSO_OPTIONS, ...linking, '-o', draft.vdso, vdso]);
+    fs.mkdirSync(folder, { recursive: true });
+    for (const name of ['supervisor', 'vdso'] as const) fs.renameSync(draft[name], final[name]);
+  } finally {
+    fs.rmSync(drafts, { recursive: true, force: true });
+  }
+}
+
+/** The name of a system call, from the machine's own headers. */
+export function nameOfCall(number: number): string {
+  try {
+    const macros = runCompiler('sys/syscall.h', ['-E', '-dM', '-include', 'sys/syscall.h', '-x', 'c', '/dev/null']);
+    return new RegExp(`^#define __NR_(\\w+) ${number}$`, 'm').exec(macros)?.[1] ?? `number ${number}`;
+  } catch {
+    return `number ${number}`;
+  }
+}

@@ -1,0 +1,70 @@
+/** Says why a simulated program has ended. */
+
+import { constants } from 'node:os';
+import { because, type Reason } from '../../../history/reasons/reason.ts';
+import { howItEnded, lastLines, lastWords, quoteOutput } from '../../processes/supervisor/last-words.ts';
+import { crashSummary } from '../../processes/supervisor/stack-trace.ts';
+import type { Step } from './bridge.ts';
+import { nameOfCall } from './build.ts';
+
+export interface Ending {
+  readonly reason: Reason;
+  /** Present if the program ended by itself. Otherwise the simulator could not go on with it. */
+  readonly exit?: { readonly code: number | null; readonly signal: string | null; readonly output: readonly string[] };
+}
+
+const LAST_LINES = 20;
+
+/** `logged` holds its latest lines of standard error. */
+export function endingOf(
+  node: string,
+  program: string,
+  { outcome, detail }: Pick<Step, 'outcome' | 'detail'>,
+  logged: readonly string[],
+): Ending {
+  const unfit = (name: string, how: string): Ending => ({ reason: because('program-unfit', { node, name, how }) });
+  const ranAway = (name: string, how: string): Ending => ({ reason: because('program-ran-away', { node, name, how }) });
+  switch (outcome) {
+    case 'exited':
+      return exited(node, program, detail, logged);
+    case 'not-started':
+      return { reason: because('node-not-started', { node, cause: logged.join(' ') }) };
+    case 'unhandled-call': {
+      const call = nameOfCall(detail);
+      return unfit(call, `made the system call ${call}, which the simulator does not handle`);
+    }
+    case 'uses-socket':
+      return unfit('socket', `used a socket (${nameOfCall(detail)}), and only standard input and output are simulated`);
+    case 'spins':
+      return unfit(
+        'spin',
+        'used 2 s of processor time without waiting or reading a clock: it loops forever, or spins until another thread acts',
+      );
+    case 'blocks':
+      return unfit(
+        'block',
+        `blocked in the system call ${nameOfCall(detail)}, where the simulator cannot switch threads`,
+      );
+    case 'forks':
+      return ranAway('forks', 'starts processes or threads without end');
+    case 'floods':
+      return ranAway('floods', 'floods its output');
+    default:
+      return { reason: because('other', { cause: `something other than Ordeal killed node ${node}` }) };
+  }
+}
+
+function exited(node: string, program: string, status: number, logged: readonly string[]): Ending {
+  const number = status & 0x7f;
+  const [signal = `${number}`] = Object.entries(constants.signals).find(([, one]) => one === number) ?? [];
+  const output = logged.slice(-LAST_LINES);
+  const exit = number === 0 ? { code: status >> 8, signal: null, output } : { code: null, signal, output };
+  const reason = because('program-exited', {
+    node,
+    program,
+    name: howItEnded(exit),
+    cause: output.length === 0 ? '' : lastLines(output, lastWords(output)),
+    output: crashSummary(logged) ?? quoteOutput(output, undefined, lastWords(output)) ?? 'it wrote nothing',
+  });
+  return { reason, exit };
+}

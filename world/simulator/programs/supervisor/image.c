@@ -1,0 +1,97 @@
+/* Prepares a process that has just executed a program: gives it the virtual clock, our vDSO and seeded bytes in place of the kernel's. */
+
+#include "supervisor.h"
+
+#include <elf.h>
+#include <sys/mman.h>
+
+#define SHARED_BYTES (2 * PAGE_BYTES)
+
+static char vdso[PAGE_BYTES];
+
+void load_vdso(const char *path) {
+  int file = open(path, O_RDONLY);
+  if (file < 0 || read(file, vdso, sizeof vdso) <= 0) fail(path);
+  close(file);
+}
+
+void create_clock(void) {
+  int file = memfd_create("clock", MFD_CLOEXEC);
+  if (file < 0 || pwrite(file, vdso, sizeof vdso, PAGE_BYTES) < 0) fail("memfd_create");
+  void *page = mmap(NULL, PAGE_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+  if (page == MAP_FAILED) fail("mmap");
+  program->clock_file = file;
+  program->clock = page;
+}
+
+void destroy_clock(void) {
+  munmap(program->clock, PAGE_BYTES);
+  close(program->clock_file);
+  program->clock = NULL;
+}
+
+/* Fails if a wrapper has closed the descriptor. */
+static bool map_clock(struct thread *thread) {
+  struct user_regs_struct call = thread->registers;
+  call.rax = SYS_mmap;
+  call.rdi = CLOCK_ADDRESS;
+  call.rsi = SHARED_BYTES;
+  call.rdx = PROT_READ | PROT_WRITE | PROT_EXEC;
+  call.r10 = MAP_SHARED | MAP_FIXED_NOREPLACE;
+  call.r8 = CLOCK_DESCRIPTOR;
+  call.r9 = 0;
+  return inject_call(thread, call) == CLOCK_ADDRESS;
+}
+
+/* The stack begins with the number of arguments, then their pointers and those of the environment, each list with a null at its end. */
+static uint64_t find_auxiliary_vector(const struct thread *thread) {
+  uint64_t address = thread->registers.rsp + sizeof(uint64_t), word;
+  for (int nulls = 0; nulls < 2; address += sizeof word) {
+    read_memory(thread, address, &word, sizeof word);
+    nulls += word == 0;
+  }
+  return address;
+}
+
+static void rewrite_auxiliary_vector(struct thread *thread) {
+  bool has_clock = map_clock(thread);
+  Elf64_auxv_t entries[64];
+  uint64_t address = find_auxiliary_vector(thread);
+  size_t count = 0;
+  for (; count < COUNT_OF(entries); count++) {
+    Elf64_auxv_t *entry = &entries[count];
+    read_memory(thread, address + count * sizeof *entry, entry, sizeof *entry);
+    if (entry->a_type == AT_NULL) break;
+    if (entry->a_type == AT_RANDOM) write_random(thread, entry->a_un.a_val, 16);
+    // Without a vDSO, each reading of the clock is a call.
+    if (entry->a_type == AT_SYSINFO_EHDR) *entry = (Elf64_auxv_t){has_clock ? AT_SYSINFO_EHDR : AT_IGNORE, {CLOCK_ADDRESS + PAGE_BYTES}};
+  }
+  write_memory(thread, address, entries, count * sizeof *entries);
+}
+
+/* Go's linker puts a note with its name into the first page. */
+static bool is_go(pid_t pid) {
+  static const char NOTE[] = {4, 0, 0, 0, 'G', 'o', 0, 0};
+  char page[PAGE_BYTES + 1];
+  return read_proc(pid, "exe", page, sizeof page) && memmem(page, sizeof page, NOTE, sizeof NOTE) != NULL;
+}
+
+void on_exec(struct thread *thread) {
+  struct process *process = thread->process;
+  EACH(other, program->threads) if (other->process == process && other != thread) other->state = DEAD;
+  thread->tid = process->pid;
+  thread->id = process->id;
+  thread->id_address = 0;
+  thread->calls = 0;
+  program->has_executed = true;
+  forget_descriptors(process);
+  delete_timers(process);
+  release_parent(thread);
+  finish_call(thread);
+  ptrace(PTRACE_GETREGS, thread->tid, NULL, &thread->registers);
+  rewrite_auxiliary_vector(thread);
+  // While Go blocks in a read, its other goroutines wait until its monitor notices. If input never blocks, it uses its poller instead.
+  process->is_go = is_go(process->pid);
+  struct copy input = copy_of(process, STDIN_FILENO);
+  if (process->is_go && input.kind == STREAM) fcntl(input.descriptor, F_SETFL, O_NONBLOCK);
+}

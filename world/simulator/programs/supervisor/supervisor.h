@@ -1,0 +1,217 @@
+/*
+ * The supervisor runs unmodified programs in virtual time, as step functions: (time, input) -> (output, next deadline).
+ *
+ * A seccomp filter stops a program at each system call that could block, tell the time or differ between runs, and ptrace hands the call to
+ * us. Only one thread runs at a time, and the seed chooses which. A call that would block is parked at its stop until it no longer would.
+ * Everything else runs natively. This header has the data that all files share, and what each file offers.
+ */
+
+#define _GNU_SOURCE
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+#include <sys/user.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "clock.h"
+
+#define NEVER INT64_MAX
+/* The descriptor under which a program inherits the file with its clock and vDSO. */
+#define CLOCK_DESCRIPTOR 1000
+#define COUNT_OF(array) (sizeof(array) / sizeof *(array))
+#define EACH(item, list) for (__typeof__(list) item = (list); item != NULL; item = item->next)
+
+/* How a step ended. bridge.ts has the same list. */
+enum outcome { WAITING, EXITED, NOT_STARTED, UNHANDLED_CALL, USES_SOCKET, SPINS, BLOCKS, FORKS, FLOODS, LOST };
+
+enum state { RUNNABLE, ASLEEP, ON_FUTEX, ON_DESCRIPTORS, ON_CHILD, ON_SIGNAL, ON_VFORK, ON_SIBLINGS, DEAD };
+
+struct thread {
+  struct thread *next;
+  struct process *process;
+  pid_t tid;
+  /* The id that the program sees. */
+  int id;
+  enum state state;
+  /* As they were at the latest call. */
+  struct user_regs_struct registers;
+  /* The call was parked, and must be handled again before the thread runs. */
+  bool retries;
+  bool exits_alone;
+  int signal_to_deliver;
+  /* When the wait ends, and when the thread asked it to end. A nap may last longer than asked. */
+  int64_t deadline, asked_deadline;
+  /* Calls since it last waited, and short waits in a row. */
+  int calls, naps;
+  uint64_t id_address;
+  struct {
+    uint64_t address, ticket;
+    uint32_t bits;
+  } futex;
+  /* The descriptors that it waits for, as our copies of them. */
+  struct pollfd *awaited;
+  size_t awaited_count;
+  /* The signal mask of its wait, if that has one of its own. */
+  bool has_mask;
+  uint64_t mask;
+  /* The child that it has made and whose id it has yet to be told. */
+  int new_child;
+};
+
+struct process {
+  struct process *next, *parent;
+  pid_t pid;
+  int id, pidfd;
+  bool is_go, is_signalled, has_ended, was_awaited;
+  /* Our copies of its descriptors, by their numbers. */
+  struct copy {
+    int descriptor;
+    enum { NOT_COPIED, PLAIN_FILE, RANDOM_DEVICE, STREAM } kind;
+  } *copies;
+  size_t copies_count;
+};
+
+struct bytes {
+  char *data;
+  size_t length, capacity;
+};
+
+/* One run of one node. */
+struct program {
+  struct thread *threads;
+  struct process *processes, *root;
+  struct timer *timers;
+  struct clock_page *clock;
+  int clock_file, input, output, errors;
+  struct bytes unread;
+  uint64_t seed, data_draws, order_draws, futex_tickets;
+  int first_id, ids_used, forks_since_output;
+  bool has_executed;
+  enum outcome outcome;
+  /* The wait status, the error or the number of the call. */
+  int detail;
+};
+
+/* The program that the current request is about. */
+extern struct program *program;
+
+static inline int64_t now(void) { return program->clock->steady_ns; }
+static inline long call_number(const struct thread *thread) { return (long)thread->registers.orig_rax; }
+
+static inline uint64_t argument(const struct thread *thread, int which) {
+  const struct user_regs_struct *r = &thread->registers;
+  return (uint64_t[]){r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9}[which];
+}
+
+/* Handles a call at which a thread has stopped: answers it, parks it, or does nothing, and so lets it run natively. */
+typedef void handler(struct thread *);
+
+/* main.c */
+_Noreturn void fail(const char *what);
+void *resized(void *memory, size_t size);
+
+/* launch.c */
+void launch(const char *directory, char **command, char **environment);
+void kill_program(void);
+
+/* filter.c */
+bool install_filter(void);
+
+/* tracee.c */
+#define GONE (-1)
+void read_memory(const struct thread *, uint64_t address, void *to, size_t length);
+void write_memory(const struct thread *, uint64_t address, const void *from, size_t length);
+void store_registers(const struct thread *);
+void answer(struct thread *, long result);
+int run_until_stop(struct thread *, int request);
+void await_first_stop(pid_t tid);
+long finish_call(struct thread *);
+long run_instead(struct thread *, struct user_regs_struct call);
+long inject_call(struct thread *, struct user_regs_struct call);
+bool read_proc(pid_t tid, const char *name, char *text, size_t capacity);
+
+/* watchdog.c */
+struct watch {
+  int blocked_ticks;
+  int64_t first_processor_ns;
+};
+void start_ticking(void);
+void on_tick(const struct thread *, struct watch *);
+void give_up(enum outcome, int detail);
+
+/* scheduler.c */
+int64_t run_step(void);
+void yield_turn(void);
+void park(struct thread *, enum state, int64_t deadline);
+void retry(struct thread *);
+bool is_polling(const struct thread *);
+
+/* random.c */
+uint64_t draw_order(void);
+void write_random(const struct thread *, uint64_t address, size_t length);
+
+/* calls.c */
+void handle_call(struct thread *);
+void refuse_call(struct thread *);
+
+/* family.c */
+struct thread *add_process(pid_t pid, struct process *parent);
+struct thread *thread_with_id(int id);
+struct process *process_with_id(int id);
+void note_death(pid_t tid, int status);
+void kill_process(struct process *);
+void sweep_dead(void);
+handler on_new_child, tell_new_child, release_parent, on_thread_exit, on_wait4, on_waitid;
+
+/* image.c */
+void load_vdso(const char *file);
+void create_clock(void);
+void destroy_clock(void);
+handler on_exec;
+
+/* time.c */
+int64_t read_duration(const struct thread *, uint64_t address, int64_t unit_ns);
+void write_duration(const struct thread *, uint64_t address, int64_t ns, int64_t unit_ns);
+int64_t deadline_after(int64_t duration_ns);
+int64_t deadline_at(int clock, int64_t reading_ns);
+bool answer_rdtsc(struct thread *);
+handler on_clock_gettime, on_gettimeofday, on_time, on_sleep, interrupt_sleep;
+
+/* futex.c */
+int wake_futex(const struct process *, uint64_t address, int most, uint32_t bits);
+handler on_futex;
+
+/* descriptors.c */
+struct copy copy_of(struct process *, int descriptor);
+void forget_descriptors(struct process *);
+bool is_ready(struct pollfd *, size_t count);
+bool wake_ready_threads(void);
+handler on_close, on_read, on_epoll_wait, on_poll, on_select;
+
+/* signals.c */
+struct thread *interrupt_a_wait(void);
+void use_mask(struct thread *, uint64_t address);
+void disguise_sender(const struct thread *);
+handler on_kill, on_thread_kill, on_signal_wait;
+
+/* timers.c */
+int64_t fire_timers(void);
+void delete_timers(const struct process *);
+void close_timer(const struct process *, int descriptor);
+handler on_alarm, on_setitimer, on_timer_create, on_timer_call, on_timerfd_create, on_timerfd_call;
+
+/* streams.c */
+extern struct bytes step_output, step_errors;
+void reserve(struct bytes *, size_t more);
+void add_input(const char *data, size_t length);
+bool feed_input(void);
+bool drain_output(void);

@@ -1,0 +1,96 @@
+/* What ptrace lets us do with a stopped thread: change its memory and registers, and run it to its next stop. */
+
+#include "supervisor.h"
+
+#include <sys/uio.h>
+
+#define CALL_STOP (SIGTRAP | 0x80)
+#define SYSCALL_INSTRUCTION 0x050f
+
+/* A new thread may stop before its parent reports it. */
+static pid_t early_stop;
+
+/* Memory that cannot be read counts as zeros. */
+void read_memory(const struct thread *thread, uint64_t address, void *to, size_t length) {
+  struct iovec ours = {to, length}, theirs = {(void *)address, length};
+  memset(to, 0, length);
+  if (address != 0) process_vm_readv(thread->tid, &ours, 1, &theirs, 1, 0);
+}
+
+/* Does nothing for a null pointer, with which programs decline an optional result. */
+void write_memory(const struct thread *thread, uint64_t address, const void *from, size_t length) {
+  struct iovec ours = {(void *)from, length}, theirs = {(void *)address, length};
+  if (address != 0) process_vm_writev(thread->tid, &ours, 1, &theirs, 1, 0);
+}
+
+void store_registers(const struct thread *thread) { ptrace(PTRACE_SETREGS, thread->tid, NULL, &thread->registers); }
+
+/* Skips the call, and gives it this result. Errors are negative. */
+void answer(struct thread *thread, long result) {
+  thread->registers.orig_rax = -1;
+  thread->registers.rax = result;
+  store_registers(thread);
+  thread->state = RUNNABLE;
+  thread->retries = false;
+}
+
+/* Returns the wait status, or GONE if the thread or the program has ended. If its process ends, all of it is gone by then. */
+int run_until_stop(struct thread *thread, int request) {
+  if (ptrace(request, thread->tid, NULL, (long)thread->signal_to_deliver) != 0) give_up(LOST, errno);
+  thread->signal_to_deliver = 0;
+  for (struct watch watch = {0}; program->outcome == WAITING;) {
+    int status;
+    pid_t tid = waitpid(-1, &status, __WALL);
+    if (tid < 0) on_tick(thread, &watch);
+    else if (!WIFSTOPPED(status)) note_death(tid, status);
+    // A thread that executes a program takes over the id of its process.
+    else if (tid == thread->tid || status >> 16 == PTRACE_EVENT_EXEC) return status;
+    else early_stop = tid;
+    if (thread->process->has_ended || (thread->state == DEAD && thread->exits_alone)) break;
+  }
+  return GONE;
+}
+
+void await_first_stop(pid_t tid) {
+  if (early_stop != tid)
+    while (waitpid(tid, NULL, __WALL) < 0 && errno == EINTR) continue;
+  early_stop = 0;
+}
+
+/* Runs to the beginning or the end of a call, whichever is next. Returns the result if it is the end. */
+long finish_call(struct thread *thread) {
+  int status, postponed = 0;
+  while ((status = run_until_stop(thread, PTRACE_SYSCALL)) != GONE && WSTOPSIG(status) != CALL_STOP)
+    if (status >> 16 == 0) postponed = WSTOPSIG(status);
+  if (status == GONE) return -ESRCH;
+  if (postponed != 0) syscall(SYS_tgkill, thread->process->pid, thread->tid, postponed);
+  return ptrace(PTRACE_PEEKUSER, thread->tid, &((struct user *)0)->regs.rax, NULL);
+}
+
+/* Runs another call in place of the one at which the thread has stopped. The caller must then `answer`, which restores the registers. */
+long run_instead(struct thread *thread, struct user_regs_struct call) {
+  ptrace(PTRACE_SETREGS, thread->tid, NULL, &call);
+  return finish_call(thread);
+}
+
+/* Makes an extra call, in a thread that has stopped at the end of one. */
+long inject_call(struct thread *thread, struct user_regs_struct call) {
+  long code = ptrace(PTRACE_PEEKTEXT, thread->tid, call.rip, NULL);
+  ptrace(PTRACE_POKETEXT, thread->tid, call.rip, SYSCALL_INSTRUCTION);
+  run_instead(thread, call);
+  long result = finish_call(thread);
+  ptrace(PTRACE_POKETEXT, thread->tid, call.rip, code);
+  store_registers(thread);
+  return result;
+}
+
+/* Reads the beginning of /proc/TID/NAME, and ends it with a zero. */
+bool read_proc(pid_t tid, const char *name, char *text, size_t capacity) {
+  char path[64];
+  snprintf(path, sizeof path, "/proc/%d/task/%d/%s", tid, tid, name);
+  int file = open(path, O_RDONLY | O_CLOEXEC);
+  memset(text, 0, capacity);
+  ssize_t length = file < 0 ? 0 : read(file, text, capacity - 1);
+  if (file >= 0) close(file);
+  return length > 0;
+}
