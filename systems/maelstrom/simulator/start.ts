@@ -4,6 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { because } from '../../../history/reasons/reason.ts';
 import type { Core } from '../../../world/simulator/core.ts';
 import type { Life } from '../../../world/simulator/node.ts';
+import { withoutShim } from '../../../world/simulator/programs/interpreter.ts';
 import { ProgramSite } from '../../../world/simulator/programs/site.ts';
 import type { Watch } from '../../../world/simulator/watch.ts';
 import { SimulatedWorld } from '../../../world/simulator/world.ts';
@@ -29,7 +30,8 @@ export async function startSimulated(
   given: SystemObserver,
   { invariants, recordMessages, trace }: Watching,
 ): Promise<SystemRun> {
-  const { nodes, founders, seed, options, command, startMs = START_MS } = plan;
+  const { nodes, founders, seed, options, startMs = START_MS } = plan;
+  const command = withoutShim(plan.command);
   const site = await ProgramSite.open();
   const observer = invariants ? given : { ...given, invariantBroken: () => {} };
   const asksForState = options['raft-state'] === true;
@@ -61,7 +63,8 @@ export async function startSimulated(
     async advance(over, slice) {
       while (!over()) {
         const until = performance.now() + SLICE_MS;
-        world.runUntil(() => over() || (world.events % 16 === 0 && performance.now() > until), world.now + 1e9);
+        const isDone = (): boolean => over() || (world.events % 16 === 0 && performance.now() > until);
+        site.supervisor.onOneProcessor(() => world.runUntil(isDone, world.now + 10e9));
         if (!over()) slice();
         await nextTurn();
       }

@@ -44,7 +44,7 @@ export interface Launch {
   readonly run: number;
 }
 
-const COMMANDS = { start: 0, step: 1, kill: 2 };
+const COMMANDS = { start: 0, step: 1, kill: 2, shareProcessor: 3, leaveProcessor: 4 };
 const REQUEST_BYTES = 40;
 const REPLY_BYTES = 24;
 const SLOTS = 128;
@@ -61,6 +61,7 @@ export class Supervisor {
   readonly folder: string;
   readonly #requests: number;
   readonly #replies: number;
+  readonly #threadId = Number(path.basename(fs.readlinkSync('/proc/thread-self')));
   #request = Buffer.alloc(1 << 16);
   #reply = Buffer.alloc(1 << 16);
   #idleTimer: NodeJS.Timeout | undefined;
@@ -138,6 +139,18 @@ export class Supervisor {
     this.#ask();
   }
 
+  /** Runs `work` with this thread and the programs on one processor, which makes each step several times quicker. */
+  onOneProcessor(work: () => void): void {
+    this.#prepare(COMMANDS.shareProcessor, 0, '').writeUInt32LE(this.#threadId, 36);
+    this.#ask();
+    try {
+      work();
+    } finally {
+      this.#prepare(COMMANDS.leaveProcessor, 0, '');
+      if (!this.#isClosed) this.#ask();
+    }
+  }
+
   #prepare(command: number, slot: number, text: string): Buffer {
     const bytesMax = REQUEST_BYTES + 3 * text.length;
     if (bytesMax > this.#request.length) this.#request = Buffer.alloc(bytesMax);
@@ -149,6 +162,7 @@ export class Supervisor {
   }
 
   #ask(): Step {
+    if (this.#isClosed) throw this.#ended();
     const length = REQUEST_BYTES + this.#request.readUInt32LE(32);
     try {
       for (let sent = 0; sent < length; ) sent += fs.writeSync(this.#requests, this.#request, sent, length - sent);

@@ -114,6 +114,7 @@ static handler *const HANDLERS[] = {
     [SYS_timerfd_settime] = on_timerfd_call,
     [SYS_timerfd_gettime] = on_timerfd_call,
 
+    [SYS_fcntl] = on_go_fcntl,
     [SYS_close] = on_close,
     [SYS_dup2] = on_close,
     [SYS_dup3] = on_close,

@@ -48,18 +48,32 @@ static struct sock_filter *add_rules(struct sock_filter *rule, const int *calls,
   return rule;
 }
 
-bool install_filter(void) {
-  struct sock_filter rules[5 + 2 * (COUNT_OF(NATIVE) + COUNT_OF(MISSING) + COUNT_OF(SKIPPED))] = {
+/* Applies the action if the call has this value in an argument. */
+static struct sock_filter *add_rule_for(struct sock_filter *rule, int call, int which, uint32_t value, uint32_t action) {
+  *rule++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, call, 0, 4);
+  *rule++ = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args) + which * sizeof(uint64_t));
+  rule = add_rules(rule, (int[]){value}, 1, action);
+  *rule++ = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr));
+  return rule;
+}
+
+bool install_filter(bool input_never_blocks) {
+  struct sock_filter rules[32 + 2 * (COUNT_OF(NATIVE) + COUNT_OF(MISSING) + COUNT_OF(SKIPPED))] = {
       BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, arch)),
       BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, AUDIT_ARCH_X86_64, 1, 0),
       BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS),
       BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
   };
-  struct sock_filter *next = add_rules(rules + 4, NATIVE, COUNT_OF(NATIVE), SECCOMP_RET_ALLOW);
+  // An event loop that polls without a timeout reads the clock, too, and so lets time pass.
+  struct sock_filter *next = add_rule_for(rules + 4, SYS_epoll_wait, 3, 0, SECCOMP_RET_ALLOW);
+  next = add_rule_for(next, SYS_epoll_pwait, 3, 0, SECCOMP_RET_ALLOW);
+  if (input_never_blocks) next = add_rule_for(next, SYS_read, 0, STDIN_FILENO, SECCOMP_RET_ALLOW);
+  if (input_never_blocks) next = add_rule_for(next, SYS_fcntl, 1, F_SETFL, SECCOMP_RET_TRACE);
+  next = add_rules(next, NATIVE, COUNT_OF(NATIVE), SECCOMP_RET_ALLOW);
   next = add_rules(next, MISSING, COUNT_OF(MISSING), SECCOMP_RET_ERRNO | ENOSYS);
   next = add_rules(next, SKIPPED, COUNT_OF(SKIPPED), SECCOMP_RET_ERRNO | 0);
-  *next = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE);
-  struct sock_fprog filter = {COUNT_OF(rules), rules};
+  *next++ = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE);
+  struct sock_fprog filter = {next - rules, rules};
   // The processor's own clock then raises a signal, which time.c answers.
   return prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0 && prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
          syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW, &filter) == 0;

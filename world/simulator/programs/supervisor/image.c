@@ -69,13 +69,6 @@ static void rewrite_auxiliary_vector(struct thread *thread) {
   write_memory(thread, address, entries, count * sizeof *entries);
 }
 
-/* Go's linker puts a note with its name into the first page. */
-static bool is_go(pid_t pid) {
-  static const char NOTE[] = {4, 0, 0, 0, 'G', 'o', 0, 0};
-  char page[PAGE_BYTES + 1];
-  return read_proc(pid, "exe", page, sizeof page) && memmem(page, sizeof page, NOTE, sizeof NOTE) != NULL;
-}
-
 void on_exec(struct thread *thread) {
   struct process *process = thread->process;
   EACH(other, program->threads) if (other->process == process && other != thread) other->state = DEAD;
@@ -90,8 +83,5 @@ void on_exec(struct thread *thread) {
   finish_call(thread);
   ptrace(PTRACE_GETREGS, thread->tid, NULL, &thread->registers);
   rewrite_auxiliary_vector(thread);
-  // While Go blocks in a read, its other goroutines wait until its monitor notices. If input never blocks, it uses its poller instead.
-  process->is_go = is_go(process->pid);
-  struct copy input = copy_of(process, STDIN_FILENO);
-  if (process->is_go && input.kind == STREAM) fcntl(input.descriptor, F_SETFL, O_NONBLOCK);
+  prepare_go(process);
 }

@@ -24,7 +24,7 @@ static _Noreturn void become_program(const int streams[3], const char *directory
   if (chdir(directory) != 0) refuse(directory);
   if (ptrace(PTRACE_TRACEME, 0, NULL, NULL) != 0) refuse("ptrace");
   kill(getpid(), SIGSTOP);
-  if (!install_filter()) refuse("seccomp");
+  if (!install_filter(is_go_file(command[0]))) refuse("seccomp");
   environ = environment;
   execvp(command[0], command);
   refuse(command[0]);

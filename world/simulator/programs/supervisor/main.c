@@ -12,13 +12,13 @@
 
 #define PROGRAMS_MAX 128
 
-enum command { START, STEP, KILL };
+enum command { START, STEP, KILL, SHARE_PROCESSOR, LEAVE_PROCESSOR };
 
 /* `length` bytes follow. For a step they are the input; for a start, the strings that `start` describes. */
 struct request {
   uint32_t command, slot, seed, first_id;
   double steady_ns, wall_origin_ms;
-  uint32_t length, unused;
+  uint32_t length, caller_tid;
 };
 
 /* The bytes of standard output and of standard error follow. */
@@ -59,6 +59,7 @@ static int remove_entry(const char *path, const struct stat *status, int kind, s
 }
 
 static void clean_up(void) {
+  leave_processor();
   for (program = programs; program < programs + PROGRAMS_MAX; program++) kill_program();
   nftw(folder, remove_entry, 16, FTW_DEPTH | FTW_PHYS | FTW_MOUNT);
 }
@@ -132,6 +133,9 @@ int main(int count, char **words) {
   close(held);
   fcntl(requests, F_SETFL, 0);
   start_ticking();
+  use_batch_policy();
+  // Switching between processes is quicker if they agree in this. So we must not read the clock through the vDSO.
+  prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
 
   for (struct bytes bytes = {0};; bytes.length = 0) {
     struct request request;
@@ -142,6 +146,8 @@ int main(int count, char **words) {
     int64_t next = NEVER;
     if (request.command == START) start(&request, bytes.data + sizeof request);
     else if (request.command == STEP) next = step(&request, bytes.data + sizeof request);
+    else if (request.command == SHARE_PROCESSOR) share_processor(request.caller_tid);
+    else if (request.command == LEAVE_PROCESSOR) leave_processor();
     if (request.command == KILL || program->outcome != WAITING) kill_program();
     send_reply(next);
   }

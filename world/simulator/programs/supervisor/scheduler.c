@@ -32,10 +32,10 @@ void park(struct thread *thread, enum state state, int64_t deadline) {
   if (!is_forced) thread->calls = 0;
   thread->naps = is_nap ? thread->naps + 1 : 0;
   thread->asked_deadline = thread->deadline = deadline;
-  if (deadline == NEVER) return;
   int64_t stretch = (thread->naps - EXACT_NAPS) * MS;
   if (stretch > 0) thread->deadline = now() + (stretch < LONGEST_NAP_NS ? stretch : LONGEST_NAP_NS);
-  thread->deadline += draw_order() % LATENESS_NS;
+  if (deadline != NEVER) thread->deadline += draw_order() % LATENESS_NS;
+  if (thread->process->is_go) adjust_go_wait(thread);
 }
 
 void retry(struct thread *thread) {
@@ -95,6 +95,7 @@ static void on_stop(struct thread *thread, int status) {
 
 static void run_turn(struct thread *thread) {
   is_turn_over = false;
+  move_to_processor(thread);
   if (thread->retries) handle_call(thread);
   thread->retries = false;
   if (thread->new_child != 0) tell_new_child(thread);

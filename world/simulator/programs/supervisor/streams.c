@@ -2,7 +2,7 @@
 
 #include "supervisor.h"
 
-#define PIPE_BYTES 65536
+#define LARGE_PIPE_BYTES (1024 * 1024)
 /* Further input is lost, as it is on real processes. */
 #define UNREAD_BYTES_MAX (16 * 1024 * 1024)
 #define STEP_BYTES_MAX (16 * 1024 * 1024)
@@ -34,7 +34,7 @@ bool feed_input(void) {
 }
 
 static bool drain(int pipe, struct bytes *bytes) {
-  reserve(bytes, PIPE_BYTES);
+  reserve(bytes, LARGE_PIPE_BYTES);
   ssize_t got = read(pipe, bytes->data + bytes->length, bytes->capacity - bytes->length);
   if (got <= 0) return false;
   bytes->length += got;
@@ -47,4 +47,12 @@ bool drain_output(void) {
   bool has_output = drain(program->output, &step_output);
   if (has_output) program->forks_since_output = 0;
   return drain(program->errors, &step_errors) || has_output;
+}
+
+/* For a program that is blocked, perhaps in a write. If so, it gets larger pipes, because each such wait lasts until a tick. */
+bool unblock_output(void) {
+  if (!drain_output()) return false;
+  fcntl(program->output, F_SETPIPE_SZ, LARGE_PIPE_BYTES);
+  fcntl(program->errors, F_SETPIPE_SZ, LARGE_PIPE_BYTES);
+  return true;
 }

@@ -42,6 +42,8 @@ struct thread {
   /* The id that the program sees. */
   int id;
   enum state state;
+  /* The processor to which it is bound, counted from 1. */
+  int processor;
   /* As they were at the latest call. */
   struct user_regs_struct registers;
   /* The call was parked, and must be handled again before the thread runs. */
@@ -71,7 +73,7 @@ struct process {
   struct process *next, *parent;
   pid_t pid;
   int id, pidfd;
-  bool is_go, is_signalled, has_ended, was_awaited;
+  bool is_go, blocks_goroutines, is_signalled, has_ended, was_awaited;
   /* Our copies of its descriptors, by their numbers. */
   struct copy {
     int descriptor;
@@ -124,7 +126,7 @@ void launch(const char *directory, char **command, char **environment);
 void kill_program(void);
 
 /* filter.c */
-bool install_filter(void);
+bool install_filter(bool input_never_blocks);
 
 /* tracee.c */
 #define GONE (-1)
@@ -155,6 +157,12 @@ void park(struct thread *, enum state, int64_t deadline);
 void retry(struct thread *);
 bool is_polling(const struct thread *);
 
+/* processor.c */
+void use_batch_policy(void);
+void share_processor(pid_t caller_tid);
+void leave_processor(void);
+handler move_to_processor;
+
 /* random.c */
 uint64_t draw_order(void);
 void write_random(const struct thread *, uint64_t address, size_t length);
@@ -177,6 +185,11 @@ void load_vdso(const char *file);
 void create_clock(void);
 void destroy_clock(void);
 handler on_exec;
+
+/* go.c */
+bool is_go_file(const char *path);
+void prepare_go(struct process *);
+handler adjust_go_wait, on_go_fcntl;
 
 /* time.c */
 int64_t read_duration(const struct thread *, uint64_t address, int64_t unit_ns);
@@ -215,3 +228,4 @@ void reserve(struct bytes *, size_t more);
 void add_input(const char *data, size_t length);
 bool feed_input(void);
 bool drain_output(void);
+bool unblock_output(void);

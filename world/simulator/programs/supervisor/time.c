@@ -4,8 +4,6 @@
 
 /* Any longer wait is one for ever. */
 #define SECONDS_MAX 4000000000LL
-/* Go's monitor thread naps for 20 µs to 10 ms whenever the program has work. It has next to nothing to do here. */
-#define GO_MONITOR_NAP_NS (20 * MS)
 
 /* Reads a timespec, or a timeval if the unit is US. A null pointer means NEVER. */
 int64_t read_duration(const struct thread *thread, uint64_t address, int64_t unit_ns) {
@@ -27,8 +25,8 @@ int64_t deadline_at(int clock, int64_t reading_ns) { return reading_ns == NEVER 
 void on_clock_gettime(struct thread *thread) {
   write_duration(thread, argument(thread, 1), read_clock(program->clock, argument(thread, 0)), 1);
   answer(thread, 0);
-  // It stands for the readings that the vDSO has answered, too.
-  if (is_polling(thread)) thread->calls += READINGS_PER_STOP / 4;
+  // Time must pass quickly for a thread that only watches the clock. The call stands for those that the vDSO has answered, too.
+  if (is_polling(thread)) program->clock->steady_ns += READINGS_PER_STOP * 8 * US;
   yield_turn();
 }
 
@@ -68,7 +66,6 @@ static int time_argument(const struct thread *thread) { return call_number(threa
 
 void on_sleep(struct thread *thread) {
   int64_t time = read_duration(thread, argument(thread, time_argument(thread)), 1);
-  if (thread->process->is_go && call_number(thread) == SYS_nanosleep && time >= 20 * US && time <= 10 * MS) time = GO_MONITOR_NAP_NS;
   park(thread, ASLEEP, is_absolute(thread) ? deadline_at(argument(thread, 0), time) : deadline_after(time));
 }
 

@@ -4,9 +4,9 @@
 
 #include <sys/time.h>
 
-#define TICK_US 4000
+#define TICK_US 20000
 #define SPIN_NS (2 * SECOND)
-#define BLOCKED_TICKS_MAX 500
+#define BLOCKED_TICKS_MAX 100
 
 static void ignore_tick(int signal) { (void)signal; }
 
@@ -36,7 +36,7 @@ void on_tick(const struct thread *thread, struct watch *watch) {
   char text[512];
   const char *name_end = read_proc(thread->tid, "stat", text, sizeof text) ? strrchr(text, ')') : NULL;
   // It sleeps in a native call. Most likely it is writing more than the pipe holds.
-  if (name_end != NULL && name_end[2] == 'S' && !drain_output() && ++watch->blocked_ticks > BLOCKED_TICKS_MAX)
+  if (name_end != NULL && name_end[2] == 'S' && !unblock_output() && ++watch->blocked_ticks > BLOCKED_TICKS_MAX)
     give_up(BLOCKS, read_proc(thread->tid, "syscall", text, sizeof text) ? atoi(text) : -1);
   int64_t used = processor_ns(thread->process->pid);
   if (watch->first_processor_ns == 0) watch->first_processor_ns = used;
