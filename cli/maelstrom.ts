@@ -5,6 +5,7 @@ import { Command, Option } from 'commander';
 import { shellWord } from '../runtime/shell-word.ts';
 import { LATENCIES } from '../systems/maelstrom/options.ts';
 import { TOPOLOGIES } from '../systems/maelstrom/topology.ts';
+import { WORLD_KINDS } from '../systems/running-system.ts';
 import { loadTarget } from '../trial/project/project.ts';
 import { integerFlag, listFlag, numberFlag } from '../trial/spec/flag-values.ts';
 import { MAELSTROM_WORKLOADS, type MaelstromTest, maelstromSpec } from '../trial/spec/maelstrom-test.ts';
@@ -54,6 +55,9 @@ export function maelstromCommand(finished: (exitCode: number) => void): Command 
     .option('--log-stderr', "print the nodes' standard error")
     .option('--log-net-send', 'print each message as it is sent')
     .option('--log-net-recv', 'print each message as it is received')
+    .addOption(
+      choice('--world <name>', 'the simulator runs in virtual time, and repeats exactly', WORLD_KINDS, 'processes'),
+    )
     .option('--seed <n>', 'random seed of the first trial (default: a new one, which is printed)', integerFlag);
   withOutputFlags(test, 'one JSON object per trial')
     .addHelpText('after', EXAMPLES)

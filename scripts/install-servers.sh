@@ -14,6 +14,7 @@ need /usr/sbin/nats-server nats-server
 need fusermount3 fuse3
 need python3 python3
 need go golang-go
+need ruby ruby
 need javac default-jdk-headless
 need cc gcc
 need /usr/include/stdio.h libc6-dev

@@ -41,6 +41,7 @@ export interface MaelstromTest {
   readonly keyCount?: number;
   readonly maxTxnLength: number;
   readonly maxWritesPerKey: number;
+  readonly world?: string;
   readonly logStderr?: boolean;
   readonly logNetSend?: boolean;
   readonly logNetRecv?: boolean;
@@ -84,6 +85,7 @@ export function maelstromSpec(test: MaelstromTest, node: string, seed: number, d
   const input = {
     seed,
     system: 'maelstrom',
+    world: test.world,
     definitions,
     options: Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)),
     workload,

@@ -29,7 +29,7 @@ const ELECTIONS_PER_TRIAL = 14;
 /** The timeout for which the hops of a chase were made. */
 const HOP_ELECTION_MS = 100;
 /** After the faults, clients use the state that they left. */
-const FAULTS_END_AT = 0.8;
+const FAULTS_END_AT = 0.68;
 
 const electionMsOf = ({ electionMs }: ProgramPlan): number => Math.max(20, electionMs ?? GUESSED_ELECTION_MS);
 
@@ -57,11 +57,11 @@ export function programSpec(seed: number, hunted: Hunted, plan: ProgramPlan, tim
     ...given,
     faults: undefined,
     schedule,
-    clients: Math.max(nodes, pick(draw(4), [3, 5, 8])),
-    keys: own.keys ?? pick(draw(5), [1, 2, 3]),
+    clients: Math.max(nodes, pick(draw(4), [5, 6, 8])),
+    keys: own.keys ?? pick(draw(5), [1, 2, 2, 3]),
     bursts: true,
     clientsMoveOn: chance(draw(6), 850_000),
-    ratePerSecond: Math.ceil((pick(draw(7), [4, 6, 9]) * 1000) / electionMs),
+    ratePerSecond: Math.ceil((pick(draw(7), [9, 9, 12, 12, 12, 30]) * 1000) / electionMs),
     operationTimeoutMs:
       Math.round(electionMs * pick(draw(8), plan.electionMs === null ? [2, 5] : [0.3, 0.6, 1.5])) +
       4 * latencyMsOf(hunted),
@@ -136,22 +136,23 @@ function drawChase({ seed, plan, electionMs, names, windowNs }: Stage): Schedule
 
 /** Any network may delay and reorder messages. Losing one is a short partition. Only `lossy` duplicates them, as Maelstrom never does. */
 function drawNetwork(draw: Draw, faults: readonly string[], electionNs: number): NetworkOptions {
-  const latencyMax = Math.min(pick(draw(0), [MS / 2, 2 * MS, 10 * MS]), Math.floor(electionNs / 12));
+  const latencyMax = Math.ceil(electionNs / pick(draw(0), [300, 100, 20, 10]));
   const calm = { ...CALM_NETWORK, latencyNs: { min: Math.ceil(latencyMax / 5), max: latencyMax } };
   if (faults.length === 0 || chance(draw(1), 250_000)) return calm;
   const sometimes = (which: number, maxPpm: number): number =>
     chance(draw(which, 0), 500_000) ? between(draw(which, 1), 20_000, maxPpm) : 0;
+  // Trouble for a few types of messages, while the others get through, reaches states that even trouble rarely does.
+  const isAimed = chance(draw(2), 750_000);
   const repeats = faults.includes('lossy');
   return {
     ...calm,
-    // Trouble for a few types of messages, while the others get through, reaches states that even trouble rarely does.
-    troubledChoice: chance(draw(2), 700_000) ? between(draw(3), 1, 1_000_000) : 0,
+    troubledChoice: isAimed ? between(draw(3), 1, 1_000_000) : 0,
     lossPpm: repeats || faults.includes('partition') ? sometimes(4, 300_000) : 0,
     duplicatePpm: repeats ? sometimes(5, 300_000) : 0,
     oldMessagesPpm: repeats ? sometimes(6, 500_000) : 0,
     reorderPpm: sometimes(7, 800_000),
     reorderNs: { min: 0, max: Math.ceil(electionNs / pick(draw(8), [2, 5, 20])) },
-    veryLatePpm: sometimes(9, 300_000),
-    veryLateNs: { min: latencyMax, max: electionNs * between(draw(10), 1, 4) },
+    veryLatePpm: sometimes(9, isAimed ? 700_000 : 200_000),
+    veryLateNs: { min: latencyMax, max: electionNs * between(draw(10), 2, 4) },
   };
 }

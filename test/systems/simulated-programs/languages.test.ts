@@ -1,0 +1,22 @@
+import { describe, expect, it } from 'vitest';
+import { LANGUAGES } from './languages.ts';
+import { canSimulate, has, simulating, temporaryFolder } from './simulating.ts';
+
+const folder = temporaryFolder();
+
+describe.skipIf(!canSimulate)('a simulated program', () => {
+  for (const { name, needs, workload, build } of LANGUAGES)
+    it.skipIf(!has(needs))(`in ${name} passes, and repeats each seed event by event`, async () => {
+      const faults = ['partition', 'pause', 'clock', ...(workload === 'lin-kv' ? ['kill'] : [])];
+      const trial = await simulating(build(folder), { workload, faults, timeMs: 2500, keys: 1, clients: 6 });
+      const hashes = [];
+      for (const seed of [1, 2, 1]) {
+        const { verdict, traceHash } = await trial({ seed });
+        expect(verdict.anomalies).toEqual([]);
+        expect(verdict.statistics.ok).toBeGreaterThan(20);
+        hashes.push(traceHash);
+      }
+      expect(hashes[2]).toBe(hashes[0]);
+      expect(hashes[0]).not.toBe(hashes[1]);
+    });
+});

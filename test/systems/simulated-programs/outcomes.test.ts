@@ -1,0 +1,104 @@
+import path from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { reasonsOf } from '../../../history/reasons/reason.ts';
+import { canSimulate, has, script, simulating, temporaryFolder } from './simulating.ts';
+
+const folder = temporaryFolder();
+const CHALLENGES = path.resolve('test/systems/maelstrom-nodes/challenges.mjs');
+const KILL_ALL = { kind: 'kill', at: 5e8, durationNs: 1e8, asked: { target: 'all', order: ['n0', 'n1', 'n2'] } };
+let scripts = 0;
+
+/** A node that hands out ids. `atRequest` runs before each, and may set `id`. */
+const idNode = (atRequest: string, atStart = ''): string =>
+  script(
+    folder,
+    `node-${scripts++}.py`,
+    `#!/usr/bin/env python3
+import json, os, sys
+count = 0
+${atStart}
+for line in sys.stdin:
+    message = json.loads(line)
+    body = message["body"]
+    count += 1
+    id = f"{message['dest']}-{count}"
+    if body["type"] == "generate":
+        ${atRequest}
+    reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"], "id": id}
+    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
+`,
+  );
+
+const IDS = { workload: 'unique-ids', faults: [], timeMs: 1000, options: { 'allow-gaps': true } };
+const KILLED = { ...IDS, faults: ['kill'], schedule: [KILL_ALL] };
+
+describe.skipIf(!canSimulate || !has('python3'))('simulated programs', () => {
+  it('keep their files across a kill, and begin each seed without any', async () => {
+    const stored = idNode(
+      'open("count", "w").write(str(count))',
+      'count = int(open("count").read()) if os.path.exists("count") else 0',
+    );
+    const trial = await simulating(stored, KILLED);
+    const [first, again] = [await trial(), await trial()];
+    expect([first.verdict.outcome, again.traceHash]).toEqual(['pass', first.traceHash]);
+    const forgetful = await (await simulating(idNode('pass'), KILLED))();
+    expect(forgetful.verdict.outcome).toBe('violation');
+  });
+
+  it('get other process ids and random bytes on each node and after each restart, also behind a wrapper script', async () => {
+    const node = idNode('id = f"{os.getpid() if count % 2 else salt}-{count}"', 'salt = os.urandom(8).hex()');
+    const wrapper = script(folder, 'wrapper.sh', `#!/bin/bash\ncd "$(pwd)" && cat | ${node}\n`);
+    expect((await (await simulating(wrapper, KILLED))()).verdict.outcome).toBe('pass');
+  });
+
+  it.each([
+    [
+      'reads the machine',
+      'id = open("/proc/sys/kernel/random/uuid").read()',
+      'program-unrepeatable',
+      /n\d wrote .* and then/,
+    ],
+    ['opens a socket', 'import socket; socket.socket().listen()', 'program-unfit', /used a socket \(listen\)/],
+    ['makes an unknown call', 'os.setuid(os.getuid())', 'program-unfit', /the system call setuid/],
+    ['floods its log', 'while True: sys.stderr.write("x" * 99999 + "\\n")', 'program-ran-away', /floods its output/],
+  ])('are broken if one %s', async (_, code, reason, words) => {
+    const { verdict } = await (await simulating(idNode(code), IDS))();
+    expect([verdict.outcome, reasonsOf(verdict)[0]?.code]).toEqual(['broken', reason]);
+    expect(verdict.reasons[0]).toMatch(words);
+  });
+
+  it('are accused of a crash only once they have answered init', async () => {
+    const late = await (await simulating(idNode('assert count < 9, "too many"'), IDS))();
+    expect(late.verdict.anomalies[0]).toMatchObject({ shape: 'crash' });
+    expect(late.verdict.anomalies[0]?.facts.reason).toMatch(/exit code 1.*too many/);
+    const early = await (await simulating(idNode('pass', 'import no_such_module'), IDS))();
+    expect([early.verdict.outcome, early.verdict.reasons[0]]).toEqual([
+      'broken',
+      expect.stringContaining('no_such_module'),
+    ]);
+    const silent = await (await simulating(idNode('pass', 'sys.stdin.read()'), IDS))();
+    expect([silent.verdict.outcome, silent.verdict.reasons[0]]).toEqual([
+      'broken',
+      expect.stringContaining('did not answer "init"'),
+    ]);
+  });
+
+  it.each([
+    ['g-counter', 'ignores-conflicts'],
+    ['kafka', 'ignores-conflicts'],
+  ])('can use the services: %s passes, and fails if it %s', async (workload, flaw) => {
+    const busy = {
+      workload,
+      faults: [],
+      keys: 1,
+      clients: 8,
+      ratePerSecond: 100,
+      timeMs: 800,
+      options: { latency: 5 },
+    };
+    const outcomes = [];
+    for (const one of ['none', flaw])
+      outcomes.push((await (await simulating(`${CHALLENGES} ${workload} ${one}`, busy))()).verdict.outcome);
+    expect(outcomes).toEqual(['pass', 'violation']);
+  });
+});

@@ -1,0 +1,107 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { ordealIn } from '../../cli/command.ts';
+import { writeRaft } from './mistakes.ts';
+import { canSimulate, has, script, temporaryFolder } from './simulating.ts';
+
+const folder = temporaryFolder();
+
+async function ordeal(...words: readonly string[]) {
+  const { code, out, err } = await ordealIn(folder, ...words, '--json', '--quiet');
+  if (out === '') throw new Error(err);
+  return { code, ...JSON.parse(out) };
+}
+
+const hunt = (node: string, ...flags: readonly string[]) =>
+  ordeal('hunt', '--node', node, '--workload', 'lin-kv', '--no-shrink', ...flags);
+
+describe.skipIf(!canSimulate || !has('go'))('a Raft in Go', () => {
+  it('passes a hunt in both worlds, with all rules and faults aimed at its leader', async () => {
+    const flags = [
+      '--seeds',
+      '6',
+      '--time',
+      '2s',
+      '--nodes',
+      '3',
+      '--set',
+      'raft-state=true',
+      '--faults',
+      'partition,kill',
+    ];
+    const passed = await hunt(writeRaft('go', folder), ...flags);
+    expect(passed).toMatchObject({ outcome: 'pass', world: 'simulator', seeds: 6, seedsOnProcesses: 1 });
+  });
+
+  it('is caught voting twice, in a report that marks both votes, and in a trial that repeats', async () => {
+    const { finds } = await hunt(writeRaft('go', folder, 'votes-twice'), '--seeds', '100', '--set', 'raft=true');
+    const [{ sentence, report, trial }] = finds;
+    expect(sentence).toMatch(/n\d voted twice in term \d+/);
+    const [, diagram = ''] =
+      /<section id="messages"(.*?)<\/ol>/s.exec(readFileSync(path.resolve(folder, report), 'utf8')) ?? [];
+    expect(diagram.match(/class="is-decisive"/g)?.length).toBe(2);
+    const again = await ordealIn(folder, 'repro', trial);
+    expect([again.code, again.out]).toEqual([1, expect.stringContaining('event by event')]);
+  });
+
+  it("gets Raft's rules about logs once it shows its state", async () => {
+    const node = writeRaft('go', folder, 'log-volatile');
+    const { finds } = await hunt(node, '--seeds', '100', '--set', 'raft-state=true', '--faults', 'kill');
+    expect(finds[0].oracle.invariant).toBe('nothing forgotten');
+  });
+
+  it('is hunted on processes alone, with the reason, if the simulator cannot repeat it', async () => {
+    const noisy = `#!/bin/sh\nsleep 0.0$(tr -dc 1-9 </proc/sys/kernel/random/uuid | head -c 5)\nexec ${writeRaft('go', folder)}\n`;
+    const node = script(folder, 'noisy.sh', noisy);
+    const { world, unsimulated } = await hunt(node, '--seeds', '1', '--time', '1s', '--faults', 'none', '--nodes', '3');
+    expect([world, unsimulated]).toEqual(['processes', expect.stringContaining('did not repeat itself')]);
+  });
+});
+
+/** Each node calls itself leader, and keeps its own data. */
+const SPLIT = `#!/usr/bin/env node
+const values = new Map();
+require('node:readline').createInterface({ input: process.stdin }).on('line', (line) => {
+  const { src, dest, body } = JSON.parse(line);
+  const send = (to, fields) => console.log(JSON.stringify({ src: dest, dest: to, body: fields }));
+  if (body.type === 'append_entries') return;
+  if (body.type === 'write') values.set(body.key, body.value);
+  const refusal = body.type === 'cas' && { type: 'error', code: 11 };
+  send(src, { type: body.type + '_ok', in_reply_to: body.msg_id, value: values.get(body.key) ?? null, ...refusal });
+  if (body.type !== 'write') return;
+  console.error(dest + ' thinks that it leads');
+  send(dest === 'n0' ? 'n1' : 'n0', { type: 'append_entries', term: 16 });
+});
+`;
+
+describe.each(canSimulate ? ['simulator', 'processes'] : ['processes'])('two leaders, in the world "%s"', (world) => {
+  const node = script(folder, `split-${world}.cjs`, SPLIT);
+  const flags = [
+    '--node',
+    node,
+    '--workload',
+    'lin-kv',
+    '--nodes',
+    '2',
+    '--faults',
+    'none',
+    '--time',
+    '1s',
+    '--seed',
+    '1',
+  ];
+
+  it('are named beside what clients saw, with their messages and logs', async () => {
+    const { sentence, report } = await ordeal('run', ...flags, '--world', world);
+    expect(sentence).toMatch(/client \d+.* At .*, two nodes led term 16: n\d and n\d\.$/i);
+    const page = readFileSync(path.resolve(folder, report), 'utf8');
+    expect(page).toMatch(/class="is-decisive".*append_entries/);
+    expect(page).toContain('thinks that it leads');
+  });
+
+  it('are a violation by themselves with raft=true', async () => {
+    const { sentence } = await ordeal('run', ...flags, '--world', world, '--set', 'raft=true');
+    expect(sentence).toMatch(/^Broken invariant.*two nodes led term 16/i);
+  });
+});

@@ -1,0 +1,134 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { runCompiler } from '../../../../runtime/c-compiler.ts';
+import { Supervisor } from '../../../../world/simulator/programs/bridge.ts';
+import { nameOfCall } from '../../../../world/simulator/programs/build.ts';
+import { refusalOfSimulator } from '../../../../world/simulator/programs/site.ts';
+
+const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-cases-'));
+const CASES = path.join(folder, 'cases');
+const WALL_MS = 1_700_000_000_000;
+const here = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
+let supervisor: Supervisor;
+
+function start(command: readonly string[], seed = 1, run = 0) {
+  return supervisor.start(0, { command, environment: ['PATH=/usr/bin:/bin'], directory: folder, seed, run });
+}
+
+/** Runs a program until it ends, or waits for input only. */
+function run(name: string, seed = 1, input = '', runs = 0) {
+  start([CASES, name], seed, runs);
+  let text = '';
+  for (let step = supervisor.step(0, 0, WALL_MS, input); ; step = supervisor.step(0, step.nextNs, WALL_MS, '')) {
+    if (step.outcome !== 'floods') text += step.output;
+    if (step.outcome !== 'waiting' || step.nextNs === null) return { ...step, lines: text.trimEnd().split('\n') };
+  }
+}
+
+function processesOf(word: string): string[] {
+  return readdirSync('/proc').filter((pid) => {
+    try {
+      return /^\d+$/.test(pid) && readFileSync(`/proc/${pid}/cmdline`, 'utf8').startsWith(`${CASES}\0${word}`);
+    } catch {
+      return false;
+    }
+  });
+}
+
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+describe.skipIf((await refusalOfSimulator()) !== null)('the supervisor', () => {
+  beforeAll(async () => {
+    runCompiler('cases.c', ['-pthread', '-o', CASES, here('cases.c')]);
+    supervisor = await Supervisor.take();
+    return () => supervisor.close();
+  });
+
+  it.each([
+    ['waits', ['sleep at 3600000', 'poll at 3600500', 'select at 3601500', 'condition at 3603500']],
+    ['timers', ['timerfd at 2000', 'three more at 5000', 'alarm at 7000']],
+    ['children', ['exit at 1000', 'killed at 2000', 'shell at 4000', 'no other process']],
+    ['first_thread_exits', ['last thread at 1000']],
+    ['watch_clock', ['clock at 300', 'poll at 600']],
+  ])('runs "%s" in virtual time', (name, lines) => {
+    expect(run(name)).toMatchObject({ outcome: 'exited', detail: 0, lines });
+  });
+
+  it('gives the same random bytes, ids, addresses and cycles for a seed, and others after a restart', () => {
+    const [first, again, other, restarted] = [run('chance'), run('chance'), run('chance', 2), run('chance', 1, '', 1)];
+    expect(again.lines).toEqual(first.lines);
+    expect(new Set([first, other, restarted].flatMap(({ lines }) => lines.slice(0, 2))).size).toBe(6);
+    expect(Number.parseInt(restarted.lines[2] ?? '', 10)).not.toBe(Number.parseInt(first.lines[2] ?? '', 10));
+  });
+
+  it('orders threads by the seed', () => {
+    const orders = (): string[] => [1, 2, 3, 4, 5, 6].map((seed) => run('threads', seed).lines.join());
+    const first = orders();
+    expect(orders()).toEqual(first);
+    expect(new Set(first).size).toBeGreaterThan(3);
+    for (const order of first) expect([...order].sort().join('')).toBe('aaaabbbbcccc');
+  });
+
+  it('passes on far more input and output than a pipe holds', () => {
+    const line = 'é'.repeat(1_500_000);
+    const { outcome, lines } = run('echo', 1, `${line}\n`);
+    expect([outcome, lines.length, lines[0]?.length]).toEqual(['waiting', 1, line.length]);
+  });
+
+  it('lets the wall clock jump back while the monotonic one goes on', () => {
+    run('both_clocks');
+    const read = (steadyNs: number, wallMs: number) => String(supervisor.step(0, steadyNs, wallMs, 'x').output);
+    expect(read(1e9 + 1e5, WALL_MS)).toBe(`1000 ${WALL_MS + 1000}\n`);
+    expect(read(2e9 + 1e5, WALL_MS - 5000)).toBe(`2000 ${WALL_MS - 3000}\n`);
+  });
+
+  it.each([
+    ['spin', 'spins'],
+    ['forks', 'forks'],
+    ['flood', 'floods'],
+    ['listens', 'uses-socket'],
+  ])('stops "%s" and leaves no process of it', (name, outcome) => {
+    expect(run(name).outcome).toBe(outcome);
+    expect(processesOf(name)).toEqual([]);
+  });
+
+  it('names a call that it does not handle', () => {
+    const { outcome, detail } = run('unknown_call');
+    expect([outcome, nameOfCall(detail)]).toEqual(['unhandled-call', 'inotify_init1']);
+  });
+
+  it('says why a program cannot start', () => {
+    start(['no-such-program']);
+    const { outcome, errors } = supervisor.step(0, 0, 0, '');
+    expect([outcome, String(errors)]).toEqual(['not-started', 'no-such-program: No such file or directory\n']);
+  });
+
+  it('kills the children of a program with it', () => {
+    run('leaves_children');
+    expect(processesOf('leaves_children').length).toBe(4);
+    supervisor.kill(0);
+    expect(processesOf('leaves_children')).toEqual([]);
+  });
+
+  it('leaves no process and no file when Ordeal is killed', async () => {
+    const script = `
+      import { Supervisor } from ${JSON.stringify(here('../../../../world/simulator/programs/bridge.ts'))};
+      const supervisor = await Supervisor.take();
+      supervisor.start(0, { command: [${JSON.stringify(CASES)}, 'leaves_children'], environment: [], directory: '/', seed: 0, run: 0 });
+      supervisor.step(0, 0, 0, '');
+      console.log(supervisor.folder);
+      process.stdin.resume();`;
+    const owner = spawn(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', script]);
+    const left = String(await once(owner.stdout, 'data')).trim();
+    expect([processesOf('leaves_children').length, existsSync(left)]).toEqual([4, true]);
+    owner.kill('SIGKILL');
+    await expect
+      .poll(() => [processesOf('leaves_children'), existsSync(left)], { timeout: 60_000 })
+      .toEqual([[], false]);
+  });
+});
