@@ -56,7 +56,7 @@ export function describeParts({ main: { plan, programs }, onProcesses, unsimulat
   const where = plan ? 'on processes' : `in the simulator${onProcesses ? ', then on processes' : ''}`;
   const pace = programs?.electionMs ? `; a Raft that campaigns after ${programs.electionMs} ms` : '';
   const lines = [
-    `hunting ${where}: ${sizes.join(' or ')} node${sizes.join() === '1' ? '' : 's'}; ${plan?.workloads.join(', ') ?? programs?.workload}; ${faults.join(', ') || 'no faults'}${pace}`,
+    `hunting ${where}: ${sizes.length > 2 ? `${sizes[0]} to ${sizes.at(-1)}` : sizes.join(' or ')} node${sizes.join() === '1' ? '' : 's'}; ${plan?.workloads.join(', ') ?? programs?.workload}; ${faults.join(', ') || 'no faults'}${pace}`,
     ...(unsimulated === undefined ? [] : [`  ${notSimulated(unsimulated)}`]),
     ...leftOutLines(leftOut),
   ];
@@ -167,7 +167,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
     if (untested.length > 0)
       lines.push(`  untested ${untested.join(', ')}: in no trial that passed; a longer hunt may reach them`);
     if (tally.silentNodes?.length) lines.push(`  gaps     ${neverAnswered(tally.silentNodes)}`);
-    lines.push(...leftOutLines(real.plan?.leftOut ?? hunt.programs?.leftOut ?? {}));
+    lines.push(...leftOutLines({ ...real.plan?.leftOut, ...hunt.programs?.leftOut }));
   }
   if (tally.outcome !== 'pass' && tally.peersConnected === false) lines.push(`  note     ${NO_PEER_CONNECTED}`);
   for (const seed of tally.stopped)

@@ -63,7 +63,7 @@ export function huntCommand(finished: (exitCode: number) => void): Command {
     .addOption(configOption());
   withFields(command, {
     timeMs:
-      'maximum time per trial (default: 5s; for a Maelstrom node, 14 election timeouts; on processes, longer for failovers)',
+      'maximum time per trial (default: 5s; for a Raft program, 14 election timeouts; on processes, longer for failovers)',
     world:
       'where trials run: processes or simulator (default: simulator, if the system runs there; for a Maelstrom node, both)',
     system: true,

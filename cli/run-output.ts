@@ -3,7 +3,7 @@
 import { kindOf } from '../checker/explain/kinds.ts';
 import type { Anomaly, Verdict } from '../checker/verdict.ts';
 import { commonError } from '../history/common-error.ts';
-import { reasonsOf } from '../history/reasons/reason.ts';
+import { hasReason, reasonsOf } from '../history/reasons/reason.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
 import { moment } from '../reports/times.ts';
 import { covered, NO_PEER_CONNECTED, notCovered } from '../reports/trial/coverage-words.ts';
@@ -102,6 +102,9 @@ function asText(
     `  judged  ${ok} ok, ${fail} fail, ${info} info${on} in ${(ms / 1000).toFixed(2)} s`,
     ...(result.traceHash === null ? [] : [`  trace   ${result.traceHash}`]),
     `  report  ${result.stored.reportPath ?? 'NONE: it could not be rendered'}`,
+    ...(result.verdict.outcome === 'violation' && hasReason(result.verdict, 'program-unrepeatable')
+      ? [`  note    ${oneLine(result.verdict.reasons[0] ?? '')}`]
+      : []),
     ...(note === null ? [] : [`  note    ${note}`]),
     ...(isForWantOfTime(result) ? ['  hint    a longer trial gives each kind of fault more chances: --time 30s'] : []),
   ];

@@ -7,7 +7,7 @@ import type { Store } from '../history/store/store.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
-import { planReplay, searchReplay } from '../series/repeat/replay-in-simulator.ts';
+import { planReplay, refusalOfReplay, searchReplay } from '../series/repeat/replay-in-simulator.ts';
 import { subjectOf } from '../series/repeat/resolve-input.ts';
 import type { Runner } from '../series/runner.ts';
 import { shrinkByRerunning } from '../series/shrink/processes/shrink.ts';
@@ -19,7 +19,6 @@ import { checkCommandLine } from '../trial/imported/check-command-line.ts';
 import { historySourceOf } from '../trial/imported/history-source.ts';
 import { InputError } from '../trial/input-error.ts';
 import { loadTrial } from '../trial/project/recorded.ts';
-import { systemOf } from '../trial/spec/definitions.ts';
 import { durationFlag } from '../trial/spec/flag-values.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { storedSpec, storedVerdict } from '../trial/stored.ts';
@@ -189,10 +188,9 @@ async function shrinkOnProcesses(trial: TrialRow, oracle: Oracle, context: Conte
     else print('simulator  a history without a spec: there are no faults to replay\n');
     return exitCodeOf('violation');
   }
-  const canSimulate = systemOf(storedSpec(trial)).worlds.simulator !== undefined;
-  if (flags.world === 'simulator' && !canSimulate)
-    throw new InputError(`--world simulator: the system "${trial.system}" runs on processes only`);
-  const replayed = canSimulate && flags.world !== 'processes' ? await replay(trial, oracle, context) : null;
+  const refusal = refusalOfReplay(storedSpec(trial));
+  if (flags.world === 'simulator' && refusal !== null) throw new InputError(`--world simulator: ${refusal}`);
+  const replayed = refusal === null && flags.world !== 'processes' ? await replay(trial, oracle, context) : null;
   const line = passingLine(process.stderr, flags.quiet === true);
   const limits = { budgetMs: flags.budget ?? BUDGET_MS.processes, onProgress: (text: string) => line.show(() => text) };
   const isDone = replayed?.simulated || flags.world === 'simulator' || signal.aborted;

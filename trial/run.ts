@@ -4,7 +4,7 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Verdict } from '../checker/verdict.ts';
 import type { Json } from '../history/operation.ts';
-import { because, type Reason, reasonFor } from '../history/reasons/reason.ts';
+import { because, type Reason, reasoned, reasonFor, reasonsOf } from '../history/reasons/reason.ts';
 import { emptyBatch } from '../history/store/batch.ts';
 import { MemoryRecorder } from '../history/store/memory-recorder.ts';
 import { type Recorder, startRecorder } from '../history/store/recorder.ts';
@@ -101,7 +101,22 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
 async function simulate(spec: CompleteSpec, id: string, options: RunOptions): Promise<Ended> {
   const { verdict, batch, traceHash, marks, virtualNs } = await simulateTrial(spec, options);
   options.store.writeBatch(id, batch());
-  return { verdict, traceHash, marks, durationNs: virtualNs, recordingNs: 0 };
+  const isChecked = verdict.outcome === 'violation' && systemOf(spec).runsPrograms;
+  const checked = isChecked ? await repeated(spec, verdict, traceHash, options.signal) : verdict;
+  return { verdict: checked, traceHash, marks, durationNs: virtualNs, recordingNs: 0 };
+}
+
+/** Runs a program's failure again before it is called repeatable. If it differs, what the clients saw still stands. */
+async function repeated(
+  spec: CompleteSpec,
+  verdict: Verdict,
+  traceHash: string,
+  signal?: AbortSignal,
+): Promise<Verdict> {
+  const again = await simulateTrial(spec, { details: false, signal });
+  if (again.traceHash === traceHash || signal?.aborted) return verdict;
+  const difference = `trace ${again.traceHash} instead of ${traceHash}`;
+  return { ...verdict, ...reasoned([because('program-unrepeatable', { difference }), ...reasonsOf(verdict)]) };
 }
 
 function unwritten(error: unknown): Reason {

@@ -4,6 +4,7 @@ import { basename, join, relative, resolve } from 'node:path';
 import { isBuiltInModel } from '../checker/models/registry.ts';
 import type { Verdict } from '../checker/verdict.ts';
 import { exitCodeOf } from '../history/outcome.ts';
+import { hasReason } from '../history/reasons/reason.ts';
 import { readReproCounts } from '../history/store/repro-counts.ts';
 import type { Store } from '../history/store/store.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
@@ -101,7 +102,9 @@ function repeatCommands(store: Store, id: string, bundle: string | null): Repeat
     name: 'repro',
     command: ordealCommand('repro', ...what),
     expect: simulated
-      ? 'exactly the same trial, event by event'
+      ? trial.outcome === 'violation' && hasReason(storedVerdict(trial), 'program-unrepeatable')
+        ? 'a similar trial: a second run differed, because the program reads something that the simulator does not control'
+        : 'exactly the same trial, event by event'
       : rate === undefined
         ? PROCESSES_REPRO[trial.outcome === 'violation' ? 1 : 0]
         : [rate, ...(earlier === undefined ? [] : [earlier])].map(describeReproRateAt).join('; before that, '),

@@ -79,17 +79,17 @@ async function storeFind({ seed, bundle, traceHash }: TrialSummary, options: Kee
   if (known !== undefined) return { id: known.id, ...writeReport(store, known.id) };
   const trial = await options.runner.record(spec, { store });
   if (trial.traceHash === traceHash) return trial.stored;
+  const differs = `seed ${seed} did not repeat: trace ${trial.traceHash} instead of ${traceHash}`;
+  // What a program's clients saw stands, even without its record.
+  if (options.programs !== undefined && trial.outcome === 'violation') return trial.stored;
+  if (options.programs !== undefined)
+    throw new Error(`${differs}; the program reads something that the simulator does not control`);
   throw new NotRepeatable(
-    `seed ${seed} did not repeat: trace ${trial.traceHash} instead of ${traceHash}; ${whyUnrepeatable(options)}`,
+    `${differs}; ` +
+      (hunted?.system === undefined
+        ? 'the simulator is not deterministic here, which is a bug in Ordeal'
+        : `perhaps ${hunted.system} keeps state outside "start", where all nodes and trials share it`),
   );
-}
-
-function whyUnrepeatable({ hunted, programs }: KeepOptions): string {
-  if (programs !== undefined)
-    return 'the program reads something that the simulator does not control: try --world processes';
-  return hunted?.system === undefined
-    ? 'the simulator is not deterministic here, which is a bug in Ordeal'
-    : `perhaps ${hunted.system} keeps state outside "start", where all nodes and trials share it`;
 }
 
 /** Null if the failure does not recur. */

@@ -30,7 +30,7 @@ export class NotRepeatable extends Error {
   override readonly name = 'NotRepeatable';
 }
 
-const SIMULATED_MS = 5000;
+export const SIMULATED_MS = 5000;
 /** What real processes get of a hunt in both worlds. */
 export const PROCESS_SHARE = { ofTime: 0.2, ofSeeds: 0.01 };
 

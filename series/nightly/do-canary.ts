@@ -12,6 +12,8 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { storedVerdict } from '../../trial/stored.ts';
 import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
 import { type Hunt, huntCommandOf, localHunters, runHunt } from '../hunt/hunt.ts';
+import type { Hunted } from '../hunt/hunted.ts';
+import { chooseWorlds, SIMULATED_MS } from '../hunt/worlds.ts';
 import { runSeries } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
@@ -22,8 +24,6 @@ import type { CanaryItem } from './plan-item.ts';
 import { discardTrial } from './retention.ts';
 import { resultOfTrial } from './trial-result.ts';
 
-const VIRTUAL_MS = 5000;
-
 export function doCanary(item: CanaryItem, doing: ItemContext): Promise<ItemResult> {
   const { world, faults } = item.canary;
   return world === 'simulator' && faults === undefined ? byHunting(item, doing) : byTrials(item, doing);
@@ -32,7 +32,9 @@ export function doCanary(item: CanaryItem, doing: ItemContext): Promise<ItemResu
 /** Hunts for the canary. If it is meant to test the history checker, invariant checks are turned off. */
 async function byHunting(item: CanaryItem, { runner, signal, onProgress }: ItemContext): Promise<ItemResult> {
   const { by } = item.canary;
-  const hunt = huntOf(item);
+  const { hunted, bugs } = huntOf(item);
+  const options = { world: 'simulator', bugs, timeMs: item.canary.time ?? null, signal } as const;
+  const { main: hunt } = await chooseWorlds(hunted, runner, options);
   const tally = new Tally();
   const endsAt = ({ oracle }: TrialSummary): boolean => oracle?.violation === by;
   const limits = { from: item.seed, seedsMax: item.tries, tally, endsAt, signal };
@@ -49,7 +51,7 @@ async function byHunting(item: CanaryItem, { runner, signal, onProgress }: ItemC
   return missed(item, measures, `${seeds} seeds`, note ?? null);
 }
 
-function huntOf({ canary: { bug, by, time = VIRTUAL_MS }, hunted }: CanaryItem): Hunt {
+function huntOf({ canary: { bug, by, time = SIMULATED_MS }, hunted }: CanaryItem): Hunt & { readonly hunted: Hunted } {
   const check = { invariants: by !== 'linearizability' };
   return { hunted: { ...hunted, check }, bugs: bug === undefined ? [] : [bug], timeMs: time };
 }

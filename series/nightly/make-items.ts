@@ -78,8 +78,7 @@ export function canaryItems(config: Config, day: number): CanaryItem[] {
     const hunted = specFieldsOf({ ...target, workload: usualWorkloads(target)[0] });
     const { system = DEFAULT_SYSTEM } = hunted;
     const name = canaryName({ ...given, system });
-    const { worlds } = systemOf(configuredSpec(`the canary ${name}`, { ...hunted, seed: 0 }));
-    const { by, world = worlds.simulator === undefined ? 'processes' : 'simulator' } = given;
+    const { by, world = usualWorld(configuredSpec(`the canary ${name}`, { ...hunted, seed: 0 })) } = given;
     const canary = { ...given, system, world };
     const tries = canary.tries ?? CANARY_TRIES[world === 'processes' && given.bug === undefined ? 'system' : world];
     const seed = below(draws(day, `nightly.canary.${name}`)(), SEEDS);

@@ -61,8 +61,9 @@ export function configuredSpec(where: string, input: SpecInput): CompleteSpec {
 
 /** The time to plan for a trial. A slow store also needs a failover to start, and one to recover. */
 export function estimateOf(spec: CompleteSpec): number {
-  if (spec.world === 'simulator') return SIMULATED_ESTIMATE_MS;
-  const { failoverMs } = systemOf(spec);
+  const { failoverMs, runsPrograms } = systemOf(spec);
+  // At a matrix's rate, simulated programs are not much quicker than real ones.
+  if (spec.world === 'simulator') return SIMULATED_ESTIMATE_MS + (runsPrograms ? spec.timeMs : 0);
   const overtimeMs = spec.schedule.some(({ until }) => until !== undefined) ? (spec.overtimeMs ?? 0) : 0;
   return spec.timeMs + Math.min(overtimeMs, failoverMs ?? overtimeMs) + 2 * (failoverMs ?? 0) + PROCESSES_EXTRA_MS;
 }

@@ -11,8 +11,11 @@ import type { FaultRecord } from '../../history/trial-records.ts';
 import type { ScheduledFault } from '../../nemesis/schedule.ts';
 import { below, between, draws, pick } from '../../seed/draw.ts';
 import { TUNING } from '../../systems/raft/raft.ts';
+import { systemOf } from '../../trial/spec/definitions.ts';
+import { faultsFor } from '../../trial/spec/fitting.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import { faultsOf } from '../../trial/spec/system-faults.ts';
 import { type Oracle, sameOracle } from '../../trial/verdict/oracle.ts';
 import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, TRUE_CLOCKS } from '../../world/simulator/options.ts';
 import type { Runner } from '../runner.ts';
@@ -43,9 +46,20 @@ const SECOND = 1_000 * MS;
 const WINDOWS_NS = [3 * SECOND, 6 * SECOND, 3 * SECOND, 12 * SECOND, 6 * SECOND, null] as const;
 const AFTER_NS = 1_000 * MS;
 const SHIFT_MAX_MS = 200;
+const BROKEN_MAX = 3;
 /** Network and disk latencies, ranging from an idle machine to a very busy one. */
 const LATENCY_MAX_NS = [MS, MS, 5 * MS, 20 * MS, 40 * MS] as const;
 const SYNC_MAX_NS = [MS, MS, 5 * MS, 20 * MS] as const;
+
+/** Why a trial on processes cannot be replayed; null if it can. */
+export function refusalOfReplay(spec: CompleteSpec): string | null {
+  const system = systemOf(spec);
+  if (system.worlds.simulator === undefined) return `the system "${spec.system}" runs on processes only`;
+  const [real, simulated] = [faultsOf(system, 'processes'), faultsOf(system, 'simulator')];
+  const possible = faultsFor(system, 'simulator');
+  const other = spec.schedule.find(({ kind }) => !possible.includes(kind) || real.get(kind) !== simulated.get(kind));
+  return other === undefined ? null : `the fault "${other.kind}" of real processes cannot be simulated`;
+}
 
 /** Plans the replay of a recorded trial. `beganAtNs` is when its clients started, on the trial's clock. */
 export function planReplay(
@@ -138,6 +152,8 @@ export async function searchReplay(
   const { finds, effort } = await runSeries(specs(), runner.executor('simulator'), {
     ...options,
     endsAt,
+    // The simulator may be unable to run a program.
+    isHopeless: ({ trials, outcomes }) => trials >= BROKEN_MAX && outcomes.broken === trials,
     inOrder: true,
   });
   const find = [...finds.keys()].find(endsAt);

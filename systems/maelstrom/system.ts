@@ -45,8 +45,9 @@ export const maelstromWith = (programs: NodePrograms): TrialSystem => ({
     const quiet = watching.recordMessages ? {} : { 'log-stderr': false, 'log-net-send': false, 'log-net-recv': false };
     const options = { ...optionsSchema.parse(settings.options), ...quiet };
     const command = programs.get(options.node) ?? [];
+    const told = showingLogs(watching.invariants ? observer : { ...observer, invariantBroken: () => {} }, options);
     return plan.world === 'processes'
-      ? startProcesses(plan, options, command, showingLogs(observer, options))
-      : startSimulated({ ...plan, options, command }, settings, showingLogs(observer, options), watching);
+      ? startProcesses(plan, options, command, told)
+      : startSimulated({ ...plan, options, command }, settings, told, watching);
   },
 });

@@ -29,8 +29,8 @@ const PAPER: Dialect = [
   (term) => ({ type: 'RequestVoteResponse', term, voteGranted: true }),
   (term) => ({ type: 'AppendEntries', term }),
 ];
-const DIALECTS: readonly (readonly [string, Dialect, Partial<MaelstromOptions>?])[] = [
-  ['the paper', PAPER],
+const DIALECTS: readonly (readonly [string, Dialect, Partial<MaelstromOptions>])[] = [
+  ['the paper', PAPER, {}],
   [
     'snake case with message ids',
     [
@@ -38,6 +38,7 @@ const DIALECTS: readonly (readonly [string, Dialect, Partial<MaelstromOptions>?]
       (term) => ({ type: 'request_vote_ok', vote_granted: true, in_reply_to: term }),
       (term) => ({ type: 'append_entries', term, msg_id: 99 }),
     ],
+    {},
   ],
   [
     'wrapped fields, and replies of the same type',
@@ -46,6 +47,7 @@ const DIALECTS: readonly (readonly [string, Dialect, Partial<MaelstromOptions>?]
       (Term) => ({ type: 'raft.REQUEST-VOTE', reply: { Term, VoteGranted: true } }),
       (Term) => ({ type: 'raft.APPEND-ENTRIES-RPC', args: { Term } }),
     ],
+    {},
   ],
   [
     'names that the user sets',

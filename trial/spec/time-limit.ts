@@ -10,10 +10,11 @@ export function longestMs(spec: CompleteSpec): number {
 }
 
 const SLACK_MS = 180_000;
-const SIMULATED = { slackMs: 30_000, slowdown: 10 };
+const SIMULATED = { slackMs: 30_000, slowdown: 10, programStartMs: 10_000 };
 
 /** A trial that takes longer than this hangs. */
 export function limitMs(spec: CompleteSpec): number {
   if (spec.world === 'processes') return longestMs(spec) + SLACK_MS;
-  return SIMULATED.slowdown * spec.timeMs + spec.check.timeMs + SIMULATED.slackMs;
+  const startMs = spec.definitions.systems.get(spec.system)?.runsPrograms ? spec.nodes * SIMULATED.programStartMs : 0;
+  return startMs + SIMULATED.slowdown * spec.timeMs + spec.check.timeMs + SIMULATED.slackMs;
 }

@@ -37,6 +37,7 @@ export interface PlanOptions extends Partial<Pick<ProcessPlan, 'timeMs' | 'start
   readonly signal?: AbortSignal;
 }
 
+export const ONLY_BY_NAME = 'this kind of system gets it only with --faults';
 /** Faults that only change timing, which no store may rely on. */
 const TIMING_FAULTS = ['slow', 'pause'];
 /** Workloads that are Maelstrom's variants of others. */
@@ -77,8 +78,7 @@ function faultsToTake(spec: CompleteSpec, leftOut: Record<string, string>): stri
   const stated = system.faults?.(spec.workload);
   if (stated === undefined) return possible;
   const taken = possible.filter((name) => stated.includes(name) || (stated.length > 0 && TIMING_FAULTS.includes(name)));
-  for (const name of possible.filter((one) => !taken.includes(one)))
-    leftOut[name] = 'this kind of system gets it only with --faults';
+  for (const name of possible.filter((one) => !taken.includes(one))) leftOut[name] = ONLY_BY_NAME;
   return taken;
 }
 

@@ -6,7 +6,7 @@ import { possibleFaults } from '../../../trial/spec/possible-faults.ts';
 import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
 import type { Runner } from '../../runner.ts';
 import type { Hunted } from '../hunted.ts';
-import { type PlanOptions, planHunt, planSchema } from '../processes/plan.ts';
+import { ONLY_BY_NAME, type PlanOptions, planHunt, planSchema } from '../processes/plan.ts';
 
 export const programPlanSchema = planSchema.omit({ workloads: true, timeMs: true }).extend({
   workload: z.string().max(1000),
@@ -46,7 +46,8 @@ export async function planProgramHunt(hunted: Hunted, runner: Runner, options: P
   } as const;
   const possible = possibleFaults(tested);
   const faults = [...(hunted.faults ?? usual.faults)];
-  const leftOut = Object.fromEntries(Object.entries(usual.leftOut).filter(([name]) => possible.includes(name)));
+  const unnamed = hunted.faults === undefined ? possible.filter((name) => !faults.includes(name)) : [];
+  const leftOut = Object.fromEntries(unnamed.map((name) => [name, ONLY_BY_NAME]));
   const sizes = usual.sizes.length > 1 ? [3, 4, 5] : usual.sizes;
   const plan = {
     workload,
@@ -55,7 +56,7 @@ export async function planProgramHunt(hunted: Hunted, runner: Runner, options: P
     startMs,
     recoveryMs,
     electionMs: null,
-    leftOut: hunted.faults === undefined ? leftOut : {},
+    leftOut,
   };
   const impossible = faults.find((name) => !possible.includes(name));
   if (impossible !== undefined) return { plan, refusal: `the fault "${impossible}" needs real processes` };

@@ -23,21 +23,22 @@ import { magnitude } from '../scenarios/ranges.ts';
 import type { ProgramPlan } from './plan.ts';
 
 const MS = 1_000_000;
-/** For nodes that are not known to be a Raft. */
-const GUESSED_ELECTION_MS = 200;
+/** Nodes that are not known to be a Raft get these in place of an election timeout. Some gossip only every few seconds. */
+const GUESSED_PACES_MS = [200, 200, 200, 1000];
+const ELECTION_MIN_MS = 20;
 const ELECTIONS_PER_TRIAL = 14;
 /** The timeout for which the hops of a chase were made. */
 const HOP_ELECTION_MS = 100;
 /** After the faults, clients use the state that they left. */
 const FAULTS_END_AT = 0.68;
 
-const electionMsOf = ({ electionMs }: ProgramPlan): number => Math.max(20, electionMs ?? GUESSED_ELECTION_MS);
+export const usualTimeMs = ({ electionMs }: ProgramPlan): number =>
+  ELECTIONS_PER_TRIAL * Math.max(ELECTION_MIN_MS, electionMs ?? Math.max(...GUESSED_PACES_MS));
 
-export const usualTimeMs = (plan: ProgramPlan): number => ELECTIONS_PER_TRIAL * electionMsOf(plan);
-
-export function programSpec(seed: number, hunted: Hunted, plan: ProgramPlan, timeMs: number): CompleteSpec {
+export function programSpec(seed: number, hunted: Hunted, plan: ProgramPlan, timeMaxMs: number): CompleteSpec {
   const draw = draws(seed, 'hunt.program');
-  const electionMs = electionMsOf(plan);
+  const electionMs = Math.max(ELECTION_MIN_MS, plan.electionMs ?? pick(draw(11), GUESSED_PACES_MS));
+  const timeMs = plan.electionMs === null ? Math.min(timeMaxMs, ELECTIONS_PER_TRIAL * electionMs) : timeMaxMs;
   const nodes = pick(draw(0), chance(draw(1), 500_000) ? plan.sizes.slice(0, 1) : plan.sizes);
   const { workload, startMs, recoveryMs } = plan;
   const given = { ...hunted, seed, world: 'simulator', workload, nodes, timeMs, startMs, recoveryMs };

@@ -27,13 +27,12 @@ const SLICE_MS = 50;
 export async function startSimulated(
   plan: StartPlan & { readonly options: MaelstromOptions; readonly command: readonly string[] },
   { simulation }: SystemSettings,
-  given: SystemObserver,
+  observer: SystemObserver,
   { invariants, recordMessages, trace }: Watching,
 ): Promise<SystemRun> {
   const { nodes, founders, seed, options, startMs = START_MS } = plan;
   const command = withoutShim(plan.command);
   const site = await ProgramSite.open();
-  const observer = invariants ? given : { ...given, invariantBroken: () => {} };
   const asksForState = options['raft-state'] === true;
   const { network, disk, process, clock } = simulation ?? CALM;
   const world: SimulatedWorld = new SimulatedWorld(

@@ -102,6 +102,6 @@ describe.each(canSimulate ? ['simulator', 'processes'] : ['processes'])('two lea
 
   it('are a violation by themselves with raft=true', async () => {
     const { sentence } = await ordeal('run', ...flags, '--world', world, '--set', 'raft=true');
-    expect(sentence).toMatch(/^Broken invariant.*two nodes led term 16/i);
+    expect(sentence).toMatch(/^Two leaders in one term: two nodes led term 16/i);
   });
 });
