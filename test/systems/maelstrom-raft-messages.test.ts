@@ -13,8 +13,8 @@ function watching(options: Partial<MaelstromOptions> = { raft: true }) {
     failure: ({ code }: Reason) => void seen.failures.push(code),
   } satisfies Partial<SystemObserver>;
   let now = 0;
-  const clock = { now: () => now, after: () => () => {} };
-  const raft = new RaftMessages({ node: '', ...options }, observer as unknown as SystemObserver, clock, () => {});
+  const place = { nodes: ['n0', 'n1', 'n2'], clock: { now: () => now, after: () => () => {} } };
+  const raft = new RaftMessages({ node: '', ...options }, observer as unknown as SystemObserver, place, () => {});
   const pass = (from: string, to: string, body: Body): void => {
     raft.sent({ from, message: { src: from, dest: to, body }, line: '', sentAt: ++now });
     if (raft.isRecognised) raft.received(from, to, body);
@@ -29,6 +29,7 @@ const PAPER: Dialect = [
   (term) => ({ type: 'RequestVoteResponse', term, voteGranted: true }),
   (term) => ({ type: 'AppendEntries', term }),
 ];
+const ALL_FIELDS = { in_reply_to: 0, last_log_index: 0, prev_log_index: 0, vote_granted: false, success: false };
 const DIALECTS: readonly (readonly [string, Dialect, Partial<MaelstromOptions>])[] = [
   ['the paper', PAPER, {}],
   [
@@ -46,6 +47,15 @@ const DIALECTS: readonly (readonly [string, Dialect, Partial<MaelstromOptions>])
       (Term) => ({ type: 'raft.REQUEST-VOTE', args: { Term } }),
       (Term) => ({ type: 'raft.REQUEST-VOTE', reply: { Term, VoteGranted: true } }),
       (Term) => ({ type: 'raft.APPEND-ENTRIES-RPC', args: { Term } }),
+    ],
+    {},
+  ],
+  [
+    'one structure for all messages',
+    [
+      (term) => ({ ...ALL_FIELDS, type: 'request_vote', term }),
+      (term) => ({ ...ALL_FIELDS, type: 'request_vote_reply', term, vote_granted: true }),
+      (term) => ({ ...ALL_FIELDS, type: 'append_entries', term }),
     ],
     {},
   ],
@@ -118,6 +128,19 @@ describe("Raft's messages", () => {
     expect(violations).toEqual([]);
     pass('n0', 'n2', append(7));
     expect(violations).toEqual(['n0 voted twice in term 7: for itself and for n1']);
+  });
+
+  it('show a leader whom too few were asked to vote for, or too many refused', () => {
+    const [ask, , append] = PAPER;
+    const { pass, raft, violations } = watching();
+    pass('n0', 'n1', ask(1));
+    pass('n0', 'n1', append(1));
+    expect(violations).toEqual([]);
+    pass('n0', 'n1', { ...ask(2), msg_id: 5 });
+    pass('n1', 'n0', { type: 'vote', term: 2, granted: false, in_reply_to: 5 });
+    raft.sent({ from: 'n0', message: { src: 'n0', dest: 'n2', body: ask(2) }, line: '', sentAt: 0 });
+    pass('n0', 'n1', append(2));
+    expect(violations).toEqual(['n0 led term 2 with at most 1 of 3 votes']);
   });
 
   it('must be recognised if their rules are asked for', () => {

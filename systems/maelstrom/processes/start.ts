@@ -31,13 +31,13 @@ export async function startProcesses(
   const { nodes, equipment = [] } = plan;
   const site = await openSite(plan, [], observer);
   const { clock } = site;
-  const raft = new RaftMessages(options, observer, clock, (node, status) =>
+  const raft = new RaftMessages(options, observer, site, (node, status) =>
     observer.nodeEvent(nodeEvent(clock.now(), node, 'status', null, status)),
   );
   const links = new ProcessLinks(site, (from, to, line) => {
     const isDelivered = cluster.router.deliver(from, to, line);
-    if (isDelivered && raft.isRecognised && nodes.includes(from) && nodes.includes(to) && isRunning(to))
-      raft.received(from, to, (parseMessage(line) as Message).body);
+    if (isDelivered && raft.isRecognised && nodes.includes(from) && nodes.includes(to))
+      raft.received(from, to, (parseMessage(line) as Message).body, world.view(to).state === 'paused');
     return isDelivered;
   });
   const cluster: MaelstromCluster = new MaelstromCluster({ ...plan, clock, options, observer, transport: links, raft });
@@ -57,11 +57,13 @@ export async function startProcesses(
     status: (node) => raft.statusOf(node),
   };
   const { setLinks, linkCounts } = links;
-  const world = Object.assign(new MachineWorld(site, { ...plan, system: programs, equipment }, ON_PROCESSES), {
-    setLinks,
-    linkCounts,
-  });
-  const isRunning = (node: string): boolean => world.view(node).state !== 'paused';
+  const world: MachineWorld = Object.assign(
+    new MachineWorld(site, { ...plan, system: programs, equipment }, ON_PROCESSES),
+    {
+      setLinks,
+      linkCounts,
+    },
+  );
   const close = (): void => {
     cluster.router.close();
     links.close();

@@ -1,4 +1,4 @@
-/** The two rules of Raft that messages alone can show to be broken: a node votes once in a term, and a term has one leader. */
+/** The rules of Raft that messages alone can show to be broken: a node votes once in a term, and a term has one leader, with a majority. */
 
 import type { InvariantViolation } from '../../../world/simulator/watch.ts';
 import type { NodeId } from '../../../world/world.ts';
@@ -13,10 +13,14 @@ export class ElectionRules {
   /** Each node's first RequestVote and first granted vote, by node and term. */
   readonly #campaigns = new Map<string, Sent>();
   readonly #votes = new Map<string, Sent>();
+  /** By candidate and term: the nodes that were asked for their vote. False stands for those that have only refused it. */
+  readonly #askedFor = new Map<string, Map<NodeId, boolean | null>>();
+  readonly #nodes: number;
   readonly #told = new Set<string>();
 
   /** `broken` hears of each rule once. */
-  constructor(broken: (violation: InvariantViolation) => void) {
+  constructor(nodes: number, broken: (violation: InvariantViolation) => void) {
+    this.#nodes = nodes;
     this.#broken = broken;
   }
 
@@ -25,7 +29,20 @@ export class ElectionRules {
     if (!this.#campaigns.has(name)) this.#campaigns.set(name, request);
   }
 
+  /** A request has reached the voter. Until it refuses, it may have granted its vote in a way that we do not recognise. */
+  asked(term: number, candidate: NodeId, voter: NodeId): void {
+    const voters = this.#askedFor.get(`${candidate} ${term}`) ?? new Map<NodeId, boolean | null>();
+    // A second request may get another answer.
+    this.#askedFor.set(`${candidate} ${term}`, voters.set(voter, voters.has(voter) ? true : null));
+  }
+
+  refused(term: number, { from: voter, to: candidate }: Sent): void {
+    const voters = this.#askedFor.get(`${candidate} ${term}`);
+    if (voters?.get(voter) === null) voters.set(voter, false);
+  }
+
   voted(term: number, vote: Sent): void {
+    this.#askedFor.get(`${vote.to} ${term}`)?.set(vote.from, true);
     const name = `${vote.from} ${term}`;
     const leader = this.#leads.get(term)?.from;
     // A vote for the node that has already won changes nothing.
@@ -42,9 +59,20 @@ export class ElectionRules {
     this.#leads.set(term, first);
     const vote = first === append ? this.#votes.get(`${append.from} ${term}`) : undefined;
     if (vote !== undefined && vote.to !== vote.from) this.#votedForItselfToo(term, vote, append.sentAt);
+    if (first === append) this.#checkMajority(term, append);
     if (first.from === append.from) return;
     const summary = `two nodes led term ${term}: ${first.from} and ${append.from}`;
     this.#break('election safety', summary, [first.from, append.from], term, [first, append], append.sentAt);
+  }
+
+  #checkMajority(term: number, append: Sent): void {
+    const { from: leader } = append;
+    const campaign = this.#campaigns.get(`${leader} ${term}`);
+    const asked = [...(this.#askedFor.get(`${leader} ${term}`) ?? [])];
+    const votes = 1 + asked.filter(([voter, mayHaveVoted]) => voter !== leader && mayHaveVoted !== false).length;
+    if (campaign === undefined || 2 * votes > this.#nodes) return;
+    const summary = `${leader} led term ${term} with at most ${votes} of ${this.#nodes} votes`;
+    this.#break('justified leader', summary, [leader], term, [campaign, append], append.sentAt);
   }
 
   #votedForItselfToo(term: number, vote: Sent, at = vote.sentAt): void {

@@ -6,7 +6,7 @@ import type { Clock, NodeId } from '../../../world/world.ts';
 import type { Elections, SystemObserver } from '../../running-system.ts';
 import type { Body } from '../message.ts';
 import type { MaelstromOptions } from '../options.ts';
-import type { Parcel } from '../router.ts';
+import type { Parcel, Place } from '../router.ts';
 import { ElectionRules } from './election-rules.ts';
 import { RaftNames, type Reading } from './names.ts';
 
@@ -45,12 +45,12 @@ export class RaftMessages {
   constructor(
     options: MaelstromOptions,
     observer: SystemObserver,
-    clock: Clock,
+    { clock, nodes }: Pick<Place, 'clock' | 'nodes'>,
     changed: (node: NodeId, status: NodeStatus) => void,
   ) {
     this.#isRaft = options.raft ?? (options['raft-state'] || undefined);
     this.#names = new RaftNames(options);
-    this.#rules = new ElectionRules((violation) =>
+    this.#rules = new ElectionRules(nodes.length, (violation) =>
       this.#isRaft ? observer.invariantBroken(violation, null) : observer.clue?.(violation),
     );
     this.#observer = observer;
@@ -77,7 +77,7 @@ export class RaftMessages {
     if (!this.isRecognised && !this.#names.isRequest(body)) return;
     const reading = this.#names.read(body);
     const { kind, term } = reading;
-    if (reading.granted === true) this.#granted(reading, body, from, to, sentAt);
+    if (reading.granted !== undefined) this.#answered(reading, body, from, to, sentAt);
     if (term === undefined) return;
     if (kind === 'request-vote') {
       this.#campaigned(from);
@@ -92,14 +92,16 @@ export class RaftMessages {
     }
   }
 
-  /** Only needed once Raft is recognised. */
-  received(from: NodeId, to: NodeId, body: Body): void {
+  /** Only needed once Raft is recognised. A paused process gets the message, but does not act on it yet. */
+  received(from: NodeId, to: NodeId, body: Body, isPaused = false): void {
     const { kind, term, granted } = this.#names.read(body);
     if (kind === 'request-vote' || (kind === 'pre-vote' && granted === undefined)) {
       const asked = { from, id: body.msg_id, term, isPreVote: kind === 'pre-vote' };
       this.#asked.set(to, [asked, ...(this.#asked.get(to) ?? []).slice(0, REQUESTS_KEPT)]);
     }
     if (term === undefined || kind === 'pre-vote' || from === to) return;
+    if (kind === 'request-vote') this.#rules.asked(term, from, to);
+    if (isPaused) return;
     const own = this.statusOf(to) ?? UNKNOWN;
     const isLed = kind === 'append-entries' && term >= own.term;
     if (isLed) this.#heardAt.set(to, this.#clock.now());
@@ -121,7 +123,7 @@ export class RaftMessages {
   }
 
   /** It counts as a vote only if the request that it answers is certain. */
-  #granted({ kind, term, isPreVote }: Reading, body: Body, from: NodeId, to: NodeId, sentAt: number): void {
+  #answered({ kind, term, granted, isPreVote }: Reading, body: Body, from: NodeId, to: NodeId, sentAt: number): void {
     if (kind === 'pre-vote') return;
     const requests = (this.#asked.get(from) ?? []).filter((asked) => asked.from === to);
     const [request, ...others] = body.in_reply_to
@@ -131,7 +133,11 @@ export class RaftMessages {
     const isUnclear = term === undefined && others.some((other) => other.term !== request.term);
     const mayBePreVote =
       request.isPreVote || (!body.in_reply_to && isPreVote !== false && requests.some((one) => one.isPreVote));
-    if (!isUnclear && !mayBePreVote) this.#rules.voted(request.term, { from, to, sentAt });
+    if (isUnclear || mayBePreVote) return;
+    if (granted) this.#rules.voted(request.term, { from, to, sentAt });
+    // A refusal carries the voter's own term. Without an id, it may answer the request of an earlier one.
+    else if (body.in_reply_to && kind === 'vote' && others.length === 0)
+      this.#rules.refused(request.term, { from, to, sentAt });
   }
 
   #campaigned(node: NodeId): void {

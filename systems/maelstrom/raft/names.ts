@@ -26,6 +26,8 @@ const FIELDS = {
   granted: /^(is)?(vote)?grant(ed)?$|^vote$/,
   success: /^(success|ok|accepted)$/,
   preVote: /^(is)?prevote$/,
+  reply: /^(is)?(reply|response)$/,
+  last: /^last(log)?(index|idx|term)$/,
   previous: /^prev(log)?(index|idx)$/,
   entries: /^(log)?entries$/,
   commit: /^(leader)?commit(index|idx)?$/,
@@ -56,8 +58,14 @@ export class RaftNames {
     this.#collect(body, found, true);
     const named = this.#kindOf(String(body.type));
     const granted = boolean(found.granted) ?? boolean(found.success);
-    // Some nodes give a reply the type of its request.
-    const isReply = granted !== undefined || Boolean(body.in_reply_to);
+    // Some nodes give a reply the type of its request. Others put all fields into every message, those of replies as false.
+    const asks = (found.last ?? found.previous) !== undefined;
+    const isReply =
+      Boolean(body.in_reply_to) ||
+      found.reply === true ||
+      granted === true ||
+      found.success === true ||
+      (granted === false && !asks);
     const replyKind = named === 'request-vote' ? 'vote' : named === 'append-entries' ? 'other' : named;
     const previous = integer(found.previous);
     return {

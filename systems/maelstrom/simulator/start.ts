@@ -45,7 +45,7 @@ export async function startSimulated(
       ...(asksForState && invariants && { createWatch: (core: Core) => watchOfStates(core, observer) }),
     },
   );
-  const raft = new RaftMessages(options, observer, world.clock, (node, status) => {
+  const raft = new RaftMessages(options, observer, world, (node, status) => {
     if (!asksForState) world.node(node).life?.statusChanged(status);
   });
   const deliver = (from: string, to: string, line: string): boolean => cluster.router.deliver(from, to, line);
