@@ -1,6 +1,6 @@
 /** Runs the seeds of a hunt, here or on a queue, and shows its progress. */
 
-import { type Hunt, type HuntLimits, isAlwaysBroken, localHunters, runHunt } from '../series/hunt/hunt.ts';
+import { type Hunt, type HuntLimits, localHunters, runHunt } from '../series/hunt/hunt.ts';
 import { type HuntParts, PROCESS_SHARE } from '../series/hunt/worlds.ts';
 import type { Sender } from '../series/queue/sender.ts';
 import type { Runner } from '../series/runner.ts';
@@ -32,7 +32,8 @@ export async function runParts({ main, onProcesses }: HuntParts, hunting: Huntin
     budgetMs: budget === null ? null : budget * (1 - PROCESS_SHARE.ofTime),
   };
   await runPart(main, simulated, hunting);
-  if (signal.aborted || realSeeds === 0 || isAlwaysBroken(main, tally) || (tally.finds.size > 0 && !flags.keepGoing))
+  // A program that ran away in the simulator must not get the real machine.
+  if (signal.aborted || realSeeds === 0 || tally.outcomes.broken > 0 || (tally.finds.size > 0 && !flags.keepGoing))
     return;
   const budgetMs = budget === null ? null : Math.max(1, budget - tally.effort.wallMs);
   await runPart(

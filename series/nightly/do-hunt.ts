@@ -6,7 +6,7 @@ import { duration } from '../../reports/times.ts';
 import { NO_PEER_CONNECTED, neverAnswered } from '../../reports/trial/coverage-words.ts';
 import { plural } from '../../reports/wording.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
-import { type Hunt, huntCommandOf, isAlwaysBroken, localHunters, runHunt } from '../hunt/hunt.ts';
+import { type Hunt, huntCommandOf, localHunters, runHunt } from '../hunt/hunt.ts';
 import { keepFinds } from '../hunt/keep-finds.ts';
 import { chooseWorlds, NotRepeatable, notSimulated, PROCESS_SHARE } from '../hunt/worlds.ts';
 import type { TrialSummary } from '../summary.ts';
@@ -63,7 +63,7 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
   };
   await run(hunt, onProcesses === undefined ? 0 : left() * PROCESS_SHARE.ofTime);
   const mainSeeds = Math.max(1, next - item.seed);
-  if (onProcesses !== undefined && !isAlwaysBroken(hunt, tally)) await run(onProcesses, 0);
+  if (onProcesses !== undefined && tally.outcomes.broken === 0) await run(onProcesses, 0);
   // Trials that were cut off at the end of the budget are no interruption.
   tally.interrupted = doing.signal.aborted;
   // Each violation is an item of its own.

@@ -38,7 +38,7 @@ export function endingOf(
     case 'spins':
       return unfit(
         'spin',
-        'used 2 s of processor time without waiting or reading a clock: it loops forever, or spins until another thread acts',
+        'ran for seconds without ever waiting: it loops forever, or spins until another thread acts',
       );
     case 'blocks':
       return unfit(

@@ -127,6 +127,10 @@ static void spin(void) {
   for (volatile int turn = 0;; turn = 0) (void)turn;
 }
 
+static void spin_with_calls(void) {
+  while (getpid() > 0) continue;
+}
+
 static void forks(void) {
   for (;;)
     if (fork() == 0) pause();
@@ -152,9 +156,9 @@ int main(int count, char **words) {
     void (*run)(void);
   } CASES[] = {
 #define CASE(name) {#name, name}
-      CASE(waits), CASE(timers),      CASE(chance), CASE(threads), CASE(first_thread_exits), CASE(children),
-      CASE(echo),  CASE(watch_clock), CASE(spin),   CASE(forks),   CASE(both_clocks),        CASE(flood),
-      CASE(listens), CASE(unknown_call), CASE(leaves_children)};
+      CASE(waits),       CASE(timers),          CASE(chance),  CASE(threads),      CASE(first_thread_exits), CASE(children),
+      CASE(echo),        CASE(watch_clock),     CASE(spin),    CASE(forks),        CASE(spin_with_calls),    CASE(flood),
+      CASE(both_clocks), CASE(leaves_children), CASE(listens), CASE(unknown_call)};
   setvbuf(stdout, NULL, _IOLBF, 0);
   began_ms = ms_on(CLOCK_MONOTONIC);
   for (size_t at = 0; count > 1 && at < sizeof CASES / sizeof *CASES; at++)

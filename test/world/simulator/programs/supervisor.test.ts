@@ -89,6 +89,7 @@ describe.skipIf((await refusalOfSimulator()) !== null)('the supervisor', () => {
 
   it.each([
     ['spin', 'spins'],
+    ['spin_with_calls', 'spins'],
     ['forks', 'forks'],
     ['flood', 'floods'],
     ['listens', 'uses-socket'],

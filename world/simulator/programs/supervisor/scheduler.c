@@ -8,6 +8,8 @@
 #define FREE_CALLS 2000
 #define BUSY_CALL_NS (100 * US)
 #define POLLING_CALLS 64
+/* A program that neither rests nor writes a message for this long spins. */
+#define BUSY_NS_MAX (5 * SECOND)
 /* Real timers are a little late, and so break ties between nodes. */
 #define LATENESS_NS (100 * US)
 /* A thread that naps again and again while nothing happens naps longer each time. Input wakes it when it asked to be woken. */
@@ -134,11 +136,15 @@ int64_t run_step(void) {
     if (thread == NULL) {
       drain_output();
       feed_input();
-      if (!wake_ready_threads()) return next;
+      if (wake_ready_threads()) continue;
+      program->busy_ns = 0;
+      return next;
     } else if (now() < end || is_interrupted) run_turn(thread);
     else break;
     sweep_dead();
   }
   drain_output();
+  program->busy_ns = step_output.length > 0 ? 0 : program->busy_ns + now() - (end - STEP_NS);
+  if (program->busy_ns > BUSY_NS_MAX) give_up(SPINS, 0);
   return now();
 }

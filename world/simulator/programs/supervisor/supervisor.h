@@ -97,6 +97,7 @@ struct program {
   struct bytes unread;
   uint64_t seed, data_draws, order_draws, futex_tickets;
   int first_id, ids_used, forks_since_output;
+  int64_t busy_ns;
   bool has_executed;
   enum outcome outcome;
   /* The wait status, the error or the number of the call. */
