@@ -19,6 +19,8 @@ export interface ProgramListener {
 const SECOND = 1_000_000_000;
 /** Each seed begins at another moment of the year 2025, for programs that take their random numbers from the time. */
 const WALL_ORIGIN_MS = Date.UTC(2025, 0, 1);
+/** Runtimes write a wait without end as one of years, which is more nanoseconds than a number holds exactly. */
+const NEVER_NS = 1_000_000 * SECOND;
 const KEPT_LINES = 1000;
 const LOG_CHARS_MAX = 2000;
 /** In a second of virtual time. Further lines of the log are left out; more output than this is a flood. */
@@ -100,7 +102,7 @@ export class SimulatedProgram {
       this.#end({ outcome: 'floods', detail: 0 });
       return;
     }
-    this.#dueAt = step.nextNs ?? Number.POSITIVE_INFINITY;
+    this.#dueAt = step.nextNs !== null && step.nextNs < NEVER_NS ? step.nextNs : Number.POSITIVE_INFINITY;
     this.#setTimer();
     for (const line of lines) this.#listener.line(line);
     if (isOver) this.#end(step);

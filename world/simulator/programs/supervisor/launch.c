@@ -18,6 +18,7 @@ static _Noreturn void become_program(const int streams[3], const char *directory
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   for (int number = 0; number < 3; number++) dup2(streams[number], number);
   dup2(program->clock_file, CLOCK_DESCRIPTOR);
+  fcntl(CLOCK_DESCRIPTOR, F_SETFD, 0);
   signal(SIGPIPE, SIG_DFL);
   // Addresses decide the order of some hash tables. Where a sandbox refuses this, the probe finds out whether it matters.
   personality(ADDR_NO_RANDOMIZE);

@@ -106,8 +106,8 @@ static void run_turn(struct thread *thread) {
     if (status == GONE) return;
     on_stop(thread, status);
     if (!is_turn_over) continue;
-    // A call that was left to run natively may block once another thread has run.
-    if (thread->state == RUNNABLE && status >> 16 == PTRACE_EVENT_SECCOMP && call_number(thread) >= 0) retry(thread);
+    // A call that was left to run natively must end first, because it may block once another thread has run.
+    if (thread->state == RUNNABLE && status >> 16 == PTRACE_EVENT_SECCOMP && call_number(thread) >= 0) finish_call(thread);
     return;
   }
 }

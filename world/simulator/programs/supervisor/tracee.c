@@ -27,6 +27,7 @@ void store_registers(const struct thread *thread) { ptrace(PTRACE_SETREGS, threa
 
 /* Skips the call, and gives it this result. Errors are negative. */
 void answer(struct thread *thread, long result) {
+  if (thread->state == DEAD) return;
   thread->registers.orig_rax = -1;
   thread->registers.rax = result;
   store_registers(thread);
