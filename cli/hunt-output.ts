@@ -7,7 +7,7 @@ import { plural, shortened } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { type Hunt, type HuntLimits, huntCommandOf, isAlwaysBroken } from '../series/hunt/hunt.ts';
-import type { KeptFind, SmallTrial } from '../series/hunt/keep-finds.ts';
+import { DID_NOT_REPEAT, type KeptFind, type SmallTrial } from '../series/hunt/keep-finds.ts';
 import type { ProcessPlan } from '../series/hunt/processes/plan.ts';
 import { type HuntParts, notSimulated } from '../series/hunt/worlds.ts';
 import type { KeptTrial } from '../series/keep.ts';
@@ -139,6 +139,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
         ? [`    again    ${huntAgain(find, find.traceHash === null ? real : hunt, flags)}`]
         : trialLines(stored.trial, flags)),
     );
+    if (stored?.repeats === false) lines.push(`    note     ${DID_NOT_REPEAT}`);
     if (stored?.small != null) lines.push(...smallLines(stored.small, flags));
   }
   lines.push(...spoiledLines(result));
@@ -167,7 +168,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
     if (untested.length > 0)
       lines.push(`  untested ${untested.join(', ')}: in no trial that passed; a longer hunt may reach them`);
     if (tally.silentNodes?.length) lines.push(`  gaps     ${neverAnswered(tally.silentNodes)}`);
-    lines.push(...leftOutLines({ ...real.plan?.leftOut, ...hunt.programs?.leftOut }));
+    lines.push(...leftOutLines(hunt.programs?.leftOut ?? plan?.leftOut ?? {}));
   }
   if (tally.outcome !== 'pass' && tally.peersConnected === false) lines.push(`  note     ${NO_PEER_CONNECTED}`);
   for (const seed of tally.stopped)
@@ -319,6 +320,7 @@ export function asJson(result: HuntResult, flags: HuntFlags): object {
         // Always empty, because hunts no longer try variants of a seed.
         changes: [],
         sentence: stored?.sentence ?? null,
+        ...(stored?.repeats === false && { repeats: false }),
         trial: stored?.trial.id ?? null,
         report: stored?.trial.reportPath ?? null,
         shrunk: stored === undefined ? null : smallJson(stored.small),

@@ -3,6 +3,7 @@
 import { Command } from 'commander';
 import { checkedFileJson } from '../checker/files/check-files.ts';
 import { EXIT_INTERRUPTED, exitCodeOf, WORST_FIRST } from '../history/outcome.ts';
+import { hasReason } from '../history/reasons/reason.ts';
 import { changeOf } from '../history/store/changed-history.ts';
 import type { Store } from '../history/store/store.ts';
 import { oneLine } from '../runtime/visible.ts';
@@ -207,7 +208,14 @@ async function repro(store: Store, { trial, changes, oracle, rate }: Recorded, f
       // If the rerun repeats in its turn, it differs from the record because the user's code has changed.
       const again = sameTrace === false && mayDiffer && nearby === null ? await runner.run(spec, { signal }) : null;
       const differs = mayDiffer ? again !== null && again.traceHash !== trials[0]?.traceHash : warning === null;
-      return { interrupted: signal.aborted, isUnrepeatable: sameTrace === false && differs };
+      // A nearby seed that had failed passed when it was recorded, or the record itself says that its program does not repeat.
+      const isErratic =
+        (nearby !== null && trials.every(({ outcome }) => outcome !== 'violation')) ||
+        (changes.length === 0 && hasReason(storedVerdict(trial), 'program-unrepeatable'));
+      return {
+        interrupted: signal.aborted,
+        isUnrepeatable: sameTrace === false && (differs || (isErratic && !signal.aborted)),
+      };
     },
   );
 

@@ -9,6 +9,7 @@
  */
 
 import { z } from 'zod';
+import type { FaultRecord } from '../history/trial-records.ts';
 import { type Draw, pick, shuffled } from '../seed/draw.ts';
 import type { NodeStatus, Order } from '../world/operator.ts';
 import { allLinks, type DirectedLink, type NodeId } from '../world/world.ts';
@@ -77,6 +78,14 @@ export const chase: Fault = {
     });
   },
 };
+
+/** The plain faults that are proved to have taken effect within a chase; none for any other fault. */
+export function faultsOfChase({ kind, effect }: FaultRecord): string[] {
+  if (kind !== chase.name) return [];
+  const { struck = [], dropped = 0 } =
+    (effect as { whileItLasted?: { struck?: Struck[]; dropped?: number } }).whileItLasted ?? {};
+  return struck.flatMap(({ strike, proved }) => (proved ? strike : proved === null && dropped > 0 ? 'partition' : []));
+}
 
 function takesOrder({ world, operator }: NemesisContext, order: Hop['order']): boolean {
   if (order === 'none') return true;

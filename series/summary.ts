@@ -4,9 +4,11 @@ import type { Anomaly, Verdict } from '../checker/verdict.ts';
 import { namesOfFault } from '../history/fault-names.ts';
 import { hasReason, type Reason, reasonsOf } from '../history/reasons/reason.ts';
 import type { FaultRecord, TrialOutcome } from '../history/trial-records.ts';
+import { faultsOfChase } from '../nemesis/chase.ts';
 import { oneLine } from '../runtime/visible.ts';
 import type { DriveResult, Progress } from '../trial/phases/driver.ts';
 import type { TrialResult } from '../trial/run.ts';
+import { systemOf } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { isMissedDeadline } from '../trial/verdict/missed-deadline.ts';
 import { type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
@@ -71,6 +73,12 @@ interface Ran extends Pick<TrialSummary, 'virtualNs' | 'traceHash' | 'marks'> {
 
 export function summaryOf(spec: CompleteSpec, { verdict, faults, virtualNs, traceHash, marks }: Ran): TrialSummary {
   const { outcome, anomalies, statistics } = verdict;
+  // A hunt of simulated programs makes its chases from the faults that were asked for.
+  const isMadeOfOthers = spec.world === 'simulator' && systemOf(spec).runsPrograms;
+  const namesOf = (fault: FaultRecord): string[] => [
+    ...namesOfFault(fault),
+    ...(isMadeOfOthers ? faultsOfChase(fault) : []),
+  ];
   return {
     seed: spec.seed,
     outcome,
@@ -83,7 +91,7 @@ export function summaryOf(spec: CompleteSpec, { verdict, faults, virtualNs, trac
     virtualNs,
     traceHash,
     marks,
-    tested: [spec.workload, ...new Set(faults.filter(({ bit }) => bit).flatMap(namesOfFault))],
+    tested: [spec.workload, ...new Set(faults.filter(({ bit }) => bit).flatMap(namesOf))],
     peersConnected: verdict.coverage?.peersConnected ?? undefined,
     silentNodes: spec.world === 'processes' ? verdict.coverage?.silentNodes : undefined,
     doubt: spec.world === 'processes' ? doubtOf(verdict) : undefined,

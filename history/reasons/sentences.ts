@@ -42,8 +42,8 @@ export const SENTENCES = {
   'program-ran-away': ({ node, how }: Texts<'node' | 'name' | 'how'>) => `node ${node} ${how}, and was stopped`,
   'program-unrepeatable': ({ difference }: Texts<'difference'>) =>
     `the program did not repeat itself with the same seed (${difference}): it reads something that the simulator does not control, such as /proc, a file's time, or a file outside its directory`,
-  'raft-unrecognised': ({ types }: Texts<'types'>) =>
-    `no leader was recognised among the messages (${types}), so Raft's rules were not checked; name yours with --set append-entries=TYPE and --set request-vote=TYPE`,
+  'raft-unrecognised': ({ name, advice }: Texts<'name' | 'advice'>) =>
+    `no message of a ${name === 'vote' ? 'voter' : name} was recognised, so Raft's rules were not checked; name ${advice}`,
   'raft-state-unusable': ({ node, cause }: Texts<'node' | 'cause'>) =>
     `the raft_state of ${node} is of no use: ${cause}`,
 

@@ -1,5 +1,7 @@
 /** Stores a hunt's first failures with their reports, and shrinks one of each kind. */
 
+import { rmSync } from 'node:fs';
+import { hasReason } from '../../history/reasons/reason.ts';
 import type { Store } from '../../history/store/store.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
@@ -13,12 +15,17 @@ import type { TrialSummary } from '../summary.ts';
 import { type ScenarioOptions, scenarioSpec } from './scenario-spec.ts';
 import { NotRepeatable } from './worlds.ts';
 
+export const DID_NOT_REPEAT =
+  'it did not repeat exactly: the program reads something that the simulator does not control';
+
 /** A failing seed, its stored trial, and the shrunk version. */
 export interface KeptFind {
   readonly find: TrialSummary;
   readonly trial: KeptTrial;
   /** The verdict in one sentence, as `ordeal run` prints it. */
   readonly sentence: string;
+  /** False if a simulated program took another course when its seed ran again. */
+  readonly repeats: boolean;
   readonly small: SmallTrial | null;
 }
 
@@ -56,7 +63,11 @@ export async function keepFinds(
   try {
     for (const find of finds.filter(({ traceHash, bundle }) => traceHash !== null || bundle !== undefined)) {
       const trial = await storeFind(find, options);
-      const whole = { find, trial, sentence: verdictSentence(trialData(options.store, trial.id)), small: null };
+      const data = trialData(options.store, trial.id);
+      const repeats =
+        options.store.getTrial(trial.id).traceHash === find.traceHash &&
+        !hasReason(data.verdict, 'program-unrepeatable');
+      const whole = { find, trial, sentence: verdictSentence(data), repeats, small: null };
       kept.push(whole);
       options.onStored?.(whole);
     }
@@ -80,10 +91,12 @@ async function storeFind({ seed, bundle, traceHash }: TrialSummary, options: Kee
   const trial = await options.runner.record(spec, { store });
   if (trial.traceHash === traceHash) return trial.stored;
   const differs = `seed ${seed} did not repeat: trace ${trial.traceHash} instead of ${traceHash}`;
-  // What a program's clients saw stands, even without its record.
-  if (options.programs !== undefined && trial.outcome === 'violation') return trial.stored;
-  if (options.programs !== undefined)
+  if (options.programs !== undefined) {
+    if (trial.outcome === 'violation') return trial.stored;
+    // What the clients saw stands without its record. A trial that passed must not take its place.
+    discard(store, trial.stored);
     throw new Error(`${differs}; the program reads something that the simulator does not control`);
+  }
   throw new NotRepeatable(
     `${differs}; ` +
       (hunted?.system === undefined
@@ -92,11 +105,16 @@ async function storeFind({ seed, bundle, traceHash }: TrialSummary, options: Kee
   );
 }
 
+function discard(store: Store, { id, reportPath }: KeptTrial): void {
+  store.deleteTrial(id);
+  if (reportPath !== null) rmSync(reportPath, { force: true });
+}
+
 /** Null if the failure does not recur. */
-async function shrinkFind({ find, trial }: KeptFind, options: KeepOptions): Promise<SmallTrial | null> {
+async function shrinkFind({ find, trial, repeats }: KeptFind, options: KeepOptions): Promise<SmallTrial | null> {
   const { store, runner, shrinkMs: budgetMs, signal } = options;
   const { oracle } = find;
-  if (budgetMs <= 0 || oracle === null) return null;
+  if (budgetMs <= 0 || oracle === null || !repeats) return null;
   if (find.traceHash === null) {
     const { found, minimal } = await shrinkByRerunning(
       store,
@@ -110,5 +128,9 @@ async function shrinkFind({ find, trial }: KeptFind, options: KeepOptions): Prom
     return found && { ...found, minimal };
   }
   const shrunk = await shrinkSpec(scenarioSpec(find.seed, options), { runner, oracle, budgetMs, signal });
-  return shrunk && { ...shrunk, trial: (await runner.record(shrunk.spec, { store })).stored };
+  if (shrunk === null) return null;
+  const { stored, traceHash } = await runner.record(shrunk.spec, { store });
+  if (traceHash === shrunk.traceHash) return { ...shrunk, trial: stored };
+  discard(store, stored);
+  return null;
 }

@@ -7,7 +7,7 @@ import { NO_PEER_CONNECTED, neverAnswered } from '../../reports/trial/coverage-w
 import { plural } from '../../reports/wording.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { type Hunt, huntCommandOf, localHunters, runHunt } from '../hunt/hunt.ts';
-import { keepFinds } from '../hunt/keep-finds.ts';
+import { DID_NOT_REPEAT, keepFinds } from '../hunt/keep-finds.ts';
 import { chooseWorlds, NotRepeatable, notSimulated, PROCESS_SHARE } from '../hunt/worlds.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
@@ -125,7 +125,13 @@ async function keep(
   const result = resultOfTrial(names, (whole.small ?? whole).trial, doing);
   return {
     ...result,
-    sentence: [result.sentence, whole.small?.scenario?.slice(0, 1000) ?? []].flat().join(' '),
+    sentence: [
+      result.sentence,
+      whole.small?.scenario?.slice(0, 1000) ?? [],
+      whole.repeats ? [] : `But ${DID_NOT_REPEAT}.`,
+    ]
+      .flat()
+      .join(' '),
     seed,
     // The hunt's own result already counts this trial's operations.
     measures: { ...result.measures, seeds: 0, operations: 0 },

@@ -172,6 +172,9 @@ function trialItem({ id, matrix, spec: unseeded, estimateMs }: Cell, day: number
   };
 }
 
+/** Enough for the probe and a few seeds, also if they must run on processes. */
+const PROGRAM_HUNT_MIN_MS = 10_000;
+
 /** Plans no hunt on processes if its share of the budget is too short for one trial. */
 export function huntItems(config: Config, day: number, bugs: readonly string[]): HuntItem[] {
   const target = mainTarget(config);
@@ -196,7 +199,9 @@ export function huntItems(config: Config, day: number, bugs: readonly string[]):
     seed: 0,
     bugs: [...bugs],
   });
-  if (world === 'processes' && config.matrices.length > 0 && share * config.budget < estimateOf(spec)) return [];
+  const mayUseBothWorlds = config.hunt.world === undefined && systemOf(spec).runsPrograms === true;
+  const leastMs = mayUseBothWorlds ? PROGRAM_HUNT_MIN_MS : world === 'processes' ? estimateOf(spec) : 0;
+  if (config.matrices.length > 0 && share * config.budget < leastMs) return [];
   const hunted = {
     ...(written !== null && {
       faults: possibleFaults(spec, written).filter((name) => written.includes(name) || written.includes('all')),
@@ -209,7 +214,7 @@ export function huntItems(config: Config, day: number, bugs: readonly string[]):
     kind: 'hunt',
     system: spec.system,
     world,
-    ...(config.hunt.world === undefined && systemOf(spec).runsPrograms && { mayUseBothWorlds: true }),
+    ...(mayUseBothWorlds && { mayUseBothWorlds }),
     check: hashOf(['hunt', world, hunted]),
     title: 'hunting in the time that remains',
     seed: draws(day, 'nightly.hunt')(),

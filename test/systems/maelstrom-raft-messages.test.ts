@@ -97,6 +97,8 @@ describe("Raft's messages", () => {
   it.each([
     ['a type of its own', { type: 'pre_vote' }, { type: 'pre_vote_res' }],
     ['a field in both', { type: 'request_vote', pre_vote: true }, { type: 'request_vote_res', pre_vote: true }],
+    ['a flag of another name', { type: 'request_vote', dry_run: true }, { type: 'request_vote_res' }],
+    ['a phase', { type: 'request_vote', phase: 'pre' }, { type: 'request_vote_res' }],
     ['a field in the request only', { type: 'request_vote', preVote: true }, { type: 'request_vote_res' }],
   ])('do not count a pre-vote that has %s', (_, request, reply) => {
     const { pass, violations } = watching();
@@ -148,5 +150,11 @@ describe("Raft's messages", () => {
     pass('n1', 'n0', { type: 'gossip', term: 1 });
     raft.requireRecognition();
     expect(failures).toEqual(['raft-unrecognised']);
+    const other = watching();
+    other.pass('n1', 'n0', PAPER[0](1));
+    other.pass('n0', 'n1', { type: 'vote', term: 1, agree: true });
+    other.pass('n1', 'n0', PAPER[2](1));
+    other.raft.requireRecognition();
+    expect(other.failures).toEqual(['raft-unrecognised']);
   });
 });

@@ -70,7 +70,7 @@ export function shareOf(data: TrialData, side: readonly string[], at: number, no
   for (const event of data.nodeEvents) {
     if (event.at > at || event.at < told || event.kind !== 'status' || !side.includes(event.node)) continue;
     const list = field(event.detail, 'voters');
-    if (!Array.isArray(list) || !list.every((one) => typeof one === 'string')) continue;
+    if (!Array.isArray(list) || list.length === 0 || !list.every((one) => typeof one === 'string')) continue;
     voters = list as readonly string[];
     told = event.at;
   }

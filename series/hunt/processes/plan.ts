@@ -37,7 +37,7 @@ export interface PlanOptions extends Partial<Pick<ProcessPlan, 'timeMs' | 'start
   readonly signal?: AbortSignal;
 }
 
-export const ONLY_BY_NAME = 'this kind of system gets it only with --faults';
+export const ONLY_BY_NAME = 'this kind of system gets it only if --faults names it';
 /** Faults that only change timing, which no store may rely on. */
 const TIMING_FAULTS = ['slow', 'pause'];
 /** Workloads that are Maelstrom's variants of others. */

@@ -46,7 +46,8 @@ export async function planProgramHunt(hunted: Hunted, runner: Runner, options: P
   } as const;
   const possible = possibleFaults(tested);
   const faults = [...(hunted.faults ?? usual.faults)];
-  const unnamed = hunted.faults === undefined ? possible.filter((name) => !faults.includes(name)) : [];
+  const unnamed =
+    hunted.faults === undefined ? possible.filter((name) => !faults.includes(name) && name !== 'chase') : [];
   const leftOut = Object.fromEntries(unnamed.map((name) => [name, ONLY_BY_NAME]));
   const sizes = usual.sizes.length > 1 ? [3, 4, 5] : usual.sizes;
   const plan = {

@@ -78,5 +78,5 @@ export async function startProcesses(
     close();
     return world.stop();
   };
-  return { ...inRealTime(system, stop), calm: () => raft.requireRecognition() };
+  return { ...inRealTime(system, stop), calm: () => void (options.raft && raft.requireRecognition()) };
 }

@@ -40,6 +40,8 @@ export class RaftMessages {
   #timeoutNs: number | null = null;
   /** Until there is a leader: the types of messages, with their numbers. */
   #types: Map<string, number> | null = new Map();
+  #sawElection = false;
+  #sawVote = false;
 
   /** `changed` hears of each new role or term. */
   constructor(
@@ -87,6 +89,8 @@ export class RaftMessages {
         this.#set(from, 'candidate', term);
     } else if (kind === 'append-entries') {
       this.#types = null;
+      // The first leader may have been appointed.
+      this.#sawElection ||= term > 1 || this.statusOf(from)?.role === 'candidate';
       this.#set(from, 'leader', term, reading);
       this.#rules.led(term, { from, to, sentAt });
     }
@@ -95,13 +99,14 @@ export class RaftMessages {
   /** Only needed once Raft is recognised. A paused process gets the message, but does not act on it yet. */
   received(from: NodeId, to: NodeId, body: Body, isPaused = false): void {
     const { kind, term, granted } = this.#names.read(body);
-    if (kind === 'request-vote' || (kind === 'pre-vote' && granted === undefined)) {
+    const isAsking = kind === 'request-vote' || (kind === 'pre-vote' && granted !== true && !body.in_reply_to);
+    if (isAsking) {
       const asked = { from, id: body.msg_id, term, isPreVote: kind === 'pre-vote' };
       this.#asked.set(to, [asked, ...(this.#asked.get(to) ?? []).slice(0, REQUESTS_KEPT)]);
     }
-    if (term === undefined || kind === 'pre-vote' || from === to) return;
-    if (kind === 'request-vote') this.#rules.asked(term, from, to);
-    if (isPaused) return;
+    if (term === undefined || from === to) return;
+    if (isAsking) this.#rules.asked(term, from, to);
+    if (isPaused || kind === 'pre-vote') return;
     const own = this.statusOf(to) ?? UNKNOWN;
     const isLed = kind === 'append-entries' && term >= own.term;
     if (isLed) this.#heardAt.set(to, this.#clock.now());
@@ -110,11 +115,22 @@ export class RaftMessages {
 
   /** A user who asks for Raft's rules must not get a pass from rules that saw nothing. */
   requireRecognition(): void {
+    if (!this.#isRaft) return;
     const types = [...(this.#types ?? [])];
     const unknown = types.filter(([type]) => !/vote/i.test(type)).reduce((sum, [, count]) => sum + count, 0);
-    if (!this.#isRaft || (this.isRecognised && unknown <= UNRECOGNISED_MAX) || types.length === 0) return;
     const names = types.slice(0, TYPES_NAMED).map(([type]) => type.slice(0, 40));
-    this.#observer.failure(because('raft-unrecognised', { types: names.join(', ') }), null);
+    const fail = (name: string, advice: string): void =>
+      this.#observer.failure(because('raft-unrecognised', { name, advice }), null);
+    if (types.length > 0 && (!this.isRecognised || unknown > UNRECOGNISED_MAX))
+      fail(
+        'leader',
+        `its type (${names.join(', ')}?) with --set append-entries=TYPE, and the term with --set term-field=NAME`,
+      );
+    else if (this.#sawElection && !this.#sawVote)
+      fail(
+        'vote',
+        "the request's type with --set request-vote=TYPE, and the reply's boolean with --set granted-field=NAME",
+      );
   }
 
   #countType(type: string): void {
@@ -130,6 +146,7 @@ export class RaftMessages {
       ? requests.filter(({ id }) => id === body.in_reply_to)
       : requests.filter((asked) => kind === 'vote' && (term ?? asked.term) === asked.term);
     if (request?.term === undefined || (kind !== 'vote' && term !== undefined && term !== request.term)) return;
+    this.#sawVote ||= granted === true && requests.some((one) => !one.isPreVote);
     const isUnclear = term === undefined && others.some((other) => other.term !== request.term);
     const mayBePreVote =
       request.isPreVote || (!body.in_reply_to && isPreVote !== false && requests.some((one) => one.isPreVote));

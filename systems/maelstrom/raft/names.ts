@@ -69,7 +69,12 @@ export class RaftNames {
     const replyKind = named === 'request-vote' ? 'vote' : named === 'append-entries' ? 'other' : named;
     const previous = integer(found.previous);
     return {
-      kind: found.preVote === true ? 'pre-vote' : isReply ? replyKind : named,
+      kind:
+        found.preVote === true || (named === 'request-vote' && !isReply && mayBePreVote(body))
+          ? 'pre-vote'
+          : isReply
+            ? replyKind
+            : named,
       term: integer(found.term),
       granted,
       isPreVote: boolean(found.preVote),
@@ -110,6 +115,15 @@ export class RaftNames {
       set[meaning] === undefined ? FIELDS[meaning].test(field) : plainName(set[meaning]) === field;
     return (Object.keys(FIELDS) as Meaning[]).find(fits) ?? null;
   }
+}
+
+/** A pre-vote has no settled name. Any flag that is set in a request for a vote may mark one. */
+function mayBePreVote(fields: Fields): boolean {
+  return Object.entries(fields).some(([name, field]) =>
+    typeof field === 'object' && field !== null
+      ? mayBePreVote(field as Fields)
+      : field === true || (name !== 'type' && typeof field === 'string' && /^pre/i.test(field)),
+  );
 }
 
 const integer = (json: Json | undefined): number | undefined =>

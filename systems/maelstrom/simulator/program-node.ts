@@ -118,7 +118,7 @@ export class ProgramNode implements HostedNode {
   #requireStart(): void {
     const { cluster, startMs } = this.#parts;
     if (!this.#life.alive || cluster.hasStarted(this.#id)) return;
-    const why = `did not answer "init" within ${startMs / 1000} s of virtual time`;
+    const why = `did not answer "init" within ${startMs / 1000} s of virtual time (does it flush its output after each message?)`;
     const output = quoteOutput(this.#program.logged) ?? 'it has written nothing';
     this.#fail(because('node-not-ready', { node: this.#id, why, output }));
   }

@@ -83,7 +83,13 @@ export async function startSimulated(
 /** Runs Raft's rules on each state that a node shows. The first of a run is what the node has restored. */
 function watchOfStates(core: Core, observer: SystemObserver): Watch {
   const rules = new RaftWatch(core, (cause) =>
-    observer.failure(because('raft-state-unusable', { node: core.lastNode ?? 'a node', cause }), null),
+    observer.failure(
+      because('raft-state-unusable', {
+        node: core.lastNode ?? 'a node',
+        cause: cause.replaceAll('firstIndex', 'first_index').replaceAll('commitIndex', 'commit_index'),
+      }),
+      null,
+    ),
   );
   const seen = new WeakMap<ProgramNode, number>();
   return {

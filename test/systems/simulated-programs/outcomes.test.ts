@@ -58,6 +58,7 @@ describe.skipIf(!canSimulate || !has('python3'))('simulated programs', () => {
       'program-unrepeatable',
       /n\d wrote .* and then/,
     ],
+    ['looks itself up', 'open(f"/proc/{os.getpid()}/status")', 'program-unfit', /its process id in \/proc/],
     ['opens a socket', 'import socket; socket.socket().listen()', 'program-unfit', /used a socket \(listen\)/],
     ['makes an unknown call', 'os.setuid(os.getuid())', 'program-unfit', /the system call setuid/],
     ['floods its log', 'while True: sys.stderr.write("x" * 99999 + "\\n")', 'program-ran-away', /floods its output/],

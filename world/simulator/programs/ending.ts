@@ -14,6 +14,8 @@ export interface Ending {
 }
 
 const LAST_LINES = 20;
+/** Simulated ids are longer than nearly all real ones. */
+const OWN_PROC = /\/proc\/(self\/task\/)?([5-9]\d{6}|\d{8,})\b/;
 
 /** `logged` holds its latest lines of standard error. */
 export function endingOf(
@@ -26,7 +28,9 @@ export function endingOf(
   const ranAway = (name: string, how: string): Ending => ({ reason: because('program-ran-away', { node, name, how }) });
   switch (outcome) {
     case 'exited':
-      return exited(node, program, detail, logged);
+      return logged.slice(-LAST_LINES).some((line) => OWN_PROC.test(line))
+        ? unfit('proc', 'looked for its process id in /proc, where simulated ids do not exist (/proc/self does)')
+        : exited(node, program, detail, logged);
     case 'not-started':
       return { reason: because('node-not-started', { node, cause: logged.join(' ') }) };
     case 'unhandled-call': {

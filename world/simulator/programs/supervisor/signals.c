@@ -1,6 +1,6 @@
 /*
- * Signals among a program's own threads and processes. They are real signals, but all threads stand still when one is sent, so it arrives at
- * the same instruction in every run.
+ * Signals among a program's own threads and processes. They are real signals, but all threads stand still when one is sent, so it arrives
+ * at the same instruction in every run.
  */
 
 #include "supervisor.h"

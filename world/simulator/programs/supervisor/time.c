@@ -71,6 +71,7 @@ void on_sleep(struct thread *thread) {
 
 void interrupt_sleep(struct thread *thread) {
   int64_t left = thread->asked_deadline > now() ? thread->asked_deadline - now() : 0;
-  if (call_number(thread) != SYS_sched_yield && !is_absolute(thread)) write_duration(thread, argument(thread, time_argument(thread) + 1), left, 1);
+  if (call_number(thread) != SYS_sched_yield && !is_absolute(thread))
+    write_duration(thread, argument(thread, time_argument(thread) + 1), left, 1);
   answer(thread, call_number(thread) == SYS_sched_yield ? 0 : -EINTR);
 }

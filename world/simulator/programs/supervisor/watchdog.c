@@ -1,4 +1,4 @@
-/* Notices a thread that does not come back to us. It goes by processor time and by the thread's state, so a busy machine cannot mislead it. */
+/* Notices a thread that does not come back to us. It goes by processor time and by state, so a busy machine cannot mislead it. */
 
 #include "supervisor.h"
 
