@@ -20,7 +20,7 @@ interface Asked {
 
 const REQUESTS_KEPT = 64;
 const TYPES_NAMED = 8;
-/** With fewer messages than this, faults may have kept the nodes from electing anyone. */
+/** Messages without a leader that are not about votes. With fewer, faults may only have kept the nodes from electing anyone. */
 const UNRECOGNISED_MAX = 10;
 const UNKNOWN: NodeStatus = { role: 'running', term: 0, voters: [], firstIndex: 0, lastIndex: 0, commitIndex: 0 };
 
@@ -117,11 +117,13 @@ export class RaftMessages {
   requireRecognition(): void {
     if (!this.#isRaft) return;
     const types = [...(this.#types ?? [])];
-    const unknown = types.filter(([type]) => !/vote/i.test(type)).reduce((sum, [, count]) => sum + count, 0);
+    const unknown = types
+      .filter(([type]) => !this.#names.isAboutVotes(type))
+      .reduce((sum, [, count]) => sum + count, 0);
     const names = types.slice(0, TYPES_NAMED).map(([type]) => type.slice(0, 40));
     const fail = (name: string, advice: string): void =>
       this.#observer.failure(because('raft-unrecognised', { name, advice }), null);
-    if (types.length > 0 && (!this.isRecognised || unknown > UNRECOGNISED_MAX))
+    if (unknown > (this.isRecognised ? UNRECOGNISED_MAX : 0))
       fail(
         'leader',
         `its type (${names.join(', ')}?) with --set append-entries=TYPE, and the term with --set term-field=NAME`,

@@ -53,6 +53,10 @@ export class RaftNames {
     return kind === 'request-vote' || kind === 'append-entries';
   }
 
+  isAboutVotes(type: string): boolean {
+    return this.#kindOf(type).includes('vote');
+  }
+
   read(body: Body): Reading {
     const found: { [meaning in Meaning]?: Json | undefined } = {};
     this.#collect(body, found, true);
