@@ -33,7 +33,7 @@ it('every file that the sources refer to is compiled', () => {
   expect(asked.filter((file) => !existsSync(compiled(file)))).toEqual([]);
 });
 
-it("the package contains the regression corpus and the clock's sources, but no tests", () => {
+it('the package contains the regression corpus and the sources in C, but no tests', () => {
   const listed = execFileSync('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], {
     cwd: root,
     encoding: 'utf8',
@@ -44,10 +44,11 @@ it("the package contains the regression corpus and the clock's sources, but no t
     corpus.map((file) => `test/corpus/${file}`).sort(),
   );
   expect(files.filter((file) => /\.ts$/.test(file) && !file.startsWith('dist/'))).toEqual([]);
-  expect(files.filter((file) => file.endsWith('.c')).map((file) => path.basename(file))).toEqual([
-    'probe.c',
-    'shift.c',
-  ]);
+  const namesIn = (folder: string): string[] =>
+    files.filter((file) => path.dirname(file) === folder).map((file) => path.basename(file));
+  const supervisor = 'world/simulator/programs/supervisor';
+  expect(namesIn('world/processes/machine/clock')).toEqual(['probe.c', 'shift.c']);
+  expect(namesIn(supervisor).sort()).toEqual(readdirSync(path.join(root, supervisor)).sort());
 });
 
 it('the packed types compile in a project without SQLite types', () => {
