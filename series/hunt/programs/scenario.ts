@@ -1,5 +1,5 @@
 /**
- * Turns a seed into a simulated trial of ordinary programs. Their events cost a hundred times those of our own nodes, so trials are short
+ * Turns a seed into a simulated trial of ordinary programs. Their events cost far more than those of our own nodes, so trials are short
  * and dense, and all their times are multiples of the nodes' own election timeout.
  */
 

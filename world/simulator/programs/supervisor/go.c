@@ -1,4 +1,4 @@
-/* Go's runtime needs no help to be repeatable, but these measures save it two thirds of its stops. */
+/* Go's runtime needs no help to be repeatable, but these measures save it many stops. */
 
 #include "supervisor.h"
 
