@@ -13,8 +13,10 @@ export function pageScript(): string {
     .replace(/<!--/g, '<\\!--');
 }
 
+type PageKind = 'timeline' | 'diagram' | 'night' | 'comparison' | 'isolation';
+
 /** The styles of every page, followed by those of one kind of page. */
-export function pageStyle(...more: readonly ('night' | 'diagram' | 'comparison' | 'isolation')[]): string {
+export function pageStyle(...more: readonly PageKind[]): string {
   return ['page', ...more].map((name) => text(`${name}.css`)).join('');
 }
 

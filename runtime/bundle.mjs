@@ -36,6 +36,7 @@ const NODE_PROGRAMS = {
 const BROWSER = {
   'report-page': 'reports/browser/main.ts',
   page: 'reports/page.css',
+  timeline: 'reports/browser/timeline.css',
   diagram: 'reports/trial/messages/diagram.css',
   picture: 'reports/picture.css',
   night: 'reports/nightly/night.css',

@@ -20,7 +20,7 @@ let bundled: { readonly script: Asset; readonly style: Asset } | null = null;
 export function createAssets(): Assets {
   bundled ??= {
     script: asset('js', readFileSync(compiled('service-page.js'), 'utf8')),
-    style: asset('css', pageStyle() + barStyle() + readFileSync(compiled('service.css'), 'utf8')),
+    style: asset('css', pageStyle('timeline') + barStyle() + readFileSync(compiled('service.css'), 'utf8')),
   };
   const { script, style } = bundled;
   const router = Router();

@@ -3,9 +3,9 @@
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { pageStyle } from '../browser-bundle.ts';
 import { html, type Markup, scrolling } from '../escape.ts';
+import { outcomeBadge } from '../outcome-badge.ts';
 import { staticPage } from '../static-page.ts';
 import { duration, withoutZeros } from '../times.ts';
-import { outcomeBadge } from '../trial/first-screen.ts';
 import { faultWords } from '../trial/nodes/timeline.ts';
 import { count, percent, plural, shortened } from '../wording.ts';
 import type { ComparedTrial } from './compared-trial.ts';

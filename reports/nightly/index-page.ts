@@ -4,9 +4,9 @@ import { WORST_FIRST } from '../../history/outcome.ts';
 import type { Night, NightItem } from '../../history/store/night-records.ts';
 import { pageStyle } from '../browser-bundle.ts';
 import { html, type Markup } from '../escape.ts';
+import { outcomeBadge } from '../outcome-badge.ts';
 import { staticPage } from '../static-page.ts';
 import { duration } from '../times.ts';
-import { outcomeBadge } from '../trial/first-screen.ts';
 import { capital, count, plural, shortened } from '../wording.ts';
 import type { NightPage } from './night-page.ts';
 import {

@@ -54,7 +54,7 @@ ${otherAnomalies(context)}
 ${provenance(context)}
 </main>
 ${packed(data, series, PACKED_CHARACTERS_MAX - (diagram?.markup.length ?? 0))}`;
-  return staticPage(title, pageStyle('diagram'), body, pageScript());
+  return staticPage(title, pageStyle('timeline', 'diagram'), body, pageScript());
 }
 
 function atAGlance(context: Context, series: Series): Markup | null {

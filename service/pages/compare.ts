@@ -4,13 +4,14 @@ import { z } from 'zod';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { html, type Markup, scriptJson } from '../../reports/escape.ts';
 import { trendValue } from '../../reports/nightly/summary.ts';
+import { table } from '../../reports/parts.ts';
 import { moment } from '../../reports/times.ts';
 import { count, shortened } from '../../reports/wording.ts';
 import { faultJson, trialParams } from '../api/schemas.ts';
 import { type ComparedTrial, compare, type Measure } from '../compare.ts';
 import { invalidRequest } from '../problem.ts';
 import type { TrialService } from '../trial-service.ts';
-import { outcome, type Page, table, trialLink, trialTable } from './layout.ts';
+import { outcome, type Page, trialLink, trialTable } from './layout.ts';
 
 const LATEST = 30;
 const FAULTS_SHOWN = 60;

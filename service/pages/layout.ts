@@ -3,7 +3,8 @@
 import type { TrialLine } from '../../history/store/trial-listing.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { type Content, html, type Markup } from '../../reports/escape.ts';
-import { outcomeBadge } from '../../reports/trial/first-screen.ts';
+import { outcomeBadge } from '../../reports/outcome-badge.ts';
+import { table } from '../../reports/parts.ts';
 import type { Assets } from '../assets.ts';
 import { ageOf } from '../badge.ts';
 
@@ -88,35 +89,6 @@ export function seconds(ns: number | null): string {
   if (ns === null) return '–';
   const s = ns / 1e9;
   return s < 120 ? `${s.toFixed(1)} s` : `${Math.floor(s / 60)} min ${Math.round(s % 60)} s`;
-}
-
-export interface Column {
-  readonly title: string;
-  /** `head` is the row header, `number` never wraps, and `bare` shows its title only to screen readers. */
-  readonly kind?: 'head' | 'number' | 'bare';
-}
-
-/** A table; on a phone each row becomes a few lines, with each cell labelled by its column title. */
-export function table(
-  label: string,
-  columns: readonly (string | Column)[],
-  rows: readonly (readonly Content[])[],
-): Markup {
-  const all = columns.map((column): Column => (typeof column === 'string' ? { title: column } : column));
-  const head = all.map(({ title, kind }) =>
-    kind === 'bare'
-      ? html`<th scope="col"><span class="offscreen">${title}</span></th>`
-      : html`<th scope="col">${title}</th>`,
-  );
-  const cell = (content: Content, at: number): Markup => {
-    const { title, kind } = all[at] ?? { title: '' };
-    if (kind === 'head') return html`<th scope="row">${content}</th>`;
-    const told = kind === 'bare' ? null : html` data-title="${title}"`;
-    return html`<td class="${kind === 'number' ? 'n' : ''}${content === '–' ? ' nothing' : ''}"${told}>${content}</td>`;
-  };
-  return html`<div class="scroll" tabindex="0" role="region" aria-label="${label}"><table class="rows-of-lines"><thead><tr>${head}</tr></thead><tbody>${rows.map(
-    (cells) => html`<tr>${cells.map(cell)}</tr>`,
-  )}</tbody></table></div>`;
 }
 
 /** Renders an action button in its own form, so that it works without JavaScript. */

@@ -15,11 +15,12 @@ import {
   trendsOf,
   untestedSince,
 } from '../../reports/nightly/trends.ts';
+import { table } from '../../reports/parts.ts';
 import { count, plural, shortened } from '../../reports/wording.ts';
 import { ageOf } from '../badge.ts';
 import { type Standing, standingOf, standingsOf } from '../standing.ts';
 import type { TrialService } from '../trial-service.ts';
-import { outcome, type Page, table, trialLink, trialTable } from './layout.ts';
+import { outcome, type Page, trialLink, trialTable } from './layout.ts';
 import { jobTable } from './queue.ts';
 
 const LATEST = 8;

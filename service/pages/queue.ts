@@ -1,11 +1,12 @@
 /** The queue page and the job page. The job page shows an upload's progress until its trial exists. */
 
 import { html, type Markup } from '../../reports/escape.ts';
+import { table } from '../../reports/parts.ts';
 import { shortened } from '../../reports/wording.ts';
 import type { HistoryReading } from '../../trial/imported/history-reading.ts';
 import type { Job } from '../queue/jobs.ts';
 import type { TrialService } from '../trial-service.ts';
-import { action, outcome, type Page, table, trialLink, when } from './layout.ts';
+import { action, outcome, type Page, trialLink, when } from './layout.ts';
 import { livePanel } from './trial.ts';
 
 export function queuePage(trialService: TrialService): Page {
