@@ -38,6 +38,21 @@ export interface NodeEvent {
   readonly mistake?: string;
 }
 
+/** A part of a Raft node's log when a rule was broken. Of a node that was down, it is the last state in its memory. */
+export type LogExcerpt = {
+  readonly node: string;
+  readonly isUp: boolean;
+  readonly role: string;
+  readonly term: number;
+  readonly commit: number;
+  readonly lastIndex: number;
+  readonly lastTerm: number;
+  /** The index of the first of `terms`; the same for all nodes. */
+  readonly from: number;
+  /** The term of each entry; null for one that a snapshot has replaced. */
+  readonly terms: readonly (number | null)[];
+};
+
 /** A line a node wrote to its log. */
 export interface LogLine {
   readonly at: number;

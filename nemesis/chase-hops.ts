@@ -128,34 +128,3 @@ function drawHop(draw: Draw, which: number, at: number): Hop {
     turn: between(of(6), 0, 30),
   };
 }
-
-const WHEN: Record<Hop['moment'], string> = {
-  elected: 'once elected',
-  appended: 'with uncommitted entries',
-  committed: 'after a commit',
-  settled: 'when idle',
-  members: 'while members change',
-  behind: 'while a follower lags',
-};
-const ASKED: Record<Hop['order'], string> = {
-  none: '',
-  compact: 'asked to compact and ',
-  transfer: 'asked to hand over and ',
-  add: 'asked to add a member and ',
-  remove: 'asked to remove a member and ',
-};
-const DONE: Record<Hop['strike'], string> = {
-  isolate: 'partitioned off',
-  narrow: 'cut off',
-  deafen: 'kept from receiving',
-  mute: 'kept from sending',
-  kill: 'killed',
-  pause: 'paused',
-  bounce: 'cut off from restarting followers',
-  spare: 'left alone',
-};
-
-export function describeHop({ moment, order, strike, company }: Hop): string {
-  const left = company > 0 && ['isolate', 'narrow', 'bounce'].includes(strike) ? ` (still reaching ${company})` : '';
-  return `${ASKED[order]}${DONE[strike]}${left} ${WHEN[moment]}`;
-}

@@ -9,12 +9,13 @@
  */
 
 import { z } from 'zod';
+import { cutsLink, type Strike, strikesOf } from '../history/strikes.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import { type Draw, pick, shuffled } from '../seed/draw.ts';
 import type { NodeStatus, Order } from '../world/operator.ts';
-import { allLinks, type DirectedLink, type NodeId } from '../world/world.ts';
+import { allLinks, type NodeId } from '../world/world.ts';
 import { askNode } from './admin.ts';
-import { describeHop, drawHops, type Hop, hopSchema } from './chase-hops.ts';
+import { drawHops, type Hop, hopSchema } from './chase-hops.ts';
 import type { Fault, NemesisContext } from './fault.ts';
 import { provesKill } from './kill.ts';
 import { difference } from './links.ts';
@@ -61,8 +62,12 @@ export const chase: Fault = {
       const running = new Chase(context, order, hops, lookNs);
       done({
         targets: order,
-        summary: `attacks on the leader: ${hops.map(describeHop).join('; ')}`,
+        summary: 'attacks on the leader',
         evidence: { hops: hops.length },
+        watch: (changed) =>
+          running.watch((struck) =>
+            changed({ evidence: { struck }, tookEffect: struck.some(({ proved }) => proved !== false) }),
+          ),
         heal: (healed) =>
           running.end((struck) =>
             context.links.counts(allLinks(context.world.nodes), (after) => {
@@ -80,11 +85,11 @@ export const chase: Fault = {
 };
 
 /** The plain faults that are proved to have taken effect within a chase; none for any other fault. */
-export function faultsOfChase({ kind, effect }: FaultRecord): string[] {
-  if (kind !== chase.name) return [];
-  const { struck = [], dropped = 0 } =
-    (effect as { whileItLasted?: { struck?: Struck[]; dropped?: number } }).whileItLasted ?? {};
-  return struck.flatMap(({ strike, proved }) => (proved ? strike : proved === null && dropped > 0 ? 'partition' : []));
+export function faultsOfChase(fault: FaultRecord): string[] {
+  const { dropped = 0 } = (fault.effect as { whileItLasted?: { dropped?: number } } | null)?.whileItLasted ?? {};
+  return strikesOf(fault).flatMap(({ strike, proved }) =>
+    proved ? strike : proved === null && dropped > 0 ? 'partition' : [],
+  );
 }
 
 function takesOrder({ world, operator }: NemesisContext, order: Hop['order']): boolean {
@@ -94,12 +99,8 @@ function takesOrder({ world, operator }: NemesisContext, order: Hop['order']): b
   );
 }
 
-/** The record of a strike. `proved` says whether the process state confirms it, and is null if only link counters could. */
-type Struck = { readonly node: NodeId; readonly strike: string; readonly at: number; readonly proved: boolean | null };
-
-/** A leader that was struck, and how to heal it. */
+/** How to heal a leader that was struck. */
 interface Victim {
-  readonly node: NodeId;
   readonly release: (done: () => void) => void;
 }
 
@@ -110,7 +111,8 @@ class Chase {
   readonly #order: readonly NodeId[];
   readonly #hops: readonly Hop[];
   readonly #lookNs: number;
-  readonly #struck: Struck[] = [];
+  readonly #struck: Strike[] = [];
+  #changed: (struck: Strike[]) => void = () => {};
   #hop = 0;
   /** The leader being watched, identified by node and term. */
   #watched: { readonly node: NodeId; readonly term: number; readonly since: number; readonly commit: number } | null =
@@ -138,8 +140,13 @@ class Chase {
     this.#look();
   }
 
+  /** Calls `changed` whenever a strike begins or ends. */
+  watch(changed: (struck: Strike[]) => void): void {
+    this.#changed = changed;
+  }
+
   /** Ends the chase: heals the last victim and restores the membership. `done` receives the strikes. */
-  end(done: (struck: Struck[]) => void): void {
+  end(done: (struck: Strike[]) => void): void {
     this.#over = true;
     this.#whenIdle = () => {
       const finish = (): void => done(this.#struck);
@@ -188,12 +195,13 @@ class Chase {
       if (this.#watched?.node !== leader || this.#watched.term !== status.term)
         this.#watched = { node: leader, term: status.term, since: now, commit: status.commitIndex };
       const { since, commit } = this.#watched;
-      if (now - since >= hop.patienceNs || this.#momentOf(hop, leader, status, commit)) {
+      const hasCome = this.#momentOf(hop, leader, status, commit);
+      if (hasCome || now - since >= hop.patienceNs) {
         this.#hop++;
         // A leader that is spared may be struck by the next hop.
         if (hop.strike === 'spare') this.#watched = null;
         else this.#last = { node: leader, term: status.term, at: now, commit: null };
-        this.#carryOut(hop, leader, status);
+        this.#carryOut(hop, leader, status, hasCome && status !== NO_STATUS);
         return;
       }
     }
@@ -264,14 +272,14 @@ class Chase {
     }
   }
 
-  #carryOut(hop: Hop, leader: NodeId, status: NodeStatus): void {
+  #carryOut(hop: Hop, leader: NodeId, status: NodeStatus, hasCome: boolean): void {
     const { world } = this.#context;
     this.#give(hop, leader, status);
     this.#underWay++;
     world.clock.after(hop.lagNs, () => {
       const before = this.#victim;
       this.#victim = null;
-      this.#strike(hop, leader, (victim) => {
+      this.#strike(hop, leader, hasCome, (victim) => {
         this.#victim = victim;
         const next = (): void => {
           // Leave a spared leader alone for a while, unless the next hop has to catch its membership change in progress.
@@ -330,37 +338,49 @@ class Chase {
     }
   }
 
-  #strike({ strike, company, turn }: Hop, leader: NodeId, done: (victim: Victim | null) => void): void {
+  #strike(hop: Hop, leader: NodeId, hasCome: boolean, done: (victim: Victim | null) => void): void {
     const { world, lostNodes } = this.#context;
-    const told = (victim: Victim | null, proved: boolean | null = null): void => {
-      if (victim !== null) this.#struck.push({ node: leader, strike, at: world.clock.now(), proved });
-      done(victim);
+    const { strike } = hop;
+    const noted = (release: Victim['release'], proved: boolean | null, side: readonly NodeId[] = []): Victim => {
+      const moment = hasCome ? hop.moment : null;
+      const record = { node: leader, strike, at: world.clock.now(), proved, endedAt: null, moment, side };
+      const place = this.#struck.length;
+      const note = (latest: Strike): void => {
+        this.#struck[place] = latest;
+        this.#changed([...this.#struck]);
+      };
+      note(record);
+      return {
+        release: (then) =>
+          release(() => {
+            note({ ...record, endedAt: world.clock.now() });
+            then();
+          }),
+      };
     };
     switch (strike) {
       case 'spare':
-        told(null);
+        done(null);
         return;
       case 'kill':
-        world.kill(leader, (evidence) => {
-          const release = (then: () => void): void => lostNodes.restart(world, [leader], then);
-          told({ node: leader, release }, provesKill(evidence));
-        });
-        return;
-      case 'pause':
-        world.pause(leader, (evidence) =>
-          told({ node: leader, release: (then) => world.resume(leader, then) }, provesPause(evidence)),
+        world.kill(leader, (evidence) =>
+          done(noted((then) => lostNodes.restart(world, [leader], then), provesKill(evidence))),
         );
         return;
+      case 'pause':
+        world.pause(leader, (evidence) => done(noted((then) => world.resume(leader, then), provesPause(evidence))));
+        return;
       default: {
-        const blocked = this.#blocked(strike, leader, company, turn);
+        const side = strike === 'deafen' || strike === 'mute' ? [leader] : this.#sideOf(leader, hop);
+        const blocked = allLinks(world.nodes).filter(({ from, to }) => cutsLink(strike, side, from, to));
         const id = this.#context.links.add(
           blocked.map((link) => ({ ...link, rule: { drop: true } })),
           () => {
-            const victim = { node: leader, release: (then: () => void) => this.#context.links.remove(id, then) };
-            if (strike !== 'bounce') told(victim);
+            const victim = noted((then) => this.#context.links.remove(id, then), null, side);
+            if (strike !== 'bounce') done(victim);
             else {
               const beyond = blocked.filter(({ from }) => from === leader).map(({ to }) => to);
-              this.#bounce(beyond, () => told(victim));
+              this.#bounce(beyond, () => done(victim));
             }
           },
         );
@@ -383,31 +403,15 @@ class Chase {
     });
   }
 
-  #blocked(
-    strike: 'isolate' | 'narrow' | 'deafen' | 'mute' | 'bounce',
-    leader: NodeId,
-    company: number,
-    turn: number,
-  ): DirectedLink[] {
-    const links = allLinks(this.#context.world.nodes);
+  /** The leader, and the nodes that keep it company in a partition. */
+  #sideOf(leader: NodeId, { company, turn }: Hop): NodeId[] {
     const others = this.#inTurn(turn).filter((node) => node !== leader);
     // Prefer the new member if this leader added it, since it knows most about the change. For any other leader, pick it last.
     const members = this.#context.operator.status(leader)?.voters ?? [];
     const newcomers = others.filter((node) => node === this.#newcomer);
     const rest = others.filter((node) => node !== this.#newcomer);
     const near = newcomers.some((node) => members.includes(node)) ? [...newcomers, ...rest] : [...rest, ...newcomers];
-    const side = new Set([leader, ...near.slice(0, company)]);
-    switch (strike) {
-      case 'isolate':
-      case 'bounce':
-        return links.filter(({ from, to }) => side.has(from) !== side.has(to));
-      case 'narrow':
-        return links.filter(({ from, to }) => (from === leader && !side.has(to)) || (to === leader && !side.has(from)));
-      case 'deafen':
-        return links.filter(({ to }) => to === leader);
-      case 'mute':
-        return links.filter(({ from }) => from === leader);
-    }
+    return [leader, ...near.slice(0, company)];
   }
 
   #inTurn(turn: number): readonly NodeId[] {

@@ -35,7 +35,14 @@ export interface ActiveFault {
   /** The evidence observed right after the fault began. */
   readonly evidence: Json;
   /** Ends the fault. `done` receives the evidence gathered while it lasted, and whether that proves an effect. */
-  heal(done: (effect: { readonly evidence: Json; readonly tookEffect: boolean }) => void): void;
+  heal(done: (effect: FaultEffect) => void): void;
+  /** For a fault that acts again and again: calls `changed` each time, because a trial may end before the fault does. */
+  watch?(changed: (soFar: FaultEffect) => void): void;
+}
+
+interface FaultEffect {
+  readonly evidence: Json;
+  readonly tookEffect: boolean;
 }
 
 export interface Fault {

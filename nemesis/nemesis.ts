@@ -13,6 +13,8 @@ import { currentLeader, forEachOf } from './targets.ts';
 export interface NemesisObserver {
   /** Called when a fault has begun, and again with the same index when it has ended. */
   fault(record: FaultRecord): void;
+  /** Called in between, when the fault has done more. */
+  faultActed?(record: FaultRecord): void;
 }
 
 export interface Nemesis {
@@ -109,6 +111,13 @@ export function startNemesis(
         const asked: Json = { summary: fault.summary, ...fault.facts, drawn: base.asked };
         const record = { ...base, asked, targets: fault.targets, endedAt: null, effect: fault.evidence, bit: false };
         observer.fault(record);
+        fault.watch?.(({ evidence, tookEffect }) =>
+          observer.faultActed?.({
+            ...record,
+            effect: { atBegin: fault.evidence, whileItLasted: evidence },
+            bit: tookEffect,
+          }),
+        );
         inForce.set(index, { record, fault });
         if (stopping !== null) end(index);
         else if (planned.until !== undefined) endAfterFailover(index, fault, planned.durationNs - triedNs);

@@ -13,7 +13,7 @@ export function pageScript(): string {
     .replace(/<!--/g, '<\\!--');
 }
 
-type PageKind = 'timeline' | 'diagram' | 'night' | 'comparison' | 'isolation';
+type PageKind = 'timeline' | 'proof' | 'diagram' | 'night' | 'comparison' | 'isolation';
 
 /** The styles of every page, followed by those of one kind of page. */
 export function pageStyle(...more: readonly PageKind[]): string {

@@ -37,6 +37,7 @@ const BROWSER = {
   'report-page': 'reports/browser/main.ts',
   page: 'reports/page.css',
   timeline: 'reports/browser/timeline.css',
+  proof: 'reports/trial/proof.css',
   diagram: 'reports/trial/messages/diagram.css',
   picture: 'reports/picture.css',
   night: 'reports/nightly/night.css',

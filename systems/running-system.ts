@@ -230,6 +230,7 @@ export interface TrialSystem {
   /** Present if its nodes are of several kinds. They then have the names that the roles give them. */
   readonly roles?: readonly Role[] | undefined;
   readonly hasClientProgram?: boolean;
+  readonly syncsWithFsync?: boolean | undefined;
   /** Its nodes are ordinary programs, also in the simulator. Only a probe can show whether they repeat there. */
   readonly runsPrograms?: boolean;
   readonly promises?: Promises;

@@ -60,7 +60,7 @@ type Ended = Pick<TrialResult, 'verdict' | 'traceHash' | 'durationNs' | 'recordi
 export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise<TrialResult> {
   const { store } = options;
   const files = storedFilesOf(spec);
-  const { roles, hasClientProgram } = systemOf(spec);
+  const { roles, hasClientProgram, syncsWithFsync } = systemOf(spec);
   const id = store.createTrial({
     spec: spec as unknown as Json,
     seed: spec.seed,
@@ -75,6 +75,7 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
       ...(hasPrivateNetwork() && { network: 'namespaces' }),
       ...(roles && { roles: Object.fromEntries(roles.map(({ name, nodes }) => [name, nodes])) }),
       ...(hasClientProgram && { client: 'program' }),
+      ...(syncsWithFsync && { syncs: 'with fsync' }),
       ...options.origin,
     },
   });

@@ -16,6 +16,7 @@ import { ordealCommand, WITHOUT_NPX } from '../runtime/shell-word.ts';
 import { checkCommandLine } from './imported/check-command-line.ts';
 import { historySourceOf } from './imported/history-source.ts';
 import { InputError } from './input-error.ts';
+import { remedyFor } from './remedy.ts';
 import { describeReproRate, describeReproRateAt, PROCESS_TRIES, ratesOf } from './repro-rate.ts';
 import { isFileName } from './spec/file-name.ts';
 import { storedVerdict } from './stored.ts';
@@ -58,6 +59,7 @@ export function trialData(store: Store, id: string, bundle: string | null = null
     nodeEvents: store.readNodeEvents(id),
     messages,
     messageTotal: total,
+    ...(bundle === null && remedyFor(head.verdict, head.trial.spec, [id, ...storeFlag(store)])),
     logs: store.readLogLines(id),
     repeat: repeatCommands(store, id, bundle),
     repeatIn: `the folder that contains ${bundle === null ? `${storeName(store)}/` : 'reports/ and bundles/'}`,
@@ -90,10 +92,13 @@ function storeName(store: Store): string {
   return basename(resolve(store.directory));
 }
 
+function storeFlag(store: Store): string[] {
+  return storeName(store) === DEFAULT_STORE ? [] : ['--store', storeName(store)];
+}
+
 function repeatCommands(store: Store, id: string, bundle: string | null): RepeatCommand[] {
   const trial = store.getTrial(id);
-  const name = storeName(store);
-  const inStore = name === DEFAULT_STORE ? [] : ['--store', name];
+  const inStore = storeFlag(store);
   const what = bundle === null ? [trial.id, ...inStore] : [bundle];
   if (trial.workload === null) return checkAgain(trial, inStore);
   const simulated = trial.world === 'simulator';

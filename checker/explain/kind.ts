@@ -4,6 +4,8 @@ import type { Json } from '../../history/operation.ts';
 
 /** Phrases that describe an operation. They come from `reports/trial/sentence/phrases.ts`, which has the times, nodes and roles. */
 export interface Told {
+  /** The key that it is about, such as "k7"; null if it has none. */
+  readonly object: string | null;
   /** "client 1's write of 15 (n1, leader, term 5)" */
   readonly name: string;
   /** "client 3's read of k7 from 8.409 to 8.412 s (via n2, follower, term 4)" */
@@ -34,6 +36,8 @@ export interface Kind<Role extends string = string> {
   readonly roles: readonly Role[];
   /** Describes what happened, with no initial capital or full stop. */
   readonly sentence: (told: { readonly [role in Role]: Told }, facts: Facts) => string;
+  /** A shorter sentence for the top of a report, if leaving out times and roles is not enough. */
+  readonly headline?: (told: { readonly [role in Role]: Told }, facts: Facts) => string;
 }
 
 export const kind = <Role extends string>(entry: Kind<Role>): Kind<Role> => entry;

@@ -1,36 +1,45 @@
 /** Anomalies of append-only logs. In each, one operation shows a message at an offset, and another contradicts it. */
 
-import { kind } from './kind.ts';
+import { type Facts, kind } from './kind.ts';
 
-const logKind = (title: string, meaning: string) =>
+/** `fact` comes first, and the operations that show it follow. */
+const logKind = (title: string, meaning: string, fact: (facts: Facts, log: string) => string) =>
   kind({
     title,
     meaning,
     roles: ['read', 'other'],
-    sentence: ({ read, other }, { message, offset, claim }) =>
-      `${other.name} has message ${message} at offset ${offset}, but ${read.call} ${claim}`,
+    sentence: ({ read, other }, facts) =>
+      `${fact(facts, read.object ?? 'the log')}: ${other.name} has ${facts.message} at offset ${facts.offset}, but ${read.call} ${facts.claim}`,
+    headline: ({ read, other }, facts) =>
+      `${fact(facts, read.object ?? 'the log')}, as ${other.name} and ${read.name} show`,
   });
 
 export const LOG_KINDS = {
   'lost-message': logKind(
     'Lost message',
     'A message that was acknowledged or polled must stay in the log, on every node. This one is gone.',
+    ({ message }, log) => `message ${message} is gone from ${log}`,
   ),
   'duplicate-message': logKind(
     'Duplicate message',
     'A message that was appended once is in the log twice. Often a client library has repeated a request that had taken effect.',
+    ({ message }, log) => `message ${message} is in ${log} twice`,
   ),
   'reordered-message': logKind(
     'Messages out of order',
     "A log keeps each client's messages in the order of their appends, and a poll returns them by rising offset.",
+    ({ message }, log) => `message ${message} of ${log} is out of order`,
   ),
   'skipped-message': logKind(
     'Skipped message',
     'A poll must return an unbroken part of the log. This one left out a message that was acknowledged or polled.',
+    ({ message }, log) => `a poll of ${log} skipped message ${message}`,
   ),
   'offset-conflict': logKind(
     'Two messages at one offset',
     'An offset names one message for good. Either nodes disagree about the log, or a message was lost and its offset given out again.',
+    ({ message, offset, rival = 'another message' }, log) =>
+      `offset ${offset} of ${log} was given to both ${message} and ${rival}`,
   ),
   'lost-commit': kind({
     title: 'Lost commit',

@@ -46,7 +46,7 @@ export const TRANSACTION_KINDS = {
   'write-skew': kind({
     title: 'Write skew',
     meaning:
-      'The later of two transactions must see the writes of the earlier one. Here neither saw the other (G2-item).',
+      'Transactions must appear to run one at a time, each seeing the writes of those before it. These missed each other’s writes in a way that no order explains (G2-item).',
     roles: ['read', 'other'],
     sentence: ({ read, other }) => `${read.call} and ${other.name} each read what the other one replaced`,
   }),

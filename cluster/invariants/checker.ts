@@ -7,6 +7,7 @@ import type { Json } from '../../history/operation.ts';
 import { CommittedHistory } from '../../world/raft-rules/committed-history.ts';
 import { leaderAppendOnly } from '../../world/raft-rules/leader-append-only.ts';
 import { leaderCompleteness } from '../../world/raft-rules/leader-completeness.ts';
+import { withLogs } from '../../world/raft-rules/log-excerpts.ts';
 import { logMatching } from '../../world/raft-rules/log-matching.ts';
 import { nothingForgotten } from '../../world/raft-rules/nothing-forgotten.ts';
 import { stateMachineSafety } from '../../world/raft-rules/state-machine-safety.ts';
@@ -137,7 +138,7 @@ export class InvariantChecker implements Watch, Shared {
       nodes,
       event: this.core.events,
       at: this.core.now,
-      facts,
+      facts: withLogs(facts, this.nodes, nodes),
     });
   }
 

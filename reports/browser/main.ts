@@ -15,16 +15,18 @@ import { View } from './view.ts';
 
 document.documentElement.classList.add('js');
 wireCopyButtons();
-start().catch((error: unknown) => {
-  const why = error instanceof Error ? error.message : String(error);
-  place('timeline-root').replaceChildren(
-    element(
-      'p',
-      { role: 'alert' },
-      `The timeline could not be drawn: ${why}. The verdict and its proof are not affected.`,
-    ),
-  );
-});
+// The report of a trial without operations has no timeline.
+if (document.getElementById('timeline-root') !== null)
+  start().catch((error: unknown) => {
+    const why = error instanceof Error ? error.message : String(error);
+    place('timeline-root').replaceChildren(
+      element(
+        'p',
+        { role: 'alert' },
+        `The timeline could not be drawn: ${why}. The verdict and its proof are not affected.`,
+      ),
+    );
+  });
 
 async function start(): Promise<void> {
   const model = modelOf(await decodePage());

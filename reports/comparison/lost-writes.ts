@@ -1,8 +1,9 @@
 /** Finds writes that a system acknowledged but that are missing after all faults have healed. */
 
 import { byKey } from '../../history/lists.ts';
-import type { Json, Operation } from '../../history/operation.ts';
+import type { Operation } from '../../history/operation.ts';
 import { changesState } from '../../history/operation-names.ts';
+import { notRead, notTaken } from '../trial/loss/collections.ts';
 
 export interface ConfirmedWrites {
   readonly writes: readonly Operation[];
@@ -21,41 +22,3 @@ export function confirmedWrites(operations: readonly Operation[]): ConfirmedWrit
   const lost = [...byKey(operations).values()].flatMap(lostOf);
   return { writes, lost: new Set(lost.map(({ index }) => index)) };
 }
-
-/** Finds set elements that were acknowledged before the last read began, but are missing from its result. */
-function notRead(operations: readonly Operation[]): Operation[] {
-  const read = lastOk(operations, 'read');
-  if (read === undefined) return [];
-  const found = new Set((Array.isArray(read.result) ? read.result : []).map(text));
-  return confirmedBefore(read, operations, 'add').filter(({ value }) => !found.has(text(value)));
-}
-
-/** Finds elements that never came out of a drained queue. Allows for one missing element per unanswered dequeue. */
-function notTaken(operations: readonly Operation[]): Operation[] {
-  const last = lastOk(operations, 'dequeue');
-  if (last === undefined || last.result !== null) return [];
-  const taken = new Set(
-    operations.filter(({ f, outcome }) => f === 'dequeue' && outcome === 'ok').map(({ result }) => text(result)),
-  );
-  const unanswered = operations.filter(({ f, outcome }) => f === 'dequeue' && outcome === 'info').length;
-  return confirmedBefore(last, operations, 'enqueue')
-    .filter(({ value }) => !taken.has(text(value)))
-    .slice(unanswered);
-}
-
-function lastOk(operations: readonly Operation[], f: string): Operation | undefined {
-  return operations
-    .filter((operation) => operation.f === f && operation.outcome === 'ok')
-    .reduce<Operation | undefined>(
-      (last, one) => (last === undefined || one.invokedAt > last.invokedAt ? one : last),
-      undefined,
-    );
-}
-
-function confirmedBefore({ invokedAt }: Operation, operations: readonly Operation[], f: string): Operation[] {
-  return operations.filter(
-    (operation) => operation.f === f && operation.outcome === 'ok' && (operation.completedAt ?? invokedAt) < invokedAt,
-  );
-}
-
-const text = (value: Json): string => JSON.stringify(value);

@@ -2,6 +2,8 @@
 
 import type { Anomaly } from '../../checker/verdict.ts';
 import { ended, type Operation } from '../../history/operation.ts';
+import { periodsOf } from './faults/periods.ts';
+import { lossOf } from './loss/loss.ts';
 import { attendance, showsNoEffect } from './nodes/timeline.ts';
 import { type SentenceContext, sentenceContext, witnessesOf } from './sentence/context.ts';
 import type { TrialData } from './trial-data.ts';
@@ -18,9 +20,9 @@ const WEIGHED_MAX = 200;
 const orders = new WeakMap<TrialData, readonly Anomaly[]>();
 
 /**
- * Moves the most convincing anomaly to the front. Missing writes are ranked by these criteria, in order: (1) a second method confirmed it;
- * (2) it has few operations; (3) the write was acknowledged well before any fault; (4) no node changed state during a call; (5) the gap
- * between write and read is long, compared in powers of two; (6) a leader answered.
+ * Moves the most convincing anomaly to the front. Missing writes are ranked by these criteria, in order: a second method confirmed it; the
+ * write never came back; it has few operations; the write was acknowledged well before any fault; no node changed state during a call; the
+ * gap between write and read is long, compared in powers of two; a leader answered.
  */
 export function anomaliesInOrder(data: TrialData): readonly Anomaly[] {
   const known = orders.get(data);
@@ -49,7 +51,7 @@ function weightOf(data: TrialData, anomaly: Anomaly): readonly number[] {
   if (witnesses === null || witnesses.other === null) return [];
   const { seen, other } = witnesses;
   const acknowledged = ended(other);
-  const clear = !data.faults.some(
+  const clear = !periodsOf(data).some(
     (fault) => !showsNoEffect(fault) && fault.startedAt >= acknowledged && fault.startedAt - acknowledged < CLEAR_NS,
   );
   const margin = Math.max(1, seen.invokedAt - acknowledged);
@@ -57,6 +59,7 @@ function weightOf(data: TrialData, anomaly: Anomaly): readonly number[] {
   const size = anomaly.core.length;
   return [
     Number(anomaly.confirmedBy !== null),
+    Number(lossOf(data, anomaly) !== null),
     Number(size <= FEW),
     Number(clear),
     -changes(context, seen) - changes(context, other),

@@ -3,13 +3,19 @@
 import { deflateRawSync } from 'node:zlib';
 import { pageScript, pageStyle } from '../browser-bundle.ts';
 import { html, type Markup, trusted } from '../escape.ts';
+import { section } from '../parts.ts';
 import { staticPage } from '../static-page.ts';
 import { scaleOf } from '../times.ts';
 import { shortened } from '../wording.ts';
-import { coreOf } from './core/picture.ts';
-import { type Context, firstScreen, otherAnomalies } from './first-screen.ts';
+import { coreOf } from './core/selection.ts';
+import { explanation, otherAnomalies } from './explanation.ts';
+import { periodsOf } from './faults/periods.ts';
+import { commands } from './first-screen/commands.ts';
+import { head } from './first-screen/head.ts';
+import { picturesOf } from './first-screen/proof.ts';
+import { unproved } from './first-screen/unproved.ts';
+import { glance, hasRates } from './glance.ts';
 import { messageDiagram } from './messages/diagram.ts';
-import { faultWords, nodeSpans } from './nodes/timeline.ts';
 import { packOperations } from './page-data/columns.ts';
 import type { PageRecord } from './page-data/page-data.ts';
 import {
@@ -21,8 +27,8 @@ import {
 } from './page-data/selection.ts';
 import { densityOf, type Series, seriesOf } from './page-data/series.ts';
 import { anomaliesInOrder } from './primary-anomaly.ts';
-import { coverage, glance, hasRates, provenance } from './sections.ts';
-import { lookupOf } from './sentence/context.ts';
+import { coverage, provenance } from './sections.ts';
+import { contextOf, lookupOf } from './sentence/context.ts';
 import { scaleFor } from './sentence/precision.ts';
 import { anomalyTitle, headedAnomaly, verdictSentence } from './sentence/sentence.ts';
 import { staleAnswerOf } from './sentence/stale-answer.ts';
@@ -40,36 +46,42 @@ export function renderReport(data: TrialData): string {
   const context = contextOf(data);
   const series = seriesOf(data.operations, data.faults, data.nodeEvents, data.trial.durationNs);
   const diagram = messageDiagram(context);
-  const isViolation = data.trial.outcome === 'violation';
+  const [anomaly] = data.trial.outcome === 'violation' ? anomaliesInOrder(data) : [];
+  const [picture = null, ...pictures] = anomaly === undefined ? [] : picturesOf(context, anomaly);
+  // A trial that broke before its clients began has nothing to draw or count.
+  const hasRecord = data.operations.length > 0 || anomaly !== undefined;
+  const record = [
+    anomaly === undefined ? null : [explanation(context, anomaly, pictures), diagram],
+    atAGlance(data, series),
+    interactive(data, hasRates(data)),
+    anomaly === undefined ? diagram : null,
+    coverage(data, series),
+    otherAnomalies(context),
+  ];
   const title = html`${shortened(verdictSentence(data), 90)} · ${shortened(data.trial.id, 40)}`;
-  const body = html`<a class="skip" href="#timeline">Skip to the timeline</a>
+  const body = html`${hasRecord ? html`<a class="skip" href="#timeline">Skip to the timeline</a>` : null}
 <main>
-${firstScreen(context)}
-${isViolation ? diagram : null}
-${atAGlance(context, series)}
-${interactive(data, hasRates(data))}
-${isViolation ? null : diagram}
-${coverage(context, series)}
-${otherAnomalies(context)}
-${provenance(context)}
+${head(data)}
+${picture === null ? unproved(data) : html`<section class="proof" aria-label="The proof">${picture}</section>`}
+${commands(data)}
+${hasRecord ? record : null}
+${provenance(data, hasRecord ? downloads(data) : null)}
 </main>
-${packed(data, series, PACKED_CHARACTERS_MAX - (diagram?.markup.length ?? 0))}`;
-  return staticPage(title, pageStyle('timeline', 'diagram'), body, pageScript());
+${hasRecord ? packed(data, series, PACKED_CHARACTERS_MAX - (diagram?.markup.length ?? 0)) : null}`;
+  return staticPage(title, pageStyle('timeline', 'proof', 'diagram'), body, pageScript());
 }
 
-function atAGlance(context: Context, series: Series): Markup | null {
-  const picture = glance(context, series);
-  if (picture === null) return null;
-  return html`<section id="at-a-glance" class="${context.data.trial.outcome === 'violation' ? 'static-only' : ''}"><h2>The ${context.data.trial.world === null ? 'history' : 'trial'} at a glance</h2>${picture}</section>`;
+function downloads({ trial }: TrialData): Markup {
+  return html`<p class="downloads js-only"><button type="button" data-download="history">Download the history (NDJSON)</button>${trial.spec === null ? null : html`<button type="button" data-download="spec">Download the spec (JSON)</button>`}<span id="download-note"></span></p>`;
 }
 
-/** Builds the indexes that all sections share. */
-export function contextOf(data: TrialData): Context {
-  return {
-    data,
-    byIndex: new Map(data.operations.map((operation) => [operation.index, operation])),
-    spans: nodeSpans(data.nodeEvents, data.trial.durationNs),
-  };
+function atAGlance(data: TrialData, series: Series): Markup | null {
+  const shown = section(
+    `The ${data.trial.world === null ? 'history' : 'trial'} at a glance`,
+    glance(data, series),
+    'at-a-glance',
+  );
+  return data.trial.outcome === 'violation' ? html`<div class="static-only">${shown}</div>` : shown;
 }
 
 /** Renders empty containers for the page's script to fill. Charts are left out if the record has no times. */
@@ -134,7 +146,7 @@ function recordOf(data: TrialData, series: Series): PageRecord {
         };
       }),
     keys: data.verdict.keys.filter((key) => key.valid !== true).map((key) => key.key),
-    faults: data.faults.map((fault) => ({ ...fault, words: faultWords(fault) })),
+    faults: periodsOf(data),
     nodeEvents: events.shown,
     messages: messages.shown,
     logs: logs.shown,

@@ -1,8 +1,10 @@
-/** Renders the proof of a broken invariant, a stall or a crash. These anomalies have no operations, so the proof shows nodes. */
+/** The words that explain a broken invariant, a stall or a crash. These anomalies have no operations. */
 
 import type { Anomaly } from '../../checker/verdict.ts';
 import type { Json } from '../../history/operation.ts';
-import { html, type Markup, scrolling } from '../escape.ts';
+import type { Content } from '../escape.ts';
+import { html, type Markup } from '../escape.ts';
+import { facts as factRows, folded, paragraph } from '../parts.ts';
 import { duration, moment } from '../times.ts';
 import {
   asClients,
@@ -16,26 +18,17 @@ import {
   verb,
   withoutMiddle,
 } from '../wording.ts';
-import { nodesPicture } from './nodes/picture.ts';
-import type { NodeSpan } from './nodes/timeline.ts';
 import { isWrong, staleAnswerOf } from './sentence/stale-answer.ts';
 import type { TrialData } from './trial-data.ts';
 
-/** Renders the steps, whether clients noticed, the nodes' states around that time, and the recorded facts. */
-export function observed(data: TrialData, anomaly: Anomaly, spans: ReadonlyMap<string, readonly NodeSpan[]>): Markup {
-  const steps = stepsOf(data, anomaly);
-  const noticed = whetherNoticed(data, anomaly);
-  const picture = nodesPicture(data, anomaly, spans);
-  return html`<h2 id="proof-title">What was seen</h2>
-${steps.length === 0 ? null : html`<ol class="argument">${steps.map((step) => html`<li>${asClients(withoutMiddle(step, STEP_MAX))}</li>`)}</ol>`}
-${noticed === null ? null : html`<p class="noticed">${noticed}</p>`}
-${
-  picture === null
-    ? null
-    : html`<figure>${scrolling('Picture of the nodes', picture)}
-<figcaption>The roles that the nodes reported around ${moment(anomaly.at)}. Times are in seconds since the trial began, and the line marks the anomaly.</figcaption></figure>`
-}
-${factList(anomaly)}`;
+/** Renders the steps, whether clients noticed, and the recorded facts. */
+export function observed(data: TrialData, anomaly: Anomaly): Content {
+  const steps = stepsOf(data, anomaly).map((step) => html`<li>${asClients(withoutMiddle(step, STEP_MAX))}</li>`);
+  return [
+    steps.length === 0 ? null : html`<ol class="argument">${steps}</ol>`,
+    paragraph(whetherNoticed(data, anomaly), 'noticed'),
+    factList(anomaly),
+  ];
 }
 
 /** The proof steps that the verdict sentence does not already cover. */
@@ -76,15 +69,16 @@ function whetherNoticed(data: TrialData, anomaly: Anomaly): string | null {
 }
 
 /** Facts already shown in the sentence and the line below it. */
-const TOLD = new Set(['codedReason', 'oracle', 'title', 'summary', 'meaning', 'nodes', 'reason']);
+const TOLD = new Set(['codedReason', 'oracle', 'title', 'summary', 'meaning', 'nodes', 'reason', 'logs', 'messages']);
 
 /** Lists the raw facts of an anomaly that has no operations. */
 function factList(anomaly: Anomaly): Markup | null {
   const shown = Object.entries(anomaly.facts).filter(([name, fact]) => fact !== null && fact !== '' && !TOLD.has(name));
-  if (shown.length === 0) return null;
-  return html`<details class="facts-recorded"><summary>Recorded details</summary><dl class="rows">${shown.map(
-    ([name, fact]) => html`<div><dt>${factName(name)}</dt><dd>${factValue(name, fact)}</dd></div>`,
-  )}</dl></details>`;
+  return folded(
+    'Recorded details',
+    factRows(shown.map(([name, fact]) => [factName(name), factValue(name, fact)])),
+    'facts-recorded',
+  );
 }
 
 /** Turns a field name into words: "committedBefore" becomes "committed before", and "waitedNs" becomes "waited". */

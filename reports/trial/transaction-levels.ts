@@ -6,6 +6,7 @@ import { smallHistory } from '../../checker/transactions/small-transactions.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
 import { writeNdjson } from '../../history/formats/ndjson-writer.ts';
 import { html, type Markup } from '../escape.ts';
+import { folded } from '../parts.ts';
 import { capital, count, plural } from '../wording.ts';
 import { levelsOf } from './sentence/levels.ts';
 import type { TrialData } from './trial-data.ts';
@@ -32,5 +33,7 @@ export function aloneAsHistory({ verdict, operations }: TrialData, anomaly: Anom
   const small = example === undefined ? null : smallHistory(example, operations, verdict);
   if (small === null) return null;
   const text = [...writeNdjson(small)].join('');
-  return html`<details class="core-table"><summary>${plural(small.length, 'transaction')} as a standalone history with the same verdict</summary><pre tabindex="0">${text}</pre><button type="button" class="copy" data-copy="${text}" aria-label="Copy the history">Copy</button></details>`;
+  const button = html`<button type="button" class="copy" data-copy="${text}" aria-label="Copy the history">Copy</button>`;
+  const summary = `${plural(small.length, 'transaction')} as a standalone history with the same verdict`;
+  return folded(summary, html`<pre class="log" tabindex="0">${text}</pre>${button}`, 'core-table');
 }

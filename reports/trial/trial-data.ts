@@ -37,7 +37,7 @@ export interface TrialSummary {
 
 /** A command that a reader can copy. */
 export interface RepeatCommand {
-  readonly name: 'repro' | 'shrink' | 'check';
+  readonly name: 'repro' | 'shrink' | 'check' | 'remedy';
   readonly command: string;
   /** The expected result, e.g. "exactly the same trial"; null if unknown. */
   readonly expect: string | null;
@@ -59,6 +59,8 @@ export interface TrialData {
   /** Interesting states and how often they were reached. */
   readonly marks: { readonly [name: string]: number };
   readonly repeat: readonly RepeatCommand[];
+  /** For a vacuous trial: a command that tests more. */
+  readonly remedy?: RepeatCommand;
   /** Describes the folder in which to run the commands; absent if unknown. */
   readonly repeatIn?: string;
   /** A sentence shown with the commands. */
@@ -70,6 +72,8 @@ export interface TrialData {
   readonly notation?: Notation;
   /** Where an operation stands in its file: "line 5". */
   readonly placeOf?: (index: number) => string | null;
+  /** The trials and the night that this one belongs with. `href` is null if the reader has no such page. */
+  readonly related?: readonly { readonly text: string; readonly href: string | null }[];
 }
 
 /** Derives the page's fields from how the history was read. */

@@ -85,6 +85,8 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
   readonly failoverMs?: number | { of(options: OptionValues<O>): number }['of'];
   /** How long the store may take to serve while no fault is active. Default: 30 s, or three failovers if that is longer. */
   readonly recoveryMs?: number;
+  /** Says that the store makes data durable only with fsync, fdatasync or O_SYNC. Reports then do not doubt a loss in a power cut. */
+  readonly syncsWithFsync?: boolean;
   /** What an operator would do once all faults are healed, such as bootstrapping a cluster that has lost its quorum. */
   afterHealing?(cluster: Cluster<O>): unknown;
 

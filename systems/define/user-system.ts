@@ -64,6 +64,7 @@ export function userSystem(system: AnySystem, folder: string, file?: string): Tr
     hasTime: parts.some(({ time }) => time !== undefined),
     ownFaults: system.faults,
     unsupportedFaults: system.unsupportedFaults,
+    syncsWithFsync: system.syncsWithFsync,
     recoveryMs: system.recoveryMs,
     startMs: system.startMs,
     given: (options) => {

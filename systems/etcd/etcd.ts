@@ -62,6 +62,7 @@ export const etcd = defineSystem<typeof options>({
     await untilServing(cluster);
   },
   cleanUp: deleteKeys,
+  syncsWithFsync: true,
   version: async (node) => {
     // A member of an existing cluster may be down.
     const members = (urlsIn(node.options.url) ?? [node.url]).map((url) => statusOf({ ...node, url }));

@@ -28,6 +28,7 @@ export const redis = defineSystem({
     const [seconds, microseconds] = (await askOnce(host, port, ['TIME'])) as readonly string[];
     return Number(seconds) * 1000 + Number(microseconds) / 1000;
   },
+  syncsWithFsync: true,
   version: async (node) => {
     const { server = 'redis', version = 'of unknown version' } =
       node.options.url === ''

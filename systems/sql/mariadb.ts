@@ -80,6 +80,7 @@ export const mariadb = defineSystem({
   prepare: ({ nodes: [server] }) =>
     server && once(server, `create table ${server.trial} (k varchar(100) primary key, v json not null) engine=innodb`),
   cleanUp: ({ nodes: [server] }) => server && once(server, `drop table if exists ${server.trial}`),
+  syncsWithFsync: true,
   version: async (server) => {
     const rows = await once(server, "show variables where variable_name in ('version', 'innodb_snapshot_isolation')");
     const variables = (rows as readonly { Variable_name: string; Value: string }[]).map(

@@ -63,6 +63,7 @@ export const postgres = defineSystem({
   prepare: ({ nodes: [server] }) =>
     server && once(server, `create table ${server.trial} (k text primary key, v jsonb not null)`),
   cleanUp: ({ nodes: [server] }) => server && once(server, `drop table if exists ${server.trial}`),
+  syncsWithFsync: true,
   version: async (server) => `PostgreSQL ${(await once(server, 'show server_version')).rows[0]?.server_version}`,
   isolation: ({ isolation }) => PROMISES[isolation],
   client: (node) => sqlClient(() => connect(node)),

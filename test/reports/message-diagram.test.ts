@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { Json } from '../../history/operation.ts';
 import type { MessageRecord, NodeEvent } from '../../history/trial-records.ts';
 import { messageDiagram } from '../../reports/trial/messages/diagram.ts';
-import { contextOf } from '../../reports/trial/report.ts';
+import { contextOf } from '../../reports/trial/sentence/context.ts';
 import { brokenInvariant } from '../../trial/verdict/conclude.ts';
 import { encodeFrame } from '../../world/processes/network/messages/frames.ts';
 import { Journal, takeJournal } from '../../world/processes/network/messages/journal.ts';

@@ -2,9 +2,9 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Json, Operation } from '../../history/operation.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
+import { evidence } from '../../reports/trial/faults/table.ts';
 import { selectOperations } from '../../reports/trial/page-data/selection.ts';
 import { densityOf, seriesOf } from '../../reports/trial/page-data/series.ts';
-import { evidence } from '../../reports/trial/sections.ts';
 import { fault } from './cluster-model.ts';
 import { passing, staleRead, withVerdict } from './fixtures.ts';
 

@@ -63,7 +63,7 @@ export class FaultsPhase {
       this.nemesis = startNemesis(
         context,
         spec.schedule,
-        { fault },
+        { fault, faultActed: (record) => recorder.fault(record) },
         clients.changedAt,
         faultsOf(systemOf(spec), spec.world),
       );

@@ -14,10 +14,10 @@ export function leaderCompleteness(group: RaftGroup, history: CommittedHistory):
       const { committedTerm, node, at } = history.at(index);
       const term = view.termAt(index);
       if (committedTerm === 0 || term === committedTerm) return;
-      const found = term === null ? 'lacks it' : `has one of term ${term} there`;
+      const instead = term === null ? '' : `; it has an entry of term ${term} instead`;
       group.broken(
         'leader completeness',
-        `${id} became leader of term ${view.term}, but entry ${index} of term ${committedTerm} was committed and its log ${found}`,
+        `${id} became leader of term ${view.term} without committed entry ${index} (of term ${committedTerm}${instead})`,
         [id, node],
         { index, committedTerm, term: view.term, committedAt: at, foundTerm: term, lastIndex: view.lastIndex },
       );

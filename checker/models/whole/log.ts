@@ -83,7 +83,10 @@ function revealLog(appends: readonly Operation[], polls: readonly Operation[]): 
       return neverAppended(witness, message, source?.append);
     if (source.entry === undefined) {
       const holder = entries.get(offset);
-      if (holder !== undefined) return finding('offset-conflict', witness, `has ${shown(message)} there`, holder);
+      if (holder !== undefined) {
+        const rival = shown(message);
+        return finding('offset-conflict', witness, `has ${rival} there`, holder, { rival });
+      }
       source.entry = { offset, message, witness, isPolled: false };
       entries.set(offset, source.entry);
     }
@@ -184,13 +187,14 @@ function finding(
   culprit: Operation,
   claim: string,
   entry: Omit<Entry, 'isPolled'>,
+  more: { readonly rival?: string } = {},
 ): Finding {
   const { witness, offset } = entry;
   const message = shown(entry.message);
   return {
     text: `Message ${message} is at offset ${offset}, but the ${culprit.f} of ${mention(culprit.process)} ${claim}.`,
     operations: [witness, culprit],
-    found: found(kind, { read: culprit.index, other: witness.index }, { message, offset, claim }),
+    found: found(kind, { read: culprit.index, other: witness.index }, { message, offset, claim, ...more }),
   };
 }
 

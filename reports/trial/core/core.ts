@@ -4,23 +4,24 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { visible } from '../../../runtime/visible.ts';
 import { pictureStyle } from '../../browser-bundle.ts';
-import { escapeMarkdown, html, trusted } from '../../escape.ts';
+import { escapeMarkdown, html, type Markup, trusted } from '../../escape.ts';
 import { moment, type TimeScale } from '../../times.ts';
 import { asClients, client, keyWords, label, letter, plural } from '../../wording.ts';
-import type { Context } from '../first-screen.ts';
+import { graphOf } from '../cycle/graph.ts';
+import { cyclePicture, ROW_MAX } from '../cycle/picture.ts';
 import { splitBrainOf } from '../nodes/at-anomaly.ts';
 import { minorityLeaderWords } from '../nodes/minority-leaders.ts';
 import { nodesPicture } from '../nodes/picture.ts';
 import { whereWords } from '../nodes/timeline.ts';
 import { anomaliesInOrder } from '../primary-anomaly.ts';
-import { contextOf } from '../report.ts';
-import { sentenceContext } from '../sentence/context.ts';
+import { type Context, contextOf, sentenceContext } from '../sentence/context.ts';
 import { scaleFor } from '../sentence/precision.ts';
 import { verdictSentence } from '../sentence/sentence.ts';
 import { situationOf } from '../sentence/situation.ts';
 import { stepsOf } from '../system-anomaly.ts';
 import type { TrialData } from '../trial-data.ts';
-import { type Core, coreOf, corePicture } from './picture.ts';
+import { corePicture } from './picture.ts';
+import { type Core, coreOf } from './selection.ts';
 
 /** Returns standalone SVG or Markdown. Deterministic. Without an anomaly, it shows the verdict sentence. */
 export function renderCore(data: TrialData, format: 'svg' | 'md'): string {
@@ -36,19 +37,26 @@ function coreAsSvg(data: TrialData): string {
   const context = contextOf(data);
   const anomaly = anomaliesInOrder(data)[0];
   const lines = wrapped(verdictSentence(data), CHARACTERS);
-  const picture =
-    anomaly === undefined
-      ? null
-      : anomaly.core.length === 0
-        ? nodesPicture(data, anomaly, context.spans)
-        : corePicture(data, anomaly, coreOf(context.byIndex, anomaly), context.spans);
+  const picture = anomaly === undefined ? null : pictureOf(context, anomaly);
   const inner = picture === null ? '' : picture.markup;
   const size = /viewBox="0 0 \d+ (\d+)"/.exec(inner);
   const top = lines.length * LINE + 18;
   const height = top + Number(size?.[1] ?? 0);
   const placed = inner.replace(/<svg class="(core[a-z ]*)"/, `<svg class="$1" x="0" y="${top}"`);
-  return html`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" height="${height}" role="img" aria-label="${verdictSentence(data)}"><style>${trusted(pictureStyle())}</style><rect width="${WIDTH}" height="${height}" fill="#ffffff"/><g class="core" font-size="13.5">${lines.map((line, i) => html`<text x="12" y="${(i + 1) * LINE + 3}" font-weight="600">${line}</text>`)}</g>${trusted(placed)}</svg>
+  const text = lines.map((line, i) => html`<text x="12" y="${(i + 1) * LINE + 3}" font-weight="600">${line}</text>`);
+  return html`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" height="${height}"
+ role="img" aria-label="${verdictSentence(data)}"><style>${trusted(pictureStyle())}</style>
+<rect width="${WIDTH}" height="${height}" fill="#ffffff"/><g class="core" font-size="13.5">${text}</g>${trusted(placed)}</svg>
 `.markup;
+}
+
+function pictureOf(context: Context, anomaly: Anomaly): Markup | null {
+  const { data, byIndex, spans } = context;
+  const graph = graphOf(context, anomaly);
+  if (graph !== null) return cyclePicture(graph, graph.boxes.length > ROW_MAX ? 'column' : 'row');
+  return anomaly.core.length === 0
+    ? nodesPicture(data, anomaly, spans)
+    : corePicture(data, anomaly, coreOf(byIndex, anomaly), spans);
 }
 
 /** Breaks a text at spaces into lines of at most `max` characters; a longer word gets a line of its own. */

@@ -2,18 +2,17 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import type { Operation } from '../../../history/operation.ts';
-import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
 import { html, type Markup, trusted } from '../../escape.ts';
 import { gap, moment, SECONDS, stretch, type TimeScale } from '../../times.ts';
-import { client, label, letter, shortened } from '../../wording.ts';
-import { killTimes } from '../nodes/kill-times.ts';
-import { attendance, faultsDuring, faultWords, type NodeSpan, roleWords } from '../nodes/timeline.ts';
+import { client, label, letter, plural, shortened } from '../../wording.ts';
+import { type FaultPeriod, periodsOf } from '../faults/periods.ts';
+import { attendance, faultsDuring, type NodeSpan, tellingRole } from '../nodes/timeline.ts';
 import { scaleFor } from '../sentence/precision.ts';
-import { servedAgain } from '../sentence/situation.ts';
+import { periodTimes } from '../strips.ts';
 import type { TrialData } from '../trial-data.ts';
 import { BAR_HEIGHT, type Bar, type Box, type Curve, curveBetween, type PlacedLabel, placeLabels } from './labels.ts';
 import { orderArrows, type Stretch, type TimeMapping, timeMapping } from './layout.ts';
-import { withStepsThatMatter } from './transaction-steps.ts';
+import type { Core } from './selection.ts';
 
 const WIDTH = 960;
 const LEFT = 92;
@@ -33,33 +32,8 @@ const SMALL_CHARACTER = 6.3;
 /** The plot's edges lie a little outside the first and last times. */
 const PLOT_LEFT = LEFT - 8;
 const PLOT_RIGHT = WIDTH - RIGHT + 20;
-/** More operations than this are unreadable; only those nearest to the anomaly are drawn. */
-const OPERATIONS_MAX = 36;
 /** More arrows than this hide the bars. */
 const ARROWS_MAX = 18;
-
-/** The core operations that the picture and tables show, in invocation order. `total` also counts those left out. */
-export interface Core {
-  readonly operations: readonly Operation[];
-  readonly total: number;
-}
-
-/** Looks up a core's operations. If there are too many to draw, keeps those nearest in time to the anomaly. */
-export function coreOf(byIndex: ReadonlyMap<number, Operation>, anomaly: Anomaly): Core {
-  const all = anomaly.core.map((index) => byIndex.get(index)).filter((operation) => operation !== undefined);
-  const nearest = [...all].sort((a, b) => distance(a, anomaly) - distance(b, anomaly) || a.index - b.index);
-  return {
-    operations: nearest
-      .slice(0, OPERATIONS_MAX)
-      .sort((a, b) => a.invokedAt - b.invokedAt || a.index - b.index)
-      .map((operation) => withStepsThatMatter(operation, anomaly)),
-    total: all.length,
-  };
-}
-
-function distance(operation: Operation, anomaly: Anomaly): number {
-  return operation.index === anomaly.culprit ? -1 : Math.abs(operation.invokedAt - anomaly.at);
-}
 
 /**
  * An inline SVG element that uses the page's style sheet; null if the anomaly has no operations to draw. With `linked`, each operation
@@ -79,7 +53,7 @@ export function corePicture(
   const mapping = timeMapping(operations, LEFT, width);
   const from = mapping.stretches[0]?.from ?? operations[0]?.invokedAt ?? 0;
   const to = mapping.stretches.at(-1)?.to ?? from;
-  const faults = faultsDuring(data.faults, from, to).slice(0, BANDS_MAX);
+  const faults = faultsDuring(periodsOf(data), from, to).slice(0, BANDS_MAX);
   const top = 8 + faults.length * BAND;
   const rowTop = (operation: Operation): number => top + clients.indexOf(operation.process) * ROW;
   const bottom = top + clients.length * ROW + (mapping.stretches.some(({ cut }) => cut) ? CUT_ROOM : AXIS_ROOM);
@@ -93,14 +67,17 @@ export function corePicture(
   const bars = operations.map(bar);
   const scale = scaleFor(data, anomaly);
   const arrows = arrowsShown(operations, anomaly).map(([a, b]) => curveBetween(bars[a] as Bar, bars[b] as Bar));
-  const described = `${count(operations.length)} of ${clients.length === 1 ? 'one client' : `${clients.length} clients`} between ${moment(from, scale)} and ${moment(to, scale)}; the table below lists them.`;
-  return html`<svg class="core" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" height="${height}" role="${linked ? 'group' : 'img'}" aria-label="${described}" xmlns="http://www.w3.org/2000/svg">
-<defs><pattern id="core-info" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><rect class="hatch-ground" width="6" height="6"/><rect class="hatch-line" width="2.4" height="6"/></pattern>
-<linearGradient id="core-fade"><stop offset="0.35" stop-color="white"/><stop offset="1" stop-color="white" stop-opacity="0.12"/></linearGradient>
-<mask id="core-mask" maskContentUnits="objectBoundingBox"><rect width="1" height="1" fill="url(#core-fade)"/></mask>
-<marker id="core-arrow" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="7" markerHeight="7" orient="auto"><path class="arrow-head" d="M0 0.6 L7.4 4 L0 7.4 Z"/></marker></defs>
-${clients.map((process, i) => html`<g><rect class="${i % 2 === 0 ? 'row' : 'row alt'}" x="0" y="${top + i * ROW}" width="${WIDTH}" height="${ROW}"/><text class="row-name" x="10" y="${top + i * ROW + 34}">${shortened(data.notation?.clients?.[process] ?? client({ process }), NAME_MAX)}</text></g>`)}
-${faults.map((fault, i) => faultBand(fault, data.nodeEvents, i, mapping.x, [from, to], bottom, scale))}
+  const who = `${plural(operations.length, 'operation')} of ${plural(clients.length, 'client')}`;
+  const rows = clients.map((process, i) => {
+    const name = shortened(data.notation?.clients?.[process] ?? client({ process }), NAME_MAX);
+    return html`<rect class="${i % 2 === 0 ? 'row' : 'row alt'}" x="0" y="${top + i * ROW}" width="${WIDTH}" height="${ROW}"/>
+<text class="row-name" x="10" y="${top + i * ROW + 34}">${name}</text>`;
+  });
+  return html`<svg class="core" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" height="${height}" role="${linked ? 'group' : 'img'}"
+ aria-label="${who} between ${moment(from, scale)} and ${moment(to, scale)}" xmlns="http://www.w3.org/2000/svg">
+${DEFINITIONS}
+${rows}
+${faults.map((fault, i) => faultBand(fault, i, mapping.x, [from, to], bottom, scale))}
 ${axis(mapping, from, top, bottom, scale)}
 ${arrows.map(arrowPath)}
 ${labelled(operations, bars, anomaly, spans, mapping, arrows, bottom, scale, linked)}
@@ -119,9 +96,13 @@ function arrowsShown(operations: readonly Operation[], anomaly: Anomaly): readon
   return [...arrows].sort((a, b) => rank(a) - rank(b)).slice(0, ARROWS_MAX);
 }
 
-function count(operations: number): string {
-  return operations === 1 ? 'One operation' : `${operations} operations`;
-}
+const DEFINITIONS = html`<defs>
+<pattern id="core-info" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">
+<rect class="hatch-ground" width="6" height="6"/><rect class="hatch-line" width="2.4" height="6"/></pattern>
+<linearGradient id="core-fade"><stop offset="0.35" stop-color="white"/><stop offset="1" stop-color="white" stop-opacity="0.12"/></linearGradient>
+<mask id="core-mask" maskContentUnits="objectBoundingBox"><rect width="1" height="1" fill="url(#core-fade)"/></mask>
+<marker id="core-arrow" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="7" markerHeight="7" orient="auto">
+<path class="arrow-head" d="M0 0.6 L7.4 4 L0 7.4 Z"/></marker></defs>`;
 
 function fixed(pixels: number): string {
   return String(Math.round(pixels * 10) / 10);
@@ -129,40 +110,28 @@ function fixed(pixels: number): string {
 
 /** Draws a fault as a band, labelled with its name and times. Adds an arrow if the fault extends beyond from..to. */
 export function faultBand(
-  fault: FaultRecord,
-  events: readonly NodeEvent[],
+  fault: FaultPeriod,
   lane: number,
   xOf: (at: number) => number,
   [from, to]: readonly [number, number],
   bottom: number,
   scale = SECONDS,
 ): Markup {
-  const { startedAt, endedAt } = fault;
+  const { startedAt, endedAt, words } = fault;
   const x = startedAt <= from ? PLOT_LEFT : xOf(startedAt);
   const end = endedAt === null || endedAt >= to ? PLOT_RIGHT : xOf(endedAt);
   const y = 4 + lane * BAND;
-  const words = faultWords(fault);
   const arrows = (text: string): string =>
     `${startedAt < from ? '← ' : ''}${text}${endedAt === null || endedAt > to ? ' →' : ''}`;
   const room = Math.floor((PLOT_RIGHT - PLOT_LEFT - 12) / SMALL_CHARACTER);
   const text =
-    [arrows(`${words}${faultTimes(fault, events, scale)}`), arrows(words)].find((one) => one.length <= room) ??
+    [arrows(`${words}, ${periodTimes(fault, scale)}`), arrows(words)].find((one) => one.length <= room) ??
     shortened(words, room);
   const start = Math.max(PLOT_LEFT + 6, Math.min(x + 6, PLOT_RIGHT - 6 - text.length * SMALL_CHARACTER));
-  return html`<g class="fault"><rect class="fault-ground" x="${fixed(x)}" y="${y}" width="${fixed(Math.max(end - x, 3))}" height="${bottom - y}"/><rect class="fault-band" x="${fixed(x)}" y="${y}" width="${fixed(Math.max(end - x, 3))}" height="${BAND - 5}"/><text class="fault-name" x="${fixed(start)}" y="${y + 12.5}">${text}</text></g>`;
-}
-
-function faultTimes(fault: FaultRecord, events: readonly NodeEvent[], scale: TimeScale): string {
-  const { startedAt, endedAt } = fault;
-  if (endedAt === null) return `, from ${moment(startedAt, scale)} to the end`;
-  const { hungAt, deadBy } = killTimes(fault, events);
-  const killed =
-    hungAt === null || deadBy === null
-      ? `killed ${moment(startedAt, scale)}`
-      : `disks hung ${moment(hungAt, scale)}, dead ${moment(deadBy, scale)}`;
-  return servedAgain(fault)
-    ? `: ${killed}, serving again ${moment(endedAt, scale)}`
-    : `, ${stretch(startedAt, endedAt, scale, '–')}`;
+  const area = (style: string, height: number): Markup =>
+    html`<rect class="${style}" x="${fixed(x)}" y="${y}" width="${fixed(Math.max(end - x, 3))}" height="${height}"/>`;
+  const name = html`<text class="fault-name" x="${fixed(start)}" y="${y + 12.5}">${text}</text>`;
+  return html`<g class="fault">${area('fault-ground', bottom - y)}${area('fault-band', BAND - 5)}${name}</g>`;
 }
 
 interface CutText extends Box {
@@ -213,10 +182,11 @@ function axis(mapping: TimeMapping, from: number, top: number, bottom: number, s
     free = x + half + 8;
   };
   mark(from);
-  for (const { middle, length, text } of cutTexts(mapping, bottom, scale))
-    marks.push(
-      html`<g><title>${length} left out</title><path class="cut" d="M${fixed(middle - 5)} ${y + 6} l4 -12 M${fixed(middle + 1)} ${y + 6} l4 -12"/>${text === '' ? null : html`<text class="cut-text" x="${fixed(middle)}" y="${bottom - 8}" text-anchor="middle">${text}</text>`}</g>`,
-    );
+  for (const { middle, length, text } of cutTexts(mapping, bottom, scale)) {
+    const slashes = html`<path class="cut" d="M${fixed(middle - 5)} ${y + 6} l4 -12 M${fixed(middle + 1)} ${y + 6} l4 -12"/>`;
+    const words = html`<text class="cut-text" x="${fixed(middle)}" y="${bottom - 8}" text-anchor="middle">${text}</text>`;
+    marks.push(html`<g><title>${length} left out</title>${slashes}${text === '' ? null : words}</g>`);
+  }
   for (const stretched of mapping.stretches) mark(stretched.to);
   return html`<line class="axis" x1="${PLOT_LEFT}" x2="${PLOT_RIGHT}" y1="${y}" y2="${y}"/>${marks}`;
 }
@@ -260,7 +230,13 @@ function labelled(
     const kind = operation.completedAt === null ? 'info' : operation.outcome;
     const mask = kind === 'info' ? trusted(' mask="url(#core-mask)"') : null;
     const breaks = cuts.map(middleOf).filter((middle) => middle > x + 6 && middle < end - 6);
-    const drawn = html`<g class="op ${kind}${culprit ? ' culprit' : ''}"><title>${label(operation)}, ${moment(operation.invokedAt, scale)} to ${operation.completedAt === null ? 'the end' : moment(operation.completedAt, scale)}</title><rect class="bar" x="${fixed(x)}" y="${y}" width="${fixed(end - x)}" height="${BAR_HEIGHT}" rx="3"${mask}/>${breaks.map((middle) => broken(middle, y))}<circle class="badge" cx="${fixed(place.x + 8)}" cy="${place.baseline - 4}" r="8"/><text class="badge-text${name.length > 1 ? ' long' : ''}" x="${fixed(place.x + 8)}" y="${place.baseline}" text-anchor="middle">${name}</text>${place.form === 'letter' ? null : html`<text class="op-text" x="${fixed(place.x + 20)}" y="${place.baseline}">${text}<tspan class="op-node" dx="7">${where}</tspan>${place.form === 'full' ? html`<tspan class="op-node" dx="7">${times}</tspan>` : null}</text>`}</g>`;
+    const aside = (words: string): Markup => html`<tspan class="op-node" dx="7">${words}</tspan>`;
+    const words = [text, aside(where), place.form === 'full' ? aside(times) : null];
+    const drawn = html`<g class="op ${kind}${culprit ? ' culprit' : ''}"><title>${label(operation)}, ${times}</title>
+<rect class="bar" x="${fixed(x)}" y="${y}" width="${fixed(end - x)}" height="${BAR_HEIGHT}" rx="3"${mask}/>
+${breaks.map((middle) => broken(middle, y))}<circle class="badge" cx="${fixed(place.x + 8)}" cy="${place.baseline - 4}" r="8"/>
+<text class="badge-text${name.length > 1 ? ' long' : ''}" x="${fixed(place.x + 8)}" y="${place.baseline}" text-anchor="middle">${name}</text>
+${place.form === 'letter' ? null : html`<text class="op-text" x="${fixed(place.x + 20)}" y="${place.baseline}">${words}</text>`}</g>`;
     return linked ? html`<a href="#op=${operation.index}">${drawn}</a>` : drawn;
   })}`;
 }
@@ -275,7 +251,7 @@ function broken(middle: number, y: number): Markup {
   return html`<path class="gap" d="M${a} L${fixed(middle + 7)} ${top} L${fixed(middle)} ${foot} Z"/><path class="cut" d="M${a} M${b}"/>`;
 }
 
-function timesOf(operation: Operation, scale: TimeScale): string {
+export function timesOf(operation: Operation, scale: TimeScale): string {
   if (operation.outcome === 'info' || operation.completedAt === null)
     return `${moment(operation.invokedAt, scale)} to ?`;
   if (operation.completedAt === operation.invokedAt) return `at ${moment(operation.invokedAt, scale)}`;
@@ -283,10 +259,10 @@ function timesOf(operation: Operation, scale: TimeScale): string {
 }
 
 /** Labels an operation's node, e.g. "n2 leader t4". A change during the operation is shown as "n2 leader t4→follower t5". */
-function nodeLabel(operation: Operation, spans: ReadonlyMap<string, readonly NodeSpan[]>): string {
+export function nodeLabel(operation: Operation, spans: ReadonlyMap<string, readonly NodeSpan[]>): string {
   if (operation.node === null) return '';
   const { call, end } = attendance(spans, operation);
-  const [first, last] = [roleWords(call, true), roleWords(end, true)];
+  const [first, last] = [tellingRole(call, true), tellingRole(end, true)];
   const words = first === last || last === '' ? first : first === '' ? last : `${first}→${last}`;
   return `${shortened(operation.node, 16)} ${words}`.trim();
 }

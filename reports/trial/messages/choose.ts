@@ -25,12 +25,12 @@ export function chooseMessages(
   events: readonly NodeEvent[],
   focus: Focus,
   max: number,
+  decisive: readonly MessageRecord[] = [],
 ): MessageRecord[] {
   const ordered = messages.toSorted((a, b) => timeOf(a) - timeOf(b));
   const before = ordered.filter((message) => timeOf(message) <= focus.at);
   const past = new Past(before.length > 0 || focus.anomaly !== null ? before : ordered.slice(0, max));
   const [elected = [], ...electedEarlier] = focus.elections.map((election) => past.votesFor(election));
-  const decisive = ordered.filter((message) => isDecisive(message, focus));
   const threads = [
     ...firstOfEach(decisive, signatureOf).map((message) => new Past(ordered).withRequests([message])),
     past.lastHeardBy(focus.nodes, focus.at),
@@ -57,9 +57,19 @@ export function chooseMessages(
   return ordered.filter((message) => chosen.has(message));
 }
 
-/** Whether it is one of the messages that broke a rule. */
-export const isDecisive = ({ from, to, sentAt }: MessageRecord, { clues }: Focus): boolean =>
-  clues.some(({ messages }) => messages.some((one) => one.sentAt === sentAt && one.from === from && one.to === to));
+/** The decisive messages alone, and as many of their requests as fit. */
+export function chooseDecisive(
+  messages: readonly MessageRecord[],
+  decisive: readonly MessageRecord[],
+  max: number,
+): MessageRecord[] {
+  const ordered = messages.toSorted((a, b) => timeOf(a) - timeOf(b));
+  const shown = firstOfEach(decisive, signatureOf).slice(0, max);
+  const chosen = new Set(
+    [...new Set([...shown, ...new Past(ordered).withRequests(shown).flat()])].filter(Boolean).slice(0, max),
+  );
+  return ordered.filter((message) => chosen.has(message));
+}
 
 const arrived = ({ arrivedAt }: MessageRecord): boolean => arrivedAt !== null;
 const routeOf = (one: MessageRecord): string => `${one.from} ${one.to} ${termOf(one)} ${arrived(one)}`;

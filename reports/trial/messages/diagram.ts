@@ -5,15 +5,23 @@
 
 import type { MessageRecord } from '../../../history/trial-records.ts';
 import { html, type Markup } from '../../escape.ts';
+import { folded, paragraph, section } from '../../parts.ts';
 import { moment } from '../../times.ts';
 import { count, plural, shortened } from '../../wording.ts';
-import type { Context } from '../first-screen.ts';
 import { inOrder, type NodeState, nodeStateAt } from '../nodes/timeline.ts';
-import { chooseMessages, LANES_MAX } from './choose.ts';
+import { termClass } from '../raft/logs.ts';
+import type { Context } from '../sentence/context.ts';
+import { chooseDecisive, chooseMessages, LANES_MAX } from './choose.ts';
 import { isUnderWay, termOf } from './content.ts';
+import { decisiveMessages } from './decisive.ts';
 import { type Focus, focusOf } from './focus.ts';
-import { faultsShown, type Row, rowsOf, termClass } from './rows.ts';
+import { faultsShown, type Row, rowsOf } from './rows.ts';
 
+const DECISIVE = 4;
+/** Besides messages, the short diagram has at most this many rows. */
+const EVENTS = 4;
+/** A row links to this much of the timeline on each side. */
+const AROUND_NS = 30e6;
 const FEW = 14;
 const MORE = 60;
 /** The height of a row's arrow or mark, level with its first line of text. */
@@ -26,29 +34,68 @@ export function messageDiagram(context: Context): Markup | null {
   const { data } = context;
   if (data.messages.length === 0) return null;
   const focus = focusOf(data);
-  const [few = [], more = []] = [FEW, MORE].map((max) => chooseMessages(data.messages, data.nodeEvents, focus, max));
-  if (few.length === 0)
-    return data.trial.world === 'processes'
-      ? html`<p class="sequence-key">No message from before this violation was kept. A long trial keeps only its latest messages; <code>--fail-fast</code> ends it in time.</p>`
-      : null;
-  const hasTerms = few.some((message) => termOf(message) !== null);
-  return html`<section id="messages" aria-labelledby="messages-title"><h2 id="messages-title">${focus.anomaly === null ? 'A sample of the messages' : 'The messages that led to it'}</h2>
-<p class="sequence-key">${count(few.length)} of ${plural(data.messageTotal ?? data.messages.length, 'recorded message')}, each at its arrival. Time runs down, not to scale.${focus.clues.length > 0 ? ' Those that broke a rule of Raft are marked, and stand where they were sent.' : ''}${hasTerms ? ' Colours are terms.' : ''}${focus.elections.length > 0 ? ' A thick line is a leader.' : ''} A grey band is a node that is down or paused; an amber band is another fault.</p>
-${diagram(context, focus, few)}
-${more.length > few.length ? html`<details><summary>Show ${more.length} messages</summary>${diagram(context, focus, more)}</details>` : null}
-</section>`;
+  const decisive = decisiveMessages(data, focus);
+  const [few = [], more = []] = [FEW, MORE].map((max) =>
+    chooseMessages(data.messages, data.nodeEvents, focus, max, [...decisive.keys()]),
+  );
+  if (few.length === 0) return data.trial.world === 'processes' ? paragraph(NONE_KEPT, 'sequence-key') : null;
+  const key = [
+    `${count(few.length)} of ${plural(data.messageTotal ?? data.messages.length, 'recorded message')}, each at its arrival.`,
+    'Time runs down, not to scale.',
+    focus.clues.length > 0 && 'Those that broke a rule of Raft are marked, and stand where they were sent.',
+    few.some((message) => termOf(message) !== null) && 'Colours are terms.',
+    focus.elections.length > 0 && 'A thick line is a leader.',
+    'A grey band is a node that is down or paused; an amber band is another fault.',
+  ];
+  const drawn = (messages: readonly MessageRecord[]): Markup => {
+    const lanes = lanesOf(context, focus, messages);
+    return diagram(context, lanes, rowsOf(context, focus, messages, lanes, decisive));
+  };
+  const body = [
+    paragraph(key.filter(Boolean).join(' '), 'sequence-key'),
+    drawn(few),
+    more.length > few.length ? folded(`Show ${more.length} messages`, drawn(more)) : null,
+  ];
+  return section(focus.anomaly === null ? 'A sample of the messages' : 'The messages that led to it', body, 'messages');
 }
 
-function diagram(context: Context, focus: Focus, messages: readonly MessageRecord[]): Markup {
-  const { nodes } = context.data.trial;
-  const involved = [...messages.flatMap(({ from, to }) => [from, to]), ...focus.nodes];
-  const lanes = inOrder([...new Set([...involved, ...(nodes.length <= ROOMY_LANES ? nodes : [])])].slice(0, LANES_MAX));
-  const isCrowded = lanes.length > ROOMY_LANES || lanes.some(({ length }) => length > 3);
-  const rows = rowsOf(context, focus, messages, lanes).map(
-    (row, at, all) =>
-      html`<li class="is-${row.kind}"><span class="when">${moment(row.at)}</span><span class="lanes"><svg aria-hidden="true">${slice(context, lanes, row, all[at - 1] ?? row)}</svg></span><span class="what">${row.words}</span></li>\n`,
+const NONE_KEPT = html`No message from before this violation was kept.
+A long trial keeps only its latest messages; <code>--fail-fast</code> ends it in time.`;
+
+/** Only the messages that decided a broken rule of Raft, and the latest events among them. Null if there are none. */
+export function decisiveDiagram(context: Context): Markup | null {
+  const focus = focusOf(context.data);
+  const decisive = decisiveMessages(context.data, focus);
+  if (decisive.size === 0) return null;
+  const messages = chooseDecisive(context.data.messages, [...decisive.keys()], DECISIVE);
+  const lanes = lanesOf(context, focus, messages);
+  const rows = rowsOf(context, focus, messages, lanes, decisive);
+  const isEvent = ({ kind }: Row): boolean => kind === 'state' || kind === 'fault';
+  const events = rows.filter(isEvent).slice(-EVENTS);
+  return diagram(
+    context,
+    lanes,
+    rows.filter((row) => row.message !== undefined || events.includes(row)),
   );
-  return html`<div class="sequence"><div class="names${isCrowded ? ' crowded' : ''}" aria-hidden="true"><span class="lanes">${lanes.map((lane) => html`<b>${shortened(lane, 8)}</b>`)}</span></div><ol>${rows}</ol></div>`;
+}
+
+function lanesOf({ data: { trial } }: Context, focus: Focus, messages: readonly MessageRecord[]): readonly string[] {
+  const involved = [...messages.flatMap(({ from, to }) => [from, to]), ...focus.nodes];
+  return inOrder(
+    [...new Set([...involved, ...(trial.nodes.length <= ROOMY_LANES ? trial.nodes : [])])].slice(0, LANES_MAX),
+  );
+}
+
+function diagram(context: Context, lanes: readonly string[], rows: readonly Row[]): Markup {
+  const isCrowded = lanes.length > ROOMY_LANES || lanes.some(({ length }) => length > 3);
+  const names = html`<span class="lanes">${lanes.map((lane) => html`<b>${shortened(lane, 8)}</b>`)}</span>`;
+  const items = rows.map((row, at) => {
+    const window = [Math.max(0, row.at - AROUND_NS), row.at + AROUND_NS].map((ns) => (ns / 1e9).toFixed(4));
+    const when = html`<a class="when" href="#t=${window.join()}" title="show it in the timeline">${moment(row.at)}</a>`;
+    const lines = html`<span class="lanes"><svg aria-hidden="true">${slice(context, lanes, row, rows[at - 1] ?? row)}</svg></span>`;
+    return html`<li class="is-${row.kind}">${when}${lines}<span class="what">${row.words}</span></li>\n`;
+  });
+  return html`<div class="sequence"><div class="names${isCrowded ? ' crowded' : ''}" aria-hidden="true">${names}</div><ol>${items}</ol></div>`;
 }
 
 /** Above the row's mark, the lines continue those of the row before. */
@@ -87,5 +134,7 @@ function arrow(message: MessageRecord, lanes: readonly string[], x: (lane: numbe
   const end = x(isLost ? to - 0.35 * direction : to);
   const isCrossed = isLost && !isUnderWay(message);
   const head = isCrossed ? 'M-4-4 4 4M-4 4 4-4' : `M${-2 * direction} 0l${-8 * direction} -4v8z`;
-  return html`<g class="${termClass(termOf(message))}${isLost ? ' undelivered' : ''}"><line x1="${x(from)}" x2="${end}" y1="${Y}" y2="${Y}"/><svg x="${end}" y="${Y}"><path class="${isCrossed ? 'cross' : 'arrowhead'}" d="${head}"/></svg></g>`;
+  const line = html`<line x1="${x(from)}" x2="${end}" y1="${Y}" y2="${Y}"/>`;
+  const tip = html`<svg x="${end}" y="${Y}"><path class="${isCrossed ? 'cross' : 'arrowhead'}" d="${head}"/></svg>`;
+  return html`<g class="${termClass(termOf(message))}${isLost ? ' undelivered' : ''}">${line}${tip}</g>`;
 }

@@ -1,15 +1,18 @@
 /** The rows of the diagram: the chosen messages, and between them what clients, faults and nodes did. */
 
+import type { Json } from '../../../history/operation.ts';
 import type { MessageRecord } from '../../../history/trial-records.ts';
 import { html, type Markup } from '../../escape.ts';
 import { duration } from '../../times.ts';
 import { asked, capital, client, label, shortened } from '../../wording.ts';
-import type { Context } from '../first-screen.ts';
+import { periodsOf } from '../faults/periods.ts';
 import { faultsDuring, faultWords, type NodeSpan, nodeStateAt, roleWords, showsNoEffect } from '../nodes/timeline.ts';
 import { nearest } from '../page-data/selection.ts';
+import { termClass } from '../raft/logs.ts';
+import type { Context } from '../sentence/context.ts';
 import { anomalyTitle } from '../sentence/sentence.ts';
-import { isDecisive } from './choose.ts';
 import { contentOf, fieldsOf, fieldText, isUnderWay, termOf, timeOf } from './content.ts';
+import type { Decisive } from './decisive.ts';
 import type { Focus } from './focus.ts';
 
 export interface Row {
@@ -21,24 +24,22 @@ export interface Row {
   readonly message?: MessageRecord;
 }
 
-const TERM_COLOURS = 6;
 const FIELDS_MAX = 12;
 const TEXT_MAX = 200;
 /** A message that took longer says when it was sent. */
 const SLOW_NS = 50e6;
 const LOG_NEAR_NS = 250e6;
 
-export const termClass = (term: number | null): string => (term ? `term-${term % TERM_COLOURS}` : 'term-none');
-
 export function rowsOf(
   context: Context,
   focus: Focus,
   messages: readonly MessageRecord[],
   lanes: readonly string[],
+  decisive: ReadonlyMap<MessageRecord, Decisive>,
 ): Row[] {
   const { data, spans } = context;
   const main = [
-    ...messages.map((message) => messageRow(context, message, isDecisive(message, focus))),
+    ...messages.map((message) => messageRow(context, message, decisive.get(message))),
     ...clientRows(focus),
   ];
   const times = [...main.map(({ at }) => at), focus.at];
@@ -84,10 +85,9 @@ export function rowsOf(
   ].sort((a, b) => a.at - b.at);
 }
 
-function messageRow({ data, spans }: Context, message: MessageRecord, breaksRule: boolean): Row {
+function messageRow({ data, spans }: Context, message: MessageRecord, decisive: Decisive | undefined): Row {
   const { id, from, to, type, sentAt, arrivedAt } = message;
-  // A rule is broken when the message is sent.
-  const at = breaksRule ? sentAt : timeOf(message);
+  const at = decisive?.isOfSender ? sentAt : timeOf(message);
   const term = termOf(message);
   const fields = Object.entries(contentOf(message))
     .filter(([name]) => name !== 'term' || term === null)
@@ -97,13 +97,22 @@ function messageRow({ data, spans }: Context, message: MessageRecord, breaksRule
   const { loss } = fieldsOf(message.detail);
   const isCopy = data.messages.some((one) => one.id === id && one.arrivedAt !== null && one.arrivedAt < at);
   const notes = [
-    arrivedAt === null && (isUnderWay(message) ? 'still under way' : `never arrived (${loss ?? 'lost'})`),
+    arrivedAt === null && (isUnderWay(message) ? 'still under way' : `never arrived (${lossWords(loss)})`),
     isCopy && 'a duplicate',
     (at - sentAt > SLOW_NS || role !== '') && `sent ${duration(at - sentAt)} earlier${role && `, as ${role}`}`,
   ].filter((note) => note !== false);
-  const words = html`${shortened(from, 16)} → ${shortened(to, 16)} <b>${shortened(type, 40)}</b>${termWords(term)} <code>${fields.slice(0, FIELDS_MAX).join(' ')}${fields.length > FIELDS_MAX ? ' …' : ''}</code>${notes.length === 0 ? null : html` <em>${notes.join('; ')}</em>`}`;
-  return { kind: breaksRule ? 'decisive' : 'message', at, nodes: [], words, message };
+  const content = html`<code>${fields.slice(0, FIELDS_MAX).join(' ')}${fields.length > FIELDS_MAX ? ' …' : ''}</code>`;
+  const words = [
+    html`${shortened(from, 16)} → ${shortened(to, 16)} <b>${shortened(type, 40)}</b>${termWords(term)} ${content}`,
+    notes.length === 0 ? null : html` <em>${notes.join('; ')}</em>`,
+    decisive?.note ? html` <strong class="grave">${capital(decisive.note)}.</strong>` : null,
+  ];
+  return { kind: decisive === undefined ? 'message' : 'decisive', at, nodes: [], words: html`${words}`, message };
 }
+
+/** The record names the state of a node that could not receive. */
+const lossWords = (loss: Json | undefined): string =>
+  String(loss ?? 'lost').replace(/ is (?:exited|killed|starting)$/, ' was down');
 
 function termWords(term: number | null): Markup | null {
   return term ? html` <span class="term ${termClass(term)}">term ${term}</span>` : null;
@@ -137,10 +146,10 @@ function changeOf(before: NodeSpan, now: NodeSpan): string | null {
   return before.role === 'leader' ? 'steps down' : null;
 }
 
-/** Kills and pauses are left out, because they show as states of their nodes. */
+/** Kills, power cuts and pauses are left out, because they show as states of their nodes. */
 export function faultsShown({ data }: Context, from: number, to: number) {
-  return faultsDuring(data.faults, from, to).filter(
-    (one) => !showsNoEffect(one) && !['kill', 'pause'].includes(one.kind),
+  return faultsDuring(periodsOf(data), from, to).filter(
+    (one) => !showsNoEffect(one) && !['kill', 'power', 'pause'].includes(one.kind),
   );
 }
 

@@ -50,7 +50,8 @@ export function nodesThen(
     // The facts above refer to the time of the answer, so also show what state the node was in by then.
     const after = node === culprit?.node && answeredAt !== null ? roleWords(nodeStateAt(spans, node, answeredAt)) : '';
     const became = after === '' || after === roleWords(state) ? '' : `; at the answer ${after}`;
-    return html`<span class="node-then${deed === '' ? '' : ' concerned'}"><b>${node}</b> ${roleWords(state) || (state === null ? 'not known' : 'starting')}${became}${deed}</span> `;
+    const role = roleWords(state) || (state === null ? 'not known' : 'starting');
+    return html`<span class="node-then${deed === '' ? '' : ' concerned'}"><b>${node}</b> ${role}${became}${deed}</span> `;
   };
   const parted = sidesAt(data, at);
   const groups =
@@ -74,7 +75,9 @@ export function nodesThen(
     (answeredAt === null ? null : rivalsAt(answeredAt, 'When it was answered, there were ')) ??
     null;
   const grave = split.map((leader) => minorityLeaderWords(leader, scale));
-  return html`${grave.length === 0 ? null : html`<p class="situation"><strong class="grave">${grave.join(' ')}</strong></p>`}${line}<p class="nodes-then"><span class="then">The nodes ${what}:</span> ${groups}${rivals}</p>`;
+  const warning =
+    grave.length === 0 ? null : html`<p class="situation"><strong class="grave">${grave.join(' ')}</strong></p>`;
+  return html`${warning}${line}<p class="nodes-then"><span class="then">The nodes ${what}:</span> ${groups}${rivals}</p>`;
 }
 
 /** Finds leaders that had no majority while the anomaly's operations ran. */
@@ -102,8 +105,10 @@ function leadersThen(
   const terms = leaders.map(({ term }) => term);
   const alike = terms.find((term, i) => term !== null && terms.indexOf(term) !== i);
   const many = inWords(leaders.length);
-  const all = `${introduction === '' ? capital(many) : `${introduction}${many}`} leaders at once: ${listed(leaders.map(({ node, term }) => `${node} (term ${term ?? '?'})`))}.`;
+  const named = listed(leaders.map(({ node, term }) => (term === null ? node : `${node} (term ${term})`)));
+  const all = `${introduction === '' ? capital(many) : `${introduction}${many}`} leaders at once: ${named}.`;
   if (alike !== undefined) return html`<strong class="rivals">${all} There must never be two in one term.</strong>`;
+  if (terms.includes(null)) return html`<span class="rivals">${all}</span>`;
   // If both were validly elected, the older leader is deposed but may not know it yet.
   const lawful = leaders.every(({ node, term }) => !split.some((one) => one.node === node && one.term === term));
   const highest = Math.max(...terms.map((term) => term ?? 0));

@@ -20,7 +20,10 @@ export function nodeOutput(data: TrialData, anomaly: Anomaly): Markup | null {
   const { nodes, lines } = linesAround(data, anomaly);
   if (lines.length === 0) return null;
   const all = lines.map((line) => `${moment(line.at)}  ${line.node}  ${shortened(line.text, LINE_CHARS_MAX)}\n`);
-  return html`<details class="core-table" open><summary>What ${listed(nodes)} logged around that time</summary><pre class="log" tabindex="0">${all}</pre></details>`;
+  // A database logs the conflicts of other transactions all the time.
+  const isOpen = data.verdict.isolation === undefined;
+  return html`<details class="core-table"${isOpen ? html` open` : null}><summary>What ${listed(nodes)} logged around that time</summary>
+<pre class="log" tabindex="0">${all}</pre></details>`;
 }
 
 export function linesAround(

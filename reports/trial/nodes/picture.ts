@@ -8,8 +8,10 @@ import { html, type Markup } from '../../escape.ts';
 import { moment } from '../../times.ts';
 import { shortened } from '../../wording.ts';
 import { faultBand } from '../core/picture.ts';
+import { periodsOf } from '../faults/periods.ts';
+import { axisStrip, block, faultStrip, placingOf, strip, strips } from '../strips.ts';
 import type { TrialData } from '../trial-data.ts';
-import { faultsDuring, type NodeSpan, roleWords } from './timeline.ts';
+import { faultsDuring, type NodeSpan, nodeStateAt, roleWords } from './timeline.ts';
 
 const WIDTH = 960;
 const LEFT = 92;
@@ -25,42 +27,75 @@ const AROUND_NS = 1e9;
 /** Average width of a character of the label font, in pixels. */
 const CHARACTER = 6.9;
 
-/** Draws roles and terms from a second before the anomaly to a second after. Returns null if no node state was recorded. */
-export function nodesPicture(
-  data: TrialData,
-  anomaly: Anomaly,
-  spans: ReadonlyMap<string, readonly NodeSpan[]>,
-): Markup | null {
-  if (spans.size === 0) return null;
-  const from = Math.max(0, anomaly.at - AROUND_NS);
-  const to = Math.max(from + 1, Math.min(anomaly.at + AROUND_NS, Math.max(data.trial.durationNs, anomaly.at)));
-  const x = (at: number): number => LEFT + ((at - from) / (to - from)) * (WIDTH - LEFT - RIGHT);
+type Spans = ReadonlyMap<string, readonly NodeSpan[]>;
+
+/** What both forms of the picture show. For a store that did not recover, it reaches back to the last faults. */
+function sceneOf(data: TrialData, { at, facts }: Anomaly, spans: Spans) {
+  const periods = periodsOf(data).filter(({ startedAt }) => startedAt <= at + AROUND_NS);
+  const last = typeof facts.healedAt === 'number' ? periods.filter(({ bit }) => bit).slice(-BANDS_MAX) : [];
+  const from = Math.max(0, Math.min(at, last[0]?.startedAt ?? at) - AROUND_NS);
+  const to = Math.max(from + 1, Math.min(at + AROUND_NS, Math.max(data.trial.durationNs, at)));
   const nodes = [...new Set([...data.trial.nodes, ...spans.keys()])].slice(0, NODES_MAX);
-  const faults = faultsDuring(data.faults, from, to).slice(0, BANDS_MAX);
+  const faults = last.length > 0 ? last : faultsDuring(periods, from, to).slice(0, BANDS_MAX);
+  const spansOf = (node: string) =>
+    (spans.get(node) ?? []).filter((span) => span.to >= from && span.from <= to && span.to > span.from);
+  return { from, to, nodes, faults, spansOf };
+}
+
+/** The same for a narrow screen. Each row says in words what its node was at the anomaly. */
+export function nodeRows(data: TrialData, anomaly: Anomaly, spans: Spans): Markup {
+  const { from, to, nodes, faults, spansOf } = sceneOf(data, anomaly, spans);
+  const x = placingOf(from, to);
+  const rows = nodes.map((node) => {
+    const words = html`<b>${shortened(node, 24)}</b> <small>${roleWords(nodeStateAt(spans, node, anomaly.at))}</small>`;
+    const bars = spansOf(node).map((span) => block(lookOf(span), x(span.from), x(span.to)));
+    return strip(words, [bars, block('lost', x(anomaly.at), x(anomaly.at))], 12);
+  });
+  return strips('The nodes over time', [faults.map((fault) => faultStrip(fault, x)), rows, axisStrip(from, to)]);
+}
+
+/** Draws roles and terms from a second before the anomaly to a second after. Returns null if no node state was recorded. */
+export function nodesPicture(data: TrialData, anomaly: Anomaly, spans: Spans): Markup | null {
+  if (spans.size === 0) return null;
+  const { from, to, nodes, faults, spansOf } = sceneOf(data, anomaly, spans);
+  const x = (at: number): number => LEFT + ((at - from) / (to - from)) * (WIDTH - LEFT - RIGHT);
   const top = 6 + faults.length * BAND;
   const bottom = top + nodes.length * ROW;
   const height = bottom + AXIS;
   const concerned = Array.isArray(anomaly.facts.nodes) ? anomaly.facts.nodes : [];
   const here = x(anomaly.at);
-  return html`<svg class="core nodes" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" height="${height}" role="img" aria-label="Roles and terms of ${nodes.length} nodes between ${moment(from)} and ${moment(to)}" xmlns="http://www.w3.org/2000/svg">
-${faults.map((fault, i) => faultBand(fault, data.nodeEvents, i, x, [from, to], bottom))}
-${nodes.map((node, i) => {
-  const y = top + i * ROW;
-  const bars = (spans.get(node) ?? []).filter((span) => span.to >= from && span.from <= to && span.to > span.from);
-  return html`<text class="${concerned.includes(node) ? 'row-name concerned' : 'row-name'}" x="10" y="${y + 19}">${shortened(node, 11)}</text>${bars.map((span) => bar(span, Math.max(x(span.from), LEFT), Math.min(x(span.to), WIDTH - RIGHT), y + 6))}`;
-})}
+  const rows = nodes.map((node, i) => {
+    const y = top + i * ROW;
+    const bars = spansOf(node).map((span) =>
+      bar(span, Math.max(x(span.from), LEFT), Math.min(x(span.to), WIDTH - RIGHT), y + 6),
+    );
+    return html`<text class="row-name${concerned.includes(node) ? ' concerned' : ''}" x="10" y="${y + 19}">${shortened(node, 11)}</text>${bars}`;
+  });
+  return html`<svg class="core nodes" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" height="${height}" role="img"
+ aria-label="Roles and terms of ${nodes.length} nodes between ${moment(from)} and ${moment(to)}" xmlns="http://www.w3.org/2000/svg">
+${faults.map((fault, i) => faultBand(fault, i, x, [from, to], bottom))}
+${rows}
 <line class="axis" x1="${LEFT}" x2="${WIDTH - RIGHT}" y1="${bottom + 4.5}" y2="${bottom + 4.5}"/>
 <path class="moment" d="M${here.toFixed(1)} ${top} V${bottom + 8}"/>
 ${[from, anomaly.at, to].map((at, i) => tick(at, x(at), i === 1 ? 'here' : '', bottom, here))}
 </svg>`;
 }
 
+function lookOf({ up, paused, role }: NodeSpan): string {
+  return !up || paused
+    ? 'down'
+    : (['leader', 'candidate', 'pre-candidate'].find((one) => one === role) ??
+        (role === null ? 'starting' : 'follower'));
+}
+
 function bar(span: NodeSpan, x: number, end: number, y: number): Markup {
-  const kind = !span.up || span.paused ? 'down' : span.role === null ? 'starting' : span.role.replace(/[^a-z-]/g, '');
   const width = Math.max(1, end - x);
   const words = roleWords(span) || 'starting';
   const text = words.length * CHARACTER + 10 <= width ? words : roleWords(span, true) || words;
-  return html`<g class="span ${kind}"><title>${words}, ${moment(span.from)} to ${moment(span.to)}</title><rect x="${x.toFixed(1)}" y="${y}" width="${width.toFixed(1)}" height="${BAR}"/>${text.length * CHARACTER + 10 <= width ? html`<text x="${(x + 6).toFixed(1)}" y="${y + 13}">${text}</text>` : null}</g>`;
+  const name =
+    text.length * CHARACTER + 10 <= width ? html`<text x="${(x + 6).toFixed(1)}" y="${y + 13}">${text}</text>` : null;
+  return html`<g class="span ${lookOf(span)}"><title>${words}, ${moment(span.from)} to ${moment(span.to)}</title>
+<rect x="${x.toFixed(1)}" y="${y}" width="${width.toFixed(1)}" height="${BAR}"/>${name}</g>`;
 }
 
 function tick(at: number, x: number, kind: string, bottom: number, here: number): Markup | null {

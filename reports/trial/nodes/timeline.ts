@@ -36,6 +36,8 @@ const RUNNING = 'running';
 export function nodeSpans(events: readonly NodeEvent[], endNs: number): ReadonlyMap<string, readonly NodeSpan[]> {
   const byNode = groupBy(events, (event) => event.node);
   const spans = new Map<string, NodeSpan[]>();
+  // A store without elections reports term 0 throughout.
+  const hasTerms = events.some(({ term }) => (term ?? 0) > 0);
   for (const node of [...byNode.keys()].sort()) {
     const list = (byNode.get(node) ?? []).slice().sort((a, b) => a.at - b.at);
     const out: NodeSpan[] = [];
@@ -43,7 +45,7 @@ export function nodeSpans(events: readonly NodeEvent[], endNs: number): Readonly
     let state: NodeState | null = null;
     let from = 0;
     for (const event of list) {
-      const told = after(state, event);
+      const told = after(state, hasTerms ? event : { ...event, term: null });
       const next = event.kind === 'serving' && !tellsRole ? { ...told, role: RUNNING } : told;
       if (state !== null && same(state, next)) continue;
       if (state !== null && event.at > from) out.push({ node, from, to: event.at, ...state });
@@ -111,6 +113,12 @@ export function roleWords(state: NodeState | null, inShort = false): string {
   return `${state.paused ? 'paused ' : ''}${shortened(state.role, 20)}${of}${term}`;
 }
 
+/** As `roleWords`, for a node that took part in an operation: that it was running goes without saying. */
+export function tellingRole(state: NodeState | null, inShort = false): string {
+  const words = roleWords(state, inShort);
+  return words === RUNNING ? '' : words;
+}
+
 /** The state of an operation's node at the call, and at the answer (or when the client gave up). */
 export interface Attendance {
   readonly call: NodeState | null;
@@ -144,7 +152,7 @@ export function attendance(spans: ReadonlyMap<string, readonly NodeSpan[]>, oper
 export function whereWords(spans: ReadonlyMap<string, readonly NodeSpan[]>, operation: Operation): string {
   if (operation.node === null) return '';
   const { call, end, pausedMeanwhile } = attendance(spans, operation);
-  const [first, last] = [roleWords(call), roleWords(end)];
+  const [first, last] = [tellingRole(call), tellingRole(end)];
   const node = shortened(operation.node, 24);
   const pause = pausedMeanwhile ? ', paused meanwhile' : '';
   const ok = operation.outcome === 'ok';
@@ -157,7 +165,9 @@ export function whereWords(spans: ReadonlyMap<string, readonly NodeSpan[]>, oper
 const SIDELESS: readonly Json[] = ['ring', 'one-way-in', 'one-way-out'];
 
 /** A fault as a noun phrase that can follow "the": "partition {n2} | {n1,n3}", "pause of n1", "clock fault (n1 +3 s)". */
-export function faultWords(fault: FaultRecord): string {
+export function faultWords(fault: FaultRecord & { readonly words?: string }): string {
+  if (fault.words !== undefined) return fault.words;
+  if (fault.kind === 'chase') return 'series of attacks on the leader';
   const summary = shortened(textField(fault.asked, 'summary') ?? '', 90) || null;
   const kind = shortened(fault.kind, 24);
   const targets = shortened(listed(inOrder(fault.targets)), 60);
@@ -167,10 +177,6 @@ export function faultWords(fault: FaultRecord): string {
   if (summary !== null) return hasSides ? `${kind} ${summary}` : `${kind} fault (${summary})`;
   return targets === '' ? `${kind} fault` : `${kind} of ${targets}`;
 }
-
-/** Like `faultWords`, but omits the steps of a chase. They would distract in a sentence, and the fault table lists them. */
-const faultInSentence = (fault: FaultRecord): string =>
-  fault.kind === 'chase' ? 'series of attacks on the leader' : faultWords(fault);
 
 /** Sorts node names so that n2 comes before n10. */
 export function inOrder(nodes: readonly string[]): readonly string[] {
@@ -188,7 +194,11 @@ export function showsNoEffect(fault: Pick<FaultRecord, 'bit' | 'endedAt'>): bool
 }
 
 /** Faults active at any time in from..to. Those that showed no effect come last. */
-export function faultsDuring(faults: readonly FaultRecord[], from: number, to: number): readonly FaultRecord[] {
+export function faultsDuring<Fault extends FaultRecord>(
+  faults: readonly Fault[],
+  from: number,
+  to: number,
+): readonly Fault[] {
   const active = faults.filter((fault) => fault.startedAt <= to && (fault.endedAt === null || fault.endedAt >= from));
   return [...active.filter((fault) => !showsNoEffect(fault)), ...active.filter(showsNoEffect)];
 }
@@ -200,11 +210,11 @@ export function faultsDuring(faults: readonly FaultRecord[], from: number, to: n
 export function faultClause(faults: readonly FaultRecord[], at: number): string {
   const { active, last } = faultsToName(faults, at, at);
   if (active.length > 0) return `, during ${activeWords(active)}`;
-  return last === undefined ? '' : `, ${duration(at - endOf(last))} after the ${faultInSentence(last)} ended`;
+  return last === undefined ? '' : `, ${duration(at - endOf(last))} after the ${faultWords(last)} ended`;
 }
 
 /**
- * Like `faultClause`, but for an interval: ". The read ran during the partition …". It starts a new sentence to make clear which time is
+ * Like `faultClause`, but for an interval: "The read ran during the partition …." It is a sentence of its own, to make clear which time is
  * meant. `what` names the operation, and `over` says how it ended, e.g. "was answered".
  */
 export function faultSentence(
@@ -214,9 +224,9 @@ export function faultSentence(
   over: string,
 ): string {
   const { active, last } = faultsToName(faults, from, to);
-  if (active.length > 0) return `. ${capital(what)} ran during ${activeWords(active)}`;
+  if (active.length > 0) return `${capital(what)} ran during ${activeWords(active)}.`;
   if (last === undefined) return '';
-  return `. The ${faultInSentence(last)} had ended ${duration(to - endOf(last))} before ${what} ${over}`;
+  return `The ${faultWords(last)} had ended ${duration(to - endOf(last))} before ${what} ${over}.`;
 }
 
 /** The faults active in from..to, or else the last that ended. Faults without effect give way to one that had an effect, however long ago. */
@@ -240,7 +250,7 @@ const endOf = ({ endedAt }: FaultRecord): number => endedAt ?? Number.POSITIVE_I
 function activeWords(shown: readonly FaultRecord[]): string {
   const words = shown
     .slice(0, 2)
-    .map((fault) => `the ${faultInSentence(fault)}${showsNoEffect(fault) ? ' (which shows no effect)' : ''}`);
+    .map((fault) => `the ${faultWords(fault)}${showsNoEffect(fault) ? ' (which shows no effect)' : ''}`);
   if (shown.length > 2) words.push(`${shown.length - 2} other ${shown.length === 3 ? 'fault' : 'faults'}`);
   return listed(words);
 }

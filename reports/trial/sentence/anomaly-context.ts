@@ -5,6 +5,7 @@
 
 import { ended, type Operation } from '../../../history/operation.ts';
 import { isRead } from '../../wording.ts';
+import { lossOf } from '../loss/loss.ts';
 import { killTimes } from '../nodes/kill-times.ts';
 import { shareOf, sidesAt } from '../nodes/partition-sides.ts';
 import { attendance, showsNoEffect } from '../nodes/timeline.ts';
@@ -15,6 +16,8 @@ export function contextTitle(context: SentenceContext): string | null {
   const witnesses = witnessesOf(context);
   if (witnesses === null) return null;
   const { seen, other } = witnesses;
+  const { fault } = lossOf(context.data, context.anomaly) ?? {};
+  if (fault?.kind === 'power') return 'after a power cut';
   const written = other !== null && other.outcome === 'ok' && !isRead(other) ? other : null;
   if (written !== null && allKilledBetween(context, written, seen)) return 'after every node had been killed';
   // Both compare-and-sets succeeded; the phrase describes only one of them.

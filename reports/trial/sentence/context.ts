@@ -3,8 +3,8 @@
 import { kindOf } from '../../../checker/explain/kinds.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { groupBy } from '../../../history/lists.ts';
-import { ended, type Operation } from '../../../history/operation.ts';
-import { isRead, keyNames } from '../../wording.ts';
+import type { Operation } from '../../../history/operation.ts';
+import { keyNames } from '../../wording.ts';
 import { type NodeSpan, nodeSpans } from '../nodes/timeline.ts';
 import type { TrialData } from '../trial-data.ts';
 import { acknowledgedBefore, staleAnswerOf } from './stale-answer.ts';
@@ -16,8 +16,12 @@ interface Lookup {
   readonly spans: ReadonlyMap<string, readonly NodeSpan[]>;
 }
 
-export interface SentenceContext extends Lookup {
+/** The trial data and the indexes that all parts of a report share. */
+export interface Context extends Lookup {
   readonly data: TrialData;
+}
+
+export interface SentenceContext extends Context {
   readonly anomaly: Anomaly;
 }
 
@@ -36,6 +40,8 @@ export function lookupOf(data: TrialData): Lookup {
   return lookup;
 }
 
+export const contextOf = (data: TrialData): Context => ({ ...lookupOf(data), data });
+
 export function sentenceContext(data: TrialData, anomaly: Anomaly): SentenceContext {
   return { ...lookupOf(data), data, anomaly };
 }
@@ -53,27 +59,6 @@ export function witnessesOf({ data, anomaly, byIndex }: SentenceContext): Witnes
   const [first, ...others] = kindOf(anomaly).roles.map((role) => byIndex.get(Number(anomaly.facts[role] ?? -1)));
   if (first === undefined) return null;
   return { seen: first, other: others.find((one) => one !== undefined) ?? null };
-}
-
-/** Whether a missed write looks lost rather than late: no operation saw it, and another read also missed it. */
-export function writeLooksLost(context: SentenceContext): boolean {
-  const { anomaly, byKey } = context;
-  const { seen, other } = witnessesOf(context) ?? {};
-  if (seen === undefined || other == null || other.outcome !== 'ok' || !['write', 'put'].includes(other.f))
-    return false;
-  if (anomaly.shape !== 'stale-read' && anomaly.shape !== 'nil-after-write') return false;
-  const written = JSON.stringify(other.value);
-  const onKey = (byKey.get(other.key) ?? []).filter((one) => one !== other && one.outcome !== 'fail');
-  if (onKey.some((one) => JSON.stringify(isRead(one) ? one.result : one.value).includes(written))) return false;
-  const changedAt = Math.min(
-    ...onKey
-      .filter((one) => !isRead(one) && (one.outcome === 'info' || ended(one) > other.invokedAt))
-      .map((one) => one.invokedAt),
-  );
-  return onKey.some(
-    (one) =>
-      one !== seen && isRead(one) && one.outcome === 'ok' && one.invokedAt >= ended(other) && ended(one) <= changedAt,
-  );
 }
 
 /** Describes a group of keys that transactions touch together. Null for a single key, even if its name contains a comma. */

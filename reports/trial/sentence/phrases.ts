@@ -3,25 +3,38 @@
 import type { Aside, Told } from '../../../checker/explain/kind.ts';
 import { ABSENT, ended, type Operation } from '../../../history/operation.ts';
 import { gap, moment, shownBetween, stretch, type TimeScale } from '../../times.ts';
-import { asked, client, isRead, shortened, value, verb } from '../../wording.ts';
+import { asked, client, isRead, keyWords, shortened, value, verb } from '../../wording.ts';
+import { periodsOf } from '../faults/periods.ts';
 import { faultSentence, whereWords } from '../nodes/timeline.ts';
-import { type SentenceContext, witnessesOf } from './context.ts';
+import { coreOperations, type SentenceContext, witnessesOf } from './context.ts';
+import { cutToDifference } from './long-values.ts';
+
+const COMPARED_MAX = 36;
 
 export interface Phrases extends Told {
   readonly operation: Operation;
 }
 
-export function phrasesOf(context: SentenceContext, scale: TimeScale, operation: Operation): Phrases {
+/** `brief` leaves out times and roles, for a sentence that stands above a picture of them. */
+export type Detail = 'full' | 'brief';
+
+export function phrasesOf(
+  context: SentenceContext,
+  scale: TimeScale,
+  recorded: Operation,
+  detail: Detail = 'full',
+): Phrases {
   const { notation, placeOf } = context.data;
-  const node = whereWords(context.spans, operation);
+  const operation = cutToDifference(recorded, coreOperations(context).slice(0, COMPARED_MAX));
+  const node = detail === 'full' ? whereWords(context.spans, operation) : shortened(operation.node ?? '', 24);
   const where = (via: string): string => {
-    const parts = [placeOf?.(operation.index), node && via + node].filter(Boolean);
+    const parts = [placeOf?.(operation.index), node && (detail === 'full' ? via : 'via ') + node].filter(Boolean);
     return parts.length === 0 ? '' : ` (${parts.join(', ')})`;
   };
   // Don't repeat the key if the sentence already named it when describing the impossible answer.
   const seen = witnessesOf(context)?.seen;
   const isToldAlready = seen !== undefined && operation.index !== seen.index && operation.key === seen.key;
-  const call = `${client(operation, notation)}'s ${asked(operation)} ${when(operation, scale)}${where('via ')}`;
+  const call = `${client(operation, notation)}'s ${asked(operation)}${detail === 'full' ? ` ${when(operation, scale)}` : ''}${where('via ')}`;
   const before = (other: Told): string => {
     const later = (other as Phrases).operation;
     const whose =
@@ -32,6 +45,7 @@ export function phrasesOf(context: SentenceContext, scale: TimeScale, operation:
   };
   return {
     operation,
+    object: operation.key === null ? null : keyWords(operation.key),
     call,
     before,
     name: `${client(operation, notation)}'s ${asked(isToldAlready ? { ...operation, key: null } : operation)}${where('')}`,
@@ -71,7 +85,9 @@ function when(operation: Operation, scale: TimeScale): string {
 export function faultsAt(context: SentenceContext): string {
   const { seen, other } = witnessesOf(context) ?? {};
   if (seen === undefined) return '';
-  const whose = other != null && other.f === seen.f ? `${client(seen)}'s` : 'the';
+  const isAlike = other != null && other.f === seen.f;
+  const later = other != null && other.invokedAt > seen.invokedAt ? 'the earlier' : 'the later';
+  const whose = !isAlike ? 'the' : other.process === seen.process ? later : `${client(seen, context.data.notation)}'s`;
   const over = seen.outcome === 'ok' ? 'was answered' : 'was over';
-  return faultSentence(context.data.faults, [seen.invokedAt, ended(seen)], `${whose} ${verb(seen.f)}`, over);
+  return faultSentence(periodsOf(context.data), [seen.invokedAt, ended(seen)], `${whose} ${verb(seen.f)}`, over);
 }

@@ -15,10 +15,9 @@ const CHANGE_NOUNS: { readonly [kind: string]: string } = {
   create: 'creation',
   resize: 'change of size',
 };
-const UNSEEN_SYNCS =
-  "Ordeal's disk does not see sync, syncfs or sync_file_range: if the store relies on one of them, this loss may not be real.";
-const MAYBE_UNRELATED =
-  "A power cut dropped unsynced data earlier, which may be unrelated. Ordeal's disk does not see sync, syncfs or sync_file_range.";
+const UNSEEN = "Ordeal's disk does not see sync, syncfs or sync_file_range";
+const UNSEEN_SYNCS = `${UNSEEN}: if the store relies on one of them, this loss may not be real. If it does not, set "syncsWithFsync" in the system file.`;
+const MAYBE_UNRELATED = 'A power cut dropped unsynced data earlier, which may be unrelated.';
 
 /** Sentences on what the likeliest cut dropped, and on the limits of that evidence. None if no cut came before a violation. */
 export function powerLossNotes(data: TrialData): string[] {
@@ -33,12 +32,17 @@ export function powerLossNotes(data: TrialData): string[] {
   const isTotal = ({ targets }: FaultRecord): boolean => targets.length >= data.trial.nodes.length;
   const cut = between.find(isTotal) ?? between[0] ?? cuts.at(-1);
   if (cut === undefined) return [];
+  const syncsWithFsync = data.trial.provenance.syncs !== undefined;
   if (core.size > 0) {
     const told = nodeLosses(cut).slice(0, NODES_TOLD_MAX);
-    return [...told.map(({ words }) => words), ...(told.every(({ usesFsync }) => usesFsync) ? [] : [UNSEEN_SYNCS])];
+    const isSure = syncsWithFsync || told.every(({ usesFsync }) => usesFsync);
+    return [...told.map(({ words }) => words), ...(isSure ? [] : [UNSEEN_SYNCS])];
   }
   const failing = [...listOf(anomaly.facts.nodes ?? null), field(anomaly.facts.detail ?? null, 'node')];
-  return [...lossesOf(cut, failing).slice(0, NODES_TOLD_MAX), MAYBE_UNRELATED];
+  return [
+    ...lossesOf(cut, failing).slice(0, NODES_TOLD_MAX),
+    syncsWithFsync ? MAYBE_UNRELATED : `${MAYBE_UNRELATED} ${UNSEEN}.`,
+  ];
 }
 
 /** What each node lost in this fault. */

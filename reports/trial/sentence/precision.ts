@@ -4,6 +4,7 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { ended } from '../../../history/operation.ts';
 import { measuring, scaleOf, type TimeScale, tellingApart } from '../../times.ts';
 import { orderArrows } from '../core/layout.ts';
+import { periodsOf } from '../faults/periods.ts';
 import type { TrialData } from '../trial-data.ts';
 import { coreOperations, sentenceContext, witnessesOf } from './context.ts';
 
@@ -24,7 +25,7 @@ export function scaleFor(data: TrialData, anomaly: Anomaly): TimeScale {
     scale = tellingApart(scale, a, b);
   };
   const near = (moment: number): void => {
-    for (const { startedAt, endedAt } of data.faults)
+    for (const { startedAt, endedAt } of periodsOf(data))
       for (const at of [startedAt, endedAt]) if (at !== null && Math.abs(at - moment) < CLOSE_NS) apart(at, moment);
   };
   if (witnesses !== null) {

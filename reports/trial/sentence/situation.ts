@@ -8,6 +8,7 @@ import type { FaultRecord } from '../../../history/trial-records.ts';
 import { field } from '../../json-field.ts';
 import { moment, stretch, type TimeScale } from '../../times.ts';
 import { capital, count, inWords, isRead, listed, shortened, verb } from '../../wording.ts';
+import { periodsOf } from '../faults/periods.ts';
 import { hasGroups } from '../nodes/groups.ts';
 import { killTimes } from '../nodes/kill-times.ts';
 import { shareOf, sidesAt } from '../nodes/partition-sides.ts';
@@ -89,7 +90,8 @@ function laterFaults({ data }: SentenceContext, { seen, other }: Witnesses, scal
   const noun = `the ${verb(other.f)}`;
   const out: string[] = [];
   const ack = `acknowledged at ${moment(acknowledged, scale)}`;
-  for (const fault of data.faults) {
+  const strikes = periodsOf(data).filter(({ strike }) => strike !== undefined);
+  for (const fault of [...data.faults, ...strikes]) {
     if (showsNoEffect(fault)) continue;
     const { hungAt, killedAt, deadBy } = killTimes(fault, data.nodeEvents);
     if (killedAt <= acknowledged || killedAt >= ended(seen)) continue;
@@ -119,7 +121,7 @@ function laterFaults({ data }: SentenceContext, { seen, other }: Witnesses, scal
 }
 
 /** Whether the evidence shows that every killed node served again. If so, `endedAt` is when the last one did. */
-export function servedAgain(fault: FaultRecord): boolean {
+function servedAgain(fault: FaultRecord): boolean {
   if (fault.kind !== 'kill' || fault.endedAt === null) return false;
   const restarted = field(field(fault.effect, 'whileItLasted'), 'restarted');
   return (
@@ -134,7 +136,7 @@ function pauses({ data, spans }: SentenceContext, witnesses: Witnesses, scale: T
   for (const operation of [witnesses.other, witnesses.seen]) {
     if (operation === null || operation.node === null) continue;
     const { node } = operation;
-    const pause = data.faults.find(
+    const pause = periodsOf(data).find(
       (fault) =>
         fault.kind === 'pause' &&
         !showsNoEffect(fault) &&

@@ -76,6 +76,7 @@ export const descriptionSchema = z
     raft: z.boolean().optional().describe('whether two leaders of one term are a violation'),
     startMs: z.number().int().min(100).max(3_600_000).optional(),
     failoverMs: milliseconds.optional().describe('how long it takes to replace a leader'),
+    syncsWithFsync: z.boolean().optional().describe('true if only fsync, fdatasync or O_SYNC make its data durable'),
     recoveryMs: milliseconds.min(100).optional(),
     unsupportedFaults: z
       .record(z.string(), z.string())

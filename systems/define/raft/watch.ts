@@ -6,6 +6,7 @@ import { commitRule } from '../../../world/raft-rules/commit-rule.ts';
 import { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
 import { leaderAppendOnly } from '../../../world/raft-rules/leader-append-only.ts';
 import { leaderCompleteness } from '../../../world/raft-rules/leader-completeness.ts';
+import { withLogs } from '../../../world/raft-rules/log-excerpts.ts';
 import { logMatching } from '../../../world/raft-rules/log-matching.ts';
 import { nothingForgotten } from '../../../world/raft-rules/nothing-forgotten.ts';
 import type { RaftGroup, Rule } from '../../../world/raft-rules/rule.ts';
@@ -58,7 +59,8 @@ export class RaftWatch implements Watch, RaftGroup {
     return this.#core.now;
   }
 
-  broken(...[invariant, summary, nodes, facts]: Parameters<RaftGroup['broken']>): void {
+  broken(...[invariant, summary, nodes, given]: Parameters<RaftGroup['broken']>): void {
+    const facts = withLogs(given, this.nodes, nodes);
     this.#core.violated({ invariant, kind: 'safety', summary, nodes, event: this.#core.events, at: this.now, facts });
   }
 

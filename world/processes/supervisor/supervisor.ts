@@ -9,6 +9,8 @@ import type { Json } from '../../../history/operation.ts';
 import { because, type Reason } from '../../../history/reasons/reason.ts';
 import type { NodeEvent } from '../../../history/trial-records.ts';
 import { inNamespace } from '../../../runtime/private-network.ts';
+import { withoutSecrets } from '../../../runtime/secrets.ts';
+import { shellWord } from '../../../runtime/shell-word.ts';
 import { nodeEvent } from '../../node-event.ts';
 import type { BitChoice, Evidence, NodeId, NodeState } from '../../world.ts';
 import { flipBitOnDisk } from '../flip-bit.ts';
@@ -89,13 +91,21 @@ export class Supervisor {
       this.#starts++;
       place.firstStart = this.#isEmpty;
       this.#isEmpty = false;
+      const commands: string[] = [];
       try {
         fs.mkdirSync(place.directory, { recursive: true });
-        for (const program of this.#system.start(place)) this.#run(life, program);
+        for (const program of this.#system.start(place)) {
+          commands.push(withoutSecrets(program.command.map(shellWord).join(' ')));
+          this.#run(life, program);
+        }
       } catch (error) {
         return this.#broken(life, because('node-not-started', { node: place.id, cause: (error as Error).message }));
       }
-      this.#event('started', { pids: this.pids, starts: this.#starts, firstStart: place.firstStart }, life.startedAt);
+      this.#event(
+        'started',
+        { pids: this.pids, starts: this.#starts, firstStart: place.firstStart, commands },
+        life.startedAt,
+      );
       const own = this.#system.readyOf?.(place.id) ?? this.#system.ready;
       const ready = own ?? (this.#ports.length === 0 ? callsAnother(place.id, this.#site.network) : undefined);
       life.stopWaiting = waitUntilReady(place, { ...(ready && { ready }) }, this.#site.startMs, {

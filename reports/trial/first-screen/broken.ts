@@ -1,0 +1,82 @@
+/** The first screen of a broken trial: the cause once, and what is needed to mend it. */
+
+import type { NodeEvent } from '../../../history/trial-records.ts';
+import { type Content, html } from '../../escape.ts';
+import { field } from '../../json-field.ts';
+import { facts, list, section } from '../../parts.ts';
+import { capital, listed, plural, shortened } from '../../wording.ts';
+import type { Account } from '../sentence/anomaly-sentence.ts';
+import { distinctReasons } from '../sentence/sentence.ts';
+import type { TrialData } from '../trial-data.ts';
+
+const LINES_MAX = 10;
+const TEXT_MAX = 600;
+
+/** A node's output is left out, because it follows as a block. */
+export function brokenHeadline(data: TrialData): Account {
+  const { verdict } = data;
+  const [first] = distinctReasons(verdict);
+  const { output } = first?.data ?? {};
+  const text = first?.text ?? 'no reason was recorded';
+  const cause = lastLines(data).length > 0 && output ? text.replace(`; ${output}`, '') : text;
+  const others = failingNodes(data).slice(1);
+  const { operations } = verdict.statistics;
+  return {
+    fact: `${capital(shortened(cause, TEXT_MAX).replace(/[.\s]+$/, ''))}.`,
+    more: [
+      others.length === 0 ? '' : `${listed(others)} failed too.`,
+      'The test itself failed, which says nothing about the system. Mend the cause, and run it again.',
+      operations === 0
+        ? ''
+        : `It had recorded ${plural(operations, 'operation')}${verdict.valid === true ? ', without a violation' : ''}.`,
+    ].filter(Boolean),
+  };
+}
+
+export function broken(data: TrialData): Content {
+  const { misunderstanding } = data.verdict;
+  const [node] = failingNodes(data);
+  const started = data.nodeEvents.findLast((event) => event.node === node && event.kind === 'started');
+  const commands = field(started?.detail ?? null, 'commands');
+  const code = (text: unknown): Content => html`<code>${shortened(String(text), TEXT_MAX)}</code> `;
+  const lines = lastLines(data).map(
+    ({ node: by, text }) => `${node === undefined ? `${by}  ` : ''}${shortened(text, 300)}\n`,
+  );
+  const rows = facts([
+    ['Expected', misunderstanding === undefined ? null : shortened(misunderstanding.expected, TEXT_MAX)],
+    ['Look at', misunderstanding?.place ?? null],
+    [`Command of ${node}`, Array.isArray(commands) ? commands.map(code) : null],
+    [
+      node === undefined ? 'Latest warnings' : 'Its last lines',
+      lines.length === 0 ? null : html`<pre class="log" tabindex="0">${lines}</pre>`,
+    ],
+    [
+      'Its whole log',
+      Array.isArray(commands) ? [code(`nodes/${data.trial.id}/${node}.log`), 'in the folder of the store'] : null,
+    ],
+  ]);
+  const others = distinctReasons(data.verdict).slice(1);
+  return section('What failed', [
+    rows,
+    list(
+      others.map(({ text }) => capital(shortened(text, TEXT_MAX))),
+      'reasons',
+    ),
+  ]);
+}
+
+/** The nodes that the reasons name, or else those that exited although no fault asked for it. */
+function failingNodes({ verdict, nodeEvents, trial }: TrialData): string[] {
+  const named = (verdict.codedReasons ?? [])
+    .map(({ data }) => String(data.node))
+    .filter((node) => trial.nodes.includes(node));
+  const isUnasked = ({ kind, detail }: NodeEvent): boolean => kind === 'exited' && field(detail, 'asked') === false;
+  return [...new Set(named.length > 0 ? named : nodeEvents.filter(isUnasked).map(({ node }) => node))];
+}
+
+function lastLines(data: TrialData): TrialData['logs'] {
+  const [node] = failingNodes(data);
+  return data.logs
+    .filter((line) => (node === undefined ? ['error', 'warn'].includes(line.level) : line.node === node))
+    .slice(-LINES_MAX);
+}

@@ -1,0 +1,94 @@
+/** The top of a report: the outcome, the fact in one short sentence, and the settings, folded away. */
+
+import type { Json } from '../../../history/operation.ts';
+import { html, type Markup } from '../../escape.ts';
+import { field } from '../../json-field.ts';
+import { outcomeBadge } from '../../outcome-badge.ts';
+import { facts, folded, paragraph } from '../../parts.ts';
+import { duration, hasTimeUnit } from '../../times.ts';
+import { count, listed, plural, shortened } from '../../wording.ts';
+import { anomaliesInOrder } from '../primary-anomaly.ts';
+import { contextTitle } from '../sentence/anomaly-context.ts';
+import { sentenceContext } from '../sentence/context.ts';
+import { anomalyTitle, headline } from '../sentence/sentence.ts';
+import { levels } from '../transaction-levels.ts';
+import type { TrialData } from '../trial-data.ts';
+import { brokenHeadline } from './broken.ts';
+
+export function head(data: TrialData): Markup {
+  const { outcome, provenance } = data.trial;
+  const { fact, more } = outcome === 'broken' ? brokenHeadline(data) : headline(data);
+  const { scenario } = provenance;
+  const related = (data.related ?? []).map(({ text, href }) =>
+    href === null ? html`<span>${text}</span>` : html`<a href="${href}">${text}</a>`,
+  );
+  return html`<header class="verdict ${outcome}">
+<div class="verdict-line">${outcomeBadge(outcome)}${title(data)}<span class="brand">Ordeal</span></div>
+<h1>${withAsides(fact)}</h1>
+${paragraph(more.join(' '), 'circumstances')}
+${typeof scenario === 'string' ? paragraph(html`<strong>To reproduce:</strong> ${shortened(scenario, 1500)}`, 'scenario') : null}
+${outcome === 'violation' ? null : levels(data)}${paragraph(related, 'related')}
+${settings(data)}
+</header>`;
+}
+
+function title(data: TrialData): Markup | null {
+  const [first] = data.trial.outcome === 'violation' ? anomaliesInOrder(data) : [];
+  if (first === undefined) return null;
+  const circumstance = contextTitle(sentenceContext(data, first));
+  const aside = circumstance === null ? null : html`<span class="circumstance">, ${circumstance}</span>`;
+  return html`<span class="shape">${anomalyTitle(data, first)}${aside}</span>`;
+}
+
+/** Shows text in parentheses in a lighter font weight, so that the main clause stands out. */
+function withAsides(sentence: string): Markup {
+  const parts = sentence.split(/(\([^()]*\))/);
+  return html`${parts.map((part, i) => (i % 2 === 1 ? html`<span class="aside">${part}</span>` : part))}`;
+}
+
+function settings(data: TrialData): Markup | null {
+  const { trial, verdict } = data;
+  const { operations, ok, fail, info } = verdict.statistics;
+  const { commit, projectCommit, systemVersion } = trial.provenance;
+  const planted = plantedBugs(trial.spec);
+  const what = [
+    trial.system ?? shortened(trial.id, 60),
+    trial.nodes.length > 0 && plural(trial.nodes.length, 'node'),
+    trial.world,
+    trial.workload,
+    planted.length > 0 && `planted ${planted.length === 1 ? 'bug' : 'bugs'} ${listed(planted)}`,
+  ];
+  const options = Object.entries(field(trial.spec, 'options') ?? {}).filter(([, value]) => value !== '');
+  const text = (json: Json | undefined, max: number, before = ''): string | null =>
+    typeof json === 'string' ? before + shortened(json, max) : null;
+  const times =
+    data.timeless === true
+      ? 'none in the file; event positions (from 0) are used instead'
+      : 'as in the file, which names no unit';
+  const rows = facts(
+    [
+      [trial.world === null ? 'File' : 'Trial', shortened(trial.id, 60)],
+      ['Version', text(systemVersion, 120)],
+      ['Settings', shortened(options.map(([name, value]) => `${name}=${value}`).join(', '), 300)],
+      ['Seed', trial.seed],
+      ['Project', text(projectCommit, 20, 'commit ')],
+      ['Ordeal', text(commit, 20, 'commit ')],
+      hasTimeUnit(data) ? ['Duration', trial.durationNs === 0 ? null : duration(trial.durationNs)] : ['Times', times],
+      [
+        'Operations',
+        operations === 0 ? null : `${count(operations)}: ${count(ok)} ok, ${count(fail)} fail, ${count(info)} info`,
+      ],
+    ],
+    'facts',
+  );
+  const legend = operations === 0 ? null : paragraph(OUTCOME_LEGEND, 'outcome-legend');
+  return folded(what.filter(Boolean).join(', '), [rows, legend], 'settings');
+}
+
+function plantedBugs(spec: Json): readonly string[] {
+  const bugs = field(spec, 'bugs');
+  return Array.isArray(bugs) ? bugs.map(String) : [];
+}
+
+const OUTCOME_LEGEND =
+  'ok: it happened, and was answered; fail: it did not happen; info: no answer came, so it may or may not have happened';

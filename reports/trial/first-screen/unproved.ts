@@ -1,0 +1,113 @@
+/** The first screen of a trial without an anomaly: what it did and did not prove. */
+
+import { levelWords } from '../../../checker/explain/isolation-words.ts';
+import { hasReason } from '../../../history/reasons/reason.ts';
+import { type Content, html } from '../../escape.ts';
+import { list, paragraph, section, table } from '../../parts.ts';
+import { duration } from '../../times.ts';
+import { capital, count, keyName, percent, plural, shortened } from '../../wording.ts';
+import { covered, notCovered } from '../coverage-words.ts';
+import { showsNoEffect } from '../nodes/timeline.ts';
+import { keysTogether } from '../sentence/context.ts';
+import type { TrialData } from '../trial-data.ts';
+import { broken } from './broken.ts';
+
+const KEYS_MAX = 12;
+
+export function unproved(data: TrialData): Content {
+  switch (data.trial.outcome) {
+    case 'pass':
+      return html`<div class="columns">${pass(data)}</div>`;
+    case 'unknown':
+      return html`<div class="columns">${unknown(data)}</div>`;
+    case 'broken':
+      return broken(data);
+    case 'vacuous':
+      return data.remedy === undefined
+        ? section('What to do', paragraph(data.trial.world === null ? FOR_FILE : FOR_TRIAL))
+        : null;
+    case 'violation':
+      return null;
+  }
+}
+
+const FOR_TRIAL =
+  'Run it longer, with more clients on fewer keys, or with faults that take effect. “Coverage” below shows what happened.';
+const FOR_FILE =
+  'Record a history in which clients read what they wrote, and check that “How the file was read” below is right.';
+
+function whatHolds({ verdict: { model, isolation, statistics } }: TrialData): string {
+  // Weaker promises and models of whole histories search for no order, and so measure no concurrency.
+  if (isolation === undefined && statistics.concurrencyMax === 0)
+    return `No result broke the promise that was checked (model ${model}).`;
+  if (isolation === undefined)
+    return `A single order of all operations explains every result. The order was replayed to confirm it (model ${model}).`;
+  if (isolation.proved === null)
+    return `No transaction saw anything that ${isolation.expected.map(levelWords).join(' and ')} forbids.`;
+  return `One order of all transactions explains what they read. It was replayed to confirm ${levelWords(isolation.proved)}.`;
+}
+
+function pass(data: TrialData): Content {
+  const { statistics, coverage, model } = data.verdict;
+  const { overlappingPairs, concurrencyMax, info, operations } = statistics;
+  const gaps = coverage === undefined ? [] : notCovered(coverage, data.trial.nodes.length, model);
+  const effective = data.faults.filter((fault) => fault.bit);
+  const kinds = [...new Set(effective.map((fault) => fault.kind))].sort();
+  const idle = data.faults.filter(showsNoEffect).length;
+  const atOnce = concurrencyMax === 0 ? '' : `, up to ${plural(concurrencyMax, 'operation')} at once`;
+  const tested = [
+    coverage === undefined ? null : `${covered(coverage, model)}.`,
+    whatHolds(data),
+    overlappingPairs === 0 ? null : `${plural(overlappingPairs, 'pair')} of operations on one key overlapped${atOnce}.`,
+    data.faults.length === 0
+      ? null
+      : `${plural(effective.length, 'fault')} took effect${kinds.length === 0 ? '' : `: ${kinds.join(', ')}`}.`,
+  ];
+  const unanswered = `${plural(info, 'operation')} (${percent(info, operations)}) got no answer`;
+  const untested = [
+    ...gaps.map((gap) => `${capital(gap)}.`),
+    'Other timings: a trial tests only one of many possible orders of events.',
+    overlappingPairs > 0 ? null : 'Concurrency: no two operations on one key overlapped.',
+    info === 0 ? null : `${unanswered}; ${info === 1 ? 'it' : 'they'} may or may not have happened.`,
+    data.faults.length === 0 ? 'Behaviour under faults: there were none.' : null,
+    idle === 0 ? null : `${plural(idle, 'fault')} showed no effect.`,
+  ];
+  return [section('What was tested', list(tested)), section('What was not tested', list(untested))];
+}
+
+function unknown(data: TrialData): Content {
+  const { keys, reasons, statistics } = data.verdict;
+  const open = keys.filter((key) => key.valid === 'unknown');
+  const rows = open
+    .slice(0, KEYS_MAX)
+    .map(({ key, operations, ms, reason }) => [
+      keysTogether(data, key) ?? keyName(key),
+      count(operations),
+      duration(ms * 1e6),
+      shortened(reason ?? (open.length === 1 ? reasons[0] : undefined) ?? '–', 200),
+    ]);
+  const columns = [
+    { title: 'key', kind: 'head' },
+    { title: 'operations', kind: 'number' },
+    { title: 'time spent', kind: 'number' },
+    'why',
+  ] as const;
+  const undecided = [
+    open.length === 0 ? null : table('Undecided keys', columns, rows),
+    open.length > KEYS_MAX ? paragraph(`and ${plural(open.length - KEYS_MAX, 'more key')}`) : null,
+  ];
+  const decided = Math.max(0, statistics.keys - open.length);
+  const known = [
+    'No violation was found, but that is no proof.',
+    statistics.keys <= 1 || open.length === 0
+      ? null
+      : `${count(decided)} of ${plural(statistics.keys, 'key')} ${decided === 1 ? 'was' : 'were'} checked completely, without a violation.`,
+    hasReason(data.verdict, 'search-undecided', 'levels-undecided')
+      ? `${HARD} Here they are ${percent(statistics.info, statistics.operations)} of the total.`
+      : null,
+  ];
+  return [section('What could not be decided', undecided), section('What is known', list(known))];
+}
+
+const HARD =
+  'Check it again with more time or memory, or run it with fewer clients on each key. Operations without an answer make checking harder.';

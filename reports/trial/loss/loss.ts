@@ -1,0 +1,102 @@
+/** Decides whether an anomaly shows data that was acknowledged and never came back, and gathers all such data of the trial. */
+
+import { stepsOf } from '../../../checker/explain/isolation-words.ts';
+import type { Anomaly } from '../../../checker/verdict.ts';
+import { ended, type Operation } from '../../../history/operation.ts';
+import { changesState } from '../../../history/operation-names.ts';
+import { isRead } from '../../wording.ts';
+import { type FaultPeriod, periodsOf } from '../faults/periods.ts';
+import { attendance, faultsDuring, showsNoEffect } from '../nodes/timeline.ts';
+import { lookupOf, type SentenceContext, sentenceContext, witnessesOf } from '../sentence/context.ts';
+import type { TrialData } from '../trial-data.ts';
+import { isAppend, notListed, notRead, notTaken } from './collections.ts';
+import { lostOfRegister } from './registers.ts';
+
+export interface Loss {
+  /** The example that the anomaly proves, and the operation that did not find it. A drained queue has no single one. */
+  readonly write: Operation;
+  readonly read: Operation | null;
+  /** All acknowledged operations that are known to be lost. */
+  readonly lost: ReadonlySet<Operation>;
+  /** May be higher than the number of `lost`, if the checker counted more than it named. */
+  readonly count: number;
+  /** False if more may be lost: in a register, a later write hides the loss of an earlier one. */
+  readonly isExact: boolean;
+  readonly isOfRegister: boolean;
+  /** The first stop of a node after the write, or else the fault during which it was acknowledged. */
+  readonly fault: FaultPeriod | null;
+}
+
+const OF_REGISTERS: readonly string[] = ['stale-read', 'nil-after-write', 'newer-then-older', 'lost-update'];
+const OF_COLLECTIONS: readonly string[] = ['lost-element', 'never-taken', 'lost-message', 'job-never-done'];
+
+const losses = new WeakMap<TrialData, Map<Anomaly, Loss | null>>();
+const lostWrites = new WeakMap<TrialData, ReadonlySet<Operation>>();
+
+/** Null for any other anomaly. */
+export function lossOf(data: TrialData, anomaly: Anomaly): Loss | null {
+  const known = losses.get(data) ?? new Map<Anomaly, Loss | null>();
+  losses.set(data, known);
+  if (!known.has(anomaly)) known.set(anomaly, findLoss(sentenceContext(data, anomaly)));
+  return known.get(anomaly) ?? null;
+}
+
+/** Whether the operation stored something that a loss can take away. */
+export const isAcknowledged = (one: Operation): boolean =>
+  one.outcome === 'ok' &&
+  (one.f === 'txn' ? stepsOf(one).some(([f]) => isAppend(f)) : one.f === 'submit' || changesState(one.f));
+
+function findLoss(context: SentenceContext): Loss | null {
+  const { data, anomaly, byIndex } = context;
+  const isOfRegister = OF_REGISTERS.includes(anomaly.shape);
+  const witnesses = isOfRegister || OF_COLLECTIONS.includes(anomaly.shape) ? witnessesOf(context) : null;
+  if (witnesses === null || (isOfRegister && witnesses.seen.f === 'txn')) return null;
+  const { seen, other } = witnesses;
+  const found = lostWrites.get(data) ?? allLost(data);
+  lostWrites.set(data, found);
+  // A register's anomaly may name a read of the lost value instead of its write.
+  const candidates = isOfRegister
+    ? [other, ...anomaly.core.map((index) => byIndex.get(index)).reverse()]
+    : [other ?? seen];
+  const write = candidates.find(
+    (one) => one != null && (isOfRegister ? found.has(one) && ended(one) < seen.invokedAt : isAcknowledged(one)),
+  );
+  if (write == null) return null;
+  const lost = new Set([...found, write]);
+  const { lost: counted, more } = anomaly.facts;
+  const count = Math.max(lost.size, write.f === 'txn' ? 0 : Number(counted ?? Number(more ?? 0) + 1));
+  const read = write === seen ? null : seen;
+  const isExact = !isOfRegister && found.has(write) && count === found.size && write.f !== 'enqueue';
+  return { write, read, lost, count, isExact, isOfRegister, fault: faultAfter(data, write, read) };
+}
+
+function allLost(data: TrialData): ReadonlySet<Operation> {
+  const isComplete = data.verdict.judging?.cutShort !== true;
+  const hasRestarted = (write: Operation, read: Operation, misses: number): boolean => {
+    const { spans } = lookupOf(data);
+    const hasStopped = (node: string): boolean =>
+      (spans.get(node) ?? []).some(({ up, from }) => !up && from >= write.invokedAt && from < ended(read));
+    if (spans.size > 0 && data.trial.nodes.every(hasStopped)) return true;
+    const leads = (one: Operation): boolean => attendance(spans, one).call?.role === 'leader';
+    return misses > 1 && write.node !== null && hasStopped(write.node) && leads(write) && leads(read);
+  };
+  const failing = new Set(data.verdict.keys.map(({ key }) => key));
+  const lost = [...lookupOf(data).byKey].flatMap(([key, operations]) => {
+    const has = (f: string): boolean => operations.some((one) => one.f === f);
+    if (has('txn')) return data.verdict.model === 'list-append' ? notListed(operations) : [];
+    if (has('add')) return notRead(operations);
+    if (has('enqueue')) return notTaken(operations);
+    return failing.has(key) && operations.some(isRead) ? lostOfRegister(operations, { isComplete, hasRestarted }) : [];
+  });
+  return new Set(lost);
+}
+
+function faultAfter(data: TrialData, write: Operation, read: Operation | null): FaultPeriod | null {
+  const periods = periodsOf(data).filter((one) => !showsNoEffect(one));
+  const next = periods.filter(
+    ({ startedAt }) => startedAt >= ended(write) && startedAt < (read === null ? Infinity : ended(read)),
+  );
+  const stops = next.filter(({ kind }) => kind === 'kill' || kind === 'power');
+  const cuts = faultsDuring(periods, write.invokedAt, ended(write)).filter(({ kind }) => kind === 'partition');
+  return cuts[0] ?? stops.find(({ targets }) => targets.includes(write.node ?? '')) ?? stops[0] ?? next[0] ?? null;
+}

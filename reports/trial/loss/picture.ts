@@ -1,0 +1,83 @@
+/** Draws a loss: what was acknowledged over time, the fault, and what was left. */
+
+import { ended, type Operation } from '../../../history/operation.ts';
+import { html, type Markup } from '../../escape.ts';
+import { gap, moment, scaleOf } from '../../times.ts';
+import { asked, count, keyWords, label, shortened } from '../../wording.ts';
+import { periodsOf } from '../faults/periods.ts';
+import { faultsDuring, showsNoEffect } from '../nodes/timeline.ts';
+import { cutToDifference } from '../sentence/long-values.ts';
+import { axisStrip, block, faultBlock, faultStrip, type Placing, placingOf, strip, strips } from '../strips.ts';
+import type { TrialData } from '../trial-data.ts';
+import { isAcknowledged, type Loss } from './loss.ts';
+import { nounOf } from './words.ts';
+
+const BINS = 60;
+const HEIGHT = 96;
+const FAULTS_MAX = 3;
+/** A single operation stays visible. */
+const BAR_MIN = 3;
+
+export function lossPicture(data: TrialData, loss: Loss): Markup {
+  const { write, read, fault } = loss;
+  const [from, to] = windowOf(loss, data.trial.durationNs);
+  const x = placingOf(from, to);
+  const scale = scaleOf(data.trial.durationNs, data);
+  const near = faultsDuring(periodsOf(data), from, to).filter((one) => one !== fault && !showsNoEffect(one));
+  const faults = [...(fault === null ? [] : [fault]), ...near]
+    .slice(0, FAULTS_MAX)
+    .sort((a, b) => a.startedAt - b.startedAt);
+  const shade = faults.map((one) => faultBlock('fault-ground', one, x));
+  const shown = data.operations.filter((one) => isAcknowledged(one) && ended(one) >= from && ended(one) <= to);
+  const lost = shown.filter((one) => loss.lost.has(one)).length;
+  const legend = html`<b>Acknowledged ${nounOf(loss)}s</b> <small>per ${gap((to - from) / BINS, scale)}</small>
+<span class="key culprit">${count(lost)} lost</span> <span class="key ok">${count(shown.length - lost)} others</span>`;
+  const example = (one: Operation, title: string, words: (shown: Operation) => string, style: string): Markup => {
+    const text = words(cutToDifference(one, [write, read ?? write]));
+    const where = [one.node === null ? '' : `via ${shortened(one.node, 24)}`, `at ${moment(ended(one), scale)}`].join(
+      ' ',
+    );
+    const isBeyond = ended(one) > to;
+    const mark = isBeyond ? null : block(style, x(one.invokedAt), x(ended(one)));
+    const name = html`<b>${title}:</b> <a href="#op=${one.index}">${text}</a> <small>${where}${isBeyond ? ', after this picture ends' : ''}</small>`;
+    return strip(name, [shade, mark]);
+  };
+  const found = (one: Operation): string => `${label(one)}${one.key === null ? '' : ` on ${keyWords(one.key)}`}`;
+  return strips('What was acknowledged, and what was lost', [
+    faults.map((one) => faultStrip(one, x, scale)),
+    strip(legend, [shade, bars(shown, loss, x)], HEIGHT),
+    example(write, 'One of the lost', asked, 'lost'),
+    read === null ? null : example(read, 'What was left', found, 'found'),
+    axisStrip(from, to, scale),
+  ]);
+}
+
+/** From a little before the first loss to a little after the last. It includes the fault and the read unless they would dwarf the losses. */
+function windowOf({ lost, read, fault }: Loss, durationNs: number): readonly [number, number] {
+  const times = [...lost].map(ended).sort((a, b) => a - b);
+  const [first = 0, last = 0] = [times[0], times.at(-1)];
+  const reach = last + 10 * Math.max(last - first, durationNs / 100);
+  const others = [fault?.startedAt, fault?.endedAt, read && ended(read)].filter((at) => typeof at === 'number');
+  const end = Math.max(last, ...others.filter((at) => at <= reach));
+  const margin = Math.max((end - first) / 4, durationNs / 200, 1);
+  return [Math.max(0, first - margin), Math.min(Math.max(durationNs, end), end + margin)];
+}
+
+function bars(acknowledged: readonly Operation[], { lost }: Loss, x: Placing): Markup[] {
+  const bins = Array.from({ length: BINS }, () => ({ kept: 0, lost: 0 }));
+  for (const one of acknowledged) {
+    const bin = bins[Math.min(BINS - 1, Math.floor((x(ended(one)) * BINS) / 100))];
+    if (bin !== undefined) bin[lost.has(one) ? 'lost' : 'kept']++;
+  }
+  const peak = Math.max(1, ...bins.map((bin) => bin.kept + bin.lost));
+  const tall = (amount: number): number =>
+    amount === 0 ? 0 : Math.max(BAR_MIN, Math.round((amount * (HEIGHT - BAR_MIN)) / peak));
+  return bins.flatMap((bin, at) => {
+    const [left, right] = [(100 * at) / BINS, (100 * (at + 0.85)) / BINS];
+    const [below, above] = [tall(bin.kept), tall(bin.lost)];
+    return [
+      ...(below === 0 ? [] : [block('kept', left, right, HEIGHT - below, below)]),
+      ...(above === 0 ? [] : [block('lost', left, right, HEIGHT - below - above, above)]),
+    ];
+  });
+}
