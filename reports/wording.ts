@@ -139,7 +139,7 @@ export function verb(f: string): string {
 }
 
 /**
- * Describes a request without its client or time: "read of k7", "write of 15 to k7", "compare-and-set 3 → 4 on k7", "enqueue of
+ * Describes a request without its client or time: "read of k7", "write of 15 to k7", "compare-and-set 3→4 on k7", "enqueue of
  * 5", "dequeue". A history without keys acts on a single object, which needs no name.
  */
 export function asked(operation: Operation): string {
@@ -157,7 +157,7 @@ export function asked(operation: Operation): string {
       return `${verb(f)} of ${value(given)}${key === null ? '' : ` to ${keyWords(key)}`}`;
     case 'cas':
       if (cas !== null)
-        return `${verb(f)} ${nilOr(cas[0])} → ${nilOr(cas[1])}${key === null ? '' : ` on ${keyWords(key)}`}`;
+        return `${verb(f)} ${nilOr(cas[0])}→${nilOr(cas[1])}${key === null ? '' : ` on ${keyWords(key)}`}`;
       break;
   }
   const steps = stepsOf(operation, false);

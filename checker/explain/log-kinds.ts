@@ -10,8 +10,7 @@ const logKind = (title: string, meaning: string, fact: (facts: Facts, log: strin
     roles: ['read', 'other'],
     sentence: ({ read, other }, facts) =>
       `${fact(facts, read.object ?? 'the log')}: ${other.name} has ${facts.message} at offset ${facts.offset}, but ${read.call} ${facts.claim}`,
-    headline: ({ read, other }, facts) =>
-      `${fact(facts, read.object ?? 'the log')}, as ${other.name} and ${read.name} show`,
+    headline: ({ read }, facts) => fact(facts, read.object ?? 'the log'),
   });
 
 export const LOG_KINDS = {

@@ -4,13 +4,11 @@ import { kindOf } from '../../checker/explain/kinds.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
 import { groupBy } from '../../history/lists.ts';
 import type { OperationOutcome } from '../../history/operation.ts';
-import { findsSomething } from '../../history/operation-names.ts';
 import { type Content, html, type Markup } from '../escape.ts';
 import { folded, list, paragraph, section, table } from '../parts.ts';
 import { moment } from '../times.ts';
 import {
   asClients,
-  capital,
   clientName,
   count,
   keyName,
@@ -23,7 +21,6 @@ import {
   withoutMiddle,
 } from '../wording.ts';
 import { type Core, coreOf } from './core/selection.ts';
-import { NO_PEER_CONNECTED } from './coverage-words.ts';
 import { lossOf } from './loss/loss.ts';
 import { nodesThen } from './nodes/at-anomaly.ts';
 import { nodeOutput } from './nodes/output.ts';
@@ -51,13 +48,11 @@ export function explanation(context: Context, anomaly: Anomaly, pictures: Conten
     core.operations.length === 1 ? 'This operation' : `These ${plural(core.operations.length, 'operation')}`;
   const body = [
     paragraph(meaningOf(data, anomaly), 'meaning'),
-    untold(context, anomaly),
-    data.verdict.coverage?.peersConnected === false ? paragraph(`${capital(NO_PEER_CONNECTED)}.`, 'meaning') : null,
     anomaly.core.length === 0 ? observed(data, anomaly) : argument(data, anomaly, core),
     paragraph(powerLossNotes(data).join(' '), 'meaning'),
     nodesThen(data, anomaly, spans),
     pictures,
-    levels(data),
+    data.verdict.isolation === undefined ? levels(data) : null,
     folded(`${these} as a table`, coreTable(context, core, anomaly), 'core-table'),
     nodeOutput(data, anomaly),
     aloneAsHistory(data, anomaly),
@@ -75,19 +70,6 @@ function keyOf(data: TrialData, { key }: Anomaly): Markup | null {
   return html`<span class="of-key">${keysTogether(data, key) ?? `${data.verdict.model === 'set' ? 'element' : 'key'} ${keyName(key)}`}</span>`;
 }
 
-/** Warns that an empty answer in the anomaly may only mean that the file did not record the result. */
-function untold({ data, byIndex }: Context, anomaly: Anomaly): Markup | null {
-  const note = data.notation?.traits?.untold;
-  if (note === undefined) return null;
-  const foundNothing = anomaly.core.some((index) => {
-    const one = byIndex.get(index);
-    return (
-      one !== undefined && findsSomething(one.f) && one.outcome === 'ok' && one.result === null && one.value === null
-    );
-  });
-  return foundNothing ? html`<p class="meaning">Note on the file: ${shortened(note, 300)}.</p>` : null;
-}
-
 function meaningOf(data: TrialData, anomaly: Anomaly): string {
   const stale = staleAnswerOf(data, anomaly);
   if (stale !== null) return staleAnswerMeaning(stale);
@@ -98,7 +80,8 @@ function meaningOf(data: TrialData, anomaly: Anomaly): string {
 function argument({ notation }: TrialData, anomaly: Anomaly, core: Core): Markup | null {
   const letters = new Map(core.operations.map((operation, i) => [operation.index, letter(i)]));
   const link = (index: number): Markup => {
-    const style = index === anomaly.culprit ? 'letter culprit' : 'letter';
+    // No transaction of a cycle is more to blame than the others.
+    const style = index === anomaly.culprit && anomaly.facts.example === undefined ? 'letter culprit' : 'letter';
     return html` <a class="${style}" href="#op=${index}" title="show it in the timeline">${letters.get(index) ?? ''}</a>`;
   };
   const steps = anomaly.argument.map(({ text, operations }) => {

@@ -8,7 +8,8 @@ import type { FaultPeriod } from './faults/periods.ts';
 /** Maps a time to a percentage of the width. */
 export type Placing = (at: number) => number;
 
-const WIDTH_MIN = 0.8;
+/** The smallest mark, in percent, and the lowest bar, in pixels. */
+const [WIDTH_MIN, BAR_MIN] = [0.6, 2];
 
 export const placingOf =
   (from: number, to: number): Placing =>
@@ -25,10 +26,27 @@ export function strip(label: Content, marks: Content, height = 16): Markup {
 }
 
 /** A rectangle between two percentages, cut to the strip. */
-export function block(style: string, from: number, to: number, y = 0, height: number | string = '100%'): Markup {
+export function block(style: string, from: number, to: number): Markup {
   const x = Math.min(100 - WIDTH_MIN, Math.max(0, from));
   const width = Math.max(WIDTH_MIN, Math.min(100, to) - x);
-  return html`<rect class="${style}" x="${x.toFixed(2)}%" width="${width.toFixed(2)}%" y="${y}" height="${height}"/>`;
+  return html`<rect class="${style}" x="${x.toFixed(2)}%" width="${width.toFixed(2)}%" height="100%"/>`;
+}
+
+/** A bar for each bin, across the whole strip. `layers` has the counts by style, from the bottom up. */
+export function stackedBars(layers: { readonly [style: string]: readonly number[] }, height: number): Markup[] {
+  const all = Object.entries(layers);
+  const totals = (all[0]?.[1] ?? []).map((_, bin) => all.reduce((sum, [, counts]) => sum + (counts[bin] ?? 0), 0));
+  const perCount = (height - BAR_MIN * all.length) / Math.max(1, ...totals);
+  return totals.flatMap((_, bin) => {
+    const [x, width] = [(100 * bin) / totals.length, 88 / totals.length];
+    let y = height;
+    return all.flatMap(([style, { [bin]: amount = 0 }]) => {
+      if (amount === 0) return [];
+      const tall = Math.max(BAR_MIN, Math.round(amount * perCount));
+      y -= tall;
+      return html`<rect class="${style}" x="${x.toFixed(2)}%" width="${width.toFixed(2)}%" y="${y}" height="${tall}"/>`;
+    });
+  });
 }
 
 export function faultBlock(style: string, { startedAt, endedAt }: FaultPeriod, x: Placing): Markup {

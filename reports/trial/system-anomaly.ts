@@ -6,18 +6,7 @@ import type { Content } from '../escape.ts';
 import { html, type Markup } from '../escape.ts';
 import { facts as factRows, folded, paragraph } from '../parts.ts';
 import { duration, moment } from '../times.ts';
-import {
-  asClients,
-  asked,
-  client,
-  count,
-  keyWords,
-  STEP_MAX,
-  shortened,
-  value,
-  verb,
-  withoutMiddle,
-} from '../wording.ts';
+import { asClients, asked, client, keyWords, STEP_MAX, shortened, value, verb, withoutMiddle } from '../wording.ts';
 import { isWrong, staleAnswerOf } from './sentence/stale-answer.ts';
 import type { TrialData } from './trial-data.ts';
 
@@ -60,7 +49,8 @@ function whetherNoticed(data: TrialData, anomaly: Anomaly): string | null {
   if (typeof event !== 'number') return null;
   const reader = staleAnswerOf(data, anomaly)?.read ?? null;
   const ofClients = verdict.anomalies.filter(({ violation }) => violation === 'linearizability').length;
-  const seen = `The simulator saw this inside the nodes, after event ${count(event)}, and ended the trial${reader === null ? '' : ` before ${client(reader)} received the answer`}.`;
+  const early = reader === null ? '' : ` before ${client(reader)} received the answer`;
+  const seen = `The simulator saw this inside the nodes, and ended the trial${early}.`;
   if (ofClients > 0) return `${seen} Clients got wrong answers, too: see the other anomalies.`;
   if (verdict.keys.length > 0 || verdict.statistics.operations === 0) return seen;
   return anomaly.violation === 'liveness'

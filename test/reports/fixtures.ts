@@ -346,7 +346,7 @@ export async function broken(): Promise<TrialData> {
           term: null,
           commitIndex: null,
           appliedIndex: null,
-          detail: { exitCode: 1, output: 'Error: EMFILE: too many open files' },
+          detail: { asked: false, exitCode: 1, output: 'Error: EMFILE: too many open files' },
         },
       ],
     },

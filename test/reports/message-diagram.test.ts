@@ -71,12 +71,13 @@ describe('the diagram of messages', () => {
       'n2 restarts',
       'n2 logs: yes',
       'n2 → n3 vote',
+      'n2 votes for n3, and in the same term for n1',
       'n3 becomes leader',
       'two leaders',
     ];
     expect(few.replace(/<[^>]*>/g, '')).toMatch(new RegExp(story.join('.*'), 's'));
-    expect(few.match(/is-message/g)?.length).toBeLessThanOrEqual(14);
-    expect(more.match(/is-message/g)).toHaveLength(60);
+    expect(few.match(/is-(message|decisive)/g)?.length).toBeLessThanOrEqual(14);
+    expect(more.match(/is-(message|decisive)/g)).toHaveLength(60);
   });
 
   it('keeps what nodes wrote as text', async () => {

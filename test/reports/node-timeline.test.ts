@@ -153,8 +153,8 @@ describe('fault descriptions', () => {
     const faults = [fault(0, 'kill', ['n10', 'n2', 'n1'], 1000, 2000, 'killed', null)];
     const told = (from: number, to: number): string =>
       faultSentence(faults, [from * 1e6, to * 1e6], 'the read', 'was answered');
-    expect(told(1900, 2100)).toBe('. The read ran during the kill of n1, n2 and n10');
-    expect(told(2050, 2100)).toBe('. The kill of n1, n2 and n10 had ended 100 ms before the read was answered');
+    expect(told(1900, 2100)).toBe('The read ran during the kill of n1, n2 and n10.');
+    expect(told(2050, 2100)).toBe('The kill of n1, n2 and n10 had ended 100 ms before the read was answered.');
     expect(told(500, 900)).toBe('');
     expect(faultClause(faults, 2100e6)).toBe(', 100 ms after the kill of n1, n2 and n10 ended');
   });

@@ -101,9 +101,16 @@ describe('a report', () => {
     const expected: readonly (readonly [() => Promise<TrialData>, readonly string[]])[] = [
       [passing, ['What was tested', 'What was not tested', '1 fault showed no effect']],
       [unknown, ['What could not be decided', 'k3', 'out of memory', '10 of 12 keys were checked completely']],
-      [vacuous, ['Why this is inconclusive', 'no two operations on one key overlapped', 'What to do']],
-      [broken, ['What failed', 'EMFILE', 'Latest warnings', 'without a violation']],
-      [lostWrite, ['Stale read', 'the write looks lost', 'it looks lost, not merely late']],
+      [vacuous, ['no two operations on one key overlapped', 'What to do']],
+      [broken, ['What failed', 'EMFILE', 'Its last lines', 'without a violation']],
+      [
+        lostWrite,
+        [
+          'Acknowledged write lost',
+          'was killed 4 ms later; n3 later returned 31',
+          'At least 1 acknowledged write was lost',
+        ],
+      ],
       [splitBrain, ['Two compare-and-sets', 'n3, leader, term 8', ', one acknowledged by a leader without a majority']],
       [
         invariant,
@@ -128,9 +135,9 @@ describe('a report', () => {
     const spec = { bugs: ['follower-read', 'no-dedupe'] };
     expectIn(
       renderReport({ ...data, trial: { ...data.trial, spec } }),
-      '<dt>Planted bugs</dt><dd>follower-read, no-dedupe</dd>',
+      'planted bugs follower-read and no-dedupe</summary>',
     );
-    expect(renderReport(data)).not.toContain('<dt>Planted');
+    expect(renderReport(data)).not.toContain('planted bug');
   });
 
   test('can be built from a bare history', async () => {
@@ -141,7 +148,7 @@ describe('a report', () => {
     const text = renderReport(bare);
     expectIn(text, 'read from 8.409 to 8.412 s returned 12');
     expectNone(text.slice(text.indexOf('<body>'), text.indexOf('id="page-record"')), /undefined|NaN|>null</);
-    expect(text).not.toContain('Repeat it');
+    expect(text).not.toContain('Run it again');
   });
 
   test('can be built for unfamiliar operations: a queue, a set, a mutex, with dozens of long operations', async () => {
@@ -181,7 +188,7 @@ describe('a report', () => {
     const body = text.slice(text.indexOf('<body>'), text.indexOf('id="page-record"'));
     expectIn(
       body,
-      'No order of these 60 operations, from 0.000 to 0.189 s, explains what they returned.',
+      'No order of these 60 operations explains what they returned.',
       '36 of 60 operations that no order explains, nearest to the anomaly',
       'dequeue → 36',
       'the head is 11.',
@@ -193,7 +200,8 @@ describe('a report', () => {
 
   test('can be built from an empty record', async () => {
     const empty = trialOfHistory('empty', [], await judged([]), {}, []);
-    expectIn(renderReport(empty), 'Operations', '– / – / –');
+    expectIn(renderReport(empty), 'Vacuous', 'What to do');
+    expect(renderReport(empty)).not.toContain('<h2 id="timeline-title">');
     expectIn(renderCore(empty, 'md'), 'File empty');
     expectIn(renderCore(empty, 'svg'), '<svg');
   });

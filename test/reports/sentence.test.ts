@@ -17,7 +17,7 @@ describe('the sentence of a violation', () => {
 
   test('describes two compare-and-sets that succeeded on one value', async () => {
     expect(verdictSentence(await splitBrain())).toBe(
-      "Two compare-and-sets from one value: client 901's compare-and-set of lock from 3 to 4 from 4.806 to 4.809 s (via n1, leader, term 7) and client 902's compare-and-set of lock from 3 to 5 from 4.813 to 4.816 s (via n3, leader, term 8) both replaced the same value. Client 902's compare-and-set ran during the partition {n1,n2} | {n3,n4,n5}.",
+      "Two compare-and-sets from one value: client 901's compare-and-set 3→4 on lock from 4.806 to 4.809 s (via n1, leader, term 7) and client 902's compare-and-set 3→5 on lock from 4.813 to 4.816 s (via n3, leader, term 8) both replaced the same value. Client 902's compare-and-set ran during the partition {n1,n2} | {n3,n4,n5}.",
     );
   });
 

@@ -275,7 +275,7 @@ describe('the primary anomaly', () => {
   test('does not hide the others, which the page counts by kind', async () => {
     const data = await trial([...missing('k1', 2e9, 2.1e9, 'n1'), ...missing('k2', 2e9, 4e9, 'n1')], []);
     expect(anomaliesInOrder(data).map(({ key }) => key)).toEqual(['k2', 'k1']);
-    expect(renderReport(data)).toContain('One other anomaly in this history</a>: 1 × Acknowledged write not found');
+    expect(renderReport(data)).toContain('One other anomaly</a> in this history: 1 × Acknowledged write not found');
   });
 });
 

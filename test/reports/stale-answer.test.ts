@@ -84,7 +84,7 @@ describe('a stale response detected inside a node', () => {
       'With that entry applied, n2 would have answered 15.',
       'before client 3 received the answer',
       'which answered the read, was cut off from the other four',
-      'after event 9,000',
+      'The simulator saw this inside the nodes',
     ])
       expect(page.includes(part) || page.includes(part.replace('&#39;', "'")), part).toBe(true);
   });

@@ -159,7 +159,7 @@ function lostEnd(polls: readonly Operation[], log: readonly Entry[]): Finding | 
     const later = more.length > 0 ? `, and without ${more.length} more` : '';
     if (first !== undefined)
       return {
-        ...finding('lost-message', poll, `found the end of the log without it${later}`, first),
+        ...finding('lost-message', poll, `found the end of the log without it${later}`, first, { more: more.length }),
         isAbsence: true,
       };
   }
@@ -187,14 +187,14 @@ function finding(
   culprit: Operation,
   claim: string,
   entry: Omit<Entry, 'isPolled'>,
-  more: { readonly rival?: string } = {},
+  others: { readonly rival?: string; readonly more?: number } = {},
 ): Finding {
   const { witness, offset } = entry;
   const message = shown(entry.message);
   return {
     text: `Message ${message} is at offset ${offset}, but the ${culprit.f} of ${mention(culprit.process)} ${claim}.`,
     operations: [witness, culprit],
-    found: found(kind, { read: culprit.index, other: witness.index }, { message, offset, claim, ...more }),
+    found: found(kind, { read: culprit.index, other: witness.index }, { message, offset, claim, ...others }),
   };
 }
 

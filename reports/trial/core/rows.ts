@@ -3,8 +3,7 @@
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { html, type Markup } from '../../escape.ts';
 import { client, label, letter } from '../../wording.ts';
-import { periodsOf } from '../faults/periods.ts';
-import { faultsDuring } from '../nodes/timeline.ts';
+import { bandsDuring } from '../faults/periods.ts';
 import type { Context } from '../sentence/context.ts';
 import { scaleFor } from '../sentence/precision.ts';
 import { block, faultBlock, faultStrip, strip, strips } from '../strips.ts';
@@ -22,7 +21,7 @@ export function coreRows({ data, spans }: Context, anomaly: Anomaly, { operation
   const to = mapping.stretches.at(-1)?.to ?? from;
   const x = (at: number): number => (at < from ? 0 : at > to ? 100 : (100 * mapping.x(at)) / WIDTH);
   const scale = scaleFor(data, anomaly);
-  const faults = faultsDuring(periodsOf(data), from, to).slice(0, FAULTS_MAX);
+  const faults = bandsDuring(data, from, to).slice(0, FAULTS_MAX);
   const rows = operations.map((operation, at) => {
     const { index, invokedAt, completedAt, outcome } = operation;
     const kind = index === anomaly.culprit ? 'culprit' : completedAt === null ? 'info' : outcome;

@@ -6,8 +6,9 @@
 import { groupBy } from '../../../history/lists.ts';
 import { cutsLink, type Strike, strikesOf } from '../../../history/strikes.ts';
 import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
+import { field, numberField } from '../../json-field.ts';
 import { listed } from '../../wording.ts';
-import { faultWords, inOrder } from '../nodes/timeline.ts';
+import { faultsDuring, inOrder, wordsOf } from '../nodes/timeline.ts';
 import type { TrialData } from '../trial-data.ts';
 
 /** Has the index of its fault. A strike has the kind of what it did, such as "kill". */
@@ -52,23 +53,39 @@ function findPeriods({ faults, nodeEvents, trial }: Recorded): FaultPeriod[] {
     // Earlier versions did not record when a strike ended.
     if (strikes.length > 0 && strikes.every(({ endedAt }) => endedAt !== undefined))
       return strikes.map((strike) => ofStrike(fault, strike, trial.nodes, events));
-    const stops = merged(stopsOf(fault, events), togetherNs);
+    const stops = merged(stopsOf(fault, events), (a, b) => Math.abs(a - b) <= togetherNs);
     return (stops.length > 0 ? stops : [fault]).map(named);
   });
   return periods.sort((a, b) => a.startedAt - b.startedAt);
 }
 
-const named = (period: FaultRecord): FaultPeriod => ({ ...period, words: faultWords(period) });
+/** The periods to draw in a picture of from..to. Stops of one fault that differ only outside it share a band. */
+export function bandsDuring(data: Recorded, from: number, to: number): readonly FaultPeriod[] {
+  const periods = faultsDuring(periodsOf(data), from, to);
+  const isStop = ({ kind, strike }: FaultPeriod): boolean => kind in STOPS && strike === undefined;
+  const inside = (at: number): number => Math.min(to, Math.max(from, at));
+  const stops = merged(periods.filter(isStop), (a, b) => inside(a) === inside(b)).map(named);
+  const all = [...stops, ...periods.filter((one) => !isStop(one))].sort((a, b) => a.startedAt - b.startedAt);
+  return faultsDuring(all, from, to);
+}
+
+const named = (period: FaultRecord): FaultPeriod => ({ ...period, words: wordsOf(period) });
 
 /** One record for each node that was seen to stop. */
 function stopsOf(fault: FaultRecord, events: EventsOf): FaultRecord[] {
-  const [begins] = STOPS[fault.kind] ?? [];
+  const { kind, asked, startedAt, endedAt } = fault;
+  const [begins] = STOPS[kind] ?? [];
+  // While the fault waits with syncs stalled, another one may stop the same node.
+  const waits = kind === 'power' || field(asked, 'disksHung') === true;
+  const dueAt = startedAt + ((waits && numberField(field(asked, 'drawn'), 'holdNs')) || 0);
   return fault.targets.flatMap((node) => {
     const own = events.get(node) ?? [];
-    const first = own.findIndex(
-      ({ kind, at }) => kind === begins && at >= fault.startedAt && at <= (fault.endedAt ?? at),
-    );
-    return first < 0 ? [] : [{ ...fault, targets: [node], ...stopAt(own, first, fault.kind) }];
+    const first = [dueAt, startedAt]
+      .map((from) =>
+        own.findIndex((event) => event.kind === begins && event.at >= from && event.at <= (endedAt ?? Infinity)),
+      )
+      .find((found) => found >= 0);
+    return first === undefined ? [] : [{ ...fault, targets: [node], ...stopAt(own, first, kind) }];
   });
 }
 
@@ -78,25 +95,26 @@ function stopAt(own: readonly NodeEvent[], first: number, kind: string): Pick<Fa
   return { startedAt: (own[first] as NodeEvent).at, endedAt: end?.at ?? null };
 }
 
-function merged(stops: readonly FaultRecord[], withinNs: number): FaultRecord[] {
-  const isNear = (a: number | null, b: number | null): boolean =>
-    a === b || (a !== null && b !== null && Math.abs(a - b) <= withinNs);
-  const overlap = (a: FaultRecord, b: FaultRecord): boolean =>
-    (a.endedAt ?? Infinity) >= b.startedAt && (b.endedAt ?? Infinity) >= a.startedAt;
+/** Joins the stops of one fault that look alike. The result is the time in which all of their nodes were stopped. */
+function merged(stops: readonly FaultRecord[], isNear: (a: number, b: number) => boolean): FaultRecord[] {
+  const endOf = ({ endedAt }: FaultRecord): number => endedAt ?? Number.MAX_VALUE;
+  const isAlike = (a: FaultRecord, b: FaultRecord): boolean =>
+    a.index === b.index &&
+    isNear(a.startedAt, b.startedAt) &&
+    isNear(endOf(a), endOf(b)) &&
+    Math.max(a.startedAt, b.startedAt) <= Math.min(endOf(a), endOf(b));
   const groups: FaultRecord[] = [];
   for (const stop of stops) {
-    const at = groups.findIndex(
-      (one) => isNear(one.startedAt, stop.startedAt) && isNear(one.endedAt, stop.endedAt) && overlap(one, stop),
-    );
+    const at = groups.findIndex((one) => isAlike(one, stop));
     const group = groups[at];
     if (group === undefined) groups.push(stop);
-    else
-      groups[at] = {
-        ...group,
-        targets: [...group.targets, ...stop.targets],
-        startedAt: Math.max(group.startedAt, stop.startedAt),
-        endedAt: group.endedAt === null ? null : Math.min(group.endedAt, stop.endedAt ?? group.endedAt),
-      };
+    else {
+      const [startedAt, { endedAt }] = [
+        Math.max(group.startedAt, stop.startedAt),
+        endOf(group) < endOf(stop) ? group : stop,
+      ];
+      groups[at] = { ...group, targets: [...group.targets, ...stop.targets], startedAt, endedAt };
+    }
   }
   return groups;
 }

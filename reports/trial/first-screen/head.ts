@@ -1,15 +1,17 @@
 /** The top of a report: the outcome, the fact in one short sentence, and the settings, folded away. */
 
-import type { Json } from '../../../history/operation.ts';
+import type { Json, Operation } from '../../../history/operation.ts';
+import { findsSomething } from '../../../history/operation-names.ts';
 import { html, type Markup } from '../../escape.ts';
 import { field } from '../../json-field.ts';
 import { outcomeBadge } from '../../outcome-badge.ts';
 import { facts, folded, paragraph } from '../../parts.ts';
 import { duration, hasTimeUnit } from '../../times.ts';
-import { count, listed, plural, shortened } from '../../wording.ts';
+import { capital, count, listed, plural, shortened } from '../../wording.ts';
+import { NO_PEER_CONNECTED } from '../coverage-words.ts';
 import { anomaliesInOrder } from '../primary-anomaly.ts';
 import { contextTitle } from '../sentence/anomaly-context.ts';
-import { sentenceContext } from '../sentence/context.ts';
+import { coreOperations, sentenceContext } from '../sentence/context.ts';
 import { anomalyTitle, headline } from '../sentence/sentence.ts';
 import { levels } from '../transaction-levels.ts';
 import type { TrialData } from '../trial-data.ts';
@@ -27,8 +29,8 @@ export function head(data: TrialData): Markup {
 <h1>${withAsides(fact)}</h1>
 ${paragraph(more.join(' '), 'circumstances')}
 ${typeof scenario === 'string' ? paragraph(html`<strong>To reproduce:</strong> ${shortened(scenario, 1500)}`, 'scenario') : null}
-${outcome === 'violation' ? null : levels(data)}${paragraph(related, 'related')}
-${settings(data)}
+${outcome === 'violation' && data.verdict.isolation === undefined ? null : levels(data)}${paragraph(related, 'related')}
+${doubts(data)}${settings(data)}
 </header>`;
 }
 
@@ -38,6 +40,21 @@ function title(data: TrialData): Markup | null {
   const circumstance = contextTitle(sentenceContext(data, first));
   const aside = circumstance === null ? null : html`<span class="circumstance">, ${circumstance}</span>`;
   return html`<span class="shape">${anomalyTitle(data, first)}${aside}</span>`;
+}
+
+/** Reasons to suspect the record or the setup before the store. */
+function doubts(data: TrialData): (Markup | null)[] {
+  const [first] = data.trial.outcome === 'violation' ? anomaliesInOrder(data) : [];
+  if (first === undefined) return [];
+  // An empty answer in the anomaly may only mean that the file did not record the result.
+  const note = data.notation?.traits?.untold;
+  const isEmpty = ({ f, outcome, result, value }: Operation): boolean =>
+    findsSomething(f) && outcome === 'ok' && result === null && value === null;
+  const isUntold = note !== undefined && coreOperations(sentenceContext(data, first)).some(isEmpty);
+  return [
+    isUntold ? `Note on the file: ${shortened(note, 300)}.` : null,
+    data.verdict.coverage?.peersConnected === false ? `${capital(NO_PEER_CONNECTED)}.` : null,
+  ].map((text) => paragraph(text, 'meaning'));
 }
 
 /** Shows text in parentheses in a lighter font weight, so that the main clause stands out. */

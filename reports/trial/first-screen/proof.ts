@@ -51,8 +51,9 @@ function cycleFigure(context: Context, anomaly: Anomaly): Markup | null {
 }
 
 function raftFigure(context: Context, anomaly: Anomaly): Markup | null {
-  const parts = [logsPicture(anomaly), decisiveDiagram(context)].filter((part) => part !== null);
-  return parts.length === 0 ? null : figure(html`<div class="raft-proof">${parts}</div>`);
+  const [logs, diagram] = [logsPicture(anomaly), decisiveDiagram(context)];
+  const caption = logs && 'Each entry of a log shows its term, and is filled if the node had committed it.';
+  return (logs ?? diagram) && figure(html`<div class="raft-proof">${logs}${diagram}</div>`, caption);
 }
 
 function nodesFigure({ data, spans }: Context, anomaly: Anomaly): Markup | null {

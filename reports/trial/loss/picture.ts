@@ -4,10 +4,20 @@ import { ended, type Operation } from '../../../history/operation.ts';
 import { html, type Markup } from '../../escape.ts';
 import { gap, moment, scaleOf } from '../../times.ts';
 import { asked, count, keyWords, label, shortened } from '../../wording.ts';
-import { periodsOf } from '../faults/periods.ts';
-import { faultsDuring, showsNoEffect } from '../nodes/timeline.ts';
+import { bandsDuring } from '../faults/periods.ts';
+import { showsNoEffect } from '../nodes/timeline.ts';
 import { cutToDifference } from '../sentence/long-values.ts';
-import { axisStrip, block, faultBlock, faultStrip, type Placing, placingOf, strip, strips } from '../strips.ts';
+import {
+  axisStrip,
+  block,
+  faultBlock,
+  faultStrip,
+  type Placing,
+  placingOf,
+  stackedBars,
+  strip,
+  strips,
+} from '../strips.ts';
 import type { TrialData } from '../trial-data.ts';
 import { isAcknowledged, type Loss } from './loss.ts';
 import { nounOf } from './words.ts';
@@ -15,15 +25,13 @@ import { nounOf } from './words.ts';
 const BINS = 60;
 const HEIGHT = 96;
 const FAULTS_MAX = 3;
-/** A single operation stays visible. */
-const BAR_MIN = 3;
 
 export function lossPicture(data: TrialData, loss: Loss): Markup {
   const { write, read, fault } = loss;
   const [from, to] = windowOf(loss, data.trial.durationNs);
   const x = placingOf(from, to);
   const scale = scaleOf(data.trial.durationNs, data);
-  const near = faultsDuring(periodsOf(data), from, to).filter((one) => one !== fault && !showsNoEffect(one));
+  const near = bandsDuring(data, from, to).filter((one) => one.index !== fault?.index && !showsNoEffect(one));
   const faults = [...(fault === null ? [] : [fault]), ...near]
     .slice(0, FAULTS_MAX)
     .sort((a, b) => a.startedAt - b.startedAt);
@@ -63,21 +71,14 @@ function windowOf({ lost, read, fault }: Loss, durationNs: number): readonly [nu
   return [Math.max(0, first - margin), Math.min(Math.max(durationNs, end), end + margin)];
 }
 
-function bars(acknowledged: readonly Operation[], { lost }: Loss, x: Placing): Markup[] {
-  const bins = Array.from({ length: BINS }, () => ({ kept: 0, lost: 0 }));
+function bars(acknowledged: readonly Operation[], loss: Loss, x: Placing): Markup[] {
+  const [ok, lost] = [new Array<number>(BINS).fill(0), new Array<number>(BINS).fill(0)];
   for (const one of acknowledged) {
-    const bin = bins[Math.min(BINS - 1, Math.floor((x(ended(one)) * BINS) / 100))];
-    if (bin !== undefined) bin[lost.has(one) ? 'lost' : 'kept']++;
-  }
-  const peak = Math.max(1, ...bins.map((bin) => bin.kept + bin.lost));
-  const tall = (amount: number): number =>
-    amount === 0 ? 0 : Math.max(BAR_MIN, Math.round((amount * (HEIGHT - BAR_MIN)) / peak));
-  return bins.flatMap((bin, at) => {
-    const [left, right] = [(100 * at) / BINS, (100 * (at + 0.85)) / BINS];
-    const [below, above] = [tall(bin.kept), tall(bin.lost)];
-    return [
-      ...(below === 0 ? [] : [block('kept', left, right, HEIGHT - below, below)]),
-      ...(above === 0 ? [] : [block('lost', left, right, HEIGHT - below - above, above)]),
+    const [counts, bin] = [
+      loss.lost.has(one) ? lost : ok,
+      Math.min(BINS - 1, Math.floor((x(ended(one)) * BINS) / 100)),
     ];
-  });
+    counts[bin] = (counts[bin] ?? 0) + 1;
+  }
+  return stackedBars({ ok, lost }, HEIGHT);
 }

@@ -2,7 +2,7 @@
 
 import { ended } from '../../../history/operation.ts';
 import { duration } from '../../times.ts';
-import { asked, capital, count, isRead, shortened, value, verb } from '../../wording.ts';
+import { asked, capital, isRead, plural, shortened, value, verb } from '../../wording.ts';
 import type { Loss } from './loss.ts';
 
 const NOUNS: { readonly [f: string]: string } = {
@@ -19,12 +19,22 @@ export const nounOf = ({ write }: Loss): string => NOUNS[write.f] ?? 'write';
 
 /** "At least 14 acknowledged writes were lost." */
 export function countSentence(loss: Loss): string {
-  const what = `${count(loss.count)} acknowledged ${nounOf(loss)}${loss.count === 1 ? ' was' : 's were'} lost.`;
-  return loss.isExact ? what : `At least ${what}`;
+  const many = `${loss.isExact ? '' : 'at least '}${plural(loss.count, `acknowledged ${nounOf(loss)}`)}`;
+  if (loss.write.f === 'txn') return `Appends of ${many} were lost.`;
+  return `${capital(many)} ${loss.count === 1 ? 'was' : 'were'} lost.`;
+}
+
+const STOPPED: { readonly [kind: string]: string } = { power: 'lost power', kill: 'was killed' };
+
+/** How the node that acknowledged the write stopped afterwards: "lost power 24 ms later". Null if it did not. */
+export function stopAfter({ write, fault }: Loss): string | null {
+  const how = fault?.targets.includes(write.node ?? '') ? STOPPED[fault.kind] : undefined;
+  return fault === null || how === undefined ? null : `${how} ${duration(fault.startedAt - ended(write))} later`;
 }
 
 /** "n1 acknowledged the write of 23 to k5, lost power 24 ms later, and returned 9 after its restart" */
-export function lossStory({ write, read, fault, isOfRegister }: Loss, missing?: string): string {
+export function lossStory(loss: Loss, missing?: string): string {
+  const { write, read, isOfRegister } = loss;
   const what = missing ?? `the ${asked(write)}`;
   const found =
     read === null || !isOfRegister ? undefined : isRead(read) ? read.result : (read.value as readonly [never])[0];
@@ -38,11 +48,8 @@ export function lossStory({ write, read, fault, isOfRegister }: Loss, missing?: 
   const gone =
     read === null ? 'it never came out' : `${reader ?? `a later ${verb(read.f)}`} ${reader ? 'later ' : ''}${answer}`;
   if (writer === null) return `${what} was acknowledged, but ${gone}`;
-  const verbs: { readonly [kind: string]: string } = { power: 'lost power', kill: 'was killed' };
-  const stop =
-    fault?.targets.includes(write.node ?? '') && fault.startedAt >= ended(write) ? verbs[fault.kind] : undefined;
-  if (fault === null || stop === undefined) return `${writer} acknowledged ${what}, but ${gone}`;
-  const stopped = `${stop} ${duration(fault.startedAt - ended(write))} later`;
+  const stopped = stopAfter(loss);
+  if (stopped === null) return `${writer} acknowledged ${what}, but ${gone}`;
   return writer === reader
     ? `${writer} acknowledged ${what}, ${stopped}, and ${answer} after its restart`
     : `${writer} acknowledged ${what} and ${stopped}; ${gone}`;

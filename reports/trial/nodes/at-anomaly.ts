@@ -27,7 +27,8 @@ export function nodesThen(
   const scale = scaleFor(data, anomaly);
   const facts = situationOf(context, scale);
   const line = facts.length === 0 ? null : html`<p class="situation">${facts.join(' ')}</p>`;
-  if (spans.size === 0) return line;
+  // One node that was up tells nothing.
+  if (spans.size === 0 || (spans.size === 1 && data.faults.length === 0)) return line;
   const witnesses = witnessesOf(context);
   const split = splitBrainOf(context);
   const culprit = anomaly.culprit === null ? null : (context.byIndex.get(anomaly.culprit) ?? null);

@@ -8,10 +8,10 @@ import { html, type Markup } from '../../escape.ts';
 import { moment } from '../../times.ts';
 import { shortened } from '../../wording.ts';
 import { faultBand } from '../core/picture.ts';
-import { periodsOf } from '../faults/periods.ts';
+import { bandsDuring, periodsOf } from '../faults/periods.ts';
 import { axisStrip, block, faultStrip, placingOf, strip, strips } from '../strips.ts';
 import type { TrialData } from '../trial-data.ts';
-import { faultsDuring, type NodeSpan, nodeStateAt, roleWords } from './timeline.ts';
+import { type NodeSpan, nodeStateAt, roleWords } from './timeline.ts';
 
 const WIDTH = 960;
 const LEFT = 92;
@@ -36,7 +36,7 @@ function sceneOf(data: TrialData, { at, facts }: Anomaly, spans: Spans) {
   const from = Math.max(0, Math.min(at, last[0]?.startedAt ?? at) - AROUND_NS);
   const to = Math.max(from + 1, Math.min(at + AROUND_NS, Math.max(data.trial.durationNs, at)));
   const nodes = [...new Set([...data.trial.nodes, ...spans.keys()])].slice(0, NODES_MAX);
-  const faults = last.length > 0 ? last : faultsDuring(periods, from, to).slice(0, BANDS_MAX);
+  const faults = last.length > 0 ? last : bandsDuring(data, from, to).slice(0, BANDS_MAX);
   const spansOf = (node: string) =>
     (spans.get(node) ?? []).filter((span) => span.to >= from && span.from <= to && span.to > span.from);
   return { from, to, nodes, faults, spansOf };

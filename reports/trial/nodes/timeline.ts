@@ -165,8 +165,9 @@ export function whereWords(spans: ReadonlyMap<string, readonly NodeSpan[]>, oper
 const SIDELESS: readonly Json[] = ['ring', 'one-way-in', 'one-way-out'];
 
 /** A fault as a noun phrase that can follow "the": "partition {n2} | {n1,n3}", "pause of n1", "clock fault (n1 +3 s)". */
-export function faultWords(fault: FaultRecord & { readonly words?: string }): string {
-  if (fault.words !== undefined) return fault.words;
+export const faultWords = (fault: FaultRecord & { readonly words?: string }): string => fault.words ?? wordsOf(fault);
+
+export function wordsOf(fault: FaultRecord): string {
   if (fault.kind === 'chase') return 'series of attacks on the leader';
   const summary = shortened(textField(fault.asked, 'summary') ?? '', 90) || null;
   const kind = shortened(fault.kind, 24);
@@ -247,7 +248,15 @@ function faultsToName(
 const endOf = ({ endedAt }: FaultRecord): number => endedAt ?? Number.POSITIVE_INFINITY;
 
 /** Lists faults, e.g. "the kill of n1, the pause of n2 and 1 other fault". */
-function activeWords(shown: readonly FaultRecord[]): string {
+function activeWords(periods: readonly FaultRecord[]): string {
+  // The nodes of one kill come back at different times.
+  const shown = [...groupBy(periods, ({ index, kind }) => `${index} ${kind}`).values()].flatMap(
+    ([first, ...others]) => {
+      if (first === undefined || others.length === 0 || first.kind === 'partition') return [first ?? [], others].flat();
+      const together = { ...first, targets: [...new Set([first, ...others].flatMap(({ targets }) => targets))] };
+      return { ...together, words: wordsOf(together) };
+    },
+  );
   const words = shown
     .slice(0, 2)
     .map((fault) => `the ${faultWords(fault)}${showsNoEffect(fault) ? ' (which shows no effect)' : ''}`);

@@ -38,7 +38,7 @@ export function logsPicture(anomaly: Anomaly): Markup | null {
     const name = html`<b${log.node === accused ? html` class="grave"` : null}>${shortened(log.node, 10)}</b> <small>${state}</small>`;
     return html`<tr><th scope="row">${name}</th>${cells}<td class="more">${log.lastIndex > last ? '…' : ''}</td></tr>`;
   });
-  return html`<table class="raft-logs"><caption>The logs. Each entry shows its term, and is filled if the node had committed it.</caption>
+  return html`<table class="raft-logs" aria-label="The logs">
 <thead><tr><th scope="col">index</th>${head}<td></td></tr></thead><tbody>${rows}</tbody></table>`;
 }
 

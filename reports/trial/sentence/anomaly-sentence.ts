@@ -10,10 +10,10 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { ended, type Json, type Operation } from '../../../history/operation.ts';
 import { duration, gap, moment, stretch, type TimeScale } from '../../times.ts';
 import { asClients, count, inWords, keyName, keyWords, listed, plural, shortened, value } from '../../wording.ts';
-import { type FaultPeriod, periodsOf } from '../faults/periods.ts';
+import { periodsOf } from '../faults/periods.ts';
 import { lossOf } from '../loss/loss.ts';
-import { countSentence, lossCircumstance, lossStory } from '../loss/words.ts';
-import { faultClause, faultSentence } from '../nodes/timeline.ts';
+import { countSentence, lossCircumstance, lossStory, stopAfter } from '../loss/words.ts';
+import { faultClause, faultSentence, showsNoEffect } from '../nodes/timeline.ts';
 import type { TrialData } from '../trial-data.ts';
 import { coreOperations, keysTogether, type SentenceContext, sentenceContext } from './context.ts';
 import { cutToDifference } from './long-values.ts';
@@ -53,15 +53,19 @@ export function accountOf(data: TrialData, anomaly: Anomaly, detail: Detail): Ac
     fact: first,
     more: [...more, ...notes].filter(Boolean),
   });
-  if (loss === null) return account(`${fact}.`, faults);
-  if (detail === 'full') return account(`${fact}.`, countSentence(loss), lossCircumstance(loss) || faults);
+  if (loss === null) return account(`${fact}.`, faults || (detail === 'brief' ? withoutFault(context) : ''));
+  if (detail === 'full')
+    return account(`${fact}.`, loss.count > 1 ? countSentence(loss) : '', lossCircumstance(loss) || faults);
   const { missing, of } = anomaly.facts;
   const shown = (one: Operation): Operation => cutToDifference(one, [loss.write, loss.read ?? loss.write]);
   const story = lossStory(
     { ...loss, write: shown(loss.write), read: loss.read && shown(loss.read) },
     missing === undefined ? undefined : `the append of ${shortened(String(missing))} to ${keyWords(String(of))}`,
   );
-  return account(`${story}${places(context)}. ${countSentence(loss)}`, lossCircumstance(loss) || faults);
+  return account(
+    `${story}${places(context)}. ${countSentence(loss)}`,
+    stopAfter(loss) === null ? lossCircumstance(loss) || faults : '',
+  );
 }
 
 const CHECK_FAIL =
@@ -126,15 +130,20 @@ function ofSystem({ anomaly, data }: SentenceContext, detail: Detail): readonly 
     return [fact + after(waitedNs, `the last fault was healed at ${moment(healedAt)}`), before];
   }
   const during = faultClause(periods, at);
-  if (detail === 'full' || typeof withinNs === 'number') return [fact + after(withinNs, moment(at)) + during, ''];
-  return [fact, `This was at ${moment(at)}${during || earlierFault(periods, at)}.`];
+  if (detail === 'full') return [fact + after(withinNs, moment(at)) + during, ''];
+  return [
+    typeof withinNs === 'number' ? fact + after(withinNs, moment(at)) : fact,
+    during === '' ? '' : `This was at ${moment(at)}${during}.`,
+  ];
 }
 
-function earlierFault(periods: readonly FaultPeriod[], at: number): string {
-  const last = periods.findLast(({ bit, startedAt }) => bit && startedAt <= at);
-  return last === undefined
-    ? ', before any fault had taken effect'
-    : `. The latest fault was the ${last.words}, at ${moment(last.startedAt)}`;
+/** For an anomaly that no fault was near. */
+function withoutFault({ data, anomaly: { at } }: SentenceContext): string {
+  if (data.trial.world === null) return '';
+  const last = periodsOf(data).findLast((one) => !showsNoEffect(one) && one.startedAt <= at);
+  if (last === undefined)
+    return `This was at ${moment(at)}, ${data.faults.length === 0 ? 'without any fault' : 'before any fault had taken effect'}.`;
+  return `This was at ${moment(at)}. The latest fault was the ${last.words}, at ${moment(last.startedAt)}.`;
 }
 
 const LAST_FAULTS = 2;

@@ -104,10 +104,11 @@ export class NodeMachine implements Machine {
   }
 
   async cutPower(tearSeed: number | null): Promise<Evidence> {
-    const [at, writesAtStart] = [this.#site.clock.now(), this.#writesAtStart];
+    const [askedAt, writesAtStart] = [this.#site.clock.now(), this.#writesAtStart];
     const { killed, reply } = (await this.#inTurn(() => this.#kill({ order: 'cut', tearSeed }))) ?? {};
     const { writes: all = 0, syncs = 0 } = reply?.counts ?? {};
     const writes = Math.max(0, all - (writesAtStart ?? all));
+    const at = killed?.at ?? askedAt;
     return { node: this.#node.place.id, at, gone: killed?.gone ?? null, writes, syncs, lost: reply?.loss ?? null };
   }
 

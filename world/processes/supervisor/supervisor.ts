@@ -236,7 +236,7 @@ export class Supervisor {
     const killed = pids.flatMap((pid) => killFamily(pid));
     while (!life.children.every(({ ended }) => ended) || !killed.every(hasEnded)) await sleep(1);
     const at = clock.now();
-    const evidence = { pids, processes: killed.length, signal: 'SIGKILL', before, endedAfterNs: at - askedAt };
+    const evidence = { pids, processes: killed.length, signal: 'SIGKILL', before, at, endedAfterNs: at - askedAt };
     while (!this.#dismissed) {
       const isLate = clock.now() - at > PORT_CLOSES_NS;
       const port = await this.#foreignPort();

@@ -1,0 +1,96 @@
+/** A toy store knows which writes it lost. The report must call no other write lost, and must not take a stale read for a loss. */
+
+import { expect, it } from 'vitest';
+import type { Operation } from '../../history/operation.ts';
+import type { NodeEvent } from '../../history/trial-records.ts';
+import { lossOf } from '../../reports/trial/loss/loss.ts';
+import { anomaliesInOrder } from '../../reports/trial/primary-anomaly.ts';
+import { anomalyTitle, headline } from '../../reports/trial/sentence/sentence.ts';
+import { trialOfHistory } from '../../reports/trial/trial-data.ts';
+import { draws } from '../../seed/draw.ts';
+import { fault, MS } from './cluster-model.ts';
+import { judged } from './fixtures.ts';
+
+const [OPERATIONS, SYNCED, CRASH] = [240, 100, 130];
+const KEYS = ['a', 'b', 'c'];
+
+/** With "crash", the store forgets what it did since its last sync. With "lag", reads see that synced state for a while. */
+async function played(seed: number, flaw: 'crash' | 'lag') {
+  const draw = draws(seed, 'toy');
+  let [state, synced] = [new Map<string, number>(), new Map<string, number>()];
+  const operations: Operation[] = [];
+  const run = (f: string, key: string, value: number | null, result: number | null): void => {
+    const index = operations.length;
+    const invokedAt = (10 * index + (index >= CRASH ? 500 : 0)) * MS;
+    operations.push({
+      index,
+      process: index % 3,
+      f,
+      key,
+      value,
+      result,
+      outcome: 'ok',
+      error: null,
+      node: 'n1',
+      invokedAt,
+      completedAt: invokedAt + MS,
+    });
+  };
+  for (let at = 0; at < OPERATIONS; at++) {
+    if (at === SYNCED) synced = new Map(state);
+    if (at === CRASH && flaw === 'crash') state = new Map(synced);
+    const key = KEYS[draw(at, 0) % KEYS.length] as string;
+    const isLagging = flaw === 'lag' && at >= SYNCED && at < CRASH + 20;
+    if (draw(at, 1) % 3 > 0) run('read', key, null, (isLagging ? synced : state).get(key) ?? null);
+    else run('write', key, state.set(key, at).get(key) ?? null, null);
+  }
+  for (const key of KEYS) run('read', key, null, state.get(key) ?? null);
+  const event = (kind: NodeEvent['kind'], ms: number): NodeEvent => ({
+    node: 'n1',
+    kind,
+    at: ms * MS,
+    role: null,
+    term: null,
+    commitIndex: null,
+    appliedIndex: null,
+    detail: null,
+  });
+  const data = trialOfHistory('toy', operations, await judged(operations), {}, []);
+  return {
+    ...data,
+    trial: { ...data.trial, world: 'processes', nodes: ['n1'] },
+    faults: flaw === 'crash' ? [fault(0, 'power', ['n1'], 1280, 1790, 'n1 lost power', null)] : [],
+    nodeEvents: [event('started', 0), ...(flaw === 'crash' ? [event('exited', 1300), event('started', 1700)] : [])],
+  };
+}
+
+const SEEDS = Array.from({ length: 30 }, (_, at) => at + 1);
+
+it('counts only writes that the store did lose, and all of them on the keys that show it', async () => {
+  let violations = 0;
+  for (const seed of SEEDS) {
+    const data = await played(seed, 'crash');
+    const [first] = anomaliesInOrder(data);
+    if (first === undefined) continue;
+    violations++;
+    const failing = data.verdict.keys.map(({ key }) => key);
+    const truth = data.operations.filter(
+      ({ f, index, key }) => f === 'write' && index >= SYNCED && index < CRASH && failing.includes(key),
+    );
+    expect(new Set(lossOf(data, first)?.lost), `seed ${seed}`).toEqual(new Set(truth));
+    expect(anomalyTitle(data, first)).toBe('Acknowledged write lost');
+    expect(headline(data).fact).toMatch(
+      /^n1 acknowledged the write of \d+ to ., lost power \d+ ms later, and returned \d+ after its restart\. At least \d+ /,
+    );
+  }
+  expect(violations).toBeGreaterThan(20);
+});
+
+it('does not call a write lost that was only late', async () => {
+  const titles = new Set<string>();
+  for (const seed of SEEDS) {
+    const data = await played(seed, 'lag');
+    for (const anomaly of data.verdict.anomalies) titles.add(anomalyTitle(data, anomaly));
+  }
+  expect([...titles]).toEqual(['Stale read']);
+});
