@@ -39,6 +39,12 @@ export const judgingSchema = z.object({
   memoryBytes: z.number().exactOptional(),
 });
 
+/** What an exported history may say about how it was judged. */
+export const exportedJudgingSchema = judgingSchema
+  .pick({ expect: true, initial: true, nilReads: true, total: true, negativeBalances: true, cutShort: true })
+  .extend({ model: z.string().exactOptional() })
+  .strict();
+
 const anomalySchema = z
   .object({
     /** What kind of promise was broken. */

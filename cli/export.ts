@@ -2,6 +2,7 @@
 
 import { once } from 'node:events';
 import { Command } from 'commander';
+import { judgingToExport } from '../checker/files/exported-judging.ts';
 import type { Judging } from '../checker/verdict.ts';
 import { writeBundle } from '../history/bundle/bundle.ts';
 import { writeJepsenEdn } from '../history/formats/jepsen-edn-writer.ts';
@@ -11,9 +12,9 @@ import { changeOf } from '../history/store/changed-history.ts';
 import { openStore } from '../history/store/store.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import { oneLine, visible } from '../runtime/visible.ts';
-import { checkCommandLine } from '../trial/imported/check-command-line.ts';
 import { InputError, unknownName } from '../trial/input-error.ts';
 import { storedVerdict } from '../trial/stored.ts';
+import { storedJudging } from '../trial/verdict/stored-judging.ts';
 import { DEFAULT_STORE } from './flags.ts';
 import { complain, say } from './print.ts';
 
@@ -43,15 +44,10 @@ export function exportCommand(finished: (exitCode: number) => void): Command {
           finished(0);
           return;
         }
-        const judging = judgingIfCutShort(trial);
-        if (judging !== undefined)
-          complain(
-            `this trial ended before its final reads were over. To judge its history: ${checkCommandLine('FILE', judging)}`,
-          );
         const operations = [...store.readOperations(trial.id)];
         // Escape control characters on a terminal; pipes get the history unchanged.
         const { isTTY } = process.stdout;
-        for (const text of write(operations))
+        for (const text of write(operations, judgingToExport(judgingOf(trial), operations)))
           if (!process.stdout.write(isTTY ? visible(text) : text)) await once(process.stdout, 'drain');
       } finally {
         store.close();
@@ -60,9 +56,15 @@ export function exportCommand(finished: (exitCode: number) => void): Command {
     });
 }
 
-/** A history does not show that it was cut short, and what it lacks would be called lost. */
-function judgingIfCutShort(trial: TrialRow): Judging | undefined {
-  if (trial.verdict === null) return { model: 'MODEL', cutShort: true };
-  const verdict = storedVerdict(trial);
-  return hasReason(verdict, 'cut-short') ? verdict.judging : undefined;
+function judgingOf(trial: TrialRow): Judging {
+  if (trial.verdict === null) {
+    try {
+      return storedJudging(trial);
+    } catch (error) {
+      // The trial's system or workload is a user's file, which an export does not load.
+      if (error instanceof InputError) return { model: 'auto', cutShort: true };
+      throw error;
+    }
+  }
+  return { ...storedJudging(trial), ...(hasReason(storedVerdict(trial), 'cut-short') && { cutShort: true }) };
 }

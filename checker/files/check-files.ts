@@ -25,6 +25,7 @@ import { unlessVacuous } from '../vacuous.ts';
 import { checkScanned } from './check-scanned.ts';
 import type { CheckedFile, CheckFilesOptions } from './checked-file.ts';
 import { judgeExcerpt } from './excerpts.ts';
+import { withExportedJudging } from './exported-judging.ts';
 import { limitsOfPass, otherReadings } from './other-readings.ts';
 
 /**
@@ -113,9 +114,11 @@ async function read({ path, bytes }: HistoryFile, options: CheckFilesOptions): P
 export async function checkHistory(
   file: string,
   history: ReadHistory,
-  options: CheckFilesOptions,
+  asked: CheckFilesOptions,
   started: number = performance.now(),
 ): Promise<CheckedFile> {
+  const options = await withExportedJudging(asked, history.judging ?? null);
+  if (options instanceof Error) return unreadable(file, `${file}: ${options.message}`, performance.now() - started);
   const { operations, format, notes } = history;
   const judging = { ...options, ...conventions(history, options), drained: history.notation?.traits?.drained === true };
   const whole = verdictOrObjection(operations, judging);

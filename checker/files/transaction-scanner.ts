@@ -123,6 +123,7 @@ class Scan {
   /** Detects the format and the kind of history from the start of the file. */
   private begin(head: string): void {
     this.isJson = /^\s*\{\s*"/.test(head);
+    if (head.includes('ordeal/judging')) throw new Unfamiliar('an export that says how to judge it');
     const first = /[:"](append|w)"?[,\s]/.exec(head)?.[1];
     if (first === undefined) throw new Unfamiliar('nothing is written');
     this.kind = first === 'append' ? 'list-append' : 'rw-register';

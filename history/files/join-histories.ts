@@ -49,6 +49,7 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
     operations,
     format: (files[0] ?? all[0]).format,
     initialUnknown: false,
+    judging: all.find(({ judging }) => judging)?.judging ?? null,
     notes: [
       `${all.length} files were judged as one run; their times must come from one clock`,
       ...clients.notes,

@@ -11,7 +11,7 @@ import { excerpt, HistoryError, type ParsedHistory, type ParserOptions } from '.
 import { FORMATS } from '../formats/registry.ts';
 import { isOperationRow, type SignsOfHistory } from '../formats/signs-of-history.ts';
 import type { Notation } from '../notation.ts';
-import type { Operation } from '../operation.ts';
+import type { Json, Operation } from '../operation.ts';
 
 export interface ReadHistoryOptions extends ParserOptions {
   /** A name from FORMATS, or "auto". */
@@ -30,6 +30,8 @@ export interface ReadHistory {
   /** The file that an operation came from, if several were joined. */
   readonly fileOf?: (index: number) => string | undefined;
   readonly notation?: Notation;
+  /** How the history was judged, if an export says so. */
+  readonly judging?: Json;
   /** The names in --columns that no line of the file has. */
   readonly missingColumns?: readonly string[];
 }

@@ -34,6 +34,7 @@ export const F = {
   duration: 21,
   failed: 22,
   message: 23,
+  'ordeal/judging': 24,
 } as const;
 export type Field = keyof typeof F;
 export const FIELD_COUNT = Object.keys(F).length;

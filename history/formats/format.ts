@@ -1,7 +1,7 @@
 /** Types that the history readers share: formats, parse results and HistoryError. */
 
 import type { Notation } from '../notation.ts';
-import type { Operation } from '../operation.ts';
+import type { Json, Operation } from '../operation.ts';
 
 /** The error for an invalid file. It gives the file, the line, the problem and what was expected. */
 export class HistoryError extends Error {
@@ -29,6 +29,8 @@ export interface ParsedHistory {
   /** The line on which an operation begins. */
   readonly lineOf: (index: number) => number | null;
   readonly notation?: Notation;
+  /** How the history was judged, if an export says so. The checker validates it. */
+  readonly judging?: Json;
   /** The names in --columns that no line of the file has. */
   readonly missingColumns?: readonly string[];
 }

@@ -8,6 +8,7 @@
  * - `:ordeal/result` if the result cannot be derived from the completion's value.
  * - `:ordeal/outcome` on a completion that other checkers see as :fail, but that is :ok with a result showing it changed nothing.
  * - `:ordeal/outcome`, `:ordeal/error` and `:ordeal/result` on an invocation that has no completion.
+ * - `:ordeal/judging` on the first invocation, if `ordeal check` would otherwise judge the file differently.
  */
 
 import type { Json, Operation } from '../operation.ts';
@@ -18,14 +19,14 @@ import { completionOf, elementsOf, readsSets, valueAsked } from './jepsen-values
 import { canonical } from './map-name.ts';
 
 /** A keyed operation's value becomes a `[key value]` tuple, as in Jepsen's independent tests. Yields chunks of about 64 kB. */
-export function* writeJepsenEdn(operations: readonly Operation[]): Generator<string> {
+export function* writeJepsenEdn(operations: readonly Operation[], judging: Json = null): Generator<string> {
   let text = '';
   let event = 0;
   let position = 0;
   const sets = readsSets(operations);
   for (const { operation, invokes, process } of eventsInOrder(operations)) {
     text += invokes
-      ? invocationText(operation, process, event++, position++)
+      ? invocationText(operation, process, event++, position++, judging)
       : completionText(operation, process, event++, sets);
     if (text.length > 65_536) {
       yield text;
@@ -35,7 +36,7 @@ export function* writeJepsenEdn(operations: readonly Operation[]): Generator<str
   if (text !== '') yield text;
 }
 
-function invocationText(o: Operation, process: number, event: number, position: number): string {
+function invocationText(o: Operation, process: number, event: number, position: number, judging: Json): string {
   const value = valueAsked(o);
   const fields = [common(o, process, event, 'invoke', o.invokedAt, edn(value)), `:ordeal/key ${edn(o.key)}`];
   if (value !== o.value) fields.push(`:ordeal/value ${edn(o.value)}`);
@@ -46,6 +47,7 @@ function invocationText(o: Operation, process: number, event: number, position: 
     if (o.error !== null) fields.push(`:ordeal/error ${edn(o.error)}`);
     if (o.result !== null) fields.push(`:ordeal/result ${edn(o.result)}`);
   }
+  if (position === 0 && judging !== null) fields.push(`:ordeal/judging ${edn(judging)}`);
   if (o.node !== null) fields.push(`:node ${edn(o.node)}`);
   return `{${fields.join(', ')}}\n`;
 }

@@ -32,6 +32,8 @@ export interface ReadingOf {
   readonly whole: boolean;
   /** The file uses exactly our field names. */
   readonly exact: boolean;
+  /** Ordeal seems to have written the file, so its results are answers and need not repeat the values. */
+  readonly exported: boolean;
   readonly tuples: boolean | undefined;
   /** Tuples have already been split into key and value. */
   readonly tupled: boolean;
@@ -307,13 +309,13 @@ function writtenLate(operations: readonly GrowingOperation[]): boolean {
 }
 
 const isUpdate = hasRole('puts', 'counts');
-/** A write's result is compared with its value, and an append may return the new text. */
-const isResultIgnored = (f: string): boolean => isUpdate(f) && f !== 'write' && f !== 'append';
+/** A write's result is compared with its value. An append may return the new text, and a send returns its offset. */
+const isResultIgnored = (f: string): boolean => isUpdate(f) && f !== 'write' && f !== 'append' && f !== 'send';
 
 /** Returns a note about ignored results. Throws HistoryError for a result that contradicts its invocation. */
 function refuseContradictions(
   operations: readonly GrowingOperation[],
-  { whole, own, answeredOn }: ReadingOf,
+  { whole, own, exported, answeredOn }: ReadingOf,
   hint: string,
 ): string[] {
   let unused = 0;
@@ -330,7 +332,7 @@ function refuseContradictions(
       if (wrong !== null) throw new HistoryError(wrong + hint, answeredOn(operation.index));
     }
   }
-  if (first === null) return [];
+  if (first === null || exported) return [];
   const were = unused === 1 ? 'operation was' : 'operations were';
   return [
     `${unused} ${were} completed with a different value: the invoked value is used (the first, ${first.f}, on line ${answeredOn(first.index)})`,

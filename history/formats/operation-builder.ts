@@ -69,6 +69,7 @@ export class OperationBuilder {
   #exact = false;
   #untold: { operations: number; readonly f: string; readonly line: number } | null = null;
   #unordered = false;
+  #judging: Json = null;
   /** Whether values are tuples that are split into key and value while reading. */
   #tupled = false;
   /** Whether events have explicit key and index fields, respectively. */
@@ -143,6 +144,7 @@ export class OperationBuilder {
         `${whole ? 'a whole operation among events' : 'an event among whole operations'}; expected one or the other`,
         line,
       );
+    this.#judging ??= record[F['ordeal/judging']] ?? null;
     if (type === null) this.#operation(record, line, exact);
     else this.#event(type, record, line);
     return true;
@@ -407,6 +409,7 @@ export class OperationBuilder {
     operation.error = error === null || typeof error === 'string' ? error : canonical(error);
     if (typeof record[F.node] === 'string') operation.node = record[F.node] as string;
     const index = record[F.index] ?? null;
+    this.indexed ||= index !== null;
     if (index !== null && !Number.isSafeInteger(index)) throw wrong('index', index, 'an integer', line);
     operation.index = (index as number | null) ?? (this.#operations.at(-2)?.index ?? -1) + 1;
     if (outcome === 'ok' && result === undefined && findsSomething(f)) {
@@ -530,7 +533,14 @@ export class OperationBuilder {
     const clients = this.#clients.number(this.#processMax + 1);
     notes.push(...this.#lone.settle(operations), ...this.#unowned.notes(), ...(this.#isEtcd ? [ETCD_NOTE] : []));
     const { overlap, reused } = clientsAtWork(operations);
-    const positionOf = (index: number): number => inFile.findIndex((one) => one.index === index);
+    // A report asks for the line of every operation. Indexes may still change below, so the table is rebuilt when it is out of date.
+    let positions = new Map<number, number>();
+    const positionOf = (index: number): number => {
+      if (inFile[index]?.index === index) return index;
+      if (inFile[positions.get(index) ?? -1]?.index !== index)
+        positions = new Map(inFile.map((one, at) => [one.index, at]));
+      return positions.get(index) ?? -1;
+    };
     const lineOf = (index: number): number | null => this.#lines.at(positionOf(index)) ?? null;
     const answeredOn = (index: number): number | null => this.#answers.at(positionOf(index)) ?? null;
     if (overlap !== null) {
@@ -553,6 +563,7 @@ export class OperationBuilder {
       answeredOn,
       own,
       exact: this.#own || this.#exact,
+      exported: this.#own || (this.#exact && this.indexed),
       whole,
       keyed: this.keyed,
       tupled: this.#tupled,
@@ -571,6 +582,7 @@ export class OperationBuilder {
       operations,
       notes,
       lineOf,
+      ...(this.#judging !== null && { judging: this.#judging }),
       notation: { traits, clients, ...(clock && { clock }), ...(whole && !this.#hasClients && { anonymous: true }) },
     };
   }
