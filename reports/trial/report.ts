@@ -10,8 +10,10 @@ import { coreOf } from './core/picture.ts';
 import { type Context, firstScreen, otherAnomalies } from './first-screen.ts';
 import { messageDiagram } from './messages/diagram.ts';
 import { faultWords, nodeSpans } from './nodes/timeline.ts';
+import { clocksOf } from './page-data/clocks.ts';
 import { packOperations } from './page-data/columns.ts';
 import type { PageRecord } from './page-data/page-data.ts';
+import { sampleOf } from './page-data/sample.ts';
 import {
   OPERATIONS_MAX,
   selectLogs,
@@ -72,11 +74,13 @@ export function contextOf(data: TrialData): Context {
   };
 }
 
-/** Renders empty containers for the page's script to fill. Charts are left out if the record has no times. */
-function interactive({ trial }: TrialData, charted: boolean): Markup {
-  return html`<section id="timeline" class="js-only" aria-labelledby="timeline-title"><h2 id="timeline-title">Timeline</h2><div id="timeline-root"></div></section>
-${charted ? html`<section id="charts" class="js-only" aria-labelledby="charts-title"><h2 id="charts-title">The whole ${trial.world === null ? 'history' : 'trial'} in numbers</h2><div id="charts-root"></div></section>` : null}
-<section id="operations" class="js-only" aria-labelledby="operations-title"><h2 id="operations-title">Operations</h2><div id="operations-root"></div></section>`;
+/** Renders empty containers for the page's script to fill. Charts are left out if the record has no times, and all if it has no operations. */
+function interactive({ trial, operations }: TrialData, charted: boolean): Markup | null {
+  if (operations.length === 0) return null;
+  const part = (id: string, title: string): Markup =>
+    html`<section id="${id}" class="js-only" aria-labelledby="${id}-title"><h2 id="${id}-title">${title}</h2><div id="${id}-root"></div></section>`;
+  const charts = charted ? part('charts', `The whole ${trial.world === null ? 'history' : 'trial'} in numbers`) : null;
+  return html`${part('timeline', 'Timeline')}${charts}${part('operations', 'Operations')}`;
 }
 
 /**
@@ -84,16 +88,18 @@ ${charted ? html`<section id="charts" class="js-only" aria-labelledby="charts-ti
  * operations are sampled, never truncated.
  */
 function packed(data: TrialData, series: Series, charactersMax: number): Markup {
-  const record = deflated(new TextEncoder().encode(JSON.stringify(recordOf(data, series))));
+  const whole = recordOf(data, series);
   let max = OPERATIONS_MAX;
   for (;;) {
-    const operations = deflated(packOperations(selectOperations(data, max).shown));
+    const selected = selectOperations(data, max);
+    const record = deflated(new TextEncoder().encode(JSON.stringify({ ...whole, ...sampleOf(data, selected) })));
+    const operations = deflated(packOperations(selected.shown));
     const length = record.length + operations.length;
     if (length <= charactersMax || max < 1000)
       return html`<script type="application/octet-stream" id="page-record">${trusted(record)}</script>
 <script type="application/octet-stream" id="page-operations">${trusted(operations)}</script>`;
     const room = Math.max(0.05, (charactersMax - record.length) / operations.length);
-    max = Math.floor(Math.min(max, data.operations.length) * Math.min(0.97, room * 0.98));
+    max = Math.floor(selected.shown.length * Math.min(0.97, room * 0.98));
   }
 }
 
@@ -139,6 +145,7 @@ function recordOf(data: TrialData, series: Series): PageRecord {
     messages: messages.shown,
     logs: logs.shown,
     series,
+    clocks: clocksOf(data.nodeEvents, data.trial),
     density: data.operations.length > DENSITY_FROM ? densityOf(data.operations, data.trial.durationNs) : null,
     totals: {
       operations: data.operations.length,

@@ -4,6 +4,7 @@ import type { Json } from '../../history/operation.ts';
 import { html, type Markup } from '../escape.ts';
 import { axisScale, duration, hasTimeUnit, moment, scaleOf } from '../times.ts';
 import { count, percent, plural, shortened } from '../wording.ts';
+import { downloads } from './downloads.ts';
 import { figureRows } from './figure-words.ts';
 import type { Context } from './first-screen.ts';
 import { faultWords, showsNoEffect } from './nodes/timeline.ts';
@@ -171,5 +172,5 @@ export function provenance({ data }: Context): Markup {
         ] as const,
     ),
   ];
-  return html`<section id="evidence"><h2>Evidence and provenance</h2><p class="downloads js-only"><button type="button" data-download="history">Download the history (NDJSON)</button>${trial.spec === null ? null : html`<button type="button" data-download="spec">Download the spec (JSON)</button>`}<span id="download-note"></span></p><dl class="rows">${rows.map(([name, text]) => html`<div><dt>${name}</dt><dd>${shortened(text, 300)}</dd></div>`)}</dl>${trial.spec === null ? null : html`<details class="spec"><summary>The spec</summary><pre tabindex="0">${JSON.stringify(trial.spec, null, 2)}</pre></details>`}</section>`;
+  return html`<section id="evidence"><h2>Evidence and provenance</h2>${downloads(data)}<dl class="rows">${rows.map(([name, text]) => html`<div><dt>${name}</dt><dd>${shortened(text, 300)}</dd></div>`)}</dl>${trial.spec === null ? null : html`<details class="spec"><summary>The spec</summary><pre tabindex="0">${JSON.stringify(trial.spec, null, 2)}</pre></details>`}</section>`;
 }

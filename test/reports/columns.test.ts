@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Json, Operation } from '../../history/operation.ts';
 import { packOperations, unpackOperations } from '../../reports/trial/page-data/columns.ts';
+import { packPlaces, placeAt } from '../../reports/trial/page-data/places.ts';
 import { staleRead } from './fixtures.ts';
 
 const json: fc.Arbitrary<Json> = fc.oneof(
@@ -62,4 +63,16 @@ describe('operations in columns', () => {
     ]);
     expect(() => unpackOperations(packed.subarray(0, packed.length - 1))).toThrow(RangeError);
   });
+});
+
+test('places in a file come back as they were written', () => {
+  const place = fc
+    .tuple(fc.nat(), fc.constantFrom('', ' of ann.csv', ' of 10.log'))
+    .map((parts) => `line ${parts.join('')}`);
+  fc.assert(
+    fc.property(fc.array(fc.option(place)), (texts) => {
+      const places = packPlaces(texts);
+      expect(texts.map((_, position) => placeAt(places, position))).toEqual(texts);
+    }),
+  );
 });

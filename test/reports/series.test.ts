@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Json, Operation } from '../../history/operation.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
+import { clocksOf, offsetAt } from '../../reports/trial/page-data/clocks.ts';
 import { selectOperations } from '../../reports/trial/page-data/selection.ts';
 import { densityOf, seriesOf } from '../../reports/trial/page-data/series.ts';
 import { evidence } from '../../reports/trial/sections.ts';
@@ -98,11 +99,11 @@ describe('recorded events', () => {
       completedAt: index + 1,
       node: null,
     });
-    const { answered, fail } = seriesOf([cas(0, 'mismatch'), cas(1, 'no connection')], [], [], 1e9);
-    expect([answered[0], fail[0]]).toEqual([1, 2]);
+    const { availability, fail } = seriesOf([cas(0, 'mismatch'), cas(1, 'no connection')], [], [], 1e9);
+    expect([availability.percent[0], fail[0]]).toEqual([50, 2]);
   });
 
-  test('a clock jump is plotted as measured, and drift as a slope', () => {
+  test('a clock jump is plotted as measured, and drift as a slope', async () => {
     const clock = (ms: number, detail: Json): NodeEvent => ({
       at: ms * 1e6,
       node: 'n1',
@@ -118,12 +119,9 @@ describe('recorded events', () => {
       clock(2000, { readsNs: 2000e6, offsetNs: 0, ratePpm: 100_000 }),
       clock(3000, { readsNs: 3000e6, offsetNs: 0, ratePpm: 0 }),
     ];
-    expect(seriesOf([], [], events, 4e9).clocks.n1).toEqual([
-      [1000, -167],
-      [2000, 0],
-      [3000, 100],
-      [3000, 0],
-    ]);
+    const { n1 = [] } = clocksOf(events, (await passing()).trial);
+    const offsets = [999, 1000, 1999, 2000, 2500, 3000, 9000].map((ms) => (offsetAt(n1, ms * 1e6) ?? Number.NaN) / 1e6);
+    expect(offsets).toEqual([0, -167, -167, 0, 50, 0, 0]);
   });
 
   test("a fault's evidence fits on one line, without repeated names", () => {
@@ -138,8 +136,9 @@ describe('recorded events', () => {
 });
 
 describe('the sample of a long record', () => {
-  test('has the core, the failing key and nearby operations, and covers the rest evenly', async () => {
-    const data = await staleRead();
+  test('has the core, the failing key and nearby operations, and covers the rest evenly, if keys depend on each other', async () => {
+    const stale = await staleRead();
+    const data = withVerdict(stale, { ...stale.verdict, model: 'log' });
     const { shown, total } = selectOperations(data, 1500);
     expect(total).toBe(data.operations.length);
     expect(shown.length).toBeLessThanOrEqual(1500);

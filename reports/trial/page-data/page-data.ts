@@ -4,6 +4,9 @@ import type { Notation } from '../../../history/notation.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
 import type { TimeScale } from '../../times.ts';
+import type { Clocks } from './clocks.ts';
+import type { Order } from './orders.ts';
+import type { Places } from './places.ts';
 import type { Density, Series } from './series.ts';
 
 export interface PageAnomaly {
@@ -14,6 +17,8 @@ export interface PageAnomaly {
   readonly culprit: number | null;
   readonly at: number;
 }
+
+export type PageFault = FaultRecord & { readonly words: string };
 
 export interface PageRecord {
   readonly trial: {
@@ -33,11 +38,13 @@ export interface PageRecord {
   readonly scale: TimeScale;
   /** Keys that failed or could not be decided. */
   readonly keys: readonly (string | null)[];
-  readonly faults: readonly (FaultRecord & { readonly words: string })[];
+  /** The bands to draw. A fault that struck several times has several, all with its index. */
+  readonly faults: readonly PageFault[];
   readonly nodeEvents: readonly NodeEvent[];
   readonly messages: readonly MessageRecord[];
   readonly logs: readonly LogLine[];
   readonly series: Series;
+  readonly clocks: Clocks;
   /** Null for records so short that the page holds all of their operations. */
   readonly density: Density | null;
   /** Counts for the whole record, even if the page holds only part of it. */
@@ -49,6 +56,22 @@ export interface PageRecord {
   };
 }
 
-export interface PageData extends PageRecord {
+export interface Download {
+  /** What the file must say about how to judge it; null if nothing. */
+  readonly judging: Json;
+}
+
+/** What depends on which operations the page holds. */
+export interface PageSample {
+  /** Set if the page holds all operations of some keys, and none of the others. */
+  readonly sampledKeys: { readonly shown: number; readonly total: number } | null;
+  /** Null if a file of the page's operations might get another verdict. */
+  readonly download: Download | null;
+  readonly orders: readonly Order[];
+  /** Null unless the history comes from a file. */
+  readonly places: Places | null;
+}
+
+export interface PageData extends PageRecord, PageSample {
   readonly operations: readonly Operation[];
 }

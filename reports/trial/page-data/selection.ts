@@ -1,9 +1,12 @@
 /** Chooses which parts of a long record go into the page, preferring those that are relevant to its anomalies. */
 
 import type { Verdict } from '../../../checker/verdict.ts';
+import { byKey } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
 import type { TrialData } from '../trial-data.ts';
+import { modelOfEachKey } from './judged.ts';
+import type { PageSample } from './page-data.ts';
 
 /** The page includes every operation if there are at most this many. */
 export const OPERATIONS_MAX = 100_000;
@@ -12,22 +15,84 @@ export const LOGS_MAX = 6_000;
 export const NODE_EVENTS_MAX = 20_000;
 /** Everything this close to an anomaly is kept. */
 export const NEAR_NS = 2e9;
+/** Whole keys are sampled only if they fill this share of the room. Otherwise the timeline would be nearly empty. */
+const FILLED_MIN = 1 / 4;
 
 export interface Selected<T> {
   readonly shown: readonly T[];
   readonly total: number;
 }
 
+export interface SelectedOperations extends Selected<Operation> {
+  readonly keys: PageSample['sampledKeys'];
+}
+
+/** Selects at most `max` operations: whole keys if that is possible, because they can be judged without the others. */
+export function selectOperations(data: TrialData, max: number = OPERATIONS_MAX): SelectedOperations {
+  const { operations, verdict } = data;
+  const total = operations.length;
+  if (total <= max) return { shown: operations, total, keys: null };
+  const cores = new Set(verdict.anomalies.flatMap((anomaly) => anomaly.core));
+  const failing = new Set(verdict.keys.filter((key) => key.valid !== true).map((key) => key.key));
+  for (const anomaly of verdict.anomalies) failing.add(anomaly.key);
+  const whole = modelOfEachKey(data) === null ? null : wholeKeys(data, cores, failing, max);
+  return { total, ...(whole ?? { shown: singleOperations(data, cores, failing, max), keys: null }) };
+}
+
+/** Takes the failed and undecided keys, then those used near an anomaly, then an even sample of the rest. Null if the first do not fit. */
+function wholeKeys(
+  data: TrialData,
+  cores: ReadonlySet<number>,
+  failing: ReadonlySet<string | null>,
+  max: number,
+): Omit<SelectedOperations, 'total'> | null {
+  const near = data.verdict.anomalies.length > 0 ? nearness(data) : () => Number.POSITIVE_INFINITY;
+  const keys = [...byKey(data.operations)].map(([key, operations]) => ({
+    key,
+    size: operations.length,
+    isNeeded: failing.has(key) || operations.some(({ index }) => cores.has(index)),
+    distance: operations.reduce((least, { invokedAt }) => Math.min(least, near(invokedAt)), Number.POSITIVE_INFINITY),
+  }));
+  // A model that splits keys further, such as a set by element, reports its parts under other names.
+  const isKey = new Set(keys.map(({ key }) => key));
+  if (data.verdict.keys.some(({ key, valid }) => valid === 'unknown' && !isKey.has(key))) return null;
+  const taken = new Set<string | null>();
+  let room = max;
+  const take = ({ key, size }: (typeof keys)[number]): void => {
+    taken.add(key);
+    room -= size;
+  };
+  keys.filter(({ isNeeded }) => isNeeded).forEach(take);
+  if (room < 0) return null;
+  const nearby = keys.filter(({ isNeeded, distance }) => !isNeeded && distance <= NEAR_NS);
+  for (const key of nearby.sort((a, b) => a.distance - b.distance)) if (key.size <= room) take(key);
+  const rest = keys.filter(({ key }) => !taken.has(key));
+  const share = room / rest.reduce((sum, { size }) => sum + size, 0);
+  let credit = 0;
+  for (const key of rest) {
+    credit += key.size * share;
+    if (key.size > credit) continue;
+    credit -= key.size;
+    take(key);
+  }
+  if (max - room < FILLED_MIN * max) return null;
+  return {
+    shown: data.operations.filter(({ key }) => taken.has(key)),
+    keys: { shown: taken.size, total: keys.length },
+  };
+}
+
 /**
- * Selects at most `max` operations. Those in cores, on failed or undecided keys, or near anomalies have priority. Any room left is filled
- * with an even sample of the rest. If too many have priority, those nearest in time to an anomaly win.
+ * Operations in cores, on failed or undecided keys, or near anomalies have priority. Any room left is filled with an even sample of the
+ * rest. If too many have priority, those nearest in time to an anomaly win.
  */
-export function selectOperations(data: TrialData, max: number = OPERATIONS_MAX): Selected<Operation> {
+function singleOperations(
+  data: TrialData,
+  cores: ReadonlySet<number>,
+  keys: ReadonlySet<string | null>,
+  max: number,
+): Operation[] {
   const { operations } = data;
-  if (operations.length <= max) return { shown: operations, total: operations.length };
-  const cores = new Set(data.verdict.anomalies.flatMap((anomaly) => anomaly.core));
-  const keys = new Set<string | null>(data.verdict.keys.filter((key) => key.valid !== true).map((key) => key.key));
-  for (const anomaly of data.verdict.anomalies) keys.add(anomaly.key);
   const near = nearness(data);
   const wanted: Operation[] = [];
   const rest: Operation[] = [];
@@ -42,7 +107,7 @@ export function selectOperations(data: TrialData, max: number = OPERATIONS_MAX):
     wanted.length > max
       ? nearest(wanted, max, (operation) => (cores.has(operation.index) ? -1 : near(operation.invokedAt)))
       : wanted.concat(everyKth(rest, max - wanted.length));
-  return { shown: shown.sort((a, b) => a.index - b.index), total: operations.length };
+  return shown.sort((a, b) => a.index - b.index);
 }
 
 export function selectMessages(data: TrialData): Selected<MessageRecord> {

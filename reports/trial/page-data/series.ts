@@ -1,14 +1,16 @@
 /** Time series for the charts and the map. They count every recorded operation, even those that the page leaves out. */
 
-import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
-import { countLeading, push } from '../../../history/lists.ts';
+import { countLeading, groupBy, push } from '../../../history/lists.ts';
 import { ended, type Operation } from '../../../history/operation.ts';
 import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
-import { numberField } from '../../json-field.ts';
-import { offsetOf } from '../nodes/timeline.ts';
+import { type Availability, availabilityOf } from './availability.ts';
 
 const BINS = 240;
 const DENSITY_BINS = 4000;
+/** Latency is shown for this many kinds of operation. If there are more, the last stands for all the rarer ones. */
+const KINDS_MAX = 4;
+/** A kind's percentiles cover this many bins each. With only a few answers, all percentiles would be the same. */
+const BINS_PER_KIND_BIN = 4;
 /** The scatter plot divides each decade of its logarithmic latency axis into this many cells. */
 const CELLS_PER_DECADE = 8;
 const RECOVERY_BIN_NS = 1e8;
@@ -35,18 +37,27 @@ interface Bins {
   readonly info: readonly number[];
 }
 
+/** A latency percentile per bin, in milliseconds. Null if no ok operation ended in the bin. */
+type Percentiles = readonly (number | null)[];
+
+export interface KindLatency {
+  /** The operations' function; null for all the rarer ones together. */
+  readonly f: string | null;
+  readonly binNs: number;
+  readonly p50: Percentiles;
+  readonly p95: Percentiles;
+  readonly p99: Percentiles;
+  readonly max: Percentiles;
+}
+
 export interface Series extends Bins {
-  /** Counts the operations that the system answered. This includes compare-and-sets that failed because the value differed. */
-  readonly answered: readonly number[];
-  /** Latency percentiles per bin, in milliseconds. Null if no ok operation ended in the bin. */
-  readonly p50: readonly (number | null)[];
-  readonly p95: readonly (number | null)[];
-  readonly p99: readonly (number | null)[];
-  readonly max: readonly (number | null)[];
+  readonly availability: Availability;
+  /** Of all kinds of operation together. */
+  readonly p99: Percentiles;
+  /** The most frequent kind comes first. */
+  readonly kinds: readonly KindLatency[];
   /** Points for the scatter plot. Operations that fall in the same grid cell share one point. */
   readonly latency: { readonly ok: readonly Point[]; readonly fail: readonly Point[]; readonly info: readonly Point[] };
-  /** Offset of each node's clock in milliseconds, where it is known. */
-  readonly clocks: { readonly [node: string]: readonly Point[] };
   /** How many entries each node's commit index lags behind the highest known index. */
   readonly commitLag: { readonly [node: string]: readonly Point[] };
   readonly recoveries: readonly Recovery[];
@@ -62,52 +73,53 @@ export function seriesOf(
 ): Series {
   const end = endOf(operations, durationNs);
   const { binNs, ...counts } = binsOf(operations, end, BINS);
-  const answered = new Array<number>(BINS).fill(0);
-  const latencies: number[][] = Array.from({ length: BINS }, () => []);
-  const all: number[] = [];
+  const binOf = (operation: Operation): number => Math.min(BINS - 1, Math.max(0, Math.floor(ended(operation) / binNs)));
   const cells = { ok: new Map<number, Point>(), fail: new Map<number, Point>(), info: new Map<number, Point>() };
-  for (const operation of operations) {
-    const at = ended(operation);
-    const bin = Math.min(BINS - 1, Math.max(0, Math.floor(at / binNs)));
-    if (operation.outcome === 'ok' || isObservedMismatch(operation)) answered[bin] = (answered[bin] ?? 0) + 1;
-    if (operation.completedAt === null) continue;
-    // A logarithmic axis cannot show zero.
-    const latency = Math.max(1, operation.completedAt - operation.invokedAt);
-    if (operation.outcome === 'ok') {
-      latencies[bin]?.push(latency);
-      all.push(operation.completedAt - operation.invokedAt);
-    }
-    const cell = bin * 1000 + Math.floor(Math.log10(latency) * CELLS_PER_DECADE);
+  const completed = operations.filter(({ completedAt }) => completedAt !== null);
+  for (const operation of completed) {
+    const latency = plotted(latencyOf(operation));
+    const cell = binOf(operation) * 1000 + Math.floor(Math.log10(latency * 1e6) * CELLS_PER_DECADE);
     const map = cells[operation.outcome];
-    if (!map.has(cell)) map.set(cell, [round(at / 1e6, 1), round(latency / 1e6, 4)]);
+    if (!map.has(cell)) map.set(cell, [round(ended(operation) / 1e6, 1), significant(latency)]);
   }
-  for (const list of latencies) list.sort((a, b) => a - b);
-  all.sort((a, b) => a - b);
-  const line = (permille: number): (number | null)[] =>
-    latencies.map((list) => (list.length === 0 ? null : round(percentile(list, permille) / 1e6, 4)));
-  const { clocks, commitLag } = nodeSeries(events);
+  const oks = completed.filter(({ outcome }) => outcome === 'ok');
+  const percentilesOf = (some: readonly Operation[], merged: number): Omit<KindLatency, 'f'> => {
+    const byBin = groupBy(some, (operation) => Math.floor(binOf(operation) / merged));
+    const bins = Array.from({ length: BINS / merged }, (_, bin) => sortedLatencies(byBin.get(bin) ?? []));
+    const line = (permille: number): Percentiles =>
+      bins.map((list) => (list.length === 0 ? null : significant(plotted(percentile(list, permille)))));
+    return { binNs: binNs * merged, p50: line(500), p95: line(950), p99: line(990), max: line(1000) };
+  };
+  const all = sortedLatencies(oks);
+  const at = (permille: number): number => percentile(all, permille);
+  const overall = all.length === 0 ? null : { p50: at(500), p95: at(950), p99: at(990), max: at(1000) };
   return {
     binNs,
     ...counts,
-    answered,
-    p50: line(500),
-    p95: line(950),
-    p99: line(990),
-    max: line(1000),
+    availability: availabilityOf(operations, end, overall?.p95 ?? 0),
+    p99: percentilesOf(oks, 1).p99,
+    kinds: kindsOf(oks).map(([f, some]) => ({ f, ...percentilesOf(some, BINS_PER_KIND_BIN) })),
     latency: { ok: [...cells.ok.values()], fail: [...cells.fail.values()], info: [...cells.info.values()] },
-    clocks,
-    commitLag,
+    commitLag: commitLagOf(events),
     recoveries: recoveriesOf(operations, faults, end),
-    overall:
-      all.length === 0
-        ? null
-        : {
-            p50: percentile(all, 500),
-            p95: percentile(all, 950),
-            p99: percentile(all, 990),
-            max: percentile(all, 1000),
-          },
+    overall,
   };
+}
+
+const latencyOf = (operation: Operation): number => ended(operation) - operation.invokedAt;
+
+const sortedLatencies = (operations: readonly Operation[]): Float64Array =>
+  new Float64Array(operations.map(latencyOf)).sort();
+
+/** Converts a latency to milliseconds for a logarithmic axis, which cannot show zero. */
+const plotted = (ns: number): number => Math.max(1, ns) / 1e6;
+
+const significant = (value: number): number => Number(value.toPrecision(4));
+
+function kindsOf(operations: readonly Operation[]): (readonly [f: string | null, readonly Operation[]])[] {
+  const kinds = [...groupBy(operations, ({ f }) => f)].sort(([, a], [, b]) => b.length - a.length);
+  if (kinds.length <= KINDS_MAX) return kinds;
+  return [...kinds.slice(0, KINDS_MAX - 1), [null, kinds.slice(KINDS_MAX - 1).flatMap(([, some]) => some)]];
 }
 
 /** Counts completed operations in short time bins, so that the page can show activity even where it omits operations. */
@@ -134,7 +146,7 @@ function binsOf(operations: readonly Operation[], endNs: number, count: number):
 }
 
 /** Nearest-rank percentile of a sorted, non-empty list. */
-function percentile(sorted: readonly number[], permille: number): number {
+function percentile(sorted: Float64Array, permille: number): number {
   return sorted[Math.max(0, Math.ceil((permille / 1000) * sorted.length) - 1)] as number;
 }
 
@@ -152,30 +164,15 @@ function thinned(points: readonly Point[]): readonly Point[] {
   });
 }
 
-function nodeSeries(events: readonly NodeEvent[]): Pick<Series, 'clocks' | 'commitLag'> {
-  const clocks = new Map<string, Point[]>();
+function commitLagOf(events: readonly NodeEvent[]): Series['commitLag'] {
   const lag = new Map<string, Point[]>();
-  const running = new Map<string, { readonly at: number; readonly offset: number; readonly ratePpm: number }>();
   let highest = 0;
-  const add = (map: Map<string, Point[]>, event: NodeEvent, value: number): void =>
-    push(map, event.node, [round(event.at / 1e6, 1), value]);
-  for (const event of [...events].sort((a, b) => a.at - b.at)) {
-    const offset = event.kind === 'clock' || event.kind === 'status' ? offsetOf(event) : null;
-    if (offset !== null) {
-      const before = running.get(event.node);
-      // For a drifting clock, add the offset that it had reached just before this event.
-      if (before !== undefined && before.ratePpm !== 0)
-        add(clocks, event, round((before.offset + ((event.at - before.at) * before.ratePpm) / 1e6) / 1e6, 2));
-      add(clocks, event, round(offset / 1e6, 2));
-      running.set(event.node, { at: event.at, offset, ratePpm: numberField(event.detail, 'ratePpm') ?? 0 });
-    }
-    if (event.commitIndex === null || event.kind !== 'status') continue;
-    highest = Math.max(highest, event.commitIndex);
-    add(lag, event, highest - event.commitIndex);
+  for (const { kind, node, at, commitIndex } of [...events].sort((a, b) => a.at - b.at)) {
+    if (commitIndex === null || kind !== 'status') continue;
+    highest = Math.max(highest, commitIndex);
+    push(lag, node, [round(at / 1e6, 1), highest - commitIndex]);
   }
-  const sorted = (map: Map<string, Point[]>): { [node: string]: readonly Point[] } =>
-    Object.fromEntries([...map.keys()].sort().map((node) => [node, thinned(map.get(node) ?? [])]));
-  return { clocks: sorted(clocks), commitLag: sorted(lag) };
+  return Object.fromEntries([...lag.keys()].sort().map((node) => [node, thinned(lag.get(node) ?? [])]));
 }
 
 /**

@@ -1,0 +1,33 @@
+/** The share of operations that the system answered, over time. */
+
+import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
+import { ended, type Operation } from '../../../history/operation.ts';
+
+const BINS_MAX = 240;
+const BINS_MIN = 20;
+
+export interface Availability {
+  readonly binNs: number;
+  /** 0 where clients waited and nobody was answered. Null where nobody asked. */
+  readonly percent: readonly (number | null)[];
+}
+
+/** A compare-and-set that found another value failed, but was answered. */
+export function availabilityOf(operations: readonly Operation[], endNs: number, p95Ns: number): Availability {
+  // In a bin that is shorter than a slow but ordinary answer, waiting for that answer would look like an outage.
+  const binNs = Math.ceil(Math.max((endNs + 1) / BINS_MAX, Math.min(2 * p95Ns, endNs / BINS_MIN)));
+  const bins = Array.from({ length: Math.floor(endNs / binNs) + 1 }, () => ({ ended: 0, answered: 0, waited: false }));
+  const binOf = (at: number): number => Math.max(0, Math.floor(at / binNs));
+  for (const operation of operations) {
+    const bin = bins[binOf(ended(operation))];
+    if (bin === undefined) continue;
+    bin.ended++;
+    if (operation.outcome === 'ok' || isObservedMismatch(operation)) bin.answered++;
+    const first = binOf(operation.invokedAt);
+    const last = operation.completedAt === null ? bins.length : binOf(operation.completedAt);
+    // An operation that only crosses into the next bin has not waited long.
+    if (last > first + 1) for (const waitedIn of bins.slice(first, last)) waitedIn.waited = true;
+  }
+  const percent = bins.map((bin) => (bin.ended > 0 ? (100 * bin.answered) / bin.ended : bin.waited ? 0 : null));
+  return { binNs, percent };
+}
