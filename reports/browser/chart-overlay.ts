@@ -16,7 +16,8 @@ export class ChartOverlay {
   update({ chartArea, scales }: Pick<Chart, 'chartArea' | 'scales'>, { from, to, cursor }: ViewState): void {
     const { x } = scales;
     if (x === undefined) return;
-    this.#frame.hidden = false;
+    // A frame around everything says nothing, and would pass for a line at the chart's top.
+    this.#frame.hidden = (to - from) / 1e9 >= x.max;
     const left = x.getPixelForValue(from / 1e9);
     this.#frame.style.left = `${left}px`;
     this.#frame.style.width = `${Math.max(2, x.getPixelForValue(to / 1e9) - left)}px`;

@@ -4,6 +4,7 @@ import { count, keyName } from '../wording.ts';
 import { element } from './element.ts';
 import type { Model } from './model.ts';
 import { nextAnomaly, stepOperation } from './navigation.ts';
+import { orderOf } from './order.ts';
 import { found } from './search.ts';
 import type { View } from './view.ts';
 
@@ -27,7 +28,7 @@ export function controlsOf(model: Model, view: View): Controls {
     return made;
   };
   if (model.keys.length > 0) bar.append(keyField(model, view));
-  bar.append(search.field);
+  bar.append(orderField(model, view), search.field);
   if (model.messages.length > 0) bar.append(...messageFilters(model, view));
   const group = element('span', { class: 'buttons' });
   group.append(
@@ -36,7 +37,10 @@ export function controlsOf(model: Model, view: View): Controls {
     button('Whole trial', 'whole trial (0)', () => view.window(0, model.end)),
   );
   if (model.page.anomalies.length > 0)
-    group.append(button('Next anomaly', 'next anomaly (e)', () => nextAnomaly(model, view)));
+    group.append(
+      button('Whole proof', 'the whole proof (p)', () => view.showProof(view.state.anomaly)),
+      button('Next anomaly', 'next anomaly (e)', () => nextAnomaly(model, view)),
+    );
   const help = button('?', 'keyboard shortcuts (?)', () => {});
   help.setAttribute('aria-label', 'Help: keys');
   group.append(help);
@@ -71,6 +75,22 @@ function keyField(model: Model, view: View): HTMLElement {
   });
   show();
   return element('span', { class: 'field' }, element('label', { for: 'key-focus' }, 'Key'), select);
+}
+
+/** Shown only while the key in focus has an order. */
+function orderField(model: Model, view: View): HTMLElement {
+  const box = element('input', { type: 'checkbox', id: 'order' });
+  const field = element('span', { class: 'field' }, box, element('label', { for: 'order' }, 'Order found'));
+  const show = (): void => {
+    box.checked = view.state.showsOrder;
+    field.hidden = orderOf(model, view.state.key) === null;
+  };
+  box.addEventListener('change', () => view.set({ showsOrder: box.checked }));
+  view.listen((state, before) => {
+    if (state.key !== before.key || state.showsOrder !== before.showsOrder) show();
+  });
+  show();
+  return field;
 }
 
 function searchField(model: Model, view: View): { readonly field: HTMLElement; readonly input: HTMLInputElement } {

@@ -1,12 +1,15 @@
 /** Inflates the data embedded in the page. */
 
 import { unpackOperations } from '../trial/page-data/columns.ts';
-import type { PageData, PageRecord } from '../trial/page-data/page-data.ts';
+import type { PageData } from '../trial/page-data/page-data.ts';
 
 /** Throws if the page was truncated or altered. */
 export async function decodePage(): Promise<PageData> {
   const [record, operations] = await Promise.all([inflated('page-record'), inflated('page-operations')]);
-  return { ...(JSON.parse(new TextDecoder().decode(record)) as PageRecord), operations: unpackOperations(operations) };
+  return {
+    ...(JSON.parse(new TextDecoder().decode(record)) as Omit<PageData, 'operations'>),
+    operations: unpackOperations(operations),
+  };
 }
 
 async function inflated(id: string): Promise<Uint8Array> {

@@ -1,25 +1,32 @@
-/** Downloads the history and the spec from the page's embedded data, without a server. */
+/** Downloads the history and the spec from the page's embedded data, without a server. reports/trial/downloads.ts has the markup. */
 
+import { writeNdjson } from '../../history/formats/ndjson-writer.ts';
+import type { PageData } from '../trial/page-data/page-data.ts';
 import { count } from '../wording.ts';
 import { element, place } from './element.ts';
-import type { Model } from './model.ts';
 
-export function wireDownloads(model: Model): void {
-  const { page } = model;
-  const name = page.trial.id.replace(/[^\w.-]+/g, '-').slice(0, 80) || 'trial';
+export function wireDownloads({ trial, operations, download, sampledKeys }: PageData): void {
+  const name = trial.id.replace(/[^\w.-]+/g, '-').slice(0, 80) || 'trial';
   const button = (kind: string): HTMLButtonElement | null =>
     document.querySelector<HTMLButtonElement>(`button[data-download="${kind}"]`);
-  button('history')?.addEventListener('click', () => {
-    const lines = page.operations.map((operation) => `${JSON.stringify(operation)}\n`);
-    save(`${name}.ndjson`, 'application/x-ndjson', lines);
-  });
   button('spec')?.addEventListener('click', () => {
-    save(`${name}.spec.json`, 'application/json', [`${JSON.stringify(page.trial.spec, null, 2)}\n`]);
+    save(`${name}.spec.json`, 'application/json', [`${JSON.stringify(trial.spec, null, 2)}\n`]);
   });
-  const { totals, operations } = page;
-  if (operations.length < totals.operations)
-    place('download-note').textContent =
-      `The page holds ${count(operations.length)} of ${count(totals.operations)} operations; ${page.trial.spec === null ? 'the file itself' : 'the store'} has all of them.`;
+  const history = button('history');
+  if (history === null || download === null) return;
+  const [what, part] =
+    sampledKeys === null
+      ? ['the history', '']
+      : [
+          `${count(sampledKeys.shown)} of ${count(sampledKeys.total)} keys`,
+          `-${sampledKeys.shown}-of-${sampledKeys.total}-keys`,
+        ];
+  history.textContent = `Download ${what} (NDJSON)`;
+  history.hidden = false;
+  place('whole-history').hidden = sampledKeys === null;
+  history.addEventListener('click', () => {
+    save(`${name}${part}.ndjson`, 'application/x-ndjson', [...writeNdjson(operations, download.judging)]);
+  });
 }
 
 function save(name: string, type: string, parts: string[]): void {

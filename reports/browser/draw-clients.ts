@@ -5,17 +5,13 @@ import type { Operation } from '../../history/operation.ts';
 import { label } from '../wording.ts';
 import type { Row } from './layout.ts';
 import { endOf, type Lane, type Model } from './model.ts';
-import { drawText, FONT, FONT_BOLD, fitted, outlineText, type Pen, widthOf } from './pen.ts';
+import { drawHaloed, drawText, FONT, type Pen, widthOf } from './pen.ts';
 import type { TickRaster } from './tick-raster.ts';
 
 /** Bars narrower than this are drawn as plain ticks. */
 const TICK_WIDTH = 2.5;
 /** If a lane has more bars than this, there is no room for labels. */
 const LABELLED_MAX = 400;
-/** Radius of the letter before a bar. */
-const BADGE = 7.5;
-/** A core operation's bar must be this many pixels wide to hold its label. The label is truncated to fit. */
-const INSIDE_MIN = 60;
 
 export interface Emphasis {
   readonly core: ReadonlySet<number>;
@@ -35,6 +31,8 @@ export function emphasisOf(model: Model, found: readonly Operation[] | null, key
   const core = new Set<number>();
   const culprits = new Set<number>();
   for (const anomaly of model.page.anomalies) {
+    // Another key's proof would look like a part of this one.
+    if (key !== null && anomaly.key !== null && anomaly.key !== key && model.keys.includes(anomaly.key)) continue;
     for (const index of anomaly.core) core.add(index);
     if (anomaly.culprit !== null) culprits.add(anomaly.culprit);
   }
@@ -88,34 +86,25 @@ export function rasterLane(
   return bars;
 }
 
-/** Draws the bars of a lane, and as many labels as there is room for. */
-export function drawBars(pen: Pen, row: LaneRow, bars: readonly Operation[], emphasis: Emphasis): void {
+/** Draws the bars of a lane, and as many labels as there is room for. The operations of `proof` have a caption instead. */
+export function drawBars(
+  pen: Pen,
+  row: LaneRow,
+  bars: readonly Operation[],
+  emphasis: Emphasis,
+  proof: ReadonlySet<Operation>,
+): void {
   for (const operation of bars) drawBar(pen, row, operation, emphasis);
-  if (row.height < 16) return;
-  // Label the impossible answer first. Labels never overlap.
-  const taken: (readonly [number, number])[] = [];
-  const rank = ({ index }: Operation): number =>
-    (emphasis.culprits.has(index) ? 0 : emphasis.core.has(index) ? 2 : 4) - Number(pen.model.letters.has(index));
-  for (const { index, invokedAt } of bars)
-    if (pen.model.letters.has(index)) taken.push([badgeAt(pen, invokedAt) - BADGE, badgeAt(pen, invokedAt) + BADGE]);
-  const named = bars.length > LABELLED_MAX ? bars.filter((operation) => rank(operation) < 3) : [...bars];
-  for (const operation of named.sort((a, b) => rank(a) - rank(b))) drawLabel(pen, row, operation, emphasis, taken);
-  for (const operation of bars) {
-    const name = pen.model.letters.get(operation.index);
-    if (name === undefined) continue;
-    drawBadge(
-      pen,
-      name,
-      badgeAt(pen, operation.invokedAt),
-      row.y + row.height / 2,
-      emphasis.culprits.has(operation.index),
-    );
-  }
+  if (row.height < 16 || bars.length > LABELLED_MAX) return;
+  for (const operation of bars) if (!proof.has(operation)) drawLabel(pen, row, operation, emphasis);
 }
 
-/** Returns the x at which to centre an operation's letter. It goes left of the bar, but stays inside the plot. */
-function badgeAt(pen: Pen, invokedAt: number): number {
-  return Math.max(pen.left + BADGE, pen.x(invokedAt) - BADGE - 1);
+/** The left and right edges of a bar, which has a minimum width and ends just outside the plot. */
+function edgesOf(pen: Pen, operation: Operation, emphasis: Emphasis): readonly [number, number] {
+  const start = pen.x(operation.invokedAt);
+  const least = emphasis.core.has(operation.index) ? 5 : 3;
+  const end = Math.max(start + least, pen.x(endOf(operation, pen.model.end)));
+  return [Math.max(pen.left - 3, start), Math.min(pen.width + 3, end)];
 }
 
 function isFocused(pen: Pen, operation: Operation, emphasis: Emphasis): boolean {
@@ -124,17 +113,17 @@ function isFocused(pen: Pen, operation: Operation, emphasis: Emphasis): boolean 
 }
 
 function drawBar(pen: Pen, row: Row, operation: Operation, emphasis: Emphasis): void {
-  const { context, palette, model, state } = pen;
+  const { context, palette, state } = pen;
   const focused = isFocused(pen, operation, emphasis) || emphasis.core.has(operation.index);
   const culprit = emphasis.culprits.has(operation.index);
   const selected = state.selected?.kind === 'op' && state.selected.index === operation.index;
   const hovered = state.hovered?.kind === 'op' && state.hovered.index === operation.index;
-  const start = pen.x(operation.invokedAt);
-  const x = Math.max(pen.left - 3, start);
-  const least = emphasis.core.has(operation.index) ? 5 : 3;
-  const end = Math.min(pen.width + 3, Math.max(start + least, pen.x(endOf(operation, model.end))));
+  const [x, end] = edgesOf(pen, operation, emphasis);
   const y = row.y + 3;
   const height = row.height - 6;
+  // Hide the lines behind a dimmed bar.
+  context.fillStyle = palette.surface;
+  context.fillRect(x, y, end - x, height);
   context.globalAlpha = focused || selected || hovered ? 1 : 0.28;
   if (operation.outcome === 'info') {
     fadingBar(pen, x, y, end - x, height);
@@ -142,8 +131,6 @@ function drawBar(pen: Pen, row: Row, operation: Operation, emphasis: Emphasis): 
     context.fillStyle = culprit ? '#c8372d' : palette.ok;
     context.fillRect(x, y, end - x, height);
   } else {
-    context.fillStyle = palette.surface;
-    context.fillRect(x, y, end - x, height);
     context.strokeStyle = palette.fail;
     context.lineWidth = 1.2;
     context.strokeRect(x + 0.6, y + 0.6, Math.max(1, end - x - 1.2), height - 1.2);
@@ -171,61 +158,22 @@ function fadingBar(pen: Pen, x: number, y: number, width: number, height: number
   context.fillRect(x, y, 2, height);
 }
 
-function drawLabel(
-  pen: Pen,
-  row: Row,
-  operation: Operation,
-  emphasis: Emphasis,
-  taken: (readonly [number, number])[],
-): void {
+/** A label stands in its bar, or else after it. It is left out if it would reach the lane's next operation. */
+function drawLabel(pen: Pen, row: LaneRow, operation: Operation, emphasis: Emphasis): void {
   const { context, palette, model } = pen;
-  const core = emphasis.core.has(operation.index);
-  const focused = isFocused(pen, operation, emphasis);
-  const start = pen.x(operation.invokedAt);
-  const x = Math.max(pen.left - 3, start);
-  const least = emphasis.core.has(operation.index) ? 5 : 3;
-  const end = Math.min(pen.width + 3, Math.max(start + least, pen.x(endOf(operation, model.end))));
-  const baseline = row.y + row.height / 2 + 4;
-  context.font = core ? FONT_BOLD : FONT;
-  const whole = label(operation);
-  // At the left edge, the letter is drawn on the bar instead of before it.
-  const badged = model.letters.has(operation.index) && x - BADGE * 2 < pen.left;
-  const room = end - x - 8 - (badged ? BADGE * 2 : 0);
-  const inside = widthOf(context, whole) <= room || (core && room >= INSIDE_MIN);
-  // A label outside its bar may cover neighbouring bars, so only core and focused operations get one.
-  if (!inside && !core && !(focused && pen.state.key !== null && end - x > 5)) return;
-  const left = inside ? x + (badged ? BADGE * 2 + 3 : 5) : end + 6;
-  const until = Math.min(pen.width, ...taken.flatMap(([from, to]) => (to > left ? [from - 2] : [])));
-  const text = fitted(context, whole, inside ? room : core ? until - left : Number.POSITIVE_INFINITY);
+  const [x, end] = edgesOf(pen, operation, emphasis);
+  const lane = model.lanes[row.lane]?.operations ?? [];
+  const next = lane[countLeading(lane, ({ index }) => index <= operation.index)];
+  const limit = Math.min(pen.width, next === undefined ? pen.width : pen.x(next.invokedAt));
+  const focused = isFocused(pen, operation, emphasis) || emphasis.core.has(operation.index);
+  const text = label(operation);
+  context.font = FONT;
   const width = widthOf(context, text);
-  if (text === '' || (!inside && left + width > until)) return;
-  if (inside && taken.some(([from, to]) => left < to && left + width > from)) return;
-  taken.push([left, left + width + 4]);
-  const dimmed = !focused && !core;
-  context.globalAlpha = dimmed ? 0.6 : 1;
-  if (!inside || operation.outcome === 'info') halo(pen, text, left, baseline);
-  context.fillStyle = inside && !dimmed && operation.outcome === 'ok' ? '#ffffff' : palette.ink;
-  drawText(context, text, left, baseline);
-  context.globalAlpha = 1;
-}
-
-/** Draws the letter that the proof uses for an operation. */
-function drawBadge({ context }: Pen, name: string, x: number, y: number, culprit: boolean): void {
-  context.beginPath();
-  context.arc(x, y, BADGE, 0, 2 * Math.PI);
-  context.fillStyle = culprit ? '#a8261d' : '#3a4350';
-  context.fill();
-  context.lineWidth = 1;
-  context.strokeStyle = '#ffffff';
-  context.stroke();
-  context.font = FONT_BOLD;
-  context.fillStyle = '#ffffff';
-  drawText(context, name, x - widthOf(context, name) / 2, y + 4);
-}
-
-function halo(pen: Pen, text: string, x: number, y: number): void {
-  pen.context.strokeStyle = pen.palette.surface;
-  pen.context.lineWidth = 3.5;
-  pen.context.lineJoin = 'round';
-  outlineText(pen.context, text, x, y);
+  const inside = x + 5 + width + 3 <= Math.min(end, limit);
+  if (!inside && (!focused || end + 4 + width + 8 > limit)) return;
+  const [left, baseline] = [inside ? x + 5 : end + 4, row.y + row.height / 2 + 4];
+  const isOnSolid = inside && operation.outcome === 'ok';
+  context.fillStyle = !focused ? palette.muted : isOnSolid ? '#ffffff' : palette.ink;
+  if (isOnSolid) drawText(context, text, left, baseline);
+  else drawHaloed(pen, text, left, baseline);
 }

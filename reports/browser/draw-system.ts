@@ -1,14 +1,17 @@
 /** Draws what happened to the system: faults, nodes with their roles, and the messages between them. */
 
 import { countLeading } from '../../history/lists.ts';
-import type { MessageRecord } from '../../history/trial-records.ts';
+import type { MessageRecord, NodeEvent } from '../../history/trial-records.ts';
+import { numberField } from '../json-field.ts';
+import { duration } from '../times.ts';
 import { nodeStateAt, offsetOf, roleWords, showsNoEffect } from '../trial/nodes/timeline.ts';
+import { shadeFaults } from './fault-bands.ts';
 import type { Layout, Row } from './layout.ts';
 import type { Model } from './model.ts';
-import { drawText, FONT, FONT_BOLD, fitted, outlineText, type Pen } from './pen.ts';
+import { drawHaloed, drawText, FONT, FONT_BOLD, fitted, type Pen, widthOf } from './pen.ts';
 
-/** More messages than this in a window are unreadable; the page asks the reader to zoom in instead. */
-export const MESSAGES_DRAWN_MAX = 1500;
+/** Messages need this many pixels each, on average, to be told apart. With less, the page asks the reader to zoom in. */
+const MESSAGE_PIXELS = 5;
 /** How far before the window to search for messages that are still in flight. */
 const UNDER_WAY_NS = 2e9;
 /** Height of a node's bar, in pixels. */
@@ -16,30 +19,30 @@ const BAR = 16;
 
 /** Shades the background during each fault, so that a reader can see what happened while it was active. */
 export function drawFaultShadows(pen: Pen, layout: Layout): void {
-  const { context, model, state, palette } = pen;
+  const { context, model, palette } = pen;
   context.fillStyle = palette.fault;
-  context.globalAlpha = 0.07;
-  for (const fault of model.page.faults) {
-    if (showsNoEffect(fault) || fault.startedAt > state.to || (fault.endedAt ?? model.end) < state.from) continue;
-    const x = Math.max(pen.left, pen.x(fault.startedAt));
-    context.fillRect(x, 0, Math.max(1, Math.min(pen.width, pen.x(fault.endedAt ?? model.end)) - x), layout.height);
-  }
+  context.globalAlpha = 0.09;
+  shadeFaults(context, model, pen.x, 0, layout.height);
   context.globalAlpha = 1;
 }
 
 /** One row per kind of fault. A fault that took effect is filled; one that showed no effect is hatched, with a dashed outline. */
 export function drawFaultRow(pen: Pen, row: Row & { readonly kind: 'faults' }): void {
   const { context, model, state, palette } = pen;
-  for (const fault of model.page.faults) {
+  const bands = [...model.bands.entries()].filter(([, { kind }]) => kind === row.fault);
+  for (const [i, [band, fault]] of bands.entries()) {
     const end = fault.endedAt ?? model.end;
-    if (fault.kind !== row.fault || fault.startedAt > state.to || end < state.from) continue;
+    if (fault.startedAt > state.to || end < state.from) continue;
     const x = Math.max(pen.left - 2, pen.x(fault.startedAt));
     const width = Math.max(3, Math.min(pen.width + 2, pen.x(end)) - x);
     const y = row.y + 2;
     const height = row.height - 5;
     context.fillStyle = showsNoEffect(fault) ? pen.idlePattern : palette['fault-soft'];
     context.fillRect(x, y, width, height);
-    const selected = state.selected?.kind === 'fault' && state.selected.index === fault.index;
+    const selected =
+      state.selected?.kind === 'fault' &&
+      state.selected.index === fault.index &&
+      (state.selected.band ?? band) === band;
     context.strokeStyle = selected ? palette.focus : palette.fault;
     context.lineWidth = selected ? 2.5 : 1;
     context.setLineDash(showsNoEffect(fault) ? [4, 3] : []);
@@ -47,9 +50,21 @@ export function drawFaultRow(pen: Pen, row: Row & { readonly kind: 'faults' }): 
     context.setLineDash([]);
     context.font = FONT;
     context.fillStyle = showsNoEffect(fault) ? palette.ink : palette['fault-ink'];
-    const text = fitted(context, showsNoEffect(fault) ? `${fault.words} (no effect shown)` : fault.words, width - 10);
+    // The next band is drawn over this one if they overlap.
+    const room = Math.min(width, pen.x(bands[i + 1]?.[1].startedAt ?? Number.POSITIVE_INFINITY) - x) - 10;
+    const text = fitted(context, showsNoEffect(fault) ? `${fault.words} (no effect shown)` : fault.words, room);
+    if (showsNoEffect(fault)) drawPlate(pen, text, x + 5, y + height / 2 + 4);
     drawText(context, text, x + 5, y + height / 2 + 4);
   }
+}
+
+/** Clears the hatching behind a text. */
+function drawPlate({ context, palette }: Pen, text: string, x: number, baseline: number): void {
+  if (text === '') return;
+  const { fillStyle } = context;
+  context.fillStyle = palette.surface;
+  context.fillRect(x - 3, baseline - 10, widthOf(context, text) + 6, 13);
+  context.fillStyle = fillStyle;
 }
 
 export function drawNodeRow(pen: Pen, row: Row & { readonly kind: 'node' }): void {
@@ -90,11 +105,7 @@ export function drawNodeRow(pen: Pen, row: Row & { readonly kind: 'node' }): voi
     const words = roleWords(span, true) || (tells ? 'starting' : '');
     context.fillStyle = leader && !span.paused ? palette['leader-ink'] : palette.ink;
     const text = fitted(context, words, width - 10);
-    if (text !== '' && (span.paused || !span.up)) {
-      context.strokeStyle = palette.surface;
-      context.lineWidth = 3;
-      outlineText(context, text, x + 5, y + 12);
-    }
+    if (span.paused || !span.up) drawPlate(pen, text, x + 5, y + 12);
     drawText(context, text, x + 5, y + 12);
   }
   drawNodeMarks(pen, row.node, y);
@@ -104,17 +115,19 @@ export function drawNodeRow(pen: Pen, row: Row & { readonly kind: 'node' }): voi
 function drawNodeMarks(pen: Pen, node: string, y: number): void {
   const { context, model, state, palette } = pen;
   const events = model.events.get(node) ?? [];
+  const inView = events.slice(
+    countLeading(events, ({ at }) => at < state.from),
+    countLeading(events, ({ at }) => at <= state.to),
+  );
+  const marks = inView.filter(({ kind }) => kind !== 'status' && kind !== 'serving');
   context.font = FONT;
-  for (let i = countLeading(events, (event) => event.at < state.from); i < events.length; i++) {
-    const event = events[i];
-    if (event === undefined || event.at > state.to) break;
-    if (event.kind === 'status' || event.kind === 'serving') continue;
+  context.fillStyle = palette.ink;
+  for (const [i, event] of marks.entries()) {
     const x = pen.x(event.at);
-    context.fillStyle = palette.ink;
     if (event.kind === 'clock') {
-      const offset = offsetOf(event);
-      const text = offset === null ? '◷' : `◷ ${offset >= 0 ? '+' : '−'}${Math.abs(offset / 1e6).toFixed(0)} ms`;
-      drawText(context, text, x, y - 2);
+      const room = Math.min(pen.width, pen.x(marks[i + 1]?.at ?? Number.POSITIVE_INFINITY) - 6) - x;
+      const text = [`◷ ${clockWords(event)}`, '◷'].find((one) => widthOf(context, one) <= room);
+      if (text !== undefined) drawHaloed(pen, text, x - 4, y - 3);
       continue;
     }
     const up = event.kind === 'started' || event.kind === 'resumed';
@@ -126,9 +139,20 @@ function drawNodeMarks(pen: Pen, node: string, y: number): void {
   }
 }
 
+/** What a clock was set to, e.g. "+1.6 s" or "1.1 × speed". */
+function clockWords(event: NodeEvent): string {
+  const ratePpm = numberField(event.detail, 'ratePpm') ?? 0;
+  if (ratePpm !== 0) return `${(1e6 + ratePpm) / 1e6} × speed`;
+  const offset = offsetOf(event);
+  if (offset === null) return '';
+  // On real processes, a true clock is measured a few microseconds off.
+  return Math.abs(offset) < 1e5 ? 'on time' : `${offset > 0 ? '+' : ''}${duration(offset)}`;
+}
+
 /** Marks periods in which several nodes claim to be leader. The mark is a line above the nodes, labelled with their terms. */
 export function drawRivalries(pen: Pen, y: number): void {
   const { context, model, state, palette } = pen;
+  let free = pen.left;
   for (const overlap of model.atOnce) {
     if (overlap.to < state.from || overlap.from > state.to) continue;
     const x = Math.max(pen.left, pen.x(overlap.from));
@@ -136,9 +160,10 @@ export function drawRivalries(pen: Pen, y: number): void {
     context.fillStyle = palette.bad;
     context.fillRect(x, y + 17, width, 3);
     context.font = FONT_BOLD;
-    const text = `two leaders at once: ${overlap.words}`;
-    const room = pen.width - x - 4;
-    drawText(context, width > 60 ? fitted(context, text, room) : '', x, y + 13);
+    if (width <= 60 || x < free) continue;
+    const text = fitted(context, `two leaders at once: ${overlap.words}`, pen.width - x - 4);
+    drawHaloed(pen, text, x, y + 13);
+    free = x + widthOf(context, text) + 8;
   }
 }
 
@@ -148,8 +173,7 @@ export interface MessageView {
   readonly tooMany: boolean;
 }
 
-export function messagesInView(model: Model, pen: Pick<Pen, 'state'>): MessageView {
-  const { state } = pen;
+export function messagesInView({ model, state, left, width }: Pen): MessageView {
   const positions: number[] = [];
   const { messages } = model;
   for (
@@ -163,7 +187,7 @@ export function messagesInView(model: Model, pen: Pick<Pen, 'state'>): MessageVi
     if (state.messageType !== '' && message.type !== state.messageType) continue;
     if (state.messageNode !== '' && message.from !== state.messageNode && message.to !== state.messageNode) continue;
     positions.push(i);
-    if (positions.length > MESSAGES_DRAWN_MAX) return { positions: [], tooMany: true };
+    if (positions.length > (width - left) / MESSAGE_PIXELS) return { positions: [], tooMany: true };
   }
   return { positions, tooMany: false };
 }

@@ -6,16 +6,19 @@ import type { Operation } from '../../history/operation.ts';
 import { moment } from '../times.ts';
 import { client, clientName } from '../wording.ts';
 import { nodeGutter } from './draw-system.ts';
-import { GUTTER, type Row } from './layout.ts';
+import type { Row } from './layout.ts';
 import { type Lane, scaleWithin } from './model.ts';
 import { drawText, FONT, FONT_BOLD, fitted, type Pen, widthOf } from './pen.ts';
 import type { ViewState } from './view.ts';
 
 export function drawGutter(pen: Pen, rows: readonly Row[], top: number, height: number): void {
-  const { context, palette, state } = pen;
+  const { context, palette, state, left } = pen;
   context.fillStyle = palette.surface;
-  context.fillRect(0, top, GUTTER - 2, height);
+  context.fillRect(0, top, left - 2, height);
+  context.fillStyle = palette.line;
+  context.fillRect(left - 2, top, 1, height);
   for (const row of rows) {
+    if (row.kind === 'captions') continue;
     const middle = row.y + row.height / 2 + 4;
     if (row.kind === 'heading') {
       context.font = FONT_BOLD;
@@ -25,7 +28,7 @@ export function drawGutter(pen: Pen, rows: readonly Row[], top: number, height: 
       const text = pointed
         ? `nodes at ${moment(state.cursor ?? 0, scaleWithin(pen.model, state, pen.width))}`
         : row.text;
-      const shown = fitted(context, text, pointed ? GUTTER - 8 : pen.width);
+      const shown = fitted(context, text, row.ofNodes ? left - 8 : pen.width);
       // A heading may extend past the gutter. Clear its background so that no plot line crosses it.
       context.fillStyle = palette.surface;
       context.fillRect(0, row.y + 1, widthOf(context, shown) + 8, row.height - 2);
@@ -34,15 +37,13 @@ export function drawGutter(pen: Pen, rows: readonly Row[], top: number, height: 
       continue;
     }
     context.fillStyle = palette.line;
-    context.fillRect(0, row.y + row.height - 0.5, pen.width, 0.5);
+    context.fillRect(0, row.y + row.height - 0.5, left, 0.5);
     const name = nameOf(pen, row);
     if (name === '') continue;
     context.font = FONT;
     context.fillStyle = palette.ink;
-    drawText(context, fitted(context, name, GUTTER - 14), 10, middle);
+    drawText(context, fitted(context, name, left - 10), 6, middle);
   }
-  context.fillStyle = palette.line;
-  context.fillRect(GUTTER - 2, top, 1, height);
 }
 
 function nameOf({ model, state }: Pen, row: Row): string {
@@ -51,11 +52,14 @@ function nameOf({ model, state }: Pen, row: Row): string {
       return row.fault;
     case 'density':
       return 'all operations';
+    case 'states':
+      return 'state';
     case 'node':
       return state.cursor === null ? row.node : nodeGutter(model, row.node, state.cursor);
     case 'lane':
       return row.height < 12 ? '' : clientAt(model.lanes[row.lane], state, model.page.trial.notation);
     case 'heading':
+    case 'captions':
       return '';
   }
 }

@@ -1,9 +1,10 @@
 /** Hit testing: finds the operation, fault, node or message under the pointer. */
 
 import { countLeading } from '../../history/lists.ts';
-import type { Operation } from '../../history/operation.ts';
+import { ended, type Operation } from '../../history/operation.ts';
+import { captionAt } from './captions.ts';
 import { type MessageView, messageLine } from './draw-system.ts';
-import { GUTTER, type Layout, rowAt } from './layout.ts';
+import { type Layout, rowAt } from './layout.ts';
 import type { Lane } from './model.ts';
 import type { Pen } from './pen.ts';
 import type { Selection } from './view.ts';
@@ -13,20 +14,21 @@ const REACH = 5;
 
 export function hitAt(layout: Layout, messages: MessageView, pen: Pen, x: number, y: number): Selection | null {
   const row = rowAt(layout, y);
-  if (row === null || x < GUTTER) return null;
+  if (row === null || x < pen.left) return null;
   const { model } = pen;
   const { from, to } = pen.state;
   const perPixel = (to - from) / (pen.width - pen.left);
   const at = from + (x - pen.left) * perPixel;
   switch (row.kind) {
     case 'faults': {
-      const fault = model.page.faults.find(
+      const band = model.bands.findLastIndex(
         (one) =>
           one.kind === row.fault &&
           one.startedAt - REACH * perPixel <= at &&
           at <= (one.endedAt ?? model.end) + REACH * perPixel,
       );
-      return fault === undefined ? null : { kind: 'fault', index: fault.index };
+      const fault = model.bands[band];
+      return fault === undefined ? null : { kind: 'fault', index: fault.index, band };
     }
     case 'node': {
       const message = nearestMessage(layout, messages, pen, x, y);
@@ -37,6 +39,17 @@ export function hitAt(layout: Layout, messages: MessageView, pen: Pen, x: number
       const lane = model.lanes[row.lane];
       const operation = lane === undefined ? null : nearestOperation(lane, at, REACH * perPixel);
       return operation === null ? null : { kind: 'op', index: operation.index };
+    }
+    case 'captions': {
+      const operation = captionAt(pen, row, x);
+      return operation === undefined ? null : { kind: 'op', index: operation.index };
+    }
+    case 'states': {
+      // The step that happened last, or the operation at which the order got stuck.
+      const { steps, stuck } = row.order;
+      const operation =
+        stuck !== null && at > ended(stuck) ? stuck : steps.findLast((step) => step.at <= at)?.operation;
+      return operation === undefined ? null : { kind: 'op', index: operation.index };
     }
     case 'density':
     case 'heading':

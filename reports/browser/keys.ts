@@ -41,6 +41,7 @@ export function listenToKeys(
     { key: 'a', what: 'pan left', run: () => view.pan(-0.2) },
     { key: 'd', what: 'pan right', run: () => view.pan(0.2) },
     { key: '0', what: 'the whole trial', run: () => view.window(0, model.end) },
+    { key: 'p', what: 'the whole proof', run: () => view.showProof(view.state.anomaly), shows: true },
     { key: 'e', what: 'next anomaly', run: () => nextAnomaly(model, view), shows: true },
     { key: '[', what: 'previous fault', run: () => stepFault(model, view, -1), shows: true },
     { key: ']', what: 'next fault', run: () => stepFault(model, view, 1), shows: true },

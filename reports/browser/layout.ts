@@ -1,14 +1,23 @@
 /** Positions the timeline's rows: faults, nodes with their messages, then clients. Heights are in CSS pixels. */
 
-import { keyName } from '../wording.ts';
+import { groupBy } from '../../history/lists.ts';
+import type { Operation } from '../../history/operation.ts';
+import { count, keyName } from '../wording.ts';
 import type { Model } from './model.ts';
+import { orderOf, type TimedOrder } from './order.ts';
+import type { ViewState } from './view.ts';
 
-export const GUTTER = 118;
+/** The width of the rows' names. A phone cannot spare much. */
+export const gutterOf = (width: number): number => (width < 560 ? 72 : 118);
+/** The margin at the right. */
+export const RIGHT = 8;
 export const AXIS = 24;
 const HEADING = 22;
 const FAULT = 22;
 const NODE = 34;
 const DENSITY = 40;
+/** The height of a row whose bars can hold a label. */
+const LABELLED = 22;
 const FOOT = 8;
 
 export type Row = { readonly y: number; readonly height: number } & (
@@ -16,6 +25,9 @@ export type Row = { readonly y: number; readonly height: number } & (
   | { readonly kind: 'faults'; readonly fault: string }
   | { readonly kind: 'node'; readonly node: string }
   | { readonly kind: 'density' }
+  | { readonly kind: 'states'; readonly order: TimedOrder }
+  /** The proof's operations in the lane below, in order of time. */
+  | { readonly kind: 'captions'; readonly operations: readonly Operation[] }
   | { readonly kind: 'lane'; readonly lane: number }
 );
 
@@ -23,13 +35,18 @@ export interface Layout {
   readonly rows: readonly Row[];
   /** The y of the middle of each node's row. */
   readonly nodeRows: ReadonlyMap<string, number>;
+  readonly laneRows: ReadonlyMap<number, Row>;
+  /** The operations that have a caption. */
+  readonly proof: ReadonlySet<Operation>;
+  /** Null if none is drawn. */
+  readonly order: TimedOrder | null;
   readonly height: number;
 }
 
 type RowPart = Row extends infer R ? (R extends Row ? Omit<R, 'y' | 'height'> : never) : never;
 
-/** Clients that used the focused key come first. Among those, clients in the first anomaly's core go on top. */
-export function layoutOf(model: Model, key: string | null): Layout {
+/** Clients that used the focused key come first. Among those, clients in a proof go on top. */
+export function layoutOf(model: Model, { key, anomaly, showsOrder }: ViewState): Layout {
   const rows: Row[] = [];
   let y = AXIS;
   const add = (height: number, part: RowPart): void => {
@@ -41,53 +58,54 @@ export function layoutOf(model: Model, key: string | null): Layout {
     for (const fault of model.faultKinds) add(FAULT, { kind: 'faults', fault });
   }
   if (model.spans.size > 0) {
-    add(HEADING, { kind: 'heading', text: model.messages.length > 0 ? 'nodes, messages' : 'nodes', ofNodes: true });
+    add(HEADING, { kind: 'heading', text: 'nodes', ofNodes: true });
     for (const node of model.nodes) add(NODE, { kind: 'node', node });
   }
   const { density, operations, totals } = model.page;
   if (density !== null && operations.length < totals.operations) {
     add(HEADING, {
       kind: 'heading',
-      text: `all ${totals.operations.toLocaleString('en')} operations, by end time`,
+      text: `all ${count(totals.operations)} operations, by end time`,
     });
     add(DENSITY, { kind: 'density' });
   }
-  const { first, rest } = orderedLanes(model, key);
-  const height = laneHeight(model.lanes.length);
-  if (first.length > 0) {
-    add(HEADING, { kind: 'heading', text: `clients that used ${keyName(key)}` });
-    for (const lane of first) add(Math.max(height, 22), { kind: 'lane', lane });
+  const order = showsOrder ? orderOf(model, key) : null;
+  if (order !== null) {
+    add(HEADING, {
+      kind: 'heading',
+      text: `the ${order.stuck === null ? '' : 'longest '}order that the checker found`,
+    });
+    add(LABELLED, { kind: 'states', order });
   }
-  if (rest.length > 0) {
-    add(HEADING, { kind: 'heading', text: first.length > 0 ? 'other clients' : 'clients' });
-    for (const lane of rest) add(height, { kind: 'lane', lane });
-  }
+  const proof = proofOf(model, anomaly);
+  const captions = groupBy(proof, ({ process }) => model.laneOf.get(process));
+  const addLanes = (text: string, lanes: readonly number[], height: number): void => {
+    if (lanes.length > 0) add(HEADING, { kind: 'heading', text });
+    for (const lane of lanes.toSorted((a, b) => Number(captions.has(b)) - Number(captions.has(a)))) {
+      const operations = captions.get(lane);
+      if (operations !== undefined) add(LABELLED, { kind: 'captions', operations });
+      add(operations === undefined ? height : LABELLED, { kind: 'lane', lane });
+    }
+  };
+  const all = model.lanes.map((_, lane) => lane);
+  const users = all.filter((lane) => key !== null && model.lanes[lane]?.operations.some((one) => one.key === key));
+  const others = all.filter((lane) => !users.includes(lane));
+  addLanes(`clients that used ${keyName(key)}`, users, LABELLED);
+  addLanes(users.length > 0 ? 'other clients' : 'clients', others, laneHeight(all.length));
   const nodeRows = new Map(rows.flatMap((row) => (row.kind === 'node' ? [[row.node, row.y + row.height / 2]] : [])));
-  return { rows, nodeRows, height: y + FOOT };
+  const laneRows = new Map(rows.flatMap((row) => (row.kind === 'lane' ? [[row.lane, row]] : [])));
+  return { rows, nodeRows, laneRows, proof: new Set(proof), order, height: y + FOOT };
+}
+
+/** The operations that have a letter, and those of the anomaly that was shown last. */
+function proofOf({ page, byIndex }: Model, anomaly: number): readonly Operation[] {
+  const indexes = new Set([...page.letters, ...(page.anomalies[anomaly]?.core ?? [])]);
+  return [...indexes].flatMap((index) => byIndex.get(index) ?? []).sort((a, b) => a.invokedAt - b.invokedAt);
 }
 
 function laneHeight(lanes: number): number {
-  if (lanes <= 16) return 22;
+  if (lanes <= 16) return LABELLED;
   return lanes <= 64 ? 14 : 9;
-}
-
-function orderedLanes(model: Model, key: string | null): { readonly first: number[]; readonly rest: number[] } {
-  const all = model.lanes.map((_, lane) => lane);
-  if (key === null) return { first: [], rest: all };
-  const core = new Set<number>();
-  for (const anomaly of model.page.anomalies)
-    if (anomaly.key === key)
-      for (const index of anomaly.core) {
-        const lane = model.laneOf.get(model.byIndex.get(index)?.process ?? -1);
-        if (lane !== undefined) core.add(lane);
-      }
-  const users = new Set<number>();
-  for (const operation of model.page.operations)
-    if (operation.key === key) users.add(model.laneOf.get(operation.process) ?? -1);
-  const first = all
-    .filter((lane) => users.has(lane))
-    .sort((a, b) => Number(core.has(b)) - Number(core.has(a)) || a - b);
-  return { first, rest: all.filter((lane) => !users.has(lane)) };
 }
 
 export function rowAt(layout: Layout, y: number): Row | null {

@@ -17,17 +17,25 @@ document.documentElement.classList.add('js');
 wireCopyButtons();
 start().catch((error: unknown) => {
   const why = error instanceof Error ? error.message : String(error);
-  place('timeline-root').replaceChildren(
-    element(
-      'p',
-      { role: 'alert' },
-      `The timeline could not be drawn: ${why}. The verdict and its proof are not affected.`,
-    ),
-  );
+  document
+    .getElementById('timeline-root')
+    ?.replaceChildren(
+      element(
+        'p',
+        { role: 'alert' },
+        `The timeline could not be drawn: ${why}. The verdict and its proof are not affected.`,
+      ),
+    );
 });
 
 async function start(): Promise<void> {
-  const model = modelOf(await decodePage());
+  const page = await decodePage();
+  wireDownloads(page);
+  if (page.operations.length > 0) explore(modelOf(page));
+  document.documentElement.dataset.ready = String(Math.round(performance.now()));
+}
+
+function explore(model: Model): void {
   const view = new View(model);
   const controls = controlsOf(model, view);
   const root = place('timeline-root');
@@ -39,7 +47,6 @@ async function start(): Promise<void> {
   operationsTable(place('operations-root'), model, view);
   const charts = document.getElementById('charts-root');
   if (charts !== null) chartsOf(charts, model, view);
-  wireDownloads(model);
   const readAddress = (hash: string): void => {
     if (view.readAddress(hash)) place('timeline').scrollIntoView({ block: 'start' });
   };
@@ -49,10 +56,9 @@ async function start(): Promise<void> {
     timeline.focus();
   });
   readAddress(location.hash);
-  document.documentElement.dataset.ready = String(Math.round(performance.now()));
 }
 
-function legend({ spans, messages, lanes, sharesLanes }: Model): HTMLElement {
+function legend({ page, spans, messages, lanes, sharesLanes }: Model): HTMLElement {
   const item = (kind: string, text: string): HTMLElement => element('span', { class: `key ${kind}` }, text);
   const made = element(
     'p',
@@ -61,14 +67,13 @@ function legend({ spans, messages, lanes, sharesLanes }: Model): HTMLElement {
     item('fail', 'fail: did not happen'),
     item('info', 'info: may have happened'),
   );
-  if (spans.size > 0)
-    made.append(
-      item('leader', 'leader'),
-      item('candidate', 'candidate'),
-      item('follower', 'follower'),
-      item('down', 'down or paused'),
-    );
-  if (messages.length > 0) made.append(element('span', { class: 'key-text' }, '✕ message lost'));
+  const states = [...spans.values()].flat();
+  const roles = ['leader', 'candidate', 'follower'].filter((name) => states.some(({ role }) => role?.endsWith(name)));
+  made.append(...roles.map((role) => item(role, role)));
+  if (states.some(({ up, paused }) => !up || paused)) made.append(item('down', 'down or paused'));
+  if (page.orders.length > 0) made.append(item('step', 'when it can have taken effect'));
+  if (messages.some(({ arrivedAt }) => arrivedAt === null))
+    made.append(element('span', { class: 'key-text' }, '✕ message lost'));
   if (lanes.some(({ tenures }) => tenures.length > 1))
     made.append(
       element(

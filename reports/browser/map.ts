@@ -1,15 +1,14 @@
 /** The minimap shows operation counts over the whole trial. Dragging its frame moves the timeline's window. */
 
-import { showsNoEffect } from '../trial/nodes/timeline.ts';
 import { element } from './element.ts';
-import { GUTTER } from './layout.ts';
+import { shadeFaults } from './fault-bands.ts';
+import { gutterOf, RIGHT } from './layout.ts';
 import type { Model } from './model.ts';
 import type { Palette } from './palette.ts';
 import { drawText, FONT } from './pen.ts';
 import type { View } from './view.ts';
 
 const HEIGHT = 58;
-const RIGHT = 8;
 
 export class TrialMap {
   readonly element: HTMLCanvasElement;
@@ -29,7 +28,8 @@ export class TrialMap {
     let grip: number | null = null;
     const at = (event: PointerEvent): number => {
       const box = this.element.getBoundingClientRect();
-      return ((event.clientX - box.left - GUTTER) / (box.width - GUTTER - RIGHT)) * model.end;
+      const gutter = gutterOf(box.width);
+      return ((event.clientX - box.left - gutter) / (box.width - gutter - RIGHT)) * model.end;
     };
     const move = (event: PointerEvent): void => {
       if (grip === null) return;
@@ -72,15 +72,17 @@ export class TrialMap {
     }
     context.setTransform(ratio, 0, 0, ratio, 0, 0);
     context.drawImage(drawn, 0, 0, width, HEIGHT);
-    const scale = (width - GUTTER - RIGHT) / this.#model.end;
     const { from, to } = this.#view.state;
-    const [left, right] = [GUTTER + from * scale, GUTTER + to * scale];
+    if (to - from >= this.#model.end) return;
+    const gutter = gutterOf(width);
+    const scale = (width - gutter - RIGHT) / this.#model.end;
+    const [left, right] = [gutter + from * scale, gutter + to * scale];
     context.fillStyle = palette.surface;
     context.globalAlpha = 0.6;
-    context.fillRect(GUTTER, 0, left - GUTTER, HEIGHT);
+    context.fillRect(gutter, 0, left - gutter, HEIGHT);
     context.fillRect(right, 0, width - RIGHT - right, HEIGHT);
     context.globalAlpha = 1;
-    context.strokeStyle = palette.focus;
+    context.strokeStyle = palette.ink;
     context.lineWidth = 1.5;
     context.strokeRect(left, 0.75, Math.max(3, right - left), HEIGHT - 1.5);
   }
@@ -89,16 +91,11 @@ export class TrialMap {
   #drawBackdrop(context: CanvasRenderingContext2D, palette: Palette, width: number): void {
     context.fillStyle = palette.surface;
     context.fillRect(0, 0, width, HEIGHT);
-    const { series, faults, anomalies } = this.#model.page;
-    const scale = (width - GUTTER - RIGHT) / this.#model.end;
-    const x = (time: number): number => GUTTER + time * scale;
-    for (const fault of faults) {
-      context.globalAlpha = showsNoEffect(fault) ? 0.2 : 0.55;
-      context.fillStyle = palette.fault;
-      const start = x(fault.startedAt);
-      context.fillRect(start, 2, Math.max(1.5, x(fault.endedAt ?? this.#model.end) - start), 6);
-    }
-    context.globalAlpha = 1;
+    const { series, anomalies } = this.#model.page;
+    const gutter = gutterOf(width);
+    const x = (time: number): number => gutter + (time * (width - gutter - RIGHT)) / this.#model.end;
+    context.fillStyle = palette.fault;
+    shadeFaults(context, this.#model, x, 2, 5);
     const peak = Math.max(1, ...series.ok.map((n, i) => n + (series.fail[i] ?? 0) + (series.info[i] ?? 0)));
     series.ok.forEach((ok, i) => {
       let y = HEIGHT - 4;
@@ -120,6 +117,6 @@ export class TrialMap {
     for (const anomaly of anomalies) context.fillRect(x(anomaly.at) - 1, 0, 2, HEIGHT);
     context.font = FONT;
     context.fillStyle = palette.muted;
-    drawText(context, 'whole trial', 10, HEIGHT / 2 + 4);
+    drawText(context, 'whole trial', 6, HEIGHT / 2 + 4);
   }
 }

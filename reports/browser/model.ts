@@ -1,12 +1,13 @@
 /** Indexes the record for the timeline. Clients are arranged in lanes and node states in spans, both sorted for binary search. */
 
-import { groupBy } from '../../history/lists.ts';
+import { countLeading, groupBy } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { MessageRecord, NodeEvent } from '../../history/trial-records.ts';
 import { scaleOf, type TimeScale, tellingApart } from '../times.ts';
 import { concurrentLeaders, type LeadersAtOnce } from '../trial/nodes/concurrent-leaders.ts';
 import { type NodeSpan, nodeSpans } from '../trial/nodes/timeline.ts';
-import type { PageData } from '../trial/page-data/page-data.ts';
+import type { PageData, PageFault } from '../trial/page-data/page-data.ts';
+import { placeAt } from '../trial/page-data/places.ts';
 import { letter } from '../wording.ts';
 
 /** Maximum number of lanes. Any further clients share the last one. */
@@ -58,12 +59,25 @@ export interface Model {
   readonly messages: readonly MessageRecord[];
   readonly messageTypes: readonly string[];
   readonly keys: readonly string[];
+  /** The faults' bands, in order of time. */
+  readonly bands: readonly PageFault[];
   readonly faultKinds: readonly string[];
 }
 
 /** Returns the time at which a bar ends. An unanswered call extends to the end of the record. */
 export function endOf(operation: Operation, end: number): number {
   return operation.completedAt ?? end;
+}
+
+/** Where an operation stands in its file: "line 5". */
+export function placeOf({ page }: Model, { index }: Operation): string | null {
+  return (
+    page.places &&
+    placeAt(
+      page.places,
+      countLeading(page.operations, (one) => one.index < index),
+    )
+  );
 }
 
 export function modelOf(page: PageData): Model {
@@ -75,9 +89,12 @@ export function modelOf(page: PageData): Model {
     if (operation.key !== null) keyCounts.set(operation.key, (keyCounts.get(operation.key) ?? 0) + 1);
   }
   end = Math.max(end, 1);
-  const events = groupBy(page.nodeEvents, (event) => event.node);
+  // A system without elections may report term 0 throughout.
+  const hasTerms = page.nodeEvents.some(({ term }) => term);
+  const nodeEvents = hasTerms ? page.nodeEvents : page.nodeEvents.map((event) => ({ ...event, term: null }));
+  const events = groupBy(nodeEvents, (event) => event.node);
   const nodes = [...new Set([...page.trial.nodes, ...events.keys()])];
-  const spans = nodeSpans(page.nodeEvents, end);
+  const spans = nodeSpans(nodeEvents, end);
   const { lanes, laneOf, sharesLanes } = lanesOf(page.operations, end);
   const messages = [...page.messages].sort((a, b) => a.sentAt - b.sentAt);
   return {
@@ -96,6 +113,7 @@ export function modelOf(page: PageData): Model {
     messages,
     messageTypes: [...new Set(messages.map((message) => message.type))].sort(),
     keys: [...keyCounts.keys()].sort(new Intl.Collator('en', { numeric: true }).compare),
+    bands: page.faults.toSorted((a, b) => a.startedAt - b.startedAt),
     faultKinds: [...new Set(page.faults.map((fault) => fault.kind))].sort(),
   };
 }

@@ -1,34 +1,37 @@
-/** Chooses the time window for an anomaly. It shows the whole core if that fits, and otherwise the time around the anomaly. */
+/** Chooses the time window for a proof or for one operation. The map above the timeline gives the context. */
 
+import { ended, type Operation } from '../../history/operation.ts';
 import type { PageAnomaly } from '../trial/page-data/page-data.ts';
 import type { Model } from './model.ts';
 
-/** How much time to show on each side of an anomaly. */
-const AROUND_NS = 2e9;
-/** A core longer than this is shown whole only if its operations are long, too. Otherwise they would be too small to see. */
-const CORE_MAX_NS = 8e9;
-const CORE_MAX_OPERATIONS = 5;
-/** A core shorter than this fraction of the window would be invisible. That happens when times are logical clock ticks. */
-const CORE_SHARE_MIN = 1 / 1000;
-/** Minimum margin on each side of a core. */
-const MARGIN_NS = 0.5e9;
+export interface Window {
+  readonly from: number;
+  readonly to: number;
+}
 
-export function openingOf(model: Model, { at, core }: PageAnomaly): { readonly from: number; readonly to: number } {
-  let first = at;
-  let last = at;
-  let longest = 0;
-  for (const index of core) {
-    const operation = model.byIndex.get(index);
-    if (operation === undefined) continue;
+/** How much time to show on each side of an anomaly that has no duration. It is enough for an election. */
+const AROUND_NS = 0.5e9;
+/** A bar can be read and pointed at if it fills this share of the window. */
+const READABLE_SHARE = 1 / 10;
+
+/** The proof fills the middle third. */
+export function openingOf(
+  { byIndex, end }: Pick<Model, 'byIndex' | 'end'>,
+  { at, core }: Pick<PageAnomaly, 'at' | 'core'>,
+): Window {
+  let [first, last] = [at, at];
+  for (const operation of core.flatMap((index) => byIndex.get(index) ?? [])) {
     first = Math.min(first, operation.invokedAt);
-    const end = operation.completedAt ?? operation.invokedAt;
-    last = Math.max(last, end);
-    longest = Math.max(longest, end - operation.invokedAt);
+    last = Math.max(last, ended(operation));
   }
-  const beside = last === first ? AROUND_NS : Math.min(AROUND_NS, (last - first) / CORE_SHARE_MIN / 2);
-  const around = { from: at - beside, to: at + beside };
-  if (first >= around.from && last <= around.to) return around;
-  if (last - first > Math.max(CORE_MAX_NS, longest * CORE_MAX_OPERATIONS)) return around;
-  const margin = Math.max(MARGIN_NS, (last - first) / 8);
+  const margin = last - first || Math.min(AROUND_NS, end / 6);
   return { from: first - margin, to: last + margin };
+}
+
+/** Null if the bar is wide enough in this window already, or has no length to enlarge. */
+export function zoomedTo(operation: Operation, { from, to }: Window): Window | null {
+  const span = (ended(operation) - operation.invokedAt) / READABLE_SHARE;
+  if (span === 0 || span >= to - from) return null;
+  const middle = (operation.invokedAt + ended(operation)) / 2;
+  return { from: middle - span / 2, to: middle + span / 2 };
 }

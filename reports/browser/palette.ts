@@ -12,6 +12,7 @@ const NAMES = [
   'info',
   'info-soft',
   'bad',
+  'bad-soft',
   'fault',
   'fault-soft',
   'fault-ink',
@@ -20,6 +21,12 @@ const NAMES = [
   'follower',
   'leader-ink',
   'focus',
+  'order',
+  'order-soft',
+  'series-green',
+  'series-orange',
+  'series-pink',
+  'series-teal',
 ] as const;
 
 export type Palette = { readonly [name in (typeof NAMES)[number]]: string };

@@ -56,14 +56,18 @@ export function drawText(context: CanvasRenderingContext2D, text: string, x: num
   context.fillText(visible(text), x, y);
 }
 
-/** Strokes an outline behind a text, with the same escaping as `drawText`. */
-export function outlineText(context: CanvasRenderingContext2D, text: string, x: number, y: number): void {
+/** Draws text with an outline in the background's colour, so that lines behind it do not cross its letters. */
+export function drawHaloed({ context, palette }: Pen, text: string, x: number, y: number): void {
+  context.strokeStyle = palette.surface;
+  context.lineWidth = 3.5;
+  context.lineJoin = 'round';
   context.strokeText(visible(text), x, y);
+  drawText(context, text, x, y);
 }
 
 /** Escapes hidden characters, then truncates the text to fit `width`. Returns '' if too little would remain to be useful. */
 export function fitted(context: CanvasRenderingContext2D, recorded: string, width: number): string {
-  if (width < 14) return '';
+  if (width < 6) return '';
   const text = visible(recorded);
   const whole = widthOf(context, text);
   if (whole <= width) return text;

@@ -1,6 +1,5 @@
 /** The pointer on the timeline: drag to move, click to select, Ctrl and wheel to zoom. */
 
-import { GUTTER } from './layout.ts';
 import type { Selection, View } from './view.ts';
 
 /** If the pointer moves fewer pixels than this, the gesture is a click rather than a drag. */
@@ -10,13 +9,15 @@ const CLICK_PIXELS = 4;
 interface Surface {
   /** How far the timeline's rows are scrolled. */
   readonly top: () => number;
+  readonly left: () => number;
   readonly timeWidth: () => number;
   readonly timeAt: (x: number) => number;
   readonly hit: (x: number, y: number) => Selection | null;
+  readonly click: (x: number, y: number) => void;
 }
 
 export function listenToPointer(canvas: HTMLCanvasElement, view: View, surface: Surface): void {
-  const { top, timeWidth, timeAt, hit } = surface;
+  const { top, left, timeWidth, timeAt, hit, click } = surface;
   let drag: { readonly x: number; readonly from: number; readonly to: number; moved: boolean } | null = null;
   const at = (event: MouseEvent): readonly [number, number] => {
     const box = canvas.getBoundingClientRect();
@@ -37,11 +38,11 @@ export function listenToPointer(canvas: HTMLCanvasElement, view: View, surface: 
       view.window(drag.from + shift, drag.to + shift);
       return;
     }
-    view.set({ cursor: x < GUTTER ? null : timeAt(x), hovered: hit(x, y) });
+    view.set({ cursor: x < left() ? null : timeAt(x), hovered: hit(x, y) });
   });
   canvas.addEventListener('pointerup', (event) => {
     const [x, y] = at(event);
-    if (drag !== null && !drag.moved) view.select(hit(x, y));
+    if (drag !== null && !drag.moved) click(x, y);
     drag = null;
   });
   canvas.addEventListener('pointercancel', () => {

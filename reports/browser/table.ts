@@ -2,9 +2,9 @@
 
 import type { Operation } from '../../history/operation.ts';
 import { gap, moment, stretch } from '../times.ts';
-import { asked, clientName, count, isRead, value } from '../wording.ts';
+import { asked, clientName, count, isRead, plural, value } from '../wording.ts';
 import { element } from './element.ts';
-import { type Model, scaleWithin, WINDOW_MOMENTS } from './model.ts';
+import { type Model, placeOf, scaleWithin, WINDOW_MOMENTS } from './model.ts';
 import { found } from './search.ts';
 import type { View } from './view.ts';
 
@@ -18,18 +18,19 @@ export function operationsTable(root: HTMLElement, model: Model, view: View): vo
   const body = element('tbody');
   const head = element('tr');
   for (const name of [
-    'index',
+    model.page.places === null ? 'index' : 'where',
     'client',
     'operation',
     'outcome',
     'answer',
     'from',
     model.page.trial.timeless ? 'to' : 'took',
-    'node',
+    ...(model.nodes.length > 0 ? ['node'] : []),
   ])
     head.append(element('th', { scope: 'col' }, name));
   const back = element('button', { type: 'button' }, 'Earlier');
   const on = element('button', { type: 'button' }, 'Later');
+  const buttons = element('p', { class: 'buttons' }, back, on);
   const draw = (): void => {
     const { from, to, key, search } = view.state;
     const hits = found(model, search) ?? model.page.operations;
@@ -45,10 +46,13 @@ export function operationsTable(root: HTMLElement, model: Model, view: View): vo
     const shown = list.slice(first, first + ROWS_MAX);
     body.replaceChildren(...shown.map((operation) => row(operation, model, view)));
     const of = key === null || search !== '' ? '' : ` on key ${value(key)}`;
+    const part = pages > 1 ? `Showing ${count(first + 1)} to ${count(first + shown.length)} of ` : '';
+    const when = stretch(from, to, scaleWithin(model, view.state, WINDOW_MOMENTS));
     told.textContent =
       list.length === 0
         ? `No operation${of} in this window.`
-        : `${pages > 1 ? `Showing ${count(first + 1)} to ${count(first + shown.length)} of ` : ''}${count(list.length)} operation${list.length === 1 ? '' : 's'}${of} from ${stretch(from, to, scaleWithin(model, view.state, WINDOW_MOMENTS))}.`;
+        : `${part}${plural(list.length, 'operation')}${of} from ${when}.`;
+    buttons.hidden = pages === 1;
     back.disabled = page === 0;
     on.disabled = page >= pages - 1;
   };
@@ -67,7 +71,7 @@ export function operationsTable(root: HTMLElement, model: Model, view: View): vo
       { class: 'scroll', tabindex: '0', role: 'region', 'aria-label': 'Operations in the window' },
       element('table', {}, element('thead', {}, head), body),
     ),
-    element('p', { class: 'buttons' }, back, on),
+    buttons,
   );
   view.listen((state, before) => {
     const same =
@@ -89,7 +93,7 @@ export function operationsTable(root: HTMLElement, model: Model, view: View): vo
 function row(operation: Operation, model: Model, view: View): HTMLElement {
   const { index, process, outcome, completedAt, invokedAt } = operation;
   const { selected } = view.state;
-  const link = element('a', { href: `#op=${index}` }, String(index));
+  const link = element('a', { href: `#op=${index}` }, placeOf(model, operation) ?? String(index));
   link.addEventListener('click', (event) => {
     event.preventDefault();
     view.select({ kind: 'op', index });
@@ -98,7 +102,7 @@ function row(operation: Operation, model: Model, view: View): HTMLElement {
   const made = element(
     'tr',
     {},
-    element('th', { scope: 'row' }, link),
+    element('th', { scope: 'row', class: 'n' }, link),
     element('td', {}, clientName(process, model.page.trial.notation)),
     element('td', {}, asked(operation)),
     element('td', {}, `${SIGNS[outcome]}${operation.error === null ? '' : ` (${operation.error.slice(0, 80)})`}`),
@@ -117,8 +121,8 @@ function row(operation: Operation, model: Model, view: View): HTMLElement {
           ? moment(completedAt, model.scale)
           : gap(completedAt - invokedAt, model.scale),
     ),
-    element('td', {}, operation.node ?? '–'),
   );
+  if (model.nodes.length > 0) made.append(element('td', {}, operation.node ?? '–'));
   if (selected?.kind === 'op' && selected.index === index) made.className = 'selected';
   return made;
 }

@@ -1,9 +1,11 @@
 /** The timeline: one axis of time for faults, nodes, messages and clients, with a map of the whole trial above it. */
 
 import { axisScale, gap, moment, stretch } from '../times.ts';
-import { plural } from '../wording.ts';
+import { count, plural } from '../wording.ts';
+import { drawCaptions } from './captions.ts';
 import { drawBars, type Emphasis, emphasisOf, rasterLane } from './draw-clients.ts';
 import { drawDensity } from './draw-density.ts';
+import { drawOrderLine, drawOrderPoints, drawStates, isTooDense } from './draw-order.ts';
 import {
   drawFaultRow,
   drawFaultShadows,
@@ -16,7 +18,7 @@ import {
 import { element } from './element.ts';
 import { drawGutter } from './gutter.ts';
 import { hitAt } from './hit.ts';
-import { AXIS, GUTTER, type Layout, layoutOf, type Row } from './layout.ts';
+import { AXIS, gutterOf, type Layout, layoutOf, RIGHT, type Row, rowAt } from './layout.ts';
 import { TrialMap } from './map.ts';
 import { type Model, scaleWithin, WINDOW_MOMENTS } from './model.ts';
 import { onSchemeChange, type Palette, readPalette } from './palette.ts';
@@ -25,9 +27,7 @@ import { listenToPointer } from './pointer.ts';
 import { found } from './search.ts';
 import { TickRaster } from './tick-raster.ts';
 import { ticks } from './ticks.ts';
-import type { View } from './view.ts';
-
-const RIGHT = 8;
+import type { Selection, View } from './view.ts';
 
 export class Timeline {
   readonly #model: Model;
@@ -49,6 +49,7 @@ export class Timeline {
   #frame = 0;
   #width = 800;
   #height = 400;
+  #left = gutterOf(this.#width);
 
   constructor(root: HTMLElement, model: Model, view: View) {
     this.#model = model;
@@ -58,7 +59,8 @@ export class Timeline {
       role: 'application',
       'aria-roledescription': 'timeline',
       'aria-label':
-        'Timeline of the trial. Keys: a and d move, w and s zoom, comma and full stop step through operations, e goes to the next anomaly, question mark lists all keys. The table of operations below shows the same data.',
+        'Timeline of the trial. Keys: a and d move, w and s zoom, comma and full stop step through operations, ' +
+        'e goes to the next anomaly, question mark lists all keys. The table of operations below shows the same data.',
     });
     this.#context = this.#canvas.getContext('2d') as CanvasRenderingContext2D;
     this.#sheet = element('div', { class: 'timeline-sheet' }, this.#canvas);
@@ -70,7 +72,7 @@ export class Timeline {
     this.#raster.recolour(this.#palette);
     this.#map = new TrialMap(model, view);
     root.append(this.#map.element, this.#window, this.#scroll, this.#note);
-    this.#layout = layoutOf(model, view.state.key);
+    this.#layout = layoutOf(model, view.state);
     this.#emphasis = this.#emphasisNow();
     this.#listen();
     this.#resize();
@@ -87,8 +89,8 @@ export class Timeline {
 
   #listen(): void {
     this.#view.listen((state, before) => {
-      if (state.key !== before.key) {
-        this.#layout = layoutOf(this.#model, state.key);
+      if (state.key !== before.key || state.anomaly !== before.anomaly || state.showsOrder !== before.showsOrder) {
+        this.#layout = layoutOf(this.#model, state);
         this.#resize();
       }
       if (state.search !== before.search || state.key !== before.key) this.#emphasis = this.#emphasisNow();
@@ -105,19 +107,34 @@ export class Timeline {
     });
     listenToPointer(this.#canvas, this.#view, {
       top: () => this.#top(),
+      left: () => this.#left,
       timeWidth: () => this.#timeWidth(),
       timeAt: (x) => this.#timeAt(x),
-      hit: (x, y) => hitAt(this.#layout, this.#messages, this.#pen(), x, y),
+      hit: (x, y) => this.#hit(x, y),
+      click: (x, y) => this.#click(x, y),
     });
   }
 
+  #hit(x: number, y: number): Selection | null {
+    return hitAt(this.#layout, this.#messages, this.#pen(), x, y);
+  }
+
+  /** A click on a letter zooms in on its bar. Any other click only selects. */
+  #click(x: number, y: number): void {
+    const hit = this.#hit(x, y);
+    const isCaption = hit?.kind === 'op' && rowAt(this.#layout, y)?.kind === 'captions';
+    const operation = isCaption ? this.#model.byIndex.get(hit.index) : undefined;
+    if (operation === undefined) this.#view.select(hit);
+    else this.#view.showOperation(operation);
+  }
+
   #timeWidth(): number {
-    return this.#width - GUTTER - RIGHT;
+    return this.#width - this.#left - RIGHT;
   }
 
   #timeAt(x: number): number {
     const { from, to } = this.#view.state;
-    return from + ((x - GUTTER) / this.#timeWidth()) * (to - from);
+    return from + ((x - this.#left) / this.#timeWidth()) * (to - from);
   }
 
   #pen(): Pen {
@@ -128,9 +145,9 @@ export class Timeline {
       model: this.#model,
       state: this.#view.state,
       palette: this.#palette,
-      left: GUTTER,
+      left: this.#left,
       width: this.#width - RIGHT,
-      x: (at) => GUTTER + (at - from) * scale,
+      x: (at) => this.#left + (at - from) * scale,
       ...this.#patterns,
     };
   }
@@ -140,7 +157,7 @@ export class Timeline {
     const { selected } = this.#view.state;
     if (selected?.kind !== 'op') return;
     const lane = this.#model.laneOf.get(this.#model.byIndex.get(selected.index)?.process ?? -1);
-    const row = this.#layout.rows.find((one) => one.kind === 'lane' && one.lane === lane);
+    const row = this.#layout.laneRows.get(lane ?? -1);
     if (row === undefined) return;
     const { scrollTop, clientHeight } = this.#scroll;
     if (row.y < scrollTop + AXIS || row.y + row.height > scrollTop + clientHeight)
@@ -150,6 +167,7 @@ export class Timeline {
   #resize(): void {
     this.#sheet.style.height = `${this.#layout.height}px`;
     this.#width = Math.max(320, this.#scroll.clientWidth);
+    this.#left = gutterOf(this.#width);
     this.#height = Math.max(1, Math.min(this.#layout.height, this.#scroll.clientHeight));
     const ratio = window.devicePixelRatio || 1;
     this.#canvas.width = Math.round(this.#width * ratio);
@@ -181,15 +199,15 @@ export class Timeline {
     context.setTransform(ratio, 0, 0, ratio, 0, -this.#top() * ratio);
     context.fillStyle = palette.surface;
     context.fillRect(0, this.#top(), this.#width, this.#height);
-    this.#messages = messagesInView(this.#model, pen);
+    this.#messages = messagesInView(pen);
     context.save();
     context.beginPath();
-    context.rect(GUTTER, 0, this.#timeWidth() + RIGHT, height);
+    context.rect(this.#left, 0, this.#timeWidth() + RIGHT, height);
     context.clip();
     drawFaultShadows(pen, this.#layout);
     this.#drawGrid(pen);
-    this.#drawRows(pen);
     this.#drawAnomalies(pen);
+    this.#drawRows(pen);
     if (state.cursor !== null) {
       context.strokeStyle = palette.muted;
       context.lineWidth = 1;
@@ -202,7 +220,7 @@ export class Timeline {
     drawGutter(pen, this.#rowsInSight(), this.#top(), this.#height);
     this.#drawAxis(pen);
     this.#map.draw(palette);
-    this.#tell();
+    this.#tell(pen);
   }
 
   #drawGrid(pen: Pen): void {
@@ -210,27 +228,35 @@ export class Timeline {
     context.fillStyle = palette.line;
     for (const at of ticks(state.from, state.to, this.#timeWidth()).at)
       context.fillRect(Math.round(pen.x(at)), 0, 1, this.#layout.height);
+    for (const { kind, y, height } of this.#rowsInSight())
+      if (kind !== 'heading' && kind !== 'captions') context.fillRect(0, y + height - 0.5, pen.width, 0.5);
   }
 
   #drawRows(pen: Pen): void {
     const top = this.#top();
     drawMessages(pen, this.#layout.nodeRows, this.#messages);
+    const { proof, order } = this.#layout;
+    const points = order === null || isTooDense(pen, order) ? null : order;
+    if (points !== null) drawOrderLine(pen, this.#layout, points);
     this.#raster.begin();
     const bars: (() => void)[] = [];
     for (const row of this.#rowsInSight()) {
       if (row.kind === 'node') drawNodeRow(pen, row);
       else if (row.kind === 'faults') drawFaultRow(pen, row);
+      else if (row.kind === 'states') drawStates(pen, row, row.order);
+      else if (row.kind === 'captions') drawCaptions(pen, row, this.#emphasis.culprits);
       else if (row.kind === 'density') drawDensity(pen, row);
       else if (row.kind === 'heading' && row.ofNodes) drawRivalries(pen, row.y);
       else if (row.kind === 'lane') {
         const lane = this.#model.lanes[row.lane];
         if (lane === undefined) continue;
         const wide = rasterLane(pen, row, lane, this.#emphasis, this.#raster, top);
-        if (wide.length > 0) bars.push(() => drawBars(pen, row, wide, this.#emphasis));
+        if (wide.length > 0) bars.push(() => drawBars(pen, row, wide, this.#emphasis, proof));
       }
     }
-    this.#raster.draw(pen.context, GUTTER, top);
+    this.#raster.draw(pen.context, this.#left, top);
     for (const draw of bars) draw();
+    if (points !== null) drawOrderPoints(pen, this.#layout, points);
   }
 
   #rowsInSight(): readonly Row[] {
@@ -262,7 +288,7 @@ export class Timeline {
     context.fillStyle = palette.muted;
     const { at, step } = ticks(state.from, state.to, this.#timeWidth());
     const marked = axisScale(this.#model.scale, step);
-    let free = GUTTER;
+    let free = this.#left;
     for (const tick of at) {
       const text = moment(tick, marked);
       const [left, width] = [pen.x(tick) + 3, widthOf(context, text)];
@@ -277,37 +303,47 @@ export class Timeline {
       const x = pen.x(anomaly.at);
       context.fillStyle = palette.bad;
       context.beginPath();
-      context.moveTo(x - 5, top + AXIS - 11);
-      context.lineTo(x + 6, top + AXIS - 11);
-      context.lineTo(x + 0.5, top + AXIS - 3);
+      context.moveTo(x - 4, top + AXIS - 8);
+      context.lineTo(x + 5.5, top + AXIS - 8);
+      context.lineTo(x + 0.75, top + AXIS - 1);
       context.fill();
     }
     if (state.cursor === null) return;
     const text = moment(state.cursor, scaleWithin(this.#model, state, this.#timeWidth()));
     const width = widthOf(context, text);
-    const x = Math.min(this.#width - width - 8, Math.max(GUTTER, pen.x(state.cursor) - width / 2));
+    const x = Math.min(this.#width - width - 8, Math.max(this.#left, pen.x(state.cursor) - width / 2));
     context.fillStyle = palette.ink;
     context.fillRect(x - 4, top + 2, width + 8, 16);
     context.fillStyle = palette.surface;
     drawText(context, text, x, top + 14);
   }
 
-  #tell(): void {
-    const { from, to } = this.#view.state;
+  #tell(pen: Pen): void {
+    const { from, to, key } = this.#view.state;
     const { page } = this.#model;
     const length = gap(to - from, page.scale);
     this.#window.textContent = `${stretch(from, to, scaleWithin(this.#model, { from, to }, WINDOW_MOMENTS))} (${length})`;
     const notes: string[] = [];
-    const { totals } = page;
-    if (page.operations.length < totals.operations)
-      notes.push(
-        `Showing ${plural(page.operations.length, 'operation')} of ${totals.operations.toLocaleString('en')}. Operations on failing keys and near anomalies have priority; the rest are sampled. The map and the row “all operations” count every one`,
-      );
-    if (page.messages.length < totals.messages)
-      notes.push(
-        `${page.messages.length.toLocaleString('en')} of ${totals.messages.toLocaleString('en')} messages are kept${page.anomalies.length === 0 ? '' : ', those nearest to anomalies'}`,
-      );
-    if (this.#messages.tooMany) notes.push('Zoom in to see messages');
+    const { totals, sampledKeys, operations, messages } = page;
+    const { order } = this.#layout;
+    const hidden = [
+      this.#messages.tooMany && 'messages',
+      order !== null && isTooDense(pen, order) && 'the order',
+    ].filter(Boolean);
+    if (hidden.length > 0) notes.push(`Zoom in to see ${hidden.join(' and ')}`);
+    if (key === null && page.orders.some((one) => one.key !== null))
+      notes.push('Choose a key to see the order that the checker found');
+    if (operations.length < totals.operations) {
+      const keys =
+        sampledKeys === null ? '' : `: all those of ${count(sampledKeys.shown)} of ${plural(sampledKeys.total, 'key')}`;
+      notes.push(`Showing ${plural(operations.length, 'operation')} of ${count(totals.operations)}${keys}`);
+      if (page.anomalies.length > 0) notes.push('Failing keys and operations near anomalies have priority');
+      notes.push('The map and the row “all operations” count every one');
+    }
+    if (messages.length < totals.messages) {
+      const which = page.anomalies.length === 0 ? '' : ', those nearest to anomalies';
+      notes.push(`${count(messages.length)} of ${count(totals.messages)} messages are kept${which}`);
+    }
     const text = notes.length === 0 ? '' : `${notes.join('. ')}.`;
     if (this.#note.textContent !== text) this.#note.textContent = text;
   }

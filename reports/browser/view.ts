@@ -1,11 +1,13 @@
 /** The view state: time window, selection and focused key. It is stored in the URL fragment. */
 
+import { ended, type Operation } from '../../history/operation.ts';
 import type { Model } from './model.ts';
-import { openingOf } from './opening.ts';
+import { openingOf, zoomedTo } from './opening.ts';
 
 export type Selection =
   | { readonly kind: 'op'; readonly index: number }
-  | { readonly kind: 'fault'; readonly index: number }
+  /** `band` picks one strike, by its position in `Model.bands`. Without it, all of the fault's bands are meant. */
+  | { readonly kind: 'fault'; readonly index: number; readonly band?: number }
   | { readonly kind: 'node'; readonly node: string; readonly at: number }
   | { readonly kind: 'message'; readonly position: number };
 
@@ -19,6 +21,10 @@ export interface ViewState {
   readonly cursor: number | null;
   /** The key whose operations stand out; null for all. */
   readonly key: string | null;
+  /** The position of the anomaly that was shown last. */
+  readonly anomaly: number;
+  /** Whether to draw the order that the checker found for the key. */
+  readonly showsOrder: boolean;
   readonly search: string;
   /** The message type to show; "" shows all types. */
   readonly messageType: string;
@@ -29,7 +35,15 @@ export interface ViewState {
 const SPAN_MIN = 10;
 const ADDRESS_DELAY_MS = 200;
 /** Changes to these fields update the URL. */
-const ADDRESSED: readonly (keyof ViewState)[] = ['from', 'selected', 'key', 'search', 'messageType', 'messageNode'];
+const ADDRESSED: readonly (keyof ViewState)[] = [
+  'from',
+  'selected',
+  'key',
+  'showsOrder',
+  'search',
+  'messageType',
+  'messageNode',
+];
 /** Maximum length of a search taken from the URL. */
 const SEARCH_MAX = 200;
 
@@ -41,24 +55,20 @@ export class View {
 
   constructor(model: Model) {
     this.#model = model;
-    const anomaly = model.page.anomalies[0];
-    const initial: ViewState = {
+    this.#state = {
       from: 0,
       to: model.end,
       selected: null,
       hovered: null,
       cursor: null,
-      key: anomaly !== undefined && anomaly.key !== null && model.keys.includes(anomaly.key) ? anomaly.key : null,
+      key: null,
+      anomaly: 0,
+      showsOrder: true,
       search: '',
       messageType: '',
       messageNode: '',
+      ...this.#proof(0),
     };
-    this.#state = initial;
-    if (anomaly !== undefined) {
-      const selected: Selection | null = anomaly.culprit === null ? null : { kind: 'op', index: anomaly.culprit };
-      const { from, to } = openingOf(model, anomaly);
-      this.#state = { ...initial, ...this.#clamped(from, to), selected };
-    }
   }
 
   get state(): ViewState {
@@ -103,6 +113,32 @@ export class View {
     this.window(middle - span / 2, middle + span / 2);
   }
 
+  /** Shows an anomaly's whole proof, with its key in focus and its impossible answer selected. */
+  showProof(anomaly: number): void {
+    this.set(this.#proof(anomaly));
+  }
+
+  #proof(position: number): Partial<ViewState> {
+    const anomaly = this.#model.page.anomalies[position];
+    if (anomaly === undefined) return {};
+    const { key, culprit } = anomaly;
+    const { from, to } = openingOf(this.#model, anomaly);
+    return {
+      ...this.#clamped(from, to),
+      anomaly: position,
+      key: key !== null && this.#model.keys.includes(key) ? key : null,
+      selected: culprit === null ? null : { kind: 'op', index: culprit },
+    };
+  }
+
+  /** Selects an operation, and zooms in until its bar is readable. */
+  showOperation(operation: Operation): void {
+    this.select({ kind: 'op', index: operation.index });
+    const zoomed = zoomedTo(operation, this.state);
+    if (zoomed === null) this.reveal(operation.invokedAt, ended(operation));
+    else this.window(zoomed.from, zoomed.to);
+  }
+
   select(selected: Selection | null): void {
     this.set({ selected });
   }
@@ -116,7 +152,7 @@ export class View {
 
   /** Encodes the view as a URL fragment, such as "#t=8.100000,8.600000&op=1734&key=k7". Unset fields are omitted. */
   address(): string {
-    const { from, to, selected, key, search, messageType, messageNode } = this.state;
+    const { from, to, selected, key, showsOrder, search, messageType, messageNode } = this.state;
     const decimals = to - from < 1e6 ? 9 : to - from < 1e9 ? 4 : 3;
     const parts = [`t=${(from / 1e9).toFixed(decimals)},${(to / 1e9).toFixed(decimals)}`];
     if (selected?.kind === 'op') parts.push(`op=${selected.index}`);
@@ -125,6 +161,7 @@ export class View {
     if (selected?.kind === 'node')
       parts.push(`node=${encodeURIComponent(selected.node)}@${(selected.at / 1e9).toFixed(6)}`);
     if (key !== null) parts.push(`key=${encodeURIComponent(key)}`);
+    if (!showsOrder) parts.push('order=off');
     if (search !== '') parts.push(`search=${encodeURIComponent(search)}`);
     if (messageType !== '') parts.push(`type=${encodeURIComponent(messageType)}`);
     if (messageNode !== '') parts.push(`with=${encodeURIComponent(messageNode)}`);
@@ -147,6 +184,7 @@ export class View {
       Object.assign(change, this.#clamped(from, to), {
         selected: null,
         key: null,
+        showsOrder: fields.get('order') !== 'off',
         search: '',
         messageType: '',
         messageNode: '',
@@ -160,11 +198,13 @@ export class View {
     if (nodes.includes(node)) change.messageNode = node;
     const { selected, at, until } = this.#selectionOf(fields);
     if (selected !== null) change.selected = selected;
+    const operation = selected?.kind === 'op' ? this.#model.byIndex.get(selected.index) : undefined;
     // If a link names only an operation, focus its key too, so that the operation is not dimmed.
-    if (selected?.kind === 'op' && !timed && key === null)
-      change.key = this.#model.byIndex.get(selected.index)?.key ?? null;
+    if (operation !== undefined && !timed && key === null) change.key = operation.key;
     this.set(change);
-    if (selected !== null && !timed) this.reveal(at, until);
+    if (timed || selected === null) return true;
+    if (operation === undefined) this.reveal(at, until);
+    else this.showOperation(operation);
     return true;
   }
 
@@ -173,17 +213,20 @@ export class View {
     readonly at: number;
     readonly until: number;
   } {
-    const { page, byIndex, messages, nodes, end } = this.#model;
+    const { bands, byIndex, messages, nodes, end } = this.#model;
     const operation = byIndex.get(numberIn(fields, 'op'));
     if (operation !== undefined)
       return {
         selected: { kind: 'op', index: operation.index },
         at: operation.invokedAt,
-        until: operation.completedAt ?? operation.invokedAt,
+        until: ended(operation),
       };
-    const fault = page.faults.find(({ index }) => index === numberIn(fields, 'fault'));
-    if (fault !== undefined)
-      return { selected: { kind: 'fault', index: fault.index }, at: fault.startedAt, until: fault.endedAt ?? end };
+    const strikes = bands.filter(({ index }) => index === numberIn(fields, 'fault'));
+    const [first] = strikes;
+    if (first !== undefined) {
+      const until = Math.max(...strikes.map(({ endedAt }) => endedAt ?? end));
+      return { selected: { kind: 'fault', index: first.index }, at: first.startedAt, until };
+    }
     const message = messages[numberIn(fields, 'message')];
     if (message !== undefined)
       return {

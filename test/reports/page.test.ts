@@ -76,6 +76,9 @@ async function windowOf(page: Page): Promise<readonly [number, number]> {
   return [from ?? Number.NaN, to ?? Number.NaN];
 }
 
+/** The proof of `staleRead` lasts from 7.87 to 8.41 s. */
+const PROOF = [7.328, 8.954];
+
 const detailsTitle = (page: Page): Promise<string | null> => page.locator('.details h3').first().textContent();
 
 describe('the page in a browser', () => {
@@ -125,11 +128,64 @@ describe('the page in a browser', () => {
     await page.context().close();
   });
 
-  test('opens on two seconds around the anomaly, with the offending operation selected', async () => {
+  test('opens with the proof in its middle third, with the offending operation selected', async () => {
     const { page } = await open('staleRead');
-    expect(await windowOf(page)).toEqual([6.412, 10.412]);
+    expect(await windowOf(page)).toEqual(PROOF);
     expect(await detailsTitle(page)).toBe('client 3: read of k77');
     expect(await page.locator('#key-focus').inputValue()).toBe('=k77');
+    await page.context().close();
+  });
+
+  test.each([1280, 390])('draws no text over another at %i pixels, however far it is zoomed out', async (width) => {
+    const { page } = await open('staleRead', { width });
+    await page.evaluate(`{
+      const { prototype } = CanvasRenderingContext2D;
+      const { fillText } = prototype;
+      prototype.fillText = function (text, x, y) {
+        if (text !== '' && this.canvas.closest('.timeline-scroll')) window.texts?.push({ text, x, y, end: x + this.measureText(text).width });
+        fillText.call(this, text, x, y);
+      };
+    }`);
+    for (const key of ['p', 's', '0', 'e']) {
+      const texts = await page.evaluate<{ text: string; x: number; y: number; end: number }[]>(`(async () => {
+        window.texts = [];
+        document.dispatchEvent(new KeyboardEvent('keydown', { key: '${key}' }));
+        await ${NEXT_FRAME};
+        return window.texts.splice(0);
+      })()`);
+      const overlapping = texts.filter((a, i) =>
+        texts.slice(i + 1).some((b) => Math.abs(a.y - b.y) < 10 && a.x < b.end && b.x < a.end),
+      );
+      expect(overlapping, key).toEqual([]);
+      expect(texts.map(({ text }) => text)).toEqual(
+        expect.arrayContaining(key === 'e' ? ['C', 'read → 12'] : ['A', 'B', 'C']),
+      );
+    }
+    await page.context().close();
+  });
+
+  test('says where the order gets stuck, and gives each operation its line in the file', async () => {
+    const data = written.get('staleRead') as TrialData;
+    writeFileSync(join(directory, 'lines.html'), renderReport({ ...data, placeOf: (index) => `line ${index + 2}` }));
+    const { page } = await open('lines');
+    const line = `line ${(data.verdict.anomalies[0]?.culprit ?? 0) + 2}`;
+    const facts = await page.locator('.details-facts').textContent();
+    expect(facts).toContain(
+      `in the file${line}in the orderit fits nowhere; the longest order has 4 steps and ends in the state 15`,
+    );
+    expect(await page.locator('#operations tr.selected th').textContent()).toBe(line);
+    await page.context().close();
+  });
+
+  test('spans all strikes of a fault from its link, and steps through them one by one', async () => {
+    const data = written.get('staleRead') as TrialData;
+    const faults = data.faults.map((fault) => ({ ...fault, index: fault.kind === 'pause' ? 2 : fault.index }));
+    writeFileSync(join(directory, 'strikes.html'), renderReport({ ...data, faults }));
+    const { page } = await open('strikes', {}, '#fault=2');
+    const [from, to] = await windowOf(page);
+    expect([from < 11, to > 16.52, await detailsTitle(page)]).toEqual([true, true, 'pause: 2 strikes']);
+    for (const key of [']', ']']) await page.keyboard.press(key);
+    expect(await detailsTitle(page)).toBe('pause of n1');
     await page.context().close();
   });
 
@@ -144,6 +200,9 @@ describe('the page in a browser', () => {
       await page.locator(letter).click();
       await expect.poll(() => detailsTitle(page), { timeout: PATIENCE_MS }).toBe(title);
       await until(page, "document.querySelector('#timeline').getBoundingClientRect().top < innerHeight / 2");
+      // The bars last 3 and 5 ms.
+      const [from, to] = await windowOf(page);
+      expect(to - from).toBeLessThan(0.05);
     }
     expect(troubles).toEqual([]);
     await page.context().close();
@@ -176,7 +235,8 @@ describe('the page in a browser', () => {
     expect((await press('d'))[0]).toBeGreaterThan(from);
     expect((await press('a'))[0]).toBeCloseTo(from, 2);
     expect((await press('0'))[0]).toBe(0);
-    expect(await press('e')).toEqual([6.412, 10.412]);
+    expect(await press('e')).toEqual([8.3949, 8.426]);
+    expect(await press('p')).toEqual(PROOF);
     await press('.');
     expect(await detailsTitle(page)).toBe('client 2: write of 18 to k77');
     await press(',');
@@ -251,7 +311,7 @@ describe('the page in a browser', () => {
   });
 
   test('shows details on hover: a fault, a node with its two leaders, an operation', async () => {
-    const { page } = await open('staleRead');
+    const { page } = await open('staleRead', {}, '#t=8.1,8.3&op=1617');
     const canvas = page.locator('.timeline-scroll canvas');
     await canvas.scrollIntoViewIfNeeded();
     const box = await canvas.boundingBox();
@@ -273,15 +333,13 @@ describe('the page in a browser', () => {
     const { page } = await open('staleRead', {}, '#fault=1');
     const side = async (): Promise<string> => (await page.locator('.details-side').textContent()) ?? '';
     expect(await detailsTitle(page)).toBe('partition {n2} | {n1,n3,n4,n5}');
-    expect(await side()).toContain('"dropped": 412');
+    expect(await side()).toMatch(/^effect: .*"dropped":412,"delivered":0/m);
     expect(await side()).toMatch(/^Log of n2 around that time.*no heartbeat from a majority for 180 ms.*Record/s);
     await page.evaluate("location.hash = '#t=8.05,8.45&node=n1@8.3'");
     await until(page, "document.querySelector('.details h3')?.textContent === 'node n1'");
     expect(await page.locator('.details-facts').textContent()).toContain('two leadersn1 t5, n2 t4');
     await goTo(page, '#t=1,3&node=n1@1.5');
-    expect(await side()).toMatch(
-      /^Log of n1 around that timeNo log lines from n1 within a second of that time\.Record/,
-    );
+    expect(await side()).toMatch(/^Record/);
     await page.context().close();
   });
 
@@ -346,6 +404,8 @@ describe('the page in a browser', () => {
     if (box === null) throw new Error('the chart has no size');
     await page.mouse.click(box.x + box.width * 0.9, box.y + box.height / 2);
     await until(page, "Number(document.querySelector('output.window').textContent.split(' ')[0]) > 14");
+    await page.keyboard.press('0');
+    await until(page, "document.querySelector('.chart-window:not([hidden])') === null");
     await page.context().close();
   });
 
@@ -375,6 +435,7 @@ describe('the page in a browser', () => {
       .split('\n')
       .map((line) => JSON.parse(line));
     expect(lines).toEqual(data.operations);
+    expect(await page.locator('#whole-history').isVisible()).toBe(false);
     expect(JSON.parse(await save('spec'))).toEqual(data.trial.spec);
     await page.context().close();
   });
@@ -447,8 +508,13 @@ describe('a page of more than 100,000 operations', () => {
     const { page, troubles } = await openFile(browser, path);
     await page.waitForSelector('html[data-ready]');
     expect(await page.locator('#timeline .note').textContent()).toMatch(
-      /^Showing [\d,]+ operations of 110,000\. Operations on failing keys and near anomalies have priority/,
+      /Showing [\d,]+ operations of 110,000: all those of [\d,]+ of [\d,]+ keys\./,
     );
+    const button = page.locator('[data-download="history"]');
+    const [download] = await Promise.all([page.waitForEvent('download'), button.click()]);
+    const [, shown, total] = /^large-(\d+)-of-(\d+)-keys\.ndjson$/.exec(download.suggestedFilename()) ?? [];
+    expect((await button.textContent())?.replaceAll(',', '')).toBe(`Download ${shown} of ${total} keys (NDJSON)`);
+    expect(await page.locator('#whole-history code').isVisible()).toBe(true);
     // bench/report.ts measures frame time; this test only checks that little is drawn. The charts render first.
     await until(page, "document.querySelectorAll('.chart-window:not([hidden])').length > 3");
     await page.keyboard.press('0');
