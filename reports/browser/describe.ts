@@ -27,7 +27,7 @@ export interface Described {
   readonly key: string | null;
 }
 
-const STRIKES_MAX = 8;
+const PERIODS_MAX = 8;
 
 const OUTCOMES = {
   ok: '✓ ok: it happened, and was answered',
@@ -108,16 +108,18 @@ function describeFault({ scale, end }: Model, first: PageFault, others: readonly
         ['time', when(first)],
         ['lasted', duration((first.endedAt ?? end) - first.startedAt)],
       ]
-    : all.slice(0, STRIKES_MAX).map((one, i) => [`strike ${i + 1}`, `${one.words}, ${when(one)}`]);
+    : all.slice(0, PERIODS_MAX).map((one, i) => [`period ${i + 1}`, `${one.words}, ${when(one)}`]);
   const effect = all.every(showsNoEffect) ? '✗ none was seen' : 'not known: it was still active when the record ended';
   const facts: Fact[] = [
     ['nodes', listed([...new Set(all.flatMap(({ targets }) => targets))])],
     ...times,
-    ['and', all.length > STRIKES_MAX && `${count(all.length - STRIKES_MAX)} more`],
+    ['and', all.length > PERIODS_MAX && `${count(all.length - PERIODS_MAX)} more`],
     ['effect', all.some(({ bit }) => bit) ? '✓ it took effect' : effect],
   ];
   return {
-    title: isOne ? first.words : `${first.kind}: ${plural(all.length, 'strike')}`,
+    title: isOne
+      ? first.words
+      : `${listed([...new Set(all.map(({ kind }) => kind))])}: ${plural(all.length, 'period')}`,
     facts,
     raw: { asked: first.asked, effect: first.effect },
     node: first.targets[0] ?? null,

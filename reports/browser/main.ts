@@ -15,27 +15,22 @@ import { View } from './view.ts';
 
 document.documentElement.classList.add('js');
 wireCopyButtons();
-start().catch((error: unknown) => {
-  const why = error instanceof Error ? error.message : String(error);
-  document
-    .getElementById('timeline-root')
-    ?.replaceChildren(
+// The report of a trial without operations has no timeline.
+if (document.getElementById('timeline-root') !== null)
+  start().catch((error: unknown) => {
+    const why = error instanceof Error ? error.message : String(error);
+    place('timeline-root').replaceChildren(
       element(
         'p',
         { role: 'alert' },
         `The timeline could not be drawn: ${why}. The verdict and its proof are not affected.`,
       ),
     );
-});
+  });
 
 async function start(): Promise<void> {
-  const page = await decodePage();
-  wireDownloads(page);
-  if (page.operations.length > 0) explore(modelOf(page));
-  document.documentElement.dataset.ready = String(Math.round(performance.now()));
-}
-
-function explore(model: Model): void {
+  const model = modelOf(await decodePage());
+  wireDownloads(model.page);
   const view = new View(model);
   const controls = controlsOf(model, view);
   const root = place('timeline-root');
@@ -44,7 +39,7 @@ function explore(model: Model): void {
   root.append(new Details(model, view).element);
   const openHelp = listenToKeys(model, view, controls.search, controls.say);
   controls.help.addEventListener('click', openHelp);
-  operationsTable(place('operations-root'), model, view);
+  if (model.page.operations.length > 0) operationsTable(place('operations-root'), model, view);
   const charts = document.getElementById('charts-root');
   if (charts !== null) chartsOf(charts, model, view);
   const readAddress = (hash: string): void => {
@@ -56,6 +51,7 @@ function explore(model: Model): void {
     timeline.focus();
   });
   readAddress(location.hash);
+  document.documentElement.dataset.ready = String(Math.round(performance.now()));
 }
 
 function legend({ page, spans, messages, lanes, sharesLanes }: Model): HTMLElement {

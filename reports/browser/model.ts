@@ -89,12 +89,9 @@ export function modelOf(page: PageData): Model {
     if (operation.key !== null) keyCounts.set(operation.key, (keyCounts.get(operation.key) ?? 0) + 1);
   }
   end = Math.max(end, 1);
-  // A system without elections may report term 0 throughout.
-  const hasTerms = page.nodeEvents.some(({ term }) => term);
-  const nodeEvents = hasTerms ? page.nodeEvents : page.nodeEvents.map((event) => ({ ...event, term: null }));
-  const events = groupBy(nodeEvents, (event) => event.node);
+  const events = groupBy(page.nodeEvents, (event) => event.node);
   const nodes = [...new Set([...page.trial.nodes, ...events.keys()])];
-  const spans = nodeSpans(nodeEvents, end);
+  const spans = nodeSpans(page.nodeEvents, end);
   const { lanes, laneOf, sharesLanes } = lanesOf(page.operations, end);
   const messages = [...page.messages].sort((a, b) => a.sentAt - b.sentAt);
   return {

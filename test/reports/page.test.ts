@@ -183,7 +183,7 @@ describe('the page in a browser', () => {
     writeFileSync(join(directory, 'strikes.html'), renderReport({ ...data, faults }));
     const { page } = await open('strikes', {}, '#fault=2');
     const [from, to] = await windowOf(page);
-    expect([from < 11, to > 16.52, await detailsTitle(page)]).toEqual([true, true, 'pause: 2 strikes']);
+    expect([from < 11, to > 16.52, await detailsTitle(page)]).toEqual([true, true, 'pause: 2 periods']);
     for (const key of [']', ']']) await page.keyboard.press(key);
     expect(await detailsTitle(page)).toBe('pause of n1');
     await page.context().close();
