@@ -23,6 +23,7 @@ import type { PageRecord } from './page-data/page-data.ts';
 import { sampleOf } from './page-data/sample.ts';
 import {
   OPERATIONS_MAX,
+  SAMPLE_MAX,
   selectLogs,
   selectMessages,
   selectNodeEvents,
@@ -97,7 +98,7 @@ function interactive({ trial, operations }: TrialData, charted: boolean): Markup
  */
 function packed(data: TrialData, series: Series, charactersMax: number): Markup {
   const whole = recordOf(data, series);
-  let max = OPERATIONS_MAX;
+  let max = data.operations.length <= OPERATIONS_MAX ? OPERATIONS_MAX : SAMPLE_MAX;
   for (;;) {
     const selected = selectOperations(data, max);
     const record = deflated(new TextEncoder().encode(JSON.stringify({ ...whole, ...sampleOf(data, selected) })));

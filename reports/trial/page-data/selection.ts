@@ -10,6 +10,8 @@ import type { PageSample } from './page-data.ts';
 
 /** The page includes every operation if there are at most this many. */
 export const OPERATIONS_MAX = 100_000;
+/** Of a longer history it includes this many. A sample gains little from being larger, and the page opens later. */
+export const SAMPLE_MAX = 60_000;
 export const MESSAGES_MAX = 12_000;
 export const LOGS_MAX = 6_000;
 export const NODE_EVENTS_MAX = 20_000;
