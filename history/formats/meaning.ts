@@ -32,8 +32,6 @@ export interface ReadingOf {
   readonly whole: boolean;
   /** The file uses exactly our field names. */
   readonly exact: boolean;
-  /** Ordeal seems to have written the file, so its results are answers and need not repeat the values. */
-  readonly exported: boolean;
   readonly tuples: boolean | undefined;
   /** Tuples have already been split into key and value. */
   readonly tupled: boolean;
@@ -308,6 +306,7 @@ function writtenLate(operations: readonly GrowingOperation[]): boolean {
   return writes.length > 0;
 }
 
+const isCount = hasRole('counts');
 const isUpdate = hasRole('puts', 'counts');
 /** A write's result is compared with its value. An append may return the new text, and a send returns its offset. */
 const isResultIgnored = (f: string): boolean => isUpdate(f) && f !== 'write' && f !== 'append' && f !== 'send';
@@ -315,7 +314,7 @@ const isResultIgnored = (f: string): boolean => isUpdate(f) && f !== 'write' && 
 /** Returns a note about ignored results. Throws HistoryError for a result that contradicts its invocation. */
 function refuseContradictions(
   operations: readonly GrowingOperation[],
-  { whole, own, exported, answeredOn }: ReadingOf,
+  { whole, own, exact, answeredOn }: ReadingOf,
   hint: string,
 ): string[] {
   let unused = 0;
@@ -324,6 +323,8 @@ function refuseContradictions(
     const { f, value, outcome, result } = operation;
     if (result === null || outcome !== 'ok' || isRead(f)) continue;
     if (isResultIgnored(f)) {
+      // In our own files, an increment returns the new total.
+      if (exact && isCount(f)) continue;
       if (sameJson(value, resultOf(operation)) || typeof resultOf(operation) === 'boolean') continue;
       unused++;
       first ??= operation;
@@ -332,7 +333,7 @@ function refuseContradictions(
       if (wrong !== null) throw new HistoryError(wrong + hint, answeredOn(operation.index));
     }
   }
-  if (first === null || exported) return [];
+  if (first === null) return [];
   const were = unused === 1 ? 'operation was' : 'operations were';
   return [
     `${unused} ${were} completed with a different value: the invoked value is used (the first, ${first.f}, on line ${answeredOn(first.index)})`,

@@ -409,7 +409,6 @@ export class OperationBuilder {
     operation.error = error === null || typeof error === 'string' ? error : canonical(error);
     if (typeof record[F.node] === 'string') operation.node = record[F.node] as string;
     const index = record[F.index] ?? null;
-    this.indexed ||= index !== null;
     if (index !== null && !Number.isSafeInteger(index)) throw wrong('index', index, 'an integer', line);
     operation.index = (index as number | null) ?? (this.#operations.at(-2)?.index ?? -1) + 1;
     if (outcome === 'ok' && result === undefined && findsSomething(f)) {
@@ -563,7 +562,6 @@ export class OperationBuilder {
       answeredOn,
       own,
       exact: this.#own || this.#exact,
-      exported: this.#own || (this.#exact && this.indexed),
       whole,
       keyed: this.keyed,
       tupled: this.#tupled,

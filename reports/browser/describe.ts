@@ -136,7 +136,8 @@ function describeNode(model: Model, node: string, at: number): Described {
     countLeading(events, (event) => event.at <= at),
   );
   const state = nodeStateAt(model.spans, node, at);
-  const known = past.findLast((event) => event.kind === 'status' && event.commitIndex !== null);
+  const status = past.findLast((event) => event.kind === 'status' && event.commitIndex !== null);
+  const known = status?.commitIndex === 0 ? undefined : status;
   const offset = Math.round(
     offsetAt(Object.hasOwn(model.page.clocks, node) ? (model.page.clocks[node] ?? []) : [], at) ?? 0,
   );

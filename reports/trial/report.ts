@@ -8,6 +8,7 @@ import { staticPage } from '../static-page.ts';
 import { scaleOf } from '../times.ts';
 import { shortened } from '../wording.ts';
 import { coreOf } from './core/selection.ts';
+import { graphOf } from './cycle/graph.ts';
 import { downloads } from './downloads.ts';
 import { explanation, otherAnomalies } from './explanation.ts';
 import { periodsOf } from './faults/periods.ts';
@@ -43,7 +44,7 @@ const ANOMALIES_MAX = 500;
 /** A record with fewer operations than this always fits in the page, so it needs no density row. */
 const DENSITY_FROM = 10_000;
 /** Limits the embedded data so that the whole page, including script and styles, stays within 2 MB. */
-const PACKED_CHARACTERS_MAX = 1_650_000;
+const PACKED_CHARACTERS_MAX = 1_600_000;
 
 /** Renders the whole page. The result does not depend on the clock, random numbers or the environment. */
 export function renderReport(data: TrialData): string {
@@ -139,12 +140,15 @@ function recordOf(data: TrialData, series: Series): PageRecord {
         // An anomaly found inside a node has no core, but a stale answer still belongs to a client's operation.
         const stale = staleAnswerOf(data, anomaly);
         const concerned = [stale?.change?.operation?.index, stale?.read?.index].filter((index) => index !== undefined);
+        // In a cycle, no transaction is more to blame than the others.
+        const graph = graphOf(contextOf(data), anomaly);
+        const isCycle = graph !== null && graph.arrows.length === graph.boxes.length;
         return {
           title: anomalyTitle(data, anomaly),
           sentence: headedAnomaly(data, anomaly).body,
           key: stale?.key ?? anomaly.key,
           core: stale === null ? anomaly.core : concerned,
-          culprit: stale?.read?.index ?? anomaly.culprit,
+          culprit: isCycle ? null : (stale?.read?.index ?? anomaly.culprit),
           at: anomaly.at,
         };
       }),
