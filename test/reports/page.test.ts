@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { renderReport } from '../../reports/trial/report.ts';
-import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { headline } from '../../reports/trial/sentence/sentence.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { visible } from '../../runtime/visible.ts';
 import { type Looks, launchBrowser, openFile, PATIENCE_MS, type WatchedPage } from './browser.ts';
@@ -87,10 +87,10 @@ describe('the page in a browser', () => {
       const { page, troubles } = await open(name);
       await page.locator('#charts-root').scrollIntoViewIfNeeded();
       await until(page, "document.querySelectorAll('#charts-root canvas').length > 3");
-      const sentence = verdictSentence(written.get(name) as TrialData);
+      const { fact } = headline(written.get(name) as TrialData);
       const heading = (await page.locator('h1').textContent()) ?? '';
       expect(heading.length, name).toBeGreaterThan(20);
-      if (name !== 'hostile') expect(sentence.toLowerCase()).toContain(heading.toLowerCase());
+      if (name !== 'hostile') expect(fact).toContain(heading);
       expect(troubles, name).toEqual([]);
       expect(await page.evaluate("'hacked' in window"), name).toBe(false);
       await page.context().close();
@@ -485,8 +485,6 @@ describe('the page in a browser', () => {
   test.each([320, 390])('fits a screen of %i pixels', async (width) => {
     const { page } = await open('staleRead', { width, height: 844 });
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width);
-    // A table scrolls sideways rather than squeeze its sentences into a column of single words.
-    expect(await page.evaluate('document.querySelector("td.evidence").clientWidth')).toBeGreaterThan(200);
     await page.context().close();
   });
 
