@@ -306,14 +306,15 @@ function writtenLate(operations: readonly GrowingOperation[]): boolean {
   return writes.length > 0;
 }
 
+const isCount = hasRole('counts');
 const isUpdate = hasRole('puts', 'counts');
-/** A write's result is compared with its value, and an append may return the new text. */
-const isResultIgnored = (f: string): boolean => isUpdate(f) && f !== 'write' && f !== 'append';
+/** A write's result is compared with its value. An append may return the new text, and a send returns its offset. */
+const isResultIgnored = (f: string): boolean => isUpdate(f) && f !== 'write' && f !== 'append' && f !== 'send';
 
 /** Returns a note about ignored results. Throws HistoryError for a result that contradicts its invocation. */
 function refuseContradictions(
   operations: readonly GrowingOperation[],
-  { whole, own, answeredOn }: ReadingOf,
+  { whole, own, exact, answeredOn }: ReadingOf,
   hint: string,
 ): string[] {
   let unused = 0;
@@ -322,6 +323,8 @@ function refuseContradictions(
     const { f, value, outcome, result } = operation;
     if (result === null || outcome !== 'ok' || isRead(f)) continue;
     if (isResultIgnored(f)) {
+      // In our own files, an increment returns the new total.
+      if (exact && isCount(f)) continue;
       if (sameJson(value, resultOf(operation)) || typeof resultOf(operation) === 'boolean') continue;
       unused++;
       first ??= operation;

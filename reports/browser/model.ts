@@ -1,12 +1,13 @@
 /** Indexes the record for the timeline. Clients are arranged in lanes and node states in spans, both sorted for binary search. */
 
-import { groupBy } from '../../history/lists.ts';
+import { countLeading, groupBy } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { MessageRecord, NodeEvent } from '../../history/trial-records.ts';
 import { scaleOf, type TimeScale, tellingApart } from '../times.ts';
 import { concurrentLeaders, type LeadersAtOnce } from '../trial/nodes/concurrent-leaders.ts';
 import { type NodeSpan, nodeSpans } from '../trial/nodes/timeline.ts';
-import type { PageData } from '../trial/page-data/page-data.ts';
+import type { PageData, PageFault } from '../trial/page-data/page-data.ts';
+import { placeAt } from '../trial/page-data/places.ts';
 import { letter } from '../wording.ts';
 
 /** Maximum number of lanes. Any further clients share the last one. */
@@ -58,12 +59,25 @@ export interface Model {
   readonly messages: readonly MessageRecord[];
   readonly messageTypes: readonly string[];
   readonly keys: readonly string[];
+  /** The faults' bands, in order of time. */
+  readonly bands: readonly PageFault[];
   readonly faultKinds: readonly string[];
 }
 
 /** Returns the time at which a bar ends. An unanswered call extends to the end of the record. */
 export function endOf(operation: Operation, end: number): number {
   return operation.completedAt ?? end;
+}
+
+/** Where an operation stands in its file: "line 5". */
+export function placeOf({ page }: Model, { index }: Operation): string | null {
+  return (
+    page.places &&
+    placeAt(
+      page.places,
+      countLeading(page.operations, (one) => one.index < index),
+    )
+  );
 }
 
 export function modelOf(page: PageData): Model {
@@ -96,6 +110,7 @@ export function modelOf(page: PageData): Model {
     messages,
     messageTypes: [...new Set(messages.map((message) => message.type))].sort(),
     keys: [...keyCounts.keys()].sort(new Intl.Collator('en', { numeric: true }).compare),
+    bands: page.faults.toSorted((a, b) => a.startedAt - b.startedAt),
     faultKinds: [...new Set(page.faults.map((fault) => fault.kind))].sort(),
   };
 }

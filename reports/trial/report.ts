@@ -8,6 +8,8 @@ import { staticPage } from '../static-page.ts';
 import { scaleOf } from '../times.ts';
 import { shortened } from '../wording.ts';
 import { coreOf } from './core/selection.ts';
+import { graphOf } from './cycle/graph.ts';
+import { downloads } from './downloads.ts';
 import { explanation, otherAnomalies } from './explanation.ts';
 import { periodsOf } from './faults/periods.ts';
 import { commands } from './first-screen/commands.ts';
@@ -16,10 +18,13 @@ import { picturesOf } from './first-screen/proof.ts';
 import { unproved } from './first-screen/unproved.ts';
 import { glance, hasRates } from './glance.ts';
 import { messageDiagram } from './messages/diagram.ts';
+import { clocksOf } from './page-data/clocks.ts';
 import { packOperations } from './page-data/columns.ts';
 import type { PageRecord } from './page-data/page-data.ts';
+import { sampleOf } from './page-data/sample.ts';
 import {
   OPERATIONS_MAX,
+  SAMPLE_MAX,
   selectLogs,
   selectMessages,
   selectNodeEvents,
@@ -39,7 +44,7 @@ const ANOMALIES_MAX = 500;
 /** A record with fewer operations than this always fits in the page, so it needs no density row. */
 const DENSITY_FROM = 10_000;
 /** Limits the embedded data so that the whole page, including script and styles, stays within 2 MB. */
-const PACKED_CHARACTERS_MAX = 1_650_000;
+const PACKED_CHARACTERS_MAX = 1_600_000;
 
 /** Renders the whole page. The result does not depend on the clock, random numbers or the environment. */
 export function renderReport(data: TrialData): string {
@@ -71,10 +76,6 @@ ${hasRecord ? packed(data, series, PACKED_CHARACTERS_MAX - (diagram?.markup.leng
   return staticPage(title, pageStyle('timeline', 'proof', 'diagram'), body, pageScript());
 }
 
-function downloads({ trial }: TrialData): Markup {
-  return html`<p class="downloads js-only"><button type="button" data-download="history">Download the history (NDJSON)</button>${trial.spec === null ? null : html`<button type="button" data-download="spec">Download the spec (JSON)</button>`}<span id="download-note"></span></p>`;
-}
-
 function atAGlance(data: TrialData, series: Series): Markup | null {
   const shown = section(
     `The ${data.trial.world === null ? 'history' : 'trial'} at a glance`,
@@ -84,11 +85,12 @@ function atAGlance(data: TrialData, series: Series): Markup | null {
   return data.trial.outcome === 'violation' ? html`<div class="static-only">${shown}</div>` : shown;
 }
 
-/** Renders empty containers for the page's script to fill. Charts are left out if the record has no times. */
-function interactive({ trial }: TrialData, charted: boolean): Markup {
-  return html`<section id="timeline" class="js-only" aria-labelledby="timeline-title"><h2 id="timeline-title">Timeline</h2><div id="timeline-root"></div></section>
-${charted ? html`<section id="charts" class="js-only" aria-labelledby="charts-title"><h2 id="charts-title">The whole ${trial.world === null ? 'history' : 'trial'} in numbers</h2><div id="charts-root"></div></section>` : null}
-<section id="operations" class="js-only" aria-labelledby="operations-title"><h2 id="operations-title">Operations</h2><div id="operations-root"></div></section>`;
+/** Renders empty containers for the page's script to fill. Charts need times, and both charts and table need operations. */
+function interactive({ trial, operations }: TrialData, charted: boolean): Markup {
+  const part = (id: string, title: string): Markup =>
+    html`<section id="${id}" class="js-only" aria-labelledby="${id}-title"><h2 id="${id}-title">${title}</h2><div id="${id}-root"></div></section>`;
+  const charts = charted ? part('charts', `The whole ${trial.world === null ? 'history' : 'trial'} in numbers`) : null;
+  return html`${part('timeline', 'Timeline')}${operations.length === 0 ? null : [charts, part('operations', 'Operations')]}`;
 }
 
 /**
@@ -96,16 +98,18 @@ ${charted ? html`<section id="charts" class="js-only" aria-labelledby="charts-ti
  * operations are sampled, never truncated.
  */
 function packed(data: TrialData, series: Series, charactersMax: number): Markup {
-  const record = deflated(new TextEncoder().encode(JSON.stringify(recordOf(data, series))));
-  let max = OPERATIONS_MAX;
+  const whole = recordOf(data, series);
+  let max = data.operations.length <= OPERATIONS_MAX ? OPERATIONS_MAX : SAMPLE_MAX;
   for (;;) {
-    const operations = deflated(packOperations(selectOperations(data, max).shown));
+    const selected = selectOperations(data, max);
+    const record = deflated(new TextEncoder().encode(JSON.stringify({ ...whole, ...sampleOf(data, selected) })));
+    const operations = deflated(packOperations(selected.shown));
     const length = record.length + operations.length;
     if (length <= charactersMax || max < 1000)
       return html`<script type="application/octet-stream" id="page-record">${trusted(record)}</script>
 <script type="application/octet-stream" id="page-operations">${trusted(operations)}</script>`;
     const room = Math.max(0.05, (charactersMax - record.length) / operations.length);
-    max = Math.floor(Math.min(max, data.operations.length) * Math.min(0.97, room * 0.98));
+    max = Math.floor(selected.shown.length * Math.min(0.97, room * 0.98));
   }
 }
 
@@ -136,12 +140,15 @@ function recordOf(data: TrialData, series: Series): PageRecord {
         // An anomaly found inside a node has no core, but a stale answer still belongs to a client's operation.
         const stale = staleAnswerOf(data, anomaly);
         const concerned = [stale?.change?.operation?.index, stale?.read?.index].filter((index) => index !== undefined);
+        // In a cycle, no transaction is more to blame than the others.
+        const graph = graphOf(contextOf(data), anomaly);
+        const isCycle = graph !== null && graph.arrows.length === graph.boxes.length;
         return {
           title: anomalyTitle(data, anomaly),
           sentence: headedAnomaly(data, anomaly).body,
           key: stale?.key ?? anomaly.key,
           core: stale === null ? anomaly.core : concerned,
-          culprit: stale?.read?.index ?? anomaly.culprit,
+          culprit: isCycle ? null : (stale?.read?.index ?? anomaly.culprit),
           at: anomaly.at,
         };
       }),
@@ -151,6 +158,7 @@ function recordOf(data: TrialData, series: Series): PageRecord {
     messages: messages.shown,
     logs: logs.shown,
     series,
+    clocks: clocksOf(data.nodeEvents, data.trial),
     density: data.operations.length > DENSITY_FROM ? densityOf(data.operations, data.trial.durationNs) : null,
     totals: {
       operations: data.operations.length,

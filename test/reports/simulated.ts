@@ -1,10 +1,15 @@
 /** The report data of simulated trials, without a store. */
 
-import { exitCodeOf } from '../../history/outcome.ts';
+import { judge } from '../../checker/judge.ts';
+import type { Json } from '../../history/operation.ts';
 import { type TrialData, trialOfHistory } from '../../reports/trial/trial-data.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { nodesOf } from '../../trial/spec/spec.ts';
+import { nodesOf, parseSpec } from '../../trial/spec/spec.ts';
+import { withVerdict } from './fixtures.ts';
+
+export const simulated = (asked: object): Promise<TrialData> =>
+  simulatedData(parseSpec({ world: 'simulator', nodes: 3, ...asked }));
 
 export async function simulatedData(spec: CompleteSpec): Promise<TrialData> {
   const { verdict, recording, virtualNs } = await simulateTrial(spec);
@@ -20,7 +25,16 @@ export async function simulatedData(spec: CompleteSpec): Promise<TrialData> {
     seed,
     nodes: nodesOf(spec),
     durationNs: virtualNs,
-    exitCode: exitCodeOf(verdict.outcome),
+    spec: spec as unknown as Json,
   };
   return { ...data, trial, faults, nodeEvents, messages, logs: logLines };
+}
+
+/** Gives a read in the middle the answer of a much earlier one, and judges again. With a planted bug, the simulator would stop too early. */
+export async function withOldAnswer(data: TrialData): Promise<TrialData> {
+  const reads = data.operations.filter(({ f, outcome }) => ['read', 'get', 'dequeue'].includes(f) && outcome === 'ok');
+  const late = reads[reads.length >> 1];
+  const early = reads.find(({ key }) => key === late?.key);
+  const operations = data.operations.map((one) => (one === late ? { ...one, result: early?.result ?? null } : one));
+  return withVerdict({ ...data, operations }, await judge(operations, data.verdict.judging));
 }
