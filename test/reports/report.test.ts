@@ -200,7 +200,7 @@ describe('a report', () => {
 
   test('can be built from an empty record', async () => {
     const empty = trialOfHistory('empty', [], await judged([]), {}, []);
-    expectIn(renderReport(empty), 'Vacuous', 'What to do');
+    expectIn(renderReport(empty), 'Evidence and provenance');
     expect(renderReport(empty)).not.toContain('<h2 id="timeline-title">');
     expectIn(renderCore(empty, 'md'), 'File empty');
     expectIn(renderCore(empty, 'svg'), '<svg');
