@@ -144,7 +144,10 @@ export function copyTrial(from: Store, trial: TrialRow, to: Store): string {
   for (const message of from.readMessages(trial.id)) batch.messages.push(message);
   const id = to.createTrial(trial);
   to.writeBatch(id, batch);
+  const lines = from.readSourceLines(trial.id);
+  if (lines !== null) to.writeSourceLines(id, lines);
   to.saveVerdict(id, trial.outcome, trial.verdict as object);
+  if (trial.anomaly !== null) to.saveAnomaly(id, trial.anomaly);
   const { durationNs, outcome, traceHash, marks, historyDigest } = trial;
   to.finishTrial(id, { durationNs: durationNs ?? 0, outcome, traceHash, marks, historyDigest });
   for (const count of readReproCounts(from.directory, trial.id)) saveReproCount(to.directory, id, count);

@@ -46,6 +46,7 @@ const ROWS: { readonly [table: string]: z.ZodType } = {
     provenance: jsonOf(z.record(text, z.unknown())),
     marks: jsonOf(z.record(text, z.number())),
     trace_hash: name.nullable(),
+    anomaly: name.nullish(),
     history_digest: z.hash('sha256').nullish(),
     writer_host: text.nullable(),
     writer_pid: integer.nullable(),
@@ -118,6 +119,7 @@ const LATER_ROWS: typeof ROWS = {
       other: time,
     })
     .refine(({ tries, same, other }) => same + other <= tries),
+  source_lines: z.object({ lines: jsonOf(z.array(time.nullable())) }),
 };
 
 /** Validates the store that was unpacked to `path`. Throws StoreError unless it has our tables, exactly one trial and only valid rows. */

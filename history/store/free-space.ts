@@ -6,6 +6,8 @@ import { liveState, type Row, WRITER_COLUMNS } from './stored-rows.ts';
 const STEP_PAGES = 4000;
 /** A store from an earlier version first needs a full VACUUM, which blocks other writers. Skip stores larger than this. */
 const REWRITTEN_BYTES_MAX = 2 ** 30;
+/** Emptying the log blocks other writers while it waits for readers, so it does not wait long. */
+const READERS_MS_MAX = 500;
 
 /** To be called before an empty database gets its first table. */
 export function allowFreeing(db: Database): void {
@@ -26,9 +28,20 @@ export function freeSpace(db: Database): void {
       if (now >= left) break;
       left = now;
     }
-    db.pragma('wal_checkpoint(PASSIVE)');
+    emptyLog(db);
   } catch {
     // The database is locked or the disk is full. The rows are deleted either way.
+  }
+}
+
+/** The write-ahead log holds every page that was moved, and keeps its size until it is truncated. */
+function emptyLog(db: Database): void {
+  const usual = numberOf(db, 'busy_timeout');
+  db.pragma(`busy_timeout = ${READERS_MS_MAX}`);
+  try {
+    db.pragma('wal_checkpoint(TRUNCATE)');
+  } finally {
+    db.pragma(`busy_timeout = ${usual}`);
   }
 }
 

@@ -31,7 +31,7 @@ export const fingerprintSchema = z
     /** Twelve hexadecimal digits of a hash of the fingerprint's components. */
     id: z.string().regex(/^[0-9a-f]{12}$/),
     outcome,
-    /** The components in readable form: "stale read (linearizability, raft)". */
+    /** The title of its report, or its message, and the system: "Stale read (raft)". It is no part of the id. */
     title: text,
     /** The code of its reason. An anomaly other than a crash has none. */
     code: name.optional(),
@@ -106,6 +106,14 @@ export const nightItemSchema = z.strictObject({
 });
 export type NightItem = z.output<typeof nightItemSchema>;
 
+/** Earlier versions recorded a hunt as a pass if it listed its violations separately. */
+function withFailedHunts(items: NightItem[]): NightItem[] {
+  const failed = items.filter(({ kind, outcome }) => kind === 'hunt' && outcome === 'violation');
+  const isMistaken = ({ id, outcome, shard }: NightItem): boolean =>
+    id === 'hunt' && outcome === 'pass' && failed.some((find) => find.shard === shard);
+  return items.map((item) => (isMistaken(item) ? { ...item, outcome: 'violation' } : item));
+}
+
 export const nightSchema = z.strictObject({
   format: z.literal('ordeal-night 1'),
   /** The night's date, such as "2026-11-21". A second night on that date in the same store gets "2026-11-21-2". */
@@ -135,6 +143,6 @@ export const nightSchema = z.strictObject({
   /** Null while the night is running, and stays null if it was killed. */
   endedAt: count.nullable(),
   interrupted: z.boolean(),
-  items: z.array(nightItemSchema).max(NIGHT_ITEMS_MAX),
+  items: z.array(nightItemSchema).max(NIGHT_ITEMS_MAX).overwrite(withFailedHunts),
 });
 export type Night = z.output<typeof nightSchema>;

@@ -52,18 +52,19 @@ export class NightLog {
     );
   }
 
-  /** The most recent nights, sorted by start time, oldest first. */
-  list(limit = 400): Night[] {
+  /** The most recent nights, sorted by start time, oldest first. `last` is the id of the night to end with. */
+  list(limit = 400, last: string | null = null): Night[] {
     if (!this.#present) return [];
     const rows = this.#guard(() =>
       this.#db
         .prepare(
           // Earlier versions wrote nights with planted bugs, too.
           `SELECT record FROM nights WHERE coalesce(json_array_length(record, '$.bugs'), 0) = 0
-           ORDER BY started_at DESC, number DESC LIMIT ?`,
+           AND (:last IS NULL OR (started_at, number) <= (SELECT started_at, number FROM nights WHERE id = :last))
+           ORDER BY started_at DESC, number DESC LIMIT :limit`,
         )
         .pluck()
-        .all(limit),
+        .all({ limit, last }),
     );
     return rows.flatMap((row) => parsed(row) ?? []).reverse();
   }

@@ -21,6 +21,9 @@ const ADDITIONS: readonly string[] = [
      PRIMARY KEY (trial, position)) WITHOUT ROWID;`,
   // Version 4 adds a digest of each history, taken when recording ends.
   'ALTER TABLE trials ADD COLUMN history_digest TEXT;',
+  // Version 5 adds the title of a violation's report, and the lines on which an imported history's operations begin.
+  `ALTER TABLE trials ADD COLUMN anomaly TEXT;
+   CREATE TABLE source_lines (trial INTEGER PRIMARY KEY, lines TEXT NOT NULL);`,
 ];
 /** Incremented on every schema change. Stored in `PRAGMA user_version`. */
 export const SCHEMA_VERSION = 1 + ADDITIONS.length;
@@ -56,7 +59,15 @@ CREATE TABLE messages (
 `;
 
 /** Tables whose rows belong to a trial and are deleted with it. */
-export const ROW_TABLES = ['operations', 'faults', 'node_events', 'log_lines', 'messages', 'repro_counts'] as const;
+export const ROW_TABLES = [
+  'operations',
+  'faults',
+  'node_events',
+  'log_lines',
+  'messages',
+  'repro_counts',
+  'source_lines',
+] as const;
 
 /** Creates the tables in an empty database. Safe when several processes do it at once. */
 export function createSchema(db: Database): void {

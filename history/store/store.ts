@@ -18,7 +18,17 @@ import { openCopy, wantsToWrite } from './read-only-copy.ts';
 import { createSchema, isEmpty, ROW_TABLES, upgradeSchema, verifySchema } from './schema.ts';
 import { openSqlite } from './sqlite.ts';
 import { asStoreError, StoreError } from './store-error.ts';
-import { faultOf, RECORD_COLUMNS, type Row, trialIdStem, trialRow, withDetail } from './stored-rows.ts';
+import {
+  faultOf,
+  liveState,
+  ORIGINAL_OF,
+  RECORD_COLUMNS,
+  type Row,
+  trialIdStem,
+  trialRow,
+  WRITER_COLUMNS,
+  withDetail,
+} from './stored-rows.ts';
 import type { NewTrial, TrialEnd, TrialRow } from './stored-trial.ts';
 import { ownIdentity } from './writer-identity.ts';
 
@@ -141,6 +151,17 @@ export class Store {
     );
   }
 
+  /** The names of all trials, newest first, with what decides whether they are kept. */
+  listAges(): Pick<TrialRow, 'id' | 'startedAt' | 'outcome' | 'state'>[] {
+    const sql = `SELECT id, started_at AS startedAt, outcome, state, ${WRITER_COLUMNS} FROM trials ORDER BY started_at DESC, number DESC`;
+    return this.#guard(() => this.#db.prepare<[], Row & TrialRow>(sql).all()).map((row) => ({
+      id: row.id,
+      startedAt: row.startedAt,
+      outcome: row.outcome,
+      state: row.state === 'running' ? liveState(row) : row.state,
+    }));
+  }
+
   /**
    * Finds a trial by id, by a unique substring of its id, or by "latest". "latest" skips reruns of other trials (`repeatOf` in their
    * provenance) unless there are only reruns. Throws StoreError unless exactly one trial matches.
@@ -167,16 +188,31 @@ export class Store {
     );
   }
 
-  /** Yields the operations in invocation order. Do not write to the store while the iterator is open. */
-  *readOperations(id: string): IterableIterator<Operation> {
+  /** The trial that this one was shrunk from, if the store has it. An original is older: an import may reuse its name. */
+  getOriginal(id: string): TrialRow | null {
+    const sql = `SELECT original.* FROM trials, trials AS original
+                 WHERE trials.id = ? AND original.id = ${ORIGINAL_OF} AND original.number < trials.number`;
+    const row = this.#guard(() => this.#db.prepare(sql).get(id));
+    return row === undefined ? null : trialRow(row);
+  }
+
+  /** The trials that were shrunk from this one, oldest first. */
+  listShrunk(id: string): TrialRow[] {
+    const sql = `SELECT * FROM trials WHERE number > ? AND ${ORIGINAL_OF} = ? ORDER BY number`;
+    const number = this.#number(id);
+    return this.#guard(() => this.#db.prepare(sql).all(number, id).map(trialRow));
+  }
+
+  /** Yields the operations in invocation order, from index `from` on. Do not write to the store while the iterator is open. */
+  *readOperations(id: string, from = 0): IterableIterator<Operation> {
     const number = this.#number(id);
     const rows = this.#db
       .prepare(
         `SELECT position, process, f, key, value, outcome, result, error, invoked_at, completed_at, node
-         FROM operations WHERE trial = ? ORDER BY position`,
+         FROM operations WHERE trial = ? AND position >= ? ORDER BY position`,
       )
       .raw()
-      .iterate(number);
+      .iterate(number, from);
     for (const row of rows) yield rowOperation(row as unknown[]);
   }
 
@@ -207,6 +243,21 @@ export class Store {
     return { messages: rows.map(withDetail<MessageRecord>), total };
   }
 
+  /** For each operation of an imported history, the line of its file on which it begins. Null if the lines were not stored. */
+  readSourceLines(id: string): (number | null)[] | null {
+    const number = this.#number(id);
+    if (this.#db.prepare("SELECT 1 FROM sqlite_master WHERE name = 'source_lines'").get() === undefined) return null;
+    const lines = this.#guard(() =>
+      this.#db.prepare('SELECT lines FROM source_lines WHERE trial = ?').pluck().get(number),
+    );
+    return lines === undefined ? null : JSON.parse(lines as string);
+  }
+
+  writeSourceLines(id: string, lines: readonly (number | null)[]): void {
+    const number = this.#number(id);
+    this.#guard(() => this.#db.prepare('INSERT INTO source_lines VALUES (?, ?)').run(number, JSON.stringify(lines)));
+  }
+
   /** Writes a whole batch of records at once, e.g. of a simulated trial. */
   writeBatch(id: string, batch: Batch): void {
     const number = this.#number(id);
@@ -233,7 +284,7 @@ export class Store {
 
   /** Stores a verdict durably. The trial need not have finished. */
   saveVerdict(id: string, outcome: TrialOutcome, verdict: object): void {
-    this.#update(id, 'outcome = ?, verdict = ?', [outcome, JSON.stringify(verdict)]);
+    this.#update(id, 'outcome = ?, verdict = ?, anomaly = NULL', [outcome, JSON.stringify(verdict)]);
   }
 
   /** Marks a trial as finished. May be called again after rejudging; only the first call computes the history's digest. */
@@ -264,18 +315,33 @@ export class Store {
     this.#update(id, 'report_path = ?', [path]);
   }
 
+  saveAnomaly(id: string, title: string): void {
+    this.#guard(() => this.#db.prepare('UPDATE trials SET anomaly = ? WHERE id = ?').run(title, id));
+  }
+
+  /** The violations that have no `anomaly` yet. */
+  listUntitled(): string[] {
+    const sql = "SELECT id FROM trials WHERE outcome = 'violation' AND anomaly IS NULL";
+    return this.#guard(() => this.#db.prepare(sql).pluck().all() as string[]);
+  }
+
   /** Deletes a trial and all its records, and frees their disk space. */
   deleteTrial(id: string): void {
-    const number = this.#number(id);
-    this.#guard(() =>
-      this.#db
-        .transaction(() => {
-          for (const table of ROW_TABLES) this.#db.prepare(`DELETE FROM ${table} WHERE trial = ?`).run(number);
-          this.#db.prepare('DELETE FROM trials WHERE number = ?').run(number);
-        })
-        .immediate(),
-    );
-    freeSpace(this.#db);
+    this.#number(id);
+    this.deleteTrials([id]);
+  }
+
+  /** Like `deleteTrial`, but skips unknown names, and returns the others. Other writers get their turn between two trials. */
+  deleteTrials(ids: readonly string[]): string[] {
+    const remove = this.#db.transaction((id: string): boolean => {
+      const number = this.#db.prepare('DELETE FROM trials WHERE id = ? RETURNING number').pluck().get(id);
+      if (number === undefined) return false;
+      for (const table of ROW_TABLES) this.#db.prepare(`DELETE FROM ${table} WHERE trial = ?`).run(number);
+      return true;
+    });
+    const deleted = this.#guard(() => ids.filter((id) => remove.immediate(id)));
+    if (deleted.length > 0) freeSpace(this.#db);
+    return deleted;
   }
 
   close(): void {

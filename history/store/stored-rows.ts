@@ -1,6 +1,6 @@
 /** Converts database rows to typed records. */
 
-import type { Json } from '../operation.ts';
+import { isRecord, type Json } from '../operation.ts';
 import type { FaultRecord, MessageRecord, NodeEvent, TrialOutcome } from '../trial-records.ts';
 import { StoreError } from './store-error.ts';
 import type { NewTrial, TrialRow, TrialState } from './stored-trial.ts';
@@ -14,10 +14,19 @@ export interface Row {
 export function trialIdStem(trial: NewTrial): string {
   const iso = new Date(trial.startedAt).toISOString();
   // The workload may be the path of a user's file.
-  const workload = (trial.workload ?? 'history').replace(/^.*\//, '').replace(/\.[cm]?[jt]s$/, '');
-  const what = workload.replace(/[^A-Za-z0-9_-]+/g, '-').slice(0, 40);
+  const name = trial.workload?.replace(/\.[cm]?[jt]s$/, '') ?? importedName(trial.spec);
+  const what = name
+    .replace(/^.*\//, '')
+    .replace(/[^A-Za-z0-9_-]+/g, '-')
+    .slice(0, 40);
   const seed = trial.seed === null ? '' : `-s${trial.seed}`;
   return `${iso.slice(0, 10)}-${iso.slice(11, 13)}${iso.slice(14, 16)}-${what}${seed}`;
+}
+
+/** The name of an imported history's file, without its extensions. */
+function importedName(spec: Json): string {
+  const name = isRecord(spec) && typeof spec.history === 'string' ? spec.history.replace(/(\.[a-z]\w*)+$/i, '') : '';
+  return /[a-z0-9]/i.test(name) ? name : 'history';
 }
 
 /** Parses a row of the `trials` table. Throws StoreError if the row is corrupt. */
@@ -41,7 +50,8 @@ export function trialRow(row: unknown): TrialRow {
     marks: parsed(r.marks) as { [name: string]: number },
     traceHash: r.trace_hash as string | null,
     reportPath: r.report_path as string | null,
-    // An older store lacks this column if it was opened read-only.
+    // An older store lacks these columns if it was opened read-only.
+    anomaly: (r.anomaly as string | null | undefined) ?? null,
     historyDigest: (r.history_digest as string | null | undefined) ?? null,
   };
 }
@@ -64,6 +74,10 @@ export function faultOf(row: Row): FaultRecord {
 export function withDetail<T extends NodeEvent | MessageRecord>(row: Row): T {
   return { ...row, detail: parsed(row.detail) } as T;
 }
+
+/** `originalOf` as an SQL expression. It validates the JSON first, so that corrupt provenance does not hide the trial. */
+export const ORIGINAL_OF = `CASE WHEN json_valid(trials.provenance)
+  THEN coalesce(json_extract(trials.provenance, '$.historyOf'), json_extract(trials.provenance, '$.shrunkFrom')) END`;
 
 export const WRITER_COLUMNS = 'writer_host, writer_pid, writer_born, heartbeat_at';
 

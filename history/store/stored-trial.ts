@@ -28,6 +28,8 @@ export interface TrialRow extends NewTrial {
   readonly outcome: TrialOutcome | null;
   /** The Verdict as stored, or null while there is none. */
   readonly verdict: Json;
+  /** The title of a violation's report, such as "Stale read". Null until this version has written the report. */
+  readonly anomaly: string | null;
   readonly marks: { readonly [name: string]: number };
   readonly traceHash: string | null;
   readonly reportPath: string | null;
@@ -43,4 +45,10 @@ export interface TrialEnd {
   readonly marks?: { readonly [name: string]: number };
   /** When copying a trial, pass the original digest so that it is not recomputed from the current rows. */
   readonly historyDigest?: string | null;
+}
+
+/** The name of the trial that this one was shrunk from, if any. That trial may be in another store. */
+export function originalOf({ provenance: { historyOf, shrunkFrom } }: Pick<TrialRow, 'provenance'>): string | null {
+  const original = historyOf ?? shrunkFrom;
+  return typeof original === 'string' ? original : null;
 }

@@ -7,25 +7,30 @@ import type { Database } from 'better-sqlite3';
 import type { Operation } from '../operation.ts';
 import type { TrialOutcome } from '../trial-records.ts';
 import { rowOperation } from './batch.ts';
-import { liveState, type Row, WRITER_COLUMNS } from './stored-rows.ts';
+import { liveState, ORIGINAL_OF, type Row, WRITER_COLUMNS } from './stored-rows.ts';
 import type { TrialRow, TrialState } from './stored-trial.ts';
 
 /** The summary of a trial that a list shows. */
 export interface TrialLine
   extends Pick<
     TrialRow,
-    'id' | 'state' | 'outcome' | 'system' | 'world' | 'workload' | 'seed' | 'startedAt' | 'durationNs'
+    'id' | 'state' | 'outcome' | 'anomaly' | 'system' | 'world' | 'workload' | 'seed' | 'startedAt' | 'durationNs'
   > {
   /** The trial's sequence number in the store, used as the pagination cursor. */
   readonly number: number;
   /** Planted bugs of its spec. */
   readonly bugs: readonly string[];
+  /** The name of the trial that it was shrunk from. */
+  readonly shrunkFrom: string | null;
 }
 
 /** Each field narrows the list. `bug` is the name of a planted bug, "none" or "any". Times are milliseconds since 1970. */
 export interface TrialFilter {
   readonly outcome?: TrialOutcome | undefined;
   readonly state?: TrialState | undefined;
+  /** A report's title, in upper or lower case. */
+  readonly anomaly?: string | undefined;
+  readonly system?: string | undefined;
   readonly world?: string | undefined;
   readonly workload?: string | undefined;
   readonly bug?: string | undefined;
@@ -33,6 +38,8 @@ export interface TrialFilter {
   readonly name?: string | undefined;
   readonly from?: number | undefined;
   readonly to?: number | undefined;
+  /** Leaves out a shrunk trial if its original is in the list. */
+  readonly foldsShrunk?: boolean;
 }
 
 export interface TrialPage {
@@ -46,16 +53,20 @@ export interface TrialPage {
   readonly newer: number;
 }
 
-const INDEX = 'trials_listing';
+const INDEX = 'trials_listing_2';
 const BUGS = "json_extract(spec, '$.bugs')";
-const COLUMNS = `number, id, state, outcome, system, world, workload, seed, started_at, duration_ns, ${BUGS}`;
+/** An index may not name the table in its expressions. */
+const ORIGINAL = ORIGINAL_OF.replaceAll('trials.', '');
+const COLUMNS = `number, id, state, outcome, system, world, workload, seed, started_at, duration_ns, ${BUGS}, anomaly, ${ORIGINAL}`;
 const LISTED = `FROM trials INDEXED BY ${INDEX}`;
 /** The maximum number of operations scanned for one page. */
 const SCAN_MAX = 50_000;
 
-/** Creates the index if it is missing. Needs a writable connection. */
+/** Creates the indexes if they are missing. Needs a writable connection. */
 export function indexTrials(db: Database): void {
-  db.exec(`CREATE INDEX IF NOT EXISTS ${INDEX} ON trials (${COLUMNS})`);
+  db.exec(`DROP INDEX IF EXISTS trials_listing;
+           CREATE INDEX IF NOT EXISTS ${INDEX} ON trials (${COLUMNS});
+           CREATE INDEX IF NOT EXISTS trials_by_original ON trials (${ORIGINAL})`);
 }
 
 export class TrialListing {
@@ -91,6 +102,19 @@ export class TrialListing {
   line(id: string): TrialLine | null {
     const row = this.#db.prepare(`SELECT ${COLUMNS} FROM trials WHERE id = ?`).raw().get(id);
     return row === undefined ? null : this.#line(row as unknown[]);
+  }
+
+  /** The trials that were shrunk from this one, oldest first. */
+  shrunkOf({ id, number }: TrialLine): TrialLine[] {
+    const sql = `SELECT ${COLUMNS} FROM trials WHERE ${ORIGINAL} = ? AND number > ? ORDER BY number`;
+    const rows = this.#db.prepare(sql).raw().all(id, number);
+    return rows.map((row) => this.#line(row as unknown[]));
+  }
+
+  /** The different values of a column, sorted. */
+  valuesOf(column: 'system' | 'anomaly'): string[] {
+    const sql = `SELECT DISTINCT ${column} ${LISTED} WHERE ${column} IS NOT NULL ORDER BY 1`;
+    return this.#db.prepare(sql).pluck().all() as string[];
   }
 
   /** How many trials there are of each outcome; those without a verdict count as "none". */
@@ -193,6 +217,8 @@ export class TrialListing {
       startedAt: row[8] as number,
       durationNs: row[9] as number | null,
       bugs: Array.isArray(bugs) ? bugs.map(String) : [],
+      anomaly: row[11] as string | null,
+      shrunkFrom: typeof row[12] === 'string' ? row[12] : null,
     };
   }
 
@@ -228,6 +254,8 @@ function conditions(filter: TrialFilter): Condition {
   // A trial marked as running may have died. Its real state is resolved later, by checking its writer process.
   if (filter.state === 'finished') where = and(where, "state = 'finished'");
   else if (filter.state !== undefined) where = and(where, "state IN ('running', 'unfinished')");
+  if (filter.anomaly !== undefined) where = and(where, 'anomaly = ? COLLATE NOCASE', filter.anomaly);
+  if (filter.system !== undefined) where = and(where, 'system = ?', filter.system);
   if (filter.world !== undefined) where = and(where, 'world = ?', filter.world);
   if (filter.workload !== undefined) where = and(where, 'workload = ?', filter.workload);
   if (filter.bug === 'none') where = and(where, `coalesce(${BUGS}, '[]') = '[]'`);
@@ -236,5 +264,9 @@ function conditions(filter: TrialFilter): Condition {
   if (filter.name !== undefined) where = and(where, 'instr(id, ?) > 0', filter.name);
   if (filter.from !== undefined) where = and(where, 'started_at >= ?', filter.from);
   if (filter.to !== undefined) where = and(where, 'started_at <= ?', filter.to);
-  return where;
+  if (filter.foldsShrunk !== true) return where;
+  // Inside the subquery, the same conditions apply to the original.
+  const original = and(where, `id = ${ORIGINAL_OF} AND number < trials.number`);
+  const isListed = `EXISTS (SELECT 1 FROM trials AS original ${original.sql})`;
+  return and(where, `(${ORIGINAL} IS NULL OR NOT ${isListed})`, ...original.values);
 }

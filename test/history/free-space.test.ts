@@ -33,12 +33,8 @@ function finish(store: Store, id: string): string {
   return id;
 }
 
-/** The size of the store's file after a WAL checkpoint. */
-function sizeOf(store: Store): number {
-  const db = new BetterSqlite(store.file);
-  db.pragma('wal_checkpoint(TRUNCATE)');
-  db.close();
-  return statSync(store.file).size;
+function sizeOf({ file }: Store): number {
+  return statSync(file).size + statSync(`${file}-wal`).size;
 }
 
 describe('a trial that is deleted', () => {
@@ -63,7 +59,7 @@ describe('a trial that is deleted', () => {
     const [first, second] = [finish(store, trialOf(store, MANY)), finish(store, trialOf(store, 10))];
     const before = sizeOf(store);
     store.deleteTrial(first);
-    expect(sizeOf(store)).toBe(before);
+    expect(sizeOf(store)).toBeGreaterThanOrEqual(before);
     finish(store, running);
     store.deleteTrial(second);
     expect(sizeOf(store)).toBeLessThan(before / 5);

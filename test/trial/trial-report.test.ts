@@ -99,6 +99,7 @@ describe('the reproduction rate of a trial', () => {
     const id = await trialOf({ workload: 'register', spec: {} });
     const db = new BetterSqlite(store.file);
     db.exec('DROP TABLE repro_counts; ALTER TABLE trials DROP COLUMN history_digest');
+    db.exec('DROP TABLE source_lines; ALTER TABLE trials DROP COLUMN anomaly');
     db.pragma('user_version = 2');
     db.close();
     expect(toldOf(store, id)).toContain('not counted yet');

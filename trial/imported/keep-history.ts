@@ -53,6 +53,10 @@ export async function keepHistory(
     provenance: { ...provenance(), ...(files.length > 0 && { files }), job: mark },
   });
   store.writeOperations(id, operations);
+  store.writeSourceLines(
+    id,
+    operations.map(({ index }) => read.lineOf(index)),
+  );
   saveJudged(store, id, verdict, operations);
   return store.getTrial(id);
 }
