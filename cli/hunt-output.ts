@@ -2,6 +2,7 @@
 
 import { groupBy } from '../history/lists.ts';
 import { identityOf } from '../history/reasons/identity.ts';
+import { duration } from '../reports/times.ts';
 import { NO_PEER_CONNECTED, neverAnswered } from '../reports/trial/coverage-words.ts';
 import { plural, shortened } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
@@ -55,8 +56,9 @@ export function describeParts({ main: { plan, programs }, onProcesses, unsimulat
   const { sizes = [], faults = [], leftOut = {} } = plan ?? programs ?? {};
   const where = plan ? 'on processes' : `in the simulator${onProcesses ? ', then on processes' : ''}`;
   const pace = programs?.electionMs ? `; a Raft that campaigns after ${programs.electionMs} ms` : '';
+  const nodes = `${sizes.length > 2 ? `${sizes[0]} to ${sizes.at(-1)}` : sizes.join(' or ')} node${sizes.join() === '1' ? '' : 's'}`;
   const lines = [
-    `hunting ${where}: ${sizes.length > 2 ? `${sizes[0]} to ${sizes.at(-1)}` : sizes.join(' or ')} node${sizes.join() === '1' ? '' : 's'}; ${plan?.workloads.join(', ') ?? programs?.workload}; ${faults.join(', ') || 'no faults'}${pace}`,
+    `hunting ${where}: ${nodes}; ${plan?.workloads.join(', ') ?? programs?.workload}; ${faults.join(', ') || 'no faults'}${pace}`,
     ...(unsimulated === undefined ? [] : [`  ${notSimulated(unsimulated)}`]),
     ...leftOutLines(leftOut),
   ];
@@ -73,14 +75,14 @@ function leftOutLines(leftOut: ProcessPlan['leftOut']): string[] {
 /** Formats the progress line. It shows only counts, so that nobody mistakes it for a verdict. */
 export function describeProgress({ effort: { trials, wallMs }, finds }: Tally): string {
   const crashes = [...finds.keys()].filter(({ oracle }) => oracle?.violation === 'crash').length;
-  return `${plural(trials, 'seed')} in ${duration(wallMs / 1000)}, ${plural(finds.size, 'violation')}, ${plural(crashes, 'crash', 'crashes')}`;
+  return `${plural(trials, 'seed')} in ${duration(wallMs * 1e6)}, ${plural(finds.size, 'violation')}, ${plural(crashes, 'crash', 'crashes')}`;
 }
 
 /** The speed of a hunt on a queue, and the seeds and time that are left. */
 export function describeRest({ effort: { trials, wallMs } }: Tally, { seedsMax, budgetMs = null }: HuntLimits): string {
   const left = [
     ...(seedsMax === null ? [] : [plural(seedsMax - trials, 'seed')]),
-    ...(budgetMs === null ? [] : [duration(Math.max(0, budgetMs - wallMs) / 1000)]),
+    ...(budgetMs === null ? [] : [duration(Math.max(0, budgetMs - wallMs) * 1e6)]),
   ];
   return `${((1000 * trials) / wallMs).toFixed(1)} trials/s, ${left.join(' or ')} left`;
 }
@@ -89,14 +91,9 @@ function describeTotals({ effort: { trials, wallMs, virtualNs }, tally, hunt, on
   const perSecond = (trials / Math.max(0.001, wallMs / 1000)).toFixed(1);
   const work =
     (hunt.plan ?? onProcesses) === undefined
-      ? `${duration(virtualNs / 1e9)} of virtual time`
+      ? `${duration(virtualNs)} of virtual time`
       : plural(tally.operations, 'operation');
-  return `${plural(trials, 'seed')} in ${duration(wallMs / 1000)} (${perSecond}/s), ${work}, ${plural(tally.finds.size, 'violation')}`;
-}
-
-function duration(seconds: number): string {
-  if (seconds < 120) return `${seconds.toFixed(1)} s`;
-  return seconds < 7200 ? `${(seconds / 60).toFixed(1)} min` : `${(seconds / 3600).toFixed(1)} h`;
+  return `${plural(trials, 'seed')} in ${duration(wallMs * 1e6)} (${perSecond}/s), ${work}, ${plural(tally.finds.size, 'violation')}`;
 }
 
 /** The faults and workloads that were planned or tried, and are in no trial that passed. */
@@ -197,10 +194,11 @@ function spoiledLines({ hunt, tally, spoiled, kept: [stored] }: HuntResult): str
   return isAlwaysBroken(hunt, tally) ? [...lines, '  stopped  every seed so far was broken'] : lines;
 }
 
-function smallLines({ trial, before, after, minimal, scenario }: SmallTrial, flags: HuntFlags): string[] {
+function smallLines({ trial, before, after, minimal, scenario, change }: SmallTrial, flags: HuntFlags): string[] {
   return [
     `  shrunk from ${describeSize(before)} to ${describeSize(after)}${minimal ? '' : ' (shrinking ended early)'}`,
     ...(scenario === undefined ? [] : [`    scenario ${oneLine(scenario)}`]),
+    ...(change === null ? [] : [`    note     ${oneLine(change)}`]),
     ...trialLines(trial, flags),
   ];
 }
@@ -238,7 +236,7 @@ export function asRow({ hunt, tally, finds: [find], kept: [stored] }: HuntResult
   const missed = tally.interrupted ? 'interrupted before anything was found' : 'not found';
   const found = find === undefined ? missed : `seed ${find.seed}, ${shortened(describeFinding(find), 100)}`;
   const [first] = tally.finds.values();
-  const after = first === undefined ? '' : `after ${duration(first.wallMs / 1000)}: `;
+  const after = first === undefined ? '' : `after ${duration(first.wallMs * 1e6)}: `;
   const row = `${hunt.bugs.join(',').padEnd(ROW_INDENT)} ${after}${found} (${tally.finds.size} of ${plural(tally.trials, 'seed')})\n`;
   if (find === undefined) return row;
   const small = stored?.small ?? null;

@@ -3,12 +3,14 @@
 import { Command } from 'commander';
 import { changeOf } from '../history/store/changed-history.ts';
 import { openStore, type Store } from '../history/store/store.ts';
-import type { TrialRow } from '../history/store/stored-trial.ts';
+import { originalOf, type TrialRow } from '../history/store/stored-trial.ts';
+import { duration } from '../reports/times.ts';
 import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
+import { shrinkLinks } from '../trial/shrunk.ts';
 import { integerFlag } from '../trial/spec/flag-values.ts';
-import { trialData } from '../trial/trial-report.ts';
+import { listedTitle, trialData } from '../trial/trial-report.ts';
 import { DEFAULT_STORE, storeWords } from './flags.ts';
 import { print, printJson, say } from './print.ts';
 
@@ -41,16 +43,36 @@ export function showCommand(finished: (exitCode: number) => void): Command {
 
 function list(store: Store, flags: ShowFlags): void {
   const trials = store.listTrials(flags.limit);
-  for (const trial of trials)
-    if (flags.json) printJson(trial);
-    else print(`${row(trial)}\n`);
+  if (flags.json) for (const trial of trials) printJson({ ...trial, anomaly: listedTitle(store, trial) });
+  else print(foldedRows(store, trials));
   if (trials.length === 0) say('no trials yet: `ordeal run` makes one\n');
 }
 
-function row(trial: TrialRow): string {
-  const outcome = trial.outcome ?? trial.state;
-  const seconds = trial.durationNs === null ? '' : `${(trial.durationNs / 1e9).toFixed(1)} s`;
-  return `${outcome.padEnd(10)} ${trial.id.padEnd(44)} ${oneLine(trial.system ?? '').padEnd(16)} ${(trial.world ?? '').padEnd(10)} ${seconds.padStart(8)}`;
+/** A shrunk trial has no row of its own if its original is listed. */
+function foldedRows(store: Store, trials: readonly TrialRow[]): string {
+  const shrunkOf = (original: TrialRow): TrialRow[] =>
+    trials
+      .slice(0, trials.indexOf(original))
+      .filter((trial) => originalOf(trial) === original.id)
+      .flatMap((trial) => [trial, ...shrunkOf(trial)]);
+  const shrunk = new Map(trials.filter(({ outcome }) => outcome === 'violation').map((one) => [one, shrunkOf(one)]));
+  const folded = new Set([...shrunk.values()].flat());
+  const lines = trials
+    .filter((trial) => !folded.has(trial))
+    .map((trial) => [row(store, trial), ...(shrunk.get(trial) ?? []).map(({ id }) => `shrunk to ${id}`)].join('; '));
+  return lines.map((line) => `${line}\n`).join('');
+}
+
+function row(store: Store, trial: TrialRow): string {
+  const cells = [
+    (trial.outcome ?? trial.state).padEnd(10),
+    trial.id.padEnd(44),
+    (trial.system ?? '').padEnd(16),
+    (trial.world ?? '').padEnd(10),
+    (trial.durationNs === null ? '' : duration(trial.durationNs)).padStart(8),
+    ` ${listedTitle(store, trial) ?? ''}`,
+  ];
+  return oneLine(cells.join(' ').trimEnd());
 }
 
 function showOne(store: Store, trial: TrialRow, flags: ShowFlags): void {
@@ -64,13 +86,14 @@ function showOne(store: Store, trial: TrialRow, flags: ShowFlags): void {
     printJson({ ...trial, operations, changed: change !== null });
     return;
   }
-  print(`${row(trial)}\n`);
+  print(`${row(store, trial)}\n`);
   if (change !== null) print(`  CHANGED    ${change}\n`);
   if (trial.verdict === null)
     print(
       `  not judged yet; \`${ordealCommand('report', trial.id, ...storeWords(flags.store))}\` judges what was recorded\n`,
     );
   else print(`  ${oneLine(verdictSentence(trialData(store, trial.id)))}\n`);
+  for (const { text } of shrinkLinks(store, trial)) print(`  ${oneLine(text)}\n`);
   print(`  operations ${store.countOperations(trial.id)}\n`);
   for (const fault of store.readFaults(trial.id)) {
     const { summary } = fault.asked as { summary?: string };

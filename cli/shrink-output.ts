@@ -1,6 +1,7 @@
 /** Formats the results of `ordeal shrink`, as text or as JSON. */
 
 import type { TrialRow } from '../history/store/stored-trial.ts';
+import { duration } from '../reports/times.ts';
 import { plural } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
@@ -25,6 +26,8 @@ export interface ShrinkFlags extends ProjectFlags, OutputFlags {
 export interface Small {
   readonly shrunk: Shrunk;
   readonly kept: RecordedTrial;
+  /** Set if the smaller trial shows another anomaly. */
+  readonly change: string | null;
 }
 
 export function historyText(trial: TrialRow, oracle: Oracle, history: ShrunkHistory | null): string {
@@ -44,29 +47,36 @@ export function searchText(
   if (search.found === null || small === null)
     return (
       `simulator  NOT found there: ${effort(search)} with the same faults, none of which showed the same failure (${describeOracle(oracle)})\n` +
-      `           \`${ordealCommand('repro', trial.id, ...storeWords(flags.store))}\` measures the failure rate on processes; \`--budget 10m\` searches longer\n`
+      `           \`${ordealCommand('repro', trial.id, ...storeWords(flags.store))}\` measures the failure rate on processes; ` +
+      '`--budget 10m` searches longer\n'
     );
   return (
     `simulator  found there with the same faults: ${effort(search)}\n  how     ${search.found.how}\n` +
-    `  shrunk  ${smallText(small.shrunk, small.kept, flags)}`
+    `  shrunk  ${smallText(small, flags)}`
   );
 }
 
 export function effort({ trials: tried, virtualNs, wallMs }: Effort): string {
-  return `${tried} tried in ${(wallMs / 1000).toFixed(1)} s (${(virtualNs / 60e9).toFixed(1)} min of virtual time)`;
+  return `${tried} tried in ${duration(wallMs * 1e6)} (${duration(virtualNs)} of virtual time)`;
 }
 
-export function smallText({ before, after, tried, minimal }: Shrunk, kept: RecordedTrial, flags: ShrinkFlags): string {
+export function smallText(
+  { shrunk: { before, after, tried, minimal }, kept, change }: Small,
+  flags: ShrinkFlags,
+): string {
   return (
     `${minimal ? 'nothing more can be removed' : 'the search ended early'} (${tried} tries)\n` +
     (kept.shape === 'crash' ? `  crash   seed ${kept.seed}: ${oneLine(kept.summary)}\n` : '') +
+    noteLine(change) +
     `  before  ${describeSize(before)}\n  after   ${describeSize(after)}\n  trial   ${kept.stored.id}\n` +
     (kept.stored.reportPath === null ? '' : `  report  ${kept.stored.reportPath}\n`) +
     `  again   ${ordealCommand('repro', kept.stored.id, ...storeWords(flags.store))}\n`
   );
 }
 
-export function smallJson({ before, after, tried, minimal }: Shrunk, kept: RecordedTrial): object {
+const noteLine = (note: string | null): string => (note === null ? '' : `  note    ${oneLine(note)}\n`);
+
+export function smallJson({ shrunk: { before, after, tried, minimal }, kept }: Small): object {
   return {
     trial: kept.stored.id,
     before,
@@ -82,18 +92,25 @@ export function replayJson(search: ReplayResult, small: Small | null) {
   const { trials: tried, virtualNs, wallMs, found } = search;
   return {
     search: { tried, virtualMs: Math.round(virtualNs / 1e6), ms: Math.round(wallMs), how: found?.how ?? null },
-    simulated: small === null ? null : smallJson(small.shrunk, small.kept),
+    simulated: small === null ? null : smallJson(small),
   };
 }
 
-export function rerunText({ found, tried, minimal, problem }: Rerun, flags: ShrinkFlags): string {
+export function rerunText(
+  { found, tried, minimal, problem }: Rerun,
+  change: string | null,
+  flags: ShrinkFlags,
+): string {
   if (problem !== null) return `processes  NOT shrunk, because no run proved anything: ${oneLine(problem)}\n`;
-  if (found === null)
-    return `processes  NOT shrunk: the failure did not recur in ${plural(tried, 'run')}; ${minimal ? 'it is rare, or it has been fixed' : 'it was interrupted, or needs a longer --budget'}\n`;
+  if (found === null) {
+    const why = minimal ? 'it is rare, or it has been fixed' : 'it was interrupted, or needs a longer --budget';
+    return `processes  NOT shrunk: the failure did not recur in ${plural(tried, 'run')}; ${why}\n`;
+  }
   const { scenario, before, after, trial } = found;
   return (
     `scenario   ${oneLine(scenario)}\n` +
     `  search  ${minimal ? 'no smaller trial failed about as often' : 'ended early'} (${plural(tried, 'run')})\n` +
+    noteLine(change) +
     `  before  ${describeSize(before, '')}\n  after   ${describeSize(after, '')}\n  trial   ${trial.id}\n` +
     (trial.reportPath === null ? '' : `  report  ${trial.reportPath}\n`) +
     `  again   ${ordealCommand('repro', trial.id, ...storeWords(flags.store))}\n`
@@ -108,7 +125,6 @@ export function describeSize(
   { operations, faults, nodes, clients, keys, virtualMs }: TrialSize,
   clock = ' of virtual time',
 ): string {
-  const seconds = (virtualMs / 1000).toFixed(2);
   const counts = [
     plural(operations, 'operation'),
     plural(faults, 'fault'),
@@ -116,5 +132,5 @@ export function describeSize(
     plural(clients, 'client'),
     plural(keys, 'key'),
   ];
-  return `${counts.join(', ')}, ${seconds} s${clock}`;
+  return `${counts.join(', ')}, ${duration(virtualMs * 1e6)}${clock}`;
 }

@@ -10,6 +10,7 @@ import { oneLine } from '../runtime/visible.ts';
 import { planReplay, refusalOfReplay, searchReplay } from '../series/repeat/replay-in-simulator.ts';
 import { subjectOf } from '../series/repeat/resolve-input.ts';
 import type { Runner } from '../series/runner.ts';
+import { keepShrunk } from '../series/shrink/keep-shrunk.ts';
 import { shrinkByRerunning } from '../series/shrink/processes/shrink.ts';
 import { type ShrinkProgress, shrinkSpec } from '../series/shrink/shrink.ts';
 import { shrinkHistory, shrinkHistoryFile } from '../series/shrink/shrink-history.ts';
@@ -19,6 +20,7 @@ import { checkCommandLine } from '../trial/imported/check-command-line.ts';
 import { historySourceOf } from '../trial/imported/history-source.ts';
 import { InputError } from '../trial/input-error.ts';
 import { loadTrial } from '../trial/project/recorded.ts';
+import { changeOfAnomaly } from '../trial/shrunk.ts';
 import { durationFlag } from '../trial/spec/flag-values.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { storedSpec, storedVerdict } from '../trial/stored.ts';
@@ -78,7 +80,8 @@ async function shrink(reference: string, flags: ShrinkFlags): Promise<number> {
   if (subject.kind === 'history') return shrinkFile(subject.file, flags);
   if (subject.kind === 'spec' && subject.spec.world !== 'simulator')
     throw new InputError(
-      `${reference} is a spec of a trial on processes, which does not repeat exactly: run it (${ordealCommand('run', '--spec', reference)}), then shrink that trial`,
+      `${reference} is a spec of a trial on processes, which does not repeat exactly: ` +
+        `run it (${ordealCommand('run', '--spec', reference)}), then shrink that trial`,
     );
   const store = openStoreFor(flags.store, subject);
   const shrinking = (act: (context: Context) => Promise<number>): Promise<number> =>
@@ -95,7 +98,7 @@ async function shrink(reference: string, flags: ShrinkFlags): Promise<number> {
     if (oracle === null) throw new InputError(`trial ${trial.id} shows no violation: there is nothing to shrink`);
     return await shrinking((context) =>
       trial.world === 'simulator'
-        ? shrinkSimulated(storedSpec(trial), oracle, `trial ${trial.id}`, context)
+        ? shrinkSimulated(storedSpec(trial), oracle, `trial ${trial.id}`, context, trial.id)
         : shrinkOnProcesses(trial, oracle, context),
     );
   } finally {
@@ -130,26 +133,26 @@ async function shrinkFile(file: string, flags: ShrinkFlags): Promise<number> {
   return exitCodeOf('violation');
 }
 
-/** Without `known`, the spec's own failure is shrunk. */
+/** Without `known`, the spec's own failure is shrunk. `original` is the stored trial that has this spec. */
 async function shrinkSimulated(
   spec: CompleteSpec,
   known: Oracle | null,
   name: string,
   context: Context,
+  original: string | null = null,
 ): Promise<number> {
   const { flags, runner, signal } = context;
   if (flags.world === 'processes') throw new InputError(`--world processes: ${name} is simulated`);
   const oracle = known ?? (await runner.run(spec, { signal }))?.oracle ?? null;
-  const small = oracle === null ? null : await shrinkAndKeep(spec, oracle, context);
+  const small = oracle === null ? null : await shrinkAndKeep(spec, oracle, original, context);
   if (small === null && signal.aborted) return EXIT_INTERRUPTED;
   if (oracle === null) throw new InputError(`${name} shows no violation: there is nothing to shrink`);
   if (small === null) {
     complain(`${name} no longer shows the same failure (${describeOracle(oracle)}): \`ordeal repro\` says why`);
     return exitCodeOf('broken');
   }
-  const { shrunk, kept } = small;
-  if (flags.json) printJson({ from: name, oracle, ...smallJson(shrunk, kept) });
-  else print(`${describeOracle(oracle)}, ${smallText(shrunk, kept, flags)}`);
+  if (flags.json) printJson({ from: name, oracle, ...smallJson(small) });
+  else print(`${describeOracle(oracle)}, ${smallText(small, flags)}`);
   return exitCodeOf('violation');
 }
 
@@ -157,6 +160,7 @@ async function shrinkSimulated(
 async function shrinkAndKeep(
   spec: CompleteSpec,
   oracle: Oracle,
+  original: string | null,
   { store, flags, runner, signal }: Context,
 ): Promise<Small | null> {
   const line = passingLine(process.stderr, flags.quiet === true);
@@ -171,10 +175,10 @@ async function shrinkAndKeep(
   });
   line.clear();
   if (shrunk === null) return null;
-  const kept = await runner.record(shrunk.spec, { store });
+  const kept = await keepShrunk(shrunk, original, { store, runner });
   if (kept.traceHash !== shrunk.traceHash)
     throw new Error(`the shrunk trial did not repeat: trace ${kept.traceHash} instead of ${shrunk.traceHash}`);
-  return { shrunk, kept };
+  return { shrunk, kept, change: changeOfAnomaly(store, kept.stored.id) };
 }
 
 /** Shrinks the history to its core, then the faults: in the simulator if the failure shows there, else on processes. */
@@ -199,7 +203,7 @@ async function shrinkOnProcesses(trial: TrialRow, oracle: Oracle, context: Conte
     : await shrinkByRerunning(store, trial, { ...context, ...limits, oracle }).finally(line.clear);
   const parts = { history: history && { ...history, report: history.reportPath }, search: null, simulated: null };
   if (flags.json) printJson({ from: trial.id, oracle, ...parts, ...replayed, processes: rerun && rerunJson(rerun) });
-  else if (rerun !== null) print(rerunText(rerun, flags));
+  else if (rerun !== null) print(rerunText(rerun, rerun.found && changeOfAnomaly(store, rerun.found.trial.id), flags));
   return exitCodeOf('violation');
 }
 
@@ -219,7 +223,7 @@ async function replay(trial: TrialRow, oracle: Oracle, context: Context) {
     onProgress,
   });
   line.clear();
-  const small = search.found === null ? null : await shrinkAndKeep(search.found.spec, oracle, context);
+  const small = search.found === null ? null : await shrinkAndKeep(search.found.spec, oracle, trial.id, context);
   if (search.found !== null && small === null && !signal.aborted)
     throw new Error(`candidate ${search.found.which} did not repeat: the simulator is not repeatable here`);
   if (!flags.json) print(searchText(trial, oracle, search, small, flags));

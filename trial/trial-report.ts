@@ -3,6 +3,7 @@
 import { basename, join, relative, resolve } from 'node:path';
 import { isBuiltInModel } from '../checker/models/registry.ts';
 import type { Verdict } from '../checker/verdict.ts';
+import { placeOf } from '../history/files/read-history.ts';
 import { exitCodeOf } from '../history/outcome.ts';
 import { hasReason } from '../history/reasons/reason.ts';
 import { readReproCounts } from '../history/store/repro-counts.ts';
@@ -10,15 +11,18 @@ import type { Store } from '../history/store/store.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import { diagramMoments } from '../reports/trial/messages/focus.ts';
 import { MESSAGES_MAX, momentsOf } from '../reports/trial/page-data/selection.ts';
+import { anomaliesInOrder } from '../reports/trial/primary-anomaly.ts';
 import { renderReport } from '../reports/trial/report.ts';
+import { anomalyTitle } from '../reports/trial/sentence/sentence.ts';
 import { asRead, type RepeatCommand, type TrialData } from '../reports/trial/trial-data.ts';
 import { ordealCommand, WITHOUT_NPX } from '../runtime/shell-word.ts';
 import { checkCommandLine } from './imported/check-command-line.ts';
 import { historySourceOf } from './imported/history-source.ts';
 import { InputError } from './input-error.ts';
 import { describeReproRate, describeReproRateAt, PROCESS_TRIES, ratesOf } from './repro-rate.ts';
+import { shrinkLinks } from './shrunk.ts';
 import { isFileName } from './spec/file-name.ts';
-import { storedVerdict } from './stored.ts';
+import { asVerdict, storedVerdict } from './stored.ts';
 import { storedJudging } from './verdict/stored-judging.ts';
 import { writeWhole } from './write-file.ts';
 
@@ -33,6 +37,7 @@ export function trialHead(store: Store, trial: TrialRow) {
   if (trial.verdict === null || outcome === null)
     throw new InputError(`trial ${id} has no verdict yet (it is ${trial.state})`);
   const source = historySourceOf(trial);
+  const lines = source && store.readSourceLines(id);
   const tested = { id: source?.history ?? id, spec, seed, system, world, workload, nodes };
   const times = { startedAt: new Date(trial.startedAt).toISOString(), durationNs: trial.durationNs ?? 0 };
   return {
@@ -41,6 +46,7 @@ export function trialHead(store: Store, trial: TrialRow) {
     faults: store.readFaults(id),
     marks,
     ...(source === null ? {} : asRead(source.notes, source.notation)),
+    ...(lines && { placeOf: (index: number) => placeOf(index, { lineOf: (at) => lines[at] ?? null }) }),
   };
 }
 
@@ -49,10 +55,11 @@ export function trialHead(store: Store, trial: TrialRow) {
  * that file, for readers without the store. Throws InputError if there is no verdict yet.
  */
 export function trialData(store: Store, id: string, bundle: string | null = null): TrialData {
-  const head = trialHead(store, store.getTrial(id));
+  const trial = store.getTrial(id);
+  const head = trialHead(store, trial);
   const moments = momentsOf(head.verdict, head.faults, head.trial.durationNs);
   const { messages, total } = store.readMessagesNear(id, moments, MESSAGES_MAX);
-  const data: TrialData = {
+  const record: TrialData = {
     ...head,
     operations: [...store.readOperations(id)],
     nodeEvents: store.readNodeEvents(id),
@@ -60,20 +67,39 @@ export function trialData(store: Store, id: string, bundle: string | null = null
     messageTotal: total,
     logs: store.readLogLines(id),
     repeat: repeatCommands(store, id, bundle),
-    repeatIn: `the folder that contains ${bundle === null ? `${storeName(store)}/` : 'reports/ and bundles/'}`,
+    repeatIn: `the folder that contains ${bundle === null ? filesNeeded(store, trial) : 'reports/ and bundles/'}`,
     ...(bundle === null ? {} : { repeatNote: WITHOUT_NPX }),
   };
+  const related =
+    trial.outcome === 'violation' ? shrinkLinks(store, { ...trial, anomaly: trial.anomaly ?? titleOf(record) }) : [];
+  const data = related.length === 0 ? record : { ...record, related };
   if (messages.length === total) return data;
   // The diagram also looks back at elections and operations, which may lie far from any anomaly.
   const all = [...messages, ...store.readMessagesNear(id, diagramMoments(data), MESSAGES_MAX).messages];
   return { ...data, messages: [...new Map(all.map((one) => [`${one.id} ${one.arrivedAt}`, one])).values()] };
 }
 
-/** Atomically writes `reports/<id>.html` in the store's directory. */
+/** The anomaly that a violation's report is titled with; null for other outcomes. */
+export function titleOf(data: TrialData): string | null {
+  const [first] = data.trial.outcome === 'violation' ? anomaliesInOrder(data) : [];
+  return first === undefined ? null : anomalyTitle(data, first);
+}
+
+/** A trial's title for lists. Earlier versions stored none; theirs is derived from the verdict, because operations are slow to load. */
+export function listedTitle(store: Store, trial: TrialRow): string | null {
+  if (trial.anomaly !== null || trial.outcome !== 'violation' || asVerdict(trial.verdict) === null)
+    return trial.anomaly;
+  return titleOf({ ...trialHead(store, trial), operations: [], nodeEvents: [], messages: [], logs: [], repeat: [] });
+}
+
+/** Atomically writes `reports/<id>.html` in the store's directory, and stores its title. */
 export function writeReport(store: Store, id: string): WrittenReport {
   const path = join(store.directory, 'reports', `${id}.html`);
   try {
-    writeWhole(path, renderReport(trialData(store, id)), 'check the folder of the store');
+    const data = trialData(store, id);
+    const title = titleOf(data);
+    if (title !== null) store.saveAnomaly(id, title);
+    writeWhole(path, renderReport(data), 'check the folder of the store');
     store.saveReportPath(id, relative(store.directory, path));
     return { reportPath: path, reportError: null };
   } catch (error) {
@@ -88,6 +114,11 @@ const DEFAULT_STORE = 'ordeal-data';
 /** Uses only the base name, so that a report is byte-identical regardless of the working directory. */
 function storeName(store: Store): string {
   return basename(resolve(store.directory));
+}
+
+/** An imported history is checked again from its own file. */
+function filesNeeded(store: Store, trial: TrialRow): string {
+  return historySourceOf(trial)?.history ?? `${storeName(store)}/`;
 }
 
 function repeatCommands(store: Store, id: string, bundle: string | null): RepeatCommand[] {
@@ -112,14 +143,17 @@ function repeatCommands(store: Store, id: string, bundle: string | null): Repeat
   };
   // A bundle needs no check command, because repro judges it again. There is also no store to export its history from.
   const check = bundle === null ? checkAgain(trial, inStore) : [];
-  if (trial.outcome !== 'violation') return [repro, ...check];
+  if (trial.outcome !== 'violation' || trial.provenance.shrunkFrom !== undefined) return [repro, ...check];
   const shrink: RepeatCommand = {
     name: 'shrink',
     command: ordealCommand('shrink', ...what),
-    expect: simulated ? 'a smaller trial with the same failure' : 'only the operations that contradict each other',
+    expect: simulated ? 'a smaller trial with the same failure' : PROCESSES_SHRINK,
   };
   return [repro, shrink, ...check];
 }
+
+const PROCESSES_SHRINK =
+  'the operations that contradict each other, then a smaller trial with the same failure; the search reruns the trial for several minutes';
 
 /** Scheduling on real processes differs between runs, and a single trial cannot show how often that changes the outcome. */
 const PROCESSES_REPRO = [

@@ -70,6 +70,8 @@ export interface TrialData {
   readonly notation?: Notation;
   /** Where an operation stands in its file: "line 5". */
   readonly placeOf?: (index: number) => string | null;
+  /** The trials and the night that this one belongs with. `href` is null if the reader has no such page. */
+  readonly related?: readonly { readonly text: string; readonly href: string | null }[];
 }
 
 /** Derives the page's fields from how the history was read. */

@@ -1,14 +1,16 @@
 /** Stores a hunt's first failures with their reports, and shrinks one of each kind. */
 
-import { rmSync } from 'node:fs';
 import { hasReason } from '../../history/reasons/reason.ts';
 import type { Store } from '../../history/store/store.ts';
+import { discardTrials } from '../../history/store/store-files.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { changeOfAnomaly } from '../../trial/shrunk.ts';
 import { trialData, writeReport } from '../../trial/trial-report.ts';
 import { sameOracle } from '../../trial/verdict/oracle.ts';
 import { type KeptTrial, keepBundle } from '../keep.ts';
 import type { Runner } from '../runner.ts';
+import { keepShrunk } from '../shrink/keep-shrunk.ts';
 import { shrinkByRerunning } from '../shrink/processes/shrink.ts';
 import { shrinkSpec, type TrialSize } from '../shrink/shrink.ts';
 import type { TrialSummary } from '../summary.ts';
@@ -37,6 +39,8 @@ export interface SmallTrial {
   readonly minimal: boolean;
   /** On processes: what to do, and how often that fails. */
   readonly scenario?: string;
+  /** Set if the smaller trial shows another anomaly. */
+  readonly change: string | null;
 }
 
 /** `hunted`, `bugs` and `timeMs` are those of the hunt. */
@@ -94,7 +98,7 @@ async function storeFind({ seed, bundle, traceHash }: TrialSummary, options: Kee
   if (options.programs !== undefined) {
     if (trial.outcome === 'violation') return trial.stored;
     // What the clients saw stands without its record. A trial that passed must not take its place.
-    discard(store, trial.stored);
+    discardTrials(store, [trial.stored.id]);
     throw new Error(`${differs}; the program reads something that the simulator does not control`);
   }
   throw new NotRepeatable(
@@ -103,11 +107,6 @@ async function storeFind({ seed, bundle, traceHash }: TrialSummary, options: Kee
         ? 'the simulator is not deterministic here, which is a bug in Ordeal'
         : `perhaps ${hunted.system} keeps state outside "start", where all nodes and trials share it`),
   );
-}
-
-function discard(store: Store, { id, reportPath }: KeptTrial): void {
-  store.deleteTrial(id);
-  if (reportPath !== null) rmSync(reportPath, { force: true });
 }
 
 /** Null if the failure does not recur. */
@@ -125,12 +124,12 @@ async function shrinkFind({ find, trial, repeats }: KeptFind, options: KeepOptio
         budgetMs,
       },
     );
-    return found && { ...found, minimal };
+    return found && { ...found, minimal, change: changeOfAnomaly(store, found.trial.id) };
   }
   const shrunk = await shrinkSpec(scenarioSpec(find.seed, options), { runner, oracle, budgetMs, signal });
   if (shrunk === null) return null;
-  const { stored, traceHash } = await runner.record(shrunk.spec, { store });
-  if (traceHash === shrunk.traceHash) return { ...shrunk, trial: stored };
-  discard(store, stored);
+  const { stored, traceHash } = await keepShrunk(shrunk, trial.id, options);
+  if (traceHash === shrunk.traceHash) return { ...shrunk, trial: stored, change: changeOfAnomaly(store, stored.id) };
+  discardTrials(store, [stored.id]);
   return null;
 }

@@ -2,24 +2,44 @@
  * Decides whether two failures are the same. A fingerprint hashes only properties that stay the same when a bug recurs. These are the
  * outcome, the system, the kind of violation, and one detail. The detail is the invariant's name, the anomaly's shape, or the reason's
  * code and cause. Seeds, keys, times, faults and the size of the core are left out, because they differ between occurrences of
- * the same bug.
+ * the same bug. The title is for readers only, so a failure keeps its id when its title changes.
  */
 
-import { currentKind, KINDS } from '../../checker/explain/kinds.ts';
+import { currentKind, kindOf } from '../../checker/explain/kinds.ts';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
-import { failureId, identityOf, withoutParticulars } from '../../history/reasons/identity.ts';
-import { type Reason, reasonFor, reasonsOf } from '../../history/reasons/reason.ts';
+import { failureId, identityOf } from '../../history/reasons/identity.ts';
+import { hasReason, type Reason, reasonFor, reasonsOf } from '../../history/reasons/reason.ts';
 import { reasonSchema } from '../../history/reasons/schema.ts';
 import { storedReason } from '../../history/reasons/stored-sentences.ts';
 import type { Fingerprint } from '../../history/store/night-records.ts';
+import type { Store } from '../../history/store/store.ts';
+import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
+import { shortened } from '../../reports/wording.ts';
+import { asVerdict } from '../../trial/stored.ts';
+import { listedTitle } from '../../trial/trial-report.ts';
+
+const MESSAGE_CHARS_MAX = 160;
 
 export interface FingerprintContext {
   /** The system's name, such as "raft"; null for an imported history. */
   readonly system: string | null;
   /** Finds an operation by its index; used for anomalies without a specific shape. */
   readonly operation?: (index: number) => Operation | undefined;
+  /** The title of a violation's report. Default: that of the anomaly's kind. */
+  readonly title?: string | null;
+}
+
+/** Null for a pass, for a trial without a valid verdict, and for one that was only interrupted. */
+export function fingerprintOfTrial(store: Store, trial: TrialRow): Fingerprint | null {
+  const verdict = asVerdict(trial.verdict);
+  if (verdict === null || (verdict.outcome === 'unknown' && hasReason(verdict, 'interrupted'))) return null;
+  const operation = (index: number): Operation | undefined => {
+    const [found] = store.readOperations(trial.id, index);
+    return found;
+  };
+  return fingerprintOf(verdict, { system: trial.system, operation, title: listedTitle(store, trial) });
 }
 
 /** Fingerprints a verdict by its first anomaly, or by its first reason if it has no anomaly. Returns null for a pass. */
@@ -32,37 +52,34 @@ export function fingerprintOf(verdict: Verdict, context: FingerprintContext): Fi
 
 /** The fingerprint of an outcome without an anomaly, such as a harness failure or a missed canary. */
 export function fingerprintOfReason(outcome: TrialOutcome, reason: Reason, system: string | null): Fingerprint {
-  const words = withoutParticulars(reason.text);
-  return {
-    ...made(outcome, system, identityOf(reason), words === '' ? outcome : `${outcome}: ${words}`),
-    code: reason.code,
-  };
+  return { ...made(outcome, system, identityOf(reason), withMessage(outcome, reason)), code: reason.code };
 }
 
-function ofAnomaly(anomaly: Anomaly, { system, operation }: FingerprintContext): Fingerprint {
+function ofAnomaly(anomaly: Anomaly, context: FingerprintContext): Fingerprint {
+  const { system, operation } = context;
   const { violation, facts } = anomaly;
   const shape = currentKind(anomaly.shape);
-  const { title } = KINDS[shape];
+  const title = context.title ?? kindOf(anomaly).title;
   switch (shape) {
     case 'invariant':
-      return made('violation', system, [violation, String(facts.invariant)], `${title}: ${String(facts.invariant)}`);
+      return made('violation', system, [violation, String(facts.invariant)], title);
     case 'crash': {
       const reason = reasonSchema.safeParse(facts.codedReason).data ?? storedReason(String(facts.reason ?? ''));
-      const words = `${title}: ${withoutParticulars(reason.text)}`;
-      return { ...made('violation', system, [violation, ...identityOf(reason)], words), code: reason.code };
+      return {
+        ...made('violation', system, [violation, ...identityOf(reason)], withMessage(title, reason)),
+        code: reason.code,
+      };
     }
-    case 'no-order': {
-      const kinds = kindsOf(anomaly.core, operation);
-      return made(
-        'violation',
-        system,
-        [violation, shape, ...kinds],
-        kinds.length === 0 ? title : `${title} of ${kinds.join(', ')}`,
-      );
-    }
+    case 'no-order':
+      return made('violation', system, [violation, shape, ...kindsOf(anomaly.core, operation)], title);
     default:
       return made('violation', system, [violation, shape], title);
   }
+}
+
+function withMessage(title: string, { text }: Reason): string {
+  const message = shortened(text.replace(/\s+/g, ' ').trim(), MESSAGE_CHARS_MAX);
+  return message === '' ? title : `${title}: ${message}`;
 }
 
 /** Lists the distinct operation types in a core. A "?" marks an unknown outcome, as in "write?". */

@@ -68,6 +68,8 @@ export async function shrinkHistory(store: Store, trial: TrialRow & Defined): Pr
   store.saveVerdict(id, judged.outcome, judged);
   store.finishTrial(id, { durationNs: trial.durationNs ?? 0, outcome: judged.outcome });
   const { reportPath } = writeReport(store, id);
+  // The original's report links to the new trial.
+  writeReport(store, trial.id);
   return { id, reportPath, before: all.length, after: operations.length };
 }
 

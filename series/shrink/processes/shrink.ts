@@ -6,6 +6,7 @@ import type { TrialRow } from '../../../history/store/stored-trial.ts';
 import type { Defined } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { storedSpec, storedVerdict } from '../../../trial/stored.ts';
+import { writeReport } from '../../../trial/trial-report.ts';
 import { describeOracle, oracleOfAnomaly, sameOracle } from '../../../trial/verdict/oracle.ts';
 import { type KeptTrial, keepBundle } from '../../keep.ts';
 import { sizeOf, type TrialSize } from '../shrink.ts';
@@ -54,6 +55,8 @@ export async function shrinkByRerunning(
       other,
     });
   });
+  // The original's report links to the new trial.
+  writeReport(store, original.id);
   const size = (of: CompleteSpec, operations: number) => sizeOf(of, { operations, virtualNs: of.timeMs * 1e6 });
   const [before, after] = [size(spec, operations.length), size(smallest.spec, store.countOperations(trial.id))];
   const withoutFaults = control && { tries: control.tries, same: control.same };

@@ -1,11 +1,18 @@
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Anomaly, Verdict } from '../../../checker/verdict.ts';
+import { readBundle } from '../../../history/bundle/bundle.ts';
 import { because, type Reason, reasoned, reasonFor } from '../../../history/reasons/reason.ts';
-import { type Fingerprint, fingerprintSchema } from '../../../history/store/night-records.ts';
+import { type Fingerprint, fingerprintSchema, type Night } from '../../../history/store/night-records.ts';
+import { openStore } from '../../../history/store/store.ts';
 import type { TrialOutcome } from '../../../history/trial-records.ts';
-import { fingerprintOf, fingerprintOfReason } from '../../../series/nightly/fingerprint.ts';
+import { fingerprintOf, fingerprintOfReason, fingerprintOfTrial } from '../../../series/nightly/fingerprint.ts';
+import { readNight } from '../../../series/nightly/merge.ts';
+import { writeReport } from '../../../trial/trial-report.ts';
+import { scratchDirectory } from '../../history/scratch.ts';
 
 function verdict(outcome: TrialOutcome, anomaly: Partial<Anomaly> | null, reasons: readonly string[] = []): Verdict {
   const whole: Anomaly = {
@@ -95,6 +102,39 @@ describe('the fingerprint of a failure', () => {
     for (const [shape, id] of Object.entries(known)) expect(idOf({ shape: shape as Anomaly['shape'] }), shape).toBe(id);
   });
 
+  it('has its report’s title, and keeps its id under any other, also once it is stored', () => {
+    const invariant = {
+      violation: 'invariant',
+      shape: 'invariant',
+      facts: { invariant: 'leader completeness' },
+    } as const;
+    const crash = { violation: 'crash', shape: 'crash', facts: { reason: 'n2 threw: full' } } as const;
+    expect(fingerprintOf(verdict('violation', invariant), raft)?.title).toBe('Leader without a committed entry (raft)');
+    for (const anomaly of [{}, invariant, crash]) {
+      const retitled = fingerprintOf(verdict('violation', anomaly), { ...raft, title: 'Acknowledged write lost' });
+      expect(retitled?.title).toMatch(/^Acknowledged write lost.* \(raft\)$/);
+      expect(fingerprintSchema.parse(retitled).id).toBe(idOf(anomaly));
+    }
+  });
+
+  it.each([
+    ['format-1/data/nights/violation', 3],
+    ['format-2/data/nights/own', 1],
+    ['format-3/data/night', 1],
+  ])('of each bundle in %s is the one that its release stored', (name, bundles) => {
+    const folder = fileURLToPath(new URL(`../../${name}`, import.meta.url));
+    const items = (readNight(folder) as Night).items.filter(({ bundle }) => bundle !== null);
+    const store = openStore(scratchDirectory(), 'write');
+    const today = items.map(({ bundle }) => {
+      const id = readBundle(join(folder, bundle ?? ''), store);
+      writeReport(store, id);
+      return fingerprintOfTrial(store, store.getTrial(id))?.id;
+    });
+    store.close();
+    expect(today).toHaveLength(bundles);
+    expect(today).toEqual(items.map(({ fingerprint }) => fingerprint?.id));
+  });
+
   it('of a merged anomaly kind is that of the kind that replaced it', () => {
     expect(idOf({ shape: 'stale-count' as Anomaly['shape'] })).toBe(idOf({ shape: 'lost-increment' }));
     expect(idOf({ shape: 'lifo-violation' as Anomaly['shape'] })).toBe(idOf({ shape: 'fifo-violation' }));
@@ -105,7 +145,6 @@ describe('the fingerprint of a failure', () => {
       ({ f: index === 0 ? 'cas' : 'read', outcome: index === 0 ? 'info' : 'ok' }) as never;
     const of = (core: readonly number[]) =>
       fingerprintOf(verdict('violation', { shape: 'no-order', core }), { ...raft, operation });
-    expect(of([0, 1, 2])?.title).toBe('No possible order of cas?, read (raft)');
     expect(of([2, 1, 0])?.id).toBe(of([0, 5, 7])?.id);
     expect(of([1, 2])?.id).not.toBe(of([0, 1])?.id);
   });
@@ -123,9 +162,12 @@ describe('the fingerprint of a failure', () => {
 
   it('of an error depends on its text, ignoring numbers, nodes and paths', () => {
     const of = (reason: string) => fingerprintOf(verdict('broken', null, [reason]), raft);
-    expect(of('node n1 did not start: /tmp/a/b.mjs, exit code 1')).toEqual(
-      of('node n3 did not start: ./data/c.mjs, exit code 137'),
-    );
+    const [one, other] = [
+      'node n1 did not start: /tmp/a/b.mjs, exit code 1',
+      'node n3 did not start: ./data/c.mjs, exit code 137',
+    ].map(of);
+    expect(one?.id).toBe(other?.id);
+    expect(other?.title).toBe('broken: node n3 did not start: ./data/c.mjs, exit code 137 (raft)');
     expect(of('the network process ended')?.id).not.toBe(of('the record could not be written')?.id);
   });
 });

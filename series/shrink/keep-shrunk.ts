@@ -1,0 +1,19 @@
+/** Stores the result of shrinking in the simulator. */
+
+import type { Store } from '../../history/store/store.ts';
+import { writeReport } from '../../trial/trial-report.ts';
+import type { Runner } from '../runner.ts';
+import type { RecordedTrial } from '../summary.ts';
+import type { Shrunk } from './shrink.ts';
+
+/** `original` is the stored trial that was shrunk, or null for a spec. If the result repeats, the two reports link to each other. */
+export async function keepShrunk(
+  shrunk: Shrunk,
+  original: string | null,
+  { store, runner }: { readonly store: Store; readonly runner: Runner },
+): Promise<RecordedTrial> {
+  if (original === null) return runner.record(shrunk.spec, { store });
+  const kept = await runner.record(shrunk.spec, { store, origin: { shrunkFrom: original } });
+  if (kept.traceHash === shrunk.traceHash) writeReport(store, original);
+  return kept;
+}
