@@ -3,9 +3,11 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { parseColumns } from '../history/formats/fields.ts';
 import type { Json } from '../history/operation.ts';
+import { OUTCOMES, type TrialOutcome } from '../history/trial-records.ts';
 import { givenJson } from '../trial/imported/given-json.ts';
-import { InputError } from '../trial/input-error.ts';
-import { appendingFlag, durationFlag, integerFlag } from '../trial/spec/flag-values.ts';
+import { InputError, unknownName } from '../trial/input-error.ts';
+import { parseDuration } from '../trial/spec/duration.ts';
+import { appendingFlag, durationFlag, integerFlag, listFlag } from '../trial/spec/flag-values.ts';
 
 /** A positive integer, for limits where 0 makes no sense. */
 export function positiveFlag(text: string): number {
@@ -27,6 +29,24 @@ export function positiveDurationFlag(text: string): number {
   const milliseconds = durationFlag(text);
   if (milliseconds <= 0) throw new InvalidArgumentError('the limit cannot be 0; write for example 500ms.');
   return milliseconds;
+}
+
+const DAY_MS = 86_400_000;
+
+/** A duration that may also be given in days, in milliseconds. */
+export function ageFlag(text: string): number {
+  const milliseconds = /^\d+(\.\d+)?d$/.test(text) ? Number.parseFloat(text) * DAY_MS : parseDuration(text);
+  if (milliseconds === null) throw new InvalidArgumentError(`"${text}" is not an age; write for example 30d or 12h.`);
+  return milliseconds;
+}
+
+/** Parses "pass,vacuous"; repeating the flag appends. */
+export function outcomesFlag(text: string, before?: readonly TrialOutcome[]): TrialOutcome[] {
+  return listFlag(text, before).map((name) => {
+    const outcome = OUTCOMES.find((one) => one === name);
+    if (outcome === undefined) throw new InvalidArgumentError(`${unknownName('outcome', name, OUTCOMES)}.`);
+    return outcome;
+  });
 }
 
 /** Parses JSON, reading a bare word as a string. The result is wrapped because commander treats null as no value. */

@@ -31,6 +31,7 @@ const COMMANDS: { readonly [name: string]: () => Promise<Define> } = {
   show: async () => (await import('./show.ts')).showCommand,
   export: async () => (await import('./export.ts')).exportCommand,
   import: async () => (await import('./import.ts')).importCommand,
+  prune: async () => (await import('./prune.ts')).pruneCommand,
   corpus: async () => (await import('./corpus.ts')).corpusCommand,
   bugs: async () => (await import('./bugs.ts')).bugsCommand,
   doctor: async () => (await import('./doctor.ts')).doctorCommand,

@@ -5,6 +5,7 @@
 
 import { because } from '../../history/reasons/reason.ts';
 import { type Measures, NOTHING_MEASURED } from '../../history/store/night-records.ts';
+import { discardTrials } from '../../history/store/store-files.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { plural } from '../../reports/wording.ts';
 import { runCommandOf } from '../../trial/spec/fields.ts';
@@ -21,7 +22,6 @@ import { fingerprintOfReason } from './fingerprint.ts';
 import { bareResult, type ItemContext, type ItemResult } from './item.ts';
 import { canaryName, canarySpec } from './make-items.ts';
 import type { CanaryItem } from './plan-item.ts';
-import { discardTrial } from './retention.ts';
 import { resultOfTrial } from './trial-result.ts';
 
 export function doCanary(item: CanaryItem, doing: ItemContext): Promise<ItemResult> {
@@ -78,7 +78,7 @@ async function byTrials(item: CanaryItem, doing: ItemContext): Promise<ItemResul
   const again = runCommandOf(canarySpec(item, (run?.seed ?? item.seed) - item.seed));
   if (run?.stored !== undefined && endsAt(run)) {
     // A caught canary is expected, so its trial is not kept as a failure.
-    discardTrial(store, run.stored.id);
+    discardTrials(store, [run.stored.id]);
     return {
       ...caught(item, { ...measures, detectedMs: tally.effort.wallMs }, `${by}, on try ${tally.trials}`),
       again,

@@ -1,10 +1,8 @@
 /** Deletes the records of old passing trials. The night log keeps their statistics. */
 
-import { rmSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Night } from '../../history/store/night-records.ts';
 import type { Store } from '../../history/store/store.ts';
-import { StoreError } from '../../history/store/store-error.ts';
+import { discardTrials } from '../../history/store/store-files.ts';
 
 /** Each cleanup scans this many expired nights, in case earlier cleanups were skipped. */
 const NIGHTS_BEHIND = 30;
@@ -15,18 +13,5 @@ export function forgetPasses(store: Store, nights: readonly Night[], keep: numbe
   const passed = old.flatMap(({ items }) =>
     items.flatMap(({ trial, outcome }) => (outcome === 'pass' ? (trial ?? []) : [])),
   );
-  return passed.filter((trial) => discardTrial(store, trial)).length;
-}
-
-/** Deletes a trial, its report and its nodes' files. Returns false if the trial is not in the store. */
-export function discardTrial(store: Store, id: string): boolean {
-  try {
-    store.deleteTrial(id);
-  } catch (error) {
-    if (error instanceof StoreError && error.code === 'no-such-trial') return false;
-    throw error;
-  }
-  rmSync(join(store.directory, 'reports', `${id}.html`), { force: true });
-  rmSync(join(store.directory, 'nodes', id), { recursive: true, force: true });
-  return true;
+  return discardTrials(store, passed).length;
 }

@@ -1,11 +1,11 @@
 /** Runs a corpus entry. A fixed bug must not come back, and a planted bug must still be caught. */
 
 import type { Store } from '../../history/store/store.ts';
+import { discardTrials } from '../../history/store/store-files.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { plural } from '../../reports/wording.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
-import { discardTrial } from '../nightly/retention.ts';
 import type { Runner } from '../runner.ts';
 import { runSeries } from '../series.ts';
 import type { StoredTrial, TrialSummary } from '../summary.ts';
@@ -62,7 +62,7 @@ export async function checkEntry(entry: CorpusEntry, options: CheckOptions): Pro
       sentence: `${name} fails again: ${describeOracle(bad.oracle)}${bad.oracle.violation === 'crash' ? `, seed ${bad.seed}: ${bad.summary}` : ''}`,
       trial,
     };
-  if (trial !== null) discardTrial(options.store(), trial.id);
+  if (trial !== null) discardTrials(options.store(), [trial.id]);
   return caught;
 }
 
@@ -91,6 +91,7 @@ async function onProcesses({ spec, oracle, tries = 1 }: CorpusEntry, { runner, s
     onTrial: (run) => runs.push(run),
   });
   const bad = runs.findLast((run) => run.outcome === tally.outcome && (isBad(run) || !isEvidence(run, oracle)));
-  for (const { stored } of runs) if (stored !== undefined && stored !== bad?.stored) discardTrial(store(), stored.id);
+  for (const { stored } of runs)
+    if (stored !== undefined && stored !== bad?.stored) discardTrials(store(), [stored.id]);
   return { tally, bad };
 }

@@ -1,0 +1,98 @@
+/** `ordeal prune`: delete old trials. */
+
+import { Command } from 'commander';
+import { openStore } from '../history/store/store.ts';
+import { discardTrials, storeBytes } from '../history/store/store-files.ts';
+import type { TrialOutcome } from '../history/trial-records.ts';
+import { plural } from '../reports/wording.ts';
+import { oneLine } from '../runtime/visible.ts';
+import { type PrunePlan, planPrune } from '../series/prune.ts';
+import { ageFlag, DEFAULT_STORE, outcomesFlag } from './flags.ts';
+import { print, printJson } from './print.ts';
+
+interface PruneFlags {
+  readonly olderThan: number;
+  readonly outcome?: TrialOutcome[];
+  readonly lastExamples?: boolean;
+  readonly dryRun?: boolean;
+  readonly store: string;
+  readonly json?: boolean;
+}
+
+interface Pruned extends PrunePlan {
+  readonly dryRun: boolean;
+  readonly bytesBefore: number;
+  readonly bytesAfter: number;
+}
+
+const EXAMPLES = `
+Examples:
+  ordeal prune --older-than 30d --dry-run        list what would be deleted
+  ordeal prune --older-than 7d --outcome pass    delete only trials that passed
+
+A trial is deleted with its report and its nodes' files. Running trials, the last example of each failure and the records of
+nights are kept.`;
+
+export function pruneCommand(finished: (exitCode: number) => void): Command {
+  return new Command('prune')
+    .description('delete old trials from the store and free their disk space')
+    .requiredOption(
+      '--older-than <age>',
+      'delete trials that started at least this long ago, such as 30d or 12h',
+      ageFlag,
+    )
+    .option('--outcome <names>', 'delete only trials with these outcomes', outcomesFlag)
+    .option('--last-examples', 'also delete the last example of a failure')
+    .option('--dry-run', 'list the trials and delete nothing')
+    .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
+    .option('--json', 'print one JSON object')
+    .addHelpText('after', EXAMPLES)
+    .action(async (flags: PruneFlags) => {
+      const pruned = await prune(flags);
+      if (flags.json) printJson(pruned);
+      else print(asText(pruned));
+      finished(0);
+    });
+}
+
+async function prune({
+  store: directory,
+  olderThan,
+  outcome,
+  lastExamples,
+  dryRun = false,
+}: PruneFlags): Promise<Pruned> {
+  // Open read-only first, so that a missing store is an error instead of being created.
+  openStore(directory, 'read').close();
+  const store = openStore(directory, dryRun ? 'read' : 'write');
+  try {
+    const running = store.listAges().flatMap(({ id, state }) => (state === 'running' ? id : []));
+    const size = async () => Object.values(await storeBytes(directory, running)).reduce((sum, bytes) => sum + bytes);
+    const bytesBefore = await size();
+    const plan = planPrune(store, { olderThanMs: olderThan, outcomes: outcome, lastExamples }, Date.now());
+    if (dryRun) return { dryRun, ...plan, bytesBefore, bytesAfter: bytesBefore };
+    discardTrials(
+      store,
+      plan.deleted.map(({ trial }) => trial),
+    );
+    return { dryRun, ...plan, bytesBefore, bytesAfter: await size() };
+  } finally {
+    store.close();
+  }
+}
+
+function asText({ dryRun, deleted, kept, bytesBefore, bytesAfter }: Pruned): string {
+  const trials = plural(deleted.length, 'trial');
+  const lines = dryRun
+    ? [
+        `would delete ${trials}; the store takes ${megabytes(bytesBefore)}`,
+        ...deleted.map(({ trial, outcome }) => `  ${(outcome ?? 'unfinished').padEnd(10)} ${trial}`),
+      ]
+    : [`deleted ${trials}; the store went from ${megabytes(bytesBefore)} to ${megabytes(bytesAfter)}`];
+  for (const { trial, why, failure } of kept)
+    lines.push(`kept ${trial}: ${why === 'running' ? 'it is running' : `the last example of “${failure}”`}`);
+  if (kept.some(({ why }) => why === 'last-example')) lines.push('--last-examples deletes last examples too');
+  return `${lines.map(oneLine).join('\n')}\n`;
+}
+
+const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`;

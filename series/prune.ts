@@ -1,0 +1,69 @@
+/** Chooses the old trials that a store can do without. */
+
+import { groupBy } from '../history/lists.ts';
+import { isRecord } from '../history/operation.ts';
+import type { Store } from '../history/store/store.ts';
+import type { TrialOutcome } from '../history/trial-records.ts';
+import { fingerprintOfTrial } from './nightly/fingerprint.ts';
+
+export interface PruneRule {
+  /** Counted from a trial's start. */
+  readonly olderThanMs: number;
+  /** Default: all outcomes, and trials that never got one. */
+  readonly outcomes?: readonly TrialOutcome[] | undefined;
+  /** Also deletes the last example of a failure. */
+  readonly lastExamples?: boolean | undefined;
+}
+
+export interface OldTrial {
+  readonly trial: string;
+  readonly outcome: TrialOutcome | null;
+}
+
+export interface PrunePlan {
+  readonly deleted: readonly OldTrial[];
+  /** The trials that fit the rule but stay. `failure` is the title of the failure that a trial is the last example of. */
+  readonly kept: readonly (OldTrial & { readonly why: 'running' | 'last-example'; readonly failure?: string })[];
+}
+
+/** Changes nothing. `now` is in milliseconds since 1970. */
+export function planPrune(store: Store, { olderThanMs, outcomes, lastExamples }: PruneRule, now: number): PrunePlan {
+  const all = store.listAges();
+  const old = all.filter(
+    ({ startedAt, outcome }) => now - startedAt >= olderThanMs && (outcomes?.some((one) => one === outcome) ?? true),
+  );
+  const ended = new Set(old.filter(({ state }) => state !== 'running').map(({ id }) => id));
+  const failed = all.filter(({ outcome }) => outcome !== null && outcome !== 'pass').map(({ id }) => id);
+  const isAtStake = !lastExamples && failed.some((id) => ended.has(id));
+  const examples = isAtStake ? lastExamplesAmong(store, failed, ended) : new Map<string, string>();
+  const plan = { deleted: [] as OldTrial[], kept: [] as PrunePlan['kept'][number][] };
+  for (const { id: trial, outcome } of old) {
+    const failure = examples.get(trial);
+    if (!ended.has(trial)) plan.kept.push({ trial, outcome, why: 'running' });
+    else if (failure !== undefined) plan.kept.push({ trial, outcome, why: 'last-example', failure });
+    else plan.deleted.push({ trial, outcome });
+  }
+  return plan;
+}
+
+/** For each failure whose trials are all `chosen`, the newest one and the failure's title. Pass `failed` newest first. */
+function lastExamplesAmong(store: Store, failed: readonly string[], chosen: ReadonlySet<string>): Map<string, string> {
+  const examples = failed.flatMap((id) => {
+    const trial = store.getTrial(id);
+    const fingerprint = fingerprintOfTrial(store, trial);
+    if (fingerprint === null) return [];
+    // A planted bug is no example of a real failure with the same symptom.
+    const bugs = isRecord(trial.spec) ? (trial.spec.bugs ?? []) : [];
+    const failure = JSON.stringify([fingerprint.id, bugs]);
+    return { id, failure, title: fingerprint.title, isExcerpt: trial.provenance.historyOf !== undefined };
+  });
+  const last = new Map<string, string>();
+  for (const alike of groupBy(examples, ({ failure }) => failure).values()) {
+    // An excerpt of a history has no faults and no logs, so it counts only if there is no whole trial.
+    const whole = alike.filter(({ isExcerpt }) => !isExcerpt);
+    const candidates = whole.length > 0 ? whole : alike;
+    const [newest] = candidates;
+    if (newest !== undefined && candidates.every(({ id }) => chosen.has(id))) last.set(newest.id, newest.title);
+  }
+  return last;
+}

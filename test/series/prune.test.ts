@@ -1,0 +1,106 @@
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { judge } from '../../checker/judge.ts';
+import { openStore, type Store } from '../../history/store/store.ts';
+import type { NewTrial } from '../../history/store/stored-trial.ts';
+import type { TrialOutcome } from '../../history/trial-records.ts';
+import { type PruneRule, planPrune } from '../../series/prune.ts';
+import { ordeal } from '../cli/command.ts';
+import { newTrial } from '../history/sample.ts';
+import { scratchDirectory } from '../history/scratch.ts';
+import { runService } from '../service/running.ts';
+
+const DAY_MS = 86_400_000;
+const NOW = Date.now();
+const VERDICT = await judge([], {});
+
+function newStore(): Store {
+  const store = openStore(scratchDirectory(), 'write');
+  onTestFinished(() => store.close());
+  return store;
+}
+
+/** A trial without an outcome is still running. Those with the same `reason` have the same fingerprint. */
+function add(
+  store: Store,
+  days: number,
+  outcome?: TrialOutcome,
+  reason = 'no disk',
+  more: Partial<NewTrial> = {},
+): string {
+  const id = store.createTrial(newTrial({ startedAt: NOW - days * DAY_MS, ...more }));
+  if (outcome === undefined) return id;
+  store.saveVerdict(id, outcome, { ...VERDICT, outcome, reasons: [reason], codedReasons: undefined });
+  store.finishTrial(id, { durationNs: 1, outcome });
+  return id;
+}
+
+function deletedBy(store: Store, rule: Partial<PruneRule> = {}): string[] {
+  return planPrune(store, { olderThanMs: 30 * DAY_MS, ...rule }, NOW).deleted.map(({ trial }) => trial);
+}
+
+it('chooses by age and outcome, and never a running trial', () => {
+  const store = newStore();
+  add(store, 50);
+  add(store, 29, 'pass');
+  add(store, 1, 'broken');
+  const [passed, broken] = [add(store, 31, 'pass'), add(store, 32, 'broken')];
+  expect(deletedBy(store, { lastExamples: true })).toEqual([passed, broken]);
+  expect(deletedBy(store, { outcomes: ['pass'] })).toEqual([passed]);
+});
+
+it('keeps the newest whole example of each failure, for which a planted bug is no substitute', () => {
+  const store = newStore();
+  const [older, newest, other] = [
+    add(store, 50, 'broken'),
+    add(store, 40, 'broken'),
+    add(store, 60, 'broken', 'no port'),
+  ];
+  const excerpt = add(store, 35, 'broken', 'no disk', { provenance: { historyOf: newest } });
+  add(store, 1, 'broken', 'no disk', { spec: { bugs: ['no-dedupe'] } });
+  expect(deletedBy(store)).toEqual([excerpt, older]);
+  expect(deletedBy(store, { lastExamples: true })).toEqual([excerpt, newest, older, other]);
+});
+
+it('frees the space of rows, reports and node files at once, while the store is open elsewhere; a dry run frees nothing', async () => {
+  const store = newStore();
+  const [old, failure] = [add(store, 40, 'pass'), add(store, 41, 'broken')];
+  const operation = {
+    process: 1,
+    f: 'write',
+    key: null,
+    value: 'x'.repeat(1000),
+    outcome: 'ok',
+    result: null,
+    error: null,
+    node: null,
+  } as const;
+  store.writeOperations(
+    old,
+    Array.from({ length: 3000 }, (_, index) => ({ ...operation, index, invokedAt: index, completedAt: index })),
+  );
+  const files = [join(store.directory, 'reports', `${old}.html`), join(store.directory, 'nodes', old, 'log')];
+  for (const file of files) {
+    mkdirSync(join(file, '..'), { recursive: true });
+    writeFileSync(file, Buffer.alloc(1e6));
+  }
+  const prune = (...flags: string[]) => ordeal('prune', '--older-than', '30d', '--store', store.directory, ...flags);
+  expect((await prune('--dry-run')).out).toMatch(
+    new RegExp(`^would delete 1 trial.*${old}\\nkept ${failure}: the last example`, 's'),
+  );
+  const pruned = JSON.parse((await prune('--json')).out);
+  expect(pruned).toMatchObject({ deleted: [{ trial: old }], kept: [{ trial: failure, why: 'last-example' }] });
+  expect(pruned.bytesBefore).toBeGreaterThan(5e6);
+  expect(pruned.bytesAfter).toBeLessThan(2e5);
+  expect(files.filter(existsSync)).toEqual([]);
+});
+
+it('is a setting of the service', async () => {
+  const store = newStore();
+  const kept = [add(store, 50), add(store, 1, 'pass')];
+  for (let days = 31; days < 60; days++) add(store, days, 'pass');
+  const service = await runService(store.directory, {}, { prune: { olderThanMs: 30 * DAY_MS } });
+  onTestFinished(() => service.stop());
+  await expect.poll(() => store.listTrials().map(({ id }) => id), { timeout: 60_000 }).toEqual(kept.toReversed());
+});
