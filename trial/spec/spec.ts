@@ -7,10 +7,11 @@ import type { ScheduledFault } from '../../nemesis/schedule.ts';
 import { messageOf } from '../../runtime/user-answers.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { SystemSettings, TrialSystem } from '../../systems/running-system.ts';
-import { InputError, unknownName } from '../input-error.ts';
+import { InputError, nearest, unknownName } from '../input-error.ts';
 import { BUILT_IN, type Definitions, modelOf, type Named, systemOf, undefinedName, workloadOf } from './definitions.ts';
 import { refuseUndecidable } from './expect.ts';
 import { refuseUnfitWorkload } from './fitting.ts';
+import { isTooDeep, TOO_DEEP } from './nesting.ts';
 import { capabilitiesOf, defaultFaults, possibleFaults, refuseImpossibleFaults } from './possible-faults.ts';
 import { type CompleteSpec, type Spec, type SpecInput, specSchema } from './schema.ts';
 import { aimedNames, faultNames, faultsOf } from './system-faults.ts';
@@ -43,6 +44,7 @@ type Written = Omit<Spec, 'spares'> & Pick<SpecInput, 'spares'>;
 function parsed(input: unknown, nameOf: NameOf): Written {
   const isObject = typeof input === 'object' && input !== null && !Array.isArray(input);
   const { definitions: given, ...fields } = (isObject ? input : {}) as SpecInput;
+  if (isTooDeep(fields.schedule)) throw new InputError(`the trial's spec is not valid: its schedule ${TOO_DEEP}`);
   // JSON cannot hold a function, so a file or a request cannot bring definitions.
   const isDefined = given === undefined || typeof given?.toJSON === 'function';
   const definitions = (isDefined && given) || BUILT_IN;
@@ -51,7 +53,7 @@ function parsed(input: unknown, nameOf: NameOf): Written {
   const problems = [
     ...(Number(fields.nodes) > nodesMax ? [`${nameOf('nodes')}: too large, it must be at most ${nodesMax}`] : []),
     ...unknownNames(fields, definitions, nameOf),
-    ...(error === undefined ? [] : [problemsOf(error, '', nameOf)]),
+    ...(error === undefined ? [] : [problemsOf(error, '', nameOf, Object.keys(specSchema.shape))]),
   ];
   if (data === undefined || problems.length > 0)
     throw new InputError(`the trial's spec is not valid: ${problems.join('; ')}`);
@@ -186,26 +188,41 @@ function refuseInvalidSchedule(spec: CompleteSpec, system: TrialSystem): void {
   }
 }
 
-/** Lists all validation problems on one line, each with the path of its field. */
-function problemsOf(error: z.ZodError, root = '', nameOf = (field: string): string => field): string {
+/** Lists all validation problems on one line, each with the path of its field. `fields` are the names to suggest at the top level. */
+function problemsOf(
+  error: z.ZodError,
+  root = '',
+  nameOf = (field: string): string => field,
+  fields: readonly string[] = [],
+): string {
   const problems = error.issues.map((issue) => {
     const [field, ...rest] = issue.path.map(String);
     const name = field === undefined ? [] : [nameOf(field)];
     // Omit the list index for a flag, because the user typed the list as one word. The message names the invalid element.
     const inside = name[0]?.startsWith('--') ? rest.filter((part) => !/^\d+$/.test(part)) : rest;
     const where = [...(root === '' ? [] : [root]), ...name, ...inside].join('.');
-    const what = problemOf(issue, field?.endsWith('Ms') ? ' ms' : '');
+    const what = problemOf(issue, field?.endsWith('Ms') ? ' ms' : '', field === undefined ? fields : []);
     return where === '' ? what : `${where}: ${what}`;
   });
   return problems.join('; ');
 }
 
-function problemOf(issue: z.core.$ZodIssue, unit: string): string {
+function problemOf(issue: z.core.$ZodIssue, unit: string, fields: readonly string[]): string {
   if (issue.code === 'too_small') return `too small, it must be at least ${issue.minimum}${unit}`;
   if (issue.code === 'too_big') return `too large, it must be at most ${issue.maximum}${unit}`;
   if (issue.code === 'invalid_value') return `unknown value; available: ${issue.values.map(String).join(', ')}`;
-  if (issue.code === 'unrecognized_keys') return `unknown name ${issue.keys.map((key) => `"${key}"`).join(', ')}`;
+  if (issue.code === 'unrecognized_keys') return unknownFields(issue.keys, fields);
   return issue.message;
+}
+
+/** Suggests a field for each unknown name. Many fields are a flag's name and a unit: "rate" means "ratePerSecond". */
+export function unknownFields(names: readonly string[], fields: readonly string[]): string {
+  const told = names.map((name) => {
+    const meant =
+      fields.find((field) => name.length > 2 && field.startsWith(name)) ?? nearest(name.slice(0, 50), fields);
+    return `"${name}"${meant === null ? '' : ` (did you mean "${meant}"?)`}`;
+  });
+  return `unknown name ${told.join(', ')}`;
 }
 
 /** Returns the names "n1", "n2", and so on. */
