@@ -13,6 +13,9 @@ export function pageScript(): string {
     .replace(/<!--/g, '<\\!--');
 }
 
+/** JavaScript of a night's index. */
+export const nightScript = (): string => text('night-page.js');
+
 type PageKind = 'timeline' | 'diagram' | 'night' | 'comparison' | 'isolation';
 
 /** The styles of every page, followed by those of one kind of page. */

@@ -39,6 +39,7 @@ const BROWSER = {
   timeline: 'reports/browser/timeline.css',
   diagram: 'reports/trial/messages/diagram.css',
   picture: 'reports/picture.css',
+  'night-page': 'reports/nightly/index-script.js',
   night: 'reports/nightly/night.css',
   comparison: 'reports/comparison/comparison.css',
   isolation: 'reports/isolation/isolation.css',

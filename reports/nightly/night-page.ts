@@ -7,7 +7,9 @@ import {
   type GoneFailure,
   goneSince,
   MEMORY_NIGHTS,
+  markOf,
   type NightFailure,
+  type NightMark,
   type Trend,
   trendsOf,
   untestedSince,
@@ -22,7 +24,8 @@ export interface NightPage {
   readonly gone: readonly GoneFailure[];
   /** Earlier violations that may still be there. */
   readonly untested: readonly GoneFailure[];
-  /** Each trend ends with this night. */
+  /** The strip and each trend end with this night. */
+  readonly strip: readonly NightMark[];
   readonly trends: readonly Trend[];
 }
 
@@ -36,6 +39,7 @@ export function nightPage(night: Night, earlier: readonly Night[], nights = MEMO
     failures: failuresOf(night, earlier, nights),
     gone: goneSince(night, earlier, nights),
     untested: untestedSince(night, earlier, nights),
+    strip: [...others, night].map(markOf),
     trends: trendsOf([...others, night]),
   };
 }

@@ -23,11 +23,18 @@ export function exitCodeOfNight(night: Night): number {
   return night.interrupted ? EXIT_INTERRUPTED : exitCodeOf(outcomeOfNight(night));
 }
 
+/** The items to count. A hunt that failed through its finds is left out, because each find is an item of its own. */
+export function countedItems(items: readonly NightItem[]): NightItem[] {
+  return items.filter(
+    ({ id, outcome, fingerprint }) => id !== 'hunt' || outcome !== 'violation' || fingerprint !== null,
+  );
+}
+
 export type Tally = { readonly [outcome in TrialOutcome | 'not-run']: number };
 
 export function tallyOf(items: readonly NightItem[]): Tally {
   const tally = { pass: 0, violation: 0, unknown: 0, vacuous: 0, broken: 0, 'not-run': 0 };
-  for (const { outcome } of items) tally[outcome ?? 'not-run']++;
+  for (const { outcome } of countedItems(items)) tally[outcome ?? 'not-run']++;
   return tally;
 }
 
@@ -65,8 +72,11 @@ function someOf(ids: readonly string[]): string {
   return listed(ids.length > NAMED_MAX ? [...names, `${ids.length - NAMED_MAX} more`] : names);
 }
 
-/** Introduces the commands that repeat a night's failures. */
-export const WHERE_TO_REPEAT = `Run “repro” in the folder that contains this night’s index.html; for a system of your own, put that folder inside a copy of your project. Run the other commands below in the tested project. ${WITHOUT_NPX}`;
+/** Explains the commands that repeat a night's failures. */
+export const WHERE_TO_REPEAT = [
+  'Run the commands in the tested project. A path that begins with “bundles/” or “shards/” starts in the folder of this night’s index.html.',
+  WITHOUT_NPX,
+].join(' ');
 
 /** An item's command for a reader to whom the night's results are in `folder`. */
 export function againFrom(folder: string, { again, bundle }: NightItem): string | null {

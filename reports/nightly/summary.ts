@@ -1,12 +1,14 @@
 /** Writes a short Markdown summary of a night for CI. It covers new and known failures, canaries and trends. */
 
-import type { NightItem } from '../../history/store/night-records.ts';
+import type { Fingerprint, NightItem } from '../../history/store/night-records.ts';
 import { visible } from '../../runtime/visible.ts';
 import { escapeMarkdown } from '../escape.ts';
 import { duration } from '../times.ts';
-import { count, percent, plural, shortened } from '../wording.ts';
+import { plural, shortened } from '../wording.ts';
+import { CANARY_SETTING, NO_CANARY } from './canary-warning.ts';
 import type { NightPage } from './night-page.ts';
 import {
+  countedItems,
   exitCodeOfNight,
   outcomeOfItem,
   outcomeOfNight,
@@ -16,7 +18,7 @@ import {
   WHERE_TO_REPEAT,
 } from './outcome.ts';
 import { systemsOf } from './systems.ts';
-import { describeMemory, type Trend } from './trends.ts';
+import { describeMemory, type Trend, trendValue } from './trends.ts';
 
 /** GitHub allows summaries of up to 1 MiB, but nobody reads that much. */
 const SUMMARY_CHARS_MAX = 60_000;
@@ -48,7 +50,7 @@ export function renderSummary(page: NightPage): string {
 
 function tallyTable({ night }: NightPage): string {
   const rows = (['corpus', 'canary', 'trial', 'hunt'] as const).flatMap((kind) => {
-    const items = night.items.filter((item) => item.kind === kind);
+    const items = countedItems(night.items).filter((item) => item.kind === kind);
     if (items.length === 0) return [];
     const tally = tallyOf(items);
     const cell = (value: number): string => (value === 0 ? '·' : String(value));
@@ -66,11 +68,11 @@ function tallyTable({ night }: NightPage): string {
 
 function failures({ failures: all }: NightPage): string {
   if (all.length === 0) return '';
-  const lines = ['### What failed', '', WHERE_TO_REPEAT];
+  const lines = ['### What failed'];
   for (const { fingerprint, items, memory } of all.slice(0, FAILURES_MAX)) {
     lines.push(
       '',
-      `#### ${escapeMarkdown(fingerprint.title)}`,
+      `#### ${titleOf(fingerprint)}`,
       `${fingerprint.outcome} · ${describeMemory(memory).replace(/^new/, '**new**')} · \`${fingerprint.id}\``,
       '',
       ...items.slice(0, ITEMS_OF_FAILURE_MAX).flatMap(itemLines),
@@ -78,12 +80,24 @@ function failures({ failures: all }: NightPage): string {
     if (items.length > ITEMS_OF_FAILURE_MAX) lines.push(`* and ${items.length - ITEMS_OF_FAILURE_MAX} more`);
   }
   if (all.length > FAILURES_MAX) lines.push('', `… and ${all.length - FAILURES_MAX} more failures.`);
-  return lines.join('\n');
+  return [...lines, '', WHERE_TO_REPEAT].join('\n');
+}
+
+/** A title with a code quotes a message. */
+function titleOf({ title, code }: Fingerprint): string {
+  return code === undefined ? escapeMarkdown(title) : codeSpan(title);
+}
+
+/** Text from nodes and clients goes in a code span. Anywhere else, GitHub would turn "@name" into a mention and an address into a link. */
+function codeSpan(text: string): string {
+  const line = visible(text).replace(/\s+/g, ' ');
+  const fence = '`'.repeat(1 + Math.max(0, ...(line.match(/`+/g) ?? []).map(({ length }) => length)));
+  return `${fence} ${line} ${fence}`;
 }
 
 function itemLines(item: NightItem): string[] {
   const report = item.report === null ? '' : ` (\`${visible(item.report)}\`)`;
-  const lines = [`* **${escapeMarkdown(item.id)}**${report}: ${escapeMarkdown(shortened(item.sentence, 500))}`];
+  const lines = [`* **${escapeMarkdown(item.id)}**${report}: ${codeSpan(shortened(item.sentence, 500))}`];
   if (item.again !== null) lines.push('', `      ${visible(item.again.replace(/\s+/g, ' '))}`, '');
   return lines;
 }
@@ -94,7 +108,7 @@ function earlierFailures(title: string, all: NightPage['gone']): string {
     .slice(-FAILURES_MAX)
     .map(
       ({ fingerprint, last, seenOn }) =>
-        `* ${escapeMarkdown(fingerprint.title)}: last seen on ${last} (failed on ${plural(seenOn, 'night')})`,
+        `* ${titleOf(fingerprint)}: last seen on ${last} (failed on ${plural(seenOn, 'night')})`,
     );
   return [`### ${title}`, '', ...lines].join('\n');
 }
@@ -104,19 +118,18 @@ function notRun({ night }: NightPage): string {
   if (items.length === 0) return '';
   const lines = items
     .slice(0, NOT_RUN_MAX)
-    .map(({ id, sentence }) => `* ${escapeMarkdown(id)}${sentence === '' ? '' : `: ${escapeMarkdown(sentence)}`}`);
+    .map(({ id, sentence }) => `* ${escapeMarkdown(id)}${sentence === '' ? '' : `: ${codeSpan(sentence)}`}`);
   if (items.length > NOT_RUN_MAX) lines.push(`* and ${items.length - NOT_RUN_MAX} more`);
   return ['### Not run', '', ...lines].join('\n');
 }
 
 function canaries({ night }: NightPage): string {
   const items = night.items.filter(({ kind }) => kind === 'canary');
-  if (items.length === 0)
-    return '### Checks that must fail (canaries)\n\nNone were run, so nothing shows that the checker works.';
+  if (items.length === 0) return `### Checks that must fail (canaries)\n\n${NO_CANARY} \`${CANARY_SETTING}\``;
   const lines = items.map((item) => {
     const mark = outcomeOfItem(item) === 'pass' ? 'caught' : `**${item.outcome ?? 'not run'}**`;
     const shard = item.shard === null ? '' : ` (shard ${item.shard})`;
-    return `| ${escapeMarkdown(item.id.replace(/^canary\//, ''))}${shard} | ${mark} | ${item.measures.detectedMs === null ? '–' : duration(item.measures.detectedMs * 1e6)} |`;
+    return `| ${escapeMarkdown(item.id.replace(/^canary\//, ''))}${shard} | ${mark} | ${trendValue('ms', item.measures.detectedMs)} |`;
   });
   return [
     '### Checks that must fail (canaries)',
@@ -127,8 +140,8 @@ function canaries({ night }: NightPage): string {
   ].join('\n');
 }
 
-function trends({ trends: all }: NightPage): string {
-  const nights = all[0]?.points.slice(-TREND_POINTS) ?? [];
+function trends({ strip, trends: all }: NightPage): string {
+  const nights = strip.slice(-TREND_POINTS);
   if (nights.length < 2) return '';
   const row = (trend: Trend): string =>
     `| ${escapeMarkdown(trend.name)} | ${trend.points
@@ -140,29 +153,18 @@ function trends({ trends: all }: NightPage): string {
     '',
     `| | ${nights.map(({ night }) => night.slice(5)).join(' | ')} |`,
     `|---|${'---:|'.repeat(nights.length)}`,
+    `| outcome | ${nights.map(({ outcome }) => (outcome === 'pass' ? outcome : `**${outcome}**`)).join(' | ')} |`,
+    `| distinct failures | ${nights.map(({ failures }) => failures).join(' | ')} |`,
     ...all.map(row),
   ].join('\n');
-}
-
-export function trendValue(unit: Trend['unit'], value: number | null): string {
-  if (value === null) return '–';
-  switch (unit) {
-    case 'count':
-      return count(value);
-    case 'share':
-      return percent(value, 1);
-    case 'ns':
-      return duration(value);
-    case 'ms':
-      return duration(value * 1e6);
-  }
 }
 
 function foot({ night }: NightPage): string {
   const took = night.endedAt === null ? 'not ended' : `took ${duration((night.endedAt - night.startedAt) * 1e6)}`;
   const bugs = night.bugs.length === 0 ? '' : `, with the bug ${night.bugs.join(' and ')} planted in every trial`;
   const text =
-    `Plan ${night.plan} of ${night.date}${bugs}; tested ${systemsOf(night).join(', ') || 'nothing'}; commit ${night.commit ?? 'unknown'}; ${took}, budget ` +
+    `Plan ${night.plan} of ${night.date}${bugs}; tested ${systemsOf(night).join(', ') || 'nothing'}; ` +
+    `commit ${night.commit ?? 'unknown'}; ${took}, budget ` +
     `${duration(night.budgetMs * 1e6)}; exit code ${exitCodeOfNight(night)}. To repeat this plan, run this in the project where the night ran:`;
   return `${escapeMarkdown(text)} \`${repeatOfNight(night)}\``;
 }

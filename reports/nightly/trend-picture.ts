@@ -1,8 +1,7 @@
-/** Draws a trend as a sparkline, with its last value and its range. Missing values leave gaps. */
+/** Draws a trend as a sparkline, with its first and last values. Missing values leave gaps. */
 
 import { html, type Markup } from '../escape.ts';
-import { trendValue } from './summary.ts';
-import type { Trend } from './trends.ts';
+import { type Trend, trendValue } from './trends.ts';
 
 const WIDTH = 260;
 const HEIGHT = 48;
@@ -22,18 +21,20 @@ export function trendPicture({ name, unit, points }: Trend): Markup {
     if (value !== null) path += `${pen}${x(at).toFixed(1)} ${y(value).toFixed(1)}`;
     pen = value === null ? 'M' : 'L';
   });
-  const range =
-    known.length === 0
-      ? 'never measured'
-      : low === high
-        ? `always ${trendValue(unit, low)}`
-        : `${trendValue(unit, low)} to ${trendValue(unit, high)}`;
-  const nights = `${points[0]?.date} to ${last?.date}`;
+  const dots = points.map(({ value }, at) => {
+    const radius = at === points.length - 1 ? 3.2 : 1.6;
+    return value === null ? null : html`<circle cx="${x(at).toFixed(1)}" cy="${y(value).toFixed(1)}" r="${radius}"/>`;
+  });
+  const course = describeCourse(unit, known);
   return html`<figure class="trend"><figcaption><span>${name}</span> <b>${trendValue(unit, last?.value ?? null)}</b></figcaption>
-<svg viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${name}, ${nights}: ${range}, now ${trendValue(unit, last?.value ?? null)}"><path d="${path}"/>${points.map(
-    ({ value }, at) =>
-      value === null
-        ? null
-        : html`<circle cx="${x(at).toFixed(1)}" cy="${y(value).toFixed(1)}" r="${at === points.length - 1 ? 3.2 : 1.6}"/>`,
-  )}</svg><p class="note">${range}</p></figure>`;
+<svg viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${name}, ${points[0]?.date ?? ''} to ${last?.date ?? ''}: ${course}">
+<path d="${path}"/>${dots}</svg><p class="note">${course}</p></figure>`;
+}
+
+function describeCourse(unit: Trend['unit'], values: readonly number[]): string {
+  const [first, ...later] = values;
+  if (first === undefined) return 'never measured';
+  if (later.length === 0) return `measured once: ${trendValue(unit, first)}`;
+  if (later.every((value) => value === first)) return `always ${trendValue(unit, first)}`;
+  return `from ${trendValue(unit, first)} to ${trendValue(unit, later.at(-1) ?? null)}`;
 }

@@ -3,6 +3,10 @@
 import { push } from '../../history/lists.ts';
 import { WORST_FIRST } from '../../history/outcome.ts';
 import type { Fingerprint, Night, NightItem } from '../../history/store/night-records.ts';
+import type { TrialOutcome } from '../../history/trial-records.ts';
+import { duration } from '../times.ts';
+import { count, percent } from '../wording.ts';
+import { countedItems, outcomeOfNight } from './outcome.ts';
 import { isSameCheck, systemOfItem } from './systems.ts';
 
 /** Default number of earlier nights to compare with. */
@@ -92,9 +96,7 @@ function absentFrom(night: Night, earlier: readonly Night[], nights: number) {
 
 /** A fingerprint's title without the outcome, which is shown separately. */
 export function failureTitle({ title, outcome }: Fingerprint): string {
-  const words = title.startsWith(`${outcome}: `) ? title.slice(outcome.length + 2) : title;
-  // A fingerprint has # in place of each number.
-  return words.replace(/ \(at least #[^)]*\)/g, '').replaceAll('#', 'N');
+  return title.startsWith(`${outcome}: `) ? title.slice(outcome.length + 2) : title;
 }
 
 /** Says whether a failure is new or known, e.g. "seen on 3 of the last 14 nights, first on 2026-11-08". */
@@ -121,6 +123,20 @@ function before(night: Night, earlier: readonly Night[], nights: number, system:
     .slice(-nights);
 }
 
+/** A night in the strip of outcomes. */
+export interface NightMark {
+  readonly night: string;
+  readonly date: string;
+  readonly outcome: TrialOutcome;
+  /** The number of different fingerprints. */
+  readonly failures: number;
+}
+
+export function markOf(night: Night): NightMark {
+  const failures = new Set(night.items.flatMap(({ fingerprint }) => fingerprint?.id ?? [])).size;
+  return { night: night.id, date: night.date, outcome: outcomeOfNight(night), failures };
+}
+
 /** A night's value for each trend; null if it was not measured. */
 export interface TrendPoint {
   readonly night: string;
@@ -129,7 +145,7 @@ export interface TrendPoint {
   /** Operations checked, including those of simulated seeds. */
   readonly operations: number;
   readonly seeds: number;
-  /** Share of the trials that passed, 0 to 1. */
+  /** Share of the night's checks that passed, 0 to 1: trials, hunts and their finds, regressions and canaries. */
   readonly passRate: number | null;
   /** Medians over the night's planned trials, real and simulated. Excludes the hunt. */
   readonly recoveryNs: number | null;
@@ -141,7 +157,9 @@ export interface TrendPoint {
 
 export function trendPoint(night: Night): TrendPoint {
   const trials = night.items.filter(({ kind, state }) => kind === 'trial' && state === 'done');
-  const passed = trials.filter(({ outcome }) => outcome === 'pass').length;
+  const checks = countedItems(night.items).filter(({ state }) => night.endedAt !== null || state === 'done');
+  const passed = checks.filter(({ outcome }) => outcome === 'pass').length;
+  const isTested = checks.some(({ kind }) => kind === 'trial' || kind === 'hunt');
   const canaries: Record<string, number | null> = {};
   for (const item of night.items)
     if (item.kind === 'canary' && item.state === 'done') canaries[item.id] = slowest(canaries, item);
@@ -154,7 +172,7 @@ export function trendPoint(night: Night): TrendPoint {
     trials: trials.length,
     operations: sum(({ measures }) => measures.operations),
     seeds: sum(({ measures }) => measures.seeds),
-    passRate: trials.length === 0 ? null : passed / trials.length,
+    passRate: isTested ? passed / checks.length : null,
     recoveryNs: median(({ measures }) => measures.recoveryNs),
     p99Ns: median(({ measures }) => measures.p99Ns),
     checkMs: median(({ measures }) => measures.checkMs),
@@ -195,6 +213,20 @@ export function trendsOf(nights: readonly Night[]): Trend[] {
     trend('checker time', 'ms', ({ checkMs }) => checkMs),
     ...canaries.map((name) => trend(`${name} caught after`, 'ms', (point) => point.canaries[name] ?? null)),
   ];
+}
+
+export function trendValue(unit: Trend['unit'], value: number | null): string {
+  if (value === null) return '–';
+  switch (unit) {
+    case 'count':
+      return count(value);
+    case 'share':
+      return percent(value, 1);
+    case 'ns':
+      return duration(value);
+    case 'ms':
+      return duration(value * 1e6);
+  }
 }
 
 function medianOf(values: readonly number[]): number | null {

@@ -4,10 +4,10 @@ import { because } from '../../history/reasons/reason.ts';
 import { NOTHING_MEASURED } from '../../history/store/night-records.ts';
 import { duration } from '../../reports/times.ts';
 import { NO_PEER_CONNECTED, neverAnswered } from '../../reports/trial/coverage-words.ts';
-import { plural } from '../../reports/wording.ts';
+import { count, plural } from '../../reports/wording.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { type Hunt, huntCommandOf, localHunters, runHunt } from '../hunt/hunt.ts';
-import { DID_NOT_REPEAT, keepFinds } from '../hunt/keep-finds.ts';
+import { DID_NOT_REPEAT, keepFinds, type SmallTrial } from '../hunt/keep-finds.ts';
 import { chooseWorlds, NotRepeatable, notSimulated, PROCESS_SHARE } from '../hunt/worlds.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
@@ -66,9 +66,9 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
   if (onProcesses !== undefined && tally.outcomes.broken === 0) await run(onProcesses, 0);
   // Trials that were cut off at the end of the budget are no interruption.
   tally.interrupted = doing.signal.aborted;
-  // Each violation is an item of its own.
+  // Each violation is an item of its own, which has the fingerprint.
   const bad = tally.spoiled.find(({ outcome }) => outcome === 'broken') ?? tally.spoiled[0];
-  const outcome = bad?.outcome ?? (finds.length > 0 ? 'pass' : tally.outcome);
+  const outcome = bad?.outcome ?? (finds.length > 0 ? 'violation' : tally.outcome);
   const shown = bad?.bundle === undefined ? null : await keep(bad, onProcesses ?? hunt, item, doing, 0);
   const [untested] = outcome === 'vacuous' ? tally.untested : [];
   const reason = bad?.reasons[0] ?? (untested === undefined ? undefined : because('never-tested', { name: untested }));
@@ -78,7 +78,7 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
       ? `${duration(virtualNs)} ${isSimulated ? 'of virtual time' : 'on processes'}`
       : `${tally.onProcesses} of them on processes and the others simulated`;
   const sentence =
-    `${plural(seeds, 'seed')}, ${where}: ${finds.length === 0 ? 'no violation' : `no violation besides the ${finds.length} listed separately`}` +
+    `${plural(seeds, 'seed')}, ${where}: ${finds.length === 0 ? 'no violation' : `${plural(finds.length, 'violation')}, listed separately`}` +
     (outcomes.vacuous === 0
       ? ''
       : `, ${outcomes.vacuous} ${isSimulated ? 'seeds in which some fault had no effect' : 'inconclusive'}`) +
@@ -127,6 +127,7 @@ async function keep(
     ...result,
     sentence: [
       result.sentence,
+      whole.small === null ? [] : describeShrinking(whole.small),
       whole.small?.scenario?.slice(0, 1000) ?? [],
       whole.repeats ? [] : `But ${DID_NOT_REPEAT}.`,
     ]
@@ -136,4 +137,8 @@ async function keep(
     // The hunt's own result already counts this trial's operations.
     measures: { ...result.measures, seeds: 0, operations: 0 },
   };
+}
+
+function describeShrinking({ before, after, change }: SmallTrial): string {
+  return `Shrunk from ${count(before.operations)} to ${plural(after.operations, 'operation')}${change === null ? '' : `; ${change}`}.`;
 }

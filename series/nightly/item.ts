@@ -17,6 +17,8 @@ export interface Places {
   readonly store: string;
   /** Directory of the night, for reports and bundles. */
   readonly out: string;
+  /** The night's date, for the links from its reports. */
+  readonly date?: string;
 }
 
 export interface ItemOptions {

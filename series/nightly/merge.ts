@@ -3,7 +3,7 @@
  * broken, because it might have found a failure.
  */
 
-import { cpSync, existsSync, statSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { because } from '../../history/reasons/reason.ts';
@@ -12,7 +12,7 @@ import { againFrom } from '../../reports/nightly/outcome.ts';
 import { ordealVersion } from '../../runtime/compiled.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { fingerprintOfReason } from './fingerprint.ts';
-import { RESULT_FILE, readResult } from './out-directory.ts';
+import { INDEX_FROM_REPORT, RESULT_FILE, readResult } from './out-directory.ts';
 
 const RESULT_BYTES_MAX = 200_000_000;
 const PROBLEM_CHARS_MAX = 1000;
@@ -136,10 +136,22 @@ function unheardOf(date: string): Night {
 
 /** Copies each shard's reports and bundles into its own subdirectory, because file names may collide. */
 export function copyShardFiles({ results }: Shards, out: string): void {
-  for (const { directory, night } of results)
+  for (const { directory, night } of results) {
+    const place = join(out, placeOf(night.shard?.index ?? 0));
     for (const kind of ['reports', 'bundles'])
-      if (existsSync(join(directory, kind)))
-        cpSync(join(directory, kind), join(out, placeOf(night.shard?.index ?? 0), kind), { recursive: true });
+      if (existsSync(join(directory, kind))) cpSync(join(directory, kind), join(place, kind), { recursive: true });
+    if (existsSync(join(place, 'reports'))) linkToMergedIndex(join(place, 'reports'));
+  }
+}
+
+/** The merged index is two folders further up than the shard's was. */
+function linkToMergedIndex(reports: string): void {
+  for (const entry of readdirSync(reports, { withFileTypes: true })) {
+    if (!entry.isFile()) continue;
+    const file = join(reports, entry.name);
+    const page = readFileSync(file, 'utf8');
+    writeFileSync(file, page.replaceAll(`href="${INDEX_FROM_REPORT}"`, `href="../../${INDEX_FROM_REPORT}"`));
+  }
 }
 
 function placeOf(index: number): string {

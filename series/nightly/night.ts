@@ -85,7 +85,7 @@ export async function runNight(plan: Plan, options: NightOptions): Promise<Night
       set(id, { state: 'running', startedAt: Date.now(), sentence: 'running' });
       publish();
       return {
-        places: options.places,
+        places: { ...options.places, date: plan.date },
         signal,
         onProgress: (text) => options.onProgress(items.get(id) as NightItem, text),
       };

@@ -12,6 +12,7 @@ import { InputError } from '../../trial/input-error.ts';
 import { unwritable } from '../../trial/write-file.ts';
 
 export const RESULT_FILE = 'result.json';
+export const INDEX_FROM_REPORT = '../index.html';
 /** Everything that a night writes. These entries are removed before the next night. */
 const WRITTEN = [RESULT_FILE, 'junit.xml', 'summary.md', 'index.html', 'reports', 'bundles', 'shards'];
 

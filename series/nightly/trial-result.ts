@@ -13,11 +13,12 @@ import { ordealCommand, shellWord } from '../../runtime/shell-word.ts';
 import { openProject, targetsOf } from '../../trial/project/project.ts';
 import { type Defined, filesOf } from '../../trial/spec/definitions.ts';
 import { storedVerdict } from '../../trial/stored.ts';
-import { trialData } from '../../trial/trial-report.ts';
+import { titleOf, trialData } from '../../trial/trial-report.ts';
 import type { Hunted } from '../hunt/hunted.ts';
 import type { KeptTrial } from '../keep.ts';
 import { fingerprintOf } from './fingerprint.ts';
 import type { ItemResult, Places } from './item.ts';
+import { INDEX_FROM_REPORT } from './out-directory.ts';
 
 const SENTENCE_CHARS_MAX = 2000;
 
@@ -49,6 +50,7 @@ export function resultOfTrial(
     fingerprint: fingerprintOf(verdict, {
       system: data.trial.system,
       operation: (index) => byIndex.get(index),
+      title: titleOf(data),
     }),
     trial: trial.id,
     seed: data.trial.seed,
@@ -97,10 +99,15 @@ function withFiles(data: TrialData, files: readonly string[]): TrialData {
 }
 
 /** Writes the trial's page into the night's directory. */
-function reportOf(data: TrialData, { out }: Places, file: string): string {
+function reportOf(data: TrialData, { out, date }: Places, file: string): string {
+  // The store's other reports are not in this folder.
+  const related = [
+    { text: date === undefined ? 'All results of this night' : `Night of ${date}`, href: INDEX_FROM_REPORT },
+    ...(data.related ?? []).map(({ text }) => ({ text, href: null })),
+  ];
   const target = join(out, 'reports', `${file}.html`);
   mkdirSync(join(out, 'reports'), { recursive: true });
-  writeFileSync(`${target}.tmp`, renderReport(data));
+  writeFileSync(`${target}.tmp`, renderReport({ ...data, related }));
   renameSync(`${target}.tmp`, target);
   return `reports/${file}.html`;
 }

@@ -1,8 +1,9 @@
 /** What a night's folder of results tells about repeating its failures. */
 
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { isSameCheck } from '../../reports/nightly/systems.ts';
+import { shellWord } from '../../runtime/shell-word.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { foldersUp } from '../../trial/project/root.ts';
 import { readNight } from '../nightly/merge.ts';
@@ -22,6 +23,17 @@ export function bundlesOfNight(folder: string): string[] | null {
   if (bundles.length === 0) throw new InputError(`the night in ${folder} has no violation to repeat`);
   // The last one wins, because the hunt runs last and shrinks what it finds.
   return [...new Map(bundles).values()];
+}
+
+/** A night's pages name bundles relative to their own folder. Returns what to add to the error for one that is not here. */
+export function hintForBundle(missing: string): string {
+  if (!/^(shards\/\d+\/)?bundles\/[^/]+$/.test(missing)) return '';
+  const found = readdirSync('.')
+    .map((folder) => path.join(folder, missing))
+    .find((file) => existsSync(file));
+  return found === undefined
+    ? " here. The path starts in the folder of the night's index.html: go there, or put that folder in front of it"
+    : ` here; did you mean ${shellWord(found)}?`;
 }
 
 /** How many of the night's trials with a bundle's workload and faults failed. Null without the night, or with just one such trial. */

@@ -8,6 +8,7 @@ import { loadSpec } from '../../trial/project/recorded.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import type { Oracle } from '../../trial/verdict/oracle.ts';
+import { hintForBundle } from './downloaded-night.ts';
 
 export type Subject =
   | { readonly kind: 'trial'; readonly reference: string }
@@ -22,7 +23,8 @@ const SPEC_BYTES_MAX = 64 * 1024 * 1024;
 /** Classifies a reference without opening a store. Loads the project's files that a spec names. Throws InputError for an invalid spec. */
 export async function subjectOf(reference: string, flags: ProjectFlags = {}): Promise<Subject> {
   if (isBundle(reference)) return { kind: 'bundle', file: reference };
-  if (reference.includes('/') && !existsSync(reference)) throw new InputError(`${reference}: there is no such file`);
+  if (reference.includes('/') && !existsSync(reference))
+    throw new InputError(`${reference}: there is no such file${hintForBundle(reference)}`);
   if (!isFile(reference)) return { kind: 'trial', reference };
   return (await specIn(reference, flags)) ?? { kind: 'history', file: reference };
 }

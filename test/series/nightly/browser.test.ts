@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { NOTHING_MEASURED } from '../../../history/store/night-records.ts';
@@ -33,6 +33,7 @@ const items = [
       id: `trial/v${at}`,
       measures,
       report: 'reports/one.html',
+      bundle: 'bundles/v.ordeal',
       again: 'npx ordeal repro bundles/v.ordeal',
     }),
   ),
@@ -72,11 +73,21 @@ describe('the page of a night in a browser', () => {
     expect(await page.locator('h1').textContent()).toContain(': 9 violations');
     expect(await page.evaluate('document.documentElement.scrollWidth <= window.innerWidth')).toBe(true);
     expect(troubles).toEqual([]);
-    // The page's CSP forbids scripts, so the checker is injected from outside.
+    // The page's CSP forbids other scripts, so the checker is injected from outside.
     await page.locator('details').first().locator('summary').click();
     const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
     const result = await page.evaluate<AxeResult>(`${axe}; axe.run(document)`);
     expect(result.violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);
+    await page.context().close();
+  });
+
+  it('offers a command with the bundle’s whole path, which works in any folder', async () => {
+    const file = written();
+    const { page } = await openFile(browser, file);
+    const copy = page.locator('#failures button').first();
+    expect(await copy.getAttribute('data-copy')).toBe(`npx ordeal repro ${dirname(file)}/bundles/v.ordeal`);
+    await copy.click();
+    await expect.poll(() => copy.textContent()).toBe('Copied');
     await page.context().close();
   });
 

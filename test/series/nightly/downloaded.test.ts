@@ -38,6 +38,10 @@ it('every page of a downloaded night says how to repeat a failure outside a proj
     expect(page).toContain('replace “npx ordeal” with “node DIR/bin/ordeal.mjs”');
   }
   expect(type(again, folder)).toMatch(/violation, the same as before.*event by event/s);
+  const project = scratchDirectory();
+  cpSync(folder, join(project, 'night'), { recursive: true });
+  const bundle = again.split(' ').at(-1);
+  expect((await ordealIn(project, 'repro', bundle)).err).toContain(`did you mean night/${bundle}?`);
 });
 
 it('a failure of a user’s own system is repeated by a command that names its file, also after a merge', async () => {

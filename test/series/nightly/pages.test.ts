@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { validateXML } from 'xmllint-wasm';
-import type { NightItem } from '../../../history/store/night-records.ts';
+import { type NightItem, NOTHING_MEASURED, nightSchema } from '../../../history/store/night-records.ts';
 import { annotationsOf } from '../../../reports/nightly/annotations.ts';
 import { renderIndex } from '../../../reports/nightly/index-page.ts';
 import { renderJUnit } from '../../../reports/nightly/junit.ts';
@@ -124,6 +124,12 @@ describe('the summary', () => {
     expect(text).toMatch(/### No longer failing[\s\S]*old .*last seen on 2026-11-01/);
   });
 
+  it('puts a node’s words in a code span, where a name or an address stays text', () => {
+    const text = renderSummary(nightPage(night(1, [failing('broken', 'ask @ann at `www.example.org`')]), []));
+    expect(text).toContain(': `` ask @ann at `www.example.org` ``');
+    expect(text.replace(/`` .*? ``/g, '')).not.toContain('@ann');
+  });
+
   it('is kept small, and nothing in it is read as markup', () => {
     const many = Array.from({ length: 3000 }, (_, at) =>
       failing('violation', `${HOSTILE} ${String.fromCharCode(97 + (at % 26)).repeat(1 + (at % 40))}`, {
@@ -133,7 +139,7 @@ describe('the summary', () => {
     const text = renderSummary(nightPage(night(1, [hostile, ...many]), []));
     expect(text.length).toBeLessThan(70_000);
     const outsideOfCode = text.split('\n').filter((line) => !line.startsWith('      '));
-    expect(outsideOfCode.join('\n')).not.toMatch(/<b>|^::/m);
+    expect(outsideOfCode.join('\n').replace(/(`+) .*? \1(?!`)/g, '')).not.toMatch(/<b>|^::/m);
     expect(text).not.toContain('\u202e');
   });
 });
@@ -143,8 +149,46 @@ describe('the page', () => {
     const page = renderIndex(nightPage(night(1, [...each, hostile]), [night(0, [])]));
     expect(page).not.toContain('<b>&');
     expect(page).not.toContain('\u202e');
-    expect(page).not.toMatch(/<script|https?:\/\/|url\([^#]/);
+    expect(page).not.toMatch(/<script[^>]|https?:\/\/|url\([^#]/);
     expect(page).toContain("default-src 'none'");
     expect(page).toContain('href="reports/v.html"');
   });
+});
+
+describe('a night whose hunt found violations', () => {
+  const find = (seed: number) => failing('violation', 'stale read', { id: `hunt/s${seed}`, kind: 'hunt' });
+  // Earlier versions recorded the hunt itself as a pass.
+  const red = nightSchema.parse(night(1, [item(), hunt, find(1), find(2), find(3)]));
+
+  it('shows the hunt as failed everywhere, and counts each find once', () => {
+    const page = nightPage(red, []);
+    expect(sentenceOfNight(red)).toContain(': 3 violations.');
+    expect(renderSummary(page)).toContain('| hunt | 3 | · | 3 |');
+    expect(renderJUnit(red)).toMatch(/<testcase name="hunt"[^>]*>\n<failure/);
+    expect(/<section id="hunt">.*?<\/section>/s.exec(renderIndex(page))?.[0]).not.toContain('Pass');
+  });
+
+  it('stands out in the trends of the next night', () => {
+    const page = nightPage(night(2, [item(), hunt]), [red]);
+    expect(page.strip).toMatchObject([
+      { outcome: 'violation', failures: 1 },
+      { outcome: 'pass', failures: 0 },
+    ]);
+    expect(renderSummary(page)).toContain('| outcome | **violation** | pass |\n| distinct failures | 1 | 0 |');
+    expect(renderIndex(page)).toMatch(/id="trends"><h2>Trends<\/h2><figure class="strip">.*from 25% to 100%/s);
+  });
+});
+
+it('a falling trend is captioned from its first value to its last', () => {
+  const [slow, quick] = [2.55e9, 0].map((recoveryNs) => item({ measures: { ...NOTHING_MEASURED, recoveryNs } }));
+  expect(renderIndex(nightPage(night(2, [quick!]), [night(1, [slow!])]))).toContain('from 2.55 s to 0 s');
+});
+
+it('the index warns beside the verdict if no canary ran, and tells a failure once', () => {
+  const index = (...items: NightItem[]) => renderIndex(nightPage(night(1, items), []));
+  expect(index(hunt)).toMatch(/No canary ran.*canaries: \[.*<\/header>/s);
+  expect(index(hunt, canary)).not.toContain('No canary ran');
+  expect(
+    index(failing('violation', 'stale read', { sentence: 'client 3 read 7' })).split('client 3 read 7'),
+  ).toHaveLength(2);
 });

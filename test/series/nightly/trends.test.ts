@@ -73,7 +73,7 @@ describe('the trends', () => {
       trials: 4,
       operations: 1111,
       seeds: 50,
-      passRate: 0.5,
+      passRate: 3 / 6,
       p99Ns: 5,
       recoveryNs: null,
     });

@@ -1,0 +1,14 @@
+/** The warning for a night without a canary, whose pass may come from a checker that has stopped working. */
+
+import type { Night } from '../../history/store/night-records.ts';
+import { html, type Markup } from '../escape.ts';
+import { paragraph } from '../parts.ts';
+
+export const NO_CANARY =
+  'No canary ran, so nothing shows that the checker works. To run one, add this line to ordeal.yaml:';
+export const CANARY_SETTING = 'canaries: [{ bug: follower-read }]';
+
+export function canaryWarning({ items }: Night): Markup | null {
+  if (items.some(({ kind }) => kind === 'canary')) return null;
+  return paragraph(html`${NO_CANARY} <code>${CANARY_SETTING}</code>`, 'no-canary');
+}
