@@ -1,9 +1,12 @@
 /** `ordeal serve`: the service and its pages. */
 
 import { Command, InvalidArgumentError } from 'commander';
+import type { TrialOutcome } from '../history/trial-records.ts';
+import type { PruneRule } from '../series/prune.ts';
 import type { Offer } from '../service/offers.ts';
 import { DEFAULT_SERVICE_LIMITS } from '../service/options.ts';
 import { DEFAULT_SYSTEM } from '../systems/registry.ts';
+import { InputError } from '../trial/input-error.ts';
 import { needsNamespaces } from '../trial/project/network.ts';
 import {
   loadTarget,
@@ -17,7 +20,7 @@ import {
 import { integerFlag, listFlag } from '../trial/spec/flag-values.ts';
 import { withFile } from '../trial/spec/user-files.ts';
 import { onEnding } from './ending.ts';
-import { DEFAULT_STORE } from './flags.ts';
+import { ageFlag, DEFAULT_STORE, outcomesFlag } from './flags.ts';
 import { complain, print, say } from './print.ts';
 import { configOption } from './project-flags.ts';
 
@@ -33,6 +36,9 @@ interface ServeFlags {
   readonly system?: string[];
   readonly workload?: string[];
   readonly model?: string[];
+  readonly pruneOlderThan?: number;
+  readonly pruneOutcome?: TrialOutcome[];
+  readonly pruneLastExamples?: boolean;
 }
 
 const DEFAULT_PORT = 7070;
@@ -62,9 +68,17 @@ export function serveCommand(finished: (exitCode: number) => void): Command {
     .option('--workload <files>', 'workloads of your own that trials and uploads can use', listFlag)
     .option('--model <files>', 'models of your own that trials and uploads can use', listFlag)
     .option('--trials <n>', 'trials that run at the same time', integerFlag, DEFAULT_SERVICE_LIMITS.trialsAtOnce)
+    .option(
+      '--prune-older-than <age>',
+      'delete trials of this age, such as 30d, as `ordeal prune` does; checked every hour',
+      ageFlag,
+    )
+    .option('--prune-outcome <names>', 'delete only trials with these outcomes', outcomesFlag)
+    .option('--prune-last-examples', 'also delete the last example of a failure')
     .addHelpText('after', NOTES)
     .action(async (flags: ServeFlags) => {
       const { store, host, port, allowHost, trials, publicBadge } = flags;
+      const prune = pruneRuleOf(flags);
       const token = process.env.ORDEAL_TOKEN ?? '';
       const stopped = new Promise<void>((resolve) => {
         onEnding(resolve);
@@ -79,6 +93,7 @@ export function serveCommand(finished: (exitCode: number) => void): Command {
         token: token === '' ? null : token,
         hostNames: allowHost ?? [],
         publicBadge: publicBadge === true,
+        prune,
         limits: { ...DEFAULT_SERVICE_LIMITS, trialsAtOnce: Math.max(1, Math.min(16, trials)) },
       });
       print(`${service.url}\n`);
@@ -88,6 +103,16 @@ export function serveCommand(finished: (exitCode: number) => void): Command {
       await service.stop();
       finished(0);
     });
+}
+
+function pruneRuleOf({ pruneOlderThan, pruneOutcome, pruneLastExamples }: ServeFlags): PruneRule | undefined {
+  if (pruneOlderThan !== undefined)
+    return { olderThanMs: pruneOlderThan, outcomes: pruneOutcome, lastExamples: pruneLastExamples };
+  if ((pruneOutcome ?? pruneLastExamples) !== undefined)
+    throw new InputError(
+      '--prune-outcome and --prune-last-examples need an age: add for example --prune-older-than 30d',
+    );
+  return undefined;
 }
 
 /** Loads the files that flags and the configuration name. Requests name the files of flags as they were typed. */

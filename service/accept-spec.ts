@@ -9,7 +9,7 @@ import { completed, specFieldsOf } from '../trial/project/project.ts';
 import { BUILT_IN, systemOf } from '../trial/spec/definitions.ts';
 import { optionChoices } from '../trial/spec/option-choices.ts';
 import { type CompleteSpec, specSchema } from '../trial/spec/schema.ts';
-import { freshSeed, parseSpec } from '../trial/spec/spec.ts';
+import { freshSeed, parseSpec, unknownFields } from '../trial/spec/spec.ts';
 import type { Offer } from './offers.ts';
 import { Problem } from './problem.ts';
 
@@ -21,12 +21,21 @@ const LIMITS = {
 } as const;
 const { seed, timeMs, recoveryMs } = specSchema.shape;
 /** A spec in a request. Every field is optional, including the seed; time limits are tighter than on the command line. */
-export const requestedSpecSchema = specSchema
-  .extend({
-    seed: seed.optional(),
-    timeMs: timeMs.unwrap().max(LIMITS.timeMs).default(timeMs.def.defaultValue),
-    recoveryMs: recoveryMs.unwrap().max(LIMITS.recoveryMs).default(recoveryMs.def.defaultValue),
-  })
+export const requestedSpecSchema = z
+  .strictObject(
+    {
+      ...specSchema.shape,
+      seed: seed.optional(),
+      timeMs: timeMs.unwrap().max(LIMITS.timeMs).default(timeMs.def.defaultValue),
+      recoveryMs: recoveryMs.unwrap().max(LIMITS.recoveryMs).default(recoveryMs.def.defaultValue),
+    },
+    {
+      error: (issue) =>
+        issue.code === 'unrecognized_keys'
+          ? unknownFields(issue.keys.slice(0, 20), Object.keys(specSchema.shape))
+          : undefined,
+    },
+  )
   .meta({ id: 'Spec' });
 
 /** Matches names of nodes, faults, workloads and bugs, and fault parameters. Excludes path separators. */

@@ -6,6 +6,7 @@ import { visible } from '../runtime/visible.ts';
 import { openApiDocument } from './api/document.ts';
 import { eventRoutes, type Streams } from './api/events.ts';
 import { insightRoutes } from './api/insight.ts';
+import { nightRoutes } from './api/nights.ts';
 import { queueRoutes } from './api/queue.ts';
 import { type AnyRoute, mount } from './api/route.ts';
 import { trialRoutes } from './api/trials.ts';
@@ -86,6 +87,7 @@ export function apiRoutes(trialService: TrialService, streams: Streams): AnyRout
     ...queueRoutes(trialService),
     ...uploadRoutes(trialService),
     ...eventRoutes(trialService, streams),
+    ...nightRoutes(trialService),
     ...insightRoutes(trialService),
   ];
 }

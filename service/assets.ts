@@ -20,7 +20,7 @@ let bundled: { readonly script: Asset; readonly style: Asset } | null = null;
 export function createAssets(): Assets {
   bundled ??= {
     script: asset('js', readFileSync(compiled('service-page.js'), 'utf8')),
-    style: asset('css', pageStyle('timeline') + barStyle() + readFileSync(compiled('service.css'), 'utf8')),
+    style: asset('css', pageStyle('timeline', 'night') + barStyle() + readFileSync(compiled('service.css'), 'utf8')),
   };
   const { script, style } = bundled;
   const router = Router();
@@ -36,7 +36,8 @@ export function createAssets(): Assets {
 
 /** The site icon: a check mark and a cross. */
 const ICON =
-  '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32"><rect width="32" height="32" rx="7" fill="#3a4350"/><path d="M7 17l5 5 6-11M20 12l6 9M26 12l-6 9" fill="none" stroke="#fff" stroke-width="2.6" stroke-linecap="round" stroke-linejoin="round"/></svg>';
+  '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32"><rect width="32" height="32" rx="7" fill="#3a4350"/>' +
+  '<path d="M7 17l5 5 6-11M20 12l6 9M26 12l-6 9" fill="none" stroke="#fff" stroke-width="2.6" stroke-linecap="round" stroke-linejoin="round"/></svg>';
 
 interface Asset {
   readonly name: string;

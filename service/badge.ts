@@ -24,7 +24,11 @@ export function badge(standing: Standing, now: number): string {
   const right = Math.round(text.length * LETTER_PX + 12);
   const title = escapeText(`${label}: ${text}${standing.name === null ? '' : ` (${standing.what} ${standing.name})`}`);
   const colour = COLOURS[standing.outcome ?? 'none'];
-  return `<svg xmlns="http://www.w3.org/2000/svg" width="${left + right}" height="20" role="img" aria-label="${title}"><title>${title}</title><rect width="${left + right}" height="20" rx="4" fill="#3a4350"/><path d="M${left} 0h${right - 4}a4 4 0 0 1 4 4v12a4 4 0 0 1-4 4h-${right - 4}z" fill="${colour}"/><g fill="#fff" font-family="Verdana,DejaVu Sans,sans-serif" font-size="11" text-anchor="middle"><text x="${left / 2}" y="14">${label}</text><text x="${left + right / 2}" y="14">${escapeText(text)}</text></g></svg>`;
+  return `<svg xmlns="http://www.w3.org/2000/svg" width="${left + right}" height="20" role="img" aria-label="${title}"><title>${title}</title>
+<rect width="${left + right}" height="20" rx="4" fill="#3a4350"/>
+<path d="M${left} 0h${right - 4}a4 4 0 0 1 4 4v12a4 4 0 0 1-4 4h-${right - 4}z" fill="${colour}"/>
+<g fill="#fff" font-family="Verdana,DejaVu Sans,sans-serif" font-size="11" text-anchor="middle">
+<text x="${left / 2}" y="14">${label}</text><text x="${left + right / 2}" y="14">${escapeText(text)}</text></g></svg>`;
 }
 
 /** Formats an age, e.g. "just now", "5 min ago" or "12 d ago". */

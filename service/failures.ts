@@ -1,12 +1,10 @@
-/** Groups trials that did not pass by fingerprint, to show recurring failures. */
+/** Groups trials that did not pass by fingerprint, to show recurring failures. A shrunk trial does not count beside its original. */
 
-import { hasReason } from '../history/reasons/reason.ts';
 import type { Fingerprint } from '../history/store/night-records.ts';
 import type { Store } from '../history/store/store.ts';
 import type { TrialLine, TrialListing } from '../history/store/trial-listing.ts';
 import { OUTCOMES } from '../history/trial-records.ts';
-import { fingerprintOf } from '../series/nightly/fingerprint.ts';
-import { asVerdict } from '../trial/stored.ts';
+import { fingerprintOfTrial } from '../series/nightly/fingerprint.ts';
 
 export interface FailureGroup {
   readonly fingerprint: Fingerprint;
@@ -31,6 +29,16 @@ const FRESH_MS = 1000;
 const LOOKED_BACK = 2000;
 const NEW_MAX = 500;
 const SHOWN = 5;
+/** A violation's sentence needs its trial's operations, so only the most recent groups are quoted. */
+const QUOTED_MAX = 30;
+
+/** Adds the sentence of each group's latest trial. */
+export async function withMessages(groups: readonly FailureGroup[], quote: (trial: string) => Promise<string | null>) {
+  const quoted: (FailureGroup & { readonly message: string | null })[] = [];
+  for (const [at, group] of groups.entries())
+    quoted.push({ ...group, message: at < QUOTED_MAX ? await quote(group.last.id) : null });
+  return quoted;
+}
 
 export class Failures {
   readonly #store: Store;
@@ -56,20 +64,20 @@ export class Failures {
 
   #grouped(): FailureGroups {
     const lines = OUTCOMES.filter((outcome) => outcome !== 'pass')
-      .flatMap((outcome) => this.#listing.page({ outcome }, LOOKED_BACK).trials)
+      .flatMap((outcome) => this.#listing.page({ outcome, foldsShrunk: true }, LOOKED_BACK).trials)
       .sort((a, b) => b.number - a.number)
       .slice(0, LOOKED_BACK);
     const byId = new Map<string, { readonly fingerprint: Fingerprint; readonly lines: TrialLine[] }>();
     let budget = NEW_MAX;
     let complete = true;
     for (const line of lines) {
-      const key = `${line.id} ${line.outcome}`;
+      const key = `${line.id} ${line.outcome} ${line.anomaly}`;
       if (!this.#known.has(key)) {
         if (budget-- <= 0) {
           complete = false;
           continue;
         }
-        this.#known.set(key, this.#fingerprint(line));
+        this.#known.set(key, fingerprintOfTrial(this.#store, this.#store.getTrial(line.id)));
       }
       const fingerprint = this.#known.get(key) ?? null;
       if (fingerprint === null) continue;
@@ -93,14 +101,6 @@ export class Failures {
   changed(trial: string): void {
     this.#last = null;
     for (const key of this.#known.keys()) if (key.startsWith(`${trial} `)) this.#known.delete(key);
-  }
-
-  #fingerprint(line: TrialLine): Fingerprint | null {
-    const verdict = asVerdict(this.#store.getTrial(line.id).verdict);
-    // An interrupted trial is not a failure of the system.
-    if (verdict === null || (verdict.outcome === 'unknown' && hasReason(verdict, 'interrupted'))) return null;
-    const operation = (index: number) => this.#listing.operations(line.id, {}, 1, index - 1).operations[0];
-    return fingerprintOf(verdict, { system: line.system, operation });
   }
 
   #forget(): void {

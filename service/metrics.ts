@@ -2,6 +2,7 @@
 
 import type { RequestHandler } from 'express';
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
+import { storeBytes } from '../history/store/store-files.ts';
 import type { TrialListing } from '../history/store/trial-listing.ts';
 import { JOB_STATES, type Job, type JobTable } from './queue/jobs.ts';
 
@@ -12,6 +13,7 @@ export interface Metrics {
 }
 
 export function createMetrics(parts: {
+  readonly directory: string;
   readonly jobs: JobTable;
   readonly listing: TrialListing;
   readonly streams: () => number;
@@ -36,6 +38,16 @@ export function createMetrics(parts: {
     collect() {
       this.reset();
       for (const [outcome, count] of parts.listing.countByOutcome()) this.set({ outcome }, count);
+    },
+  });
+  new Gauge({
+    name: 'ordeal_store_bytes',
+    help: 'Size of the store: its database, its reports, and the node files of trials that have ended.',
+    labelNames: ['part'],
+    registers,
+    async collect() {
+      const running = parts.listing.page({ state: 'running' }, Number.POSITIVE_INFINITY).trials.map(({ id }) => id);
+      for (const [part, bytes] of Object.entries(await storeBytes(parts.directory, running))) this.set({ part }, bytes);
     },
   });
   new Gauge({

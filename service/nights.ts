@@ -2,8 +2,11 @@
 
 import type { Night } from '../history/store/night-records.ts';
 import { type NightLog, openNights } from '../history/store/nights.ts';
+import type { TrialFilter } from '../history/store/trial-listing.ts';
+import { outcomeOfSystem, systemsOf } from '../reports/nightly/systems.ts';
+import { Problem } from './problem.ts';
 
-/** Number of nights shown in trends. */
+/** Number of nights shown in trends and lists. */
 const NIGHTS_MAX = 60;
 /** The cache expires after this long, because another process may have written a night. */
 const FRESH_MS = 2000;
@@ -30,11 +33,36 @@ export class NightMemory {
     return this.#nights;
   }
 
-  latest(): Night | null {
-    return this.all().at(-1) ?? null;
+  /** A night and the nights before it, oldest first, however long ago it was. Throws Problem 404. */
+  upTo(id: string): { readonly night: Night; readonly earlier: readonly Night[] } {
+    const nights = this.#log.list(NIGHTS_MAX, id);
+    const night = nights.at(-1);
+    if (night?.id !== id) throw new Problem(404, 'no-such-night', `there is no night "${id.slice(0, 40)}"`);
+    return { night, earlier: nights.slice(0, -1) };
+  }
+
+  /** The recent night that ran one of these trials. */
+  ofTrials(ids: readonly string[]): Night | null {
+    return this.all().findLast(({ items }) => items.some(({ trial }) => trial !== null && ids.includes(trial))) ?? null;
   }
 
   close(): void {
     this.#log.close();
   }
+}
+
+/** With a `system`, the outcome is that system's. A fingerprint's title begins with the anomaly, followed by a message or the system. */
+export function nightsMatching(
+  nights: readonly Night[],
+  filter: Pick<TrialFilter, 'outcome' | 'anomaly' | 'system'>,
+): Night[] {
+  const { outcome, anomaly, system } = filter;
+  const isAnomaly = (title = ''): boolean =>
+    [' (', ': '].some((next) => title.toLowerCase().startsWith(anomaly?.toLowerCase() + next));
+  return nights.filter(
+    (night) =>
+      (system === undefined || systemsOf(night).includes(system)) &&
+      (outcome === undefined || outcomeOfSystem(night, system ?? null) === outcome) &&
+      (anomaly === undefined || night.items.some(({ fingerprint }) => isAnomaly(fingerprint?.title))),
+  );
 }

@@ -1,5 +1,6 @@
 /** The service's settings and limits. */
 
+import type { PruneRule } from '../series/prune.ts';
 import type { JudgeNames } from '../trial/imported/history-reading.ts';
 import type { Definitions } from '../trial/spec/definitions.ts';
 import type { Offer } from './offers.ts';
@@ -23,6 +24,8 @@ export interface ServiceOptions {
   readonly definitions?: Definitions | undefined;
   /** What judges an upload that names no model or workload. */
   readonly project?: JudgeNames;
+  /** Which old trials to delete. Default: none. */
+  readonly prune?: PruneRule | undefined;
 }
 
 /** Limits that a deployment may want to change. Timeouts that only guard against hangs are defined where they are used. */

@@ -3,8 +3,10 @@
 import { accessSync, constants, existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openDatabase, STORE_FILE } from '../history/store/store.ts';
+import { openDatabase, openStore, STORE_FILE } from '../history/store/store.ts';
+import { StoreError } from '../history/store/store-error.ts';
 import { indexTrials } from '../history/store/trial-listing.ts';
+import { listedTitle } from '../trial/trial-report.ts';
 import { lockStore } from './queue/service-lock.ts';
 
 export interface ServedStore {
@@ -27,6 +29,25 @@ function prepare(directory: string): void {
   const writable = openDatabase(join(directory, STORE_FILE), 'write');
   indexTrials(writable);
   writable.close();
+  addTitles(directory);
+}
+
+/** Earlier versions stored no titles, which lists show and filter by. */
+function addTitles(directory: string): void {
+  const store = openStore(directory, 'write');
+  try {
+    for (const id of store.listUntitled()) {
+      try {
+        const title = listedTitle(store, store.getTrial(id));
+        if (title !== null) store.saveAnomaly(id, title);
+      } catch (error) {
+        // A trial that is damaged, or was deleted just now, must not keep the others from being served.
+        if (!(error instanceof StoreError)) throw error;
+      }
+    }
+  } finally {
+    store.close();
+  }
 }
 
 function canOnlyBeRead(directory: string): boolean {

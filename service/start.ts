@@ -15,6 +15,7 @@ import { Failures } from './failures.ts';
 import { createMetrics } from './metrics.ts';
 import { NightMemory } from './nights.ts';
 import type { ServiceOptions } from './options.ts';
+import { startPruning } from './pruning.ts';
 import { JobRunner } from './queue/job-runner.ts';
 import { JobTable } from './queue/jobs.ts';
 import { openServiceDatabase } from './queue/service-database.ts';
@@ -70,7 +71,7 @@ async function serve({ directory, readOnly, release }: ServedStore, options: Ser
   const failures = new Failures(store, listing);
   const nights = new NightMemory(directory);
   const streams = new Streams(options.limits.streamsMax);
-  const metrics = createMetrics({ jobs, listing, streams: () => streams.count });
+  const metrics = createMetrics({ directory, jobs, listing, streams: () => streams.count });
   const jobRunner = new JobRunner({
     jobs,
     events,
@@ -132,6 +133,7 @@ async function serve({ directory, readOnly, release }: ServedStore, options: Ser
     throw error;
   }
   jobRunner.start();
+  const stopPruning = options.prune && !readOnly ? startPruning(trialService, options.prune) : null;
   return {
     url: urlOf(options.host, (server.address() as AddressInfo).port),
     readOnly,
@@ -140,7 +142,7 @@ async function serve({ directory, readOnly, release }: ServedStore, options: Ser
       const closed = new Promise<void>((done) => server.close(() => done()));
       streams.end();
       server.closeIdleConnections();
-      await jobRunner.stop();
+      await Promise.all([jobRunner.stop(), stopPruning?.()]);
       setTimeout(() => server.closeAllConnections(), LAST_ANSWERS_MS).unref();
       await closed;
       await close();

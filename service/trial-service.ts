@@ -1,6 +1,7 @@
 /** Operations that the API and the pages share. Each throws a Problem if it fails. */
 
 import { existsSync } from 'node:fs';
+import type { Night } from '../history/store/night-records.ts';
 import type { Store } from '../history/store/store.ts';
 import { StoreError } from '../history/store/store-error.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
@@ -64,6 +65,23 @@ export class TrialService {
     return sentenceOf(this.parts.store, trial, [], []);
   }
 
+  /** The sentence of a trial that stands for a group of failures. Null if it cannot be had now, which must not fail the whole list. */
+  async quote(id: string): Promise<string | null> {
+    try {
+      return (await this.sentence(this.trial(id)))?.body ?? null;
+    } catch (error) {
+      if (error instanceof Problem || error instanceof StoreError) return null;
+      throw error;
+    }
+  }
+
+  /** The recent night that ran a trial. A night that shrinks a trial names only the result. */
+  nightOf(id: string): Night | null {
+    const { listing, nights } = this.parts;
+    const line = listing.line(id);
+    return nights.ofTrials([id, ...(line === null ? [] : listing.shrunkOf(line).map((shrunk) => shrunk.id))]);
+  }
+
   hasReport(trial: TrialRow): boolean {
     return existsSync(reportFile(this.parts.store.directory, trial.id));
   }
@@ -75,10 +93,18 @@ export class TrialService {
     return job;
   }
 
-  start(spec: unknown): Job {
+  /** The job that is waiting or running for a trial, if any. */
+  activeJob(trial: string): Job | null {
+    const job = this.parts.jobs.ofTrial(trial);
+    return job?.state === 'waiting' || job?.state === 'running' ? job : null;
+  }
+
+  /** `failFast` ends a trial on processes at its first violation. */
+  start(spec: unknown, failFast = false): Job {
     return this.parts.jobRunner.add({
       kind: 'trial',
       spec: acceptSpec(spec, this.parts.offers, this.parts.definitions),
+      ...(failFast && { failFast }),
     });
   }
 
@@ -94,9 +120,7 @@ export class TrialService {
   judge(id: string): Job {
     const trial = this.trial(id);
     if (trial.state === 'running') throw new Problem(409, 'running', `trial ${id} is still running: cancel it first`);
-    const busy = this.parts.jobs.ofTrial(id);
-    if (busy !== null && (busy.state === 'waiting' || busy.state === 'running')) return busy;
-    return this.parts.jobRunner.add({ kind: 'judge', trial: id });
+    return this.activeJob(id) ?? this.parts.jobRunner.add({ kind: 'judge', trial: id });
   }
 
   cancelTrial(id: string): Job {
@@ -121,20 +145,20 @@ export class TrialService {
       throw new Problem(409, 'not-ended', `job ${number} has not ended: it is ${state}`);
     if ('upload' in task)
       throw new Problem(409, 'upload-gone', 'the uploaded file is not kept: upload it again, or judge its trial again');
-    return task.kind === 'judge' ? this.judge(task.trial) : this.start(task.spec);
+    return task.kind === 'judge' ? this.judge(task.trial) : this.start(task.spec, task.failFast);
   }
 
   async delete(id: string): Promise<void> {
-    const trial = this.trial(id);
-    const job = this.parts.jobs.ofTrial(id);
-    if (trial.state === 'running' || job?.state === 'running' || job?.state === 'waiting')
+    if (this.trial(id).state === 'running' || this.activeJob(id) !== null)
       throw new Problem(409, 'running', `trial ${id} is running or has an active job: cancel it first`);
-    try {
-      await this.parts.background.deleteTrial(id);
-    } catch (error) {
-      // A concurrent request already deleted the trial.
-      if (!(error instanceof StoreError) || error.code !== 'no-such-trial') throw error;
+    await this.discard([id]);
+  }
+
+  /** Deletes trials that are known to be idle. */
+  async discard(ids: readonly string[]): Promise<void> {
+    for (const id of await this.parts.background.deleteTrials(ids)) {
+      this.parts.failures.changed(id);
+      this.parts.events.append('deleted', null, id, {});
     }
-    this.parts.events.append('deleted', null, id, {});
   }
 }

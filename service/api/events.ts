@@ -50,7 +50,8 @@ export function eventRoutes(trialService: TrialService, streams: Streams): AnyRo
       id: 'streamEvents',
       tag: 'events',
       summary:
-        'Server-sent events: queued, began, trial (its name is known), progress, ended, deleted; `gap` if missed events are no longer available.',
+        'Server-sent events: queued, began, trial (its name is known), progress, violation (while the trial runs), ended, deleted; ' +
+        '`gap` if missed events are no longer available.',
       query: z.strictObject({
         job: z.coerce.number().int().min(1).optional(),
         trial: trialParams.shape.trial.optional(),

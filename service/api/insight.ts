@@ -6,6 +6,7 @@ import { systemsOf } from '../../reports/nightly/systems.ts';
 import { trendsOf } from '../../reports/nightly/trends.ts';
 import { badge } from '../badge.ts';
 import { type ComparedTrial, compare, differenceSchema, measureSchema } from '../compare.ts';
+import { withMessages } from '../failures.ts';
 import { type Standing, standingOf, standingsOf } from '../standing.ts';
 import type { TrialService } from '../trial-service.ts';
 import { type AnyRoute, route } from './route.ts';
@@ -13,6 +14,7 @@ import {
   FAULTS_MAX,
   faultJson,
   faultSchema,
+  fingerprintSchema,
   isoOf,
   lineJson,
   moment,
@@ -26,9 +28,6 @@ const comparedSchema = z.strictObject({
   sentence: z.string().nullable(),
   faults: z.array(faultSchema),
 });
-const fingerprintSchema = z
-  .strictObject({ id: z.string(), outcome: outcomeSchema, title: z.string(), code: z.string().optional() })
-  .meta({ id: 'Fingerprint' });
 
 const standingSchema = z.strictObject({
   system: z.string().nullable(),
@@ -84,6 +83,10 @@ export function insightRoutes(trialService: TrialService): AnyRoute[] {
             groups: z.array(
               z.strictObject({
                 fingerprint: fingerprintSchema,
+                message: z
+                  .string()
+                  .nullable()
+                  .meta({ description: 'The sentence of the latest trial; only for the most recent groups.' }),
                 count: z.number().int(),
                 planted: z.number().int(),
                 first: trialLineSchema,
@@ -95,9 +98,10 @@ export function insightRoutes(trialService: TrialService): AnyRoute[] {
           }),
         },
       },
-      handle() {
+      async handle() {
         const { groups, complete } = failures.groups();
-        const json = groups.map(({ first, last, trials, ...counted }) => ({
+        const quoted = await withMessages(groups, (trial) => trialService.quote(trial));
+        const json = quoted.map(({ first, last, trials, ...counted }) => ({
           ...counted,
           first: lineJson(first),
           last: lineJson(last),

@@ -6,6 +6,7 @@
 import type { Request, RequestHandler, Response, Router } from 'express';
 import { z } from 'zod';
 import type { ZodOpenApiOperationObject, ZodOpenApiResponseObject } from 'zod-openapi';
+import { isTooDeep, TOO_DEEP } from '../../trial/spec/nesting.ts';
 import { invalidRequest, Problem, problemSchema } from '../problem.ts';
 
 type Fields = z.ZodObject<z.ZodRawShape>;
@@ -70,6 +71,7 @@ function handlerOf<P extends Fields | undefined, Q extends Fields | undefined, B
     // Only application/json is parsed; any other type would look like an empty body.
     if (definition.body !== undefined && http.is('application/json') === false)
       throw new Problem(415, 'media-type', 'send the body as application/json');
+    if (isTooDeep(http.body)) throw new Problem(400, 'invalid-request', `the body ${TOO_DEEP}`);
     const body = parsed('body', definition.body, definition.body === undefined ? undefined : http.body) as Parsed<B>;
     const answer = await definition.handle({ params, query, body, http, response });
     if (answer === null) return;

@@ -18,6 +18,9 @@ export const trialParams = z.strictObject({
     .regex(/^[\w.-]{1,120}$/, 'is not the name of a trial')
     .meta({ description: 'Full name of a trial.' }),
 });
+export const nightParams = z.strictObject({
+  night: z.string().max(40).meta({ description: 'The date of a night; a second night of that date ends in "-2".' }),
+});
 export const jobParams = z.strictObject({
   job: z.coerce.number().int().min(1).meta({ description: 'Job number.' }),
 });
@@ -27,6 +30,8 @@ export const trialLineSchema = z
     id: z.string(),
     state: z.enum(['running', 'finished', 'unfinished']),
     outcome: outcomeSchema.nullable(),
+    anomaly: z.string().nullable().meta({ description: "The title of a violation's report." }),
+    shrunkFrom: z.string().nullable().meta({ description: 'The trial that this one was shrunk from.' }),
     system: z.string().nullable(),
     world: z.string().nullable(),
     workload: z.string().nullable(),
@@ -42,6 +47,10 @@ export function lineJson(line: TrialLine): z.output<typeof trialLineSchema> {
   const durationMs = durationNs === null ? null : durationNs / 1e6;
   return { ...rest, bugs: [...bugs], startedAt: isoOf(startedAt), durationMs };
 }
+
+export const fingerprintSchema = z
+  .strictObject({ id: z.string(), outcome: outcomeSchema, title: z.string(), code: z.string().optional() })
+  .meta({ id: 'Fingerprint' });
 
 export const faultSchema = z
   .strictObject({
@@ -84,6 +93,10 @@ export const trialSchema = z
     statistics: statisticsSchema.nullable(),
     operations: z.number().int(),
     faults: z.array(faultSchema),
+    /** The trials that were shrunk from this one. */
+    shrunkTo: z.array(z.string()),
+    /** The recent night that ran it. */
+    night: z.string().nullable(),
     /** Whether a report exists. */
     report: z.boolean(),
     /** The latest job for this trial. */

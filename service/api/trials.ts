@@ -35,6 +35,8 @@ const until = z.union([z.iso.date().transform((day) => Date.parse(day) + DAY_MS 
 /** Query parameters that filter trials, shared by the API and the page. */
 export const filterFields = {
   outcome: outcomeSchema.optional(),
+  anomaly: name.optional().meta({ description: 'The title of a violation\'s report, such as "Stale read".' }),
+  system: z.string().min(1).max(4000).optional(),
   state: z.enum(['running', 'finished', 'unfinished']).optional(),
   world: name.optional(),
   workload: name.optional(),
@@ -100,10 +102,13 @@ export function trialRoutes(trialService: TrialService): AnyRoute[] {
       id: 'startTrial',
       tag,
       summary: 'Puts a trial into the queue. Every field of the spec may be left out.',
-      body: z.strictObject({ spec: requestedSpecSchema }),
+      body: z.strictObject({
+        spec: requestedSpecSchema,
+        failFast: z.boolean().optional().meta({ description: 'End a trial on processes at its first violation.' }),
+      }),
       gives: accepted,
       // Pass the spec as it was sent: the schema's defaults would override the system's own.
-      handle: ({ http }) => jobAnswer(trialService.start(http.body.spec)),
+      handle: ({ http, body }) => jobAnswer(trialService.start(http.body.spec, body.failFast)),
     }),
     route({
       method: 'get',
@@ -134,6 +139,8 @@ export function trialRoutes(trialService: TrialService): AnyRoute[] {
           // Counting millions of rows is slow, so prefer the verdict's count.
           operations: verdict?.statistics.operations ?? store.countOperations(row.id),
           faults: store.readFaults(row.id).slice(0, FAULTS_MAX).map(faultJson),
+          shrunkTo: listing.shrunkOf(line).map(({ id }) => id),
+          night: trialService.nightOf(row.id)?.id ?? null,
           report: trialService.hasReport(row),
           job: jobs.ofTrial(row.id)?.number ?? null,
         };

@@ -29,10 +29,15 @@ export const INITIAL_CHARS_MAX = 1000;
 
 /** Query parameters for reading and judging a history. They mirror the flags of `ordeal check` and default to auto-detection. */
 const reading = {
-  model: z.string().max(200).optional().meta({
-    description:
-      'The model to check against: "auto", a built-in name, or a file that the service has loaded. Default: as in ordeal.yaml, else "auto".',
-  }),
+  model: z
+    .string()
+    .max(200)
+    .optional()
+    .meta({
+      description:
+        'The model to check against: "auto", a built-in name, or a file that the service has loaded. ' +
+        'Default: as in ordeal.yaml, else "auto".',
+    }),
   workload: z
     .string()
     .max(200)
@@ -44,10 +49,17 @@ const reading = {
     .optional()
     .meta({ description: 'The promise required to pass, as for `ordeal check --expect`.' }),
   format: z.enum(FORMAT_NAMES).default('auto').meta({ description: 'The file format.' }),
-  initial: z.string().min(1).max(INITIAL_CHARS_MAX).transform(asInitial).optional().meta({
-    description:
-      'Initial value of a register, key or counter, or the permits of a semaphore. JSON (3, "text", null) or a plain word. The default depends on the model and format.',
-  }),
+  initial: z
+    .string()
+    .min(1)
+    .max(INITIAL_CHARS_MAX)
+    .transform(asInitial)
+    .optional()
+    .meta({
+      description:
+        'Initial value of a register, key or counter, or the permits of a semaphore. JSON (3, "text", null) or a plain word. ' +
+        'The default depends on the model and format.',
+    }),
   nilReads: z.enum(['auto', 'value', 'any']).default('auto').meta({
     description:
       'Meaning of a read of nil (null in JSON): it found nothing (value), or its result is unknown (any). Detected by default.',

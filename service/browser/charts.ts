@@ -139,6 +139,8 @@ export function drawComparison(): void {
 export interface RateChart {
   /** Adds a point: seconds since the trial began, operations per second, active faults. */
   add(second: number, rate: number, faults: number): void;
+  /** Draws a vertical line at the time of a violation. */
+  markViolation(second: number): void;
 }
 
 const POINTS_MAX = 600;
@@ -146,6 +148,7 @@ const POINTS_MAX = 600;
 export function rateChart(canvas: HTMLCanvasElement): RateChart {
   const points: XY[] = [];
   const faults: XY[] = [];
+  const violation: XY[] = [];
   let current: Chart<'line', XY[]> | null = null;
   drawn((palette) => {
     current = new Chart<'line', XY[]>(canvas, {
@@ -170,16 +173,36 @@ export function rateChart(canvas: HTMLCanvasElement): RateChart {
             borderWidth: 1,
             pointRadius: 0,
           },
+          {
+            label: 'violation',
+            data: violation,
+            yAxisID: 'whole',
+            order: -1,
+            borderColor: palette.bad,
+            backgroundColor: palette.bad,
+            borderWidth: 2,
+            pointRadius: 0,
+          },
         ],
       },
       options: {
         ...STILL,
         parsing: false,
-        plugins: { legend: { labels: { color: palette.ink, boxHeight: 8, boxWidth: 20 } } },
+        plugins: {
+          legend: {
+            labels: {
+              color: palette.ink,
+              boxHeight: 8,
+              boxWidth: 20,
+              filter: ({ text }) => text !== 'violation' || violation.length > 0,
+            },
+          },
+        },
         scales: {
           x: { type: 'linear', ...axis(palette, 's') },
           y: { ...axis(palette), beginAtZero: true },
           faults: { position: 'right', min: 0, suggestedMax: 4, ...axis(palette), grid: { display: false } },
+          whole: { display: false, min: 0, max: 1 },
         },
       },
     });
@@ -193,6 +216,10 @@ export function rateChart(canvas: HTMLCanvasElement): RateChart {
         points.shift();
         faults.shift();
       }
+      current?.update();
+    },
+    markViolation(second) {
+      violation.push({ x: second, y: 0 }, { x: second, y: 1 });
       current?.update();
     },
   };

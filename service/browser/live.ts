@@ -42,6 +42,11 @@ export function watch(panel: HTMLElement): void {
       show(progress, last, say, place('roles'), chart);
       last = progress;
     });
+    on('violation', (data) => {
+      const { elapsedMs, text } = JSON.parse(data) as { elapsedMs: number; text: string };
+      say('violation', text);
+      chart?.markViolation(elapsedMs / 1000);
+    });
     on('began', () => say('state', 'running'));
     on('trial', (data) => {
       const { trial } = JSON.parse(data) as { trial: string };

@@ -1,5 +1,6 @@
 /** The browser script. Pages need it only for live numbers, charts and uploads. */
 
+import { wireCopyButtons } from '../../reports/browser/copy.ts';
 import { drawComparison, drawTrends } from './charts.ts';
 import { watch } from './live.ts';
 import { enableUpload } from './upload.ts';
@@ -10,3 +11,4 @@ if (live !== null) watch(live);
 drawTrends();
 drawComparison();
 enableUpload();
+wireCopyButtons();

@@ -3,7 +3,7 @@
 import type { Database } from 'better-sqlite3';
 import type { Json } from '../../history/operation.ts';
 
-export const EVENT_KINDS = ['queued', 'began', 'trial', 'progress', 'ended', 'deleted'] as const;
+export const EVENT_KINDS = ['queued', 'began', 'trial', 'progress', 'violation', 'ended', 'deleted'] as const;
 export type EventKind = (typeof EVENT_KINDS)[number];
 
 export interface ServiceEvent {
@@ -61,6 +61,12 @@ export class EventLog {
       )
       .all(id, filter.job ?? null, filter.job ?? null, filter.trial ?? null, filter.trial ?? null, limit);
     return rows.map((row) => ({ ...row, data: JSON.parse(row.data) as Json }));
+  }
+
+  /** The sentence of the violation that a running job has found, if any. */
+  violationOf(job: number): string | null {
+    const sql = "SELECT json_extract(data, '$.text') FROM events WHERE job = ? AND kind = 'violation'";
+    return (this.#db.prepare(sql).pluck().get(job) as string | undefined) ?? null;
   }
 
   /** Calls back for every event from now on; the returned function unsubscribes. */

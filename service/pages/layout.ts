@@ -1,10 +1,8 @@
 /** The shared page layout, and formatting of outcomes, trials, times and links. */
 
-import type { TrialLine } from '../../history/store/trial-listing.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { type Content, html, type Markup } from '../../reports/escape.ts';
 import { outcomeBadge } from '../../reports/outcome-badge.ts';
-import { table } from '../../reports/parts.ts';
 import type { Assets } from '../assets.ts';
 import { ageOf } from '../badge.ts';
 
@@ -17,6 +15,7 @@ export interface Page {
 
 const NAVIGATION: readonly (readonly [path: string, name: string])[] = [
   ['/', 'Overview'],
+  ['/nights', 'Nights'],
   ['/trials', 'Trials'],
   ['/failures', 'Failures'],
   ['/queue', 'Queue'],
@@ -77,6 +76,12 @@ export function trialLink(id: string): Markup {
   return html`<a href="/trials/${id}">${id}</a>`;
 }
 
+export const nightAddress = (id: string): string => `/nights/${encodeURIComponent(id)}`;
+
+export function nightLink(id: string): Markup {
+  return html`<a class="night" href="${nightAddress(id)}">Night of ${id}</a>`;
+}
+
 /** Shows a UTC time such as "2026-11-21 04:03". Tooltips and screen readers also get its age. */
 export function when(ms: number | null): Markup {
   if (ms === null) return html`–`;
@@ -84,45 +89,13 @@ export function when(ms: number | null): Markup {
   return html`<time datetime="${iso}" title="${ageOf(Date.now() - ms)}">${iso.slice(0, 10)} ${iso.slice(11, 16)}</time>`;
 }
 
-/** Formats a duration, e.g. "1.2 s" or "3 min 4 s". */
-export function seconds(ns: number | null): string {
-  if (ns === null) return '–';
-  const s = ns / 1e9;
-  return s < 120 ? `${s.toFixed(1)} s` : `${Math.floor(s / 60)} min ${Math.round(s % 60)} s`;
-}
-
 /** Renders an action button in its own form, so that it works without JavaScript. */
 export function action(path: string, name: string, fields: Content = null, style = ''): Markup {
   return html`<form class="action" method="post" action="${path}">${fields}<button type="submit" class="${style}">${name}</button></form>`;
 }
 
-/** Renders a table of trials. `pick` adds checkboxes for choosing two trials to compare. */
-export function trialTable(trials: readonly TrialLine[], label: string, pick = false): Markup {
-  const chosen = ({ id }: TrialLine): Markup =>
-    html`<input type="checkbox" name="t" value="${id}" aria-label="Compare ${id}">`;
-  return table(
-    label,
-    [
-      ...(pick ? [{ title: 'compare', kind: 'bare' } as const] : []),
-      { title: 'outcome', kind: 'bare' },
-      { title: 'trial', kind: 'head' },
-      'system',
-      'world',
-      'workload',
-      'planted bug',
-      { title: 'started (UTC)', kind: 'number' },
-      { title: 'lasted', kind: 'number' },
-    ],
-    trials.map((trial) => [
-      ...(pick ? [chosen(trial)] : []),
-      outcome(trial.outcome, trial.state),
-      trialLink(trial.id),
-      trial.system ?? '–',
-      trial.world ?? '–',
-      trial.workload ?? '–',
-      trial.bugs.join(', ') || '–',
-      when(trial.startedAt),
-      seconds(trial.durationNs),
-    ]),
-  );
+/** A chart that the browser script draws. It finds the canvas by the `data` attribute. */
+export function chartFigure(caption: string, data: Markup, label: string): Markup {
+  const canvas = html`<canvas ${data} role="img" aria-label="${label}"></canvas>`;
+  return html`<figure class="chart"><figcaption>${caption}</figcaption><div class="chart-box">${canvas}</div></figure>`;
 }

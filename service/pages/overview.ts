@@ -1,56 +1,93 @@
 /** The first page: what needs attention, what is running, and how the numbers change from night to night. */
 
 import type { Night, NightItem } from '../../history/store/night-records.ts';
-import { html, type Markup, scriptJson } from '../../reports/escape.ts';
-import { sentenceOfNight } from '../../reports/nightly/outcome.ts';
-import { trendValue } from '../../reports/nightly/summary.ts';
+import type { TrialListing } from '../../history/store/trial-listing.ts';
+import { type Content, html, type Markup, scriptJson } from '../../reports/escape.ts';
+import { canaryWarning } from '../../reports/nightly/canary-warning.ts';
+import { earlierFailures, notRun } from '../../reports/nightly/night-body.ts';
+import { countedItems, sentenceOfNight } from '../../reports/nightly/outcome.ts';
+import { nightStrip } from '../../reports/nightly/strip.ts';
 import { nightsLike, systemsOf } from '../../reports/nightly/systems.ts';
 import {
   describeMemory,
   failuresOf,
   failureTitle,
-  type GoneFailure,
   goneSince,
-  type Trend,
+  markOf,
   trendsOf,
+  trendValue,
   untestedSince,
 } from '../../reports/nightly/trends.ts';
-import { table } from '../../reports/parts.ts';
-import { count, plural, shortened } from '../../reports/wording.ts';
+import { folded, paragraph, section, table } from '../../reports/parts.ts';
+import { capital, count, plural, shortened } from '../../reports/wording.ts';
 import { ageOf } from '../badge.ts';
 import { type Standing, standingOf, standingsOf } from '../standing.ts';
 import type { TrialService } from '../trial-service.ts';
-import { outcome, type Page, trialLink, trialTable } from './layout.ts';
+import { chartFigure, nightAddress, nightLink, outcome, type Page, trialLink } from './layout.ts';
 import { jobTable } from './queue.ts';
+import { trialTable } from './trial-table.ts';
+import { NO_TRIALS } from './trials.ts';
 
 const LATEST = 8;
 const NOT_RUN_MAX = 10;
+const TABLE_NIGHTS = 14;
 
 export function overviewPage(trialService: TrialService): Page {
-  const { nights, jobs, listing } = trialService.parts;
+  const { nights, listing } = trialService.parts;
   const all = nights.all();
-  const running = jobs.in('running');
-  const waiting = jobs.count('waiting');
-  const latest = listing.page({}, LATEST);
-  const going = all.at(-1);
   const standings = standingsOf(trialService);
   const worst = standingOf(standings);
   const shown = all.find(({ id }) => id === worst.name);
   const current = all.filter(({ id }) => standings.some(({ name }) => name === id));
-  const body = html`${standing(worst, shown)}
-${standings.length < 2 ? null : systemTable(standings)}
-${attention(trialService, current, all)}
-<section><h2>Now</h2>${going?.endedAt === null && !going.interrupted ? html`<p>${sentenceOfNight(going)}</p>` : null}${running.length === 0 ? html`<p>Nothing is running${waiting === 0 ? '' : `, ${plural(waiting, 'job')} waiting`}. <a href="/start">Start a trial</a></p>` : html`${jobTable(running)}${waiting === 0 ? null : html`<p><a href="/queue">${plural(waiting, 'job')} waiting</a></p>`}`}</section>
-<section><h2>Latest trials</h2>${latest.total === 0 ? html`<p>None yet: <a href="/start">start one</a>, or run <code>npx ordeal run</code>.</p>` : html`${trialTable(latest.trials, 'Latest trials')}<p><a href="/trials">All trials (${latest.total})</a></p>`}</section>
-${trends(trendsOf(shown === undefined ? all : nightsLike(shown, all)), shown)}`;
+  const earlier = {
+    gone: current.flatMap((night) => goneSince(night, all)),
+    untested: current.flatMap((night) => untestedSince(night, all)),
+  };
+  const body = html`${standing(worst, shown, listing)}
+${standings.length < 2 ? null : systemTable(standings, listing)}
+${attention(listing, current, all)}
+${notRun({ items: current.flatMap(({ items }) => items) }, NOT_RUN_MAX)}
+${earlierFailures(earlier)}
+${now(trialService, all.at(-1))}
+${latestTrials(listing)}
+${trends(shown === undefined ? all : nightsLike(shown, all), shown)}`;
   return { title: 'Overview', under: '/', body };
 }
 
-function systemTable(standings: readonly Standing[]): Markup {
+function standing(
+  { system, outcome: of, at, name }: Standing,
+  night: Night | undefined,
+  listing: TrialListing,
+): Markup {
+  const verdict = (title: Content, more: Content = null): Markup =>
+    html`<header class="verdict ${of ?? 'none'}"><div class="verdict-line">${outcome(of, 'no result')}</div><h1>${title}</h1>${more}</header>`;
+  if (name === null || at === null) return verdict('No result yet from a run without planted bugs.');
+  const ago = ageOf(Date.now() - at);
+  if (night === undefined) {
+    const anomaly = listing.line(name)?.anomaly ?? null;
+    const title = [
+      anomaly === null ? 'Latest' : `${anomaly} in the latest`,
+      ' trial without a planted bug: ',
+      trialLink(name),
+      `, ${ago}`,
+    ];
+    return verdict(title, paragraph(`System ${system}`, 'note'));
+  }
+  const commit = night.commit === null ? null : html`, commit <code>${night.commit}</code>`;
+  const note = [nightLink(night.id), ` ended ${ago}`, system === null ? null : `, system ${system}`, commit];
+  return verdict(sentenceOfNight(night), [canaryWarning(night), paragraph(note, 'note')]);
+}
+
+function systemTable(standings: readonly Standing[], listing: TrialListing): Markup | null {
+  const tested = (what: Standing['what'], name: string): Content => {
+    if (what === 'night') return nightLink(name);
+    const anomaly = listing.line(name)?.anomaly ?? null;
+    return [trialLink(name), anomaly && `: ${anomaly}`];
+  };
   const rows = standings.map(({ system, what, outcome: of, at, name }) => [
     outcome(of, ''),
     system ?? '–',
-    what === 'trial' && name !== null ? trialLink(name) : `night of ${name}`,
+    name === null ? '–' : tested(what, name),
     at === null ? '–' : ageOf(Date.now() - at),
   ]);
   const columns = [
@@ -59,51 +96,29 @@ function systemTable(standings: readonly Standing[]): Markup {
     'last tested',
     'when',
   ] as const;
-  return html`<section><h2>Systems</h2>${table('Standing of each system', columns, rows)}</section>`;
+  return section('Systems', table('Standing of each system', columns, rows));
 }
 
-function standing({ system, outcome: of, at, name }: Standing, night: Night | undefined): Markup {
-  const ago = at === null ? '' : ageOf(Date.now() - at);
-  const commit = night === undefined || night.commit === null ? null : html`, commit <code>${night.commit}</code>`;
-  const told =
-    night !== undefined
-      ? html`<h1>${sentenceOfNight(night)}</h1><p class="note">Ended ${ago}${system === null ? '' : `, system ${system}`}${commit}</p>`
-      : name === null
-        ? html`<h1>No result yet from a run without planted bugs.</h1>`
-        : html`<h1>Latest trial without a planted bug: ${trialLink(name)}, ${ago}</h1><p class="note">System ${system}</p>`;
-  return html`<header class="verdict ${of ?? 'none'}"><div class="verdict-line">${outcome(of, 'no result')}</div>${told}</header>`;
-}
-
-/** Lists the failures of each system's latest night. Also lists the items that were skipped, and why. */
-function attention(trialService: TrialService, current: readonly Night[], nights: readonly Night[]): Markup {
-  const all = current.flatMap(({ items }) => items);
-  const failures = current.flatMap((night) => failuresOf(night, nights));
-  const left = all.filter(({ state }) => state === 'not-run');
-  const gone = current.flatMap((night) => goneSince(night, nights));
-  const untested = current.flatMap((night) => untestedSince(night, nights));
-  // The night's trials may be in a different store.
-  const trialOf = (items: readonly NightItem[]): string | null =>
-    items.find(({ trial }) => trial !== null && trialService.parts.listing.line(trial) !== null)?.trial ?? null;
-  const rows = failures.map(({ fingerprint, items, memory }) => {
-    const trial = trialOf(items);
+/** Lists the failures of each system's latest night. */
+function attention(listing: TrialListing, current: readonly Night[], nights: readonly Night[]): Markup | null {
+  const row = (title: string, items: readonly NightItem[], memory: string): Content[] => {
+    // The night's trials may be in a different store.
+    const trial = items.find((item) => item.trial !== null && listing.line(item.trial) !== null)?.trial ?? null;
     return [
-      outcome(fingerprint.outcome, ''),
-      html`${shortened(failureTitle(fingerprint), 200)}<br><small>${shortened(items[0]?.sentence ?? '', 300)}</small>`,
+      outcome(items[0]?.outcome ?? null, ''),
+      html`${shortened(title, 200)}<br><small>${shortened(items[0]?.sentence ?? '', 300)}</small>`,
       items.length,
-      describeMemory(memory),
+      memory,
       trial === null ? '–' : trialLink(trial),
     ];
-  });
+  };
+  const rows = current
+    .flatMap((night) => failuresOf(night, nights))
+    .map(({ fingerprint, items, memory }) => row(capital(failureTitle(fingerprint)), items, describeMemory(memory)));
   // List interrupted items too. They have no fingerprint, but they keep the night from passing.
-  for (const item of all)
-    if (item.state !== 'not-run' && item.fingerprint === null && item.outcome !== null && item.outcome !== 'pass')
-      rows.push([
-        outcome(item.outcome, ''),
-        html`${shortened(item.id, 200)}<br><small>${shortened(item.sentence, 300)}</small>`,
-        1,
-        '–',
-        '–',
-      ]);
+  for (const item of current.flatMap(({ items }) => countedItems(items)))
+    if (item.fingerprint === null && item.outcome !== null && item.outcome !== 'pass')
+      rows.push(row(item.id, [item], '–'));
   const columns = [
     { title: 'outcome', kind: 'bare' },
     { title: 'failure', kind: 'head' },
@@ -111,33 +126,51 @@ function attention(trialService: TrialService, current: readonly Night[], nights
     'seen before',
     'trial',
   ] as const;
-  return html`${rows.length === 0 ? null : html`<section><h2>Needs attention</h2>${table('Failures of the night', columns, rows)}</section>`}
-${left.length === 0 ? null : html`<section><h2>Not run</h2><ul>${left.slice(0, NOT_RUN_MAX).map(({ id, sentence }) => html`<li>${shortened(id, 100)}: ${shortened(sentence.replace(/^not run: /, ''), 300)}</li>`)}</ul>${left.length > NOT_RUN_MAX ? html`<p>and ${count(left.length - NOT_RUN_MAX)} more</p>` : null}</section>`}
-${earlierFailures('Failed earlier, not tested again', untested)}
-${earlierFailures('No longer failing', gone)}`;
+  return rows.length === 0 ? null : section('Needs attention', table('Failures of the night', columns, rows));
 }
 
-function earlierFailures(title: string, failures: readonly GoneFailure[]): Markup | null {
-  if (failures.length === 0) return null;
-  return html`<section><h2>${title}</h2><ul>${failures.map(({ fingerprint, seenOn, last }) => html`<li>${shortened(failureTitle(fingerprint), 200)}: seen on ${plural(seenOn, 'night')}, last on ${last}</li>`)}</ul></section>`;
+function now({ parts: { jobs } }: TrialService, latest: Night | undefined): Markup | null {
+  const [running, waiting] = [jobs.in('running'), jobs.count('waiting')];
+  return section('Now', [
+    latest?.endedAt === null && !latest.interrupted
+      ? paragraph(html`<a href="${nightAddress(latest.id)}">${sentenceOfNight(latest)}</a>`)
+      : null,
+    running.length === 0 ? paragraph(html`Nothing is running. <a href="/start">Start a trial</a>`) : jobTable(running),
+    waiting === 0 ? null : paragraph(html`<a href="/queue">${plural(waiting, 'job')} waiting</a>`),
+  ]);
 }
 
-/** Charts that the browser draws from embedded data, plus a table of the same numbers. */
-function trends(all: readonly Trend[], of: Night | undefined): Markup | null {
-  const told = all.filter(({ points }) => points.some(({ value }) => value !== null));
-  const nights = told[0]?.points ?? [];
+function latestTrials(listing: TrialListing): Markup | null {
+  const { trials, total } = listing.page({ foldsShrunk: true }, LATEST);
+  const all = paragraph(html`<a href="/trials">All trials (${count(total)})</a>`);
+  return section(
+    'Latest trials',
+    total === 0 ? paragraph(NO_TRIALS) : [trialTable(listing, trials, 'Latest trials'), all],
+  );
+}
+
+/** The strip of nights, charts that the browser draws from embedded data, and a table of the same numbers. */
+function trends(nights: readonly Night[], of: Night | undefined): Markup | null {
   // A trend needs at least two nights.
   if (nights.length < 2) return null;
-  return html`<section id="trends"><h2>Trends</h2>${of === undefined ? null : html`<p class="note">Nights of ${systemsOf(of).join(', ')}</p>`}<div class="charts js-only">${told.map(
-    ({ name }, i) =>
-      html`<figure class="chart"><figcaption>${name}</figcaption><div class="chart-box"><canvas data-trend="${i}" role="img" aria-label="${name}, night by night"></canvas></div></figure>`,
-  )}</div><script type="application/json" id="trend-data">${scriptJson(told)}</script>
-<details><summary>The last nights as a table</summary>${table(
-    'Trends',
-    [{ title: 'night', kind: 'head' }, ...told.map(({ name }) => ({ title: name, kind: 'number' }) as const)],
-    nights
-      .map(({ night }, at) => [night, ...told.map(({ unit, points }) => trendValue(unit, points[at]?.value ?? null))])
-      .slice(-14)
-      .reverse(),
-  )}</details></section>`;
+  const marks = nights.map(markOf);
+  const told = trendsOf(nights).filter(({ points }) => points.some(({ value }) => value !== null));
+  const charts = told.map(({ name }, at) => chartFigure(name, html`data-trend="${at}"`, `${name}, night by night`));
+  const rows = marks.map((mark, at) => [
+    html`<a href="${nightAddress(mark.night)}">${mark.night}</a>`,
+    outcome(mark.outcome, ''),
+    mark.failures,
+    ...told.map(({ unit, points }) => trendValue(unit, points[at]?.value ?? null)),
+  ]);
+  const numbers = ['distinct failures', ...told.map(({ name }) => name)].map(
+    (title) => ({ title, kind: 'number' }) as const,
+  );
+  const columns = [{ title: 'night', kind: 'head' }, { title: 'outcome', kind: 'bare' }, ...numbers] as const;
+  const body = [
+    of === undefined ? null : paragraph(`Nights of ${systemsOf(of).join(', ')}`, 'note'),
+    nightStrip(marks, nightAddress),
+    html`<div class="charts js-only">${charts}</div><script type="application/json" id="trend-data">${scriptJson(told)}</script>`,
+    folded('The last nights as a table', table('Trends', columns, rows.slice(-TABLE_NIGHTS).reverse())),
+  ];
+  return section('Trends', body, 'trends');
 }

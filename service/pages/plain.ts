@@ -8,13 +8,19 @@ import type { Page } from './layout.ts';
 export function loginPage(wrong: boolean, to: string): Page {
   const body = html`<h1>Log in</h1>
 ${wrong ? html`<p class="error" role="alert">Wrong token.</p>` : null}
-<form class="fields" method="post" action="/login"><input type="hidden" name="to" value="${to}"><label>Token<input type="password" name="token" required autocomplete="current-password" maxlength="500"></label><p><button type="submit" class="primary">Log in</button></p></form>
+<form class="fields" method="post" action="/login"><input type="hidden" name="to" value="${to}">
+<label>Token<input type="password" name="token" required autocomplete="current-password" maxlength="500"></label>
+<p><button type="submit" class="primary">Log in</button></p></form>
 <p class="note">Enter the token that the service was started with (<code>ORDEAL_TOKEN</code>). Programs send it as <code>Authorization: Bearer …</code></p>`;
   return { title: 'Log in', under: null, body };
 }
 
 /** `at`: the address that could not be shown. */
 export function problemPage({ status, title, detail, code }: ProblemBody, at: string): Page {
-  const body = html`<h1>${title}</h1><p class="error" role="alert">${detail}</p>${code === 'token-needed' ? html`<p><a href="/login?to=${encodeURIComponent(at)}">Log in</a></p>` : html`<p><a href="/">Back to the overview</a></p>`}<p class="note">${status}, ${code}</p>`;
+  const next =
+    code === 'token-needed'
+      ? html`<a href="/login?to=${encodeURIComponent(at)}">Log in</a>`
+      : html`<a href="/">Back to the overview</a>`;
+  const body = html`<h1>${title}</h1><p class="error" role="alert">${detail}</p><p>${next}</p><p class="note">${status}, ${code}</p>`;
   return { title, under: null, body };
 }

@@ -1,7 +1,7 @@
 /** The queue page and the job page. The job page shows an upload's progress until its trial exists. */
 
 import { html, type Markup } from '../../reports/escape.ts';
-import { table } from '../../reports/parts.ts';
+import { paragraph, section, table } from '../../reports/parts.ts';
 import { shortened } from '../../reports/wording.ts';
 import type { HistoryReading } from '../../trial/imported/history-reading.ts';
 import type { Job } from '../queue/jobs.ts';
@@ -13,9 +13,9 @@ export function queuePage(trialService: TrialService): Page {
   const { jobs } = trialService.parts;
   const [running, waiting, ended] = [jobs.in('running'), jobs.in('waiting'), jobs.ended(50)];
   const body = html`<h1>Queue</h1>
-<section><h2>Running</h2>${running.length === 0 ? html`<p>Nothing.</p>` : jobTable(running)}</section>
-<section><h2>Waiting</h2>${waiting.length === 0 ? html`<p>Nothing. <a href="/start">Start a trial</a></p>` : jobTable(waiting)}</section>
-<section><h2>Ended</h2>${ended.length === 0 ? html`<p>Nothing yet.</p>` : jobTable(ended)}</section>`;
+${section('Running', running.length === 0 ? paragraph('Nothing.') : jobTable(running))}
+${section('Waiting', waiting.length === 0 ? paragraph(html`Nothing. <a href="/start">Start a trial</a>`) : jobTable(waiting))}
+${section('Ended', ended.length === 0 ? paragraph('Nothing yet.') : jobTable(ended))}`;
   return { title: 'Queue', under: '/queue', body };
 }
 
@@ -41,7 +41,10 @@ export function jobTable(jobs: readonly Job[]): Markup {
     ],
     jobs.map((job) => [
       html`<a href="/queue/${job.number}">${job.number}</a>`,
-      html`${job.outcome === null ? html`<span class="outcome none">${job.state}</span>` : outcome(job.outcome, '')}${job.state === 'done' || job.outcome === null ? null : html` <small>${job.state}</small>`}`,
+      [
+        outcome(job.outcome, job.state),
+        job.state === 'done' || job.outcome === null ? null : html` <small>${job.state}</small>`,
+      ],
       html`${whatOf(job)}${job.error === null ? null : html`<br><small>${shortened(job.error, 120)}</small>`}`,
       job.trial === null ? '–' : trialLink(job.trial),
       when(job.queuedAt),

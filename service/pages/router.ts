@@ -12,6 +12,7 @@ import type { TrialService } from '../trial-service.ts';
 import { comparePage } from './compare.ts';
 import { failuresPage } from './failures.ts';
 import { layout, type Page } from './layout.ts';
+import { nightsPage, oneNightPage } from './nights.ts';
 import { overviewPage } from './overview.ts';
 import { loginPage } from './plain.ts';
 import { jobPage, queuePage } from './queue.ts';
@@ -21,6 +22,8 @@ import { trialsPage } from './trials.ts';
 import { uploadPage } from './upload.ts';
 
 const FORM_BYTES_MAX = 1 << 20;
+/** A report links to another as NAME.html, which works on disk. This matches such a link from each address of a report. */
+const LINK_OF_REPORT = /^(?:\/api\/v1)?\/trials\/(?:[\w.-]+\/)?([\w.-]+)\.html$/;
 
 export function pageRouter(trialService: TrialService, assets: Assets, token: Token | null): Router {
   const router = Router();
@@ -30,11 +33,14 @@ export function pageRouter(trialService: TrialService, assets: Assets, token: To
   };
 
   page('/', () => overviewPage(trialService));
+  page('/nights', ({ query }) => nightsPage(trialService, query));
+  page('/nights/:night', ({ params }) => oneNightPage(trialService, String(params.night)));
+  router.get(LINK_OF_REPORT, ({ params }, response) => response.redirect(302, `/trials/${params[0]}`));
   page('/trials', (request) => trialsPage(trialService, request.query));
   router.get('/trials/:trial', async (request, response) => {
     const id = trialOf(request.params);
     if (!isReported(trialService, id)) return send(response, await trialPage(trialService, id), assets);
-    const bar = reportBar(id, response.app.locals.readOnly === true);
+    const bar = reportBar(trialService, id, response.app.locals.readOnly === true);
     await sendReport(response, trialService.parts.store.directory, id, bar);
   });
   page('/trials/:trial/manage', (request) => managePage(trialService, trialOf(request.params)));
@@ -61,7 +67,7 @@ export function pageRouter(trialService: TrialService, assets: Assets, token: To
       response.redirect(303, `/queue/${act(request).number}?follow`),
     );
   };
-  action('/start', ({ body }) => trialService.start(specOfForm(body)), form);
+  action('/start', ({ body }) => trialService.start(specOfForm(body), body.failFast !== undefined), form);
   action('/start/spec', ({ body }) => trialService.start(specOfText(body)), form);
   action('/trials/:trial/judge', ({ params }) => trialService.judge(trialOf(params)));
   action('/trials/:trial/again', ({ params }) => trialService.startAgain(trialOf(params)));

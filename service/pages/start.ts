@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { html, type Markup } from '../../reports/escape.ts';
+import { section } from '../../reports/parts.ts';
 import { trialChoices } from '../../trial/spec/choices.ts';
 import { BUILT_IN } from '../../trial/spec/definitions.ts';
 import { type OptionChoice, optionChoices } from '../../trial/spec/option-choices.ts';
@@ -31,8 +32,14 @@ export function startPage(given: unknown, own: readonly Offer[] = [], definition
   const body = html`<h1>Start a trial</h1>
 <nav class="systems" aria-label="System">${links}</nav>
 ${formOf({ ...offer, definitions })}
-<section><h2>A whole spec</h2><form class="fields" method="post" action="/start/spec"><label>Spec as JSON; every field is optional<textarea name="spec" rows="8" spellcheck="false">${JSON.stringify({ system: offer.system })}</textarea></label><p><button type="submit">Start this spec</button></p></form></section>`;
+${section('A whole spec', specForm(offer))}`;
   return { title: 'Start a trial', under: '/start', body };
+}
+
+function specForm({ system }: Offer): Markup {
+  return html`<form class="fields" method="post" action="/start/spec">
+<label>Spec as JSON; every field is optional<textarea name="spec" rows="8" spellcheck="false">${JSON.stringify({ system })}</textarea></label>
+<p><button type="submit">Start this spec</button></p></form>`;
 }
 
 function formOf(offer: Offer): Markup {
@@ -41,9 +48,30 @@ function formOf(offer: Offer): Markup {
   const workloads = choices.workloads.map(({ name }) => name);
   const usual = parseSpec({ seed: DEFAULT_SEED, workload: workloads[0], ...offer });
   const { options = {} } = usual;
-  const possible = new Set(worlds.flatMap((world) => possibleFaults({ ...usual, world }, ['flip'])));
+  // Ticking a fault names it, so the form also offers those that "all" leaves out.
+  const possible = new Set(
+    worlds.flatMap((world) =>
+      possibleFaults(
+        { ...usual, world },
+        faults.map(({ name }) => name),
+      ),
+    ),
+  );
   // A request may not name a cluster's address.
   const settable = optionChoices(offer).filter(({ name }) => name !== 'url');
+  const optionFields = settable.map((option) => optionField(option, String(options[option.name] ?? '')));
+  const bugChoices = bugs.map(({ name }) => html`<option>${name}</option>`);
+  const faultFields = faults
+    .filter(({ name }) => possible.has(name))
+    .map(({ name, summary }) =>
+      checkbox('faults', name, usual.faults.includes(name), html`<b>${name}</b>: ${summary}`),
+    );
+  const failFast = checkbox(
+    'failFast',
+    'on',
+    false,
+    html`<b>fail fast</b>: end a trial on processes at its first violation`,
+  );
   return html`<form class="fields" method="post" action="/start">
 <input type="hidden" name="system" value="${system}">
 <div class="grid">
@@ -54,17 +82,18 @@ ${number('seconds', 'seconds (empty: as needed)', '', 1, 3600)}
 ${number('clients', 'clients', usual.clients, 1, 1000)}
 ${number('rate', 'operations/s (0: no limit)', usual.ratePerSecond, 0, 1_000_000)}
 ${number('seed', 'seed (empty: random)', '', 0, Number.MAX_SAFE_INTEGER)}
-${bugs.length === 0 ? null : html`<label>planted bug<select name="bug"><option value="">none</option>${bugs.map(({ name }) => html`<option>${name}</option>`)}</select></label>`}
+${bugs.length === 0 ? null : html`<label>planted bug<select name="bug"><option value="">none</option>${bugChoices}</select></label>`}
 </div>
-${settable.length === 0 ? null : html`<fieldset><legend>Options of ${system}</legend><div class="grid">${settable.map((option) => optionField(option, String(options[option.name] ?? '')))}</div></fieldset>`}
-<fieldset><legend>Faults</legend>${faults
-    .filter(({ name }) => possible.has(name))
-    .map(
-      ({ name, summary }) =>
-        html`<label class="check"><input type="checkbox" name="faults" value="${name}"${usual.faults.includes(name) ? html` checked` : null}><span><b>${name}</b>: ${summary}</span></label>`,
-    )}</fieldset>
+${settable.length === 0 ? null : html`<fieldset><legend>Options of ${system}</legend><div class="grid">${optionFields}</div></fieldset>`}
+<fieldset><legend>Faults</legend>${faultFields}</fieldset>
+${worlds.includes('processes') ? failFast : null}
 <p><button type="submit" class="primary">Start</button></p>
 </form>`;
+}
+
+function checkbox(name: string, value: string, isTicked: boolean, label: Markup): Markup {
+  const box = html`<input type="checkbox" name="${name}" value="${value}"${isTicked ? html` checked` : null}>`;
+  return html`<label class="check">${box}<span>${label}</span></label>`;
 }
 
 function number(name: string, label: string, value: number | '', min: number, max: number): Markup {
@@ -93,6 +122,7 @@ const formSchema = z.strictObject({
   rate: whole,
   seed: z.union([empty, whole]),
   bug: z.string().default(''),
+  failFast: z.literal('on').optional(),
   faults: z.union([z.string().transform((name) => [name]), z.array(z.string())]).default([]),
 });
 
@@ -102,7 +132,7 @@ export function specOfForm(fields: unknown): object {
   const options = all.flatMap(([name, value]) => (name.startsWith(OPTION) ? [[name.slice(OPTION.length), value]] : []));
   const parsed = formSchema.safeParse(Object.fromEntries(all.filter(([name]) => !name.startsWith(OPTION))));
   if (!parsed.success) throw invalidRequest('form', parsed.error);
-  const { seconds, rate, seed, bug, ...same } = parsed.data;
+  const { seconds, rate, seed, bug, failFast: _notInSpec, ...same } = parsed.data;
   return {
     ...same,
     ratePerSecond: rate,

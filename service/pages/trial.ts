@@ -2,28 +2,28 @@
 
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { html, type Markup } from '../../reports/escape.ts';
+import { facts, folded, list, paragraph } from '../../reports/parts.ts';
+import { duration } from '../../reports/times.ts';
 import { shortened } from '../../reports/wording.ts';
 import { historySourceOf, isImportedHistory } from '../../trial/imported/history-source.ts';
 import { progressJson } from '../api/schemas.ts';
 import type { Job } from '../queue/jobs.ts';
 import type { TrialService } from '../trial-service.ts';
-import { action, navigation, outcome, type Page, seconds, trialLink, when } from './layout.ts';
+import { action, navigation, nightLink, outcome, type Page, trialLink, when } from './layout.ts';
 
 const NOTES_SHOWN = 20;
 
 /** Whether the trial's page should show its report. It does once the trial is finished and has no active job. */
 export function isReported(trialService: TrialService, id: string): boolean {
   const row = trialService.trial(id);
-  const job = trialService.parts.jobs.ofTrial(id);
-  return (
-    row.state === 'finished' && trialService.hasReport(row) && job?.state !== 'running' && job?.state !== 'waiting'
-  );
+  return row.state === 'finished' && trialService.hasReport(row) && trialService.activeJob(id) === null;
 }
 
 /** Renders the navigation bar above a report. The bar has no icon, because reports are not allowed to load images. */
-export function reportBar(id: string, readOnly: boolean): Markup {
+export function reportBar(trialService: TrialService, id: string, readOnly: boolean): Markup {
   const manage = html`<a class="manage" href="/trials/${id}/manage">${readOnly ? 'Download' : 'Run again, download, delete …'}</a>`;
-  return navigation('/trials', readOnly, null, manage);
+  const night = trialService.nightOf(id);
+  return navigation('/trials', readOnly, null, html`${night && nightLink(night.id)}${manage}`);
 }
 
 /** Actions for a trial that has a report. */
@@ -36,9 +36,10 @@ export function managePage(trialService: TrialService, id: string): Page {
 export async function trialPage(trialService: TrialService, id: string): Promise<Page> {
   const row = trialService.trial(id);
   const job = trialService.parts.jobs.ofTrial(id);
-  const busy = job !== null && (job.state === 'running' || job.state === 'waiting') ? job : null;
+  const busy = trialService.activeJob(id);
   const sentence = (await trialService.sentence(row))?.body ?? null;
-  const body = html`${head(row, trialService.parts.listing.line(id)?.bugs ?? [], sentence, busy === null ? (job?.error ?? null) : null)}
+  const bugs = trialService.parts.listing.line(id)?.bugs ?? [];
+  const body = html`${head(row, bugs, sentence, busy === null ? (job?.error ?? null) : null)}
 ${busy === null ? null : livePanel(trialService, busy)}
 ${actions(row, busy, trialService.hasReport(row))}
 ${spec(row)}`;
@@ -50,7 +51,6 @@ function head(row: TrialRow, bugs: readonly string[], sentence: string | null, f
   const source = historySourceOf(row);
   const timeless = source?.notation?.traits?.timeless === true;
   const what = [row.system, row.world, row.workload].filter((part) => part !== null).join(' · ');
-  const item = (name: string, text: string | Markup): Markup => html`<div><dt>${name}</dt><dd>${text}</dd></div>`;
   const told =
     sentence ??
     (row.state === 'running'
@@ -60,22 +60,49 @@ function head(row: TrialRow, bugs: readonly string[], sentence: string | null, f
         : failure === null
           ? 'This history has not been judged yet.'
           : `This history could not be judged: ${shortened(failure, 600)}`);
+  const notes = (source?.notes ?? []).slice(0, NOTES_SHOWN).map((note) => shortened(note, 600));
+  const about = facts(
+    [
+      ['Trial', row.id],
+      ['File', source && shortened(source.history, 60)],
+      ['System', what],
+      [bugs.length === 1 ? 'Planted bug' : 'Planted bugs', bugs.join(', ')],
+      ['Seed', row.seed],
+      ['Started (UTC)', when(row.startedAt)],
+      ['Lasted', timeless || row.durationNs === null ? null : duration(row.durationNs)],
+    ],
+    'facts',
+  );
   return html`<header class="verdict ${row.outcome ?? 'none'}"><div class="verdict-line">${outcome(row.outcome, row.state)}</div>
-<h1>${told}</h1>
-${source === null || source.notes.length === 0 ? null : html`<ul class="reading" aria-label="How the file was read">${source.notes.slice(0, NOTES_SHOWN).map((note) => html`<li>${shortened(note, 600)}</li>`)}</ul>`}
-<dl class="facts">${item('Trial', row.id)}${source === null ? null : item('File', shortened(source.history, 60))}${what === '' ? null : item('System', what)}${bugs.length === 0 ? null : item(bugs.length === 1 ? 'Planted bug' : 'Planted bugs', bugs.join(', '))}${row.seed === null ? null : item('Seed', String(row.seed))}${item('Started (UTC)', when(row.startedAt))}${timeless ? null : item('Lasted', seconds(row.durationNs))}</dl></header>`;
+<h1>${told}</h1>${list(notes, 'reading')}${about}</header>`;
 }
 
 /** Renders the job's current state. The browser script then replays its events from the start. */
 export function livePanel(trialService: TrialService, job: Job): Markup {
-  const [first] = trialService.parts.events.after(0, { job: job.number }, 1);
-  const seen = first === undefined ? trialService.parts.events.range().newest : first.id - 1;
+  const { events } = trialService.parts;
+  const [first] = events.after(0, { job: job.number }, 1);
+  const seen = first === undefined ? events.range().newest : first.id - 1;
   const progress = job.progress === null ? null : progressJson(job.progress);
+  const live = (name: string, text: string | number): Markup => html`<span data-live="${name}">${text}</span>`;
+  const phase = progress === null || progress.phase === 'ordeal' ? '' : progress.phase;
+  const counters = facts(
+    [
+      ...(['ok', 'fail', 'info'] as const).map((name) => [name, live(name, progress?.[name] ?? '–')] as const),
+      ['per second', live('rate', '–')],
+      ['leader', live('leader', progress?.leader ?? '–')],
+    ],
+    'facts',
+  );
+  const roles = Object.entries(progress?.roles ?? {}).map(
+    ([node, role]) => html`<li class="role ${role}"><b>${node}</b> ${role}</li>`,
+  );
   return html`<section class="live" id="live" data-job="${job.number}" data-after="${seen}" aria-labelledby="live-title"><h2 id="live-title">Live</h2>
-<p class="live-state" role="status"><b data-live="state">${job.state}</b> <span data-live="phase">${progress === null || progress.phase === 'ordeal' ? '' : progress.phase}</span> <span data-live="elapsed">${progress === null ? '' : seconds(progress.elapsedMs * 1e6)}</span></p>
-<dl class="facts"><div><dt>ok</dt><dd data-live="ok">${progress?.ok ?? '–'}</dd></div><div><dt>fail</dt><dd data-live="fail">${progress?.fail ?? '–'}</dd></div><div><dt>info</dt><dd data-live="info">${progress?.info ?? '–'}</dd></div><div><dt>per second</dt><dd data-live="rate">–</dd></div><div><dt>leader</dt><dd data-live="leader">${progress?.leader ?? '–'}</dd></div></dl>
-<ul class="roles" data-live="roles" aria-label="Roles of the nodes">${progress === null ? null : Object.entries(progress.roles).map(([node, role]) => html`<li class="role ${role}"><b>${node}</b> ${role}</li>`)}</ul>
-<p>Faults now: <span data-live="faults">${progress === null || progress.faults.length === 0 ? 'none' : progress.faults.join('; ')}</span></p>
+<p class="live-violation" role="alert" data-live="violation">${events.violationOf(job.number)}</p>
+<p class="live-state" role="status"><b data-live="state">${job.state}</b> ${live('phase', phase)}
+${live('elapsed', progress === null ? '' : duration(progress.elapsedMs * 1e6))}</p>
+${counters}
+<ul class="roles" data-live="roles" aria-label="Roles of the nodes">${roles}</ul>
+<p>Faults now: ${live('faults', progress?.faults.join('; ') || 'none')}</p>
 <div class="chart-box js-only"><canvas data-live="chart" role="img" aria-label="Operations per second while the trial runs"></canvas></div>
 <noscript><p class="note">Without JavaScript, reload this page to update it.</p></noscript></section>`;
 }
@@ -99,13 +126,19 @@ function actions(row: TrialRow, busy: Job | null, report: boolean): Markup {
     html`<a href="/api/v1/trials/${row.id}/operations">operations (JSON)</a>`,
     html`<a href="/compare?t=${row.id}">compare with …</a>`,
   ];
-  const remove =
-    row.state === 'running' || busy !== null
-      ? null
-      : html`<details class="remove"><summary>Delete</summary><p>This also deletes all of the trial’s recorded data.</p>${action(`${path}/delete`, `Delete ${row.id}`, null, 'danger')}</details>`;
-  return html`<section class="actions" aria-label="Actions"><div class="buttons">${buttons}</div><p class="links">${links.map((link, i) => html`${i === 0 ? '' : ' · '}${link}`)}</p>${remove}</section>`;
+  const removal = [
+    paragraph('This also deletes all of the trial’s recorded data.'),
+    action(`${path}/delete`, `Delete ${row.id}`, null, 'danger'),
+  ];
+  return html`<section class="actions" aria-label="Actions"><div class="buttons">${buttons}</div>
+${paragraph(
+  links.map((link, at) => [at === 0 ? '' : ' · ', link]),
+  'links',
+)}
+${row.state === 'running' || busy !== null ? null : folded('Delete', removal, 'remove')}</section>`;
 }
 
 function spec(row: TrialRow): Markup {
-  return html`<section><details class="spec"><summary>${isImportedHistory(row) ? 'Where it came from' : 'The spec'}</summary><pre tabindex="0">${JSON.stringify(row.spec, null, 2)}</pre></details></section>`;
+  const text = html`<pre tabindex="0">${JSON.stringify(row.spec, null, 2)}</pre>`;
+  return html`<section>${folded(isImportedHistory(row) ? 'Where it came from' : 'The spec', text, 'spec')}</section>`;
 }

@@ -1,60 +1,64 @@
 /** The paginated trial list, filtered by query parameters. */
 
 import { z } from 'zod';
+import type { TrialListing } from '../../history/store/trial-listing.ts';
 import { OUTCOMES } from '../../history/trial-records.ts';
 import { html, type Markup } from '../../reports/escape.ts';
+import { paragraph } from '../../reports/parts.ts';
 import { count } from '../../reports/wording.ts';
 import { trialChoices } from '../../trial/spec/choices.ts';
 import { filterFields } from '../api/trials.ts';
-import { invalidRequest } from '../problem.ts';
 import type { TrialService } from '../trial-service.ts';
-import { type Page, trialTable } from './layout.ts';
+import { choiceFilter, filterForm, type Given, parseQuery, typedFilter } from './filters.ts';
+import type { Page } from './layout.ts';
+import { trialTable } from './trial-table.ts';
 
 const PAGE = 50;
+const FIELDS = { ...filterFields, before: z.coerce.number().int().min(1).optional() };
 
-/** A form sends every field, the empty ones too. */
-const querySchema = z.preprocess(
-  (query) => Object.fromEntries(Object.entries(query as object).filter(([, value]) => value !== '')),
-  z.strictObject({ ...filterFields, before: z.coerce.number().int().min(1).optional() }),
-);
+export const NO_TRIALS = html`No trials yet: <a href="/start">start one</a>, or run <code>npx ordeal run</code>.`;
 
-export function trialsPage(trialService: TrialService, query: object): Page {
-  const parsed = querySchema.safeParse(query);
-  if (!parsed.success) throw invalidRequest('query', parsed.error);
-  const { before, ...filter } = parsed.data;
-  const given = new Map(Object.entries(query).filter(([name, value]) => value !== '' && name !== 'before'));
-  const { trials, total, newer, next } = trialService.parts.listing.page(filter, PAGE, before ?? null);
+export function trialsPage({ parts: { listing } }: TrialService, query: object): Page {
+  const { values, given } = parseQuery(FIELDS, query);
+  const { before, ...filter } = values;
+  given.delete('before');
+  const { trials, total, newer, next } = listing.page({ ...filter, foldsShrunk: true }, PAGE, before ?? null);
   const shown =
     trials.length === 0 ? 'none' : `${count(newer + 1)} to ${count(newer + trials.length)} of ${count(total)}`;
+  const nothing = paragraph(given.size > 0 ? 'No trial matches these filters.' : NO_TRIALS);
   const body = html`<h1>Trials</h1>
-${filterForm(given)}
+${filters(listing, given)}
 <form method="get" action="/compare">
 <p class="list-head"><span>${shown}${given.size > 0 ? ' that match' : ''}, newest first</span><button type="submit">Compare the two selected</button></p>
-${trials.length === 0 ? html`<p>${given.size > 0 ? 'No trial matches these filters.' : html`No trials yet: <a href="/start">start one</a>, or run <code>npx ordeal run</code>.`}</p>` : trialTable(trials, 'Trials', true)}
+${trials.length === 0 ? nothing : trialTable(listing, trials, 'Trials', true)}
 </form>
-<p class="pages">${newer > 0 ? html`<a href="${address(given, null)}">newest</a>` : null}${next === null ? null : html` <a rel="next" href="${address(given, next)}">older →</a>`}</p>`;
+<p class="pages">${newer > 0 ? html`<a href="${address(given, null)}">newest</a>` : null}
+${next === null ? null : html`<a rel="next" href="${address(given, next)}">older →</a>`}</p>`;
   return { title: 'Trials', under: '/trials', body };
 }
 
-function filterForm(given: ReadonlyMap<string, unknown>): Markup {
-  const choices = trialChoices();
-  const value = (name: string): string => String(given.get(name) ?? '');
-  const select = (name: string, label: string, options: readonly string[]): Markup =>
-    html`<label>${label}<select name="${name}"><option value="">any</option>${options.map((option) =>
-      value(name) === option ? html`<option selected>${option}</option>` : html`<option>${option}</option>`,
-    )}</select></label>`;
-  const field = (name: string, label: string, type: string): Markup =>
-    html`<label>${label}<input type="${type}" name="${name}" value="${value(name)}"></label>`;
-  return html`<form class="filters" method="get" action="/trials">${select('outcome', 'outcome', OUTCOMES)}${select('state', 'state', ['finished', 'running', 'unfinished'])}${select('world', 'world', choices.worlds)}${select(
-    'workload',
-    'workload',
-    choices.workloads.map(({ name }) => name),
-  )}${select('bug', 'planted bug', ['none', ...choices.bugs.map(({ name }) => name)])}${field('name', 'name contains', 'search')}${field('from', 'from', 'date')}${field('to', 'to', 'date')}<button type="submit">Filter</button>${given.size > 0 ? html`<a href="/trials">clear</a>` : null}</form>`;
+function filters(listing: TrialListing, given: Given): Markup {
+  const { worlds, workloads, bugs } = trialChoices();
+  return filterForm('/trials', given, [
+    choiceFilter(given, 'outcome', OUTCOMES),
+    choiceFilter(given, 'anomaly', listing.valuesOf('anomaly')),
+    choiceFilter(given, 'system', listing.valuesOf('system')),
+    choiceFilter(given, 'state', ['finished', 'running', 'unfinished']),
+    choiceFilter(given, 'world', worlds),
+    choiceFilter(
+      given,
+      'workload',
+      workloads.map(({ name }) => name),
+    ),
+    choiceFilter(given, 'bug', ['none', ...bugs.map(({ name }) => name)], 'planted bug'),
+    typedFilter(given, 'name', 'search', 'name contains'),
+    typedFilter(given, 'from', 'date'),
+    typedFilter(given, 'to', 'date'),
+  ]);
 }
 
-function address(given: ReadonlyMap<string, unknown>, before: number | null): string {
-  const query = new URLSearchParams([...given].map(([name, value]): [string, string] => [name, String(value)]));
+function address(given: Given, before: number | null): string {
+  const query = new URLSearchParams([...given]);
   if (before !== null) query.set('before', String(before));
-  const text = query.toString();
-  return text === '' ? '/trials' : `/trials?${text}`;
+  return query.size === 0 ? '/trials' : `/trials?${query}`;
 }

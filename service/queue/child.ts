@@ -54,8 +54,9 @@ async function resultOf(
     case 'trial': {
       const tellProgress = atMostEvery(PROGRESS_EVERY_MS, tell);
       const onEvent: Tell = (event) => ('progress' in event ? tellProgress(event) : tell(event));
+      const options = { store, signal, origin: { job: mark }, onEvent, warnsEarly: true, failFast: task.failFast };
       const { outcome, stored } = await withRunner({ inProcess: true }, (runner) =>
-        runner.record(parseSpec({ ...task.spec, definitions }), { store, signal, origin: { job: mark }, onEvent }),
+        runner.record(parseSpec({ ...task.spec, definitions }), options),
       );
       return { trial: stored.id, outcome, error: undrawn(stored.reportError), interrupted: stored.interrupted };
     }

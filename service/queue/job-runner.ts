@@ -3,12 +3,15 @@
  * children's messages and the store, so any process can be killed at any time.
  */
 
+import { kindOf } from '../../checker/explain/kinds.ts';
 import type { Json } from '../../history/operation.ts';
 import { because } from '../../history/reasons/reason.ts';
 import { openStore, type Store } from '../../history/store/store.ts';
 import type { TrialListing } from '../../history/store/trial-listing.ts';
 import { bornOf } from '../../history/store/writer-identity.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
+import { moment } from '../../reports/times.ts';
+import { keyWords } from '../../reports/wording.ts';
 import { Child, killGroup, type TaskEnd } from '../../runtime/child.ts';
 import { endAsBroken, reasonForDeath } from '../../series/fatal-end.ts';
 import type { TrialEvent } from '../../series/summary.ts';
@@ -152,6 +155,11 @@ export class JobRunner {
     } else if ('progress' in event) {
       jobs.progressed(number, event.progress);
       events.append('progress', number, jobs.get(number)?.trial ?? null, event.progress as unknown as Json);
+    } else if ('violation' in event) {
+      const { at, key } = event.violation;
+      const anomaly = kindOf(event.violation).title;
+      const text = `Violation at ${moment(at)}: ${anomaly}${key === null ? '' : ` on ${keyWords(key)}`}`;
+      events.append('violation', number, jobs.get(number)?.trial ?? null, { elapsedMs: at / 1e6, anomaly, text });
     }
   }
 

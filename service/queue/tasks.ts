@@ -7,7 +7,7 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 
 export type Task =
   /** Run a trial. */
-  | { readonly kind: 'trial'; readonly spec: CompleteSpec }
+  | { readonly kind: 'trial'; readonly spec: CompleteSpec; readonly failFast?: boolean }
   /** Judge a trial's record and write its report. */
   | { readonly kind: 'judge'; readonly trial: string }
   /** Judge an uploaded history and keep it as a trial. */

@@ -1,13 +1,12 @@
 /** These store operations run on a worker thread, because they would block the event loop. Each uses its own connection. */
 
-import { rmSync } from 'node:fs';
-import { join } from 'node:path';
 import { writeBundle } from '../../history/bundle/bundle.ts';
 import { openStore, type Store } from '../../history/store/store.ts';
+import { discardTrials } from '../../history/store/store-files.ts';
 import { type Series, seriesOf } from '../../reports/trial/page-data/series.ts';
 import type { HeadedSentence } from '../../reports/trial/sentence/sentence.ts';
+import { type PrunePlan, type PruneRule, planPrune } from '../../series/prune.ts';
 import { asVerdict } from '../../trial/stored.ts';
-import { reportFile } from './report-file.ts';
 import { sentenceOf } from './sentence.ts';
 
 function inStore<T>(directory: string, mode: 'read' | 'write', work: (opened: Store) => T): T {
@@ -24,11 +23,13 @@ export function packBundle({ store, trial, file }: { store: string; trial: strin
   return inStore(store, 'read', (opened) => writeBundle(opened, trial, file));
 }
 
-/** Deletes a trial's rows, report and node files. */
-export function deleteTrial({ store, trial }: { store: string; trial: string }): void {
-  inStore(store, 'write', (opened) => opened.deleteTrial(trial));
-  rmSync(reportFile(store, trial), { force: true });
-  rmSync(join(store, 'nodes', trial), { recursive: true, force: true });
+/** Deletes trials with their reports and node files. Returns the names of those that still existed. */
+export function deleteTrials({ store, trials }: { store: string; trials: readonly string[] }): string[] {
+  return inStore(store, 'write', (opened) => discardTrials(opened, trials));
+}
+
+export function findOldTrials({ store, rule }: { store: string; rule: PruneRule }): PrunePlan {
+  return inStore(store, 'read', (opened) => planPrune(opened, rule, Date.now()));
 }
 
 /** A trial's time series, for comparisons. It covers the first OPERATIONS_MAX operations. */

@@ -5,6 +5,7 @@ import { StoreError } from '../../history/store/store-error.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { HeadedSentence } from '../../reports/trial/sentence/sentence.ts';
 import { compiled } from '../../runtime/compiled.ts';
+import type { PrunePlan, PruneRule } from '../../series/prune.ts';
 import { Problem } from '../problem.ts';
 import type { TrialSeries } from './background-tasks.ts';
 
@@ -40,9 +41,15 @@ export class BackgroundTasks {
     await this.#run('packBundle', { trial, file });
   }
 
-  async deleteTrial(trial: string): Promise<void> {
-    await this.#run('deleteTrial', { trial });
-    this.changed(trial);
+  /** Returns the names of the trials that still existed. */
+  async deleteTrials(trials: readonly string[]): Promise<string[]> {
+    const deleted = (await this.#run('deleteTrials', { trials })) as string[];
+    for (const trial of deleted) this.changed(trial);
+    return deleted;
+  }
+
+  async planPrune(rule: PruneRule): Promise<PrunePlan> {
+    return (await this.#run('findOldTrials', { rule })) as PrunePlan;
   }
 
   /** Returns a trial's time series. For a running trial, they cover the time so far. */

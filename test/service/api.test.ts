@@ -1,9 +1,12 @@
 import { join } from 'node:path';
 import BetterSqlite from 'better-sqlite3';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { openNights } from '../../history/store/nights.ts';
 import { openStore, STORE_FILE } from '../../history/store/store.ts';
 import { escapeText } from '../../reports/escape.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
 import { ednHistory } from '../history/edn-history.ts';
+import { failing, item, night } from '../series/nightly/nights.ts';
 import { Contract, type Document, operationsOf } from './contract.ts';
 import {
   ENDLESS_SPEC,
@@ -270,6 +273,15 @@ describe('the API', () => {
     const { json: failures } = await call<{ groups: { count: number }[] }>('listFailures', 'GET', '/failures');
     expect(failures.groups.length).toBeGreaterThan(0);
     expect((await call<{ trends: unknown[] }>('showTrends', 'GET', '/trends')).json.trends.length).toBeGreaterThan(5);
+    const nights = openNights(service.directory, 'write');
+    nights.save(night(20, [item({ trial }), failing('violation', 'lost')]));
+    nights.close();
+    await call('listNights', 'GET', '/nights');
+    expect((await call('showNight', 'GET', '/nights/2026-11-20')).json).toMatchObject({
+      outcome: 'violation',
+      groups: [{ new: true }],
+      items: [{ trial }, { trial: null }],
+    });
     await call('showStanding', 'GET', '/standing');
     expect((await call<string>('showBadge', 'GET', '/badge.svg')).json).toMatch(/ago|just now/);
     await call('showQueue', 'GET', '/queue');
@@ -307,6 +319,21 @@ describe('the API', () => {
       const plain = { body: '{"spec":{}}', headers: { 'content-type': 'text/plain' } };
       expect([path, (await call(id, 'POST', path, plain)).status]).toEqual([path, 415]);
     }
+    const deep = `{"spec":{"schedule":[{"kind":"kill","at":1,"durationNs":1,"asked":${'{"a":'.repeat(8000)}1${'}'.repeat(8000)}}]}}`;
+    expect(await call('startTrial', 'POST', '/trials', { ...json(null), body: deep })).toMatchObject({
+      status: 400,
+      json: { detail: 'the body is nested deeper than 200 levels' },
+    });
+    expect(() => parseSpec({ seed: 1, ...JSON.parse(deep).spec })).toThrow(
+      'its schedule is nested deeper than 200 levels',
+    );
+    const { json: misnamed } = await call<{ detail: string }>(
+      'startTrial',
+      'POST',
+      '/trials',
+      json({ spec: { rate: 5 } }),
+    );
+    expect(misnamed.detail).toContain('"rate" (did you mean "ratePerSecond"?)');
     expect((await service.api('PUT', '/trials')).status).toBe(405);
     expect((await service.api('GET', '/nothing')).status).toBe(404);
   });
@@ -324,6 +351,7 @@ describe('the API', () => {
     const metrics = await (await service.ask('/metrics')).text();
     expect(metrics).toMatch(/^ordeal_trials\{outcome="\w+"\} \d+$/m);
     expect(metrics).toMatch(/^ordeal_jobs_ended_total\{kind="trial",state="done",outcome="\w+"\} \d+$/m);
+    expect(metrics).toMatch(/^ordeal_store_bytes\{part="database"\} [1-9]\d+$/m);
     expect(metrics).toMatch(/route="\/api\/v1\/trials\/:trial"/);
   });
 });

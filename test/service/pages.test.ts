@@ -79,6 +79,8 @@ const paths = (): [string, string][] => [
   ['one with a planted bug', `/trials/${ids[100]}`],
   ['two compared', `/compare?t=${ids[10]}&t=${ids[20]}`],
   ['one to compare with', `/compare?t=${ids[10]}`],
+  ['nights', '/nights'],
+  ['one night', '/nights/2026-11-20'],
   ['failures', '/failures'],
   ['queue', '/queue'],
   ['start', '/start'],

@@ -15,6 +15,10 @@ describe('the form that starts a trial', () => {
     const spec = acceptSpec(specOfForm({ ...fields, clients: '5', rate: '100', seed: '' }));
     expect(spec).toMatchObject({ system: 'redis', workload: 'queue', nodes: 3, faults: [] });
   });
+
+  it('offers faults that must be asked for by name', () => {
+    expect(startPage('raft').body.markup).toContain('value="power"');
+  });
 });
 
 describe('a spec from a request', () => {

@@ -1,0 +1,81 @@
+/** The list of nights, and the page of one night. */
+
+import type { Night, NightItem } from '../../history/store/night-records.ts';
+import { OUTCOMES } from '../../history/trial-records.ts';
+import { type Content, html } from '../../reports/escape.ts';
+import { type NightLinks, nightBody } from '../../reports/nightly/night-body.ts';
+import { nightPage } from '../../reports/nightly/night-page.ts';
+import { nightStrip } from '../../reports/nightly/strip.ts';
+import { systemsOf } from '../../reports/nightly/systems.ts';
+import { failuresOf, failureTitle, markOf } from '../../reports/nightly/trends.ts';
+import { command, list, paragraph, table } from '../../reports/parts.ts';
+import { capital, shortened } from '../../reports/wording.ts';
+import { ordealCommand } from '../../runtime/shell-word.ts';
+import { nightFilterFields } from '../api/nights.ts';
+import { nightsMatching } from '../nights.ts';
+import type { TrialService } from '../trial-service.ts';
+import { choiceFilter, filterForm, parseQuery } from './filters.ts';
+import { nightAddress, nightLink, outcome, type Page, when } from './layout.ts';
+
+const FAILURES_NAMED = 4;
+const COLUMNS = [
+  { title: 'outcome', kind: 'bare' },
+  { title: 'night', kind: 'head' },
+  { title: 'failures', kind: 'bare' },
+  'system',
+  'commit',
+  { title: 'started (UTC)', kind: 'number' },
+] as const;
+
+export function nightsPage({ parts: { nights, listing } }: TrialService, query: object): Page {
+  const { values, given } = parseQuery(nightFilterFields, query);
+  const all = nights.all();
+  const matching = nightsMatching(all, values);
+  const filters = filterForm('/nights', given, [
+    choiceFilter(given, 'outcome', OUTCOMES),
+    choiceFilter(given, 'anomaly', listing.valuesOf('anomaly')),
+    choiceFilter(given, 'system', [...new Set(all.flatMap(systemsOf))].sort()),
+  ]);
+  const nothing =
+    all.length > 0
+      ? 'No night matches these filters.'
+      : html`No nights yet: run <code>npx ordeal nightly</code> with this store.`;
+  const found =
+    matching.length === 0
+      ? paragraph(nothing)
+      : [nightStrip(matching.map(markOf), nightAddress), table('Nights', COLUMNS, matching.map(row).reverse())];
+  return { title: 'Nights', under: '/nights', body: html`<h1>Nights</h1>${filters}${found}` };
+}
+
+function row(night: Night): Content[] {
+  const titles = failuresOf(night, []).map(({ fingerprint }) => shortened(capital(failureTitle(fingerprint)), 80));
+  const more = titles.length > FAILURES_NAMED ? `and ${titles.length - FAILURES_NAMED} more` : null;
+  return [
+    night.endedAt === null ? outcome(null, 'not ended') : outcome(markOf(night).outcome, ''),
+    nightLink(night.id),
+    list([...titles.slice(0, FAILURES_NAMED), more], 'plain') ?? '–',
+    systemsOf(night).join(', ') || '–',
+    shortened(night.commit ?? '–', 20),
+    when(night.startedAt),
+  ];
+}
+
+export function oneNightPage({ parts: { nights, listing } }: TrialService, id: string): Page {
+  const { night, earlier } = nights.upTo(id);
+  // A night's trials may be in another store, or deleted.
+  const storedTrial = ({ trial }: NightItem): string | null => trial && (listing.line(trial)?.id ?? null);
+  const links: NightLinks = {
+    report: (item) => storedTrial(item) && `/trials/${item.trial}`,
+    again(item) {
+      const { again, bundle } = item;
+      const [trial, name] = [storedTrial(item), `repeat ${item.id}`];
+      if (again === null) return null;
+      if (trial === null || bundle === null) return command(again, name);
+      const downloaded = again.replace(ordealCommand('repro', bundle), ordealCommand('repro', `${trial}.ordeal`));
+      const step = html`<a href="/api/v1/trials/${trial}/bundle" download>Download the bundle</a> into your project, then type:`;
+      return html`${paragraph(step, 'step')}${command(downloaded, name)}`;
+    },
+    night: nightAddress,
+  };
+  return { title: `Night of ${id}`, under: '/nights', body: nightBody(nightPage(night, earlier), links) };
+}
