@@ -69,7 +69,8 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
     .option('--join', 'judge all files together as one run; their times must come from one clock')
     .option(
       '--initial <json>',
-      'initial value of registers, keys, counters or accounts: one value for all, or {"x":0,"y":10} per key; for a set or queue, a list; for a semaphore, its permits',
+      'initial value of registers, keys, counters or accounts: one value for all, or {"x":0,"y":10} per key; ' +
+        'for a set or queue, a list; for a semaphore, its permits',
       jsonFlag,
     )
     .addOption(
@@ -88,7 +89,8 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
     .addOption(
       new Option(
         '--nil-reads <meaning>',
-        "meaning of a read that returned nil: it found nothing (value), or its result is unknown (any), as in Knossos' models (default: value; any for a vector history without times whose register provably started at 0)",
+        "meaning of a read that returned nil: it found nothing (value), or its result is unknown (any), as in Knossos' models " +
+          '(default: value; any for a vector history without times whose register provably started at 0)',
       ).choices(['value', 'any']),
     )
     .option('--tuples', "values are [key value] tuples of Jepsen's independent tests (default: auto-detect)")

@@ -19,7 +19,9 @@ export interface JudgeFlags extends JudgeNames {
 export const expectOption = (): Option =>
   new Option(
     '--expect <level>',
-    `promise required to pass. For transactions, an isolation level such as read-committed; for registers, sequential, read-your-writes or monotonic-reads (default: as in ${CONFIG_FILE} unless a flag names the model or workload; else strict-serializable or linearizable)`,
+    'promise required to pass. For transactions, an isolation level such as read-committed; ' +
+      'for registers, sequential, read-your-writes or monotonic-reads ' +
+      `(default: as in ${CONFIG_FILE} unless a flag names the model or workload; else strict-serializable or linearizable)`,
   ).argParser(appendingFlag);
 
 export function withJudgeFlags(command: Command): Command {

@@ -32,8 +32,10 @@ function cleanRuns({ trial, wanted, rows: [first] }: Repeated): number {
 /** Summarises the reruns in which no faults were left out. */
 function headline({ tries, same, other, nearby, sameTrace, tally }: Repetition, { trial, wanted }: Repeated): string {
   const failed = wanted !== NO_FAILURE;
-  if (tally.outcome !== 'pass' && tally.outcome !== 'violation')
-    return `${tally.outcome.toUpperCase()}: ${tally.interrupted ? 'interrupted' : tries === 0 ? 'no rerun gave a usable result' : 'not all reruns gave a usable result'}; before: ${wanted}`;
+  if (tally.outcome !== 'pass' && tally.outcome !== 'violation') {
+    const unusable = tries === 0 ? 'no rerun gave a usable result' : 'not all reruns gave a usable result';
+    return `${tally.outcome.toUpperCase()}: ${tally.interrupted ? 'interrupted' : unusable}; before: ${wanted}`;
+  }
   if (nearby !== null) {
     const variant = `seed ${nearby.seed}${nearby.operationsRestored ? ' with all its operations' : ''}`;
     const found = same > 0 ? `the same violation, ${wanted}` : `a different violation; the original was ${wanted}`;
@@ -55,9 +57,10 @@ function headline({ tries, same, other, nearby, sameTrace, tally }: Repetition, 
 export function asText(repeated: Repeated): string {
   const { trial, wanted, judged, rate, rows, page } = repeated;
   const [asRecorded] = rows;
+  const now = judged.now === 'pass' ? 'no wrong answer reached a client before the trial ended' : judged.now;
   const lines = [
     `${trial.id}: ${asRecorded === undefined ? wanted : headline(asRecorded, repeated)}`,
-    `  history   judged again: ${judged.now === 'pass' ? 'no wrong answer reached a client before the trial ended' : judged.now}, ${judged.agrees ? 'the same as before' : 'by a changed model'}`,
+    `  history   judged again: ${now}, ${judged.agrees ? 'the same as before' : 'by a changed model'}`,
   ];
   for (const row of rows) {
     const withAll = row.nearby === null ? 'rerun' : `seed ${row.nearby.seed}`;

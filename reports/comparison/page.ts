@@ -4,8 +4,9 @@ import type { FaultRecord } from '../../history/trial-records.ts';
 import { pageStyle } from '../browser-bundle.ts';
 import { html, type Markup, scrolling } from '../escape.ts';
 import { outcomeBadge } from '../outcome-badge.ts';
+import { facts, folded, paragraph, section } from '../parts.ts';
 import { staticPage } from '../static-page.ts';
-import { duration, withoutZeros } from '../times.ts';
+import { duration, moment, stretch, type TimeScale, withoutZeros } from '../times.ts';
 import { faultWords } from '../trial/nodes/timeline.ts';
 import { count, percent, plural, shortened } from '../wording.ts';
 import type { ComparedTrial } from './compared-trial.ts';
@@ -25,22 +26,25 @@ export interface Comparison {
 /** The size of one bar, before the picture is stretched to the width of the page. */
 const HEIGHT = 48;
 const BAR = 6;
+const TENTHS: TimeScale = { unit: 's', decimals: 1 };
 
 export function renderComparison(comparison: Comparison): string {
   const { trials, command, seed } = comparison;
   const sentence = comparisonSentence(trials);
+  const sameSeed = `The same seed (${seed}) gives the same faults at the same times. Each system’s behaviour still varies a little between runs.`;
   const body = html`<main class="comparison">
 <header><p class="brand">Ordeal comparison</p><h1>${sentence}</h1>${story(comparison)}</header>
 <div class="systems">${trials.map(card)}</div>
 ${timelines(comparison)}
 ${faultTable(trials)}
-<section><h2>Run it yourself</h2><p><code>${command}</code></p><p class="note">The same seed (${seed}) gives the same faults at the same times. Each system’s behaviour still varies a little between runs.</p></section>
+${section('Run it yourself', [paragraph(html`<code>${command}</code>`), paragraph(sameSeed, 'note')])}
 </main>`;
   return staticPage(html`${shortened(sentence, 90)} · Ordeal`, pageStyle('comparison'), body);
 }
 
 function story({ trials, nodes, clients, timeMs, workload }: Comparison): Markup {
-  return html`<p>Each system ran as ${plural(nodes, 'node')} on one machine, while ${plural(clients, 'client')} used it for ${timeMs / 1000} s${workload.summary === '' ? null : ` (${workload.summary})`}. ${troubles(trials)}</p>
+  const use = `${plural(clients, 'client')} used it for ${duration(timeMs * 1e6)}${workload.summary === '' ? '' : ` (${workload.summary})`}`;
+  return html`<p>Each system ran as ${plural(nodes, 'node')} on one machine, while ${use}. ${troubles(trials)}</p>
 <p>A write is <em>confirmed</em> when the system has told the client that it is done. From then on the write must survive any fault.</p>`;
 }
 
@@ -49,7 +53,8 @@ function troubles([first]: readonly ComparedTrial[]): string {
   if (first === undefined || fault === undefined) return 'There were no faults.';
   const [from, to] = [fault.startedAt - first.beganAt, (fault.endedAt ?? first.durationNs) - first.beganAt];
   const done = isLeaderCutOff(fault)
-    ? `After ${seconds(from)} s each system’s leader (the node that accepts writes) was cut off from the other nodes for about ${seconds(to - from)} s.`
+    ? `After ${moment(from, TENTHS)} each system’s leader (the node that accepts writes) ` +
+      `was cut off from the other nodes for about ${moment(to - from, TENTHS)}.`
     : 'There was one fault, the same for all.';
   return `${another === undefined ? done : 'All had the same faults at the same times.'} Then everything was repaired, and the clients read the data back.`;
 }
@@ -62,7 +67,12 @@ function isLeaderCutOff({ kind, asked }: FaultRecord): boolean {
 function card(trial: ComparedTrial): Markup {
   const { system, summary, outcome, lost, confirmed, silenceNs, latency, unanswered, operations, report, sentence } =
     trial;
-  const item = (name: string, text: string): Markup => html`<div><dt>${name}</dt><dd>${text}</dd></div>`;
+  const measures = facts([
+    ['Longest outage', silenceNs < 1e8 ? '< 0.1 s' : duration(silenceNs)],
+    ['Median latency', latency === null ? '–' : duration(latency.p50)],
+    ['p99 latency', latency === null ? '–' : duration(latency.p99)],
+    ['Refused, or no answer', percent(unanswered, operations)],
+  ]);
   return html`<article class="system ${outcome}">
 <h2>${systemWords(system)}</h2><p class="what">${summary}</p>
 ${
@@ -70,14 +80,9 @@ ${
     ? html`<p class="lost">${outcomeBadge(outcome)}</p>`
     : html`<p class="lost ${lost > 0 ? 'some' : 'none'}"><strong>${count(lost)} lost</strong> of ${plural(confirmed, 'confirmed write')}</p>`
 }
-<dl>
-${item('Longest outage', silenceNs < 1e8 ? '< 0.1 s' : duration(silenceNs))}
-${item('Median latency', latency === null ? '–' : duration(latency.p50))}
-${item('p99 latency', latency === null ? '–' : duration(latency.p99))}
-${item('Refused, or no answer', percent(unanswered, operations))}
-</dl>
+${measures}
 <p class="why">${meaningOf(trial)}</p>
-<details><summary>In detail</summary><p>${sentence}</p>${report === null ? null : html`<p><a href="${report}">Full report</a></p>`}</details>
+${folded('In detail', [paragraph(sentence), paragraph(report && html`<a href="${report}">Full report</a>`)])}
 </article>`;
 }
 
@@ -100,8 +105,11 @@ function meaningOf({ outcome, lost, answeredWrongly }: ComparedTrial): string {
 function timelines({ trials, timeMs }: Comparison): Markup {
   const peak = Math.max(1, ...trials.flatMap(({ bins }) => bins.map(({ kept, lost }) => kept + lost)));
   const marks = [0, 1, 2, 3, 4].map((quarter) => `${withoutZeros(((timeMs / 4000) * quarter).toFixed(2))} s`);
+  const lostKey = trials.every(({ lost }) => lost === null)
+    ? null
+    : html`<span class="swatch lost"></span>confirmed, and lost later `;
   return html`<section><h2>Answers over time</h2>
-<p class="keys"><span class="swatch kept"></span>answered ${trials.every(({ lost }) => lost === null) ? null : html`<span class="swatch lost"></span>confirmed, and lost later `}<span class="swatch fault"></span>a fault</p>
+<p class="keys"><span class="swatch kept"></span>answered ${lostKey}<span class="swatch fault"></span>a fault</p>
 <div class="timelines">${trials.map((trial) => html`<h3>${systemWords(trial.system)}</h3>${bars(trial, peak)}`)}
 <p class="axis">${marks.map((mark) => html`<span>${mark}</span>`)}</p></div>
 <p class="note">All nodes shared one machine and one disk, so compare the lost writes rather than the speed.</p></section>`;
@@ -122,14 +130,17 @@ function bars({ system, bins, faults, beganAt, lengthNs }: ComparedTrial, peak: 
         : html`<rect class="${name}" x="${at * BAR}" y="${HEIGHT - high(below + value)}" width="${BAR - 1}" height="${high(value)}"/>`;
     return html`${bar('lost', lost, 0)}${bar('kept', kept, lost)}`;
   });
-  return html`<svg class="bars" viewBox="0 0 ${width} ${HEIGHT}" preserveAspectRatio="none" role="img" aria-label="Answers of ${systemWords(system)} over time">${shades}${drawn}</svg>`;
+  return html`<svg class="bars" viewBox="0 0 ${width} ${HEIGHT}" preserveAspectRatio="none"
+role="img" aria-label="Answers of ${systemWords(system)} over time">${shades}${drawn}</svg>`;
 }
 
 function faultTable(trials: readonly ComparedTrial[]): Markup | null {
   const most = trials.reduce((longest, one) => (one.faults.length > longest.faults.length ? one : longest));
   if (most.faults.length === 0) return null;
   const at = ({ beganAt }: ComparedTrial, { startedAt, endedAt }: FaultRecord): string =>
-    `${seconds(startedAt - beganAt)} to ${endedAt === null ? 'the end' : `${seconds(endedAt - beganAt)} s`}`;
+    endedAt === null
+      ? `${moment(startedAt - beganAt, TENTHS)} to the end`
+      : stretch(startedAt - beganAt, endedAt - beganAt, TENTHS);
   const rows = most.faults.map(({ index }) => {
     const cells = trials.map((trial) => {
       const fault = trial.faults.find((one) => one.index === index);
@@ -138,8 +149,8 @@ function faultTable(trials: readonly ComparedTrial[]): Markup | null {
     return html`<tr>${cells}</tr>`;
   });
   const head = trials.map(({ system }) => html`<th scope="col">${systemWords(system)}</th>`);
-  return html`<section><h2>Injected faults</h2>${scrolling('Faults', html`<table><thead><tr>${head}</tr></thead><tbody>${rows}</tbody></table>`)}
-<p class="note">{n1} | {n2,n3} means that n1 and the other two could not reach each other. Which node is the leader differs from system to system.</p></section>`;
+  const note =
+    '{n1} | {n2,n3} means that n1 and the other two could not reach each other. Which node is the leader differs from system to system.';
+  const grid = html`<table><thead><tr>${head}</tr></thead><tbody>${rows}</tbody></table>`;
+  return section('Injected faults', [scrolling('Faults', grid), paragraph(note, 'note')]);
 }
-
-const seconds = (ns: number): string => (ns / 1e9).toFixed(1);

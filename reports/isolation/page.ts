@@ -2,6 +2,7 @@
 
 import { pageStyle } from '../browser-bundle.ts';
 import { html, type Markup } from '../escape.ts';
+import { section } from '../parts.ts';
 import { staticPage } from '../static-page.ts';
 import { capital, count, listed, plural } from '../wording.ts';
 import {
@@ -27,28 +28,33 @@ export function renderIsolationPage({ systems, date, command }: IsolationPage): 
   const phenomena = phenomenaOf(systems);
   const title = `What isolation levels really allow: ${listed(systems.map((system) => system.title))}`;
   const transactions = systems.flatMap(({ levels }) => levels).reduce((sum, level) => sum + level.transactions, 0);
+  const meanings = phenomena.map(
+    (phenomenon) => html`<div><dt>${phenomenon.title}</dt><dd>${phenomenon.meaning}</dd></div>`,
+  );
   const body = html`<main class="isolation">
 <header><h1>${title}</h1>
-<p>${count(transactions)} transactions ran concurrently at the levels that each database offers. An anomaly is a result that no serial order explains. Each number counts anomalies and links to an example. Each kind is either <span class="allowed">allowed</span> by the level, or <span class="forbidden">forbidden</span> by the level’s definition.</p></header>
+<p>${count(transactions)} transactions ran concurrently at the levels that each database offers.
+An anomaly is a result that no serial order explains. Each number counts anomalies and links to an example.
+Each kind is either <span class="allowed">allowed</span> by the level, or <span class="forbidden">forbidden</span> by the level’s definition.</p></header>
 ${systems.map((system) => table(system, phenomena))}
-<section aria-labelledby="meanings"><h2 id="meanings">What the columns mean</h2><dl class="meanings">${phenomena.map(
-    (phenomenon) => html`<div><dt>${phenomenon.title}</dt><dd>${phenomenon.meaning}</dd></div>`,
-  )}</dl></section>
-<section aria-labelledby="examples"><h2 id="examples">Examples</h2>${systems.map(examples)}</section>
-<footer class="note"><p>${date}. A zero is not a guarantee: a test can show that an anomaly happens, but not that it never does.</p><p>Run it yourself: <code>${command}</code></p></footer>
+${section('What the columns mean', html`<dl class="meanings">${meanings}</dl>`, 'meanings')}
+${section('Examples', systems.map(examples), 'examples')}
+<footer class="note"><p>${date}. A zero is not a guarantee: a test can show that an anomaly happens, but not that it never does.</p>
+<p>Run it yourself: <code>${command}</code></p></footer>
 </main>`;
   return staticPage(title, pageStyle('isolation'), body);
 }
 
-function table(system: SurveyedSystem, phenomena: readonly Phenomenon[]): Markup {
-  return html`<section><h2>${system.title}</h2>
-<table class="survey"><thead><tr><th scope="col">Level</th><th scope="col">What held</th>${phenomena.map(({ title }) => html`<th scope="col" class="seen">${title}</th>`)}</tr></thead>
-<tbody>${system.levels.map(
-    (level) =>
-      html`<tr><th scope="row">${capital(levelWords(level.name ?? 'all transactions'))}</th>${held(level)}${phenomena.map(
-        (phenomenon) => cell(system, level, phenomenon),
-      )}</tr>`,
-  )}</tbody></table></section>`;
+function table(system: SurveyedSystem, phenomena: readonly Phenomenon[]): Markup | null {
+  const head = phenomena.map(({ title }) => html`<th scope="col" class="seen">${title}</th>`);
+  const rows = system.levels.map((level) => {
+    const cells = phenomena.map((phenomenon) => cell(system, level, phenomenon));
+    return html`<tr><th scope="row">${capital(levelWords(level.name ?? 'all transactions'))}</th>${held(level)}${cells}</tr>`;
+  });
+  return section(
+    system.title,
+    html`<table class="survey"><thead><tr><th scope="col">Level</th><th scope="col">What held</th>${head}</tr></thead><tbody>${rows}</tbody></table>`,
+  );
 }
 
 function held(level: SurveyedLevel): Markup {
@@ -65,7 +71,9 @@ function cell(system: SurveyedSystem, level: SurveyedLevel, phenomenon: Phenomen
   const [example] = findings;
   if (example === undefined) return html`<td class="seen none" data-name="${title}">0</td>`;
   const judgement = findings.some(({ forbidden }) => forbidden) ? 'forbidden' : 'allowed';
-  return html`<td class="seen" data-name="${title}"><a class="${judgement}" href="#${placeOf(system, level, example.kind)}" aria-label="${title}: ${plural(times, 'time')}, ${judgement}">${count(times)}</a></td>`;
+  const label = `${title}: ${plural(times, 'time')}, ${judgement}`;
+  const link = html`<a class="${judgement}" href="#${placeOf(system, level, example.kind)}" aria-label="${label}">${count(times)}</a>`;
+  return html`<td class="seen" data-name="${title}">${link}</td>`;
 }
 
 function examples(system: SurveyedSystem): readonly (Markup | null)[] {
