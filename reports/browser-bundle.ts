@@ -16,7 +16,7 @@ export function pageScript(): string {
 /** JavaScript of a night's index. */
 export const nightScript = (): string => text('night-page.js');
 
-type PageKind = 'timeline' | 'diagram' | 'night' | 'comparison' | 'isolation';
+type PageKind = 'timeline' | 'proof' | 'diagram' | 'night' | 'comparison' | 'isolation';
 
 /** The styles of every page, followed by those of one kind of page. */
 export function pageStyle(...more: readonly PageKind[]): string {

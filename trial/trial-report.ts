@@ -13,12 +13,13 @@ import { diagramMoments } from '../reports/trial/messages/focus.ts';
 import { MESSAGES_MAX, momentsOf } from '../reports/trial/page-data/selection.ts';
 import { anomaliesInOrder } from '../reports/trial/primary-anomaly.ts';
 import { renderReport } from '../reports/trial/report.ts';
-import { anomalyTitle } from '../reports/trial/sentence/sentence.ts';
+import { anomalyTitle } from '../reports/trial/sentence/anomaly-sentence.ts';
 import { asRead, type RepeatCommand, type TrialData } from '../reports/trial/trial-data.ts';
 import { ordealCommand, WITHOUT_NPX } from '../runtime/shell-word.ts';
 import { checkCommandLine } from './imported/check-command-line.ts';
 import { historySourceOf } from './imported/history-source.ts';
 import { InputError } from './input-error.ts';
+import { remedyFor } from './remedy.ts';
 import { describeReproRate, describeReproRateAt, PROCESS_TRIES, ratesOf } from './repro-rate.ts';
 import { shrinkLinks } from './shrunk.ts';
 import { isFileName } from './spec/file-name.ts';
@@ -65,6 +66,7 @@ export function trialData(store: Store, id: string, bundle: string | null = null
     nodeEvents: store.readNodeEvents(id),
     messages,
     messageTotal: total,
+    ...(bundle === null && remedyFor(head.verdict, head.trial.spec, [id, ...storeFlag(store)])),
     logs: store.readLogLines(id),
     repeat: repeatCommands(store, id, bundle),
     repeatIn: `the folder that contains ${bundle === null ? filesNeeded(store, trial) : 'reports/ and bundles/'}`,
@@ -121,10 +123,13 @@ function filesNeeded(store: Store, trial: TrialRow): string {
   return historySourceOf(trial)?.history ?? `${storeName(store)}/`;
 }
 
+function storeFlag(store: Store): string[] {
+  return storeName(store) === DEFAULT_STORE ? [] : ['--store', storeName(store)];
+}
+
 function repeatCommands(store: Store, id: string, bundle: string | null): RepeatCommand[] {
   const trial = store.getTrial(id);
-  const name = storeName(store);
-  const inStore = name === DEFAULT_STORE ? [] : ['--store', name];
+  const inStore = storeFlag(store);
   const what = bundle === null ? [trial.id, ...inStore] : [bundle];
   if (trial.workload === null) return checkAgain(trial, inStore);
   const simulated = trial.world === 'simulator';
