@@ -4,6 +4,7 @@ import { groupBy } from '../history/lists.ts';
 import { isRecord } from '../history/operation.ts';
 import type { Store } from '../history/store/store.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
+import { listedTitle } from '../trial/trial-report.ts';
 import { fingerprintOfTrial } from './nightly/fingerprint.ts';
 
 export interface PruneRule {
@@ -52,9 +53,9 @@ function lastExamplesAmong(store: Store, failed: readonly string[], chosen: Read
     const trial = store.getTrial(id);
     const fingerprint = fingerprintOfTrial(store, trial);
     if (fingerprint === null) return [];
-    // A planted bug is no example of a real failure with the same symptom.
+    // A planted bug is no example of a real failure, nor a stale read of a lost write, although their fingerprints are the same.
     const bugs = isRecord(trial.spec) ? (trial.spec.bugs ?? []) : [];
-    const failure = JSON.stringify([fingerprint.id, bugs]);
+    const failure = JSON.stringify([fingerprint.id, bugs, listedTitle(store, trial)]);
     return { id, failure, title: fingerprint.title, isExcerpt: trial.provenance.historyOf !== undefined };
   });
   const last = new Map<string, string>();
