@@ -10,5 +10,5 @@ export const CANARY_SETTING = 'canaries: [{ bug: follower-read }]';
 
 export function canaryWarning({ items }: Night): Markup | null {
   if (items.some(({ kind }) => kind === 'canary')) return null;
-  return paragraph(html`${NO_CANARY} <code>${CANARY_SETTING}</code>`, 'no-canary');
+  return paragraph(html`<b>Warning:</b> ${NO_CANARY} <code>${CANARY_SETTING}</code>`, 'no-canary');
 }

@@ -29,7 +29,7 @@ function group(listing: TrialListing, failure: FailureGroup, message: string | n
     planted === 0
       ? ''
       : planted === times
-        ? ', all with a planted bug'
+        ? `, ${times === 1 ? '' : 'all '}with a planted bug`
         : `, ${count(planted)} of them with a planted bug`;
   const lines = trials.map((trial) => [
     trialLink(trial.id),

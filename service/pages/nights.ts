@@ -21,7 +21,7 @@ const FAILURES_NAMED = 4;
 const COLUMNS = [
   { title: 'outcome', kind: 'bare' },
   { title: 'night', kind: 'head' },
-  { title: 'failures', kind: 'bare' },
+  'failures',
   'system',
   'commit',
   { title: 'started (UTC)', kind: 'number' },
@@ -73,7 +73,7 @@ export function oneNightPage({ parts: { nights, listing } }: TrialService, id: s
       if (trial === null || bundle === null) return command(again, name);
       const downloaded = again.replace(ordealCommand('repro', bundle), ordealCommand('repro', `${trial}.ordeal`));
       const step = html`<a href="/api/v1/trials/${trial}/bundle" download>Download the bundle</a> into your project, then type:`;
-      return html`${paragraph(step, 'step')}${command(downloaded, name)}`;
+      return html`${paragraph(step)}${command(downloaded, name)}`;
     },
     night: nightAddress,
   };

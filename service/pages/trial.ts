@@ -21,7 +21,7 @@ export function isReported(trialService: TrialService, id: string): boolean {
 
 /** Renders the navigation bar above a report. The bar has no icon, because reports are not allowed to load images. */
 export function reportBar(trialService: TrialService, id: string, readOnly: boolean): Markup {
-  const manage = html`<a class="manage" href="/trials/${id}/manage">${readOnly ? 'Download' : 'Run again, download, delete …'}</a>`;
+  const manage = html`<a class="manage" href="/trials/${id}/manage">${readOnly ? 'Download' : 'Rerun, download …'}</a>`;
   const night = trialService.nightOf(id);
   return navigation('/trials', readOnly, null, html`${night && nightLink(night.id)}${manage}`);
 }
