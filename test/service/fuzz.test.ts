@@ -30,7 +30,8 @@ afterAll(() => stopAndRemove(service));
 describe('any request to the API', () => {
   it('gets a documented response, never a 500, and leaks no memory', async () => {
     const document = (await (await service.ask('/api/v1/openapi.json')).json()) as Document;
-    const requests = anyRequest(document, ids);
+    // A request may delete its trial, and the tests below need the first.
+    const requests = anyRequest(document, ids.slice(1));
     const contract = new Contract(document);
     const statuses = new Map<number, number>();
     const round = async (seed: number, count: number): Promise<void> => {

@@ -114,9 +114,9 @@ describe('a night', () => {
     const place = new Place(TINY.replace('share: 0', 'share: 0.1, finds: 1'));
     const { code, out } = await place.nightly('red', '--bug', 'follower-read');
     expect(code).toBe(1);
-    expect(out).toMatch(/VIOLATION .*\n.*current reads.*new/);
+    expect(out).toMatch(/VIOLATION .*\n.*Read from an old state.*new/);
     const { failures, night } = place.result('red');
-    expect(failures[0]).toMatchObject({ title: 'Broken invariant: current reads (raft)', new: true });
+    expect(failures[0]).toMatchObject({ title: 'Read from an old state (raft)', new: true });
     expect(night.items.find(({ kind }) => kind === 'canary')?.outcome).toBe('pass');
     expect(night.items.some(({ id }) => id.startsWith('hunt/s'))).toBe(true);
     const failed = night.items.filter(({ outcome }) => outcome === 'violation');
