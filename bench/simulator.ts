@@ -8,6 +8,7 @@ import { createReplica } from '../cluster/node.ts';
 import type { RaftProtocol } from '../cluster/replica/host.ts';
 import { DEFAULT_LIMITS, DEFAULT_TIMING } from '../cluster/replica/options.ts';
 import { MemoryRecorder } from '../history/store/memory-recorder.ts';
+import { SECOND } from '../runtime/time-units.ts';
 import { RaftCluster } from '../systems/raft/raft.ts';
 import { Driver } from '../trial/phases/driver.ts';
 import { parseSpec } from '../trial/spec/spec.ts';
@@ -16,8 +17,6 @@ import type { Workload } from '../workload/workload.ts';
 import { EventHeap } from '../world/simulator/heap.ts';
 import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, TRUE_CLOCKS } from '../world/simulator/options.ts';
 import { SimulatedWorld } from '../world/simulator/world.ts';
-
-const SECOND = 1_000_000_000;
 
 /** Returns the CPU seconds that `work` takes. On an idle machine, this equals wall time. */
 function secondsOf(work: () => void): number {

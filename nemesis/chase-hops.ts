@@ -4,10 +4,8 @@
  */
 
 import { z } from 'zod';
+import { MS, US } from '../runtime/time-units.ts';
 import { between, type Draw, pick } from '../seed/draw.ts';
-
-const US = 1_000;
-const MS = 1_000_000;
 
 /** The state that the chase waits for a new leader to reach. */
 const MOMENTS = ['elected', 'appended', 'committed', 'settled', 'members', 'behind'] as const;

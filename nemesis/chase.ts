@@ -11,6 +11,7 @@
 import { z } from 'zod';
 import { cutsLink, type Strike, strikesOf } from '../history/strikes.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
+import { MS } from '../runtime/time-units.ts';
 import { type Draw, pick, shuffled } from '../seed/draw.ts';
 import type { NodeStatus, Order } from '../world/operator.ts';
 import { allLinks, type NodeId } from '../world/world.ts';
@@ -32,7 +33,6 @@ const schema = z.object({
   hops: z.array(hopSchema).min(1).max(32),
 });
 
-const MS = 1_000_000;
 /** Polling interval while there is no leader to strike, in a world that reports elections. */
 const IDLE_LOOK_NS = 20 * MS;
 /** Polling interval while waiting for a lagging member; that state lasts longer than the other moments. */

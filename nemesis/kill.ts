@@ -4,6 +4,7 @@
  */
 
 import { z } from 'zod';
+import { MS } from '../runtime/time-units.ts';
 import { between, chance, type Draw } from '../seed/draw.ts';
 import type { Evidence, NodeId, World } from '../world/world.ts';
 import type { Fault } from './fault.ts';
@@ -14,7 +15,6 @@ const schema = targetSchema.extend({
   holdNs: z.number().int().min(0).default(0),
 });
 
-const MS = 1_000_000;
 /** Longer than any `holdNs`, so that syncs in flight at the kill are lost. */
 const HELD_NS = 60_000 * MS;
 

@@ -6,6 +6,7 @@
 
 import { z } from 'zod';
 import { withAim } from '../history/fault-names.ts';
+import { MS } from '../runtime/time-units.ts';
 import { between, chance, draws } from '../seed/draw.ts';
 import type { NodeId } from '../world/world.ts';
 import type { Fault } from './fault.ts';
@@ -33,7 +34,6 @@ export interface Lengths {
   readonly longMs?: readonly [min: number, max: number] | undefined;
 }
 
-const MS = 1_000_000;
 const LONG_PPM = 300_000;
 const FIRST_HOLD_NS = 500 * MS;
 const DURATION_MS = { min: 400, max: 3000 } as const;

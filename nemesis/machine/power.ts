@@ -1,13 +1,13 @@
 /** Power: nodes lose what they had not synced. A trial's first cut hits all nodes, because one survivor can repair the others. */
 
 import { z } from 'zod';
+import { MS } from '../../runtime/time-units.ts';
 import { between, chance } from '../../seed/draw.ts';
 import type { Fault } from '../fault.ts';
 import { kill } from '../kill.ts';
 import { drawTarget, resolveTargets, TARGETS, targetHit, targetSchema } from '../targets.ts';
 import { asyncFault, machineOf, restartAll } from './async-fault.ts';
 
-const MS = 1_000_000;
 const ALL_NODES_EVERY = 3;
 
 export const power = asyncFault({

@@ -9,6 +9,7 @@
 
 import type { FaultRecord } from '../../history/trial-records.ts';
 import type { ScheduledFault } from '../../nemesis/schedule.ts';
+import { MS, SECOND } from '../../runtime/time-units.ts';
 import { below, between, draws, pick } from '../../seed/draw.ts';
 import { TUNING } from '../../systems/raft/raft.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
@@ -40,8 +41,6 @@ export interface Candidate {
   readonly how: string;
 }
 
-const MS = 1_000_000;
-const SECOND = 1_000 * MS;
 /** How much of the schedule before the anomaly a candidate keeps. Null keeps all of it. */
 const WINDOWS_NS = [3 * SECOND, 6 * SECOND, 3 * SECOND, 12 * SECOND, 6 * SECOND, null] as const;
 const AFTER_NS = 1_000 * MS;

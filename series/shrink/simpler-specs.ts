@@ -1,6 +1,7 @@
 /** The shrinking passes. Each proposes smaller specs in one way, and those that save the most run first. */
 
 import type { ScheduledFault } from '../../nemesis/schedule.ts';
+import { MS } from '../../runtime/time-units.ts';
 import { draws } from '../../seed/draw.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodesOf } from '../../trial/spec/spec.ts';
@@ -17,8 +18,6 @@ export interface Pass {
   readonly name: string;
   begin(spec: CompleteSpec, course: Course): Candidates;
 }
-
-const MS = 1_000_000;
 
 export const simplerSpecs: readonly Pass[] = [
   { name: 'an earlier end', begin: earlierEnd },

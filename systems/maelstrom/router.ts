@@ -4,6 +4,7 @@
  */
 
 import { stringifyExactly } from '../../history/formats/large-integers.ts';
+import { MS } from '../../runtime/time-units.ts';
 import { draws } from '../../seed/draw.ts';
 import { FRAME_BYTES_MAX } from '../../world/processes/network/messages/frames.ts';
 import type { Clock, NodeId } from '../../world/world.ts';
@@ -49,7 +50,6 @@ export interface Place {
 
 export type Reply = Body | 'timeout' | 'down';
 
-const MS = 1_000_000;
 const QUIET_MS = 50;
 
 export class Router implements Traffic {

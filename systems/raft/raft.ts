@@ -11,6 +11,7 @@ import type { RaftProtocol } from '../../cluster/replica/host.ts';
 import { REPLICA_MARKS } from '../../cluster/replica/marks.ts';
 import { DEFAULT_LIMITS, DEFAULT_TIMING } from '../../cluster/replica/options.ts';
 import type { ReplicaWorld } from '../../cluster/replica-world.ts';
+import { MS } from '../../runtime/time-units.ts';
 import { draws } from '../../seed/draw.ts';
 import type { Operator, Order } from '../../world/operator.ts';
 import { WORLD_MARKS } from '../../world/simulator/marks.ts';
@@ -26,8 +27,6 @@ type Tuning = NonNullable<RaftSettings['simulation']>['replica'];
 const { appendEntriesMax, inflightMax } = DEFAULT_LIMITS;
 /** Default replica tuning. */
 export const TUNING: Tuning = { ...DEFAULT_TIMING, snapshotChunkBytes: 64_000, appendEntriesMax, inflightMax };
-
-const NS_PER_MS = 1_000_000;
 
 /**
  * Each default canary tests one check: two test the history checker, one the invariants, and one liveness. A fifth runs on real processes,
@@ -106,7 +105,7 @@ export class RaftCluster implements RunningSystem {
   constructor(world: ReplicaWorld, seed: number, attemptTimeoutMs: number) {
     this.world = world;
     this.#seed = seed;
-    this.#attemptTimeoutNs = attemptTimeoutMs * NS_PER_MS;
+    this.#attemptTimeoutNs = attemptTimeoutMs * MS;
     this.#jitter = draws(seed, 'client.jitter');
     this.operator = {
       status: (node) => world.status(node),

@@ -2,6 +2,7 @@
 
 import type { Invocation, Operation } from '../../history/operation.ts';
 import type { Recorder } from '../../history/store/recorder.ts';
+import { MS } from '../../runtime/time-units.ts';
 import type { Answer, Connection, RunningSystem } from '../../systems/running-system.ts';
 import { keysOf, onlyReads } from '../../workload/operation-kinds.ts';
 import type { WorkloadRun } from '../../workload/run.ts';
@@ -10,7 +11,7 @@ import { systemOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clientNodesOf } from '../spec/spec.ts';
 import { findsAbsences } from '../verdict/judging.ts';
-import { MS, type Steps, together, until } from './steps.ts';
+import { type Steps, together, until } from './steps.ts';
 
 export type DriverRecorder = Pick<Recorder, 'invoke' | 'complete' | 'fault' | 'overloaded'>;
 

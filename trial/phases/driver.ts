@@ -6,6 +6,7 @@
 import type { Misunderstanding } from '../../checker/verdict.ts';
 import type { DamagedNode } from '../../nemesis/lost-nodes.ts';
 import { currentLeader, votersNow } from '../../nemesis/targets.ts';
+import { MS } from '../../runtime/time-units.ts';
 import type { Elections, RunningSystem } from '../../systems/running-system.ts';
 import { isBuiltIn } from '../../workload/registry.ts';
 import { WorkloadRun } from '../../workload/run.ts';
@@ -26,7 +27,7 @@ import {
   writeUsedKeys,
 } from './recovery.ts';
 import { connectClients } from './start.ts';
-import { MS, runSteps, type Steps, until } from './steps.ts';
+import { runSteps, type Steps, until } from './steps.ts';
 
 /** The names in progress reports: 'ordeal' is the phase with faults, and 'healing' includes the recovery. */
 export const PHASES = ['starting', 'preflight', 'ordeal', 'healing', 'final reads', 'done'] as const;

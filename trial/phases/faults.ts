@@ -6,12 +6,13 @@ import { LinkTable } from '../../nemesis/links.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
 import { type Nemesis, startNemesis } from '../../nemesis/nemesis.ts';
 import { currentLeader } from '../../nemesis/targets.ts';
+import { MS } from '../../runtime/time-units.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { faultsOf } from '../spec/system-faults.ts';
 import type { Client, Trial } from './clients.ts';
 import { Pacing } from './pacing.ts';
 import { Readers } from './readers.ts';
-import { MS, type Steps, until } from './steps.ts';
+import { type Steps, until } from './steps.ts';
 
 const OVERLOAD_PAUSE_NS = 50 * MS;
 const OVERTIME_STEP_NS = 100 * MS;

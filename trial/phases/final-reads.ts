@@ -8,6 +8,7 @@ import { verdictOrObjection } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { AGREE_MS } from '../../checker/models/whole/convergence.ts';
 import type { Invocation } from '../../history/operation.ts';
+import { MS } from '../../runtime/time-units.ts';
 import { keysOf } from '../../workload/operation-kinds.ts';
 import { isBuiltIn } from '../../workload/registry.ts';
 import type { NodeId } from '../../world/world.ts';
@@ -15,7 +16,7 @@ import { systemOf } from '../spec/definitions.ts';
 import { findsAbsences, judgingOf } from '../verdict/judging.ts';
 import type { Client, Trial } from './clients.ts';
 import { type Exchange, PROBE_PAUSE_NS } from './probe.ts';
-import { MS, type Steps, sleep, together } from './steps.ts';
+import { type Steps, sleep, together } from './steps.ts';
 
 export interface FinalReads {
   /** The index of the last round's first operation. */

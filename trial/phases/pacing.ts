@@ -3,10 +3,10 @@
  * key, so that operations overlap however low the rate is. They pay that time back with longer gaps afterwards.
  */
 
+import { MS } from '../../runtime/time-units.ts';
 import { below, type Draw, draws } from '../../seed/draw.ts';
 import type { Clock } from '../../world/world.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
-import { MS } from './steps.ts';
 
 /** How far a burst may bring a client ahead of its rate: the longest gap, or this if it is more. */
 const AHEAD_NS = 300 * MS;

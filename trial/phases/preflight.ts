@@ -9,6 +9,7 @@ import { shortJson } from '../../checker/models/history-model.ts';
 import { nameOfModel } from '../../checker/models/own-model.ts';
 import type { Misunderstanding } from '../../checker/verdict.ts';
 import type { Json } from '../../history/operation.ts';
+import { MS } from '../../runtime/time-units.ts';
 import { callOf, kindOf } from '../../workload/operation-kinds.ts';
 import type { NodeId } from '../../world/world.ts';
 import { modelOf, systemOf } from '../spec/definitions.ts';
@@ -16,7 +17,7 @@ import { findsAbsences } from '../verdict/judging.ts';
 import type { Client, Trial } from './clients.ts';
 import { type Exchange, nodesServing, PROBE_PAUSE_NS, probe, probeNodes, type Survey } from './probe.ts';
 import { ReadBack, UNWRITTEN } from './read-back.ts';
-import { MS, type Steps, sleep } from './steps.ts';
+import { type Steps, sleep } from './steps.ts';
 
 /** How many nodes serve each kind of operation. It holds numbers and not names, because the leader may be another node after the faults. */
 export type Service = ReadonlyMap<string, number>;

@@ -1,11 +1,12 @@
 /** Probes find out which nodes serve which kinds of operations. The preflight and the recovery send the same ones, and compare. */
 
 import type { Invocation } from '../../history/operation.ts';
+import { MS } from '../../runtime/time-units.ts';
 import type { Answer } from '../../systems/running-system.ts';
 import { kindOf } from '../../workload/operation-kinds.ts';
 import type { NodeId } from '../../world/world.ts';
 import type { Client, Trial } from './clients.ts';
-import { MS, type Steps } from './steps.ts';
+import type { Steps } from './steps.ts';
 
 export const PROBE_PAUSE_NS = 100 * MS;
 /** A workload may insist on other operations first, such as the release of a lock. */

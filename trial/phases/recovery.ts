@@ -1,11 +1,12 @@
 /** Recovery: after healing, the store takes reads and writes again, through as many nodes as in the preflight. */
 
+import { MS } from '../../runtime/time-units.ts';
 import type { NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
 import type { Client, Trial } from './clients.ts';
 import type { Service } from './preflight.ts';
 import { type Exchange, nodesServing, PROBE_PAUSE_NS, probeNodes, type Survey } from './probe.ts';
-import { MS, type Steps, sleep, until } from './steps.ts';
+import { type Steps, sleep, until } from './steps.ts';
 
 /** What did not work again in time. */
 export interface Outage {

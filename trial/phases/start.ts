@@ -1,7 +1,8 @@
 /** Start: every client can connect. The world has already seen each node become ready. */
 
+import { MS } from '../../runtime/time-units.ts';
 import type { Trial } from './clients.ts';
-import { MS, type Steps, together, until } from './steps.ts';
+import { type Steps, together, until } from './steps.ts';
 
 const CONNECT_TIMEOUT_NS = 20_000 * MS;
 

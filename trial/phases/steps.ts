@@ -5,8 +5,6 @@
 
 import type { Clock } from '../../world/world.ts';
 
-export const MS = 1_000_000;
-
 type Wait = (resume: (result: unknown) => void) => void;
 export type Steps<Result = void> = Generator<Wait, Result, unknown>;
 

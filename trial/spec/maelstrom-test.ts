@@ -3,6 +3,7 @@
 import type { Fault } from '../../nemesis/fault.ts';
 import { FAULTS } from '../../nemesis/registry.ts';
 import type { ScheduledFault } from '../../nemesis/schedule.ts';
+import { MS } from '../../runtime/time-units.ts';
 import { between, draws, pick } from '../../seed/draw.ts';
 import { InputError } from '../input-error.ts';
 import type { Definitions } from './definitions.ts';
@@ -57,7 +58,6 @@ const FLAG_OF: { readonly [field: string]: string } = {
   operationsPerKey: '--max-writes-per-key',
   seed: '--seed',
 };
-const MS = 1_000_000;
 const TIMEOUT_MS = 5000;
 const INTERVAL_MIN_MS = 100;
 

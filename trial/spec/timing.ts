@@ -2,13 +2,13 @@
 
 import type { Fault } from '../../nemesis/fault.ts';
 import { drawSchedule, paceFor, type ScheduledFault, withFailovers } from '../../nemesis/schedule.ts';
+import { MS } from '../../runtime/time-units.ts';
 import type { TrialSystem, WorldKind } from '../../systems/running-system.ts';
 
 export const DEFAULT_TIME_MS = 20_000;
 export const DEFAULT_RECOVERY_MS = 30_000;
 export const RECOVERY_MAX_MS = 600_000;
 
-const MS = 1_000_000;
 /** Real stores fail over after 5 to 30 s. This range applies unless the system states its own time. */
 const USUAL_FAILOVER_MS = [5000, 35_000] as const;
 /** A trial of fixed length keeps the rest of its time for other faults. */

@@ -1,11 +1,10 @@
 /** The trial's clock on processes: the machine's monotonic clock, in nanoseconds since the trial began. */
 
+import { MS } from '../../runtime/time-units.ts';
 import type { Clock } from '../world.ts';
 
 /** `process.hrtime()` at the start of the trial. The monotonic clock is machine-wide, so children can derive trial time from it. */
 export type Origin = readonly [seconds: number, nanoseconds: number];
-
-const NS_PER_MS = 1_000_000;
 
 /**
  * A clock that starts at `origin`, a reading of `process.hrtime()`. Its timers keep no process alive: a trial that was ended early
@@ -23,7 +22,7 @@ export function trialClock(origin: Origin): Clock {
         const immediate = setImmediate(fire);
         return () => clearImmediate(immediate);
       }
-      const timer = setTimeout(fire, Math.ceil(delayNs / NS_PER_MS)).unref();
+      const timer = setTimeout(fire, Math.ceil(delayNs / MS)).unref();
       return () => clearTimeout(timer);
     },
   };

@@ -2,11 +2,10 @@
 
 import type { Fault } from '../../../nemesis/fault.ts';
 import type { ScheduledFault } from '../../../nemesis/schedule.ts';
+import { MS } from '../../../runtime/time-units.ts';
 import { between, chance, draws, pick, shuffled } from '../../../seed/draw.ts';
 import { allLinks, type DirectedLink } from '../../../world/world.ts';
 import { magnitude } from '../scenarios/ranges.ts';
-
-const MS = 1_000_000;
 
 export interface Stage {
   readonly seed: number;

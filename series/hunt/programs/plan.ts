@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import type { Reason } from '../../../history/reasons/reason.ts';
+import { MS } from '../../../runtime/time-units.ts';
 import { possibleFaults } from '../../../trial/spec/possible-faults.ts';
 import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
 import type { Runner } from '../../runner.ts';
@@ -23,7 +24,6 @@ export interface Probed {
   readonly refusal: string | null;
 }
 
-const MS = 1_000_000;
 /** Reasons that say nothing against the programs on real processes. */
 const REFUSALS = ['simulator-unavailable', 'program-unfit', 'program-unrepeatable'];
 /** A short trial is enough for most. Maelstrom's own Raft waits 2 to 4 s for its leader. */

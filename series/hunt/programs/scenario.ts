@@ -6,6 +6,7 @@
 import { drawHops, type Hop } from '../../../nemesis/chase-hops.ts';
 import { FAULTS } from '../../../nemesis/registry.ts';
 import { drawSchedule, type ScheduledFault } from '../../../nemesis/schedule.ts';
+import { MS } from '../../../runtime/time-units.ts';
 import { between, chance, type Draw, draws, pick, shuffled } from '../../../seed/draw.ts';
 import { TUNING } from '../../../systems/raft/raft.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
@@ -22,7 +23,6 @@ import type { Hunted } from '../hunted.ts';
 import { magnitude } from '../scenarios/ranges.ts';
 import type { ProgramPlan } from './plan.ts';
 
-const MS = 1_000_000;
 /** Nodes that are not known to be a Raft get these in place of an election timeout. Some gossip only every few seconds. */
 const GUESSED_PACES_MS = [200, 200, 200, 1000];
 const ELECTION_MIN_MS = 20;

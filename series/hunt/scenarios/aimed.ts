@@ -6,13 +6,11 @@
  * planted bug.
  */
 
+import { MS, US } from '../../../runtime/time-units.ts';
 import { below, between, chance, type Draw, draws, pick, shuffled } from '../../../seed/draw.ts';
 import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, type NetworkOptions } from '../../../world/simulator/options.ts';
 import { heartbeatTicksOf, leastPatienceMs, magnitude, roundTripNs } from './ranges.ts';
 import type { Scenario } from './scenario.ts';
-
-const US = 1_000;
-const MS = 1_000_000;
 
 /** The frame types that network faults may target. */
 const FRAMES = [

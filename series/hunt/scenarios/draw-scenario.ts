@@ -5,6 +5,7 @@
  * A scenario is a plain record: it can be stored in a trial's spec, edited, and run again.
  */
 
+import { MS, US } from '../../../runtime/time-units.ts';
 import { below, between, chance, type Draw, draws, pick } from '../../../seed/draw.ts';
 import {
   CALM_DISK,
@@ -26,9 +27,6 @@ import {
   usualLatencyMaxNs,
 } from './ranges.ts';
 import type { Scenario } from './scenario.ts';
-
-const US = 1_000;
-const MS = 1_000_000;
 
 /** Each seed picks one of twenty slots. Kinds of scenario that find more planted bugs get more slots, while the rest add variety. */
 const KINDS = (

@@ -1,10 +1,10 @@
 /** Fits a drawn scenario to the system that is hunted, and to what a trial needs in order to prove something. */
 
+import { MS } from '../../../runtime/time-units.ts';
 import { between, chance, draws, pick } from '../../../seed/draw.ts';
 import { roundTripNs } from './ranges.ts';
 import type { Scenario } from './scenario.ts';
 
-const MS = 1_000_000;
 /** A user's node sets its own timeouts. Scenarios assume the election timeout that the Raft paper suggests. */
 const ELECTION_MS = 150;
 const NODE_RATE_MAX = 100;

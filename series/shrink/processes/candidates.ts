@@ -1,12 +1,12 @@
 /** Smaller versions of a trial on processes. Each list has the most promising first. */
 
 import { aimedName, type ScheduledFault } from '../../../nemesis/schedule.ts';
+import { MS } from '../../../runtime/time-units.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf } from '../../../trial/spec/spec.ts';
 import { aimedNames, faultsOf } from '../../../trial/spec/system-faults.ts';
 
-const MS = 1_000_000;
 /** Clients need some time before the first fault to write, and after the last to see the damage. */
 const LEAD_NS = 500 * MS;
 const TAIL_NS = 1500 * MS;

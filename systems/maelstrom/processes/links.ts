@@ -1,5 +1,6 @@
 /** The links between Maelstrom nodes on real processes. Their lines pass through this process anyway, so 25 nodes need no 600 connections. */
 
+import { MS } from '../../../runtime/time-units.ts';
 import { encodeFrame, HEADER_BYTES } from '../../../world/processes/network/messages/frames.ts';
 import { Journal } from '../../../world/processes/network/messages/journal.ts';
 import { Link } from '../../../world/processes/network/messages/link.ts';
@@ -7,7 +8,6 @@ import type { Site } from '../../../world/processes/site.ts';
 import { allLinks, type World } from '../../../world/world.ts';
 import type { Parcel, Transport } from '../router.ts';
 
-const MS = 1_000_000;
 /** Limits the memory that latency takes when nodes answer every message with several. */
 const DELAYED_BYTES_MAX = 256 * 1024 * 1024;
 const TIMER_BYTES = 500;

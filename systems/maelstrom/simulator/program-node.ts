@@ -1,6 +1,7 @@
 /** One run of a Maelstrom program as a node of the simulator. */
 
 import { because, type Reason } from '../../../history/reasons/reason.ts';
+import { MS } from '../../../runtime/time-units.ts';
 import type { HostedNode, HostedStatus, PeerFrame } from '../../../world/hosted-node.ts';
 import { quoteOutput } from '../../../world/processes/supervisor/last-words.ts';
 import type { Life } from '../../../world/simulator/node.ts';
@@ -30,7 +31,6 @@ export interface NodeParts {
   readonly asksForState: boolean;
 }
 
-const MS = 1_000_000;
 const STATE_TIMEOUT_MS = 2000;
 const NO_STATUS: HostedStatus = { role: 'running', term: 0, voters: [] };
 

@@ -4,12 +4,12 @@
  */
 
 import net from 'node:net';
+import { MS } from '../../../runtime/time-units.ts';
 import type { NodeRequest, NodeResponse, RequestResult } from '../../hosted-node.ts';
 import type { NodeId } from '../../world.ts';
 import { eachFrame, FrameError, FrameSplitter, FrameWriter, frameValue } from '../network/messages/frames.ts';
 import type { Hello } from '../network/messages/hello.ts';
 
-const NS_PER_MS = 1_000_000;
 /** Delay before reconnecting to a running node. */
 const RETRY_MS = 10;
 /** Requests are not sent while a node has more than this many unread bytes. */
@@ -67,7 +67,7 @@ export class ClientConnection {
     const { id } = request;
     const timer = setTimeout(
       () => this.#finish(id, { kind: 'no-answer', reason: `${this.#node} did not answer in time` }),
-      Math.ceil(timeoutNs / NS_PER_MS),
+      Math.ceil(timeoutNs / MS),
     );
     this.#waiting.set(id, { done, timer });
   }

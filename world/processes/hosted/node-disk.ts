@@ -9,12 +9,12 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { push } from '../../../history/lists.ts';
+import { MS } from '../../../runtime/time-units.ts';
 import { copyOf, type Disk } from '../../host.ts';
 import type { DiskFault } from '../../world.ts';
 import { atTurnEnd } from '../network/messages/turn.ts';
 import { isSlowSync } from '../stall-watch.ts';
 
-const NS_PER_MS = 1_000_000;
 const TEMPORARY = '.new';
 /** A temporary file used to measure a fault's effect; never listed. */
 const PROBE = `probe${TEMPORARY}`;
@@ -264,7 +264,7 @@ export class NodeDisk implements Disk {
         if (dataOnly) fs.fdatasync(fd, finish);
         else fs.fsync(fd, finish);
       });
-    if (this.#fault.disk === 'slow') setTimeout(sync, Math.ceil(this.#fault.delayNs / NS_PER_MS));
+    if (this.#fault.disk === 'slow') setTimeout(sync, Math.ceil(this.#fault.delayNs / MS));
     else sync();
   }
 

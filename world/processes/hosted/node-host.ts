@@ -1,5 +1,6 @@
 /** The Host of a replica that runs in a process of its own: real timers, sockets and files, and a clock that can be set. */
 
+import { MS } from '../../../runtime/time-units.ts';
 import { type Draw, draws } from '../../../seed/draw.ts';
 import type { Disk, HaltCode, Host, LogLevel } from '../../host.ts';
 import type { HostedStatus, NodeResponse, PeerFrame } from '../../hosted-node.ts';
@@ -7,7 +8,6 @@ import type { NodeId } from '../../world.ts';
 import { beforeTurnEnd } from '../network/messages/turn.ts';
 import { type ClockPiece, readClock, trialDuration } from './node-clock.ts';
 
-const NS_PER_MS = 1_000_000;
 const LOG_TEXT_MAX = 2000;
 
 /** The host's external dependencies. */
@@ -69,7 +69,7 @@ export class NodeHost implements Host {
   after(delayNs: number, fire: () => void): void {
     const timer: Timer = { timeout: null, fire };
     this.#timers.add(timer);
-    const delayMs = trialDuration(this.#clock, delayNs) / NS_PER_MS;
+    const delayMs = trialDuration(this.#clock, delayNs) / MS;
     if (delayMs > 0) timer.timeout = setTimeout(() => this.#fire(timer), Math.ceil(delayMs));
     else beforeTurnEnd(() => this.#fire(timer));
   }

@@ -2,6 +2,7 @@
 
 import { StringDecoder } from 'node:string_decoder';
 import { reasonFor } from '../../../history/reasons/reason.ts';
+import { SECOND } from '../../../runtime/time-units.ts';
 import { draws } from '../../../seed/draw.ts';
 import type { Life } from '../node.ts';
 import { type Step, SupervisorError } from './bridge.ts';
@@ -16,7 +17,6 @@ export interface ProgramListener {
   ended(ending: Ending): void;
 }
 
-const SECOND = 1_000_000_000;
 /** Each seed begins at another moment of the year 2025, for programs that take their random numbers from the time. */
 const WALL_ORIGIN_MS = Date.UTC(2025, 0, 1);
 /** Runtimes write a wait without end as one of years, which is more nanoseconds than a number holds exactly. */

@@ -1,9 +1,9 @@
 /** One direction of one connection: takes bytes from a socket and writes them to another one, when the rule of the link lets them pass. */
 
 import type { Socket } from 'node:net';
+import { MS } from '../../../../runtime/time-units.ts';
 import type { ByteLink } from './byte-link.ts';
 
-const NS_PER_MS = 1_000_000;
 /** When this many bytes are queued, the sender has to wait, as it would with a full TCP window. */
 const HELD_BYTES_MAX = 1024 * 1024;
 
@@ -105,7 +105,7 @@ export class ByteStream {
   #arm(): void {
     const [first] = this.#held;
     if (first === undefined || this.#timer !== null || this.#blocked()) return;
-    const waitMs = Math.ceil((first.arrivesAt - this.#now()) / NS_PER_MS);
+    const waitMs = Math.ceil((first.arrivesAt - this.#now()) / MS);
     this.#timer = setTimeout(() => this.#deliverUntil(this.#now()), Math.max(0, waitMs));
   }
 

@@ -5,6 +5,7 @@
 
 import { once } from 'node:events';
 import net from 'node:net';
+import { MS } from '../../../../runtime/time-units.ts';
 import { allLinks, type LinkCounts, type NodeId, type RuledLink } from '../../../world.ts';
 import { trialClock } from '../../trial-clock.ts';
 import type { Addresses, Links, NetworkConfig } from '../control.ts';
@@ -13,7 +14,6 @@ import { type Hello, parseHello } from './hello.ts';
 import { Journal } from './journal.ts';
 import { Link } from './link.ts';
 
-const NS_PER_MS = 1_000_000;
 /** Delay before reconnecting to a running node. */
 const RETRY_MS = 10;
 /** Messages to a node are dropped once it has this many unread bytes, as can happen while it is paused. */
@@ -157,7 +157,7 @@ export class Relay implements Links {
     if (at >= this.#timerAt) return;
     clearTimeout(this.#timer);
     this.#timerAt = at;
-    this.#timer = setTimeout(() => this.#deliverDue(), Math.max(1, Math.ceil((at - this.#now()) / NS_PER_MS)));
+    this.#timer = setTimeout(() => this.#deliverDue(), Math.max(1, Math.ceil((at - this.#now()) / MS)));
   }
 
   #deliverDue(): void {
