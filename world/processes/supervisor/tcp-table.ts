@@ -19,9 +19,10 @@ const NOT_LISTENING = /:\w{4} \w+:\w{4} (?!0A)\w\w /;
 /** About one row. The kernel stops once it has written as much as was asked for. */
 const SMALL_READ_BYTES = 150;
 
-/** All open sockets in this process's network. */
+/** All open sockets in this process's network. A table that changes while it is read may repeat rows. */
 export function openSockets(): TcpSocket[] {
-  return tablesOf('self').flatMap((table) => socketsIn(unlessGone(() => [readFileSync(table, 'latin1')]).join()));
+  const all = tablesOf('self').flatMap((table) => socketsIn(unlessGone(() => [readFileSync(table, 'latin1')]).join()));
+  return [...new Map(all.map((socket) => [socket.inode, socket])).values()];
 }
 
 /** Whether a wanted socket listens on this port, in the network of the process `viewer`. */
