@@ -144,12 +144,18 @@ export class ClientProcess {
   #heard({ outcome }: Reply): void {
     this.#hasReplied = true;
     if (outcome !== 'ok') this.#latest.error = performance.now();
+    this.#endSilence();
+  }
+
+  #endSilence(): void {
     clearTimeout(this.#silence.timer);
     this.#silence.timer = undefined;
   }
 
   #timedOut(): void {
     this.#latest.unanswered = performance.now();
+    // A program that is starting has its own time limit.
+    if (!this.#run.isServing) return;
     const { limitMs } = this.#silence;
     this.#silence.timer ??= setTimeout(() => {
       this.#silence = { limitMs: 2 * limitMs };
@@ -167,6 +173,7 @@ export class ClientProcess {
   #restart(why: string): void {
     if (this.#isStopped) return;
     this.restarts++;
+    this.#endSilence();
     this.#observer.log(`${why}; restarting it`);
     const restart = async (): Promise<void> => {
       await Promise.all([this.#run.stop(why), sleep(RESTART_PAUSE_MS)]);

@@ -76,10 +76,14 @@ export class ProgramRun {
     return this.#isOver || this.#child.ended;
   }
 
+  get isServing(): boolean {
+    return !this.isOver && this.#onReady === null;
+  }
+
   /** `fields` is the request's JSON without its braces and its id. Resolves to null if nothing could be sent. */
   ask(fields: string): Promise<Reply | null> {
     const id = this.#requests + 1;
-    if (this.isOver || this.#onReady !== null || !this.#say(`{"id":${id},${fields}}`)) return Promise.resolve(null);
+    if (!this.isServing || !this.#say(`{"id":${id},${fields}}`)) return Promise.resolve(null);
     this.#requests = id;
     return new Promise((resolve) => this.#pending.set(id, resolve));
   }
