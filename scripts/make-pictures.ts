@@ -10,6 +10,7 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright-core';
 import { launchBrowser, openFile } from '../test/reports/browser.ts';
+import { MISTAKES, writeEdited } from '../test/systems/raft-example/mistakes.ts';
 
 interface Picture {
   readonly file: string;
@@ -22,8 +23,20 @@ interface Picture {
 
 const STALE_READ = 'run --system etcd --set reads=serializable --faults partition';
 const PICTURES: readonly Picture[] = [
-  { file: 'report.png', command: STALE_READ, height: 1060 },
+  { file: 'report.png', command: STALE_READ, height: 640 },
   { file: 'timeline.png', command: STALE_READ, height: 900, part: '#timeline' },
+  {
+    file: 'loss.png',
+    command: 'run --system redis --nodes 1 --faults power --time 6s --workload set --set appendfsync=everysec',
+    height: 490,
+  },
+  {
+    file: 'cycle.png',
+    command:
+      'run --system postgres --workload list-append --faults none --time 4s --set isolation=repeatable-read --expect serializable',
+    height: 450,
+  },
+  { file: 'raft.png', command: 'hunt --system ./raft.js', height: 440 },
   { file: 'comparison.png', command: 'compare redis redis:wait=1 etcd raft --workload set', height: 1240 },
   { file: 'isolation.png', command: 'isolation postgres mariadb', height: 770 },
 ];
@@ -34,6 +47,7 @@ const pages = new Map<string, string>();
 const target = fileURLToPath(new URL('../docs/pictures/', import.meta.url));
 mkdirSync(target, { recursive: true });
 const work = mkdtempSync(join(tmpdir(), 'ordeal-pictures-'));
+writeEdited(join(work, 'raft.js'), [MISTAKES['log-check-by-length']?.edit ?? ['', '']]);
 const browser = await launchBrowser();
 try {
   for (const picture of PICTURES) if (chosen.length === 0 || chosen.includes(picture.file)) await take(picture);

@@ -163,7 +163,7 @@ const PROCESSES_SHRINK =
 /** Scheduling on real processes differs between runs, and a single trial cannot show how often that changes the outcome. */
 const PROCESSES_REPRO = [
   'the same plan, run again; timing varies, so the outcome may differ',
-  `runs the same plan ${PROCESS_TRIES} times and reports how often this failure recurs; not counted yet. The rate is stored with the trial and shown here (--tries 50 for a better estimate)`,
+  `runs the same plan ${PROCESS_TRIES} times and counts how often this failure recurs; not counted yet`,
 ] as const;
 
 /** The command that checks the history again in the same way. There is none if the model was an object in a test. */

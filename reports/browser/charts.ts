@@ -16,7 +16,7 @@ import {
   ScatterController,
 } from 'chart.js';
 import { axisScale, moment } from '../times.ts';
-import { showsNoEffect } from '../trial/nodes/timeline.ts';
+import { showsNoEffect } from '../trial/faults/words.ts';
 import { ChartOverlay } from './chart-overlay.ts';
 import { element } from './element.ts';
 import { shadeFaults } from './fault-bands.ts';

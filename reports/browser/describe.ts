@@ -2,10 +2,12 @@
 
 import { countLeading } from '../../history/lists.ts';
 import { ended, type Operation } from '../../history/operation.ts';
-import { type MessageRecord, UNDER_WAY } from '../../history/trial-records.ts';
-import { field, textField } from '../json-field.ts';
+import type { MessageRecord } from '../../history/trial-records.ts';
+import { field } from '../json-field.ts';
 import { duration, gap, moment, stretch, tellingApart } from '../times.ts';
-import { nodeStateAt, roleWords, showsNoEffect, whereWords } from '../trial/nodes/timeline.ts';
+import { showsNoEffect } from '../trial/faults/words.ts';
+import { fateOf } from '../trial/messages/content.ts';
+import { nodeStateAt, roleWords, whereWords } from '../trial/nodes/timeline.ts';
 import { offsetAt } from '../trial/page-data/clocks.ts';
 import type { PageFault } from '../trial/page-data/page-data.ts';
 import { asked, client, count, isRead, listed, plural, value } from '../wording.ts';
@@ -34,14 +36,6 @@ const OUTCOMES = {
   fail: '✗ fail: it did not happen',
   info: '? info: no answer came, so it may or may not have happened',
 };
-
-/** By the code that the transport recorded. */
-const LOSSES: ReadonlyMap<string, string> = new Map([
-  ['cut', 'the link was cut'],
-  ['dropped', 'a fault dropped it'],
-  ['link-full', 'too many messages were under way'],
-  ['link closed', 'its connection was closed'],
-]);
 
 /** Null if the page does not contain the selected item. */
 export function describe(model: Model, selection: Selection): Described | null {
@@ -150,13 +144,6 @@ function describeNode(model: Model, node: string, at: number): Described {
     ['two leaders', model.atOnce.find((one) => one.from <= at && at < one.to)?.words],
   ];
   return { title: `node ${node}`, facts, raw: past.at(-1) ?? null, node, since: at, at, key: null };
-}
-
-function fateOf({ detail, to }: MessageRecord): string {
-  const loss = textField(detail, 'loss') ?? '';
-  if (loss === UNDER_WAY) return 'not yet when the trial ended';
-  const why = loss.startsWith(`${to} is `) ? `${to} was down` : LOSSES.get(loss);
-  return why === undefined ? '✗ lost' : `✗ lost: ${why}`;
 }
 
 function describeMessage(model: Model, message: MessageRecord): Described {

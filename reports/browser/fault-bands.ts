@@ -1,6 +1,6 @@
 /** What the timeline, the map and the charts share when they draw faults. */
 
-import { showsNoEffect } from '../trial/nodes/timeline.ts';
+import { showsNoEffect } from '../trial/faults/words.ts';
 import type { Model } from './model.ts';
 
 /** Shades the times in which any fault had an effect. The bands form one path, so that overlapping ones are no darker. */

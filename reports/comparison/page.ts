@@ -7,7 +7,7 @@ import { outcomeBadge } from '../outcome-badge.ts';
 import { facts, folded, paragraph, section } from '../parts.ts';
 import { staticPage } from '../static-page.ts';
 import { duration, moment, stretch, type TimeScale, withoutZeros } from '../times.ts';
-import { faultWords } from '../trial/nodes/timeline.ts';
+import { faultWords } from '../trial/faults/words.ts';
 import { count, percent, plural, shortened } from '../wording.ts';
 import type { ComparedTrial } from './compared-trial.ts';
 import { comparisonSentence, systemWords } from './sentence.ts';

@@ -5,7 +5,7 @@ import { html, type Markup } from '../escape.ts';
 import { hasTimeUnit, scaleOf } from '../times.ts';
 import { shortened } from '../wording.ts';
 import { periodsOf } from './faults/periods.ts';
-import { showsNoEffect } from './nodes/timeline.ts';
+import { showsNoEffect } from './faults/words.ts';
 import type { Series } from './page-data/series.ts';
 import { axisStrip, block, faultBlock, placingOf, stackedBars, strip, strips } from './strips.ts';
 import type { TrialData } from './trial-data.ts';

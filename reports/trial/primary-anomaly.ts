@@ -3,8 +3,9 @@
 import type { Anomaly } from '../../checker/verdict.ts';
 import { ended, type Operation } from '../../history/operation.ts';
 import { periodsOf } from './faults/periods.ts';
+import { showsNoEffect } from './faults/words.ts';
 import { lossOf } from './loss/loss.ts';
-import { attendance, showsNoEffect } from './nodes/timeline.ts';
+import { attendance } from './nodes/timeline.ts';
 import { type SentenceContext, sentenceContext, witnessesOf } from './sentence/context.ts';
 import type { TrialData } from './trial-data.ts';
 

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { outcomeSchema, statisticsSchema } from '../../checker/verdict-schema.ts';
 import type { TrialLine } from '../../history/store/trial-listing.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { faultWords } from '../../reports/trial/nodes/timeline.ts';
+import { faultWords } from '../../reports/trial/faults/words.ts';
 import { PHASES } from '../../trial/phases/driver.ts';
 import { JOB_STATES, type Job } from '../queue/jobs.ts';
 

@@ -1,15 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../history/operation.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
-import {
-  faultClause,
-  faultSentence,
-  faultWords,
-  nodeSpans,
-  nodeStateAt,
-  roleWords,
-  whereWords,
-} from '../../reports/trial/nodes/timeline.ts';
+import { faultClause, faultSentence, faultWords } from '../../reports/trial/faults/words.ts';
+import { nodeSpans, nodeStateAt, roleWords, whereWords } from '../../reports/trial/nodes/timeline.ts';
 import { fault } from './cluster-model.ts';
 
 function event(

@@ -8,8 +8,9 @@ import { cutsLink, type Strike, strikesOf } from '../../../history/strikes.ts';
 import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
 import { field, numberField } from '../../json-field.ts';
 import { listed } from '../../wording.ts';
-import { faultsDuring, inOrder, wordsOf } from '../nodes/timeline.ts';
+import { inOrder } from '../nodes/timeline.ts';
 import type { TrialData } from '../trial-data.ts';
+import { faultsDuring, wordsOf } from './words.ts';
 
 /** Has the index of its fault. A strike has the kind of what it did, such as "kill". */
 export interface FaultPeriod extends FaultRecord {

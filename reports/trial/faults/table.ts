@@ -7,11 +7,11 @@ import { paragraph, table } from '../../parts.ts';
 import { duration, moment } from '../../times.ts';
 import { count, plural, shortened } from '../../wording.ts';
 import { killTimes } from '../nodes/kill-times.ts';
-import { showsNoEffect } from '../nodes/timeline.ts';
 import type { Series } from '../page-data/series.ts';
 import { lossesOf } from '../sentence/power-loss.ts';
 import type { TrialData } from '../trial-data.ts';
 import { type FaultPeriod, periodsOf } from './periods.ts';
+import { showsNoEffect } from './words.ts';
 
 const ROWS_MAX = 200;
 const FACTS_MAX = 6;

@@ -7,7 +7,7 @@ import { list, paragraph, section, table } from '../../parts.ts';
 import { duration } from '../../times.ts';
 import { capital, count, keyName, percent, plural, shortened } from '../../wording.ts';
 import { covered, notCovered } from '../coverage-words.ts';
-import { showsNoEffect } from '../nodes/timeline.ts';
+import { showsNoEffect } from '../faults/words.ts';
 import { keysTogether } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
 import { broken } from './broken.ts';

@@ -5,7 +5,7 @@ import { html, type Markup } from '../../escape.ts';
 import { gap, moment, scaleOf } from '../../times.ts';
 import { asked, count, keyWords, label, shortened } from '../../wording.ts';
 import { bandsDuring } from '../faults/periods.ts';
-import { showsNoEffect } from '../nodes/timeline.ts';
+import { showsNoEffect } from '../faults/words.ts';
 import { cutToDifference } from '../sentence/long-values.ts';
 import {
   axisStrip,

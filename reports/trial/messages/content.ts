@@ -35,6 +35,22 @@ export const timeOf = ({ arrivedAt, sentAt }: MessageRecord): number => arrivedA
 /** Neither delivered nor lost, because the trial ended first. */
 export const isUnderWay = ({ detail }: MessageRecord): boolean => fieldsOf(detail).loss === UNDER_WAY;
 
+/** By the code that the transport recorded. */
+const LOSSES: ReadonlyMap<unknown, string> = new Map([
+  ['cut', 'the link was cut'],
+  ['dropped', 'a fault dropped it'],
+  ['link-full', 'too many messages were under way'],
+  ['link closed', 'its connection was closed'],
+]);
+
+/** What became of a message that did not arrive. */
+export function fateOf(message: MessageRecord): string {
+  if (isUnderWay(message)) return 'still under way';
+  const { loss } = fieldsOf(message.detail);
+  const why = String(loss).startsWith(`${message.to} is `) ? `${message.to} was down` : LOSSES.get(loss);
+  return why === undefined ? 'never arrived' : `never arrived (${why})`;
+}
+
 /** Fields that number the messages and say nothing else. */
 const COUNTERS = /^(msg_id|in_reply_to|round|seq)$/;
 

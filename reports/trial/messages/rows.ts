@@ -1,17 +1,17 @@
 /** The rows of the diagram: the chosen messages, and between them what clients, faults and nodes did. */
 
-import type { Json } from '../../../history/operation.ts';
 import type { MessageRecord } from '../../../history/trial-records.ts';
 import { html, type Markup } from '../../escape.ts';
 import { duration } from '../../times.ts';
 import { asked, capital, client, label, shortened } from '../../wording.ts';
 import { periodsOf } from '../faults/periods.ts';
-import { faultsDuring, faultWords, type NodeSpan, nodeStateAt, roleWords, showsNoEffect } from '../nodes/timeline.ts';
+import { faultsDuring, faultWords, showsNoEffect } from '../faults/words.ts';
+import { type NodeSpan, nodeStateAt, roleWords } from '../nodes/timeline.ts';
 import { nearest } from '../page-data/selection.ts';
 import { termClass } from '../raft/logs.ts';
 import type { Context } from '../sentence/context.ts';
 import { anomalyTitle } from '../sentence/sentence.ts';
-import { contentOf, fieldsOf, fieldText, isUnderWay, termOf, timeOf } from './content.ts';
+import { contentOf, fateOf, fieldText, termOf, timeOf } from './content.ts';
 import type { Decisive } from './decisive.ts';
 import type { Focus } from './focus.ts';
 
@@ -94,10 +94,9 @@ function messageRow({ data, spans }: Context, message: MessageRecord, decisive: 
     .map(([name, field]) => `${shortened(name, 30)}=${fieldText(field, TEXT_MAX)}`);
   const [then, now] = [sentAt, at].map((time) => nodeStateAt(spans, from, time));
   const role = then?.term !== now?.term || then?.up !== now?.up ? roleWords(then ?? null) : '';
-  const { loss } = fieldsOf(message.detail);
   const isCopy = data.messages.some((one) => one.id === id && one.arrivedAt !== null && one.arrivedAt < at);
   const notes = [
-    arrivedAt === null && (isUnderWay(message) ? 'still under way' : `never arrived (${lossWords(loss)})`),
+    arrivedAt === null && fateOf(message),
     isCopy && 'a duplicate',
     (at - sentAt > SLOW_NS || role !== '') && `sent ${duration(at - sentAt)} earlier${role && `, as ${role}`}`,
   ].filter((note) => note !== false);
@@ -109,10 +108,6 @@ function messageRow({ data, spans }: Context, message: MessageRecord, decisive: 
   ];
   return { kind: decisive === undefined ? 'message' : 'decisive', at, nodes: [], words: html`${words}`, message };
 }
-
-/** The record names the state of a node that could not receive. */
-const lossWords = (loss: Json | undefined): string =>
-  String(loss ?? 'lost').replace(/ is (?:exited|killed|starting)$/, ' was down');
 
 function termWords(term: number | null): Markup | null {
   return term ? html` <span class="term ${termClass(term)}">term ${term}</span>` : null;

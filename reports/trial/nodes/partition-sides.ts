@@ -5,9 +5,9 @@ import { sidesOfSummary } from '../../../history/reasons/stored-sentences.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { field } from '../../json-field.ts';
 import { periodsOf } from '../faults/periods.ts';
+import { showsNoEffect } from '../faults/words.ts';
 import type { TrialData } from '../trial-data.ts';
 import { groupOf } from './groups.ts';
-import { showsNoEffect } from './timeline.ts';
 
 /** A partition that splits all nodes into groups that cannot reach each other. */
 export interface Sides {

@@ -1,14 +1,10 @@
-/** Reconstructs the state at any given time: each node's role and term, whether it was up, and which faults were active. */
+/** Reconstructs the state at any given time: each node's role and term, and whether it was up. */
 
 import { groupBy } from '../../../history/lists.ts';
-import { isRecord, type Json, type Operation } from '../../../history/operation.ts';
-import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
-import { field, textField } from '../../json-field.ts';
-import { duration } from '../../times.ts';
-import { capital, listed, shortened } from '../../wording.ts';
-
-/** A fault that healed at most this long ago is still mentioned. */
-const RECENT_NS = 2e9;
+import { isRecord, type Operation } from '../../../history/operation.ts';
+import type { NodeEvent } from '../../../history/trial-records.ts';
+import { textField } from '../../json-field.ts';
+import { shortened } from '../../wording.ts';
 
 /** A node's last reported state at some time. */
 export interface NodeState {
@@ -161,24 +157,6 @@ export function whereWords(spans: ReadonlyMap<string, readonly NodeSpan[]>, oper
   return `${node}${one === '' ? '' : `, ${one}`}${pause}`;
 }
 
-/** The shapes of partitions whose summary is a clause, not a list of sides. */
-const SIDELESS: readonly Json[] = ['ring', 'one-way-in', 'one-way-out'];
-
-/** A fault as a noun phrase that can follow "the": "partition {n2} | {n1,n3}", "pause of n1", "clock fault (n1 +3 s)". */
-export const faultWords = (fault: FaultRecord & { readonly words?: string }): string => fault.words ?? wordsOf(fault);
-
-export function wordsOf(fault: FaultRecord): string {
-  if (fault.kind === 'chase') return 'series of attacks on the leader';
-  const summary = shortened(textField(fault.asked, 'summary') ?? '', 90) || null;
-  const kind = shortened(fault.kind, 24);
-  const targets = shortened(listed(inOrder(fault.targets)), 60);
-  if ((fault.kind === 'kill' || fault.kind === 'pause') && targets !== '') return `${kind} of ${targets}`;
-  if (fault.kind === 'power' && targets !== '') return `power cut of ${targets}`;
-  const hasSides = fault.kind === 'partition' && !SIDELESS.includes(field(field(fault.asked, 'drawn'), 'shape'));
-  if (summary !== null) return hasSides ? `${kind} ${summary}` : `${kind} fault (${summary})`;
-  return targets === '' ? `${kind} fault` : `${kind} of ${targets}`;
-}
-
 /** Sorts node names so that n2 comes before n10. */
 export function inOrder(nodes: readonly string[]): readonly string[] {
   return [...nodes].sort(byName);
@@ -187,81 +165,6 @@ export function inOrder(nodes: readonly string[]): readonly string[] {
 /** Sorts n2 before n10, regardless of locale. */
 function byName(a: string, b: string): number {
   return a.length - b.length || (a < b ? -1 : a > b ? 1 : 0);
-}
-
-/** Whether a fault ended without evidence of any effect. An active fault has no final evidence yet. */
-export function showsNoEffect(fault: Pick<FaultRecord, 'bit' | 'endedAt'>): boolean {
-  return !fault.bit && fault.endedAt !== null;
-}
-
-/** Faults active at any time in from..to. Those that showed no effect come last. */
-export function faultsDuring<Fault extends FaultRecord>(
-  faults: readonly Fault[],
-  from: number,
-  to: number,
-): readonly Fault[] {
-  const active = faults.filter((fault) => fault.startedAt <= to && (fault.endedAt === null || fault.endedAt >= from));
-  return [...active.filter((fault) => !showsNoEffect(fault)), ...active.filter(showsNoEffect)];
-}
-
-/**
- * Returns a clause that names the faults active at `at`, such as ", during the partition …". If none was active, names a fault that had
- * just ended, if any. The clause never claims that a fault was the cause.
- */
-export function faultClause(faults: readonly FaultRecord[], at: number): string {
-  const { active, last } = faultsToName(faults, at, at);
-  if (active.length > 0) return `, during ${activeWords(active)}`;
-  return last === undefined ? '' : `, ${duration(at - endOf(last))} after the ${faultWords(last)} ended`;
-}
-
-/**
- * Like `faultClause`, but for an interval: "The read ran during the partition …." It is a sentence of its own, to make clear which time is
- * meant. `what` names the operation, and `over` says how it ended, e.g. "was answered".
- */
-export function faultSentence(
-  faults: readonly FaultRecord[],
-  [from, to]: readonly [number, number],
-  what: string,
-  over: string,
-): string {
-  const { active, last } = faultsToName(faults, from, to);
-  if (active.length > 0) return `${capital(what)} ran during ${activeWords(active)}.`;
-  if (last === undefined) return '';
-  return `The ${faultWords(last)} had ended ${duration(to - endOf(last))} before ${what} ${over}.`;
-}
-
-/** The faults active in from..to, or else the last that ended. Faults without effect give way to one that had an effect, however long ago. */
-function faultsToName(
-  faults: readonly FaultRecord[],
-  from: number,
-  to: number,
-): { readonly active: readonly FaultRecord[]; readonly last?: FaultRecord } {
-  const active = faultsDuring(faults, from, to);
-  const effective = active.filter((fault) => !showsNoEffect(fault));
-  if (effective.length > 0) return { active: effective };
-  const ended = faults.filter((fault) => endOf(fault) <= to).sort((a, b) => endOf(b) - endOf(a));
-  const last = ended.find(({ bit }) => bit);
-  const isAnyNear = active.length > 0 || ended.some((fault) => to - endOf(fault) <= RECENT_NS);
-  return last !== undefined && isAnyNear ? { active: [], last } : { active };
-}
-
-const endOf = ({ endedAt }: FaultRecord): number => endedAt ?? Number.POSITIVE_INFINITY;
-
-/** Lists faults, e.g. "the kill of n1, the pause of n2 and 1 other fault". */
-function activeWords(periods: readonly FaultRecord[]): string {
-  // The nodes of one kill come back at different times.
-  const shown = [...groupBy(periods, ({ index, kind }) => `${index} ${kind}`).values()].flatMap(
-    ([first, ...others]) => {
-      if (first === undefined || others.length === 0 || first.kind === 'partition') return [first ?? [], others].flat();
-      const together = { ...first, targets: [...new Set([first, ...others].flatMap(({ targets }) => targets))] };
-      return { ...together, words: wordsOf(together) };
-    },
-  );
-  const words = shown
-    .slice(0, 2)
-    .map((fault) => `the ${faultWords(fault)}${showsNoEffect(fault) ? ' (which shows no effect)' : ''}`);
-  if (shown.length > 2) words.push(`${shown.length - 2} other ${shown.length === 3 ? 'fault' : 'faults'}`);
-  return listed(words);
 }
 
 /**

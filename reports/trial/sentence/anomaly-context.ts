@@ -5,10 +5,11 @@
 
 import { ended, type Operation } from '../../../history/operation.ts';
 import { isRead } from '../../wording.ts';
+import { showsNoEffect } from '../faults/words.ts';
 import { lossOf } from '../loss/loss.ts';
 import { killTimes } from '../nodes/kill-times.ts';
 import { shareOf, sidesAt } from '../nodes/partition-sides.ts';
-import { attendance, showsNoEffect } from '../nodes/timeline.ts';
+import { attendance } from '../nodes/timeline.ts';
 import { type SentenceContext, witnessesOf } from './context.ts';
 
 /** Returns a phrase such as "after every node had been killed", or null if the record shows nothing notable. */

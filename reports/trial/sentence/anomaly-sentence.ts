@@ -11,9 +11,9 @@ import { ended, type Json, type Operation } from '../../../history/operation.ts'
 import { duration, gap, moment, stretch, type TimeScale } from '../../times.ts';
 import { asClients, count, inWords, keyName, keyWords, listed, plural, shortened, value } from '../../wording.ts';
 import { periodsOf } from '../faults/periods.ts';
+import { faultClause, faultSentence, showsNoEffect } from '../faults/words.ts';
 import { lossOf } from '../loss/loss.ts';
 import { countSentence, lossCircumstance, lossStory, stopAfter } from '../loss/words.ts';
-import { faultClause, faultSentence, showsNoEffect } from '../nodes/timeline.ts';
 import type { TrialData } from '../trial-data.ts';
 import { coreOperations, keysTogether, type SentenceContext, sentenceContext } from './context.ts';
 import { cutToDifference } from './long-values.ts';

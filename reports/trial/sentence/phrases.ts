@@ -5,7 +5,8 @@ import { ABSENT, ended, type Operation } from '../../../history/operation.ts';
 import { gap, moment, shownBetween, stretch, type TimeScale } from '../../times.ts';
 import { asked, client, isRead, keyWords, shortened, value, verb } from '../../wording.ts';
 import { periodsOf } from '../faults/periods.ts';
-import { faultSentence, whereWords } from '../nodes/timeline.ts';
+import { faultSentence } from '../faults/words.ts';
+import { whereWords } from '../nodes/timeline.ts';
 import { coreOperations, type SentenceContext, witnessesOf } from './context.ts';
 import { cutToDifference } from './long-values.ts';
 

@@ -9,10 +9,11 @@ import { field } from '../../json-field.ts';
 import { moment, stretch, type TimeScale } from '../../times.ts';
 import { capital, count, inWords, isRead, listed, shortened, verb } from '../../wording.ts';
 import { periodsOf } from '../faults/periods.ts';
+import { showsNoEffect } from '../faults/words.ts';
 import { hasGroups } from '../nodes/groups.ts';
 import { killTimes } from '../nodes/kill-times.ts';
 import { shareOf, sidesAt } from '../nodes/partition-sides.ts';
-import { attendance, inOrder, nodeStateAt, showsNoEffect } from '../nodes/timeline.ts';
+import { attendance, inOrder, nodeStateAt } from '../nodes/timeline.ts';
 import { type SentenceContext, type Witnesses, witnessesOf } from './context.ts';
 
 /** Readers can't take in more facts than this at a glance. */
