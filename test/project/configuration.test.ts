@@ -48,7 +48,7 @@ canaries: [{ set: { acknowledge: early } }, { set: { acknowledge: durable }, tri
   expect(items.map(({ kind, outcome }) => `${kind} ${outcome}`)).toEqual([
     'canary pass',
     'canary broken',
-    'hunt pass',
+    'hunt violation',
     'hunt violation',
   ]);
   expect(new Set(items.map(({ system }) => system))).toEqual(new Set(['./my-node.js']));

@@ -1,4 +1,4 @@
-/** In a real browser, on a desktop and on a phone: the fact, the picture and the command are in sight, and no text covers another. */
+/** In a real browser, on a desktop and on a phone, even without JavaScript: the fact, the picture and the command are in sight, and no text covers another. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -55,7 +55,7 @@ function ring(size: number): Promise<TrialData> {
 async function ownRaft(): Promise<TrialData> {
   const system = writeEdited(join(folder, 'raft.js'), [MISTAKES['log-check-by-length']?.edit ?? ['', '']]);
   await addFile('system', system);
-  for (let seed = 1; ; seed++) {
+  for (let seed = 20; ; seed++) {
     const data = await simulatedData(scenarioSpec(seed, { hunted: { system, ...own }, bugs: [], timeMs: 5000 }));
     if (data.trial.outcome === 'violation') return data;
   }
@@ -140,11 +140,9 @@ const FLAWS = `(() => {
 it.each(KINDS)('%s', async (name, make, told) => {
   const file = join(folder, 'report.html');
   writeFileSync(file, renderReport(await make()));
-  const { page, troubles } = await openFile(browser, file, { width: 1280, height: 800 });
+  const { page, troubles } = await openFile(browser, file, { javaScript: false });
   for (const width of [1280, 390]) {
     await page.setViewportSize({ width, height: 800 });
-    await page.reload();
-    await page.waitForFunction('document.documentElement.dataset.ready');
     const shown = await page.locator('main').innerText();
     const [firstScreen = ''] = shown.split(/Why this is impossible|What was seen|at a glance/);
     expect(firstScreen, `at ${width} px`).toMatch(told);

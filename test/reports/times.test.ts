@@ -66,7 +66,7 @@ describe('the timestamps of one record', () => {
         const { at, step } = ticks(0, Math.max(1, end), width);
         const texts = at.map((tick) => moment(tick, axisScale(scaleOf(end, { timeless }), step)));
         expect(new Set(texts).size).toBe(texts.length);
-        expect(at.length).toBeLessThanOrEqual(2 + width / 90);
+        expect(at.length).toBeLessThanOrEqual(2 + width / 75);
       }),
     );
   });

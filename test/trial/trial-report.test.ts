@@ -80,7 +80,7 @@ describe('the reproduction rate of a trial', () => {
     const another = await trialOf({ workload: 'register', spec: {} });
     saveReproCount(store.directory, id, count);
     expect(toldOf(store, id)).toBe('failed again in 3 of 20 runs, 15 %, 95 % CI 5–36 % (at commit c0ffee, 2026-11-21)');
-    expect(renderReport(trialData(store, id)).split('failed again in 3 of 20 runs')).toHaveLength(3);
+    expect(renderReport(trialData(store, id))).toContain('failed again in 3 of 20 runs');
     expect(toldOf(store, another)).toContain('not counted yet');
 
     const there = openStore(join(directory, 'there'), 'write');

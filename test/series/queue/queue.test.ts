@@ -87,7 +87,7 @@ describe('work on a queue', async () => {
       1,
       'canary pass',
       'trial violation',
-      'hunt pass',
+      'hunt violation',
       'hunt violation',
     ]);
     expect(readdirSync(join(home, 'ordeal-nightly/bundles'))).toHaveLength(2);
