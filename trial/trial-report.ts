@@ -20,7 +20,7 @@ import { checkCommandLine } from './imported/check-command-line.ts';
 import { historySourceOf } from './imported/history-source.ts';
 import { InputError } from './input-error.ts';
 import { remedyFor } from './remedy.ts';
-import { describeReproRate, describeReproRateAt, PROCESS_TRIES, ratesOf } from './repro-rate.ts';
+import { describeReproRateAt, PROCESS_TRIES, ratesOf } from './repro-rate.ts';
 import { shrinkLinks } from './shrunk.ts';
 import { isFileName } from './spec/file-name.ts';
 import { asVerdict, storedVerdict } from './stored.ts';
@@ -144,7 +144,6 @@ function repeatCommands(store: Store, id: string, bundle: string | null): Repeat
       : rate === undefined
         ? PROCESSES_REPRO[trial.outcome === 'violation' ? 1 : 0]
         : [rate, ...(earlier === undefined ? [] : [earlier])].map(describeReproRateAt).join('; before that, '),
-    ...(rate === undefined ? {} : { rate: describeReproRate(rate) }),
   };
   // A bundle needs no check command, because repro judges it again. There is also no store to export its history from.
   const check = bundle === null ? checkAgain(trial, inStore) : [];

@@ -14,7 +14,7 @@ import {
   outcomeOfItem,
   outcomeOfNight,
   repeatOfNight,
-  sentenceOfNight,
+  sentencesOfNight,
   WHERE_TO_REPEAT,
 } from './outcome.ts';
 import { nightStrip } from './strip.ts';
@@ -76,9 +76,10 @@ function head(night: Night): Markup {
     ],
     'facts',
   );
+  const [result, ...extent] = sentencesOfNight(night);
   return html`<header class="verdict ${outcome}">
 <div class="verdict-line">${outcomeBadge(outcome)}${state && html`<span class="shape">${state}</span>`}<span class="brand">Ordeal nightly</span></div>
-<h1>${sentenceOfNight(night)}</h1>${canaryWarning(night)}${tested}
+<h1>${result}</h1>${paragraph(extent, 'circumstances')}${canaryWarning(night)}${tested}
 </header>`;
 }
 

@@ -42,12 +42,15 @@ export function tallyOf(items: readonly NightItem[]): Tally {
 const NAMED_MAX = 3;
 
 /** Summarises a night, problems first: "Night of 2026-11-21: 2 violations. 17 of 18 checks ran; not run: …". */
-export function sentenceOfNight(night: Night): string {
+export const sentenceOfNight = (night: Night): string => sentencesOfNight(night).join(' ');
+
+/** The result, and then how much of the night ran. */
+export function sentencesOfNight(night: Night): readonly [result: string, ...extent: string[]] {
   const { items } = night;
   const tally = tallyOf(items);
   const part = night.shard === null ? '' : ` (part ${night.shard.index} of ${night.shard.count})`;
   const which = `Night of ${night.date}${part}`;
-  if (items.length === 0) return `${which}: there was nothing to run.`;
+  if (items.length === 0) return [`${which}: there was nothing to run.`];
   const missed = items.filter((item) => item.kind === 'canary' && item.outcome === 'broken').length;
   const found = [
     ...(tally.violation > 0 ? [plural(tally.violation, 'violation')] : []),
@@ -58,13 +61,13 @@ export function sentenceOfNight(night: Night): string {
   ];
   const operations = items.reduce((sum, { measures }) => sum + measures.operations, 0);
   const result = found.length > 0 ? listed(found) : `no inconsistency found in ${plural(operations, 'operation')}`;
-  const state = night.interrupted ? ' Interrupted:' : night.endedAt === null ? ' Still running:' : '';
+  const state = night.interrupted ? 'Interrupted: ' : night.endedAt === null ? 'Still running: ' : '';
   const left = items.filter(({ outcome }) => outcome === null);
   const { unplanned = [] } = night;
   const noRoom = unplanned.length === 0 ? '' : ` The budget had no room for ${someOf(unplanned)}.`;
-  if (left.length === 0) return `${which}: ${result}.${state} ${plural(items.length, 'check')} ran.${noRoom}`;
+  if (left.length === 0) return [`${which}: ${result}.`, `${state}${plural(items.length, 'check')} ran.${noRoom}`];
   const ran = `${count(items.length - left.length)} of ${plural(items.length, 'check')} ran`;
-  return `${which}: ${result}.${state} ${ran}; not run: ${someOf(left.map(({ id }) => id))}.${noRoom}`;
+  return [`${which}: ${result}.`, `${state}${ran}; not run: ${someOf(left.map(({ id }) => id))}.${noRoom}`];
 }
 
 function someOf(ids: readonly string[]): string {

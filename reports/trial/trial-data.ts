@@ -41,8 +41,6 @@ export interface RepeatCommand {
   readonly command: string;
   /** The expected result, e.g. "exactly the same trial"; null if unknown. */
   readonly expect: string | null;
-  /** How often this command reproduced the failure, if measured: "failed again in 3 of 20 runs, …". */
-  readonly rate?: string;
 }
 
 export interface TrialData {

@@ -79,9 +79,7 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
       : `${tally.onProcesses} of them on processes and the others simulated`;
   const sentence =
     `${plural(seeds, 'seed')}, ${where}: ${finds.length === 0 ? 'no violation' : `${plural(finds.length, 'violation')}, listed separately`}` +
-    (outcomes.vacuous === 0
-      ? ''
-      : `, ${outcomes.vacuous} ${isSimulated ? 'seeds in which some fault had no effect' : 'inconclusive'}`) +
+    (outcomes.vacuous === 0 ? '' : `, ${outcomes.vacuous} inconclusive`) +
     (bad === undefined ? '' : `; seed ${bad.seed} ended ${bad.outcome}: ${bad.summary}`) +
     (untested === undefined ? '' : `; ${tally.untested.join(', ')} took effect in no trial that passed`) +
     (outcome === 'vacuous' && tally.peersConnected === false ? `; ${NO_PEER_CONNECTED}` : '') +

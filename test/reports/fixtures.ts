@@ -25,7 +25,7 @@ function repeatOf({ id, world }: Story, { outcome }: Verdict): readonly RepeatCo
   const failed = outcome === 'violation';
   const rate = 'failed again in 3 of 20 runs, 15 %, 95 % CI 5–36 %';
   const repro: RepeatCommand = { name: 'repro', command: `npx ordeal repro ${id}`, expect: 'the same plan, run again' };
-  const counted = { ...repro, expect: `${rate} (at commit 3f9c2ab81d04, 2026-11-21)`, rate };
+  const counted = { ...repro, expect: `${rate} (at commit 3f9c2ab81d04, 2026-11-21)` };
   const exact = { ...repro, expect: 'exactly the same trial, event by event' };
   const again = world === 'simulator' ? exact : failed ? counted : repro;
   return [

@@ -50,7 +50,10 @@ export function lossPicture(data: TrialData, loss: Loss): Markup {
     const name = html`<b>${title}:</b> <a href="#op=${one.index}">${text}</a> <small>${where}${isBeyond ? ', after this picture ends' : ''}</small>`;
     return strip(name, [shade, mark]);
   };
-  const found = (one: Operation): string => `${label(one)}${one.key === null ? '' : ` on ${keyWords(one.key)}`}`;
+  const found = (one: Operation): string => {
+    if (loss.isOfRegister) return `${label(one)}${one.key === null ? '' : ` on ${keyWords(one.key)}`}`;
+    return one.f === 'txn' ? 'a later transaction read the list without it' : `${asked(one)}, without it`;
+  };
   return strips('What was acknowledged, and what was lost', [
     faults.map((one) => faultStrip(one, x, scale)),
     strip(legend, [shade, bars(shown, loss, x)], HEIGHT),
