@@ -29,6 +29,8 @@ import { OrdealError } from './failure.ts';
 export interface TrialOptions {
   /** A system object, the path of a system file, or a built-in name. Paths inside an object are relative to the working directory. */
   readonly system?: AnySystem | string;
+  /** In place of `system`: a Maelstrom node, as its path or its command. */
+  readonly node?: string;
   /** Values for the system's options. */
   readonly options?: { readonly [name: string]: string | number | boolean };
   /** Default: "register". */
@@ -51,7 +53,7 @@ export interface TrialOptions {
   readonly rate?: number;
   /** Determines every random choice. Default: random. */
   readonly seed?: number;
-  /** The built-in cluster and files made with `defineNode` also run in the simulator. */
+  /** The built-in cluster, Maelstrom nodes and files made with `defineNode` also run in the simulator. */
   readonly world?: 'processes' | 'simulator';
   /** Directory of the store. Default: "ordeal-data". */
   readonly store?: string;
@@ -71,7 +73,7 @@ const KILLED =
 
 /** Runs a trial and resolves if it passes. Rejects with OrdealError for any other outcome, and InputError for wrong options. */
 export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
-  const { faults, time, faultTime, failFast, rate, store: directory = 'ordeal-data', ...rest } = options;
+  const { faults, time, faultTime, failFast, rate, node: _node, store: directory = 'ordeal-data', ...rest } = options;
   const tested = await testedBy(options);
   mountIn(directory);
   const spec = parseSpec({
@@ -113,7 +115,7 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
   }
 }
 
-async function testedBy({ system, workload, model, options: set, expect }: TrialOptions) {
+async function testedBy({ system, node, workload, model, options: set, expect }: TrialOptions) {
   let definitions = BUILT_IN;
   /** An object with a built-in name is stored as "your NAME", so that a later command cannot take ours for it. */
   const named = <T extends { readonly name?: string }>(
@@ -132,7 +134,7 @@ async function testedBy({ system, workload, model, options: set, expect }: Trial
     workload: named('workload', workload, (name, value) => withWorkload(definitions, name, value)),
     model: named('model', model, (name, value) => withModel(definitions, name, value)),
   };
-  const target = await useProject<ProjectFlags>({ ...names, set, expect, definitions });
+  const target = await useProject<ProjectFlags>({ ...names, node, set, expect, definitions });
   if (target.network === 'namespaces' && !hasPrivateNetwork())
     throw new InputError(`${target.system} runs in network namespaces, which trial() cannot enter: use \`ordeal run\``);
   return specFieldsOf(target);

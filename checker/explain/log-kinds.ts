@@ -37,8 +37,8 @@ export const LOG_KINDS = {
   'offset-conflict': logKind(
     'Two messages at one offset',
     'An offset names one message for good. Either nodes disagree about the log, or a message was lost and its offset given out again.',
-    ({ message, offset, rival = 'another message' }, log) =>
-      `offset ${offset} of ${log} was given to both ${message} and ${rival}`,
+    ({ message, offset, rival = 'another' }, log) =>
+      `offset ${offset} of ${log} was given to two messages, ${message} and ${rival}`,
   ),
   'lost-commit': kind({
     title: 'Lost commit',

@@ -80,7 +80,7 @@ function keyField(model: Model, view: View): HTMLElement {
 /** Shown only while the key in focus has an order. */
 function orderField(model: Model, view: View): HTMLElement {
   const box = element('input', { type: 'checkbox', id: 'order' });
-  const field = element('span', { class: 'field' }, box, element('label', { for: 'order' }, 'Order found'));
+  const field = element('span', { class: 'field' }, box, element('label', { for: 'order' }, 'Show the order'));
   const show = (): void => {
     box.checked = view.state.showsOrder;
     field.hidden = orderOf(model, view.state.key) === null;

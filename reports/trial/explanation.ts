@@ -49,9 +49,9 @@ export function explanation(context: Context, anomaly: Anomaly, pictures: Conten
   const body = [
     paragraph(meaningOf(data, anomaly), 'meaning'),
     anomaly.core.length === 0 ? observed(data, anomaly) : argument(data, anomaly, core),
+    pictures,
     paragraph(powerLossNotes(data).join(' '), 'meaning'),
     nodesThen(data, anomaly, spans),
-    pictures,
     data.verdict.isolation === undefined ? levels(data) : null,
     folded(`${these} as a table`, coreTable(context, core, anomaly), 'core-table'),
     nodeOutput(data, anomaly),
@@ -117,7 +117,7 @@ function coreTable({ data, spans }: Context, { operations }: Core, anomaly: Anom
       data.placeOf === undefined ? 'index' : 'where',
     ],
     operations.map((one, i) => [
-      html`<span class="letter${one.index === anomaly.culprit ? ' culprit' : ''}">${letter(i)}</span>`,
+      html`<span class="letter${one.index === anomaly.culprit && anomaly.facts.example === undefined ? ' culprit' : ''}">${letter(i)}</span>`,
       clientName(one.process, data.notation),
       `${label(one)}${one.key === null ? '' : ` on ${keyWords(one.key)}`}`,
       `${OUTCOME_SIGNS[one.outcome]}${one.error === null ? '' : ` (${shortened(one.error, 60)})`}`,

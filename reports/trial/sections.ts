@@ -70,6 +70,12 @@ function electionsOf({ nodeEvents }: TrialData): string | null {
   return won.length === 0 ? null : `${won.length} (${first === last ? `term ${first}` : `terms ${first} to ${last}`})`;
 }
 
+const ORIGINS: { readonly [name: string]: string } = {
+  commit: 'Ordeal commit',
+  version: 'Ordeal version',
+  node: 'Node.js',
+};
+
 /** Shows where the report came from, and offers the history and the spec for download. */
 export function provenance(data: TrialData, downloads: Markup | null): Markup | null {
   const { trial } = data;
@@ -80,18 +86,18 @@ export function provenance(data: TrialData, downloads: Markup | null): Markup | 
     ['Outcome and exit code', `${trial.outcome}, ${trial.exitCode}`],
     ...(data.notes ?? []).map((note) => ['How the file was read', note] as const),
     ['Trace hash', trial.traceHash],
-    ...recorded.map(
-      ([name, value]) =>
-        [
-          name === 'commit' ? 'Ordeal commit' : name,
-          typeof value === 'string' ? value : JSON.stringify(value),
-        ] as const,
-    ),
   ];
+  const origin = recorded.map(
+    ([name, value]): Fact => [
+      ORIGINS[name] ?? name,
+      shortened(typeof value === 'string' ? value : JSON.stringify(value), 300),
+    ],
+  );
   const spec = trial.spec === null ? null : html`<pre tabindex="0">${JSON.stringify(trial.spec, null, 2)}</pre>`;
   const body = [
     downloads,
     facts(rows.map(([name, text]) => [name, shortened(text ?? '', 300)])),
+    folded('Versions and machine', facts(origin)),
     folded('The spec', spec, 'spec'),
   ];
   return section('Evidence and provenance', body, 'evidence');

@@ -95,7 +95,7 @@ const KINDS: readonly (readonly [name: string, make: () => Promise<TrialData>, t
         ],
         2e6,
       ),
-    /Offset 12 of the log was given to both 74 and 96\./,
+    /Offset 12 of the log was given to two messages, 74 and 96\./,
   ],
   [
     'long values',

@@ -80,7 +80,7 @@ it('counts only writes that the store did lose, and all of them on the keys that
     expect(new Set(lossOf(data, first)?.lost), `seed ${seed}`).toEqual(new Set(truth));
     expect(anomalyTitle(data, first)).toBe('Acknowledged write lost');
     expect(headline(data).fact).toMatch(
-      /^n1 acknowledged the write of \d+ to ., lost power \d+ ms later, and returned \d+ after its restart\. At least \d+ /,
+      /^n1 acknowledged the write of \d+ to ., lost power \d+ ms later, and returned the older value \d+ after its restart\. At least \d+ /,
     );
   }
   expect(violations).toBeGreaterThan(20);

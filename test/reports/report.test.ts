@@ -107,7 +107,7 @@ describe('a report', () => {
         lostWrite,
         [
           'Acknowledged write lost',
-          'was killed 4 ms later; n3 later returned 31',
+          'was killed 4 ms later; n3 later returned the older value 31',
           'At least 1 acknowledged write was lost',
         ],
       ],
@@ -135,7 +135,7 @@ describe('a report', () => {
     const spec = { bugs: ['follower-read', 'no-dedupe'] };
     expectIn(
       renderReport({ ...data, trial: { ...data.trial, spec } }),
-      'planted bugs follower-read and no-dedupe</summary>',
+      'planted bugs follower-read and no-dedupe</b></summary>',
     );
     expect(renderReport(data)).not.toContain('planted bug');
   });

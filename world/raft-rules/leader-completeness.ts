@@ -14,10 +14,10 @@ export function leaderCompleteness(group: RaftGroup, history: CommittedHistory):
       const { committedTerm, node, at } = history.at(index);
       const term = view.termAt(index);
       if (committedTerm === 0 || term === committedTerm) return;
-      const instead = term === null ? '' : `; it has an entry of term ${term} instead`;
+      const instead = term === null ? '' : ` (its own is of term ${term}, not ${committedTerm})`;
       group.broken(
         'leader completeness',
-        `${id} became leader of term ${view.term} without committed entry ${index} (of term ${committedTerm}${instead})`,
+        `${id} became leader of term ${view.term} without committed entry ${index}${instead}`,
         [id, node],
         { index, committedTerm, term: view.term, committedAt: at, foundTerm: term, lastIndex: view.lastIndex },
       );

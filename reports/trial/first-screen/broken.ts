@@ -52,7 +52,9 @@ export function broken(data: TrialData): Content {
     ],
     [
       'Its whole log',
-      Array.isArray(commands) ? [code(`nodes/${data.trial.id}/${node}.log`), 'in the folder of the store'] : null,
+      Array.isArray(commands)
+        ? [code(`nodes/${data.trial.id}/${node}.log`), 'in Ordeal’s data folder (--store)']
+        : null,
     ],
   ]);
   const others = distinctReasons(data.verdict).slice(1);

@@ -3,7 +3,7 @@
 import type { Json, Operation } from '../../../history/operation.ts';
 import { findsSomething } from '../../../history/operation-names.ts';
 import { html, type Markup } from '../../escape.ts';
-import { field } from '../../json-field.ts';
+import { field, textField } from '../../json-field.ts';
 import { outcomeBadge } from '../../outcome-badge.ts';
 import { facts, folded, paragraph } from '../../parts.ts';
 import { duration, hasTimeUnit } from '../../times.ts';
@@ -68,12 +68,12 @@ function settings(data: TrialData): Markup | null {
   const { operations, ok, fail, info } = verdict.statistics;
   const { commit, projectCommit, systemVersion } = trial.provenance;
   const planted = plantedBugs(trial.spec);
+  const program = trial.system === 'maelstrom' ? textField(field(trial.spec, 'options'), 'node') : null;
   const what = [
-    trial.system ?? shortened(trial.id, 60),
+    shortened(program ?? trial.system ?? trial.id, 80),
     trial.nodes.length > 0 && plural(trial.nodes.length, 'node'),
     trial.world,
     trial.workload,
-    planted.length > 0 && `planted ${planted.length === 1 ? 'bug' : 'bugs'} ${listed(planted)}`,
   ];
   const options = Object.entries(field(trial.spec, 'options') ?? {}).filter(([, value]) => value !== '');
   const text = (json: Json | undefined, max: number, before = ''): string | null =>
@@ -99,7 +99,9 @@ function settings(data: TrialData): Markup | null {
     'facts',
   );
   const legend = operations === 0 ? null : paragraph(OUTCOME_LEGEND, 'outcome-legend');
-  return folded(what.filter(Boolean).join(', '), [rows, legend], 'settings');
+  const bugs =
+    planted.length === 0 ? null : html`, <b>planted ${planted.length === 1 ? 'bug' : 'bugs'} ${listed(planted)}</b>`;
+  return folded([`Tested: ${what.filter(Boolean).join(', ')}`, bugs], [rows, legend], 'settings');
 }
 
 function plantedBugs(spec: Json): readonly string[] {

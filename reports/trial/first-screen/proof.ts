@@ -23,13 +23,13 @@ import type { TrialData } from '../trial-data.ts';
 /** The anomaly's pictures, the most telling first. */
 export function picturesOf(context: Context, anomaly: Anomaly): Markup[] {
   const loss = lossOf(context.data, anomaly);
+  const cycle = cycleFigure(context, anomaly);
+  // Bars have no room for the steps of transactions, and the table has their times.
+  if (cycle !== null) return [cycle];
   const pictures =
     anomaly.core.length === 0
       ? [raftFigure(context, anomaly), nodesFigure(context, anomaly)]
-      : [
-          loss === null ? cycleFigure(context, anomaly) : figure(lossPicture(context.data, loss)),
-          coreFigure(context, anomaly),
-        ];
+      : [loss && figure(lossPicture(context.data, loss)), coreFigure(context, anomaly)];
   return pictures.filter((picture) => picture !== null);
 }
 
@@ -46,14 +46,21 @@ function cycleFigure(context: Context, anomaly: Anomaly): Markup | null {
   if (graph === null) return null;
   const column = cyclePicture(graph, 'column');
   const isCycle = graph.arrows.length === graph.boxes.length;
-  const caption = `Each box is a transaction.${isCycle ? ' An arrow means “must have run before”, so no order of them is possible.' : ''}`;
+  const caption = `Each box is a transaction.${isCycle ? ' Each must have run before the one that its arrow points to, which is impossible in a circle.' : ''}`;
   return figure(graph.boxes.length > ROW_MAX ? column : either(cyclePicture(graph, 'row'), column), caption);
 }
 
 function raftFigure(context: Context, anomaly: Anomaly): Markup | null {
   const [logs, diagram] = [logsPicture(anomaly), decisiveDiagram(context)];
-  const caption = logs && 'Each entry of a log shows its term, and is filled if the node had committed it.';
-  return (logs ?? diagram) && figure(html`<div class="raft-proof">${logs}${diagram}</div>`, caption);
+  const caption = [
+    logs && 'Each entry of a log shows its term, and is filled if the node had committed it.',
+    diagram &&
+      'Among the messages, a thick line is a leader, a grey band a stopped node, and an amber band another fault.',
+  ];
+  return (
+    (logs ?? diagram) &&
+    figure(html`<div class="raft-proof">${logs}${diagram}</div>`, caption.filter(Boolean).join(' '))
+  );
 }
 
 function nodesFigure({ data, spans }: Context, anomaly: Anomaly): Markup | null {

@@ -43,7 +43,7 @@ export function lossStory(loss: Loss, missing?: string): string {
       ? 'did not have it'
       : found === null
         ? 'found nothing'
-        : `${read?.f === 'cas' ? 'had' : 'returned'} ${value(found)}`;
+        : `${read?.f === 'cas' ? 'had' : 'returned'} the older value ${value(found)}`;
   const [writer, reader] = [write, read].map((one) => (one?.node == null ? null : shortened(one.node, 24)));
   const gone =
     read === null ? 'it never came out' : `${reader ?? `a later ${verb(read.f)}`} ${reader ? 'later ' : ''}${answer}`;

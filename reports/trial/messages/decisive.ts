@@ -96,7 +96,7 @@ function endAsCandidate({
 function lastSteps({ messages }: TrialData, { at, facts }: Anomaly): Noted[] {
   const isNamed = (node: string): boolean => Array.isArray(facts.nodes) && facts.nodes.includes(node);
   const handled = messages.findLast(({ to, arrivedAt }) => arrivedAt === at && isNamed(to));
-  if (handled !== undefined) return [[handled, `${handled.to} is handling this when the rule breaks`]];
+  if (handled !== undefined) return [[handled, `the rule breaks as ${handled.to} handles this message`]];
   const sent = messages.filter(({ from, sentAt }) => sentAt === at && isNamed(from)).slice(0, SENT_MAX);
-  return sent.map((one) => [one, `${one.from} sends this when the rule breaks`]);
+  return sent.map((one) => [one, `the rule breaks as ${one.from} sends this message`]);
 }

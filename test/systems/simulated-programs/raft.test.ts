@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { trial } from '../../../library/trial.ts';
 import { ordealIn } from '../../cli/command.ts';
 import { writeRaft } from './mistakes.ts';
 import { canSimulate, has, script, temporaryFolder } from './simulating.ts';
@@ -25,13 +26,26 @@ describe.skipIf(!canSimulate || !has('go'))('a Raft in Go', () => {
 
   it('is caught voting twice, in a report that marks both votes, and in a trial that repeats', async () => {
     const { finds } = await hunt(writeRaft('go', folder, 'votes-twice'), '--seeds', '100', '--set', 'raft=true');
-    const [{ sentence, report, trial }] = finds;
+    const [{ sentence, report, trial: name }] = finds;
     expect(sentence).toMatch(/n\d voted twice in term \d+/);
     const [, diagram = ''] =
       /<section id="messages"(.*?)<\/ol>/s.exec(readFileSync(path.resolve(folder, report), 'utf8')) ?? [];
     expect(diagram.match(/class="is-decisive"/g)?.length).toBe(2);
-    const again = await ordealIn(folder, 'repro', trial);
+    const again = await ordealIn(folder, 'repro', name);
     expect([again.code, again.out]).toEqual([1, expect.stringContaining('event by event')]);
+  });
+
+  it('runs in the simulator from the library', async () => {
+    const asked = {
+      workload: 'lin-kv',
+      world: 'simulator',
+      seed: 1,
+      time: '3s',
+      faults: 'none',
+      store: path.join(folder, 'library'),
+    } as const;
+    const { verdict } = await trial({ node: writeRaft('go', folder), options: { raft: true }, ...asked });
+    expect(verdict.coverage?.leaderChanges).toBe(0);
   });
 
   it("gets Raft's rules about logs once it shows its state", async () => {
