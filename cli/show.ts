@@ -5,6 +5,7 @@ import { changeOf } from '../history/store/changed-history.ts';
 import { openStore, type Store } from '../history/store/store.ts';
 import { originalOf, type TrialRow } from '../history/store/stored-trial.ts';
 import { duration } from '../reports/times.ts';
+import { periodsOf } from '../reports/trial/faults/periods.ts';
 import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
@@ -95,12 +96,15 @@ function showOne(store: Store, trial: TrialRow, flags: ShowFlags): void {
   else print(`  ${oneLine(verdictSentence(trialData(store, trial.id)))}\n`);
   for (const { text } of shrinkLinks(store, trial)) print(`  ${oneLine(text)}\n`);
   print(`  operations ${store.countOperations(trial.id)}\n`);
-  for (const fault of store.readFaults(trial.id)) {
-    const { summary } = fault.asked as { summary?: string };
+  for (const fault of periodsOf({
+    trial,
+    faults: store.readFaults(trial.id),
+    nodeEvents: store.readNodeEvents(trial.id),
+  })) {
     const from = (fault.startedAt / 1e9).toFixed(2).padStart(7);
     const to = fault.endedAt === null ? '   …' : (fault.endedAt / 1e9).toFixed(2).padStart(7);
     const proof = fault.bit ? '' : fault.endedAt === null ? '  (still in force)' : '  (no effect seen)';
-    print(`  ${from} to ${to} s  ${fault.kind.padEnd(11)} ${oneLine(summary ?? fault.targets.join(', '))}${proof}\n`);
+    print(`  ${from} to ${to} s  ${oneLine(fault.words)}${proof}\n`);
   }
   print(`  spec       ${JSON.stringify({ ...(trial.spec as object), schedule: undefined })}\n`);
   if (trial.reportPath !== null) print(`  report     ${store.directory}/${trial.reportPath}\n`);

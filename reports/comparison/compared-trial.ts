@@ -2,6 +2,7 @@
 
 import { ended, type Operation } from '../../history/operation.ts';
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
+import { periodsOf } from '../trial/faults/periods.ts';
 import { seriesOf } from '../trial/page-data/series.ts';
 import { verdictSentence } from '../trial/sentence/sentence.ts';
 import type { TrialData } from '../trial/trial-data.ts';
@@ -37,6 +38,8 @@ export interface ComparedTrial {
   /** Duration of the whole trial. */
   readonly durationNs: number;
   readonly faults: readonly FaultRecord[];
+  /** What the faults did, if that is known in more detail. */
+  readonly periods?: readonly FaultRecord[];
   /** Answered operations per time bin, split into lost writes and the rest. */
   readonly bins: readonly { readonly kept: number; readonly lost: number }[];
 }
@@ -74,6 +77,7 @@ export function comparedTrial(
     lengthNs,
     durationNs: trial.durationNs,
     faults,
+    periods: periodsOf(data).map((period) => ({ ...period, effect: null })),
     bins,
   };
 }

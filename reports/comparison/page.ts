@@ -115,11 +115,11 @@ function timelines({ trials, timeMs }: Comparison): Markup {
 <p class="note">All nodes shared one machine and one disk, so compare the lost writes rather than the speed.</p></section>`;
 }
 
-function bars({ system, bins, faults, beganAt, lengthNs }: ComparedTrial, peak: number): Markup {
+function bars({ system, bins, faults, periods = faults, beganAt, lengthNs }: ComparedTrial, peak: number): Markup {
   const width = bins.length * BAR;
   const x = (at: number): number => Math.round(Math.min(1, Math.max(0, (at - beganAt) / lengthNs)) * width);
   const high = (value: number): number => Math.round((value / peak) * HEIGHT * 10) / 10;
-  const shades = faults.map(({ startedAt, endedAt }) => {
+  const shades = periods.map(({ startedAt, endedAt }) => {
     const from = x(startedAt);
     return html`<rect class="fault" x="${from}" y="0" width="${x(endedAt ?? beganAt + lengthNs) - from}" height="${HEIGHT}"/>`;
   });
@@ -143,8 +143,11 @@ function faultTable(trials: readonly ComparedTrial[]): Markup | null {
       : stretch(startedAt - beganAt, endedAt - beganAt, TENTHS);
   const rows = most.faults.map(({ index }) => {
     const cells = trials.map((trial) => {
-      const fault = trial.faults.find((one) => one.index === index);
-      return html`<td>${fault === undefined ? '–' : html`${faultWords(fault)}<br><span class="n">${at(trial, fault)}</span>`}</td>`;
+      const own = (trial.periods ?? trial.faults).filter((one) => one.index === index);
+      const lines = own.map(
+        (fault) => html`<div>${faultWords(fault)}<br><span class="n">${at(trial, fault)}</span></div>`,
+      );
+      return html`<td>${lines.length === 0 ? '–' : lines}</td>`;
     });
     return html`<tr>${cells}</tr>`;
   });
