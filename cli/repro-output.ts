@@ -34,7 +34,8 @@ function headline({ tries, same, other, nearby, sameTrace, tally }: Repetition, 
   const failed = wanted !== NO_FAILURE;
   if (tally.outcome !== 'pass' && tally.outcome !== 'violation') {
     const unusable = tries === 0 ? 'no rerun gave a usable result' : 'not all reruns gave a usable result';
-    return `${tally.outcome.toUpperCase()}: ${tally.interrupted ? 'interrupted' : unusable}; before: ${wanted}`;
+    const before = failed || trial.outcome === 'pass' ? wanted : (trial.outcome ?? 'unfinished');
+    return `${tally.outcome.toUpperCase()}: ${tally.interrupted ? 'interrupted' : unusable}; before: ${before}`;
   }
   if (nearby !== null) {
     const variant = `seed ${nearby.seed}${nearby.operationsRestored ? ' with all its operations' : ''}`;
@@ -71,7 +72,9 @@ export function asText(repeated: Repeated): string {
     const result = exact ? (row.same === 1 ? 'again' : 'not again') : describeRate(row.same, row.tries);
     const broken = row.broken === 0 ? '' : ` (${row.broken} more were broken and are not counted)`;
     const vacuous = row.inconclusive === 0 ? '' : ` (${row.inconclusive} more were inconclusive and are not counted)`;
-    lines.push(`  ${what.padEnd(22)} ${wanted}: ${result}${other}${broken}${vacuous}`);
+    lines.push(
+      `  ${what.padEnd(22)} ${row.tries === 0 ? 'no usable run' : `${wanted}: ${result}`}${other}${broken}${vacuous}`,
+    );
   }
   const clean = cleanRuns(repeated);
   if (clean > 0) lines.push(`  how sure  ${describeCertainty(rate, clean)}`);

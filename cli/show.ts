@@ -70,7 +70,7 @@ function row(store: Store, trial: TrialRow): string {
     trial.id.padEnd(44),
     (trial.system ?? '').padEnd(16),
     (trial.world ?? '').padEnd(10),
-    (trial.durationNs === null ? '' : duration(trial.durationNs)).padStart(8),
+    (trial.durationNs === null || trial.workload === null ? '' : duration(trial.durationNs)).padStart(8),
     ` ${listedTitle(store, trial) ?? ''}`,
   ];
   return oneLine(cells.join(' ').trimEnd());

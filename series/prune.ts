@@ -55,7 +55,7 @@ function lastExamplesAmong(store: Store, failed: readonly string[], chosen: Read
     if (fingerprint === null) return [];
     // A planted bug is no example of a real failure, nor a stale read of a lost write, although their fingerprints are the same.
     const bugs = isRecord(trial.spec) ? (trial.spec.bugs ?? []) : [];
-    const failure = JSON.stringify([fingerprint.id, bugs, listedTitle(store, trial)]);
+    const failure = JSON.stringify([fingerprint.id, bugs, trial.workload, listedTitle(store, trial)]);
     return { id, failure, title: fingerprint.title, isExcerpt: trial.provenance.historyOf !== undefined };
   });
   const last = new Map<string, string>();

@@ -81,8 +81,10 @@ export class Failures {
       }
       const fingerprint = this.#known.get(key) ?? null;
       if (fingerprint === null) continue;
-      const group = byId.get(fingerprint.id);
-      if (group === undefined) byId.set(fingerprint.id, { fingerprint, lines: [line] });
+      // A lost write and a stale read have one fingerprint, but a group has the title of all its reports.
+      const name = `${fingerprint.id} ${line.anomaly}`;
+      const group = byId.get(name);
+      if (group === undefined) byId.set(name, { fingerprint, lines: [line] });
       else group.lines.push(line);
     }
     this.#forget();

@@ -284,11 +284,11 @@ const keyWords = (key: Json | undefined): string => {
 };
 
 /** Shows the part of a list around index `at`, as in "[… 5, 6, 7 …]". By default it shows the end. */
-export const shownList = (value: Json, at = Number.POSITIVE_INFINITY, neighbours = NEIGHBOURS): string => {
+export const shownList = (value: Json, at = Number.POSITIVE_INFINITY): string => {
   if (!Array.isArray(value)) return value === null ? 'nothing' : shortJson(value);
   const middle = Math.min(at, value.length - 1);
-  const from = Math.max(0, middle - neighbours);
-  const to = Math.min(value.length, middle + neighbours + 1);
+  const from = Math.max(0, middle - NEIGHBOURS);
+  const to = Math.min(value.length, middle + NEIGHBOURS + 1);
   const shown = value.slice(from, to).map((element) => shortJson(element as Json));
   return `[${from > 0 ? '… ' : ''}${shown.join(', ')}${to < value.length ? ' …' : ''}]`;
 };

@@ -154,7 +154,7 @@ function describeMessage(model: Model, message: MessageRecord): Described {
     ['content', content !== null && JSON.stringify(content)],
     ['term', content === null && term > 0 && String(term)],
     ['sent', moment(sentAt, scale)],
-    ['arrived', arrivedAt === null ? fateOf(message) : moment(arrivedAt, scale)],
+    arrivedAt === null ? ['outcome', fateOf(message)] : ['arrived', moment(arrivedAt, scale)],
     ['took', arrivedAt !== null && duration(arrivedAt - sentAt)],
     ['duplicated', model.messages.some((one) => one !== message && one.id === id) && 'it arrived more than once'],
   ];

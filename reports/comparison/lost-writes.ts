@@ -19,6 +19,6 @@ export function confirmedWrites(operations: readonly Operation[]): ConfirmedWrit
       ? notTaken
       : null;
   if (lostOf === null || writes.length === 0) return { writes, lost: null };
-  const lost = [...byKey(operations).values()].flatMap(lostOf);
+  const lost = [...byKey(operations).values()].flatMap((ofKey) => lostOf(ofKey));
   return { writes, lost: new Set(lost.map(({ index }) => index)) };
 }

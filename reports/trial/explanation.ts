@@ -1,6 +1,5 @@
 /** The words behind a violation's picture: the promise, the steps of the proof, and the nodes at that moment. Also the other anomalies. */
 
-import { kindOf } from '../../checker/explain/kinds.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
 import { groupBy } from '../../history/lists.ts';
 import type { OperationOutcome } from '../../history/operation.ts';
@@ -21,13 +20,12 @@ import {
   withoutMiddle,
 } from '../wording.ts';
 import { type Core, coreOf } from './core/selection.ts';
-import { lossOf } from './loss/loss.ts';
 import { nodesThen } from './nodes/at-anomaly.ts';
 import { nodeOutput } from './nodes/output.ts';
 import { whereWords } from './nodes/timeline.ts';
 import { anomaliesInOrder } from './primary-anomaly.ts';
-import { LOST_WRITE } from './sentence/anomaly-sentence.ts';
-import { type Context, keysTogether } from './sentence/context.ts';
+import { toldKind } from './sentence/anomaly-sentence.ts';
+import { type Context, isElement, keysTogether } from './sentence/context.ts';
 import { powerLossNotes } from './sentence/power-loss.ts';
 import { scaleFor } from './sentence/precision.ts';
 import { anomalyTitle, headedAnomaly } from './sentence/sentence.ts';
@@ -67,13 +65,13 @@ export function explanation(context: Context, anomaly: Anomaly, pictures: Conten
 
 function keyOf(data: TrialData, { key }: Anomaly): Markup | null {
   if (key === null) return null;
-  return html`<span class="of-key">${keysTogether(data, key) ?? `${data.verdict.model === 'set' ? 'element' : 'key'} ${keyName(key)}`}</span>`;
+  return html`<span class="of-key">${keysTogether(data, key) ?? `${isElement(data, key) ? 'element' : 'key'} ${keyName(key)}`}</span>`;
 }
 
 function meaningOf(data: TrialData, anomaly: Anomaly): string {
   const stale = staleAnswerOf(data, anomaly);
   if (stale !== null) return staleAnswerMeaning(stale);
-  return (lossOf(data, anomaly)?.isOfRegister ? LOST_WRITE : kindOf(anomaly)).meaning;
+  return toldKind(data, anomaly).meaning;
 }
 
 /** The numbered proof. Each step ends with the letters of the operations it uses. */

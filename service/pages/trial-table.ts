@@ -34,7 +34,7 @@ export function trialTable(listing: TrialListing, trials: readonly TrialLine[], 
       trial.workload ?? '–',
       trial.bugs.join(', ') || '–',
       when(trial.startedAt),
-      trial.durationNs === null ? '–' : duration(trial.durationNs),
+      trial.durationNs === null || trial.workload === null ? '–' : duration(trial.durationNs),
     ]),
   );
 }

@@ -137,7 +137,7 @@ const FLAWS = `(() => {
   ];
 })()`;
 
-it.each(KINDS)('%s', async (name, make, told) => {
+it.each(KINDS)('%s', async (_, make, told) => {
   const file = join(folder, 'report.html');
   writeFileSync(file, renderReport(await make()));
   const { page, troubles } = await openFile(browser, file, { javaScript: false });
@@ -148,7 +148,7 @@ it.each(KINDS)('%s', async (name, make, told) => {
     expect(firstScreen, `at ${width} px`).toMatch(told);
     expect(await page.evaluate(FLAWS), `at ${width} px`).toEqual([]);
     const command = await page.locator('.repeat code').first().boundingBox();
-    if (width === 1280 && name !== 'a ring of six') expect(command?.y).toBeLessThan(760);
+    if (width === 1280) expect(command?.y).toBeLessThan(760);
   }
   expect(troubles).toEqual([]);
   await page.context().close();

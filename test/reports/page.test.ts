@@ -348,7 +348,7 @@ describe('the page in a browser', () => {
     const twice = sent.findIndex((one, i) => sent.some((other, j) => j !== i && other.id === one.id));
     const { page } = await open('staleRead', {}, `#t=8.05,8.30&message=${lost}`);
     const facts = async (): Promise<string> => (await page.locator('.details-facts').textContent()) ?? '';
-    expect(await facts()).toContain('arrived✗ lost');
+    expect(await facts()).toContain('never arrived');
     await page.evaluate(`location.hash = '#t=8.05,8.30&message=${twice}'`);
     await expect.poll(facts, { timeout: PATIENCE_MS }).toContain('it arrived more than once');
     const titles = async (): Promise<string[]> => {

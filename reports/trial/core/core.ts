@@ -8,7 +8,7 @@ import { escapeMarkdown, html, type Markup, trusted } from '../../escape.ts';
 import { moment, type TimeScale } from '../../times.ts';
 import { asClients, client, keyWords, label, letter, plural } from '../../wording.ts';
 import { graphOf } from '../cycle/graph.ts';
-import { cyclePicture, ROW_MAX } from '../cycle/picture.ts';
+import { cyclePicture } from '../cycle/picture.ts';
 import { splitBrainOf } from '../nodes/at-anomaly.ts';
 import { minorityLeaderWords } from '../nodes/minority-leaders.ts';
 import { nodesPicture } from '../nodes/picture.ts';
@@ -53,7 +53,7 @@ function coreAsSvg(data: TrialData): string {
 function pictureOf(context: Context, anomaly: Anomaly): Markup | null {
   const { data, byIndex, spans } = context;
   const graph = graphOf(context, anomaly);
-  if (graph !== null) return cyclePicture(graph, graph.boxes.length > ROW_MAX ? 'column' : 'row');
+  if (graph !== null) return cyclePicture(graph, 'row');
   return anomaly.core.length === 0
     ? nodesPicture(data, anomaly, spans)
     : corePicture(data, anomaly, coreOf(byIndex, anomaly), spans);

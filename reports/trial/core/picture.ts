@@ -7,6 +7,7 @@ import { gap, moment, SECONDS, stretch, type TimeScale } from '../../times.ts';
 import { client, label, letter, plural, shortened } from '../../wording.ts';
 import { bandsDuring, type FaultPeriod } from '../faults/periods.ts';
 import { attendance, type NodeSpan, tellingRole } from '../nodes/timeline.ts';
+import { tellApart } from '../sentence/long-values.ts';
 import { scaleFor } from '../sentence/precision.ts';
 import { periodTimes } from '../strips.ts';
 import type { TrialData } from '../trial-data.ts';
@@ -15,7 +16,7 @@ import { orderArrows, type Stretch, type TimeMapping, timeMapping } from './layo
 import type { Core } from './selection.ts';
 
 const WIDTH = 960;
-const LEFT = 92;
+const LEFT = 108;
 const RIGHT = 40;
 /** How many characters of a client's name fit before its row. */
 const NAME_MAX = 12;
@@ -68,8 +69,9 @@ export function corePicture(
   const scale = scaleFor(data, anomaly);
   const arrows = arrowsShown(operations, anomaly).map(([a, b]) => curveBetween(bars[a] as Bar, bars[b] as Bar));
   const who = `${plural(operations.length, 'operation')} of ${plural(clients.length, 'client')}`;
-  const rows = clients.map((process, i) => {
-    const name = shortened(data.notation?.clients?.[process] ?? client({ process }), NAME_MAX);
+  const names = clients.map((process) => data.notation?.clients?.[process] ?? client({ process }));
+  const rows = names.map((whole, i) => {
+    const name = tellApart(whole, names, NAME_MAX);
     return html`<rect class="${i % 2 === 0 ? 'row' : 'row alt'}" x="0" y="${top + i * ROW}" width="${WIDTH}" height="${ROW}"/>
 <text class="row-name" x="10" y="${top + i * ROW + 34}">${name}</text>`;
   });

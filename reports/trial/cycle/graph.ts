@@ -1,12 +1,13 @@
 /** An anomaly of transactions as boxes and edges, in words. Every step that an edge uses is shown. */
 
-import { shownList, stepsOf, stepsThatMatter, transactionsOf } from '../../../checker/explain/isolation-words.ts';
+import { stepsOf, stepsThatMatter, transactionsOf } from '../../../checker/explain/isolation-words.ts';
 import type { Anomaly, IsolationVerdict } from '../../../checker/verdict.ts';
 import { sameJson } from '../../../history/formats/same-json.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
-import { client, letter, shortened, value } from '../../wording.ts';
+import { client, letter } from '../../wording.ts';
 import { coreOf } from '../core/selection.ts';
 import type { Context } from '../sentence/context.ts';
+import { tellApart } from '../sentence/long-values.ts';
 
 type Example = IsolationVerdict['anomalies'][number];
 type Edge = Pick<Example['circle'][number], 'kind' | 'from' | 'to' | 'fromStep' | 'toStep'>;
@@ -48,6 +49,7 @@ const EDGE_WORDS: { readonly [kind in Edge['kind']]: readonly [string, string] }
   process: ['same client', 'ran before'],
 };
 const STEPS_MAX = 5;
+const PART_MAX = 11;
 const BOXES_MAX = 36;
 
 /** Null unless the isolation checker found this anomaly. */
@@ -60,6 +62,7 @@ export function graphOf({ data, byIndex }: Context, anomaly: Anomaly): Graph | n
   const transactions = order.flatMap((index) => byIndex.get(index) ?? []);
   if (transactions.length !== order.length || order.length === 0 || order.length > BOXES_MAX) return null;
   const lettered = coreOf(byIndex, anomaly).operations.map(({ index }) => index);
+  const short = shortener(transactions);
   const boxes = transactions.map((one): Box => {
     const where = data.placeOf?.(one.index) ?? (one.node === null ? null : `via ${one.node}`);
     const outcome = { ok: null, fail: 'failed', info: 'no answer' }[one.outcome];
@@ -71,7 +74,7 @@ export function graphOf({ data, byIndex }: Context, anomaly: Anomaly): Graph | n
       index: one.index,
       letter: letter(Math.max(0, lettered.indexOf(one.index))),
       title,
-      lines: linesOf(one, own),
+      lines: linesOf(one, own, short),
     };
   });
   const end = (transaction: number, step?: number): Arrow['from'] => {
@@ -105,24 +108,44 @@ function edgesOf(
   return both.length === 2 ? both : [];
 }
 
-function linesOf(transaction: Operation, matter: ReadonlyMap<number, Json>): Line[] {
+function linesOf(transaction: Operation, matter: ReadonlyMap<number, Json>, short: Shortener): Line[] {
   const steps = stepsOf(transaction);
   const others = steps.map((_, at) => at).filter((at) => !matter.has(at));
   const hidden = new Set(steps.length > STEPS_MAX ? others.slice(Math.max(0, STEPS_MAX - 1 - matter.size)) : []);
   const lines = steps.flatMap((step, at): Line[] =>
-    hidden.has(at) ? [] : [{ text: stepWords(step, transaction, matter.get(at)), step: at, matters: matter.has(at) }],
+    hidden.has(at)
+      ? []
+      : [{ text: stepWords(step, transaction, short, matter.get(at)), step: at, matters: matter.has(at) }],
   );
   const more = `${hidden.size} other ${hidden.size === 1 ? 'step' : 'steps'}`;
   return hidden.size === 0 ? lines : [...lines, { text: more, step: null, matters: false }];
 }
 
+type Shortener = (part: Json) => string;
+
+/** A box has little room, so a long key or value shows the part that tells it from the others. */
+function shortener(transactions: readonly Operation[]): Shortener {
+  const textOf = (part: Json): string => (typeof part === 'string' ? part.replace(/^:/, '') : JSON.stringify(part));
+  const parts = transactions.flatMap((one) =>
+    stepsOf(one).flatMap(([, key = null, given = null]) => (Array.isArray(given) ? [key] : [key, given])),
+  );
+  const texts = [...new Set(parts.map(textOf))];
+  return (part) => (part === null ? 'nothing' : tellApart(textOf(part), texts, PART_MAX));
+}
+
 /** Of a long list, shows the part around `about`, or else the end. */
-function stepWords([f, key = null, found = null]: readonly Json[], { outcome }: Operation, about?: Json): string {
+function stepWords(
+  [f, key = null, found = null]: readonly Json[],
+  { outcome }: Operation,
+  short: Shortener,
+  about?: Json,
+): string {
   const name = String(f).replace(/^:/, '');
-  const of = shortened(String(key).replace(/^:/, ''), 12);
-  if (name === 'append') return `append ${value(found)} to ${of}`;
-  if (name !== 'r') return `write ${value(found)} to ${of}`;
-  if (outcome !== 'ok') return `read ${of}`;
-  const at = Array.isArray(found) && about !== undefined ? found.findIndex((one) => sameJson(one, about)) : -1;
-  return `read ${of} → ${shownList(found, at < 0 ? undefined : at, 1)}`;
+  if (name !== 'r') return `${name === 'append' ? name : 'write'} ${short(found)} to ${short(key)}`;
+  if (outcome !== 'ok') return `read ${short(key)}`;
+  if (!Array.isArray(found)) return `read ${short(key)} → ${short(found)}`;
+  const at = about === undefined ? -1 : found.findIndex((one) => sameJson(one, about));
+  const middle = at < 0 ? found.length - 1 : at;
+  const shown = found.slice(Math.max(0, middle - 1), middle + 1).map(short);
+  return `read ${short(key)} → [${middle > 1 ? '… ' : ''}${shown.join(', ')}${middle < found.length - 1 ? ' …' : ''}]`;
 }

@@ -6,8 +6,6 @@ import type { Arrow, Box, Graph } from './graph.ts';
 
 /** `row` puts the boxes side by side, and `column` one below the other, which fits a phone. */
 export type Arrangement = 'row' | 'column';
-/** More boxes than this do not fit in a row. */
-export const ROW_MAX = 4;
 
 type Point = readonly [x: number, y: number];
 
@@ -22,12 +20,14 @@ interface Route {
   readonly points: readonly Point[];
   /** The middle of the label. */
   readonly label: Point;
+  /** Whether the label must fit between two boxes of a row. */
+  readonly isBetween?: boolean;
 }
 
 const [HEAD, LINE, PADDING] = [28, 24, 8];
 /** The widths of a character: in a step, which has a fixed-width font, and at most in a title. */
 const [STEP_CHARACTER, TITLE_CHARACTER] = [7.3, 7.6];
-const ROW = { width: 960, margin: 28, gap: 96, boxMax: 280, top: 10, below: 52 };
+const ROW = { width: 960, margin: 28, gap: 96, boxMin: 150, boxMax: 340, top: 22, below: 50 };
 const COLUMN = { width: 350, left: 24, right: 40, gap: 34, top: 8 };
 
 export function cyclePicture(graph: Graph, arrangement: Arrangement): Markup {
@@ -48,34 +48,45 @@ const heightOf = ({ lines }: Box): number => HEAD + lines.length * LINE + PADDIN
 const levelOf = ({ y }: Frame, line: number): number => (line < 0 ? y + HEAD / 2 : y + HEAD + (line + 0.5) * LINE);
 const leadsBack = ({ from, to }: Arrow): boolean => to[0] < from[0];
 
-/** Arrows leave a box on its right and enter the next on its left. The last one returns below the boxes. */
+/** Arrows leave a box on its right and enter the next on its left. At the end of a row, they return below it. */
 function inRow({ boxes, arrows }: Graph) {
-  const { margin, gap, top } = ROW;
-  const width = Math.min(ROW.boxMax, Math.floor((ROW.width - 2 * margin + gap) / boxes.length) - gap);
-  const step = width + (boxes.length === 2 ? 1.5 * gap : gap);
-  const left = Math.round((ROW.width - (boxes.length - 1) * step - width) / 2);
-  const frames = boxes.map((box, at): Frame => ({ x: left + at * step, y: top + 14, width, height: heightOf(box) }));
-  const bottom = Math.max(...frames.map(({ y, height }) => y + height));
+  const { margin, gap, top, below } = ROW;
+  const longest = Math.max(...boxes.flatMap(({ lines }) => lines.map(({ text }) => text.length)));
+  const needed = Math.min(ROW.boxMax, Math.max(ROW.boxMin, longest * STEP_CHARACTER + 2 * PADDING + 1));
+  const fitting = Math.floor((ROW.width - 2 * margin + gap) / (needed + gap));
+  const perRow = Math.ceil(boxes.length / Math.ceil(boxes.length / fitting));
+  const width = Math.min(ROW.boxMax, Math.floor((ROW.width - 2 * margin + gap) / perRow) - gap);
+  const step = width + (perRow === 2 ? 1.5 * gap : gap);
+  const left = Math.round((ROW.width - (perRow - 1) * step - width) / 2);
+  const tallest = Math.max(...boxes.map(heightOf));
+  const frames = boxes.map((box, at): Frame => {
+    const y = top + Math.floor(at / perRow) * (tallest + below);
+    return { x: left + (at % perRow) * step, y, width, height: heightOf(box) };
+  });
   const routes = arrows.map((arrow): Route => {
     const [a, b] = [frames[arrow.from[0]], frames[arrow.to[0]]] as [Frame, Frame];
-    const [start, end] = [
-      [a.x + width, levelOf(a, arrow.from[1])],
-      [b.x, levelOf(b, arrow.to[1])],
-    ] as [Point, Point];
-    if (!leadsBack(arrow)) {
+    const start: Point = [a.x + width, levelOf(a, arrow.from[1])];
+    const end: Point = [b.x, levelOf(b, arrow.to[1])];
+    if (b.x > a.x) {
       const middle = (start[0] + end[0]) / 2;
       return {
         points: [start, [middle, start[1]], [middle, end[1]], end],
         label: [middle, Math.min(start[1], end[1]) - 19],
+        isBetween: true,
       };
     }
-    const [out, back, y] = [start[0] + 16, end[0] - 18, bottom + 16];
+    const [out, back, y] = [start[0] + 16, end[0] - (leadsBack(arrow) ? 23 : 14), a.y + tallest + 14];
     return {
       points: [start, [out, start[1]], [out, y], [back, y], [back, end[1]], end],
-      label: [(out + back) / 2, y + 14],
+      label: [(out + back) / 2, y + 12],
     };
   });
-  return { frames, routes, width: ROW.width, height: bottom + (arrows.some(leadsBack) ? ROW.below : top + 14) };
+  return {
+    frames,
+    routes,
+    width: ROW.width,
+    height: (frames.at(-1)?.y ?? 0) + tallest + (arrows.some(leadsBack) ? below : top),
+  };
 }
 
 /** Arrows run down on the right, taking two lanes in turn. The last one returns on the left. */
@@ -124,11 +135,16 @@ function drawnBox({ index, letter, title, lines }: Box, frame: Frame): Markup {
 <text class="box-title" x="${x + 30}" y="${y + 18}">${name}</text>${steps}</a>`;
 }
 
-function drawnArrow(arrow: Arrow, { points, label: [x, y] }: Route, marker: string, arrangement: Arrangement): Markup {
+function drawnArrow(
+  arrow: Arrow,
+  { points, label: [x, y], isBetween }: Route,
+  marker: string,
+  arrangement: Arrangement,
+): Markup {
   const line = html`<path class="edge" d="M${points.map((point) => point.join(' ')).join(' L')}" marker-end="url(#${marker})"/>`;
   const text = (style: string, words: string, level: number, anchor: string): Markup =>
     html`<text class="${style}" x="${x}" y="${level}" text-anchor="${anchor}">${words}</text>`;
-  if (arrangement === 'row' && !leadsBack(arrow))
+  if (isBetween)
     return html`${line}${text('edge-kind', arrow.kind, y - 3, 'middle')}${text('edge-words', arrow.words, y + 13, 'middle')}`;
   const anchor = arrangement === 'row' ? 'middle' : leadsBack(arrow) ? 'start' : 'end';
   return html`${line}${text('edge-words', `${arrow.words} (${arrow.kind})`, y + 4, anchor)}`;

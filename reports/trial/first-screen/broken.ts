@@ -2,7 +2,7 @@
 
 import type { NodeEvent } from '../../../history/trial-records.ts';
 import { type Content, html } from '../../escape.ts';
-import { field } from '../../json-field.ts';
+import { field, textField } from '../../json-field.ts';
 import { facts, list, section } from '../../parts.ts';
 import { capital, listed, plural, shortened } from '../../wording.ts';
 import type { Account } from '../sentence/anomaly-sentence.ts';
@@ -38,6 +38,8 @@ export function broken(data: TrialData): Content {
   const [node] = failingNodes(data);
   const started = data.nodeEvents.findLast((event) => event.node === node && event.kind === 'started');
   const commands = field(started?.detail ?? null, 'commands');
+  const log = textField(started?.detail ?? null, 'log') ?? '';
+  const inStore = log.indexOf(`/nodes/${data.trial.id}/`);
   const code = (text: unknown): Content => html`<code>${shortened(String(text), TEXT_MAX)}</code> `;
   const lines = lastLines(data).map(
     ({ node: by, text }) => `${node === undefined ? `${by}  ` : ''}${shortened(text, 300)}\n`,
@@ -50,12 +52,7 @@ export function broken(data: TrialData): Content {
       node === undefined ? 'Latest warnings' : 'Its last lines',
       lines.length === 0 ? null : html`<pre class="log" tabindex="0">${lines}</pre>`,
     ],
-    [
-      'Its whole log',
-      Array.isArray(commands)
-        ? [code(`nodes/${data.trial.id}/${node}.log`), 'in Ordeal’s data folder (--store)']
-        : null,
-    ],
+    ['Its whole log', inStore < 0 ? null : [code(log.slice(inStore + 1)), 'in Ordeal’s data folder (--store)']],
   ]);
   const others = distinctReasons(data.verdict).slice(1);
   return section('What failed', [

@@ -3,14 +3,14 @@
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { type Content, html, type Markup } from '../../escape.ts';
 import { folded } from '../../parts.ts';
-import { moment, unitWords } from '../../times.ts';
+import { unitWords } from '../../times.ts';
 import { label, plural, shortened } from '../../wording.ts';
 import { isCut, orderArrows } from '../core/layout.ts';
 import { corePicture } from '../core/picture.ts';
 import { coreRows } from '../core/rows.ts';
 import { type Core, coreOf } from '../core/selection.ts';
 import { graphOf } from '../cycle/graph.ts';
-import { cyclePicture, ROW_MAX } from '../cycle/picture.ts';
+import { cyclePicture } from '../cycle/picture.ts';
 import { lossOf } from '../loss/loss.ts';
 import { lossPicture } from '../loss/picture.ts';
 import { decisiveDiagram } from '../messages/diagram.ts';
@@ -44,10 +44,9 @@ const either = (wide: Markup, narrow: Markup): Markup =>
 function cycleFigure(context: Context, anomaly: Anomaly): Markup | null {
   const graph = graphOf(context, anomaly);
   if (graph === null) return null;
-  const column = cyclePicture(graph, 'column');
   const isCycle = graph.arrows.length === graph.boxes.length;
   const caption = `Each box is a transaction.${isCycle ? ' Each must have run before the one that its arrow points to, which is impossible in a circle.' : ''}`;
-  return figure(graph.boxes.length > ROW_MAX ? column : either(cyclePicture(graph, 'row'), column), caption);
+  return figure(either(cyclePicture(graph, 'row'), cyclePicture(graph, 'column')), caption);
 }
 
 function raftFigure(context: Context, anomaly: Anomaly): Markup | null {
@@ -65,7 +64,7 @@ function raftFigure(context: Context, anomaly: Anomaly): Markup | null {
 
 function nodesFigure({ data, spans }: Context, anomaly: Anomaly): Markup | null {
   const picture = nodesPicture(data, anomaly, spans);
-  const caption = `The nodes and the roles that they reported. The red line marks the anomaly, at ${moment(anomaly.at)}.`;
+  const caption = 'The nodes and the roles that they reported. The red line marks the anomaly.';
   return picture && figure(either(picture, nodeRows(data, anomaly, spans)), caption);
 }
 

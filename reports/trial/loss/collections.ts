@@ -5,13 +5,41 @@ import { ended, type Json, type Operation } from '../../../history/operation.ts'
 
 const text = (value: Json | undefined): string => JSON.stringify(value);
 
+/** Decides from the nodes' last reads that lack an element whether it is lost. */
+export type IsGone = (write: Operation, misses: readonly Operation[]) => boolean;
+
+/** The last read of one set or list through each node, in order of their calls. */
+class LastReads {
+  readonly #byNode = new Map<string | null, { read: Operation; list: Json; found?: ReadonlySet<string> }>();
+
+  /** Pass the reads in order of their calls. */
+  add(read: Operation, list: Json): void {
+    this.#byNode.delete(read.node);
+    this.#byNode.set(read.node, { read, list });
+  }
+
+  /** The reads that began after the write and lack its element. Empty unless the very last read is one of them. */
+  missing(write: Operation, element: Json | undefined): Operation[] {
+    const all = [...this.#byNode.values()];
+    const misses = all.filter((one) => {
+      one.found ??= new Set(Array.isArray(one.list) ? one.list.map(text) : []);
+      return ended(write) < one.read.invokedAt && !one.found.has(text(element));
+    });
+    return misses.at(-1) === all.at(-1) ? misses.map(({ read }) => read) : [];
+  }
+}
+
 /** Set elements that were acknowledged before the last read began, were never removed, and are missing from its result. */
-export function notRead(operations: readonly Operation[]): Operation[] {
-  const read = lastOk(operations, 'read');
-  if (read === undefined || !Array.isArray(read.result ?? [])) return [];
-  const removed = operations.filter(({ f }) => f === 'remove').map(({ value }) => value);
-  const found = new Set([...((read.result ?? []) as readonly Json[]), ...removed].map(text));
-  return acknowledgedBefore(read, operations, 'add').filter(({ value }) => !found.has(text(value)));
+export function notRead(operations: readonly Operation[], isGone: IsGone = () => true): Operation[] {
+  const reads = new LastReads();
+  for (const one of operations)
+    if (one.f === 'read' && one.outcome === 'ok' && Array.isArray(one.result ?? [])) reads.add(one, one.result);
+  const removed = new Set(operations.filter(({ f }) => f === 'remove').map(({ value }) => text(value)));
+  return operations.filter((one) => {
+    const misses =
+      one.f === 'add' && one.outcome === 'ok' && !removed.has(text(one.value)) ? reads.missing(one, one.value) : [];
+    return misses.length > 0 && isGone(one, misses);
+  });
 }
 
 /** Elements that never came out of a drained queue. Allows for one missing element per unanswered dequeue. */
@@ -27,21 +55,19 @@ export function notTaken(operations: readonly Operation[]): Operation[] {
 }
 
 /** Transactions with an append that the last read of its list lacks, although it began later. */
-export function notListed(operations: readonly Operation[]): Operation[] {
+export function notListed(operations: readonly Operation[], isGone: IsGone): Operation[] {
   const committed = operations.filter(({ f, outcome }) => f === 'txn' && outcome === 'ok');
-  const lastReads = new Map<string, readonly [Operation, Json]>();
+  const lists = new Map<string, LastReads>();
   for (const one of committed)
-    for (const [f, key, list = null] of stepsOf(one)) if (!isAppend(f)) lastReads.set(text(key), [one, list]);
-  const lists = new Map(
-    [...lastReads].map(([key, [read, list]]) => [
-      key,
-      { read, found: new Set(Array.isArray(list) ? list.map(text) : []) },
-    ]),
-  );
+    for (const [f, key, list = null] of stepsOf(one)) {
+      const reads = lists.get(text(key)) ?? new LastReads();
+      if (!isAppend(f)) reads.add(one, list);
+      lists.set(text(key), reads);
+    }
   return committed.filter((one) =>
     stepsOf(one).some(([f, key, element]) => {
-      const list = lists.get(text(key));
-      return isAppend(f) && list !== undefined && ended(one) < list.read.invokedAt && !list.found.has(text(element));
+      const misses = isAppend(f) ? (lists.get(text(key))?.missing(one, element) ?? []) : [];
+      return misses.length > 0 && isGone(one, misses);
     }),
   );
 }

@@ -7,10 +7,10 @@ import { changesState } from '../../../history/operation-names.ts';
 import { isRead } from '../../wording.ts';
 import { type FaultPeriod, periodsOf } from '../faults/periods.ts';
 import { faultsDuring, showsNoEffect } from '../faults/words.ts';
-import { attendance } from '../nodes/timeline.ts';
 import { lookupOf, type SentenceContext, sentenceContext, witnessesOf } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
-import { isAppend, notListed, notRead, notTaken } from './collections.ts';
+import { type IsGone, isAppend, notListed, notRead, notTaken } from './collections.ts';
+import { type Evidence, evidenceOf } from './evidence.ts';
 import { lostOfRegister } from './registers.ts';
 
 export interface Loss {
@@ -28,11 +28,12 @@ export interface Loss {
   readonly fault: FaultPeriod | null;
 }
 
-const OF_REGISTERS: readonly string[] = ['stale-read', 'nil-after-write', 'newer-then-older', 'lost-update'];
-const OF_COLLECTIONS: readonly string[] = ['lost-element', 'never-taken', 'lost-message', 'job-never-done'];
+/** The checker names these by one read, which may only have been stale. */
+const MAYBE_LOST: readonly string[] = ['stale-read', 'nil-after-write', 'newer-then-older', 'lost-update'];
+const NAMED_LOST: readonly string[] = ['lost-element', 'never-taken', 'lost-message', 'job-never-done'];
 
 const losses = new WeakMap<TrialData, Map<Anomaly, Loss | null>>();
-const lostWrites = new WeakMap<TrialData, ReadonlySet<Operation>>();
+const lostWrites = new WeakMap<TrialData, ReturnType<typeof allLost>>();
 
 /** Null for any other anomaly. */
 export function lossOf(data: TrialData, anomaly: Anomaly): Loss | null {
@@ -49,47 +50,48 @@ export const isAcknowledged = (one: Operation): boolean =>
 
 function findLoss(context: SentenceContext): Loss | null {
   const { data, anomaly, byIndex } = context;
-  const isOfRegister = OF_REGISTERS.includes(anomaly.shape);
-  const witnesses = isOfRegister || OF_COLLECTIONS.includes(anomaly.shape) ? witnessesOf(context) : null;
-  if (witnesses === null || (isOfRegister && witnesses.seen.f === 'txn')) return null;
+  const isNamedLost = NAMED_LOST.includes(anomaly.shape);
+  const witnesses = isNamedLost || MAYBE_LOST.includes(anomaly.shape) ? witnessesOf(context) : null;
+  if (witnesses === null) return null;
   const { seen, other } = witnesses;
-  const found = lostWrites.get(data) ?? allLost(data);
-  lostWrites.set(data, found);
-  // A register's anomaly may name a read of the lost value instead of its write.
-  const candidates = isOfRegister
-    ? [other, ...anomaly.core.map((index) => byIndex.get(index)).reverse()]
-    : [other ?? seen];
-  const write = candidates.find(
-    (one) => one != null && (isOfRegister ? found.has(one) && ended(one) < seen.invokedAt : isAcknowledged(one)),
-  );
-  if (write == null) return null;
+  const { evidence, found } = lostWrites.get(data) ?? allLost(data);
+  lostWrites.set(data, { evidence, found });
+  // An anomaly may name a read of the lost value instead of its write.
+  const candidates = isNamedLost
+    ? [other ?? seen]
+    : [other, ...anomaly.core.map((index) => byIndex.get(index)).reverse()];
+  const isLost = (one: Operation): boolean =>
+    one === seen
+      ? isNamedLost
+      : found.has(one)
+        ? ended(one) < seen.invokedAt
+        : isNamedLost && evidence.speaksForStore(one, [seen]);
+  const write = candidates.find((one) => one != null && isAcknowledged(one) && isLost(one));
+  if (write == null || (write.f === 'txn' && !isNamedLost)) return null;
   const lost = new Set([...found, write]);
+  // Of logs, jobs and queues, only the checker knows how many are missing.
   const { lost: counted, more } = anomaly.facts;
-  const count = Math.max(lost.size, write.f === 'txn' ? 0 : Number(counted ?? Number(more ?? 0) + 1));
+  const isCounted = write.f === 'add' || write.f === 'txn';
+  const isOfRegister = !isCounted && !isNamedLost;
+  const count = Math.max(lost.size, isCounted || isOfRegister ? 0 : Number(counted ?? Number(more ?? 0) + 1));
   const read = write === seen ? null : seen;
-  const isExact = !isOfRegister && found.has(write) && count === found.size && write.f !== 'enqueue';
+  const isExact = isCounted && found.has(write) && evidence.isComplete;
   return { write, read, lost, count, isExact, isOfRegister, fault: faultAfter(data, write, read) };
 }
 
-function allLost(data: TrialData): ReadonlySet<Operation> {
-  const isComplete = data.verdict.judging?.cutShort !== true;
-  const hasRestarted = (write: Operation, read: Operation, misses: number): boolean => {
-    const { spans } = lookupOf(data);
-    const hasStopped = (node: string): boolean =>
-      (spans.get(node) ?? []).some(({ up, from }) => !up && from >= write.invokedAt && from < ended(read));
-    if (spans.size > 0 && data.trial.nodes.every(hasStopped)) return true;
-    const leads = (one: Operation): boolean => attendance(spans, one).call?.role === 'leader';
-    return misses > 1 && write.node !== null && hasStopped(write.node) && leads(write) && leads(read);
-  };
+function allLost(data: TrialData): { readonly evidence: Evidence; readonly found: ReadonlySet<Operation> } {
+  const evidence = evidenceOf(data);
+  const isGone: IsGone = (write, misses) =>
+    evidence.speaksForStore(write, misses) && (evidence.isComplete || evidence.hasRestarted(write, misses));
   const failing = new Set(data.verdict.keys.map(({ key }) => key));
   const lost = [...lookupOf(data).byKey].flatMap(([key, operations]) => {
     const has = (f: string): boolean => operations.some((one) => one.f === f);
-    if (has('txn')) return data.verdict.model === 'list-append' ? notListed(operations) : [];
-    if (has('add')) return notRead(operations);
+    if (has('txn')) return data.verdict.model === 'list-append' ? notListed(operations, isGone) : [];
+    if (has('add')) return notRead(operations, isGone);
     if (has('enqueue')) return notTaken(operations);
-    return failing.has(key) && operations.some(isRead) ? lostOfRegister(operations, { isComplete, hasRestarted }) : [];
+    return failing.has(key) && operations.some(isRead) ? lostOfRegister(operations, evidence) : [];
   });
-  return new Set(lost);
+  return { evidence, found: new Set(lost) };
 }
 
 function faultAfter(data: TrialData, write: Operation, read: Operation | null): FaultPeriod | null {

@@ -46,8 +46,10 @@ export function lossPicture(data: TrialData, loss: Loss): Markup {
       ' ',
     );
     const isBeyond = ended(one) > to;
-    const mark = isBeyond ? null : block(style, x(one.invokedAt), x(ended(one)));
-    const name = html`<b>${title}:</b> <a href="#op=${one.index}">${text}</a> <small>${where}${isBeyond ? ', after this picture ends' : ''}</small>`;
+    const mark = isBeyond
+      ? html`<text x="100%" dx="-4" y="12" text-anchor="end">later →</text>`
+      : block(style, x(one.invokedAt), x(ended(one)));
+    const name = html`<b>${title}:</b> <a href="#op=${one.index}">${text}</a> <small>${where}</small>`;
     return strip(name, [shade, mark]);
   };
   const found = (one: Operation): string => {

@@ -5,6 +5,7 @@
 
 import { ended, type Json, type Operation } from '../../../history/operation.ts';
 import { isRead } from '../../wording.ts';
+import type { Evidence } from './evidence.ts';
 
 /** An operation that found a value, with the operation that had written it. The initial value has none. */
 interface Finding {
@@ -14,19 +15,15 @@ interface Finding {
   readonly writtenFrom: number;
 }
 
-export interface Settling {
-  /** Whether the history ends with final reads. */
-  readonly isComplete: boolean;
-  /** Whether every copy in memory was gone between the two operations, or leadership had passed from a node that stopped. */
-  readonly hasRestarted: (write: Operation, read: Operation, misses: number) => boolean;
-}
-
 const WRITES = ['write', 'put', 'cas'];
 /** Each costs a pass over the key's operations. Beyond them, the count is too low. */
 const MISSES_MAX = 200;
 
 /** Empty unless every value is written at most once. */
-export function lostOfRegister(operations: readonly Operation[], { isComplete, hasRestarted }: Settling): Operation[] {
+export function lostOfRegister(
+  operations: readonly Operation[],
+  { isComplete, speaksForStore, hasRestarted }: Evidence,
+): Operation[] {
   const findings = findingsOf(operations);
   const acknowledged = operations.filter(({ f, outcome }) => outcome === 'ok' && WRITES.includes(f));
   const lost: Operation[] = [];
@@ -39,11 +36,13 @@ export function lostOfRegister(operations: readonly Operation[], { isComplete, h
     const ofOlderValues = later.filter(({ writtenFrom }) => writtenFrom < ended(miss.by));
     const newest = ofOlderValues.reduce((most, { writtenBy }) => Math.max(most, writtenBy), -Infinity);
     const [last, isReplaced] = [later.at(-1) ?? miss, ofOlderValues.some(({ by }) => by.f === 'cas')];
+    const answers = ofOlderValues.map(({ by }) => by);
     for (const write of missed) {
       judged.add(write);
       if (newest >= write.invokedAt) continue;
       const isLastWord = isComplete && ofOlderValues.length > 1 && lacks(last, write);
-      if (isReplaced || isLastWord || hasRestarted(write, miss.by, ofOlderValues.length)) lost.push(write);
+      if (isReplaced || ((isLastWord || hasRestarted(write, answers)) && speaksForStore(write, answers)))
+        lost.push(write);
     }
   }
   return lost;

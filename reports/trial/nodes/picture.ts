@@ -5,6 +5,7 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { html, type Markup } from '../../escape.ts';
+import { field } from '../../json-field.ts';
 import { moment } from '../../times.ts';
 import { shortened } from '../../wording.ts';
 import { faultBand } from '../core/picture.ts';
@@ -24,32 +25,44 @@ const AXIS = 30;
 const NODES_MAX = 16;
 /** Time shown before and after the moment. */
 const AROUND_NS = 1e9;
+const AFTER = 0.12;
 /** Average width of a character of the label font, in pixels. */
 const CHARACTER = 6.9;
 
 type Spans = ReadonlyMap<string, readonly NodeSpan[]>;
 
 /** What both forms of the picture show. For a store that did not recover, it reaches back to the last faults. */
-function sceneOf(data: TrialData, { at, facts }: Anomaly, spans: Spans) {
-  const periods = periodsOf(data).filter(({ startedAt }) => startedAt <= at + AROUND_NS);
-  const last = typeof facts.healedAt === 'number' ? periods.filter(({ bit }) => bit).slice(-BANDS_MAX) : [];
+function sceneOf(data: TrialData, anomaly: Anomaly, spans: Spans) {
+  const { healedAt, waitedNs, nodes: named, detail } = anomaly.facts;
+  const at = typeof healedAt === 'number' ? healedAt + Number(waitedNs ?? 0) : anomaly.at;
+  const last =
+    typeof healedAt === 'number'
+      ? periodsOf(data)
+          .filter(({ bit }) => bit)
+          .slice(-BANDS_MAX)
+      : [];
   const from = Math.max(0, Math.min(at, last[0]?.startedAt ?? at) - AROUND_NS);
-  const to = Math.max(from + 1, Math.min(at + AROUND_NS, Math.max(data.trial.durationNs, at)));
+  const end = Math.max(data.trial.durationNs, at);
+  // If the trial ended at the anomaly, some room after it shows the states that the nodes had just reached.
+  const to = Math.max(from + 1, Math.min(at + AROUND_NS, Math.max(end, at + (at - from) * AFTER)));
   const nodes = [...new Set([...data.trial.nodes, ...spans.keys()])].slice(0, NODES_MAX);
   const faults = last.length > 0 ? last : bandsDuring(data, from, to).slice(0, BANDS_MAX);
+  const concerned = [named, field(detail ?? null, 'node')].flat();
   const spansOf = (node: string) =>
-    (spans.get(node) ?? []).filter((span) => span.to >= from && span.from <= to && span.to > span.from);
-  return { from, to, nodes, faults, spansOf };
+    (spans.get(node) ?? [])
+      .map((span, place, all) => (place === all.length - 1 && concerned.includes(node) ? { ...span, to } : span))
+      .filter((span) => span.to >= from && span.from <= to && span.to > span.from);
+  return { at, from, to, nodes, faults, concerned, spansOf };
 }
 
 /** The same for a narrow screen. Each row says in words what its node was at the anomaly. */
 export function nodeRows(data: TrialData, anomaly: Anomaly, spans: Spans): Markup {
-  const { from, to, nodes, faults, spansOf } = sceneOf(data, anomaly, spans);
+  const { at, from, to, nodes, faults, concerned, spansOf } = sceneOf(data, anomaly, spans);
   const x = placingOf(from, to);
   const rows = nodes.map((node) => {
-    const words = html`<b>${shortened(node, 24)}</b> <small>${roleWords(nodeStateAt(spans, node, anomaly.at))}</small>`;
+    const words = html`<b class="${concerned.includes(node) ? 'grave' : ''}">${shortened(node, 24)}</b> <small>${roleWords(nodeStateAt(spans, node, at))}</small>`;
     const bars = spansOf(node).map((span) => block(lookOf(span), x(span.from), x(span.to)));
-    return strip(words, [bars, block('lost', x(anomaly.at), x(anomaly.at))], 12);
+    return strip(words, [bars, block('lost', x(at), x(at))], 12);
   });
   return strips('The nodes over time', [faults.map((fault) => faultStrip(fault, x)), rows, axisStrip(from, to)]);
 }
@@ -57,13 +70,12 @@ export function nodeRows(data: TrialData, anomaly: Anomaly, spans: Spans): Marku
 /** Draws roles and terms from a second before the anomaly to a second after. Returns null if no node state was recorded. */
 export function nodesPicture(data: TrialData, anomaly: Anomaly, spans: Spans): Markup | null {
   if (spans.size === 0) return null;
-  const { from, to, nodes, faults, spansOf } = sceneOf(data, anomaly, spans);
-  const x = (at: number): number => LEFT + ((at - from) / (to - from)) * (WIDTH - LEFT - RIGHT);
+  const { at, from, to, nodes, faults, concerned, spansOf } = sceneOf(data, anomaly, spans);
+  const x = (time: number): number => LEFT + ((time - from) / (to - from)) * (WIDTH - LEFT - RIGHT);
   const top = 6 + faults.length * BAND;
   const bottom = top + nodes.length * ROW;
   const height = bottom + AXIS;
-  const concerned = Array.isArray(anomaly.facts.nodes) ? anomaly.facts.nodes : [];
-  const here = x(anomaly.at);
+  const here = x(at);
   const rows = nodes.map((node, i) => {
     const y = top + i * ROW;
     const bars = spansOf(node).map((span) =>
@@ -77,7 +89,7 @@ ${faults.map((fault, i) => faultBand(fault, i, x, [from, to], bottom))}
 ${rows}
 <line class="axis" x1="${LEFT}" x2="${WIDTH - RIGHT}" y1="${bottom + 4.5}" y2="${bottom + 4.5}"/>
 <path class="moment" d="M${here.toFixed(1)} ${top} V${bottom + 8}"/>
-${[from, anomaly.at, to].map((at, i) => tick(at, x(at), i === 1 ? 'here' : '', bottom, here))}
+${[from, at, to].map((time, i) => tick(time, x(time), i === 1 ? 'here' : '', bottom, here))}
 </svg>`;
 }
 

@@ -2,8 +2,8 @@
 
 import { waitedSentence } from '../../../checker/absence.ts';
 import { exampleSentence, lostSentence } from '../../../checker/explain/isolation-words.ts';
-import type { Told } from '../../../checker/explain/kind.ts';
-import { kindOf } from '../../../checker/explain/kinds.ts';
+import type { Kind, Told } from '../../../checker/explain/kind.ts';
+import { KINDS, kindOf } from '../../../checker/explain/kinds.ts';
 import { SYSTEM_KINDS } from '../../../checker/explain/system-kinds.ts';
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
@@ -15,7 +15,7 @@ import { faultClause, faultSentence, showsNoEffect } from '../faults/words.ts';
 import { lossOf } from '../loss/loss.ts';
 import { countSentence, lossCircumstance, lossStory, stopAfter } from '../loss/words.ts';
 import type { TrialData } from '../trial-data.ts';
-import { coreOperations, keysTogether, type SentenceContext, sentenceContext } from './context.ts';
+import { coreOperations, isElement, keysTogether, type SentenceContext, sentenceContext } from './context.ts';
 import { cutToDifference } from './long-values.ts';
 import { type Detail, faultsAt, phrasesOf } from './phrases.ts';
 import { scaleFor } from './precision.ts';
@@ -29,7 +29,7 @@ export interface Account {
   readonly more: readonly string[];
 }
 
-export const LOST_WRITE = {
+const LOST_WRITE = {
   title: 'Acknowledged write lost',
   meaning:
     'An acknowledged write must stay until another replaces it. The store went back to an older value, and this write never came back.',
@@ -38,7 +38,13 @@ export const LOST_WRITE = {
 export function anomalyTitle(data: TrialData, anomaly: Anomaly): string {
   const stale = staleAnswerOf(data, anomaly);
   if (stale !== null && isWrong(stale)) return 'Stale read';
-  return lossOf(data, anomaly)?.isOfRegister ? LOST_WRITE.title : kindOf(anomaly).title;
+  return toldKind(data, anomaly).title;
+}
+
+/** The checker's kind, unless the whole record shows that what one read missed is lost. */
+export function toldKind(data: TrialData, anomaly: Anomaly): Pick<Kind, 'title' | 'meaning'> {
+  const loss = lossOf(data, anomaly);
+  return loss?.isOfRegister ? LOST_WRITE : loss?.write.f === 'add' ? KINDS['lost-element'] : kindOf(anomaly);
 }
 
 export function accountOf(data: TrialData, anomaly: Anomaly, detail: Detail): Account {
@@ -127,7 +133,10 @@ function ofSystem({ anomaly, data }: SentenceContext, detail: Detail): readonly 
       detail === 'full' || last.length === 0
         ? ''
         : `The last ${last.length === 1 ? 'fault was' : 'faults were'} ${listed(last)}.`;
-    return [fact + after(waitedNs, `the last fault was healed at ${moment(healedAt)}`), before];
+    return [
+      fact + after(waitedNs, detail === 'full' ? `healing had ended at ${moment(healedAt)}` : 'the faults'),
+      before,
+    ];
   }
   const during = faultClause(periods, at);
   if (detail === 'full') return [fact + after(withinNs, moment(at)) + during, ''];
@@ -195,7 +204,7 @@ function noOrder(context: SentenceContext, scale: TimeScale, detail: Detail): st
   const key =
     anomaly.key === null
       ? ''
-      : ` on ${keysTogether(data, anomaly.key) ?? (data.verdict.model === 'set' ? `element ${keyName(anomaly.key)}` : keyWords(anomaly.key))}`;
+      : ` on ${keysTogether(data, anomaly.key) ?? (isElement(data, anomaly.key) ? `element ${keyName(anomaly.key)}` : keyWords(anomaly.key))}`;
   const what = operations.length === 0 ? 'the operations' : `these ${plural(operations.length, 'operation')}`;
   const [only, second] = operations;
   if (only !== undefined && second === undefined)

@@ -66,6 +66,10 @@ export function keysTogether(data: TrialData, key: string | null): string | null
   return key === null || !key.includes(', ') || lookupOf(data).byKey.has(key) ? null : keyNames(key);
 }
 
+/** The checker splits a set by element, and names the part after it if the set has no key. */
+export const isElement = (data: TrialData, key: string): boolean =>
+  data.verdict.model === 'set' && !lookupOf(data).byKey.has(key);
+
 export function coreOperations({ anomaly, byIndex }: SentenceContext): readonly Operation[] {
   return anomaly.core.flatMap((index) => byIndex.get(index) ?? []);
 }

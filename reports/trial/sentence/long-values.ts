@@ -1,6 +1,7 @@
 /** Long values are cut for display. Two that begin alike would then look the same, so their common beginning is left out instead. */
 
 import type { Json, Operation } from '../../../history/operation.ts';
+import { shortened } from '../../wording.ts';
 
 /** A common beginning up to this length leaves room for the difference in every label. */
 const COMMON_MAX = 12;
@@ -26,6 +27,14 @@ export function cutToDifference(operation: Operation, others: readonly Operation
     value: f === 'cas' && Array.isArray(value) ? value.map(cut) : cut(value),
     result: cut(result),
   };
+}
+
+/** Shortens a name to about `max` characters, keeping the part in which it differs from the most similar of the others. */
+export function tellApart(name: string, others: readonly string[], max: number): string {
+  if (name.length <= max) return shortened(name, max);
+  const common = Math.max(0, ...others.filter((other) => other !== name).map((other) => commonLength(name, other)));
+  const from = Math.min(common - 1, name.length - max + 1);
+  return shortened(common < max - 3 ? name : `…${name.slice(from).replace(/^[\udc00-\udfff]/, '')}`, max);
 }
 
 const valuesOf = ({ f, value, result }: Operation): readonly Json[] =>

@@ -110,7 +110,7 @@ function laterFaults({ data }: SentenceContext, { seen, other }: Witnesses, scal
       const were = all || fault.targets.length > 1 ? 'were' : 'was';
       const order =
         hungAt === null || deadBy === null
-          ? `(${ack}, kill at ${moment(killedAt, scale)})`
+          ? `(${ack}, kill at ${moment(deadBy ?? killedAt, scale)})`
           : `(${ack}; disks hung from ${moment(hungAt, scale)}, dead by ${moment(deadBy, scale)})`;
       const again = servedAgain(fault)
         ? `, and ${were} serving again by ${moment(fault.endedAt as number, scale)}`

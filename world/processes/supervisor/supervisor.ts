@@ -103,7 +103,13 @@ export class Supervisor {
       }
       this.#event(
         'started',
-        { pids: this.pids, starts: this.#starts, firstStart: place.firstStart, commands },
+        {
+          pids: this.pids,
+          starts: this.#starts,
+          firstStart: place.firstStart,
+          commands,
+          log: `${place.directory}.log`,
+        },
         life.startedAt,
       );
       const own = this.#system.readyOf?.(place.id) ?? this.#system.ready;
