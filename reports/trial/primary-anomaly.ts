@@ -21,26 +21,29 @@ const WEIGHED_MAX = 200;
 const orders = new WeakMap<TrialData, readonly Anomaly[]>();
 
 /**
- * Moves the most convincing anomaly to the front. Missing writes are ranked by these criteria, in order: a second method confirmed it; the
- * write never came back; it has few operations; the write was acknowledged well before any fault; no node changed state during a call; the
- * gap between write and read is long, compared in powers of two; a leader answered.
+ * Moves the most convincing anomaly to the front. Among those that clients saw, a loss comes first. Missing writes are ranked by these
+ * criteria, in order: a second method confirmed it; it has few operations; the write was acknowledged well before any fault; no node changed
+ * state during a call; the gap between write and read is long, compared in powers of two; a leader answered.
  */
 export function anomaliesInOrder(data: TrialData): readonly Anomaly[] {
   const known = orders.get(data);
   if (known !== undefined) return known;
   const { anomalies } = data.verdict;
   const first = anomalies[0];
-  let order = anomalies;
-  if (anomalies.length > 1 && first !== undefined && MISSING_WRITE.has(first.shape)) {
-    const weighed = anomalies
-      .slice(0, WEIGHED_MAX)
-      .filter((anomaly) => MISSING_WRITE.has(anomaly.shape))
-      .map((anomaly) => ({ anomaly, weight: weightOf(data, anomaly) }));
-    // The sort is stable, so ties keep the checker's order.
-    weighed.sort((a, b) => compared(b.weight, a.weight));
-    const primary = weighed[0]?.anomaly ?? first;
-    order = [primary, ...anomalies.filter((anomaly) => anomaly !== primary)];
-  }
+  const some = first?.violation === 'linearizability' && anomalies.length > 1 ? anomalies.slice(0, WEIGHED_MAX) : [];
+  const losses = some.filter((anomaly) => lossOf(data, anomaly) !== null);
+  const rivals = losses.length > 0 ? losses : MISSING_WRITE.has(first?.shape ?? 'no-order') ? some : [];
+  const weighed = rivals
+    .filter(({ shape }) => MISSING_WRITE.has(shape))
+    .map((anomaly) => ({ anomaly, weight: weightOf(data, anomaly) }));
+  // The sort is stable, so ties keep the checker's order.
+  weighed.sort((a, b) => compared(b.weight, a.weight));
+  const [best] = weighed;
+  const primary =
+    first !== undefined && losses[0] === first && !MISSING_WRITE.has(first.shape)
+      ? first
+      : (best?.anomaly ?? losses[0]);
+  const order = primary === undefined ? anomalies : [primary, ...anomalies.filter((anomaly) => anomaly !== primary)];
   orders.set(data, order);
   return order;
 }
@@ -60,7 +63,6 @@ function weightOf(data: TrialData, anomaly: Anomaly): readonly number[] {
   const size = anomaly.core.length;
   return [
     Number(anomaly.confirmedBy !== null),
-    Number(lossOf(data, anomaly) !== null),
     Number(size <= FEW),
     Number(clear),
     -changes(context, seen) - changes(context, other),

@@ -98,35 +98,32 @@ it('does not call a write lost that was only late', async () => {
 it.each([
   ['cas-register', 'write', 2, 1],
   ['set', 'add', [1, 2], [1]],
-])(
-  'does not count a loss that only one node shows (%s), unless that node had acknowledged the write',
-  async (model, f, newer, older) => {
-    const lossVia = async (node: string) => {
-      const steps = [
-        ['n1', f, 1, null],
-        ['n1', f, 2, null],
-        ['n1', 'read', null, newer],
-        [node, 'read', null, older],
-        [node, 'read', null, older],
-      ] as const;
-      const operations = steps.map(([via, name, value, result], index): Operation => {
-        const times = { invokedAt: 10 * index, completedAt: 10 * index + 5 };
-        return {
-          index,
-          process: 0,
-          f: name,
-          key: null,
-          value,
-          result,
-          outcome: 'ok',
-          error: null,
-          node: via,
-          ...times,
-        };
-      });
-      const data = trialOfHistory('file', operations, await judged(operations, model), {}, []);
-      return data.verdict.anomalies.map((anomaly) => lossOf(data, anomaly)?.count ?? 0);
-    };
-    expect([await lossVia('n2'), await lossVia('n1')]).toEqual([[0], [1]]);
-  },
-);
+])('does not count a loss that one node shows while another has the write (%s)', async (model, f, newer, older) => {
+  const lossVia = async (node: string, writer = 'n1') => {
+    const steps = [
+      ['n1', f, 1, null],
+      [writer, f, 2, null],
+      ['n1', 'read', null, newer],
+      [node, 'read', null, older],
+      [node, 'read', null, older],
+    ] as const;
+    const operations = steps.map(([via, name, value, result], index): Operation => {
+      const times = { invokedAt: 10 * index, completedAt: 10 * index + 5 };
+      return {
+        index,
+        process: 0,
+        f: name,
+        key: null,
+        value,
+        result,
+        outcome: 'ok',
+        error: null,
+        node: via,
+        ...times,
+      };
+    });
+    const data = trialOfHistory('file', operations, await judged(operations, model), {}, []);
+    return data.verdict.anomalies.map((anomaly) => lossOf(data, anomaly)?.count ?? 0);
+  };
+  expect([await lossVia('n2'), await lossVia('n2', 'n2'), await lossVia('n1')]).toEqual([[0], [0], [1]]);
+});

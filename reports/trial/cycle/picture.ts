@@ -24,10 +24,10 @@ interface Route {
   readonly isBetween?: boolean;
 }
 
-const [HEAD, LINE, PADDING] = [28, 24, 8];
+const [HEAD, LINE, PADDING, TITLE_LEFT] = [28, 24, 8, 30];
 /** The widths of a character: in a step, which has a fixed-width font, and at most in a title. */
 const [STEP_CHARACTER, TITLE_CHARACTER] = [7.3, 7.6];
-const ROW = { width: 960, margin: 28, gap: 96, boxMin: 150, boxMax: 340, top: 22, below: 50 };
+const ROW = { width: 960, margin: 28, gap: 96, boxMax: 340, top: 22, below: 50 };
 const COLUMN = { width: 350, left: 24, right: 40, gap: 34, top: 8 };
 
 export function cyclePicture(graph: Graph, arrangement: Arrangement): Markup {
@@ -51,8 +51,11 @@ const leadsBack = ({ from, to }: Arrow): boolean => to[0] < from[0];
 /** Arrows leave a box on its right and enter the next on its left. At the end of a row, they return below it. */
 function inRow({ boxes, arrows }: Graph) {
   const { margin, gap, top, below } = ROW;
-  const longest = Math.max(...boxes.flatMap(({ lines }) => lines.map(({ text }) => text.length)));
-  const needed = Math.min(ROW.boxMax, Math.max(ROW.boxMin, longest * STEP_CHARACTER + 2 * PADDING + 1));
+  const widths = boxes.flatMap(({ title, lines }) => [
+    title.length * TITLE_CHARACTER + TITLE_LEFT + 5,
+    ...lines.map(({ text }) => text.length * STEP_CHARACTER + 2 * PADDING + 1),
+  ]);
+  const needed = Math.min(ROW.boxMax, Math.max(...widths));
   const fitting = Math.floor((ROW.width - 2 * margin + gap) / (needed + gap));
   const perRow = Math.ceil(boxes.length / Math.ceil(boxes.length / fitting));
   const width = Math.min(ROW.boxMax, Math.floor((ROW.width - 2 * margin + gap) / perRow) - gap);
@@ -128,11 +131,11 @@ function drawnBox({ index, letter, title, lines }: Box, frame: Frame): Markup {
     const words = html`<text class="step${matters ? '' : ' other'}" x="${x + PADDING}" y="${middle + 4}">${shown}</text>`;
     return html`<g><title>${text}</title>${matters ? ground : null}${words}</g>`;
   });
-  const name = shortened(title, Math.floor((width - 34) / TITLE_CHARACTER));
+  const name = shortened(title, Math.floor((width - TITLE_LEFT - 4) / TITLE_CHARACTER));
   return html`<a href="#op=${index}"><rect class="box" x="${x}" y="${y}" width="${width}" height="${height}" rx="6"/>
 <circle class="badge" cx="${x + 16}" cy="${y + 14}" r="8"/>
 <text class="badge-text" x="${x + 16}" y="${y + 18}" text-anchor="middle">${letter}</text>
-<text class="box-title" x="${x + 30}" y="${y + 18}">${name}</text>${steps}</a>`;
+<text class="box-title" x="${x + TITLE_LEFT}" y="${y + 18}">${name}</text>${steps}</a>`;
 }
 
 function drawnArrow(

@@ -5,8 +5,8 @@ import { ended, type Json, type Operation } from '../../../history/operation.ts'
 
 const text = (value: Json | undefined): string => JSON.stringify(value);
 
-/** Decides from the nodes' last reads that lack an element whether it is lost. */
-export type IsGone = (write: Operation, misses: readonly Operation[]) => boolean;
+/** Decides from the nodes' last reads that lack an element whether it is lost. `isHolding`: another node's last read has it. */
+export type IsGone = (write: Operation, misses: readonly Operation[], isHolding: boolean) => boolean;
 
 /** The last read of one set or list through each node, in order of their calls. */
 class LastReads {
@@ -18,14 +18,23 @@ class LastReads {
     this.#byNode.set(read.node, { read, list });
   }
 
-  /** The reads that began after the write and lack its element. Empty unless the very last read is one of them. */
-  missing(write: Operation, element: Json | undefined): Operation[] {
+  /** False unless the very last read began after the write, and lacks its element. */
+  hasLost(write: Operation, element: Json | undefined, isGone: IsGone): boolean {
     const all = [...this.#byNode.values()];
     const misses = all.filter((one) => {
       one.found ??= new Set(Array.isArray(one.list) ? one.list.map(text) : []);
       return ended(write) < one.read.invokedAt && !one.found.has(text(element));
     });
-    return misses.at(-1) === all.at(-1) ? misses.map(({ read }) => read) : [];
+    const isHolding = all.some(({ found }) => found?.has(text(element)));
+    return (
+      misses.length > 0 &&
+      misses.at(-1) === all.at(-1) &&
+      isGone(
+        write,
+        misses.map(({ read }) => read),
+        isHolding,
+      )
+    );
   }
 }
 
@@ -35,11 +44,9 @@ export function notRead(operations: readonly Operation[], isGone: IsGone = () =>
   for (const one of operations)
     if (one.f === 'read' && one.outcome === 'ok' && Array.isArray(one.result ?? [])) reads.add(one, one.result);
   const removed = new Set(operations.filter(({ f }) => f === 'remove').map(({ value }) => text(value)));
-  return operations.filter((one) => {
-    const misses =
-      one.f === 'add' && one.outcome === 'ok' && !removed.has(text(one.value)) ? reads.missing(one, one.value) : [];
-    return misses.length > 0 && isGone(one, misses);
-  });
+  const isKept = ({ f, outcome, value }: Operation): boolean =>
+    f === 'add' && outcome === 'ok' && !removed.has(text(value));
+  return operations.filter((one) => isKept(one) && reads.hasLost(one, one.value, isGone));
 }
 
 /** Elements that never came out of a drained queue. Allows for one missing element per unanswered dequeue. */
@@ -65,10 +72,7 @@ export function notListed(operations: readonly Operation[], isGone: IsGone): Ope
       lists.set(text(key), reads);
     }
   return committed.filter((one) =>
-    stepsOf(one).some(([f, key, element]) => {
-      const misses = isAppend(f) ? (lists.get(text(key))?.missing(one, element) ?? []) : [];
-      return misses.length > 0 && isGone(one, misses);
-    }),
+    stepsOf(one).some(([f, key, element]) => isAppend(f) && lists.get(text(key))?.hasLost(one, element, isGone)),
   );
 }
 

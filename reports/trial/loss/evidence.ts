@@ -11,8 +11,11 @@ type Test = (write: Operation, misses: readonly Operation[]) => boolean;
 export interface Evidence {
   /** Whether the history ends with final reads. */
   readonly isComplete: boolean;
-  /** Whether the node that acknowledged the write lacks it, or a leader, or a majority of the nodes. */
-  readonly speaksForStore: Test;
+  /**
+   * Whether a leader lacks the write, or a majority of the nodes. The node that acknowledged it may only have passed it on, so its word counts
+   * only if no other node `isHolding` the write, by its last answer.
+   */
+  readonly speaksForStore: (write: Operation, misses: readonly Operation[], isHolding: boolean) => boolean;
   /** Whether every node had restarted before the first miss, or a new leader missed it again after the old one had stopped. */
   readonly hasRestarted: Test;
 }
@@ -24,8 +27,8 @@ export function evidenceOf(data: TrialData): Evidence {
   const leads = (one: Operation): boolean => attendance(spans, one).call?.role === 'leader';
   return {
     isComplete: data.verdict.judging?.cutShort !== true,
-    speaksForStore: (write, misses) =>
-      misses.some((miss) => miss.node === write.node || leads(miss)) ||
+    speaksForStore: (write, misses, isHolding) =>
+      misses.some((miss) => (miss.node === write.node && !isHolding) || leads(miss)) ||
       2 * new Set(misses.map(({ node }) => node)).size > size,
     hasRestarted(write, [first, second]) {
       if (first === undefined || spans.size === 0) return false;

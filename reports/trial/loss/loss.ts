@@ -48,6 +48,9 @@ export const isAcknowledged = (one: Operation): boolean =>
   one.outcome === 'ok' &&
   (one.f === 'txn' ? stepsOf(one).some(([f]) => isAppend(f)) : one.f === 'submit' || changesState(one.f));
 
+/** Sets and lists are read whole, so all their losses are known. */
+const isRecounted = ({ f }: Operation): boolean => f === 'add' || f === 'txn';
+
 function findLoss(context: SentenceContext): Loss | null {
   const { data, anomaly, byIndex } = context;
   const isNamedLost = NAMED_LOST.includes(anomaly.shape);
@@ -65,24 +68,24 @@ function findLoss(context: SentenceContext): Loss | null {
       ? isNamedLost
       : found.has(one)
         ? ended(one) < seen.invokedAt
-        : isNamedLost && evidence.speaksForStore(one, [seen]);
+        : isNamedLost && !isRecounted(one) && evidence.speaksForStore(one, [seen], false);
   const write = candidates.find((one) => one != null && isAcknowledged(one) && isLost(one));
   if (write == null || (write.f === 'txn' && !isNamedLost)) return null;
   const lost = new Set([...found, write]);
   // Of logs, jobs and queues, only the checker knows how many are missing.
   const { lost: counted, more } = anomaly.facts;
-  const isCounted = write.f === 'add' || write.f === 'txn';
+  const isCounted = isRecounted(write);
   const isOfRegister = !isCounted && !isNamedLost;
   const count = Math.max(lost.size, isCounted || isOfRegister ? 0 : Number(counted ?? Number(more ?? 0) + 1));
   const read = write === seen ? null : seen;
-  const isExact = isCounted && found.has(write) && evidence.isComplete;
+  const isExact = isCounted && evidence.isComplete;
   return { write, read, lost, count, isExact, isOfRegister, fault: faultAfter(data, write, read) };
 }
 
 function allLost(data: TrialData): { readonly evidence: Evidence; readonly found: ReadonlySet<Operation> } {
   const evidence = evidenceOf(data);
-  const isGone: IsGone = (write, misses) =>
-    evidence.speaksForStore(write, misses) && (evidence.isComplete || evidence.hasRestarted(write, misses));
+  const isGone: IsGone = (write, misses, isHolding) =>
+    evidence.speaksForStore(write, misses, isHolding) && (evidence.isComplete || evidence.hasRestarted(write, misses));
   const failing = new Set(data.verdict.keys.map(({ key }) => key));
   const lost = [...lookupOf(data).byKey].flatMap(([key, operations]) => {
     const has = (f: string): boolean => operations.some((one) => one.f === f);

@@ -34,19 +34,29 @@ export function lostOfRegister(
     const later = findings.filter(({ by }) => by.invokedAt >= miss.by.invokedAt);
     // Values that were written after the miss say nothing about what the store held before.
     const ofOlderValues = later.filter(({ writtenFrom }) => writtenFrom < ended(miss.by));
-    const newest = ofOlderValues.reduce((most, { writtenBy }) => Math.max(most, writtenBy), -Infinity);
+    const newest = newestOf(ofOlderValues);
     const [last, isReplaced] = [later.at(-1) ?? miss, ofOlderValues.some(({ by }) => by.f === 'cas')];
     const answers = ofOlderValues.map(({ by }) => by);
+    const nodes = new Set(answers.map(({ node }) => node));
+    const elsewhere = findings.filter(({ by, writtenFrom }) => writtenFrom < ended(miss.by) && !nodes.has(by.node));
+    const newestElsewhere = newestOf(elsewhere);
     for (const write of missed) {
       judged.add(write);
       if (newest >= write.invokedAt) continue;
       const isLastWord = isComplete && ofOlderValues.length > 1 && lacks(last, write);
-      if (isReplaced || ((isLastWord || hasRestarted(write, answers)) && speaksForStore(write, answers)))
+      if (
+        isReplaced ||
+        ((isLastWord || hasRestarted(write, answers)) &&
+          speaksForStore(write, answers, newestElsewhere >= write.invokedAt))
+      )
         lost.push(write);
     }
   }
   return lost;
 }
+
+const newestOf = (findings: readonly Finding[]): number =>
+  findings.reduce((most, { writtenBy }) => Math.max(most, writtenBy), -Infinity);
 
 const lacks = ({ by, writtenBy }: Finding, write: Operation): boolean =>
   write.invokedAt > writtenBy && ended(write) < by.invokedAt;

@@ -60,7 +60,7 @@ export function nodeRows(data: TrialData, anomaly: Anomaly, spans: Spans): Marku
   const { at, from, to, nodes, faults, concerned, spansOf } = sceneOf(data, anomaly, spans);
   const x = placingOf(from, to);
   const rows = nodes.map((node) => {
-    const words = html`<b class="${concerned.includes(node) ? 'grave' : ''}">${shortened(node, 24)}</b> <small>${roleWords(nodeStateAt(spans, node, at))}</small>`;
+    const words = html`<b class="${concerned.includes(node) ? 'grave' : ''}">${shortened(node, 24)}</b> <small>${roleWords(nodeStateAt(spans, node, at)) || 'not ready'}</small>`;
     const bars = spansOf(node).map((span) => block(lookOf(span), x(span.from), x(span.to)));
     return strip(words, [bars, block('lost', x(at), x(at))], 12);
   });

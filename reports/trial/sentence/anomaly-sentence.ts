@@ -157,6 +157,8 @@ function withoutFault({ data, anomaly: { at } }: SentenceContext): string {
 
 const LAST_FAULTS = 2;
 const PLACES_MAX = 6;
+/** A headline leaves a longer account of a cycle to the picture. */
+const CYCLE_CHARACTERS_MAX = 200;
 
 /** Where the core's operations stand in their file: " (line 3, line 5)". */
 function places({ anomaly: { core }, data }: SentenceContext): string {
@@ -172,10 +174,13 @@ function ofTransactions(
 ): string | null {
   const at = (index: number): Operation | undefined => byIndex.get(index);
   const example = data.verdict.isolation?.anomalies[Number(anomaly.facts.example ?? -1)];
-  const length = example?.circle.length ?? 0;
-  if (detail === 'brief' && length > 2 && anomaly.shape !== 'long-fork')
-    return `each of ${inWords(length)} transactions must have run before the next, and the last before the first`;
-  if (example !== undefined && example.name !== 'no-order') return exampleSentence(example, at, apart);
+  if (example !== undefined && example.name !== 'no-order') {
+    const [sentence, { length }] = [exampleSentence(example, at, apart), example.circle];
+    const isTooLong = sentence.length > CYCLE_CHARACTERS_MAX || (length > 2 && anomaly.shape !== 'long-fork');
+    if (detail === 'full' || length === 0 || !isTooLong) return sentence;
+    const order = length === 2 ? 'the other' : 'the next, and the last before the first';
+    return `each of ${inWords(length)} transactions must have run before ${order}`;
+  }
   return anomaly.facts.missing === undefined ? null : lostSentence(anomaly.facts, at, apart);
 }
 
