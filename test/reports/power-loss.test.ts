@@ -10,10 +10,10 @@ const OWNER = { uid: 0, gid: 0 };
 const UNSURE = expect.stringContaining('may not be real');
 const violation = await staleRead();
 
-function notesOn(lost: Json): string[] {
+function notesOn(lost: Json, provenance = {}): string[] {
   const effect = [{ node: 'n1', at: 0, lost }];
   const cut = { index: 0, kind: 'power', targets: ['n1'], startedAt: 0, endedAt: 1, asked: {}, effect, bit: true };
-  return powerLossNotes({ ...violation, faults: [cut] });
+  return powerLossNotes({ ...violation, trial: { ...violation.trial, provenance }, faults: [cut] });
 }
 
 /** What a store does on a disk whose contents do not matter. */
@@ -38,11 +38,20 @@ function store() {
       disk.sync(inode);
     },
     rename: (name: string, to: string) => disk.rename(root, name, root, to),
-    notes: () => notesOn(briefly(disk.cut(() => 0))),
+    notes: (provenance = {}) => notesOn(briefly(disk.cut(() => 0)), provenance),
   };
 }
 
 describe("a power cut's explanation", () => {
+  it('does not doubt a loss if the system file says how its store syncs', () => {
+    const [unsure, sure] = [{}, { syncs: 'with fsync' }].map((provenance) => {
+      const { append, notes } = store();
+      append('log');
+      return notes(provenance);
+    });
+    expect(unsure).toEqual([...(sure ?? []), UNSURE]);
+  });
+
   it('leads with an undone rename of a synced file, and leaves out the temporary file', () => {
     const { append, sync, rename, notes } = store();
     sync(append('data.tmp'));

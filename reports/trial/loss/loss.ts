@@ -33,7 +33,7 @@ const MAYBE_LOST: readonly string[] = ['stale-read', 'nil-after-write', 'newer-t
 const NAMED_LOST: readonly string[] = ['lost-element', 'never-taken', 'lost-message', 'job-never-done'];
 
 const losses = new WeakMap<TrialData, Map<Anomaly, Loss | null>>();
-const lostWrites = new WeakMap<TrialData, ReturnType<typeof allLost>>();
+const lostWrites = new WeakMap<TrialData, Lost>();
 
 /** Null for any other anomaly. */
 export function lossOf(data: TrialData, anomaly: Anomaly): Loss | null {
@@ -57,8 +57,7 @@ function findLoss(context: SentenceContext): Loss | null {
   const witnesses = isNamedLost || MAYBE_LOST.includes(anomaly.shape) ? witnessesOf(context) : null;
   if (witnesses === null) return null;
   const { seen, other } = witnesses;
-  const { evidence, found } = lostWrites.get(data) ?? allLost(data);
-  lostWrites.set(data, { evidence, found });
+  const { evidence, found, isAll } = lostIn(data);
   // An anomaly may name a read of the lost value instead of its write.
   const candidates = isNamedLost
     ? [other ?? seen]
@@ -68,7 +67,7 @@ function findLoss(context: SentenceContext): Loss | null {
       ? isNamedLost
       : found.has(one)
         ? ended(one) < seen.invokedAt
-        : isNamedLost && !isRecounted(one) && evidence.speaksForStore(one, [seen], false);
+        : isNamedLost && !isRecounted(one) && evidence.speakForStore([seen]);
   const write = candidates.find((one) => one != null && isAcknowledged(one) && isLost(one));
   if (write == null || (write.f === 'txn' && !isNamedLost)) return null;
   const lost = new Set([...found, write]);
@@ -78,14 +77,32 @@ function findLoss(context: SentenceContext): Loss | null {
   const isOfRegister = !isCounted && !isNamedLost;
   const count = Math.max(lost.size, isCounted || isOfRegister ? 0 : Number(counted ?? Number(more ?? 0) + 1));
   const read = write === seen ? null : seen;
-  const isExact = isCounted && evidence.isComplete;
+  const isExact = isCounted && isAll;
   return { write, read, lost, count, isExact, isOfRegister, fault: faultAfter(data, write, read) };
 }
 
-function allLost(data: TrialData): { readonly evidence: Evidence; readonly found: ReadonlySet<Operation> } {
+/** All acknowledged operations that the record shows to be lost, whether or not an anomaly names one. */
+export function lostIn(data: TrialData): Lost {
+  const known = lostWrites.get(data) ?? allLost(data);
+  lostWrites.set(data, known);
+  return known;
+}
+
+interface Lost {
+  readonly evidence: Evidence;
+  readonly found: ReadonlySet<Operation>;
+  /** False if a last read lacks further elements, without proof that they are gone. */
+  readonly isAll: boolean;
+}
+
+function allLost(data: TrialData): Lost {
   const evidence = evidenceOf(data);
-  const isGone: IsGone = (write, misses, isHolding) =>
-    evidence.speaksForStore(write, misses, isHolding) && (evidence.isComplete || evidence.hasRestarted(write, misses));
+  let isAll = evidence.isComplete;
+  const isGone: IsGone = (write, misses) => {
+    const isProved = evidence.speakForStore(misses) && (evidence.isComplete || evidence.hasRestarted(write, misses));
+    isAll &&= isProved;
+    return isProved;
+  };
   const failing = new Set(data.verdict.keys.map(({ key }) => key));
   const lost = [...lookupOf(data).byKey].flatMap(([key, operations]) => {
     const has = (f: string): boolean => operations.some((one) => one.f === f);
@@ -94,7 +111,7 @@ function allLost(data: TrialData): { readonly evidence: Evidence; readonly found
     if (has('enqueue')) return notTaken(operations);
     return failing.has(key) && operations.some(isRead) ? lostOfRegister(operations, evidence) : [];
   });
-  return { evidence, found: new Set(lost) };
+  return { evidence, found: new Set(lost), isAll };
 }
 
 function faultAfter(data: TrialData, write: Operation, read: Operation | null): FaultPeriod | null {

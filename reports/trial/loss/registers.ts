@@ -22,7 +22,7 @@ const MISSES_MAX = 200;
 /** Empty unless every value is written at most once. */
 export function lostOfRegister(
   operations: readonly Operation[],
-  { isComplete, speaksForStore, hasRestarted }: Evidence,
+  { isComplete, speakForStore, hasRestarted }: Evidence,
 ): Operation[] {
   const findings = findingsOf(operations);
   const acknowledged = operations.filter(({ f, outcome }) => outcome === 'ok' && WRITES.includes(f));
@@ -34,29 +34,18 @@ export function lostOfRegister(
     const later = findings.filter(({ by }) => by.invokedAt >= miss.by.invokedAt);
     // Values that were written after the miss say nothing about what the store held before.
     const ofOlderValues = later.filter(({ writtenFrom }) => writtenFrom < ended(miss.by));
-    const newest = newestOf(ofOlderValues);
+    const newest = ofOlderValues.reduce((most, { writtenBy }) => Math.max(most, writtenBy), -Infinity);
     const [last, isReplaced] = [later.at(-1) ?? miss, ofOlderValues.some(({ by }) => by.f === 'cas')];
     const answers = ofOlderValues.map(({ by }) => by);
-    const nodes = new Set(answers.map(({ node }) => node));
-    const elsewhere = findings.filter(({ by, writtenFrom }) => writtenFrom < ended(miss.by) && !nodes.has(by.node));
-    const newestElsewhere = newestOf(elsewhere);
     for (const write of missed) {
       judged.add(write);
       if (newest >= write.invokedAt) continue;
       const isLastWord = isComplete && ofOlderValues.length > 1 && lacks(last, write);
-      if (
-        isReplaced ||
-        ((isLastWord || hasRestarted(write, answers)) &&
-          speaksForStore(write, answers, newestElsewhere >= write.invokedAt))
-      )
-        lost.push(write);
+      if (isReplaced || ((isLastWord || hasRestarted(write, answers)) && speakForStore(answers))) lost.push(write);
     }
   }
   return lost;
 }
-
-const newestOf = (findings: readonly Finding[]): number =>
-  findings.reduce((most, { writtenBy }) => Math.max(most, writtenBy), -Infinity);
 
 const lacks = ({ by, writtenBy }: Finding, write: Operation): boolean =>
   write.invokedAt > writtenBy && ended(write) < by.invokedAt;

@@ -15,10 +15,10 @@ const NOUNS: { readonly [f: string]: string } = {
 };
 
 /** What was acknowledged, in the singular. */
-export const nounOf = ({ write }: Loss): string => NOUNS[write.f] ?? 'write';
+export const nounOf = ({ write }: Pick<Loss, 'write'>): string => NOUNS[write.f] ?? 'write';
 
 /** "At least 14 acknowledged writes were lost." */
-export function countSentence(loss: Loss): string {
+export function countSentence(loss: Pick<Loss, 'write' | 'count' | 'isExact'>): string {
   const many = `${loss.isExact ? '' : 'at least '}${plural(loss.count, `acknowledged ${nounOf(loss)}`)}`;
   if (loss.write.f === 'txn') return `Appends of ${many} were lost.`;
   return `${capital(many)} ${loss.count === 1 ? 'was' : 'were'} lost.`;

@@ -6,6 +6,8 @@ import { identityOf } from '../../../history/reasons/identity.ts';
 import { hasReason, type Reason, reasonsOf } from '../../../history/reasons/reason.ts';
 import { moment } from '../../times.ts';
 import { asClients, capital, count, keyName, listed, plural, shortened } from '../../wording.ts';
+import { lossOf, lostIn } from '../loss/loss.ts';
+import { countSentence } from '../loss/words.ts';
 import { anomaliesInOrder } from '../primary-anomaly.ts';
 import type { TrialData } from '../trial-data.ts';
 import { type Account, accountOf, anomalyTitle } from './anomaly-sentence.ts';
@@ -36,7 +38,7 @@ export function headedVerdict(data: TrialData): HeadedSentence {
       const first = anomaliesInOrder(data)[0];
       if (first === undefined) return headed('Violation', reasonsOr(verdict.reasons, 'no details were recorded'));
       const { whole, body } = headedAnomaly(data, first);
-      const clues = clueSentences(verdict)
+      const clues = besides(data, first)
         .map((clue) => ` ${clue}`)
         .join('');
       return { whole: whole + clues, body: body + clues };
@@ -114,10 +116,18 @@ export function headline(data: TrialData): Account {
   const [first] = data.trial.outcome === 'violation' ? anomaliesInOrder(data) : [];
   if (first === undefined) return { fact: headedVerdict(data).body, more: [] };
   const { fact, more } = accountOf(data, first, 'brief');
-  return { fact: capital(fact), more: [...more, ...clueSentences(data.verdict)] };
+  return { fact: capital(fact), more: [...more, ...besides(data, first)] };
 }
 
-const clueSentences = ({ clues = [] }: Verdict): string[] => clues.map(({ text, at }) => `At ${moment(at)}, ${text}.`);
+/** What else the trial shows, beside its first anomaly: lost writes, and broken rules of Raft. */
+function besides(data: TrialData, first: Anomaly): string[] {
+  const isUntold =
+    first.violation === 'linearizability' && data.verdict.keys.length > 0 && lossOf(data, first) === null;
+  const lost = isUntold ? [...lostIn(data).found].filter(({ f }) => ['write', 'put', 'cas'].includes(f)) : [];
+  const [write] = lost;
+  const clues = (data.verdict.clues ?? []).map(({ text, at }) => `At ${moment(at)}, ${text}.`);
+  return write === undefined ? clues : [countSentence({ write, count: lost.length, isExact: false }), ...clues];
+}
 
 /** One reason for each cause: all nodes of a system tend to fail in the same way. */
 export function distinctReasons(verdict: Verdict): Reason[] {
