@@ -1,6 +1,7 @@
 /** A client of one Maelstrom node. */
 
 import type { Completion, Invocation, Json } from '../../history/operation.ts';
+import { MS } from '../../runtime/time-units.ts';
 import type { Clock, NodeId } from '../../world/world.ts';
 import type { Answer, Connection } from '../running-system.ts';
 import { completionOf, logKeyOf, pollRequest, type Request, requestOf } from './requests.ts';
@@ -44,7 +45,8 @@ export class MaelstromClient implements Connection {
     const { clock, isReady } = this.#context;
     const node = this.#node;
     const tell = (completion: Completion): void => done({ ...completion, node });
-    if (!isReady(node)) clock.after(0, () => tell({ outcome: 'fail', result: null, error: `${node} is starting` }));
+    // Without a delay, a client at full speed would keep the simulator's time from passing.
+    if (!isReady(node)) clock.after(MS, () => tell({ outcome: 'fail', result: null, error: `${node} is starting` }));
     else this.ask(this.#requestOf(operation), clock.now() + timeoutNs, tell);
     this.#hasJustSent = operation.f === 'send';
   }

@@ -58,6 +58,7 @@ export class MaelstromCluster {
     const onProtocolError = (node: NodeId, how: string): void => this.#brokeProtocol(node, how);
     this.router = new Router(parts, options, transport, {
       say: (node, line, isFromPeer) => this.#inboxes.get(node)?.put(line, isFromPeer) ?? false,
+      runOf: (node) => this.#inboxes.get(node),
       onSendToPeer: (parcel) => {
         this.#inboxes.get(parcel.from)?.wroteToPeer(clock);
         raft.sent(parcel);

@@ -36,6 +36,8 @@ export interface Transport {
 export interface Endpoints {
   /** Sends a line to a node; false if the node cannot receive it. */
   say(node: NodeId, line: string, isFromPeer: boolean): boolean;
+  /** Identifies the node's current run. It changes at a restart. */
+  runOf(node: NodeId): unknown;
   onSendToPeer(parcel: Parcel): void;
   onProtocolError(node: NodeId, how: string): void;
   onSend(line: string): void;
@@ -64,6 +66,8 @@ export class Router implements Traffic {
   readonly #clients = new Set<string>();
   /** Pending client requests, by client and message ID. */
   readonly #waiting = new Map<string, (reply: Reply) => void>();
+  /** For each node, its latest run that has written to a service. */
+  readonly #usedService = new Map<NodeId, unknown>();
   #ids = 0;
   #isClosed = false;
 
@@ -114,8 +118,11 @@ export class Router implements Traffic {
     const cancel = clock.after(Math.max(0, deadline - clock.now()), () => finish('timeout'));
     this.#waiting.set(name, finish);
     this.#ends.onSend(line);
+    const run = this.#ends.runOf(request.dest);
     this.#transport.crossToClient(() => {
-      if (!this.deliver(request.src, request.dest, line)) clock.after(0, () => finish('down'));
+      // A node that has restarted meanwhile must hear `init` first.
+      const isDelivered = run === this.#ends.runOf(request.dest) && this.deliver(request.src, request.dest, line);
+      if (!isDelivered) clock.after(0, () => finish('down'));
     });
   }
 
@@ -129,7 +136,10 @@ export class Router implements Traffic {
   /** Returns false if the receiver cannot take the line. */
   deliver(from: string, to: string, line: string): boolean {
     const service = this.#services.get(to);
-    if (service === undefined && !this.#ends.say(to, line, this.#place.nodes.includes(from))) return false;
+    // A service's reply to an earlier run waits for the greeting, as the messages of peers do.
+    const isLeftOver = this.#services.has(from) && this.#usedService.get(to) !== this.#ends.runOf(to);
+    if (service === undefined && !this.#ends.say(to, line, isLeftOver || this.#place.nodes.includes(from)))
+      return false;
     this.#ends.onReceive(line);
     if (service === undefined) return true;
     const { src, body } = parseMessage(line) as Message;
@@ -158,6 +168,7 @@ export class Router implements Traffic {
     if (!nodes.includes(name) && !this.#clients.has(name))
       return `sent a message ${direction} "${excerpt(name)}", which does not exist; the nodes are ${nodes[0]} to ${nodes.at(-1)}, and the services ${[...this.#services.keys()].join(', ')}`;
     if (this.#transport.isFlooded) return 'flooded the network: do the nodes pass messages on for ever?';
+    if (this.#services.has(dest)) this.#usedService.set(from, this.#ends.runOf(from));
     const parcel = { from, message, line, sentAt: clock.now() };
     const { latency = 0, 'latency-dist': distribution = 'constant' } = this.#options;
     const share = LATENCIES[distribution](this.#draw(this.sent++) / 2 ** 32);

@@ -1,6 +1,9 @@
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { reasonsOf } from '../../../history/reasons/reason.ts';
+import { CALM } from '../../../systems/hosted-system.ts';
+import { TUNING } from '../../../systems/raft/raft.ts';
 import { canSimulate, has, script, simulating, temporaryFolder } from './simulating.ts';
 
 const folder = temporaryFolder();
@@ -43,6 +46,25 @@ describe.skipIf(!canSimulate || !has('python3'))('simulated programs', () => {
     expect([first.verdict.outcome, again.traceHash]).toEqual(['pass', first.traceHash]);
     const forgetful = await (await simulating(idNode('pass'), KILLED))();
     expect(forgetful.verdict.outcome).toBe('violation');
+  });
+
+  it("hear init first after a restart, however soon it follows a client's request or a service's reply", async () => {
+    const ask = '{"src": message["dest"], "dest": "lin-kv", "body": {"type": "read", "key": 1, "msg_id": count}}';
+    const strict = readFileSync(idNode(`id = os.urandom(8).hex(); print(json.dumps(${ask}))`), 'utf8').replace(
+      '    count += 1',
+      '    assert count > 0 or body["type"] == "init"\n    if body["type"] == "error": continue\n    count += 1',
+    );
+    const process = { ...CALM.process, startNs: { min: 1000, max: 2000 } };
+    const schedule = [1, 2, 3].map((n) => ({ ...KILL_ALL, at: n * 5e7, durationNs: 1000 }));
+    const asked = {
+      ...KILLED,
+      timeMs: 200,
+      ratePerSecond: 0,
+      schedule,
+      simulation: { ...CALM, process, replica: TUNING },
+    };
+    const { verdict } = await (await simulating(script(folder, 'strict.py', strict), asked))();
+    expect([verdict.outcome, verdict.coverage?.restarts]).toEqual(['pass', 9]);
   });
 
   it('get other process ids and random bytes on each node and after each restart, also behind a wrapper script', async () => {
