@@ -46,7 +46,7 @@ function hunt(node: string, ...flags: readonly (string | number)[]) {
 
 async function repeat(): Promise<void> {
   const loops = Array.from({ length: values.busy ? availableParallelism() : 0 }, () =>
-    spawn('sh', ['-c', 'while :; do :; done']),
+    spawn('sh', ['-c', 'while :; do :; done'], { stdio: 'ignore' }),
   );
   process.on('exit', () => loops.forEach((loop) => void loop.kill()));
   for (const loop of loops) loop.unref();

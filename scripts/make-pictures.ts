@@ -36,7 +36,7 @@ const PICTURES: readonly Picture[] = [
       'run --system postgres --workload list-append --faults none --time 4s --set isolation=repeatable-read --expect serializable',
     height: 450,
   },
-  { file: 'raft.png', command: 'hunt --system ./raft.js', height: 440 },
+  { file: 'raft.png', command: 'hunt --system ./raft.js', height: 416 },
   { file: 'comparison.png', command: 'compare redis redis:wait=1 etcd raft --workload set', height: 1240 },
   { file: 'isolation.png', command: 'isolation postgres mariadb', height: 770 },
 ];

@@ -6,7 +6,7 @@ import { ended, type Json, type Operation } from '../../../history/operation.ts'
 const text = (value: Json | undefined): string => JSON.stringify(value);
 
 /** Decides from the nodes' last reads that lack an element whether it is lost. */
-export type IsGone = (write: Operation, misses: readonly Operation[]) => boolean;
+export type IsGone = (misses: readonly Operation[]) => boolean;
 
 /** The last read of one set or list through each node, in order of their calls. */
 class LastReads {
@@ -25,14 +25,7 @@ class LastReads {
       one.found ??= new Set(Array.isArray(one.list) ? one.list.map(text) : []);
       return ended(write) < one.read.invokedAt && !one.found.has(text(element));
     });
-    return (
-      misses.length > 0 &&
-      misses.at(-1) === all.at(-1) &&
-      isGone(
-        write,
-        misses.map(({ read }) => read),
-      )
-    );
+    return misses.length > 0 && misses.at(-1) === all.at(-1) && isGone(misses.map(({ read }) => read));
   }
 }
 

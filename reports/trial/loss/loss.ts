@@ -98,8 +98,8 @@ interface Lost {
 function allLost(data: TrialData): Lost {
   const evidence = evidenceOf(data);
   let isAll = evidence.isComplete;
-  const isGone: IsGone = (write, misses) => {
-    const isProved = evidence.speakForStore(misses) && (evidence.isComplete || evidence.hasRestarted(write, misses));
+  const isGone: IsGone = (misses) => {
+    const isProved = evidence.isComplete && evidence.speakForStore(misses);
     isAll &&= isProved;
     return isProved;
   };
