@@ -8,7 +8,7 @@ import { createReplica } from '../cluster/node.ts';
 import type { RaftProtocol } from '../cluster/replica/host.ts';
 import { DEFAULT_LIMITS, DEFAULT_TIMING } from '../cluster/replica/options.ts';
 import { MemoryRecorder } from '../history/store/memory-recorder.ts';
-import { SECOND } from '../runtime/time-units.ts';
+import { SECOND } from '../history/time-units.ts';
 import { RaftCluster } from '../systems/raft/raft.ts';
 import { Driver } from '../trial/phases/driver.ts';
 import { parseSpec } from '../trial/spec/spec.ts';

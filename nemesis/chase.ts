@@ -10,8 +10,8 @@
 
 import { z } from 'zod';
 import { cutsLink, type Strike, strikesOf } from '../history/strikes.ts';
+import { MS } from '../history/time-units.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
-import { MS } from '../runtime/time-units.ts';
 import { type Draw, pick, shuffled } from '../seed/draw.ts';
 import type { NodeStatus, Order } from '../world/operator.ts';
 import { allLinks, type NodeId } from '../world/world.ts';

@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { MS } from '../runtime/time-units.ts';
+import { MS } from '../history/time-units.ts';
 import { between, chance, type Draw } from '../seed/draw.ts';
 import type { Evidence, NodeId, World } from '../world/world.ts';
 import type { Fault } from './fault.ts';

@@ -6,7 +6,7 @@
 
 import { z } from 'zod';
 import { withAim } from '../history/fault-names.ts';
-import { MS } from '../runtime/time-units.ts';
+import { MS } from '../history/time-units.ts';
 import { between, chance, draws } from '../seed/draw.ts';
 import type { NodeId } from '../world/world.ts';
 import type { Fault } from './fault.ts';

@@ -1,7 +1,7 @@
 /** Power: nodes lose what they had not synced. A trial's first cut hits all nodes, because one survivor can repair the others. */
 
 import { z } from 'zod';
-import { MS } from '../../runtime/time-units.ts';
+import { MS } from '../../history/time-units.ts';
 import { between, chance } from '../../seed/draw.ts';
 import type { Fault } from '../fault.ts';
 import { kill } from '../kill.ts';

@@ -1,6 +1,5 @@
 /** The sections at the end of a report: how much the trial tested, and where the record came from. */
 
-import { stepsOf } from '../../checker/explain/isolation-words.ts';
 import { html, type Markup } from '../escape.ts';
 import { type Fact, facts, folded, section } from '../parts.ts';
 import { duration, hasTimeUnit } from '../times.ts';
@@ -8,6 +7,7 @@ import { count, percent, plural, shortened } from '../wording.ts';
 import { faultTable } from './faults/table.ts';
 import { figureRows } from './figure-words.ts';
 import { hasRates } from './glance.ts';
+import { askedSteps } from './loss/collections.ts';
 import type { Series } from './page-data/series.ts';
 import type { TrialData } from './trial-data.ts';
 
@@ -55,7 +55,7 @@ export function coverage(data: TrialData, series: Series): Markup | null {
 function keysInTransactions({ operations }: TrialData): number {
   const keys = new Set<string>();
   for (const one of operations)
-    for (const [, key] of one.f === 'txn' ? stepsOf(one) : []) keys.add(`${one.key} ${key}`);
+    for (const [, key] of one.f === 'txn' ? askedSteps(one) : []) keys.add(`${one.key} ${key}`);
   return keys.size;
 }
 

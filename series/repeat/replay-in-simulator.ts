@@ -7,9 +7,9 @@
  * also shifts the faults' start and end times.
  */
 
+import { MS, SECOND } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import type { ScheduledFault } from '../../nemesis/schedule.ts';
-import { MS, SECOND } from '../../runtime/time-units.ts';
 import { below, between, draws, pick } from '../../seed/draw.ts';
 import { TUNING } from '../../systems/raft/raft.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';

@@ -1,7 +1,7 @@
 /** The shrinking passes. Each proposes smaller specs in one way, and those that save the most run first. */
 
+import { MS } from '../../history/time-units.ts';
 import type { ScheduledFault } from '../../nemesis/schedule.ts';
-import { MS } from '../../runtime/time-units.ts';
 import { draws } from '../../seed/draw.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodesOf } from '../../trial/spec/spec.ts';

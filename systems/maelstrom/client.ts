@@ -1,7 +1,7 @@
 /** A client of one Maelstrom node. */
 
 import type { Completion, Invocation, Json } from '../../history/operation.ts';
-import { MS } from '../../runtime/time-units.ts';
+import { MS } from '../../history/time-units.ts';
 import type { Clock, NodeId } from '../../world/world.ts';
 import type { Answer, Connection } from '../running-system.ts';
 import { completionOf, logKeyOf, pollRequest, type Request, requestOf } from './requests.ts';

@@ -4,7 +4,7 @@
  */
 
 import { stringifyExactly } from '../../history/formats/large-integers.ts';
-import { MS } from '../../runtime/time-units.ts';
+import { MS } from '../../history/time-units.ts';
 import { draws } from '../../seed/draw.ts';
 import { FRAME_BYTES_MAX } from '../../world/processes/network/messages/frames.ts';
 import type { Clock, NodeId } from '../../world/world.ts';

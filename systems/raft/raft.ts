@@ -11,7 +11,7 @@ import type { RaftProtocol } from '../../cluster/replica/host.ts';
 import { REPLICA_MARKS } from '../../cluster/replica/marks.ts';
 import { DEFAULT_LIMITS, DEFAULT_TIMING } from '../../cluster/replica/options.ts';
 import type { ReplicaWorld } from '../../cluster/replica-world.ts';
-import { MS } from '../../runtime/time-units.ts';
+import { MS } from '../../history/time-units.ts';
 import { draws } from '../../seed/draw.ts';
 import type { Operator, Order } from '../../world/operator.ts';
 import { WORLD_MARKS } from '../../world/simulator/marks.ts';

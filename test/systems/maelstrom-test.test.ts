@@ -37,7 +37,7 @@ describe.concurrent('ordeal maelstrom test', () => {
     expect(figures.stableLatency.lost).toBeGreaterThan(0);
     const [, diagram = ''] = /<section id="messages"(.*?)<\/ol>/s.exec(readFileSync(report, 'utf8')) ?? [];
     const [, element] = /asks n\d: <b>\D+(\d+)/.exec(diagram) ?? [];
-    expect(diagram).toMatch(new RegExp(`message=${element} .*never arrived \\(cut\\)`));
+    expect(diagram).toMatch(new RegExp(`message=${element} .*never arrived \\(the link was cut\\)`));
     expect(diagram).toContain('logs: <code>learned');
   });
 

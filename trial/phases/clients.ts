@@ -2,7 +2,7 @@
 
 import type { Invocation, Operation } from '../../history/operation.ts';
 import type { Recorder } from '../../history/store/recorder.ts';
-import { MS } from '../../runtime/time-units.ts';
+import { MS } from '../../history/time-units.ts';
 import type { Answer, Connection, RunningSystem } from '../../systems/running-system.ts';
 import { keysOf, onlyReads } from '../../workload/operation-kinds.ts';
 import type { WorkloadRun } from '../../workload/run.ts';

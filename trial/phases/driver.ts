@@ -4,9 +4,9 @@
  */
 
 import type { Misunderstanding } from '../../checker/verdict.ts';
+import { MS } from '../../history/time-units.ts';
 import type { DamagedNode } from '../../nemesis/lost-nodes.ts';
 import { currentLeader, votersNow } from '../../nemesis/targets.ts';
-import { MS } from '../../runtime/time-units.ts';
 import type { Elections, RunningSystem } from '../../systems/running-system.ts';
 import { isBuiltIn } from '../../workload/registry.ts';
 import { WorkloadRun } from '../../workload/run.ts';

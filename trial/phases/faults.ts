@@ -1,12 +1,12 @@
 /** The main phase: clients run the workload at the spec's rate while the nemesis runs its schedule. */
 
+import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { watchBusiestNode } from '../../nemesis/busiest-node.ts';
 import { LinkTable } from '../../nemesis/links.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
 import { type Nemesis, startNemesis } from '../../nemesis/nemesis.ts';
 import { currentLeader } from '../../nemesis/targets.ts';
-import { MS } from '../../runtime/time-units.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { faultsOf } from '../spec/system-faults.ts';
 import type { Client, Trial } from './clients.ts';

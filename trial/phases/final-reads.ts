@@ -8,7 +8,7 @@ import { verdictOrObjection } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { AGREE_MS } from '../../checker/models/whole/convergence.ts';
 import type { Invocation } from '../../history/operation.ts';
-import { MS } from '../../runtime/time-units.ts';
+import { MS } from '../../history/time-units.ts';
 import { keysOf } from '../../workload/operation-kinds.ts';
 import { isBuiltIn } from '../../workload/registry.ts';
 import type { NodeId } from '../../world/world.ts';

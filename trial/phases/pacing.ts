@@ -3,7 +3,7 @@
  * key, so that operations overlap however low the rate is. They pay that time back with longer gaps afterwards.
  */
 
-import { MS } from '../../runtime/time-units.ts';
+import { MS } from '../../history/time-units.ts';
 import { below, type Draw, draws } from '../../seed/draw.ts';
 import type { Clock } from '../../world/world.ts';
 import type { CompleteSpec } from '../spec/schema.ts';

@@ -9,7 +9,7 @@ import { shortJson } from '../../checker/models/history-model.ts';
 import { nameOfModel } from '../../checker/models/own-model.ts';
 import type { Misunderstanding } from '../../checker/verdict.ts';
 import type { Json } from '../../history/operation.ts';
-import { MS } from '../../runtime/time-units.ts';
+import { MS } from '../../history/time-units.ts';
 import { callOf, kindOf } from '../../workload/operation-kinds.ts';
 import type { NodeId } from '../../world/world.ts';
 import { modelOf, systemOf } from '../spec/definitions.ts';

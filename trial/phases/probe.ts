@@ -1,7 +1,7 @@
 /** Probes find out which nodes serve which kinds of operations. The preflight and the recovery send the same ones, and compare. */
 
 import type { Invocation } from '../../history/operation.ts';
-import { MS } from '../../runtime/time-units.ts';
+import { MS } from '../../history/time-units.ts';
 import type { Answer } from '../../systems/running-system.ts';
 import { kindOf } from '../../workload/operation-kinds.ts';
 import type { NodeId } from '../../world/world.ts';

@@ -1,6 +1,6 @@
 /** Recovery: after healing, the store takes reads and writes again, through as many nodes as in the preflight. */
 
-import { MS } from '../../runtime/time-units.ts';
+import { MS } from '../../history/time-units.ts';
 import type { NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
 import type { Client, Trial } from './clients.ts';

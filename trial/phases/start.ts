@@ -1,6 +1,6 @@
 /** Start: every client can connect. The world has already seen each node become ready. */
 
-import { MS } from '../../runtime/time-units.ts';
+import { MS } from '../../history/time-units.ts';
 import type { Trial } from './clients.ts';
 import { type Steps, together, until } from './steps.ts';
 

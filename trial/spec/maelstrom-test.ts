@@ -1,9 +1,9 @@
 /** Translates the options of `maelstrom test` to a spec. */
 
+import { MS } from '../../history/time-units.ts';
 import type { Fault } from '../../nemesis/fault.ts';
 import { FAULTS } from '../../nemesis/registry.ts';
 import type { ScheduledFault } from '../../nemesis/schedule.ts';
-import { MS } from '../../runtime/time-units.ts';
 import { between, draws, pick } from '../../seed/draw.ts';
 import { InputError } from '../input-error.ts';
 import type { Definitions } from './definitions.ts';

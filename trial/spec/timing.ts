@@ -1,8 +1,8 @@
 /** How long a trial and its faults last. Both follow from the time that the system needs to fail over. */
 
+import { MS } from '../../history/time-units.ts';
 import type { Fault } from '../../nemesis/fault.ts';
 import { drawSchedule, paceFor, type ScheduledFault, withFailovers } from '../../nemesis/schedule.ts';
-import { MS } from '../../runtime/time-units.ts';
 import type { TrialSystem, WorldKind } from '../../systems/running-system.ts';
 
 export const DEFAULT_TIME_MS = 20_000;

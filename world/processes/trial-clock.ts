@@ -1,6 +1,6 @@
 /** The trial's clock on processes: the machine's monotonic clock, in nanoseconds since the trial began. */
 
-import { MS } from '../../runtime/time-units.ts';
+import { MS } from '../../history/time-units.ts';
 import type { Clock } from '../world.ts';
 
 /** `process.hrtime()` at the start of the trial. The monotonic clock is machine-wide, so children can derive trial time from it. */

@@ -67,6 +67,10 @@ export function notListed(operations: readonly Operation[], isGone: IsGone): Ope
   );
 }
 
+/** The steps that a transaction asked for. Its result holds them only in some models. */
+export const askedSteps = ({ value }: Operation): readonly (readonly Json[])[] =>
+  Array.isArray(value) ? value.filter(Array.isArray) : [];
+
 export const isAppend = (f: Json | undefined): boolean => String(f).endsWith('append');
 
 function lastOk(operations: readonly Operation[], f: string): Operation | undefined {

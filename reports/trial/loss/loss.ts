@@ -1,6 +1,5 @@
 /** Decides whether an anomaly shows data that was acknowledged and never came back, and gathers all such data of the trial. */
 
-import { stepsOf } from '../../../checker/explain/isolation-words.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { ended, type Operation } from '../../../history/operation.ts';
 import { changesState } from '../../../history/operation-names.ts';
@@ -9,7 +8,7 @@ import { type FaultPeriod, periodsOf } from '../faults/periods.ts';
 import { faultsDuring, showsNoEffect } from '../faults/words.ts';
 import { lookupOf, type SentenceContext, sentenceContext, witnessesOf } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
-import { type IsGone, isAppend, notListed, notRead, notTaken } from './collections.ts';
+import { askedSteps, type IsGone, isAppend, notListed, notRead, notTaken } from './collections.ts';
 import { type Evidence, evidenceOf } from './evidence.ts';
 import { lostOfRegister } from './registers.ts';
 
@@ -46,7 +45,7 @@ export function lossOf(data: TrialData, anomaly: Anomaly): Loss | null {
 /** Whether the operation stored something that a loss can take away. */
 export const isAcknowledged = (one: Operation): boolean =>
   one.outcome === 'ok' &&
-  (one.f === 'txn' ? stepsOf(one).some(([f]) => isAppend(f)) : one.f === 'submit' || changesState(one.f));
+  (one.f === 'txn' ? askedSteps(one).some(([f]) => isAppend(f)) : one.f === 'submit' || changesState(one.f));
 
 /** Sets and lists are read whole, so all their losses are known. */
 const isRecounted = ({ f }: Operation): boolean => f === 'add' || f === 'txn';

@@ -1,8 +1,8 @@
 /** The faults of one trial in a hunt on processes. */
 
+import { MS } from '../../../history/time-units.ts';
 import type { Fault } from '../../../nemesis/fault.ts';
 import type { ScheduledFault } from '../../../nemesis/schedule.ts';
-import { MS } from '../../../runtime/time-units.ts';
 import { between, chance, draws, pick, shuffled } from '../../../seed/draw.ts';
 import { allLinks, type DirectedLink } from '../../../world/world.ts';
 import { magnitude } from '../scenarios/ranges.ts';

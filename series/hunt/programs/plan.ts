@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import type { Reason } from '../../../history/reasons/reason.ts';
-import { MS } from '../../../runtime/time-units.ts';
+import { MS } from '../../../history/time-units.ts';
 import { possibleFaults } from '../../../trial/spec/possible-faults.ts';
 import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
 import type { Runner } from '../../runner.ts';

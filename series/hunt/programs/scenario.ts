@@ -3,10 +3,10 @@
  * and dense, and all their times are multiples of the nodes' own election timeout.
  */
 
+import { MS } from '../../../history/time-units.ts';
 import { drawHops, type Hop } from '../../../nemesis/chase-hops.ts';
 import { FAULTS } from '../../../nemesis/registry.ts';
 import { drawSchedule, type ScheduledFault } from '../../../nemesis/schedule.ts';
-import { MS } from '../../../runtime/time-units.ts';
 import { between, chance, type Draw, draws, pick, shuffled } from '../../../seed/draw.ts';
 import { TUNING } from '../../../systems/raft/raft.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';

@@ -6,7 +6,7 @@
  * planted bug.
  */
 
-import { MS, US } from '../../../runtime/time-units.ts';
+import { MS, US } from '../../../history/time-units.ts';
 import { below, between, chance, type Draw, draws, pick, shuffled } from '../../../seed/draw.ts';
 import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, type NetworkOptions } from '../../../world/simulator/options.ts';
 import { heartbeatTicksOf, leastPatienceMs, magnitude, roundTripNs } from './ranges.ts';

@@ -5,7 +5,7 @@
  * A scenario is a plain record: it can be stored in a trial's spec, edited, and run again.
  */
 
-import { MS, US } from '../../../runtime/time-units.ts';
+import { MS, US } from '../../../history/time-units.ts';
 import { below, between, chance, type Draw, draws, pick } from '../../../seed/draw.ts';
 import {
   CALM_DISK,

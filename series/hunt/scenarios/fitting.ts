@@ -1,6 +1,6 @@
 /** Fits a drawn scenario to the system that is hunted, and to what a trial needs in order to prove something. */
 
-import { MS } from '../../../runtime/time-units.ts';
+import { MS } from '../../../history/time-units.ts';
 import { between, chance, draws, pick } from '../../../seed/draw.ts';
 import { roundTripNs } from './ranges.ts';
 import type { Scenario } from './scenario.ts';

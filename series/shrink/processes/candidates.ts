@@ -1,7 +1,7 @@
 /** Smaller versions of a trial on processes. Each list has the most promising first. */
 
+import { MS } from '../../../history/time-units.ts';
 import { aimedName, type ScheduledFault } from '../../../nemesis/schedule.ts';
-import { MS } from '../../../runtime/time-units.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf } from '../../../trial/spec/spec.ts';

@@ -1,6 +1,6 @@
 /** The links between Maelstrom nodes on real processes. Their lines pass through this process anyway, so 25 nodes need no 600 connections. */
 
-import { MS } from '../../../runtime/time-units.ts';
+import { MS } from '../../../history/time-units.ts';
 import { encodeFrame, HEADER_BYTES } from '../../../world/processes/network/messages/frames.ts';
 import { Journal } from '../../../world/processes/network/messages/journal.ts';
 import { Link } from '../../../world/processes/network/messages/link.ts';

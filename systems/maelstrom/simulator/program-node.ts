@@ -1,7 +1,7 @@
 /** One run of a Maelstrom program as a node of the simulator. */
 
 import { because, type Reason } from '../../../history/reasons/reason.ts';
-import { MS } from '../../../runtime/time-units.ts';
+import { MS } from '../../../history/time-units.ts';
 import type { HostedNode, HostedStatus, PeerFrame } from '../../../world/hosted-node.ts';
 import { quoteOutput } from '../../../world/processes/supervisor/last-words.ts';
 import type { Life } from '../../../world/simulator/node.ts';

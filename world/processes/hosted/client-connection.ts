@@ -4,7 +4,7 @@
  */
 
 import net from 'node:net';
-import { MS } from '../../../runtime/time-units.ts';
+import { MS } from '../../../history/time-units.ts';
 import type { NodeRequest, NodeResponse, RequestResult } from '../../hosted-node.ts';
 import type { NodeId } from '../../world.ts';
 import { eachFrame, FrameError, FrameSplitter, FrameWriter, frameValue } from '../network/messages/frames.ts';

@@ -9,7 +9,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { push } from '../../../history/lists.ts';
-import { MS } from '../../../runtime/time-units.ts';
+import { MS } from '../../../history/time-units.ts';
 import { copyOf, type Disk } from '../../host.ts';
 import type { DiskFault } from '../../world.ts';
 import { atTurnEnd } from '../network/messages/turn.ts';

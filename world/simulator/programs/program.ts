@@ -2,7 +2,7 @@
 
 import { StringDecoder } from 'node:string_decoder';
 import { reasonFor } from '../../../history/reasons/reason.ts';
-import { SECOND } from '../../../runtime/time-units.ts';
+import { SECOND } from '../../../history/time-units.ts';
 import { draws } from '../../../seed/draw.ts';
 import type { Life } from '../node.ts';
 import { type Step, SupervisorError } from './bridge.ts';

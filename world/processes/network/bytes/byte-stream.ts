@@ -1,7 +1,7 @@
 /** One direction of one connection: takes bytes from a socket and writes them to another one, when the rule of the link lets them pass. */
 
 import type { Socket } from 'node:net';
-import { MS } from '../../../../runtime/time-units.ts';
+import { MS } from '../../../../history/time-units.ts';
 import type { ByteLink } from './byte-link.ts';
 
 /** When this many bytes are queued, the sender has to wait, as it would with a full TCP window. */

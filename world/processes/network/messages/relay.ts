@@ -5,7 +5,7 @@
 
 import { once } from 'node:events';
 import net from 'node:net';
-import { MS } from '../../../../runtime/time-units.ts';
+import { MS } from '../../../../history/time-units.ts';
 import { allLinks, type LinkCounts, type NodeId, type RuledLink } from '../../../world.ts';
 import { trialClock } from '../../trial-clock.ts';
 import type { Addresses, Links, NetworkConfig } from '../control.ts';
