@@ -12,8 +12,8 @@ import { pipeline } from 'node:stream/promises';
 import { fileURLToPath } from 'node:url';
 import { judge } from '../checker/judge.ts';
 import { readHistory } from '../history/files/read-history.ts';
-import { writeJepsenEdn } from '../history/formats/jepsen-edn-writer.ts';
-import { writeNdjson } from '../history/formats/ndjson-writer.ts';
+import { writeJepsenEdn } from '../history/formats/writers/jepsen-edn.ts';
+import { writeNdjson } from '../history/formats/writers/ndjson.ts';
 import type { Operation } from '../history/operation.ts';
 
 const [mode = '1000000', path = ''] = process.argv.slice(2);

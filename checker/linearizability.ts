@@ -4,8 +4,8 @@
  * is `unknown`, or `broken` if the methods contradict each other.
  */
 
-import { isRead } from '../history/formats/event.ts';
 import type { Operation } from '../history/operation.ts';
+import { isRead } from '../history/operation-names.ts';
 import { because, type Reason, reasoned } from '../history/reasons/reason.ts';
 import { finalFrom } from './absence.ts';
 import { explainAnomaly } from './explain/explain.ts';

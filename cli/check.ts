@@ -22,6 +22,7 @@ import { CHECK_MEMORY_MB, CHECK_TIME_MS, checkCommandLine } from '../trial/impor
 import { InputError, unknownName } from '../trial/input-error.ts';
 import { appendingFlag } from '../trial/spec/flag-values.ts';
 import { unwritable, writeWhole } from '../trial/write-file.ts';
+import { explanationOf } from './check-explain.ts';
 import { columnsFlag, jsonFlag, positiveDurationFlag, positiveFlag } from './flags.ts';
 import { type JudgeFlags, judgingFor, withJudgeFlags } from './judge-flags.ts';
 import { complain, print, printJson, say } from './print.ts';
@@ -32,6 +33,7 @@ interface CheckFlags extends JudgeFlags {
   readonly memory: number;
   readonly report?: string;
   readonly json?: boolean;
+  readonly explain?: true;
   readonly initial?: { readonly value: Json };
   readonly nilReads?: 'value' | 'any';
   readonly tuples?: boolean;
@@ -51,6 +53,7 @@ Examples:
   ordeal check --model kv histories/ more.txt    whole folders, several files
   ordeal check --join clients/                   one run, recorded in a file per client
   ordeal check --json run.ndjson.gz | jq .valid  for scripts; gzip is recognised
+  ordeal check --explain requests.csv            shows which column was read as what
   ordeal check --report out/ history.edn         also writes an HTML report per file
   ssh db1 cat history.edn | ordeal check -       read standard input
 
@@ -105,6 +108,7 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
         .default(CHECK_TIME_MS, `${CHECK_TIME_MS / 1000}s`),
     )
     .option('--memory <mb>', 'memory limit for the search tables, in MB', positiveFlag, CHECK_MEMORY_MB)
+    .option('--explain', 'also print how each file was read, and the flags that change it')
     .option('--report <dir>', 'write an HTML report per file into this directory')
     .option('--json', 'print one JSON object per file')
     .addHelpText(
@@ -149,8 +153,8 @@ async function check(flags: CheckFlags): Promise<number> {
       const isAlone = flags.files.length === 1 && checked.file === flags.files[0];
       if (!isAlone && checked.operations.length > 0) clientsByFile.push(clientsOf(checked));
       outcomes.push(checked.outcome);
-      if (flags.json) printJson(checkedFileJson(checked));
-      else print(describe(checked, flags));
+      if (flags.json) printJson({ ...checkedFileJson(checked), ...(flags.explain && { reading: checked.reading }) });
+      else print((flags.explain ? explanationOf(checked) : '') + describe(checked, flags));
       if (flags.report !== undefined && checked.verdict !== null)
         if (!(await writeFileReport(flags.report, checked, flags, written))) outcomes.push('broken');
     }

@@ -1,7 +1,7 @@
 /** Parses flag values. Each error says what was given and what was expected. */
 
 import { type Command, InvalidArgumentError } from 'commander';
-import { parseColumns } from '../history/formats/fields.ts';
+import { parseColumns } from '../history/formats/dialect/columns.ts';
 import type { Json } from '../history/operation.ts';
 import { OUTCOMES, type TrialOutcome } from '../history/trial-records.ts';
 import { givenJson } from '../trial/imported/given-json.ts';

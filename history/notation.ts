@@ -23,6 +23,8 @@ export type FileTraits = {
   readonly drained?: boolean;
   /** Set if some ok operations have no recorded result: the note that says so. */
   readonly untold?: string;
+  /** Set if some operations have no client: a sentence that says so, and how to name the clients. */
+  readonly unnamed?: string;
 };
 
 export type Notation = {

@@ -64,6 +64,9 @@ export const hasRole = (...roles: readonly Role[]): ((f: string) => boolean) => 
   return (f) => names.has(f);
 };
 
+/** Functions whose completion carries what was read rather than the argument. */
+export const isRead = (f: string): boolean => f === 'read' || f === 'get';
+
 /** Whether the operation leaves the state unchanged. */
 export const observes = hasRole('reads', 'asks');
 

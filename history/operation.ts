@@ -11,6 +11,9 @@ export type OperationOutcome = 'ok' | 'fail' | 'info';
 /** The error of a compare-and-set that was refused because its key was missing. It says as much as a read that finds nothing. */
 export const ABSENT = 'mismatch: the key does not exist';
 
+/** The value of a read that its file marks as final. */
+export const FINAL_READ = 'final';
+
 /** What a client is about to do. */
 export type Invocation = Pick<Operation, 'f' | 'key' | 'value'>;
 
@@ -46,3 +49,13 @@ export const isRecord = (json: Json | undefined): json is { readonly [name: stri
 
 /** When an operation ended, or else when it began. */
 export const ended = ({ invokedAt, completedAt }: Operation): number => completedAt ?? invokedAt;
+
+export type GrowingOperation = { -readonly [field in keyof Operation]: Operation[field] };
+
+/** Sorts and renumbers operations in place. */
+export function inOrderOfInvocation(operations: GrowingOperation[]): void {
+  operations.sort((a, b) => a.invokedAt - b.invokedAt);
+  operations.forEach((operation, at) => {
+    operation.index = at;
+  });
+}

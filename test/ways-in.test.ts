@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { Verdict } from '../checker/verdict.ts';
 import { main } from '../cli/main.ts';
-import { writeNdjson } from '../history/formats/ndjson-writer.ts';
+import { writeNdjson } from '../history/formats/writers/ndjson.ts';
 import { openStore } from '../history/store/store.ts';
 import { OUTCOMES } from '../history/trial-records.ts';
 import { check, type Json, type Model, type Operation, type OrdealError } from '../index.ts';

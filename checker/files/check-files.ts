@@ -12,21 +12,21 @@ import {
   seemsPartOfRun,
 } from '../../history/files/history-files.ts';
 import { joinHistories, type NamedHistory } from '../../history/files/join-histories.ts';
-import { placeOf, type ReadHistory, readHistory, UnrecognisedError } from '../../history/files/read-history.ts';
+import { placeOf, type ReadHistory, readHistory } from '../../history/files/read-history.ts';
 import { readStandardInput } from '../../history/files/standard-input.ts';
-import { parseColumns } from '../../history/formats/fields.ts';
+import { UnrecognisedError } from '../../history/files/unrecognised.ts';
+import { parseColumns, refuseMissing } from '../../history/formats/dialect/columns.ts';
 import { HistoryError } from '../../history/formats/format.ts';
-import { refuseMissing } from '../../history/formats/missing-columns.ts';
 import { timeInFile } from '../../history/notation.ts';
 import { reasoned, reasonsOf } from '../../history/reasons/reason.ts';
 import { verdictOrObjection } from '../judge.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import { unlessVacuous } from '../vacuous.ts';
-import { checkScanned } from './check-scanned.ts';
 import type { CheckedFile, CheckFilesOptions } from './checked-file.ts';
 import { judgeExcerpt } from './excerpts.ts';
 import { withExportedJudging } from './exported-judging.ts';
 import { limitsOfPass, otherReadings } from './other-readings.ts';
+import { withoutSessions } from './unnamed-clients.ts';
 
 /**
  * Judges each file, and each history in each folder. Throws HistoryError for a missing path or an unknown format. An unreadable file yields
@@ -49,16 +49,9 @@ export async function* checkFiles(
       continue;
     }
     try {
-      if (options.join === true) {
-        toJoin.push({ ...(await read(file, options)), path });
-        continue;
-      }
-      const scanned =
-        options.onlyVerdict === true && path !== STANDARD_INPUT && file.bytes === undefined
-          ? await checkScanned(path, options)
-          : null;
-      if (scanned !== null) yield scanned;
-      else yield await checkHistory(path, await read(file, options), options, started);
+      const history = await read(file, options);
+      if (options.join === true) toJoin.push({ ...history, path });
+      else yield await checkHistory(path, history, options, started);
     } catch (error) {
       if (!named && error instanceof UnrecognisedError && !mustBeHistory(path, error.holds)) {
         if (options.join === true) unrecognised.set(path, error.message);
@@ -66,11 +59,9 @@ export async function* checkFiles(
       } else {
         // An error in one file must not stop the others from being read.
         isComplete = false;
-        yield unreadable(
-          path,
-          error instanceof HistoryError ? error.message : `${path}: the check failed: ${error}`,
-          performance.now() - started,
-        );
+        const message = error instanceof HistoryError ? error.message : `${path}: the check failed: ${error}`;
+        const reading = error instanceof HistoryError ? error.reading : null;
+        yield { ...unreadable(path, message, performance.now() - started), ...(reading && { reading }) };
       }
     }
   }
@@ -105,8 +96,7 @@ async function read({ path, bytes }: HistoryFile, options: CheckFilesOptions): P
       ? [Readable.from(await readStandardInput()), 'standard input']
       : [createReadStream(bytes), path];
   return readHistory(stream, options).catch((error: unknown) => {
-    if (error instanceof UnrecognisedError) throw new UnrecognisedError(`${name}: ${error.message}`, error.holds);
-    throw error instanceof HistoryError ? new HistoryError(`${name}: ${error.message}`) : error;
+    throw error instanceof HistoryError ? error.in(name) : error;
   });
 }
 
@@ -119,14 +109,19 @@ export async function checkHistory(
 ): Promise<CheckedFile> {
   const options = await withExportedJudging(asked, history.judging ?? null);
   if (options instanceof Error) return unreadable(file, `${file}: ${options.message}`, performance.now() - started);
-  const { operations, format, notes } = history;
+  const { operations, format, notes, reading } = history;
   const judging = { ...options, ...conventions(history, options), drained: history.notation?.traits?.drained === true };
   const whole = verdictOrObjection(operations, judging);
   // Report an invalid history as an error in the file, not as a checker failure.
   if (whole instanceof Error) {
     const place = whole.operation === null ? null : placeOf(whole.operation, history);
     const error = [file, place ?? [], whole.message].flat().join(': ');
-    return { ...unreadable(file, error, performance.now() - started), ops: operations.length, format };
+    return {
+      ...unreadable(file, error, performance.now() - started),
+      ops: operations.length,
+      format,
+      ...(reading && { reading }),
+    };
   }
   const isExcerpt = history.notation?.traits?.excerpt && options.initial === undefined;
   const verdict = isExcerpt && whole.outcome === 'violation' ? await judgeExcerpt(operations, whole, judging) : whole;
@@ -138,10 +133,10 @@ export async function checkHistory(
         : [];
   // An excerpt's guessed initial values are not stored, because judging it again guesses them again.
   const doubted = { ...verdict, judging: whole.judging, ...reasoned([...doubts, ...reasonsOf(verdict)]) };
-  const final = unlessVacuous(doubted, operations, options.model);
+  const final = withoutSessions(unlessVacuous(doubted, operations, options.model), history.notation);
   return {
     file,
-    valid: verdict.valid,
+    valid: final.valid,
     outcome: final.outcome,
     ops: operations.length,
     ms: Math.round(performance.now() - started),
@@ -151,6 +146,7 @@ export async function checkHistory(
     error: null,
     verdict: final,
     operations,
+    ...(reading && { reading }),
     ...(history.notation && { notation: history.notation }),
     placeOf: (index) => placeOf(index, history),
   };

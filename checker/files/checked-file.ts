@@ -1,6 +1,7 @@
 /** The options for checking a file, and the result. */
 
 import type { ReadHistoryOptions } from '../../history/files/read-history.ts';
+import type { Reading } from '../../history/formats/dialect/account.ts';
 import type { Notation } from '../../history/notation.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
@@ -10,8 +11,6 @@ import type { Verdict } from '../verdict.ts';
 export interface CheckFilesOptions extends JudgeOptions, ReadHistoryOptions {
   /** Judge all files together, as one run. */
   readonly join?: boolean;
-  /** For a large file, keep only the operations that the verdict refers to. */
-  readonly onlyVerdict?: boolean;
   /** Called for each file in a folder that is skipped because it is not a history. */
   readonly onSkipped?: (path: string, reason: string) => void;
 }
@@ -36,6 +35,8 @@ export interface CheckedFile {
   /** The operations, kept so that a report can show them. */
   readonly operations: readonly Operation[];
   readonly notation?: Notation;
+  /** What the reader understood of the file, even if it then refused it. */
+  readonly reading?: Reading;
   /** Where an operation stands in the file: "line 5". */
   readonly placeOf?: (index: number) => string | null;
 }

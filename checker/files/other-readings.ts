@@ -4,8 +4,8 @@
  */
 
 import type { ReadHistory } from '../../history/files/read-history.ts';
-import { sameJson } from '../../history/formats/same-json.ts';
 import type { Json, Operation } from '../../history/operation.ts';
+import { sameJson } from '../../history/same-json.ts';
 import { judge } from '../judge.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from '../judge-options.ts';
 import { tellsSomething } from '../linearizability.ts';

@@ -1,7 +1,7 @@
 /** etcd's key-value API as its robustness tests record it: one store with revisions, range reads, conditional transactions and leases. */
 
-import { sameJson } from '../../history/formats/same-json.ts';
 import type { Json } from '../../history/operation.ts';
+import { sameJson } from '../../history/same-json.ts';
 import type { Model } from '../porcupine-ts/src/model.ts';
 import { type HistoryModel, perKey, shortJson, wrongOperation } from './history-model.ts';
 

@@ -1,7 +1,7 @@
 /** A weaker promise is tested only if a client reads after something that limits what it may find. */
 
-import { isRead } from '../../history/formats/event.ts';
 import type { Json, Operation } from '../../history/operation.ts';
+import { isRead } from '../../history/operation-names.ts';
 import type { WeakerPromise } from '../expectations.ts';
 import { identity } from '../explain/part.ts';
 import type { Findings } from '../models/whole/whole-model.ts';

@@ -1,7 +1,7 @@
 /** The versions of one register whose written values are unique, so that every read names the write that it saw. */
 
-import { isRead } from '../../history/formats/event.ts';
 import type { Json, Operation } from '../../history/operation.ts';
+import { isRead } from '../../history/operation-names.ts';
 import { found, identity, shown } from '../explain/part.ts';
 import type { Finding } from '../models/own-model.ts';
 

@@ -1,7 +1,7 @@
 /** Extracts the transactions of an example into a small history that shows the same anomaly. */
 
-import { sameJson } from '../../history/formats/same-json.ts';
 import type { Json, Operation } from '../../history/operation.ts';
+import { sameJson } from '../../history/same-json.ts';
 import { stepsOf, stepsThatMatter, transactionsOf } from '../explain/isolation-words.ts';
 import type { Anomaly } from '../isolation/src/index.ts';
 import { plainName } from '../models/history-model.ts';

@@ -1,7 +1,7 @@
 /** Finds the isolation levels that an Elle-style transaction history satisfies. The checker itself is in isolation/. */
 
-import { sameJson } from '../../history/formats/same-json.ts';
 import { isRecord, type Json, type Operation } from '../../history/operation.ts';
+import { sameJson } from '../../history/same-json.ts';
 import { refuseListAppend } from '../files/known-tests.ts';
 import {
   HistoryBuilder,

@@ -4,7 +4,7 @@ import { isUtf8 } from 'node:buffer';
 import { lstatSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, extname, normalize } from 'node:path';
 import { HistoryError } from '../formats/format.ts';
-import type { Unrecognised } from './read-history.ts';
+import type { Unrecognised } from './unrecognised.ts';
 
 /** The path argument that means standard input. */
 export const STANDARD_INPUT = '-';

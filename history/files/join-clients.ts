@@ -3,9 +3,9 @@
  * The exception is operations that overlap, because a client does one thing at a time.
  */
 
-import type { GrowingOperation } from '../formats/event.ts';
-import { clientsAtWork } from '../formats/one-at-a-time.ts';
+import { clientsAtWork } from '../formats/builder/one-at-a-time.ts';
 import type { Notation } from '../notation.ts';
+import type { GrowingOperation } from '../operation.ts';
 
 export interface FileOfRun {
   readonly path: string;

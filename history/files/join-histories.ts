@@ -1,8 +1,9 @@
 /** Joins the files of one run, such as a file for each client. Their times must come from one clock. */
 
-import { type GrowingOperation, inOrderOfInvocation, nameAlike } from '../formats/event.ts';
+import { namesAlike } from '../formats/dialect/conventions.ts';
 import { HistoryError, READ_LIMITS } from '../formats/format.ts';
 import type { FileClock } from '../notation.ts';
+import { type GrowingOperation, inOrderOfInvocation } from '../operation.ts';
 import { joinClients } from './join-clients.ts';
 import type { ReadHistory } from './read-history.ts';
 
@@ -39,7 +40,14 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
   inOrderOfInvocation(operations);
   const traitsOfFiles = all.map(({ notation }) => notation?.traits ?? {});
   const untoldIn = all.find(({ notation }) => notation?.traits?.untold !== undefined);
+  // A file without clients is taken for one client, unless it has a field that may name several.
+  const unnamedIn = all.find(
+    ({ notation, reading }) => notation?.traits?.unnamed && (!notation.anonymous || reading?.clientHint),
+  );
+  const alike = namesAlike(operations, new Set(operations.map(({ f }) => f)));
+  if (alike !== null) operations.forEach(alike.apply);
   const traits = {
+    ...(unnamedIn && { unnamed: `${unnamedIn.path}: ${unnamedIn.notation?.traits?.unnamed}` }),
     excerpt: traitsOfFiles.some(({ excerpt }) => excerpt),
     drained: traitsOfFiles.some(({ drained }) => drained),
     ...(untoldIn && { untold: `${untoldIn.path}: ${untoldIn.notation?.traits?.untold}` }),
@@ -49,12 +57,13 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
     operations,
     format: (files[0] ?? all[0]).format,
     initialUnknown: false,
+    ...(files[0]?.reading && { reading: files[0].reading }),
     judging: all.find(({ judging }) => judging)?.judging ?? null,
     notes: [
       `${all.length} files were judged as one run; their times must come from one clock`,
       ...clients.notes,
       ...notesOf(all),
-      ...nameAlike(operations),
+      ...(alike === null ? [] : [alike.note]),
     ],
     notation: { traits, clients: Object.fromEntries(clients.names.entries()), ...(clock && { clock }) },
     fileOf: (index) => sourceOf(index)?.[0].path.slice(folder.length),

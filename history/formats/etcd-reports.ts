@@ -1,7 +1,7 @@
 /** Reads the client reports of etcd's robustness tests (client-N/operations.json): Porcupine operations with etcd's requests as inputs. */
 
 import type { Json } from '../operation.ts';
-import { type EventRecord, F } from './fields.ts';
+import { type EventRecord, F } from './dialect/field-names.ts';
 
 /** Go writes unused parts of a request as null, 0 or "". */
 const at = (json: Json | undefined, ...path: readonly string[]): Json =>
@@ -70,3 +70,13 @@ export function fromEtcdReport(record: EventRecord): boolean {
 
 export const ETCD_NOTE =
   "read as a report of etcd's robustness tests; watches, compactions and reads of past revisions are not checked";
+
+export const isEtcdRequest = (input: Json): boolean =>
+  typeof at(input, 'Type') === 'string' && 'Txn' in (input as object);
+export function etcdOperation(input: Json, output: Json): { f: string; value: Json; result: Json; error: Json } {
+  const r: EventRecord = [];
+  r[F.value] = input;
+  r[F.result] = output;
+  fromEtcdReport(r);
+  return { f: r[F.f] as string, value: r[F.value] ?? null, result: r[F.result] ?? null, error: r[F.error] ?? null };
+}

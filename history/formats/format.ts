@@ -2,17 +2,31 @@
 
 import type { Notation } from '../notation.ts';
 import type { Json, Operation } from '../operation.ts';
+import type { Reading } from './dialect/account.ts';
 
 /** The error for an invalid file. It gives the file, the line, the problem and what was expected. */
 export class HistoryError extends Error {
   override readonly name = 'HistoryError';
   readonly line: number | null;
+  /** The message without its line. */
+  readonly what: string;
+  /** What the reader had understood of the file by then. */
+  reading: Reading | null = null;
 
   constructor(message: string, line: number | null = null) {
     super(line === null ? message : `line ${line}: ${message}`);
     this.line = line;
+    this.what = message;
+  }
+
+  /** Puts the file's name before the message. */
+  in(file: string): this {
+    this.message = `${file}: ${this.message}`;
+    return this;
   }
 }
+
+export const EXPECTED_EVENT = 'expected an event like {:process 0, :type :invoke, :f :read, :value nil}';
 
 /** Limits that guard against malformed or hostile files. */
 export const READ_LIMITS = {
@@ -42,6 +56,8 @@ export interface ParserOptions {
   readonly columns?: string;
   /** Whether other files hold the rest of the run. */
   readonly join?: boolean;
+  /** Saves memory on a large file of transactions, at the price of building their steps anew whenever they are used. */
+  readonly onlyVerdict?: boolean;
 }
 
 export interface HistoryFormat {

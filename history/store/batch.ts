@@ -4,7 +4,7 @@
  */
 
 import type { Database, Statement } from 'better-sqlite3';
-import { exactJson } from '../formats/json-number.ts';
+import { exactJson } from '../formats/writers/json-number.ts';
 import type { Json, Operation } from '../operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../trial-records.ts';
 

@@ -1,6 +1,6 @@
 /** Downloads the history and the spec from the page's embedded data, without a server. reports/trial/downloads.ts has the markup. */
 
-import { writeNdjson } from '../../history/formats/ndjson-writer.ts';
+import { writeNdjson } from '../../history/formats/writers/ndjson.ts';
 import type { PageData } from '../trial/page-data/page-data.ts';
 import { count } from '../wording.ts';
 import { element, place } from './element.ts';

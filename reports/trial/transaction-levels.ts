@@ -4,7 +4,7 @@ import { KIND_OF } from '../../checker/explain/kind-of-isolation-anomaly.ts';
 import { kindOf } from '../../checker/explain/kinds.ts';
 import { smallHistory } from '../../checker/transactions/small-transactions.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
-import { writeNdjson } from '../../history/formats/ndjson-writer.ts';
+import { writeNdjson } from '../../history/formats/writers/ndjson.ts';
 import { html, type Markup } from '../escape.ts';
 import { folded } from '../parts.ts';
 import { capital, count, plural } from '../wording.ts';

@@ -4,7 +4,7 @@ import type { Request } from 'express';
 import { z } from 'zod';
 import { ModelError } from '../../checker/models/history-model.ts';
 import { MODELS } from '../../checker/models/registry.ts';
-import { parseColumns } from '../../history/formats/fields.ts';
+import { parseColumns } from '../../history/formats/dialect/columns.ts';
 import { FORMATS } from '../../history/formats/registry.ts';
 import type { Json } from '../../history/operation.ts';
 import { givenJson } from '../../trial/imported/given-json.ts';

@@ -1,7 +1,7 @@
 /** Messages of the Maelstrom protocol: one JSON object a line. */
 
 import { z } from 'zod';
-import { parseExactly } from '../../history/formats/large-integers.ts';
+import { parseExactly } from '../../history/large-integers.ts';
 import type { Json } from '../../history/operation.ts';
 
 export interface Message {

@@ -3,7 +3,7 @@
  * faults act only between nodes.
  */
 
-import { stringifyExactly } from '../../history/formats/large-integers.ts';
+import { stringifyExactly } from '../../history/large-integers.ts';
 import { MS } from '../../history/time-units.ts';
 import { draws } from '../../seed/draw.ts';
 import { FRAME_BYTES_MAX } from '../../world/processes/network/messages/frames.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { judge } from '../../checker/judge.ts';
-import { parseExactly, stringifyExactly } from '../../history/formats/large-integers.ts';
+import { parseExactly, stringifyExactly } from '../../history/large-integers.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { parseMessage } from '../../systems/maelstrom/message.ts';
 import { completionOf, pollRequest, requestOf } from '../../systems/maelstrom/requests.ts';

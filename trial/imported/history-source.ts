@@ -6,6 +6,7 @@ import { traitsOfNotes } from '../../history/reasons/stored-sentences.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 
 const trait = z.boolean().exactOptional();
+const sentence = z.string().exactOptional();
 const historySourceSchema = judgingSchema.extend({
   /** The original file name. */
   history: z.string(),
@@ -17,7 +18,7 @@ const historySourceSchema = judgingSchema.extend({
   notation: z
     .object({
       traits: z
-        .object({ timeless: trait, excerpt: trait, drained: trait, untold: z.string().exactOptional() })
+        .object({ timeless: trait, excerpt: trait, drained: trait, untold: sentence, unnamed: sentence })
         .exactOptional(),
       clients: z.record(z.string(), z.string()).exactOptional(),
       anonymous: z.boolean().exactOptional(),

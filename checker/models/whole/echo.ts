@@ -1,7 +1,7 @@
 /** Maelstrom's echo: each answer repeats its request. */
 
-import { sameJson } from '../../../history/formats/same-json.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
+import { sameJson } from '../../../history/same-json.ts';
 import { shortJson } from '../history-model.ts';
 import { eachKey, type WholeModel } from './whole-model.ts';
 

@@ -2,8 +2,8 @@
 
 import { stepsOf } from '../../../checker/explain/isolation-words.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { sameJson } from '../../../history/formats/same-json.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
+import { sameJson } from '../../../history/same-json.ts';
 import { LEFT_OUT } from '../../wording.ts';
 
 /** How many list elements to keep on each side of the relevant one. */

@@ -2,8 +2,8 @@
 
 import { stepsOf, stepsThatMatter, transactionsOf } from '../../../checker/explain/isolation-words.ts';
 import type { Anomaly, IsolationVerdict } from '../../../checker/verdict.ts';
-import { sameJson } from '../../../history/formats/same-json.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
+import { sameJson } from '../../../history/same-json.ts';
 import { client, letter } from '../../wording.ts';
 import { coreOf } from '../core/selection.ts';
 import type { Context } from '../sentence/context.ts';

@@ -7,8 +7,8 @@ import { checkFiles } from '../../../checker/files/check-files.ts';
 import { judge } from '../../../checker/judge.ts';
 import type { ReadHistoryOptions } from '../../../history/files/read-history.ts';
 import { readStandardInput } from '../../../history/files/standard-input.ts';
-import { writeJepsenEdn } from '../../../history/formats/jepsen-edn-writer.ts';
-import { writeNdjson } from '../../../history/formats/ndjson-writer.ts';
+import { writeJepsenEdn } from '../../../history/formats/writers/jepsen-edn.ts';
+import { writeNdjson } from '../../../history/formats/writers/ndjson.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { anyJson } from '../sample.ts';
 import { scratchDirectory } from '../scratch.ts';
@@ -277,7 +277,7 @@ test('clients may have names; processes that only log are skipped, with a note',
   expect(operations.map(({ process }) => process)).toEqual([0, 1]);
   expect(notes).toEqual([
     'events of the nemesis were ignored: 1, the first on line 1',
-    'events of processes with no invocations were ignored: :chaos (1, the first on line 2)',
+    'events of processes with no invocations were ignored: 1, the first on line 2',
   ]);
   expect(await outcome(writeThenRead('1', '2').replace(/:process (\d)/g, ':process "$1"'))).toBe('violation');
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { completionOf } from '../../../history/formats/jepsen-values.ts';
+import { completionOf } from '../../../history/formats/writers/jepsen-values.ts';
 
 const DONE = {
   index: 0,

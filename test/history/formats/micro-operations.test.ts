@@ -2,7 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { judge } from '../../../checker/judge.ts';
-import { TRANSACTIONS_NOTE, TUPLES_NOTE } from '../../../history/formats/meaning.ts';
+import { TRANSACTIONS_NOTE } from '../../../history/formats/builder/finish.ts';
+import { TUPLES_NOTE } from '../../../history/formats/dialect/account.ts';
 import { ednHistory } from '../edn-history.ts';
 import { read } from './text.ts';
 
@@ -73,8 +74,6 @@ test('micro-operations inside keyed tuples are transactions too', async () => {
 });
 
 test.each([
-  ['another value was written', ednHistory(['write', '[[:w 0 3]]', '[[:w 0 3]]'], ['write', '5', '5'])],
-  ['another value was read', ednHistory(['write', '[[:w 0 3]]', '[[:w 0 3]]'], ['read', 'nil', '5'])],
   ['lists of something else', ednHistory(['write', '[[:x 0 3]]', '[[:x 0 3]]'])],
   ['empty lists', ednHistory(['write', '[]', '[]'], ['read', '[]', '[]'])],
 ])('operations keep their names if %s', async (_what, text) => {

@@ -3,9 +3,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { judge } from '../../../checker/judge.ts';
-import { writeJepsenEdn } from '../../../history/formats/jepsen-edn-writer.ts';
-import { writeNdjson } from '../../../history/formats/ndjson-writer.ts';
-import { clientsAtWork } from '../../../history/formats/one-at-a-time.ts';
+import { clientsAtWork } from '../../../history/formats/builder/one-at-a-time.ts';
+import { writeJepsenEdn } from '../../../history/formats/writers/jepsen-edn.ts';
+import { writeNdjson } from '../../../history/formats/writers/ndjson.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { operation, read } from './text.ts';
 

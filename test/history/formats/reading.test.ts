@@ -77,7 +77,8 @@ test('tuples of independent tests become keys; pairs of a compare-and-set do not
   const plain = event('invoke', 0, 'cas', '[1 5]', 0) + event('ok', 0, 'cas', '[1 5]', 1);
   expect(await summary(plain)).toMatchObject([[0, 'cas', null, [1, 5], 'ok', null, null, 0, 1]]);
   expect(await summary(plain, { tuples: true })).toMatchObject([[0, 'cas', '1', 5, 'ok', null, null, 0, 1]]);
-  expect(await refused(event('invoke', 0, 'read', 'nil', 0), { tuples: true })).toContain('needs a [key value] tuple');
+  const bare = event('invoke', 0, 'read', 'nil', 0) + event('ok', 0, 'read', '1', 1);
+  expect(await refused(bare, { tuples: true })).toMatch(/^line 1: .* needs a \[key value\] tuple/);
 });
 
 test("Jepsen's log lines and history.txt yield the same operations", async () => {

@@ -3,8 +3,8 @@ import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readHistory } from '../../../history/files/read-history.ts';
-import { writeJepsenEdn } from '../../../history/formats/jepsen-edn-writer.ts';
-import { writeNdjson } from '../../../history/formats/ndjson-writer.ts';
+import { writeJepsenEdn } from '../../../history/formats/writers/jepsen-edn.ts';
+import { writeNdjson } from '../../../history/formats/writers/ndjson.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { saneOperations } from '../sane-operations.ts';
 

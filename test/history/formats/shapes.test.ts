@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
 import { judge } from '../../../checker/judge.ts';
 import { readHistory } from '../../../history/files/read-history.ts';
-import { parseColumns } from '../../../history/formats/fields.ts';
+import { parseColumns } from '../../../history/formats/dialect/columns.ts';
 import { FORMATS } from '../../../history/formats/registry.ts';
 import { read } from './text.ts';
 

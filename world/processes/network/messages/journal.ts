@@ -5,7 +5,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { parseExactly } from '../../../../history/formats/large-integers.ts';
+import { parseExactly } from '../../../../history/large-integers.ts';
 import type { Json } from '../../../../history/operation.ts';
 import type { MessageRecord } from '../../../../history/trial-records.ts';
 import type { PeerFrame } from '../../../hosted-node.ts';

@@ -1,0 +1,79 @@
+/** The text of a file or stream as UTF-8, piece by piece, whether or not it is compressed or in UTF-16. */
+
+import { closeSync, openSync, readSync } from 'node:fs';
+import type { TextDecoder as Decoder } from 'node:util';
+import { HistoryError } from '../formats/format.ts';
+
+type Chunks = AsyncIterable<Buffer | string> | Iterable<Buffer>;
+
+const CHUNK_BYTES = 1 << 18;
+/** A gzip file may unpack to no more than this. */
+const UNPACKED_BYTES_MAX = 16 * 2 ** 30;
+
+/** A piece is valid only until the next one is asked for. */
+export const textOf = (source: string | Chunks): AsyncIterable<Buffer> =>
+  decoded(unpacked(typeof source === 'string' ? chunksOf(source) : source));
+
+async function* chunksOf(path: string): AsyncGenerator<Buffer> {
+  const file = openSync(path, 'r');
+  const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
+  try {
+    for (let count = 1, length = readSync(file, chunk); length > 0; length = readSync(file, chunk)) {
+      yield chunk.subarray(0, length);
+      // Lets timers and signals be handled.
+      if (count++ % 16 === 0) await new Promise(setImmediate);
+    }
+  } finally {
+    closeSync(file);
+  }
+}
+
+/** Unpacks gzip, recognised by its first two bytes. */
+async function* unpacked(source: Chunks): AsyncGenerator<Buffer> {
+  const chunks = (async function* () {
+    for await (const chunk of source)
+      if (chunk.length > 0) yield typeof chunk === 'string' ? Buffer.from(chunk) : chunk;
+  })();
+  try {
+    const { value: first } = await chunks.next();
+    if (first === undefined) return;
+    if (first[0] === 0x1f && first[1] === 0x8b) return yield* gunzipped(first, chunks);
+    yield first;
+    yield* chunks;
+  } finally {
+    void chunks.return();
+  }
+}
+
+async function* gunzipped(first: Buffer, rest: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  const { createGunzip } = await import('node:zlib');
+  const { pipeline } = await import('node:stream');
+  async function* copies(): AsyncGenerator<Buffer> {
+    yield Buffer.from(first);
+    for await (const chunk of rest) yield Buffer.from(chunk);
+  }
+  let bytes = 0;
+  // Errors surface in the loop.
+  for await (const chunk of pipeline(copies(), createGunzip({ chunkSize: CHUNK_BYTES }), () => {})) {
+    bytes += chunk.length;
+    if (bytes > UNPACKED_BYTES_MAX)
+      throw new HistoryError(`the gzip file unpacks to more than ${UNPACKED_BYTES_MAX} bytes`);
+    yield chunk;
+  }
+}
+
+/** Converts the input to UTF-8. Detects UTF-16 by its byte-order mark or by alternating zero bytes at the start. */
+async function* decoded(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  let decoder: Decoder | null | undefined;
+  for await (const chunk of chunks) {
+    if (decoder === undefined) decoder = decoderOf(chunk);
+    yield decoder === null ? chunk : Buffer.from(decoder.decode(chunk, { stream: true }));
+  }
+}
+
+function decoderOf(head: Buffer): Decoder | null {
+  const [a, b, c, d] = head;
+  if ((a === 0xff && b === 0xfe) || (a !== 0 && b === 0 && c !== 0 && d === 0)) return new TextDecoder('utf-16le');
+  if ((a === 0xfe && b === 0xff) || (a === 0 && b !== 0 && c === 0 && d !== 0)) return new TextDecoder('utf-16be');
+  return null;
+}

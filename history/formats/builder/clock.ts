@@ -1,0 +1,144 @@
+/** Converts a file's times, in any notation, to integer nanoseconds. */
+
+import type { FileClock } from '../../notation.ts';
+import type { GrowingOperation, Json } from '../../operation.ts';
+import { durationOf, UNITS } from './time-text.ts';
+
+const DIGITS_SAFE = 15;
+const DAY = 86_400;
+
+const CLOCK =
+  /^(?:#inst )?"?(?:(?:(?<y>\d{4})[-/.](?<m>\d\d?)[-/.](?<d>\d\d?)|(?<d2>\d\d?)\.(?<m2>\d\d?)\.(?<y2>\d{4})|(?<slashed>\d\d?\/\d\d?\/\d{4}))[T, ]+)?(?<h>\d\d?):(?<min>\d\d):(?<s>\d\d)(?:[.,](?<fraction>\d+))? ?(?<noon>[AP]M)? ?(?:Z|UTC|GMT|(?<zone>[+-]\d\d)(?::?(?<minutes>\d\d))?)?"?$/i;
+const MONTH = /\b(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)/i;
+/** Matches grouped digits such as 1 000 000 and 1,000,000. Excludes 1,000, where the comma may be a decimal separator. */
+const GROUPED = /^\d{1,3}(?:(?:[ \u00a0\u202f'’]\d{3})+|(?:,\d{3}){2,}|(?:\.\d{3}){2,})$/;
+
+/** Nanoseconds since 1970 exceed the safe integer range, so they are made relative to the first time. */
+export class Clock {
+  /** The first time that needed an offset, split into its last nine digits (`low`) and the rest (`high`). */
+  #base: { readonly high: number; readonly low: number; readonly text: string } | null = null;
+  #fractions = false;
+  /** Nanoseconds in the unit that the file names, and the zone of its first time of day. */
+  #unit: number | undefined;
+  #zoneMinutes: number | undefined;
+  #zonesDiffer = false;
+  #slashed: string | undefined;
+  /** Tracks midnight rollover for times without a date. Holds the previous time in seconds, counted from the start of the first day. */
+  #last: number | null = null;
+
+  /** Returns null for a missing time and undefined for an invalid one. `unit` is nanoseconds per unit of a numeric value, if known. */
+  read(value: Json | undefined, unit?: number): number | null | undefined {
+    if (unit === undefined && Number.isSafeInteger(value) && value !== -1) return value as number;
+    if (value === undefined || value === null || value === -1 || value === '') return null;
+    this.#unit ??= unit;
+    if (typeof value === 'string') return this.#text(value.trim(), unit);
+    if (typeof value !== 'number') return undefined;
+    if (unit === undefined && !Number.isInteger(value)) this.#fractions = true;
+    const time = unit === undefined ? value : Math.round(value * unit);
+    if (!Number.isInteger(time) || Number.isSafeInteger(time)) return time;
+    // The product has lost digits, so take them from the number as it was written.
+    const [whole = '', fraction = ''] = Math.abs(value) < 1e21 ? String(value).split('.') : [String(BigInt(value))];
+    return this.#sinceBase(String((BigInt(whole + fraction) * BigInt(unit ?? 1)) / 10n ** BigInt(fraction.length)));
+  }
+
+  #text(text: string, unit: number | undefined): number | undefined {
+    if (text.length <= DIGITS_SAFE && /^\d+$/.test(text)) return this.read(Number(text), unit) ?? undefined;
+    if (GROUPED.test(text)) return this.#text(text.replace(/\D/g, ''), unit);
+    if (/^\d{1,30}N?$/.test(text)) return this.#sinceBase(`${BigInt(text.replace('N', '')) * BigInt(unit ?? 1)}`);
+    if (/^\d+[.,]\d+(?:E-?\d+)?M?$/i.test(text) && !/^[1-9]\d{0,2},\d{3}$/.test(text)) {
+      return this.read(Number(text.replace(',', '.').replace('M', '')), unit) ?? undefined;
+    }
+    const date = this.#date(text);
+    if (date === undefined) this.#unit ??= UNITS.get(/[^\d. ]+$/.exec(text)?.[0] ?? '') ?? 1e9;
+    else this.#zoneMinutes ??= 0;
+    return date ?? durationOf(text);
+  }
+
+  #date(text: string): number | undefined {
+    const found = CLOCK.exec(text)?.groups;
+    if (found === undefined) {
+      const ms = MONTH.test(text)
+        ? Date.parse(/(?:Z|GMT|UTC|[+-]\d{4})$/.test(text) ? text : `${text} UTC`)
+        : Number.NaN;
+      this.#zonesDiffer ||= /[+-]\d{4}$/.test(text);
+      return Number.isNaN(ms) ? undefined : this.#sinceBase(`${ms}000000`);
+    }
+    const { y, m, d, y2, m2, d2, slashed, h, min, s, fraction = '', noon, zone = '0', minutes = '0' } = found;
+    // Whether the day or the month comes first does not matter within one day.
+    this.#slashed ??= slashed;
+    if (slashed !== this.#slashed) return undefined;
+    const [month, day, year] = (slashed ?? `${m ?? m2 ?? 1}/${d ?? d2 ?? 1}/${y ?? y2 ?? 1970}`).split('/').map(Number);
+    const hour = noon === undefined ? Number(h) : (Number(h) % 12) + (/p/i.test(noon) ? 12 : 0);
+    const offset = Number(zone) * 60 + (zone.startsWith('-') ? -Number(minutes) : Number(minutes));
+    this.#zoneMinutes ??= offset;
+    this.#zonesDiffer ||= offset !== this.#zoneMinutes;
+    let seconds = Date.UTC(year as number, (month as number) - 1, day, hour, Number(min) - offset, Number(s)) / 1000;
+    if ((slashed ?? y ?? y2) === undefined) {
+      seconds += Math.round(((this.#last ?? seconds) - seconds) / DAY) * DAY;
+      this.#last = seconds;
+    }
+    return this.#sinceBase(`${seconds}${fraction.slice(0, 9).padEnd(9, '0')}`);
+  }
+
+  #sinceBase(digits: string): number | undefined {
+    const [high, low] = [Number(digits.slice(0, -9)), Number(digits.slice(-9))];
+    this.#base ??= { high, low, text: digits };
+    const time = (high - this.#base.high) * 1e9 + (low - this.#base.low);
+    return Number.isSafeInteger(time) ? time : undefined;
+  }
+
+  /**
+   * Converts times to integer nanoseconds where their unit is known or evident, and says how the file writes them.
+   * @param isNanoseconds whether the format counts plain numbers in nanoseconds
+   */
+  settle(
+    operations: readonly GrowingOperation[],
+    isNanoseconds: boolean,
+  ): { readonly clock?: FileClock; readonly notes: string[] } {
+    const base = BigInt(this.#base?.text ?? 0);
+    const isPlain = this.#unit === undefined && this.#zoneMinutes === undefined;
+    if (operations.length === 0 || (isNanoseconds && isPlain && base === 0n && !this.#fractions)) return { notes: [] };
+    const first = operations.reduce((least, { invokedAt }) => Math.min(least, invokedAt), Infinity);
+    const last = operations.reduce(
+      (most, { invokedAt, completedAt }) => Math.max(most, completedAt ?? invokedAt),
+      first,
+    );
+    const epochUnit = isPlain ? unitOfEpoch(Number(base) + first, last - first) : undefined;
+    const guessed = epochUnit ?? (this.#fractions ? 1e9 : undefined);
+    const since = base !== 0n || epochUnit !== undefined || (this.#fractions && first > 1e6) ? Math.floor(first) : 0;
+    const scale = guessed ?? 1;
+    // A double holds a time since 1970 to a microsecond.
+    const step = epochUnit !== undefined && scale > 1e3 ? 1e3 : 1;
+    const converted = (time: number): number => Math.round(((time - since) * scale) / step) * step;
+    if (since !== 0 || scale !== 1)
+      for (const operation of operations) {
+        operation.invokedAt = converted(operation.invokedAt);
+        if (operation.completedAt !== null) operation.completedAt = converted(operation.completedAt);
+      }
+    const style = this.#zoneMinutes === undefined ? 'number' : 'time';
+    const unitNs = style === 'time' ? 1e9 : (guessed ?? this.#unit ?? (isNanoseconds ? 1 : null));
+    const clock = {
+      style,
+      zero: String((base + BigInt(since)) * BigInt(scale)),
+      unitNs,
+      zoneMinutes: this.#zoneMinutes ?? 0,
+      ...(this.#zonesDiffer && { showsZone: true }),
+    } as const;
+    if (epochUnit !== undefined)
+      return { clock, notes: [`times are taken as ${EPOCH_UNITS.get(epochUnit)} since 1970`] };
+    return { clock, notes: this.#fractions ? ['times with fractions are taken as seconds'] : [] };
+  }
+}
+
+const EPOCH_UNITS = new Map([
+  [1, 'nanoseconds'],
+  [1e3, 'microseconds'],
+  [1e6, 'milliseconds'],
+  [1e9, 'seconds'],
+]);
+
+/** The unit in which a record begins between 2014 and 2039 and lasts less than a week, if there is one. */
+const unitOfEpoch = (first: number, length: number): number | undefined =>
+  [...EPOCH_UNITS.keys()].find(
+    (unit) => first * unit > 1.4e18 && first * unit < 2.2e18 && length * unit < 7 * DAY * 1e9,
+  );

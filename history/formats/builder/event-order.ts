@@ -1,0 +1,87 @@
+/**
+ * Makes the times of events agree with their real order.
+ *
+ * File order takes precedence, because one process wrote the events as they happened. Jepsen timestamps an event before writing it, so its
+ * times can go slightly backwards. The exception is a file in which every invocation is directly followed by its completion: it was written
+ * as operations ended (or client by client), so if its times go backwards, they take precedence. Equal times mean concurrent.
+ */
+
+import { type GrowingOperation, inOrderOfInvocation } from '../../operation.ts';
+import { HistoryError } from '../format.ts';
+import { Integers } from './integers.ts';
+
+/** The events in file order, each stored as the position of its operation. An operation's first event is its invocation. */
+export class EventOrder {
+  readonly #events = new Integers();
+  #timed: boolean | null = null;
+  #first: number | null = null;
+  #last = Number.NEGATIVE_INFINITY;
+  #differ = false;
+  /** The first line where time goes backwards. */
+  #back: number | null = null;
+  /** Whether every invocation so far was directly followed by its completion. */
+  #ended = true;
+
+  /** Returns the event's time, or its position if the file has no times. Throws HistoryError if only some events have a time. */
+  add(operation: number, time: number | null, invokes: boolean, line: number): number {
+    this.#timed ??= time !== null;
+    if (this.#timed !== (time !== null))
+      throw new HistoryError(`:time is ${time === null ? 'missing' : 'given'}, unlike earlier in this file`, line);
+    const position = this.#events.length;
+    this.#events.push(operation);
+    if (time === null) return position;
+    this.#first ??= time;
+    if (time !== this.#first) this.#differ = true;
+    if (time < this.#last) this.#back ??= line;
+    this.#last = time;
+    if (this.#ended)
+      this.#ended = invokes === (position % 2 === 0) && (invokes || this.#events.at(position - 1) === operation);
+    return time;
+  }
+
+  get timeless(): boolean {
+    return this.#timed === false || (!this.#differ && this.#events.length > 2);
+  }
+
+  /** Whether positions stand for the times of events. */
+  get usesPositions(): boolean {
+    return this.#events.length > 0 && this.timeless;
+  }
+
+  /** Reconciles times with file order (see the top of this file). Returns notes on the adjustments. */
+  settle(operations: GrowingOperation[]): string[] {
+    if (this.usesPositions) {
+      if (this.#timed === true) this.#each(operations, (_, position) => position);
+      return ['the file has no times: the positions of events stand for them'];
+    }
+    if (this.#back === null) return [];
+    if (this.#ended && this.#events.length % 2 === 0) {
+      inOrderOfInvocation(operations);
+      return [
+        'operations were logged on completion: they are ordered by their times, not by their position in the file',
+      ];
+    }
+    let [last, completed, completedAs] = [Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY, Number.NaN];
+    this.#each(operations, (time, _, invokes) => {
+      last = Math.max(last, time);
+      if (invokes && last <= completed && time !== completedAs) last = completed + 1;
+      if (!invokes) [completed, completedAs] = [last, time];
+      return last;
+    });
+    return [`times run backwards at line ${this.#back}: events are ordered as in the file`];
+  }
+
+  #each(
+    operations: readonly GrowingOperation[],
+    settled: (time: number, position: number, invokes: boolean) => number,
+  ): void {
+    const begun = new Uint8Array(operations.length);
+    for (let position = 0; position < this.#events.length; position++) {
+      const at = this.#events.at(position) as number;
+      const operation = operations[at] as GrowingOperation;
+      if (begun[at] === 1) operation.completedAt = settled(operation.completedAt ?? 0, position, false);
+      else operation.invokedAt = settled(operation.invokedAt, position, true);
+      begun[at] = 1;
+    }
+  }
+}

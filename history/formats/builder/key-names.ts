@@ -1,0 +1,23 @@
+/** Converts keys to strings. Both `1` and `"1"` become "1", unless they occur in the same file. */
+
+import type { Json } from '../../operation.ts';
+import { canonical } from '../syntax/map-name.ts';
+
+export class KeyNames {
+  /** Primitive keys are looked up directly; lists and maps by their canonical JSON. */
+  readonly #plain = new Map<Json, string>();
+  readonly #others = new Map<string, string>();
+  readonly #taken = new Set<string>();
+
+  nameOf(key: Json): string {
+    const isPlain = typeof key !== 'object' || key === null;
+    const known = isPlain ? this.#plain.get(key) : this.#others.get(canonical(key));
+    if (known !== undefined) return known;
+    let name = typeof key === 'string' ? key : canonical(key);
+    while (this.#taken.has(name)) name = JSON.stringify(name);
+    this.#taken.add(name);
+    if (isPlain) this.#plain.set(key, name);
+    else this.#others.set(canonical(key), name);
+    return name;
+  }
+}

@@ -1,0 +1,47 @@
+/**
+ * A process is a single-threaded client: it has at most one open operation, and an unknown outcome retires it. Overlapping operations of
+ * one process cannot be expressed in a file of events, but can in a file of whole operations.
+ *
+ * An operation without an end time does not block the next one: its client abandoned it at an unrecorded time.
+ */
+
+import { ended, type Operation } from '../../operation.ts';
+
+export interface ClientsAtWork {
+  /** The list positions of two overlapping operations of the same process; null if there are none. */
+  readonly overlap: readonly [earlier: number, later: number] | null;
+  /** How many operations a process invoked after one of unknown outcome. */
+  readonly reused: number;
+}
+
+/** Accepts operations in any order. Takes linear time if they are sorted by invocation, as in nearly all files. */
+export function clientsAtWork(operations: readonly Operation[]): ClientsAtWork {
+  let sorted = true;
+  for (let at = 1; at < operations.length && sorted; at++)
+    sorted = (operations[at - 1] as Operation).invokedAt <= (operations[at] as Operation).invokedAt;
+  const order = sorted ? null : operations.map((_, at) => at);
+  order?.sort((a, b) => (operations[a] as Operation).invokedAt - (operations[b] as Operation).invokedAt || a - b);
+  const latest = new Map<number, number>();
+  const retired = new Set<number>();
+  let reused = 0;
+  for (let i = 0; i < operations.length; i++) {
+    const at = order === null ? i : (order[i] as number);
+    const operation = operations[at] as Operation;
+    const { process, outcome } = operation;
+    const before = latest.get(process);
+    if (before !== undefined) {
+      if (overlaps(operations[before] as Operation, operation)) return { overlap: [before, at], reused };
+      if (retired.has(process)) reused++;
+    }
+    if (outcome === 'info') retired.add(process);
+    // A zero-length operation at the start time of another counts as the earlier of the two.
+    if (before === undefined || ended(operation) >= ended(operations[before] as Operation)) latest.set(process, at);
+  }
+  return { overlap: null, reused };
+}
+
+/** Assumes that `later` was not invoked before `earlier`. A client may invoke at the instant its previous operation completes. */
+function overlaps(earlier: Operation, later: Operation): boolean {
+  const instant = ended(later) === later.invokedAt && later.invokedAt === earlier.invokedAt;
+  return later.invokedAt < ended(earlier) && !instant;
+}

@@ -1,0 +1,184 @@
+/** Puts the values of a record into the places of their fields. Which name fills which field is worked out once for each layout. */
+
+import { isRecord, type Json } from '../../operation.ts';
+import { HistoryError, shortJson } from '../format.ts';
+import { cellValue } from '../syntax/cells.ts';
+import type { Layout, Values } from '../syntax/record.ts';
+import { standsTwice } from '../syntax/value-reader.ts';
+import { columnsOption, likelyNames } from './columns.ts';
+import { type EventRecord, F, FIELDS, type FieldNames, type Meaning, UNKNOWN } from './field-names.ts';
+import { saysFailed } from './words.ts';
+
+export interface Column extends Meaning {
+  readonly name: string;
+  /** Its position among the record's values. */
+  readonly at: number;
+  /** Whether the name is neither the field's own nor given by --columns. */
+  readonly isAlias: boolean;
+}
+
+export interface Plan {
+  /** The column of each field that the layout has. */
+  readonly first: readonly Column[];
+  /** Other names of the same fields, which count where the first has no value. */
+  readonly further: readonly Column[];
+  readonly unknown: readonly Column[];
+  /** Columns in which an object may hold more fields. */
+  readonly nesting: readonly Column[];
+  /** The plans for when it does. */
+  readonly nested: Map<string, Plan>;
+  /** Whether the whole event stands in such an object, as it does among the fields of a logger. */
+  readonly isWrapped: boolean;
+  readonly hasUnits: boolean;
+}
+
+const KEPT_AS_TEXT: ReadonlySet<number> = new Set([F.f, F.type, F.time, F.invokedAt, F.completedAt, F.duration]);
+/** These are often split by the kind of operation: `value_written` and `new`. */
+const MAY_BE_SPLIT: ReadonlySet<number> = new Set([F.value, F.result, F.expected, F.error, F.failed, F.outcome]);
+const NESTING: ReadonlySet<number> = new Set([F.f, F.value, F.result]);
+const FAR = 10_000;
+
+export class Fields {
+  readonly #names: FieldNames;
+  readonly #plans = new WeakMap<Layout, Plan>();
+  #layout: Layout | null = null;
+  #planOfLayout: Plan;
+  /** These three describe the last record. */
+  readonly record: EventRecord = FIELDS.map(() => undefined);
+  plan: Plan;
+  values: Values = [];
+
+  constructor(names: FieldNames) {
+    this.#names = names;
+    this.plan = this.#planOfLayout = this.#planOf([], 0);
+  }
+
+  /** @param mayBeWrapped false in a file whose first event stood on its own, where an event in an object is part of some report */
+  read(layout: Layout, given: Values, line: number, mayBeWrapped: boolean): EventRecord {
+    if (layout !== this.#layout) this.#turnTo(layout, line);
+    const { record, plan: before } = this;
+    this.plan = this.#planOfLayout;
+    this.values = layout.cells === undefined ? given : this.#parsed(given, layout.cells.decimalComma);
+    if (this.plan.nesting.length > 0 && layout.cells === undefined)
+      this.#open(layout.names.length, mayBeWrapped && layout.isJson === true, line);
+    const { plan, values } = this;
+    if (plan !== before) for (const { place } of before.first) record[place] = undefined;
+    for (let at = 0; at < plan.first.length; at++) {
+      const column = plan.first[at] as Column;
+      record[column.place] = values[column.at];
+    }
+    // Given `timedOut: false, cancelled: true`, the true value wins.
+    for (const { place, at } of plan.further)
+      if (
+        values[at] !== undefined &&
+        ((record[place] ?? null) === null || (place === F.failed && !saysFailed(record[place])))
+      )
+        record[place] = values[at];
+    return record;
+  }
+
+  columnOf(place: number): Column | undefined {
+    return this.plan.first.find((column) => column.place === place);
+  }
+
+  /** The record's name for a field. */
+  nameOf(place: number): string {
+    return this.columnOf(place)?.name ?? (FIELDS[place] as string);
+  }
+
+  /** Suggests a flag if an unknown field of the record may name its client. */
+  clientHint(): string | null {
+    const name = likelyNames(this.plan.unknown.map((column) => column.name)).get(F.process);
+    return name === undefined ? null : `if "${name}" is the client, pass ${columnsOption([['process', name]])}`;
+  }
+
+  wrong(place: number, expected: string, line: number, value = this.record[place]): HistoryError {
+    return new HistoryError(`"${this.nameOf(place)}" is ${shortJson(value)}; expected ${expected}`, line);
+  }
+
+  #turnTo(layout: Layout, line: number): void {
+    let plan = this.#plans.get(layout);
+    if (plan === undefined) {
+      plan = this.#planOf(
+        layout.names.map((name, at) => this.#column(name, at)),
+        line,
+      );
+      this.#plans.set(layout, plan);
+    }
+    this.#layout = layout;
+    this.#planOfLayout = plan;
+  }
+
+  #column(name: string, at: number): Column {
+    const { place = UNKNOWN, rank = 0, unit } = this.#names.meaningOf(name) ?? {};
+    return { name, at, place, rank, unit, isAlias: rank > 0 };
+  }
+
+  /** The order of the columns does not matter. */
+  #planOf(columns: readonly Column[], line: number, isWrapped = false): Plan {
+    const [first, further, unknown]: [Column[], Column[], Column[]] = [[], [], []];
+    for (const column of columns.toSorted((a, b) => a.rank - b.rank || (a.name < b.name ? -1 : 1))) {
+      const rival = first.find(({ place }) => place === column.place);
+      if (rival?.rank === column.rank && (rival.rank === 0 || rival.name === column.name))
+        throw new HistoryError(standsTwice(column.name), line);
+      if (column.place === UNKNOWN) unknown.push(column);
+      else if (rival === undefined) first.push(column);
+      else (MAY_BE_SPLIT.has(column.place) && rival.rank !== 0 ? further : unknown).push(column);
+    }
+    const inFileOrder = (some: Column[]): Column[] => some.sort((a, b) => a.at - b.at);
+    const mayWrap = !first.some(({ place }) => place === F.f) && this.#isNoOperation(columns);
+    const nesting = [...first.filter(({ place, rank }) => rank > 0 && NESTING.has(place)), ...(mayWrap ? unknown : [])];
+    const traits = { isWrapped, hasUnits: first.some(({ unit }) => unit !== undefined) };
+    return { first: inFileOrder(first), further, unknown: inFileOrder(unknown), nesting, nested: new Map(), ...traits };
+  }
+
+  #isNoOperation(columns: readonly Column[]): boolean {
+    return this.#names.describeOperation(columns.map(({ name }) => name)) !== 'surely';
+  }
+
+  #parsed(cells: Values, decimalComma: boolean): Values {
+    const values: (Json | undefined)[] = [];
+    for (const columns of [this.plan.first, this.plan.further, this.plan.unknown])
+      for (const { at, place } of columns) {
+        const cell = cells[at] as string | undefined;
+        const text = decimalComma ? cell?.replace(/^(-?\d+),(\d+(?:E[+-]\d+)?)$/, '$1.$2') : cell;
+        values[at] = text === undefined || KEPT_AS_TEXT.has(place) ? text : cellValue(text);
+      }
+    return values;
+  }
+
+  /** Replaces objects that hold fields, such as `"args": {"value": 2}` or Porcupine's `Input`, with these fields. */
+  #open(length: number, mayBeWrapped: boolean, line: number): void {
+    const { plan, values } = this;
+    if (!plan.nesting.some(({ at }) => isRecord(values[at]))) return;
+    const opened = plan.nesting.filter((column) => this.#holdsFields(column, mayBeWrapped));
+    if (opened.length === 0) return;
+    const flat = values.slice(0, length);
+    const inner = opened.flatMap((outer) =>
+      Object.entries(values[outer.at] as object).map(([name, value]): Column => {
+        const { place, rank, ...column } = this.#column(name, flat.push(value) - 1);
+        const isResult = outer.place === F.result && place === F.value;
+        // A wrapped event's fields go before those of the logger; the fields of an argument after the record's own.
+        const behind = outer.place === UNKNOWN ? -FAR : FAR * (1 + outer.place);
+        return { ...column, place: isResult ? F.result : place, rank: rank + behind };
+      }),
+    );
+    const name = inner.map((column) => `${column.rank} ${column.name}`).join();
+    const kept = [...plan.first, ...plan.further, ...plan.unknown].filter((column) => !opened.includes(column));
+    const isWrapped = opened.some(({ place }) => place === UNKNOWN);
+    this.plan = plan.nested.get(name) ?? this.#planOf([...kept, ...inner], line, isWrapped);
+    this.values = flat;
+    plan.nested.set(name, this.plan);
+  }
+
+  #holdsFields({ place, at }: Column, mayBeWrapped: boolean): boolean {
+    const object = this.values[at];
+    if (!isRecord(object)) return false;
+    const places = Object.keys(object).map((name) => this.#names.placeOf(name));
+    if (place === UNKNOWN) return mayBeWrapped && places.includes(F.f);
+    // A checker's report also has nested events, but they are not part of the history.
+    if (place === F.f && places.includes(F.type)) return false;
+    const hasOwnFunction = place !== F.f && this.columnOf(F.f) !== undefined;
+    return !places.includes(UNKNOWN) || (!hasOwnFunction && place !== F.result && places.includes(F.f));
+  }
+}

@@ -1,0 +1,113 @@
+/** Unknown fields are ignored unless one appears to hold the key or the value, because a verdict without that field would be meaningless. */
+
+import type { Json, Operation } from '../../operation.ts';
+import { findsSomething, isRead, putsValue } from '../../operation-names.ts';
+import { HistoryError, type ParsedHistory } from '../format.ts';
+import { columnsOption } from './columns.ts';
+import { type Columns, normalised } from './field-names.ts';
+import type { Fields } from './fields.ts';
+import { isStatus, outcomeOf } from './words.ts';
+
+/** Fields that vary between operations but are not keys. */
+const HARMLESS =
+  /^(?:node|host|server|session|user|thread|worker|link|level|logger|message|msg|debug|latency|duration|elapsed|uuid|traceid|consumer|producer|comment|note|remark|attempt|retr|status)/;
+
+export const isHarmless = (name: string): boolean => HARMLESS.test(normalised(name));
+
+interface Sightings {
+  /** The field's value at invocation and at completion, by the operation's position in the file. */
+  readonly asked: (Json | undefined)[];
+  readonly answered: (Json | undefined)[];
+}
+
+/** Stands for any list or object, which would take too much memory. */
+const COMPOUND: Json = [];
+
+export class UnknownFields {
+  /** Null for a harmless field. */
+  readonly #fields = new Map<string, Sightings | null>();
+
+  /** Assigns the unknown fields of a record to an operation's invocation, its completion, or both. */
+  see({ plan, values }: Fields, position: number, invokes: boolean, answers: boolean): void {
+    for (const { name, at } of plan.unknown) {
+      if (!this.#fields.has(name)) this.#fields.set(name, isHarmless(name) ? null : { asked: [], answered: [] });
+      const sightings = this.#fields.get(name);
+      const value = typeof values[at] === 'object' && values[at] !== null ? COMPOUND : values[at];
+      if (sightings && invokes) sightings.asked[position] = value;
+      if (sightings && answers) sightings.answered[position] = value;
+    }
+  }
+
+  /** Throws HistoryError if the operations lack a key, value, result or outcome and an unknown field appears to hold it. */
+  refuse(inFile: readonly Operation[], columns: Columns): void {
+    const fields = [...this.#fields].flatMap(([name, sightings]) => (sightings ? [{ name, ...sightings }] : []));
+    if (fields.length === 0) return;
+    const where = (is: (one: Operation) => boolean): number[] => inFile.flatMap((one, at) => (is(one) ? at : []));
+    /** The positions of some operations, if none of them has a value. */
+    const ifSilent = (is: (one: Operation) => boolean): number[] =>
+      inFile.every((one) => !is(one) || (one.value === null && (one.result === null || isStatus(one.result))))
+        ? where(is)
+        : [];
+    const writes = columns.value === undefined ? ifSilent(({ f }) => putsValue(f)) : [];
+    const reads =
+      columns.result === undefined ? ifSilent(({ f, outcome }) => outcome === 'ok' && findsSomething(f)) : [];
+    const written = new Set(
+      reads.length === 0
+        ? []
+        : inFile
+            .filter(({ f }) => putsValue(f))
+            .map(({ value }) => (typeof value === 'object' && value !== null ? COMPOUND : value)),
+    );
+    const allOk = columns.outcome === undefined && inFile.every((operation) => operation.outcome === 'ok');
+    const isOutcome = (found: Json | undefined): boolean => typeof found === 'string' && outcomeOf(found) !== undefined;
+    const outcome = fields.find(
+      ({ answered }) => allOk && inFile.every((_, at) => isOutcome(answered[at])) && new Set(answered).size > 1,
+    );
+    const keyless = columns.key === undefined && inFile.every(({ key, f }) => key === null && f !== 'txn');
+    const keys = keyless ? fields.filter((field) => looksLikeKey(field, inFile)) : [];
+    const others = [...fields.filter((field) => !keys.includes(field)), ...keys];
+    const value = others.find(({ asked }) => writes.length > 0 && writes.every((at) => (asked[at] ?? null) !== null));
+    const result = others.find(({ answered }) => {
+      const found = reads.map((at) => answered[at] ?? null);
+      return found.length > 0 && (!found.includes(null) || found.some((one) => one !== null && written.has(one)));
+    });
+    const key = keys.find((field) => field !== value && field !== result && field !== outcome);
+    const told = Object.entries({ key, value, result: result === value ? undefined : result, outcome });
+    const unread = told.flatMap(([field, found]) => (found === undefined ? [] : [[field, found.name] as const]));
+    if (unread.length === 0) return;
+    const names = unread.map(([field, name]) => `:${name} looks like the ${field}`).join(', and ');
+    throw new HistoryError(
+      `${MISSING[unread[0]?.[0] ?? '']}, and the unknown field ${names}: read it with ${columnsOption(unread)}, ` +
+        `or ignore it with ${columnsOption(unread.map(([field]) => [field, 'none']))}`,
+    );
+  }
+}
+
+const MISSING: { readonly [field: string]: string } = {
+  key: 'operations have no key',
+  value: 'no operation has a written value',
+  result: 'no operation has a result',
+  outcome: 'no operation has an outcome',
+};
+
+function looksLikeKey({ asked, answered }: Sightings, operations: readonly Operation[]): boolean {
+  if (!operations.some(({ f }) => isRead(f) || f === 'write')) return false;
+  const values = new Set<Json>();
+  for (let at = 0; at < operations.length; at++) {
+    const value = asked[at] ?? null;
+    if (typeof value === 'boolean' || typeof value === 'object' || (answered[at] ?? value) !== value) return false;
+    values.add(value);
+  }
+  return values.size > 1 && values.size < operations.length;
+}
+
+/** A file that lacks the written values would make every read look like the store's invention. */
+export function refuseWritesOfNothing({ operations, lineOf }: ParsedHistory): void {
+  if (operations.some(({ f, value }) => !isRead(f) && value !== null)) return;
+  const first = operations.find(({ f }) => f === 'write' || f === 'put');
+  if (first !== undefined && operations.some(({ f, result }) => isRead(f) && result !== null))
+    throw new HistoryError(
+      `no ${first.f} says what it wrote: add a column or field "value", or name it with --columns value=…`,
+      lineOf(first.index),
+    );
+}

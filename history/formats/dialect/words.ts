@@ -1,0 +1,81 @@
+/** Event types, outcomes and function names, with the synonyms that histories use for them. */
+
+import type { Json, OperationOutcome } from '../../operation.ts';
+import { stringMeantBy } from '../syntax/value-reader.ts';
+
+export type EventType = 'invoke' | 'ok' | 'fail' | 'info';
+
+/** Builds a map from each synonym to its canonical name. */
+const named = <Name extends string>(words: { readonly [name in Name]: string }): ReadonlyMap<string, Name> =>
+  new Map(Object.entries<string>(words).flatMap(([name, all]) => all.split(' ').map((word) => [word, name as Name])));
+
+/** Other programs' words for Jepsen's event types. "failed" maps to info, because the operation may still have taken effect. */
+const TYPES = named<EventType>({
+  invoke: 'invoke invoked invocation call begin start started request req sent',
+  ok: 'ok return returned response complete completed success succeeded successful done end ended finish finished resp reply replied received committed acked acknowledged yes true t',
+  fail: 'fail',
+  info: 'info error failed failure timeout timedout unknown indeterminate no false f',
+});
+/** Fast path for the spellings that nearly all files use. */
+const USUAL_TYPES = new Map([...TYPES, ...[...TYPES].map(([word, type]) => [`:${word}`, type] as const)]);
+const UNSURE = /err|fail|time|exception|refused|reset|closed|abort|cancel|unavailable|lost|unknown|conflict|retry|dead/;
+
+/** Normalises a word's Unicode form, case, and surrounding whitespace and punctuation. */
+const plain = (word: string): string =>
+  word
+    .normalize('NFKC')
+    .trim()
+    .toLowerCase()
+    .replace(/^:|[.:]$/g, '');
+
+/** Whether this is a placeholder that means "no error". */
+export const isNoError = (error: Json): boolean =>
+  error === false || /^(?:|-|0|none|nil|null|no|false|ok)$/i.test(String(error));
+
+/** Whether a field such as `timeout` signals a failure. A duration, or any number except 1, may just be the configured limit. */
+export const saysFailed = (value: Json | undefined): boolean =>
+  /^(?:true|t|yes|y|1)$/i.test(String(value)) || (typeof value === 'string' && UNSURE.test(value.toLowerCase()));
+
+/** Whether a result is a generic status word instead of a value. */
+export const isStatus = (result: Json | undefined): boolean =>
+  typeof result === 'string' && /^(?:(?:ok|success|succeeded)$|(?:fail|failed|failure|error|timeout)\b)/i.test(result);
+
+export function eventType(value: Json | undefined): EventType | null {
+  if (typeof value !== 'string') return null;
+  return USUAL_TYPES.get(value) ?? TYPES.get(plain(value)) ?? null;
+}
+
+/**
+ * Derives an operation's outcome from a word or an HTTP status. Returns "absent" for "not found", and undefined for an unrecognised word.
+ */
+export function outcomeOf(said: Json): OperationOutcome | 'absent' | undefined {
+  const text = plain(String(said));
+  const status = Number(/^(?:http[/\d.]* )?([2-5]\d\d)\b/.exec(text)?.[1] ?? 0);
+  if (status === 404 || /^not ?found$/.test(text)) return 'absent';
+  if (status > 0) return status < 300 ? 'ok' : status < 400 || status >= 499 || status === 408 ? 'info' : 'fail';
+  const type = eventType(text);
+  return type !== null && type !== 'invoke' ? type : UNSURE.test(text) ? 'info' : undefined;
+}
+
+/** Maps synonyms to the function names that the models use. */
+const FUNCTIONS = named({
+  read: 'read load',
+  write: 'write store set',
+  cas: 'cas compare-and-set compareandset compare-and-swap compareandswap compare_and_set compare_and_swap',
+  inc: 'inc increment incr',
+  dec: 'dec decrement decr',
+  enqueue: 'enqueue enq offer',
+  dequeue: 'dequeue deq poll',
+  acquire: 'acquire lock',
+  release: 'release unlock',
+  ...{ get: 'get', put: 'put', append: 'append', delete: 'delete', add: 'add' },
+});
+
+/** A function's name without its syntax, so that :read, "read" and read are the same. */
+export const bareName = (f: string): string => (/^[:']/.test(f) ? f.slice(1) : stringMeantBy(f));
+
+export const functionNamed = (bare: string): string => FUNCTIONS.get(bare) ?? FUNCTIONS.get(plain(bare)) ?? bare;
+
+/** Converts a numeric string to a process number. Undefined if there is no client. */
+export const clientOf = (who: Json | undefined): Json | undefined =>
+  typeof who === 'string' && /^\d{1,15}$/.test(who) ? Number(who) : (who ?? undefined);

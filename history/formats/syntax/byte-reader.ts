@@ -1,0 +1,147 @@
+/** A position in UTF-8 text that arrives in pieces. A read that runs into the end of a piece throws NEED_MORE, and is tried again later. */
+
+import { isUtf8 } from 'node:buffer';
+import { excerpt, HistoryError, READ_LIMITS } from '../format.ts';
+
+export const NEED_MORE = Symbol('more text is needed');
+
+export const LF = 10;
+export const CR = 13;
+/** Room behind the text for the 0 that marks its end, and for comparing eight bytes at once. */
+const SPARE_BYTES = 8;
+
+/** Bytes that recur, such as `, :process `, prepared for a quick comparison. */
+export interface Literal {
+  readonly length: number;
+  readonly lines: number;
+  /** Four bytes each. The last one is padded with zeros, which `mask` hides. */
+  readonly words: Int32Array;
+  readonly mask: number;
+}
+
+export class ByteReader {
+  protected bytes: Buffer = Buffer.alloc(SPARE_BYTES);
+  #view = new DataView(this.bytes.buffer);
+  protected end = 0;
+  /** Whether no more text will come. */
+  protected final = false;
+  /** Valid until the next `push`. */
+  position = 0;
+  line = 1;
+  /** Whether the last line that was taken was UTF-8. */
+  lineIsText = true;
+
+  /** Appends a piece, and discards the bytes already consumed. */
+  push(piece: Uint8Array): void {
+    const { rest } = this;
+    if (rest > READ_LIMITS.itemCharsMax)
+      throw this.error(`one value is longer than ${READ_LIMITS.itemCharsMax} characters`);
+    const end = rest + piece.length;
+    const fits = this.bytes.length >= end + SPARE_BYTES;
+    const bytes = fits ? this.bytes : Buffer.allocUnsafeSlow(end + (end >> 1) + SPARE_BYTES);
+    this.bytes.copy(bytes, 0, this.position, this.end);
+    bytes.set(piece, rest);
+    bytes[end] = 0;
+    if (!fits) this.#view = new DataView(bytes.buffer);
+    [this.bytes, this.position, this.end] = [bytes, 0, end];
+  }
+
+  finish(): void {
+    this.final = true;
+  }
+
+  rewind(position: number, line: number): void {
+    this.position = position;
+    this.line = line;
+  }
+
+  /** How many bytes are held and not consumed. */
+  get rest(): number {
+    return this.end - this.position;
+  }
+
+  /** Waits until this many bytes are held, or all that there are. */
+  hold(bytes: number): void {
+    if (this.rest < bytes && !this.final) throw NEED_MORE;
+  }
+
+  /** Peeks at the next bytes as text. */
+  ahead(bytes: number): string {
+    this.hold(bytes);
+    return this.bytes.toString('utf8', this.position, Math.min(this.end, this.position + bytes));
+  }
+
+  /** -1 at the end of the file. */
+  protected peek(ahead: number): number {
+    this.hold(ahead + 1);
+    return ahead < this.rest ? (this.bytes[this.position + ahead] as number) : -1;
+  }
+
+  /** Where the current line ends: at a CR, an LF, or the end of the file. */
+  protected lineEnd(): number {
+    const { bytes, end } = this;
+    let at = this.position;
+    for (let c = bytes[at]; c !== LF && c !== CR && at < end; c = bytes[at]) at++;
+    if (at >= end && !this.final) throw NEED_MORE;
+    return at;
+  }
+
+  restOfLine(): string {
+    const start = this.position;
+    this.position = this.lineEnd();
+    const text = this.bytes.toString('utf8', start, this.position);
+    this.lineIsText = !text.includes('\uFFFD') || isUtf8(this.bytes.subarray(start, this.position));
+    return text;
+  }
+
+  /** Like `restOfLine`, but first backs up to the start of the line, going no further back than `since`. */
+  wholeLine(since: number): string {
+    const { bytes } = this;
+    while (this.position > since && bytes[this.position - 1] !== LF && bytes[this.position - 1] !== CR) this.position--;
+    return this.restOfLine();
+  }
+
+  /** Moves past the end of a line. */
+  endLine(): void {
+    if (this.bytes[this.position] === CR && this.peek(1) === LF) this.position++;
+    if (this.rest === 0) return;
+    this.position++;
+    this.line++;
+  }
+
+  /** The bytes that were consumed since this position and line. */
+  literalSince(position: number, line: number): Literal {
+    const length = this.position - position;
+    const words = Int32Array.from({ length: (length + 3) >> 2 }, (_, at) =>
+      this.#view.getInt32(position + 4 * at, true),
+    );
+    const mask = -1 >>> (8 * (4 * words.length - length));
+    words[words.length - 1] = (words.at(-1) as number) & mask;
+    return { length, lines: this.line - line, words, mask: mask | 0 };
+  }
+
+  /** Consumes the literal if it comes next. */
+  take({ length, lines, words, mask }: Literal): boolean {
+    const view = this.#view;
+    const start = this.position;
+    if (start + length > this.end) return false;
+    const last = words.length - 1;
+    for (let at = 0; at < last; at++) if (view.getInt32(start + 4 * at, true) !== words[at]) return false;
+    if ((view.getInt32(start + 4 * last, true) & mask) !== words[last]) return false;
+    this.position = start + length;
+    this.line += lines;
+    return true;
+  }
+
+  error(what: string): HistoryError {
+    return new HistoryError(what, this.line);
+  }
+
+  /** An excerpt of the input at the current position, for error messages. */
+  here(): string {
+    return excerpt(this.bytes.toString('utf8', this.position, Math.min(this.end, this.position + 61)));
+  }
+}
+
+export const notUtf8 = (text: string): string =>
+  `${excerpt(text)} is not valid UTF-8: save the file as UTF-8, and check it again`;

@@ -1,0 +1,194 @@
+/**
+ * Splits a file into its items: maps, which may stand in a vector or a wrapper, lines of text, and the rows of a table. Everything after the
+ * start of a checker's report is skipped, because it repeats the events.
+ */
+
+import { stripVTControlCharacters } from 'node:util';
+import type { Json } from '../../operation.ts';
+import type { FieldNames } from '../dialect/field-names.ts';
+import { EXPECTED_EVENT, HistoryError, READ_LIMITS } from '../format.ts';
+import { type Ignored, OTHER_LINES } from '../ignored.ts';
+import { NEED_MORE, notUtf8 } from './byte-reader.ts';
+import { Lines, PRINTED, TYPED } from './lines.ts';
+import { JSON_OBJECT, Maps } from './maps.ts';
+import { type Layout, type RecordSink, rowLayout } from './record.ts';
+import { SignsOfHistory } from './signs-of-history.ts';
+import { Table } from './table.ts';
+import { CLOSE_BRACKET, CLOSE_PAREN, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, ValueReader } from './value-reader.ts';
+import { Wrappers } from './wrappers.ts';
+
+const HASH = 35;
+const ROW_AS_VECTOR = /^[[(]\s*(?:"[^"]*"|[\w:-]+)[\s,]+:(?:invoke|ok|fail|info)[\s,]/;
+const VECTOR = /^[[(]\s*(?:[[({#;\])]|$)/;
+const TAGGED = /^#[\w.:/-]+\s*[[{(]/;
+const REPORT = /linearizable prefix was|^analysis invalid/i;
+const VECTOR_ROW = rowLayout('EDN');
+
+export class Document {
+  readonly #reader = new ValueReader();
+  readonly #fields: FieldNames;
+  readonly #sink: RecordSink;
+  readonly #ignored: Ignored;
+  readonly #maps: Maps;
+  readonly #lines: Lines;
+  readonly #wrappers: Wrappers;
+  #table: Table | null = null;
+  /** The vector or list that encloses the records, with the byte that closes it. */
+  #vector: { readonly closing: number; readonly line: number } | null = null;
+  /** Bytes to wait for before retrying an incomplete item. This backoff ensures that each byte is parsed only a few times. */
+  #awaited = 0;
+  #bytes = 0;
+  #hadMaps = false;
+  readonly signs = new SignsOfHistory();
+  hadVector = false;
+  /** The line on which a checker's report began. */
+  reportOn: number | null = null;
+
+  constructor(fields: FieldNames, sink: RecordSink, ignored: Ignored) {
+    this.#fields = fields;
+    this.#sink = sink;
+    this.#ignored = ignored;
+    this.#maps = new Maps(fields);
+    this.#lines = new Lines(fields);
+    this.#wrappers = new Wrappers(this.#reader, fields, ignored);
+  }
+
+  get isTable(): boolean {
+    return this.#table !== null;
+  }
+
+  push(piece: Uint8Array): void {
+    if (this.reportOn !== null) return;
+    this.#reader.push(piece);
+    this.#awaited -= piece.length;
+    if (this.#awaited <= 0) this.#readAll();
+    this.#bytes += piece.length;
+    if (!this.#sink.begun && this.#bytes > 2 * READ_LIMITS.itemCharsMax)
+      throw new HistoryError(`there is no event in the first ${this.#bytes} bytes`);
+  }
+
+  end(): void {
+    this.#reader.finish();
+    this.#readAll();
+    if (this.#vector === null || !this.#sink.begun) return;
+    const kind = this.#vector.closing === CLOSE_BRACKET ? 'vector' : 'list';
+    throw this.#reader.error(`the file ends inside the ${kind} that began on line ${this.#vector.line}: it is cut off`);
+  }
+
+  #readAll(): void {
+    const reader = this.#reader;
+    const wrappers = this.#wrappers;
+    while (this.reportOn === null) {
+      const { position, line } = reader;
+      const { depth } = wrappers;
+      try {
+        if (this.#table !== null) {
+          if (reader.rest === 0) return;
+          this.#row(this.#table, line);
+          continue;
+        }
+        const c = reader.next();
+        if (depth > 0 && this.#vector === null && c !== OPEN_BRACKET && c !== OPEN_PAREN) wrappers.goOn();
+        else if (c === -1) return;
+        else this.#item(c, position);
+      } catch (thrown) {
+        if (thrown !== NEED_MORE) throw thrown;
+        reader.rewind(position, line);
+        wrappers.depth = depth;
+        this.#awaited = reader.rest;
+        return;
+      }
+    }
+  }
+
+  /** Reads a map, a line of text, or a bracket that opens or closes a vector of records. */
+  #item(first: number, since: number): void {
+    const reader = this.#reader;
+    const { position, line } = reader;
+    let c = first;
+    if (c === HASH && !reader.json && TAGGED.test(reader.ahead(100))) {
+      reader.tag();
+      c = reader.next();
+    }
+    const isPrinted = c === OPEN_BRACE && !this.#hadMaps && PRINTED.test(reader.ahead(100));
+    if (c === OPEN_BRACE && !isPrinted) {
+      if (this.#map(position, line)) return;
+    } else if (c === this.#vector?.closing) {
+      this.#vector = null;
+      reader.position++;
+      return;
+    } else if ((c === OPEN_BRACKET || c === OPEN_PAREN) && this.#opens(line)) return;
+    reader.rewind(position, line);
+    if (this.#vector !== null)
+      throw reader.error(
+        `${isPrinted ? 'expected JSON, as json.dumps writes it' : EXPECTED_EVENT}, not ${reader.here()}`,
+      );
+    this.#line(reader.wholeLine(since), line);
+  }
+
+  /** False for other text that starts with a brace. */
+  #map(start: number, line: number): boolean {
+    const reader = this.#reader;
+    const { begun } = this.#sink;
+    if (!begun) reader.json = JSON_OBJECT.test(reader.ahead(1000));
+    if ((!begun || this.#wrappers.found) && this.#vector === null && this.#wrappers.enter()) return true;
+    const layout = this.#layoutOfMap(start, line);
+    if (layout !== null) this.#sink.add(layout, this.#maps.values, line);
+    this.#hadMaps ||= layout !== null && this.#sink.begun;
+    return layout !== null;
+  }
+
+  #layoutOfMap(start: number, line: number): Layout | null {
+    const reader = this.#reader;
+    try {
+      return this.#maps.read(reader);
+    } catch (thrown) {
+      if (!(thrown instanceof HistoryError)) throw thrown;
+      reader.rewind(start, line);
+      const text = reader.ahead(1000);
+      const name = /^(?:#[^{]*)?\{\s*:?["“”]?([\w:/-]+)/.exec(text)?.[1] ?? '';
+      if (this.#vector === null && !TYPED.test(text) && !this.#fields.isField(name)) return null;
+      // A missing bracket or quote is detected several lines later, so also report the line where the event began.
+      if (thrown.line === null || thrown.line <= line) throw thrown;
+      throw new HistoryError(`${thrown.what} (in the event that began on line ${line})`, thrown.line);
+    }
+  }
+
+  /** Opens a vector of records, or reads one such as `[0 :invoke :write 3]`. False for other text that starts with a bracket. */
+  #opens(line: number): boolean {
+    const reader = this.#reader;
+    const ahead = reader.ahead(300);
+    if (ROW_AS_VECTOR.test(ahead)) {
+      this.#sink.add(VECTOR_ROW, reader.value(1) as readonly Json[], line);
+      return true;
+    }
+    if (this.#vector !== null || !VECTOR.test(ahead)) return false;
+    this.#vector = { closing: ahead.startsWith('[') ? CLOSE_BRACKET : CLOSE_PAREN, line };
+    this.hadVector = true;
+    reader.position++;
+    return true;
+  }
+
+  #line(given: string, line: number): void {
+    const text = given.includes('\x1b') ? stripVTControlCharacters(given) : given;
+    const { begun } = this.#sink;
+    if (!begun) this.signs.see(text);
+    else if (REPORT.test(text)) {
+      this.reportOn = line;
+      return;
+    }
+    const record = this.#lines.read(text, line);
+    if (record === null && !begun) this.#table = Table.under(text, this.#fields, this.#ignored);
+    if ((record ?? this.#table) !== null && !this.#reader.lineIsText) throw new HistoryError(notUtf8(text), line);
+    if (record !== null) this.#sink.add(record.layout, record.values, line);
+    else if (this.#table === null && /[\p{L}\d]/u.test(text)) this.#ignored.add(OTHER_LINES, line);
+  }
+
+  #row(table: Table, line: number): void {
+    const text = table.takeRow(this.#reader);
+    const cells = table.cellsOf(text, line);
+    if (cells === null) return;
+    if (!this.#reader.lineIsText) throw new HistoryError(notUtf8(text), line);
+    this.#sink.add(table.layout, cells, line);
+  }
+}

@@ -1,0 +1,105 @@
+/** The rows of Jepsen's log and history.txt: process, type, function and value, with any prefix or separator. */
+
+import type { Json } from '../../operation.ts';
+import { isRead } from '../../operation-names.ts';
+import { excerpt, HistoryError } from '../format.ts';
+import { SEPARATORS, splitCells } from './cells.ts';
+import { type Layout, rowLayout, type Values } from './record.ts';
+import { ValueReader } from './value-reader.ts';
+
+/** The usual row in the usual log, whose value needs no parser. */
+const USUAL_ROW =
+  /^([^\t:]* jepsen\.util - )?(\d+)\t(:invoke|:ok|:fail|:info)\t(:[a-z]+)\t(?:nil|(0|[1-9]\d{0,8})|\[(0|[1-9]\d{0,8}) (0|[1-9]\d{0,8})\])$/;
+const ROW = /(?:^|\s)(:?[^\s:]+)[ \t]+(:(?:invoke|ok|fail|info))[ \t]+(:[^\s]+)(?:[ \t]+(.*))?$/s;
+/** Like ROW, but without colons. Only numbers and timestamps may precede the event. */
+const BARE_ROW = /^\s*(?:[\d:.,TZ/-]+[ \t]+)*(\d+)[ \t]+(invoke|ok|fail|info)[ \t]+([a-z][\w-]*)(?:[ \t]+(.*))?$/s;
+/**
+ * Matches a malformed or truncated event. The signs are a type after a tab, a process with a keyword in one of the next two tab-separated
+ * fields, or a jepsen.util log line with any whitespace between its fields.
+ */
+const LIKE_ROW = new RegExp(
+  [
+    /\t:(?:invoke|ok|fail|info)\b/,
+    /(?:^|\s)(?:\d+|:[^\s:]+)\t(?::|[^\t]*\t:)/,
+    /jepsen\.util\s*[-:]?\s+(?:(?:\d+|:[^\s:]+)[ \t]+:|\d+\s*$)/,
+  ]
+    .map(({ source }) => source)
+    .join('|'),
+);
+const EXPECTED = 'expected process, :type, :f and value separated by tabs, like "0\\t:invoke\\t:read\\tnil"';
+const [PLAIN, PREFIXED] = [rowLayout('rows'), rowLayout('log')];
+
+export interface LineRecord {
+  readonly layout: Layout;
+  readonly values: Values;
+  readonly inCells?: boolean;
+}
+
+export function usualRow(line: string): LineRecord | null {
+  const row = USUAL_ROW.exec(line);
+  if (row === null) return null;
+  const value = row[5] !== undefined ? Number(row[5]) : row[6] === undefined ? null : [Number(row[6]), Number(row[7])];
+  return { layout: row[1] === undefined ? PLAIN : PREFIXED, values: [Number(row[2]), row[3], row[4], value] };
+}
+
+/** Null for other text. Words such as "ok" in a cell make a row only after an invocation in cells. */
+export function jepsenRow(line: string, number: number, hadCells: boolean): LineRecord | null {
+  const match = ROW.exec(line) ?? BARE_ROW.exec(line);
+  const [who = '', type = '', f = '', rest = ''] =
+    match?.slice(1) ?? (hadCells || /invoke|:info/.test(line) ? separatedRow(line) : []);
+  if (type === '') return null;
+  const process = /^\d+(?:\.0*)?(?:[eE]\+?0+)?$/.test(who) ? Number(who) : who;
+  // Other programs log these words too, but Jepsen separates them with tabs.
+  const isAmidText = line.trimStart() !== line.slice(line.indexOf(who)) && !LIKE_ROW.test(line);
+  if (typeof process === 'string' && (isAmidText || who === ':type')) return null;
+  const prefix = line.slice(0, match === null ? line.indexOf(who) : match.index + match[0].indexOf(who));
+  const needsValue = /ok$/.test(type) || (/invoke$/.test(type) && !isRead(f.replace(/^:/, '')));
+  // Jepsen prints a value for every event. Allow it to be omitted only where it can be inferred.
+  if (rest.trim() === '' && process !== ':nemesis' && needsValue)
+    throw new HistoryError(`${excerpt(line)} has no value (write nil for none); ${EXPECTED}`, number);
+  const isFailure = /(?:fail|info)$/.test(type);
+  const [value, after] = leadingValue(rest.trim(), number, isFailure);
+  // Any text after the value is the error, which Jepsen prints after a tab.
+  if (needsValue && after !== '' && !rest.includes('\t'))
+    throw new HistoryError(
+      `${excerpt(rest)} is more than one value; expected one, like [x 1] for a key and a value`,
+      number,
+    );
+  // Older logs print the error instead of the value: `:info :cas :timed-out`.
+  const error = isFailure && typeof value === 'string' && value.startsWith(':') ? value.slice(1) : undefined;
+  return {
+    layout: /^[\s"]*(?:\d+\s+)?$/.test(prefix) ? PLAIN : PREFIXED,
+    values: [process, type, f, error === undefined ? value : null, after || error],
+    inCells: match === null,
+  };
+}
+
+/** Throws HistoryError for a line that is no record, but looks like a damaged row. */
+export function refuseDamagedRow(line: string, number: number): void {
+  if (LIKE_ROW.test(line)) throw new HistoryError(`${excerpt(line)}; ${EXPECTED}`, number);
+}
+
+/** A row that went through a spreadsheet, which uses other separators and may quote its cells. Empty for other text. */
+function separatedRow(line: string): string[] {
+  for (const separator of /invoke|ok|fail|info/.test(line) ? SEPARATORS : []) {
+    const cells = splitCells(line, separator).map((cell) => cell.trim());
+    const at = cells.findIndex((cell, place) => place > 0 && /^:?(?:invoke|ok|fail|info)$/.test(cell));
+    const [before = '', type = '', f = '', ...rest] = at < 0 ? [] : cells.slice(at - 1);
+    // The process number may follow a log prefix.
+    if (/^:?[a-zA-Z][\w-]*$/.test(f)) return [/\s(\d+)$/.exec(before)?.[1] ?? before, type, f, rest.join(' ')];
+  }
+  return [];
+}
+
+/** Parses the leading EDN value, and returns it with the remaining text. A failure may carry anything. */
+function leadingValue(text: string, line: number, isFailure: boolean): [value: Json, after: string] {
+  if (text === '' || /^:[a-z-]+$/.test(text)) return [text || null, ''];
+  const reader = ValueReader.of(text);
+  try {
+    return [reader.value(0), reader.restOfLine().trim()];
+  } catch (error) {
+    if (!(error instanceof HistoryError)) throw error;
+    if (isFailure) return [null, text];
+    throw new HistoryError(`the value ${excerpt(text)} is not EDN (${error.what})`, line);
+  }
+}

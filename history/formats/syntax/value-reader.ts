@@ -1,0 +1,409 @@
+/**
+ * A streaming parser for EDN (https://github.com/edn-format/edn) and JSON in UTF-8. Existing packages build whole documents in memory and
+ * are several times slower, which matters because a history of a million operations is 200 MB.
+ *
+ * Values become JSON: nil is null, lists and vectors are arrays, maps are objects (map-name.ts), sets are sorted arrays, and numbers stay
+ * numbers if that is exact (numbers.ts). Types that JSON lacks become their EDN text: a keyword is the string ":a", a character "\\a", a
+ * tagged string '#inst "2020…"', and a symbol "'a". A string that could be mistaken for one of these gets extra quotes, so that distinct
+ * values stay distinct. Any other tagged value loses its tag.
+ */
+
+import { isUtf8 } from 'node:buffer';
+import type { Json } from '../../operation.ts';
+import { excerpt, HistoryError, READ_LIMITS } from '../format.ts';
+import { ByteReader, CR, LF, NEED_MORE, notUtf8 } from './byte-reader.ts';
+import { canonical, mapName } from './map-name.ts';
+import { jsonNumber, numberOf } from './numbers.ts';
+
+const [SPACE, QUOTE, HASH, APOSTROPHE, PLUS, COMMA, MINUS, ZERO, NINE, COLON, SEMICOLON, BACKSLASH, UNDERSCORE] = [
+  32, 34, 35, 39, 43, 44, 45, 48, 57, 58, 59, 92, 95,
+];
+export const [OPEN_PAREN, CLOSE_PAREN, OPEN_BRACKET, CLOSE_BRACKET, OPEN_BRACE, CLOSE_BRACE] = [
+  40, 41, 91, 93, 123, 125,
+];
+const BYTE_ORDER_MARK = [0xef, 0xbb, 0xbf];
+const NO_BREAK_SPACE = [0xc2, 0xa0];
+const DIGITS_SAFE = 15;
+
+const bytesOf = (isOne: (c: number) => boolean): Uint8Array => new Uint8Array(256).map((_, c) => Number(isOne(c)));
+/** Bytes that end a keyword, number or symbol, including the 0 at the end of the text. */
+const ENDS_TOKEN = bytesOf((c) => c <= SPACE || '"(),;[]{}'.includes(String.fromCharCode(c)));
+/** Bytes that may begin something other than a value. */
+const MAY_BE_BLANK = bytesOf((c) => c <= SPACE || c >= 0x80 || c === COMMA || c === SEMICOLON || c === HASH);
+
+const CHARACTER_NAMES: ReadonlyMap<string, string> = new Map([
+  ['newline', '\n'],
+  ['space', ' '],
+  ['tab', '\t'],
+  ['return', '\r'],
+  ['backspace', '\b'],
+  ['formfeed', '\f'],
+]);
+const ESCAPES: ReadonlyMap<string, string> = new Map(Object.entries({ n: '\n', t: '\t', r: '\r', b: '\b', f: '\f' }));
+
+/** Tags of values that Clojure prints but can't read back. Their contents are parsed leniently. */
+const OPAQUE_TAGS: ReadonlySet<string> = new Set(['object', 'error']);
+
+/** A cache of recent words, indexed by a hash of their bytes. Most words in a history repeat a million times. */
+const words: string[] = new Array(4096).fill('');
+const WORD_BYTES_MAX = 64;
+
+export class ValueReader extends ByteReader {
+  /** Whether invalid tokens are accepted verbatim. */
+  #lenient = false;
+  /** Whether the last string has escapes. */
+  #escaped = false;
+  /** Whether the input is JSON, where strings are taken literally and a colon follows each name. */
+  json = false;
+  /** Whether decimals keep all their digits, as in a table. In EDN, one without M is a double. */
+  exactDecimals = false;
+
+  /** A reader whose entire input is this text. */
+  static of(text: string): ValueReader {
+    const reader = new ValueReader();
+    reader.push(Buffer.from(text));
+    reader.finish();
+    return reader;
+  }
+
+  /** Skips blanks, commas, comments and `#_` values; returns the next byte, or -1 at the end of the file. */
+  next(): number {
+    const c = this.bytes[this.position] as number;
+    return MAY_BE_BLANK[c] === 0 ? c : this.#afterBlanks();
+  }
+
+  #afterBlanks(): number {
+    const bytes = this.bytes;
+    for (;;) {
+      const c = bytes[this.position] as number;
+      if (c <= SPACE || c === COMMA) {
+        if (c === LF || (c === CR && this.peek(1) !== LF)) this.line++;
+        else if (c === 0 && this.position >= this.end) {
+          if (this.final) return -1;
+          throw NEED_MORE;
+        }
+        this.position++;
+      } else if (c === SEMICOLON && !this.json) this.position = this.lineEnd();
+      else if (c === HASH && this.peek(1) === UNDERSCORE) this.#discard();
+      else if (c >= 0x80 && this.#stands(BYTE_ORDER_MARK)) this.position += 3;
+      else if (c >= 0x80 && this.#stands(NO_BREAK_SPACE)) this.position += 2;
+      else return c;
+    }
+  }
+
+  /** Each of several consecutive `#_` discards one value: `#_ #_ 1 2`. */
+  #discard(): void {
+    let values = 0;
+    for (; this.bytes[this.position] === HASH && this.peek(1) === UNDERSCORE; values++) {
+      if (values >= READ_LIMITS.nestingMax) throw this.error(`more than ${READ_LIMITS.nestingMax} times #_ in a row`);
+      this.position += 2;
+      while (this.position < this.end && (this.bytes[this.position] as number) <= SPACE) {
+        if (this.bytes[this.position] === LF) this.line++;
+        this.position++;
+      }
+    }
+    for (; values > 0; values--) this.value(1);
+  }
+
+  #stands(sequence: readonly number[]): boolean {
+    return sequence.every((byte, ahead) => this.peek(ahead) === byte);
+  }
+
+  /** If a `#tag` comes next, consumes it and returns its name; otherwise returns null. */
+  tag(): string | null {
+    if (this.next() !== HASH || this.peek(1) === OPEN_BRACE) return null;
+    this.position++;
+    return this.#token();
+  }
+
+  /** Reads a map key as a name: a keyword without its colon, or a JSON string unchanged. */
+  name(depth: number): string {
+    const c = this.next();
+    if (c === COLON) {
+      this.position++;
+      return this.#token();
+    }
+    if (!this.json) return mapName(this.value(depth));
+    if (c !== QUOTE) throw this.error(`a name in quotes was expected: ${this.here()}`);
+    const name = this.#string();
+    if (this.next() !== COLON) throw this.error(`a colon was expected after ${excerpt(name)}: ${this.here()}`);
+    this.position++;
+    return name;
+  }
+
+  /** Reads one value. `depth` is how deep the caller already is. */
+  value(depth: number): Json {
+    const c = this.next();
+    if (c >= ZERO && c <= NINE) return this.#number(c);
+    if (c === COLON && !this.json) return this.#token();
+    if (depth > READ_LIMITS.nestingMax)
+      throw this.error(`values are nested deeper than ${READ_LIMITS.nestingMax} levels`);
+    switch (c) {
+      case -1:
+        throw this.error('the file ends in the middle of a value: it is cut off');
+      case QUOTE:
+        return this.json ? this.#string() : imageOf(this.#string());
+      case OPEN_BRACKET:
+        this.position++;
+        return this.#items(CLOSE_BRACKET, depth);
+      case OPEN_PAREN:
+        this.position++;
+        return this.#items(CLOSE_PAREN, depth);
+      case OPEN_BRACE:
+        this.position++;
+        return this.#map(depth, null);
+      case HASH:
+        return this.#dispatch(depth);
+      case BACKSLASH:
+        return this.#character();
+      case CLOSE_BRACKET:
+      case CLOSE_PAREN:
+      case CLOSE_BRACE:
+        throw this.error(`a value was expected, not "${String.fromCharCode(c)}"`);
+      default:
+        return this.#atom(c);
+    }
+  }
+
+  /** Reads a value that will be ignored. Invalid EDN inside it is tolerated as long as its end can be found. */
+  passOver(depth: number): Json {
+    const before = this.#lenient;
+    this.#lenient = true;
+    try {
+      return this.value(depth);
+    } finally {
+      this.#lenient = before;
+    }
+  }
+
+  #token(): string {
+    const bytes = this.bytes;
+    const start = this.position;
+    let at = start;
+    let hash = 0;
+    for (let c = bytes[at] as number; ENDS_TOKEN[c] === 0; c = bytes[++at] as number) hash = (hash * 31 + c) | 0;
+    if (at >= this.end && !this.final) throw NEED_MORE;
+    this.position = at;
+    return this.#word(start, at, hash);
+  }
+
+  /** Decodes these bytes. Short strings are interned, so that repeats take no extra memory. */
+  #word(start: number, end: number, hash: number): string {
+    const bytes = this.bytes;
+    const slot = (hash ^ (hash >>> 12)) & (words.length - 1);
+    const known = words[slot] as string;
+    if (known.length === end - start) {
+      let at = 0;
+      while (at < known.length && known.charCodeAt(at) === bytes[start + at]) at++;
+      if (at === known.length) return known;
+    }
+    let high = 0;
+    for (let at = start; at < end; at++) high |= bytes[at] as number;
+    const text = bytes.toString(high < 0x80 ? 'latin1' : 'utf8', start, end);
+    if (high >= 0x80 && !this.#lenient && !isUtf8(bytes.subarray(start, end))) throw this.error(notUtf8(text));
+    if (end - start <= WORD_BYTES_MAX) words[slot] = text;
+    return text;
+  }
+
+  /** Most tokens are integers, which are parsed without allocating a string. */
+  #number(first: number): Json {
+    const { bytes, position: start } = this;
+    let number = first - ZERO;
+    let at = start + 1;
+    let c = bytes[at] as number;
+    // A leading zero means octal in Clojure and is invalid in EDN.
+    if (number > 0) for (; c >= ZERO && c <= NINE; c = bytes[++at] as number) number = number * 10 + (c - ZERO);
+    if (ENDS_TOKEN[c] === 0 || at >= this.end || at - start > DIGITS_SAFE) return this.#atom(first);
+    this.position = at;
+    return number;
+  }
+
+  #atom(c: number): Json {
+    const start = this.position;
+    const token = this.#token();
+    if (token === '') throw this.error(`an unexpected character: ${this.here()}`);
+    if (token === 'nil' || token === 'null') return this.json || token === 'nil' ? null : `'${token}`;
+    if (token === 'true') return true;
+    if (token === 'false') return false;
+    const numeric = (c >= ZERO && c <= NINE) || ((c === MINUS || c === PLUS) && /^[+-]\d/.test(token));
+    if (!numeric) {
+      if ((c === APOSTROPHE || this.json) && !this.#lenient)
+        throw this.error(
+          this.json ? `not JSON: ${excerpt(token)}` : `a symbol can't begin with an apostrophe: ${excerpt(token)}`,
+        );
+      return `'${token}`;
+    }
+    const number = this.json
+      ? jsonNumber(token)
+      : ((this.exactDecimals && /[.e]/i.test(token) ? jsonNumber(token) : null) ?? numberOf(token));
+    if (number !== null) return number;
+    if (this.#lenient) return `'${token}`;
+    this.position = start;
+    throw this.error(`not a number: ${excerpt(token)}`);
+  }
+
+  /** Consumes a string and returns the raw text between its quotes. */
+  #quoted(): string {
+    const bytes = this.bytes;
+    const start = this.position + 1;
+    let at = start;
+    let hash = 0;
+    let lines = 0;
+    this.#escaped = false;
+    for (let c = bytes[at] as number; c !== QUOTE; c = bytes[++at] as number) {
+      if (c === BACKSLASH) {
+        this.#escaped = true;
+        if (++at >= this.end) break;
+      } else if (c === LF) lines++;
+      else if (c === 0 && at >= this.end) break;
+      hash = (hash * 31 + c) | 0;
+    }
+    if (at >= this.end) {
+      if (this.final) throw this.error('the file ends in the middle of a string: it is cut off');
+      throw NEED_MORE;
+    }
+    this.position = at + 1;
+    const text = this.#word(start, at, hash);
+    this.line += lines;
+    return text;
+  }
+
+  #string(): string {
+    const raw = this.#quoted();
+    return this.#escaped ? this.#unescaped(raw) : raw;
+  }
+
+  #unescaped(raw: string): string {
+    return raw.replace(/\\(u[0-9a-fA-F]{4}|[0-7]{1,3}|[\s\S])/g, (_, code: string) => {
+      if (code === '"' || code === '\\' || (code === '/' && this.json)) return code;
+      const known = ESCAPES.get(code);
+      if (known !== undefined) return known;
+      if (code.length === 5) return String.fromCharCode(Number.parseInt(code.slice(1), 16));
+      if (/^[0-7]+$/.test(code) && !this.json) return String.fromCharCode(Number.parseInt(code, 8));
+      if (this.#lenient) return code;
+      throw this.error(`an unknown escape in a string: \\${code}`);
+    });
+  }
+
+  #character(): string {
+    this.position++;
+    const c = this.peek(0);
+    if (c === -1) throw this.error('the file ends in the middle of a character: it is cut off');
+    const start = this.position++;
+    this.#token();
+    const name = this.bytes.toString('utf8', start, this.position);
+    const unicode = /^u[0-9a-fA-F]{4}$/.test(name) ? String.fromCharCode(Number.parseInt(name.slice(1), 16)) : null;
+    const character = unicode ?? CHARACTER_NAMES.get(name) ?? name;
+    if (character.length !== 1 && this.#lenient) return `\\${name}`;
+    if (character.length !== 1) throw this.error(`an unknown character: ${excerpt(`\\${name}`)}`);
+    for (const [known, same] of CHARACTER_NAMES) if (same === character) return `\\${known}`;
+    const code = character.charCodeAt(0);
+    const printable = code > SPACE && (code < 0xd800 || code > 0xdfff);
+    return `\\${printable ? character : `u${code.toString(16).padStart(4, '0')}`}`;
+  }
+
+  #items(close: number, depth: number): Json[] {
+    // An array that grows reserves room for 17 items, and most lists are tuples or steps.
+    if (this.#closes(close)) return [];
+    const first = this.value(depth + 1);
+    if (this.#closes(close)) return [first];
+    const second = this.value(depth + 1);
+    if (this.#closes(close)) return [first, second];
+    const items = [first, second, this.value(depth + 1)];
+    while (!this.#closes(close)) items.push(this.value(depth + 1));
+    return items.length > 3 ? items.slice() : items;
+  }
+
+  #closes(close: number): boolean {
+    if (this.bytes[this.position] === SPACE) this.position++;
+    if (this.next() !== close) return false;
+    this.position++;
+    return true;
+  }
+
+  /** `namespace` is added to unqualified keywords, as `#:namespace{…}` requires. */
+  #map(depth: number, namespace: string | null): Json {
+    const map: { [name: string]: Json } = {};
+    for (;;) {
+      const c = this.next();
+      if (c === CLOSE_BRACE) {
+        this.position++;
+        return map;
+      }
+      if (c === -1) throw this.error('the file ends in the middle of a value: it is cut off');
+      const key = this.json ? this.name(depth + 1) : this.#mapKey(depth + 1, namespace);
+      if (Object.hasOwn(map, key) && !this.#lenient) throw this.error(standsTwice(key));
+      const value = this.value(depth + 1);
+      // Plain assignment to `__proto__` would set the prototype.
+      if (key === '__proto__')
+        Object.defineProperty(map, key, { value, enumerable: true, writable: true, configurable: true });
+      else map[key] = value;
+    }
+  }
+
+  #mapKey(depth: number, namespace: string | null): string {
+    const own = this.value(depth);
+    return mapName(namespace === null ? own : qualified(own, namespace));
+  }
+
+  #dispatch(depth: number): Json {
+    const c = this.peek(1);
+    if (c === OPEN_BRACE) {
+      this.position += 2;
+      const texts = new Map(this.#items(CLOSE_BRACE, depth).map((item) => [canonical(item), item]));
+      return [...texts.keys()].sort().map((text) => texts.get(text) ?? null);
+    }
+    this.position++;
+    // A regular expression: its backslashes are literal.
+    if (c === QUOTE) return `#"${this.#quoted()}"`;
+    const tag = this.#token();
+    // Symbolic values: ##Inf, ##-Inf, ##NaN; and vars: #'user/f.
+    if (tag.startsWith('#') || tag.startsWith("'")) return `#${tag}`;
+    if (tag === '') throw this.error(`an unexpected character: ${this.here()}`);
+    const next = this.next();
+    if (next === QUOTE) return `#${tag} ${JSON.stringify(this.#string())}`;
+    if (OPAQUE_TAGS.has(tag)) return this.passOver(depth + 1);
+    if (next !== OPEN_BRACE || !tag.startsWith(':')) return this.value(depth + 1);
+    if (depth >= READ_LIMITS.nestingMax) return this.value(depth + 1);
+    this.position++;
+    return this.#map(depth + 1, tag.slice(1));
+  }
+}
+
+export const standsTwice = (name: string): string => `${excerpt(name)} appears twice in an object; expected it once`;
+
+/** Encodes an EDN string as a JSON string, adding quotes if it could be mistaken for another EDN type. */
+function imageOf(text: string): string {
+  return ednMeantBy(text) === null ? text : JSON.stringify(text);
+}
+
+/** The inverse of `imageOf`: removes the disambiguating quotes. */
+export function stringMeantBy(image: string): string {
+  return image.startsWith('"') && ednMeantBy(image) !== null ? (JSON.parse(image) as string) : image;
+}
+
+/** Matches the start of a string that may encode another EDN type. */
+const MAY_MEAN_EDN = /^(?:[:'\\"#]|[+-]?\d.*[NM/])/s;
+
+/**
+ * Recovers the EDN that a JSON string encodes, such as a keyword, a symbol or a number that a double can't hold. Returns null for an
+ * ordinary string, meaning one that does not parse back to the same text.
+ */
+export function ednMeantBy(text: string): string | null {
+  if (!MAY_MEAN_EDN.test(text)) return null;
+  const edn = text.startsWith("'") ? text.slice(1) : text;
+  const reader = ValueReader.of(edn);
+  try {
+    return reader.value(0) === text && reader.next() === -1 && edn === edn.trim() ? edn : null;
+  } catch (error) {
+    if (error instanceof HistoryError) return null;
+    throw error;
+  }
+}
+
+/** Qualifies a keyword in a namespaced map. `:_/a` opts out of the namespace. */
+function qualified(key: Json, namespace: string): Json {
+  if (typeof key !== 'string' || !key.startsWith(':')) return key;
+  if (key.startsWith(':_/')) return `:${key.slice(3)}`;
+  return key.includes('/') ? key : `:${namespace}/${key.slice(1)}`;
+}
