@@ -14,21 +14,38 @@ export const verify = <S, I, O>(
   linearization: readonly number[],
 ): string | null => {
   const model = usableModel(given);
-  const missing = new Map(operations.map((operation) => [operation.id, operation]));
+  const positionOf = finder(operations);
+  const isPlaced = new Uint8Array(operations.length);
   const allows = model.replay?.() ?? stepwise(model);
   let latestCall = Number.NEGATIVE_INFINITY;
   for (const id of linearization) {
-    const operation = missing.get(id);
-    if (operation === undefined) return `operation ${id} is not in the history, or occurs twice`;
-    missing.delete(id);
+    const at = positionOf(id);
+    const operation = operations[at];
+    if (operation === undefined || isPlaced[at] === 1) return `operation ${id} is not in the history, or occurs twice`;
+    isPlaced[at] = 1;
     if (operation.return !== null && operation.return < latestCall)
       return `operation ${id} returned before the call of an operation that is ordered before it`;
     latestCall = Math.max(latestCall, operation.call);
     if (!allows(operation.input, operation.output)) return `operation ${id} is not allowed at its place`;
   }
-  for (const operation of missing.values())
-    if (operation.return !== null) return `operation ${operation.id} returned, but is not in the order`;
-  return null;
+  const missing = operations.find((operation, at) => isPlaced[at] === 0 && operation.return !== null);
+  return missing === undefined ? null : `operation ${missing.id} returned, but is not in the order`;
+};
+
+/** Finds the position of an id, or -1. Neighbours in an order are usually neighbours in the history, so a table is rarely needed. */
+const finder = (operations: readonly CheckOperation<unknown, unknown>[]): ((id: number) => number) => {
+  let positions: Map<number, number> | undefined;
+  let at = 0;
+  return (id) => {
+    for (let tries = 0; tries < 256 && positions === undefined; tries++) {
+      const found = operations[at]?.id;
+      if (found === id) return at;
+      if (found === undefined) break;
+      at += found < id ? 1 : -1;
+    }
+    positions ??= new Map(operations.map((operation, position) => [operation.id, position]));
+    return positions.get(id) ?? -1;
+  };
 };
 
 const stepwise = <S, I, O>(model: Model<S, I, O>): ((input: I, output: O | undefined) => boolean) => {

@@ -56,7 +56,7 @@ export function finish(builder: Builder, names: Names): ParsedHistory {
     ...(list.hasRenamedTransactions ? [TRANSACTIONS_NOTE] : []),
     ...conventions.map(({ note }) => note),
     ...some(
-      compareResults(list, dialect),
+      unused,
       'was',
       'were',
       'completed with a different value: the invoked value is used',

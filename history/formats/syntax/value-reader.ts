@@ -212,10 +212,28 @@ export class ValueReader extends ByteReader {
     let at = start + 1;
     let c = bytes[at] as number;
     // A leading zero means octal in Clojure and is invalid in EDN.
-    if (number > 0) for (; c >= ZERO && c <= NINE; c = bytes[++at] as number) number = number * 10 + (c - ZERO);
-    if (ENDS_TOKEN[c] === 0 || at >= this.end || at - start > DIGITS_SAFE) return this.#atom(first);
+    if (number > 0) {
+      // Nine digits fit 32 bits, which is faster.
+      for (; c >= ZERO && c <= NINE && at - start < 9; c = bytes[++at] as number) number = (number * 10 + c - ZERO) | 0;
+      if (c >= ZERO && c <= NINE) return this.#longNumber(first, number, at);
+    }
+    if (ENDS_TOKEN[c] === 0 || at >= this.end) return this.#atom(first);
     this.position = at;
     return number;
+  }
+
+  #longNumber(first: number, high: number, from: number): Json {
+    const { bytes } = this;
+    let low = 0;
+    let scale = 1;
+    let at = from;
+    for (let c = bytes[at] as number; c >= ZERO && c <= NINE && at - from < DIGITS_SAFE - 9; c = bytes[++at] as number) {
+      low = low * 10 + c - ZERO;
+      scale *= 10;
+    }
+    if (ENDS_TOKEN[bytes[at] as number] === 0 || at >= this.end) return this.#atom(first);
+    this.position = at;
+    return high * scale + low;
   }
 
   #atom(c: number): Json {
@@ -374,7 +392,7 @@ export const standsTwice = (name: string): string => `${excerpt(name)} appears t
 
 /** Encodes an EDN string as a JSON string, adding quotes if it could be mistaken for another EDN type. */
 function imageOf(text: string): string {
-  return ednMeantBy(text) === null ? text : JSON.stringify(text);
+  return text.charCodeAt(0) > BACKSLASH || ednMeantBy(text) === null ? text : JSON.stringify(text);
 }
 
 /** The inverse of `imageOf`: removes the disambiguating quotes. */
