@@ -11,6 +11,9 @@ export type OperationOutcome = 'ok' | 'fail' | 'info';
 /** The error of a compare-and-set that was refused because its key was missing. It says as much as a read that finds nothing. */
 export const ABSENT = 'mismatch: the key does not exist';
 
+/** The value of a read that its history marks as final, as Jepsen does with `:final? true`. */
+export const FINAL_READ = 'final';
+
 /** What a client is about to do. */
 export type Invocation = Pick<Operation, 'f' | 'key' | 'value'>;
 
@@ -26,7 +29,7 @@ export interface Operation {
   readonly f: string;
   /** The key it acts on, or null where the history has no keys. */
   readonly key: string | null;
-  /** The argument: the value for a write, `[expected, new]` for a cas, null for a read. */
+  /** The argument: the value for a write, `[expected, new]` for a cas, null or FINAL_READ for a read. */
   readonly value: Json;
   readonly outcome: OperationOutcome;
   /** What the system answered: the value read, or null. Meaningless unless outcome is ok. */
@@ -43,6 +46,8 @@ export interface Operation {
 
 export const isRecord = (json: Json | undefined): json is { readonly [name: string]: Json } =>
   typeof json === 'object' && json !== null && !Array.isArray(json);
+
+export const isFinalRead = ({ f, value }: Operation): boolean => value === FINAL_READ && (f === 'read' || f === 'get');
 
 /** When an operation ended, or else when it began. */
 export const ended = ({ invokedAt, completedAt }: Operation): number => completedAt ?? invokedAt;

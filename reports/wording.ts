@@ -1,7 +1,7 @@
 /** Formats numbers, values and operations, so that they read the same in every part of a report. */
 
 import { type Notation, replaceMentions } from '../history/notation.ts';
-import type { Json, Operation } from '../history/operation.ts';
+import { isFinalRead, type Json, type Operation } from '../history/operation.ts';
 import { hasRole } from '../history/operation-names.ts';
 import { visible } from '../runtime/visible.ts';
 import { withoutZeros } from './times.ts';
@@ -181,6 +181,7 @@ export function label(operation: Operation): string {
   const steps = stepsOf(operation, true);
   if (cas !== null) text += ` ${shortened(nilOr(cas[0]), 20)}→${shortened(nilOr(cas[1]), 20)}`;
   else if (steps !== null) text += ` ${withMore(steps, BAR_CHARACTERS_MAX).join('; ')}`;
+  else if (isFinalRead(operation)) text = `final ${text}`;
   else if (operation.value !== null) text += ` ${shortValue(operation.value)}`;
   if (operation.outcome === 'fail') return `${text} ✗`;
   if (operation.outcome === 'info') return `${text} ?`;

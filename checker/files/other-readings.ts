@@ -12,6 +12,8 @@ import { tellsSomething } from '../linearizability.ts';
 import { COLLECTION_ORDER_NOTE } from '../models/collections.ts';
 import { COLLECTIONS, type FirstValues, likelyFirstValues, openingWith } from '../models/first-values.ts';
 import { OFFERED_MODELS } from '../models/registry.ts';
+import { CONVERGENCE_MODELS } from '../models/whole/convergence.ts';
+import { clientsLeftOut } from '../models/whole/final-reads.ts';
 import type { Verdict } from '../verdict.ts';
 
 /** The time limit per interpretation. Together they may use only the time left over from the verdict. */
@@ -105,6 +107,11 @@ export async function limitsOfPass(
 ): Promise<string[]> {
   if (model === 'bank' && (options.total ?? options.initial) === undefined)
     return ['all reads agree on the total; to find money that was lost before the first read, pass --total'];
+  if (CONVERGENCE_MODELS.some(({ name }) => name === model) && !notation?.anonymous) {
+    const names = clientsLeftOut(operations).map((process) => `client ${notation?.clients?.[process] ?? process}`);
+    const more = names.length > SHOWN_MAX ? ', …' : '';
+    return names.length === 0 ? [] : [`there is no final read of ${names.slice(0, SHOWN_MAX).join(', ')}${more}`];
+  }
   if (!notation?.traits?.drained || model === 'total-queue') return [];
   const { anomalies } = await judge(operations, { model: 'total-queue', drained: true, timeMs: READING_MS });
   const lost = anomalies.find(({ shape }) => shape === 'never-taken')?.argument[0]?.text;

@@ -1,6 +1,6 @@
 /** Gives a user's model or judge the form of the built-in ones. */
 
-import type { Invocation, Json, Operation } from '../../history/operation.ts';
+import { type Invocation, isFinalRead, type Json, type Operation } from '../../history/operation.ts';
 import type { Model as CheckedModel } from '../porcupine-ts/src/model.ts';
 import { type HistoryModel, ModelError, perKey } from './history-model.ts';
 import { isObservedMismatch } from './mismatch.ts';
@@ -30,7 +30,7 @@ function ofModel(name: string, given: Model, operations: readonly Operation[]): 
     meaning(operation) {
       const { f, key, value, result, outcome } = operation;
       const output = outcome === 'ok' ? result : isObservedMismatch(operation) ? false : undefined;
-      return { input: { f, key, value }, output };
+      return { input: { f, key, value: isFinalRead(operation) ? null : value }, output };
     },
   };
 }

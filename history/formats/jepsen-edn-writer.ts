@@ -11,7 +11,7 @@
  * - `:ordeal/judging` on the first invocation, if `ordeal check` would otherwise judge the file differently.
  */
 
-import type { Json, Operation } from '../operation.ts';
+import { isFinalRead, type Json, type Operation } from '../operation.ts';
 import { edn } from './edn-text.ts';
 import { isRead } from './event.ts';
 import { eventsInOrder } from './events-in-order.ts';
@@ -25,9 +25,12 @@ export function* writeJepsenEdn(operations: readonly Operation[], judging: Json 
   let position = 0;
   const sets = readsSets(operations);
   for (const { operation, invokes, process } of eventsInOrder(operations)) {
-    text += invokes
-      ? invocationText(operation, process, event++, position++, judging)
-      : completionText(operation, process, event++, sets);
+    const isFinal = isFinalRead(operation);
+    const o = isFinal ? { ...operation, value: null } : operation;
+    const fields = invokes
+      ? invocationFields(o, process, event++, position++, judging)
+      : completionFields(o, process, event++, sets);
+    text += `{${fields.join(', ')}${isFinal ? ', :final? true' : ''}}\n`;
     if (text.length > 65_536) {
       yield text;
       text = '';
@@ -36,7 +39,7 @@ export function* writeJepsenEdn(operations: readonly Operation[], judging: Json 
   if (text !== '') yield text;
 }
 
-function invocationText(o: Operation, process: number, event: number, position: number, judging: Json): string {
+function invocationFields(o: Operation, process: number, event: number, position: number, judging: Json): string[] {
   const value = valueAsked(o);
   const fields = [common(o, process, event, 'invoke', o.invokedAt, edn(value)), `:ordeal/key ${edn(o.key)}`];
   if (value !== o.value) fields.push(`:ordeal/value ${edn(o.value)}`);
@@ -49,10 +52,10 @@ function invocationText(o: Operation, process: number, event: number, position: 
   }
   if (position === 0 && judging !== null) fields.push(`:ordeal/judging ${edn(judging)}`);
   if (o.node !== null) fields.push(`:node ${edn(o.node)}`);
-  return `{${fields.join(', ')}}\n`;
+  return fields;
 }
 
-function completionText(o: Operation, process: number, event: number, sets: boolean): string {
+function completionFields(o: Operation, process: number, event: number, sets: boolean): string[] {
   const { type, value } = completionOf(o);
   const elements = sets && o.f === 'read' && type === 'ok' && Array.isArray(value) ? elementsOf(value) : null;
   const text = elements === null ? edn(value) : `#{${elements.map(edn).join(' ')}}`;
@@ -60,7 +63,7 @@ function completionText(o: Operation, process: number, event: number, sets: bool
   if (type !== o.outcome) fields.push(`:ordeal/outcome :${o.outcome}`);
   if (o.error !== null) fields.push(`:error ${edn(o.error)}`);
   if (elements === null ? !tells(o, value) : !inOrder(elements, value)) fields.push(`:ordeal/result ${edn(o.result)}`);
-  return `{${fields.join(', ')}}\n`;
+  return fields;
 }
 
 /** Whether our reader can recover the result from this completion value. */

@@ -1,18 +1,18 @@
 /** Eventual consistency: reads may be stale, but after the last change every node must end up with the right answer. */
 
 import type Big from 'big.js';
-import { groupBy, push } from '../../../history/lists.ts';
+import { groupBy } from '../../../history/lists.ts';
 import { mention } from '../../../history/notation.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { COUNTER } from '../../../history/operation-names.ts';
 import { because } from '../../../history/reasons/reason.ts';
-import { quietFrom } from '../../absence.ts';
 import { found, identity } from '../../explain/part.ts';
 import { DEFAULT_MEMORY_BYTES } from '../../porcupine-ts/src/limits.ts';
 import { decimalOf, isFine, sumOf } from '../decimals.ts';
 import { ModelError, shortJson, wrongOperation } from '../history-model.ts';
 import type { Finding } from '../own-model.ts';
 import { addsByElement, elementsOf, lostBy, unexpected } from './elements.ts';
+import { attemptsByReader, type Readers, readersOf } from './final-reads.ts';
 import { eachKey, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
 
 /** How long the preflight, and a user's judge, wait for nodes to converge. */
@@ -25,35 +25,31 @@ type Expectation = (changes: readonly Operation[], options: FindOptions) => ((re
 
 function converging(functions: readonly string[], expectation: Expectation): WholeModel['judge'] {
   return (operations, options) => {
-    const nodes = [...new Set(operations.flatMap(({ node }) => node ?? []))];
-    return eachKey(functions, (ofKey, given) => inFinalReads(ofKey, nodes, expectation, given))(operations, options);
+    const readers = readersOf(operations);
+    return eachKey(functions, (ofKey, given) => inFinalReads(ofKey, readers, expectation, given))(operations, options);
   };
 }
 
-/** Judges the last read of each node, or of each client if the history names no nodes. */
 function inFinalReads(
   operations: readonly Operation[],
-  nodes: readonly string[],
+  readers: Readers,
   expectation: Expectation,
   options: FindOptions,
 ): Findings {
   const changes = operations.filter(({ f }) => f !== 'read');
-  const lastChange = quietFrom(operations);
-  const attempts = new Map(nodes.map((node): [string, Operation[]] => [node, []]));
-  const late = operations.filter(({ f, invokedAt }) => f === 'read' && invokedAt >= lastChange);
-  for (const read of late.sort((a, b) => a.invokedAt - b.invokedAt))
-    push(attempts, read.node ?? mention(read.process), read);
-  if (late.length === 0) return because('nodes-unread', { nodes: '' });
+  const attempts = attemptsByReader(operations, readers);
+  if ([...attempts.values()].every((reads) => reads.length === 0)) return because('nodes-unread', { nodes: '' });
   const check = expectation(changes, options);
   if (typeof check === 'string') return check;
   const findings: Finding[] = [];
   const unread: string[] = [];
   for (const [reader, reads] of attempts) {
     options.checkTime();
-    const read = reads.findLast(({ outcome }) => outcome === 'ok');
-    const wrong = read === undefined ? [] : check(read);
+    const answered = reads.filter(({ outcome }) => outcome === 'ok');
+    const wrong = (readers.isMarked ? answered : answered.slice(-1)).flatMap(check);
     // If a later read got no answer, the node may have caught up since.
-    if (read === undefined || (wrong.length > 0 && read !== reads.at(-1))) unread.push(reader);
+    const mayBeLate = !readers.isMarked && wrong.length > 0 && answered.at(-1) !== reads.at(-1);
+    if (answered.length === 0 || mayBeLate) unread.push(reader);
     else findings.push(...wrong);
   }
   if (findings.length > 0) return findings;

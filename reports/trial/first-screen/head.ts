@@ -1,6 +1,6 @@
 /** The top of a report: the outcome, the fact in one short sentence, and the settings, folded away. */
 
-import type { Json, Operation } from '../../../history/operation.ts';
+import { isFinalRead, type Json, type Operation } from '../../../history/operation.ts';
 import { findsSomething } from '../../../history/operation-names.ts';
 import { html, type Markup } from '../../escape.ts';
 import { field, textField } from '../../json-field.ts';
@@ -48,8 +48,8 @@ function doubts(data: TrialData): (Markup | null)[] {
   if (first === undefined) return [];
   // An empty answer in the anomaly may only mean that the file did not record the result.
   const note = data.notation?.traits?.untold;
-  const isEmpty = ({ f, outcome, result, value }: Operation): boolean =>
-    findsSomething(f) && outcome === 'ok' && result === null && value === null;
+  const isEmpty = (one: Operation): boolean =>
+    findsSomething(one.f) && one.outcome === 'ok' && one.result === null && (one.value === null || isFinalRead(one));
   const isUntold = note !== undefined && coreOperations(sentenceContext(data, first)).some(isEmpty);
   return [
     isUntold ? `Note on the file: ${shortened(note, 300)}.` : null,
