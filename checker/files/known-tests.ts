@@ -27,13 +27,3 @@ function listAppend({ index, f }: Operation, step: Json): ModelError {
     index,
   );
 }
-
-/** Throws ModelError for the kafka workload of Jepsen and Maelstrom, whose polls depend on each consumer's assignments. */
-export function refuseKafka(operations: readonly Operation[]): void {
-  const poll = operations.find(({ f, value }) => f === 'poll' && Array.isArray(value));
-  if (poll !== undefined)
-    throw new ModelError(
-      "this looks like the kafka workload of Jepsen or Maelstrom, whose files cannot be checked; the model log needs each poll's key and first offset",
-      poll.index,
-    );
-}

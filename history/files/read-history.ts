@@ -10,6 +10,7 @@ import { proposedColumns } from '../formats/fields.ts';
 import { excerpt, HistoryError, type ParsedHistory, type ParserOptions } from '../formats/format.ts';
 import { FORMATS } from '../formats/registry.ts';
 import { isOperationRow, type SignsOfHistory } from '../formats/signs-of-history.ts';
+import { isKafka, kafkaAsLog } from '../formats/workloads/kafka.ts';
 import type { Notation } from '../notation.ts';
 import type { Json, Operation } from '../operation.ts';
 
@@ -119,7 +120,7 @@ async function parse(stream: Chunks, wanted: string | null, options: ReadHistory
   if (parsed === null) throw unrecognised(head, finder.signs);
   const format = wanted !== null && ALIKE.test(wanted) && ALIKE.test(parsed.format) ? wanted : parsed.format;
   const initialUnknown = FORMATS.find(({ name }) => name === format)?.initialUnknown ?? false;
-  const { notes, ...read } = expandDrains(parsed);
+  const { notes, ...read } = isKafka(parsed.operations) ? kafkaAsLog(parsed) : expandDrains(parsed);
   const misfit =
     wanted === null || wanted === format
       ? []

@@ -81,7 +81,7 @@ it.each([
   ['writes-of-nothing.csv', '', /^broken.*add a column/],
   ['numbered-functions.json', '', /^broken.*"Op" is 1/],
   ['nested-requests.ndjson', '', /^violation.*etcd/],
-  ['send-and-fetch.edn', '', /^broken.*kafka/],
+  ['send-and-fetch.edn', '', /^pass.*kafka/],
 ])('%s %s', async (file, flags, answer) => {
   expect(await check(join(FOLDER, file), flags)).toMatch(answer);
 });

@@ -1,6 +1,7 @@
 /**
  * Append-only logs, as in Kafka and JetStream. Appends and polls together reveal each key's log, and every operation must agree with it.
  * Offsets may have gaps, so a message is skipped only if some operation knows of it. A poll may be stale or short, except at the very end.
+ * A poll without a value began at an unknown offset: where its consumer stood.
  */
 
 import { mention } from '../../../history/notation.ts';
@@ -9,7 +10,6 @@ import { LOG } from '../../../history/operation-names.ts';
 import { quietFrom } from '../../absence.ts';
 import type { LOG_KINDS } from '../../explain/log-kinds.ts';
 import { found, identity, shown } from '../../explain/part.ts';
-import { refuseKafka } from '../../files/known-tests.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
 import { shortJson, wrongOperation } from '../history-model.ts';
 import type { Finding } from '../own-model.ts';
@@ -28,12 +28,14 @@ export const logModel: WholeModel = {
   summary: 'append-only logs: no message is lost, duplicated, reordered or skipped, and no offset holds two',
   conventions:
     'append (or send) message → offset, poll offset → [[offset, message], …]; messages are unique per key; optionally commit_offsets offset, list_committed_offsets → offset',
-  recognises: (operations) => operations.some(({ f }) => f === 'poll') && operations.some(isAppend),
+  recognises: (operations) =>
+    (operations.some(({ f }) => f === 'poll') && operations.some(isAppend)) ||
+    (operations.length > 0 && operations.every(({ f }) => f === 'poll' || f === 'send')),
   findsAbsences: true,
   judge(operations, options) {
-    refuseKafka(operations);
     const quiet = quietFrom(operations.filter(isAppend));
-    return eachKey(Object.keys(LOG), (ofKey) => findInLog(ofKey, quiet, options))(operations, options);
+    const isAllAnswered = operations.every(({ f, outcome }) => f !== 'poll' || outcome === 'ok');
+    return eachKey(Object.keys(LOG), (ofKey) => findInLog(ofKey, quiet, isAllAnswered, options))(operations, options);
   },
 };
 
@@ -49,14 +51,23 @@ interface Entry {
   isPolled: boolean;
 }
 
-function findInLog(operations: readonly Operation[], quiet: number, { cutShort }: JudgeOptions): Findings {
+function findInLog(
+  operations: readonly Operation[],
+  quiet: number,
+  isAllAnswered: boolean,
+  { cutShort }: JudgeOptions,
+): Findings {
   const appends = operations.filter(isAppend);
   const polls = operations.filter(({ f, outcome }) => f === 'poll' && outcome === 'ok');
   const log = revealLog(appends, polls);
   if (!Array.isArray(log)) return [log];
   if (log.length === 0) return { vacuous: 'no append was acknowledged' };
-  const finalPolls = polls.filter(({ invokedAt }) => invokedAt >= quiet);
-  const finding = brokenRun(polls, log, !cutShort) ?? reorderedAppend(appends) ?? lostEnd(finalPolls, log);
+  const finalPolls = polls.filter(({ invokedAt, value }) => invokedAt >= quiet && value !== null);
+  const finding =
+    brokenRun(polls, log, !cutShort) ??
+    reorderedAppend(appends) ??
+    lostEnd(finalPolls, log) ??
+    (isAllAnswered ? passedOver(polls, log) : null);
   if (finding !== null) return [finding];
   return log.every(({ isPolled }) => isPolled)
     ? findInCommits(operations, log)
@@ -104,7 +115,8 @@ function revealLog(appends: readonly Operation[], polls: readonly Operation[]): 
   }
   for (const poll of polls) {
     const { value, result } = poll;
-    if (!isOffset(value)) throw wrongOperation(poll, `has the value ${shortJson(value)}`, 'the offset to start from');
+    if (value !== null && !isOffset(value))
+      throw wrongOperation(poll, `has the value ${shortJson(value)}`, 'the offset to start from');
     if (!isPolled(result ?? [])) throw wrongOperation(poll, `answered ${shortJson(result)}`, '[[offset, message], …]');
     for (const [offset, message] of messagesOf(poll)) {
       const conflict = place(poll, offset, message);
@@ -116,7 +128,7 @@ function revealLog(appends: readonly Operation[], polls: readonly Operation[]): 
 }
 
 const messagesOf = (poll: Operation): Polled => (poll.result ?? []) as Polled;
-const startOf = (poll: Operation): number => poll.value as number;
+const startOf = (poll: Operation): number => (poll.value as number | null) ?? messagesOf(poll)[0]?.[0] ?? 0;
 const isAfter = (a: Operation, b: Operation): boolean => b.completedAt !== null && a.invokedAt > b.completedAt;
 
 /** A poll returns an unbroken run of the log, from the offset that it asked for. */
@@ -146,6 +158,17 @@ function brokenRun(polls: readonly Operation[], log: readonly Entry[], isWhole: 
       );
   }
   return null;
+}
+
+/** Consumers may begin anywhere, but only after messages that one of them got. That may have been in a poll whose answer is unknown. */
+function passedOver(polls: readonly Operation[], log: readonly Entry[]): Finding | null {
+  const missed = log.find(({ isPolled }) => !isPolled);
+  const poll = missed && polls.find((one) => one.value === null && startOf(one) > missed.offset);
+  if (missed === undefined || poll === undefined) return null;
+  return {
+    ...finding('lost-message', poll, 'returned later messages, and no poll ever returned it', missed),
+    isAbsence: true,
+  };
 }
 
 /** Final reads start at the beginning of the log, after the last append. An empty poll that nobody repeats marks the end of a node's log. */
