@@ -14,6 +14,7 @@ import {
 import { joinHistories, type NamedHistory } from '../../history/files/join-histories.ts';
 import { placeOf, type ReadHistory, readHistory, UnrecognisedError } from '../../history/files/read-history.ts';
 import { readStandardInput } from '../../history/files/standard-input.ts';
+import { withWholePolls } from '../../history/files/whole-polls.ts';
 import { parseColumns } from '../../history/formats/fields.ts';
 import { HistoryError } from '../../history/formats/format.ts';
 import { refuseMissing } from '../../history/formats/missing-columns.ts';
@@ -24,6 +25,7 @@ import type { JudgeOptions } from '../judge-options.ts';
 import { unlessVacuous } from '../vacuous.ts';
 import { checkScanned } from './check-scanned.ts';
 import type { CheckedFile, CheckFilesOptions } from './checked-file.ts';
+import { asDescribed } from './described-judging.ts';
 import { judgeExcerpt } from './excerpts.ts';
 import { withExportedJudging } from './exported-judging.ts';
 import { limitsOfPass, otherReadings } from './other-readings.ts';
@@ -55,10 +57,10 @@ export async function* checkFiles(
       }
       const scanned =
         options.onlyVerdict === true && path !== STANDARD_INPUT && file.bytes === undefined
-          ? await checkScanned(path, options)
+          ? await asDescribed(path, options, (described) => checkScanned(path, described))
           : null;
       if (scanned !== null) yield scanned;
-      else yield await checkHistory(path, await read(file, options), options, started);
+      else yield await checkRun(path, await read(file, options), options, started);
     } catch (error) {
       if (!named && error instanceof UnrecognisedError && !mustBeHistory(path, error.holds)) {
         if (options.join === true) unrecognised.set(path, error.message);
@@ -108,6 +110,18 @@ async function read({ path, bytes }: HistoryFile, options: CheckFilesOptions): P
     if (error instanceof UnrecognisedError) throw new UnrecognisedError(`${name}: ${error.message}`, error.holds);
     throw error instanceof HistoryError ? new HistoryError(`${name}: ${error.message}`) : error;
   });
+}
+
+/** Judges a history with the help of the files that its test left beside it. */
+export async function checkRun(
+  path: string,
+  read: ReadHistory,
+  asked: CheckFilesOptions,
+  started?: number,
+): Promise<CheckedFile> {
+  const history = await withWholePolls(path, read);
+  const check = (options: CheckFilesOptions) => checkHistory(path, history, options, started);
+  return history.judging ? check(asked) : asDescribed(path, asked, check);
 }
 
 /** Judges a parsed history. `file` is the name to use in the result. */

@@ -1,6 +1,6 @@
 /** Shrinks a history that cannot be replayed exactly, by keeping only the operations of its first core. */
 
-import { checkHistory, unreadable } from '../../checker/files/check-files.ts';
+import { checkRun, unreadable } from '../../checker/files/check-files.ts';
 import type { CheckedFile } from '../../checker/files/checked-file.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { smallHistory } from '../../checker/transactions/small-transactions.ts';
@@ -97,7 +97,7 @@ export async function shrinkHistoryFile(file: string, target: string, options: J
 /** Judges one file as `ordeal check` does. Throws InputError if it is not a history at all. */
 export async function checkFile(file: string, options: JudgeOptions = {}): Promise<CheckedFile> {
   try {
-    return await checkHistory(file, await readHistory(file), options);
+    return await checkRun(file, await readHistory(file), options);
   } catch (error) {
     if (error instanceof UnrecognisedError) throw new InputError(error.message);
     if (error instanceof HistoryError) return unreadable(file, error.message, 0);

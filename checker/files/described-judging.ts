@@ -1,0 +1,24 @@
+/** Judges a history as the description beside it says, unless the user named a model. */
+
+import { descriptionBeside } from '../../history/files/description.ts';
+import { levelNamed } from '../expectations.ts';
+import type { CheckedFile, CheckFilesOptions } from './checked-file.ts';
+
+/** Calls `check` with the described model and levels. If that model can't judge the history, calls it again with what was asked for. */
+export async function asDescribed<T extends CheckedFile | null>(
+  path: string,
+  asked: CheckFilesOptions,
+  check: (options: CheckFilesOptions) => Promise<T>,
+): Promise<T> {
+  const description = (asked.model ?? 'auto') === 'auto' ? descriptionBeside(path) : null;
+  if (description === null) return check(asked);
+  const { model, source, expect: names = [] } = description;
+  const expect = names.flatMap((name) => levelNamed(name) ?? []);
+  // Checking only the levels that we know would be a weaker promise.
+  const hasLevels = asked.expect === undefined && expect.length > 0 && expect.length === names.length;
+  const checked = await check({ ...asked, model, ...(hasLevels && { expect }) });
+  if (checked === null) return checked;
+  if (checked.verdict === null) return check(asked);
+  const note = `${source} says to judge by the model ${model}${hasLevels ? `, at ${expect.join(' and ')}` : ''}; --model overrides that`;
+  return { ...checked, notes: [note, ...checked.notes] };
+}
