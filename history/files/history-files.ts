@@ -21,7 +21,14 @@ const FILES_MAX = 100_000;
 const DEPTH_MAX = 20;
 const SLASH = 47;
 /** Files that Jepsen writes next to history.edn. They either duplicate the history or do not contain it. */
-const BESIDE_HISTORY_EDN = new Set(['history.txt', 'jepsen.log', 'results.edn', 'test.jepsen', 'test.fressian']);
+const BESIDE_HISTORY_EDN = new Set([
+  'history.txt',
+  'jepsen.log',
+  'results.edn',
+  'test.edn',
+  'test.jepsen',
+  'test.fressian',
+]);
 
 /** The given files, plus the contents of the given folders sorted by name. Throws HistoryError for a missing path. */
 export function historyFiles(paths: readonly string[]): HistoryFile[] {
