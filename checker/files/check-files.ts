@@ -15,6 +15,7 @@ import { joinHistories, type NamedHistory } from '../../history/files/join-histo
 import { placeOf, type ReadHistory, readHistory } from '../../history/files/read-history.ts';
 import { readStandardInput } from '../../history/files/standard-input.ts';
 import { UnrecognisedError } from '../../history/files/unrecognised.ts';
+import { withWholePolls } from '../../history/files/whole-polls.ts';
 import { parseColumns, refuseMissing } from '../../history/formats/dialect/columns.ts';
 import { HistoryError } from '../../history/formats/format.ts';
 import { timeInFile } from '../../history/notation.ts';
@@ -23,6 +24,7 @@ import { verdictOrObjection } from '../judge.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import { unlessVacuous } from '../vacuous.ts';
 import type { CheckedFile, CheckFilesOptions } from './checked-file.ts';
+import { asDescribed } from './described-judging.ts';
 import { judgeExcerpt } from './excerpts.ts';
 import { withExportedJudging } from './exported-judging.ts';
 import { limitsOfPass, otherReadings } from './other-readings.ts';
@@ -51,7 +53,7 @@ export async function* checkFiles(
     try {
       const history = await read(file, options);
       if (options.join === true) toJoin.push({ ...history, path });
-      else yield await checkHistory(path, history, options, started);
+      else yield await checkRun(path, history, options, started);
     } catch (error) {
       if (!named && error instanceof UnrecognisedError && !mustBeHistory(path, error.holds)) {
         if (options.join === true) unrecognised.set(path, error.message);
@@ -98,6 +100,18 @@ async function read({ path, bytes }: HistoryFile, options: CheckFilesOptions): P
   return readHistory(stream, options).catch((error: unknown) => {
     throw error instanceof HistoryError ? error.in(name) : error;
   });
+}
+
+/** Judges a history with the help of the files that its test left beside it. */
+export async function checkRun(
+  path: string,
+  read: ReadHistory,
+  asked: CheckFilesOptions,
+  started?: number,
+): Promise<CheckedFile> {
+  const history = await withWholePolls(path, read);
+  const check = (options: CheckFilesOptions) => checkHistory(path, history, options, started);
+  return history.judging ? check(asked) : asDescribed(path, asked, check);
 }
 
 /** Judges a parsed history. `file` is the name to use in the result. */

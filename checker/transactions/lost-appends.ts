@@ -23,6 +23,8 @@ interface Append {
 export const withLostAppends = (verdict: Verdict, operations: readonly Operation[], cutShort = false): Verdict => {
   const { expected = [] } = verdict.isolation ?? {};
   if (verdict.model !== 'list-append' || !expected.some(seesAcknowledged)) return verdict;
+  // In a replayed serial order that respects time, every read has the earlier appends.
+  if (verdict.isolation?.proved === 'strict-serializable' && verdict.outcome === 'pass') return verdict;
   const lost = lostAppend(operations);
   if (lost === null) return verdict;
   const first = cutShort ? asStaleRead(lost) : lost;
@@ -37,7 +39,7 @@ const asStaleRead = ({ facts: { other = null, ...facts }, ...lost }: Anomaly): A
 });
 
 /** Whether the level requires a transaction to see every write acknowledged before it began. */
-export const seesAcknowledged = (level: string): boolean => /^(?:strict|strong-(?!session))/.test(level);
+const seesAcknowledged = (level: string): boolean => /^(?:strict|strong-(?!session))/.test(level);
 
 const lostAppend = (operations: readonly Operation[]): Anomaly | null => {
   const reads = new Map<string, Read[]>();

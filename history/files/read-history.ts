@@ -6,6 +6,7 @@ import { HistoryError, type ParsedHistory, type ParserOptions } from '../formats
 import { HistoryReader } from '../formats/reader.ts';
 import { FORMATS } from '../formats/registry.ts';
 import { expandDrains } from '../formats/workloads/drains.ts';
+import { isKafka, kafkaAsLog } from '../formats/workloads/kafka.ts';
 import type { Notation } from '../notation.ts';
 import type { Json, Operation } from '../operation.ts';
 import { textOf } from './text-of.ts';
@@ -93,7 +94,7 @@ async function parse(text: AsyncIterable<Buffer>, reader: HistoryReader, wanted:
   if (parsed === null) throw unrecognised(head, reader.document.signs);
   const format = wanted !== null && ALIKE.test(wanted) && ALIKE.test(parsed.format) ? wanted : parsed.format;
   const initialUnknown = FORMATS.find(({ name }) => name === format)?.initialUnknown ?? false;
-  const { notes, ...read } = expandDrains(parsed);
+  const { notes, ...read } = isKafka(parsed.operations) ? kafkaAsLog(parsed) : expandDrains(parsed);
   const misfit =
     wanted === null || wanted === format
       ? []
