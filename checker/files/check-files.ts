@@ -147,7 +147,10 @@ export async function checkHistory(
         : [];
   // An excerpt's guessed initial values are not stored, because judging it again guesses them again.
   const doubted = { ...verdict, judging: whole.judging, ...reasoned([...doubts, ...reasonsOf(verdict)]) };
-  const final = withoutSessions(unlessVacuous(doubted, operations, typeof options.model === 'object' ? options.model : verdict.model), history.notation);
+  const final = withoutSessions(
+    unlessVacuous(doubted, operations, typeof options.model === 'object' ? options.model : verdict.model),
+    history.notation,
+  );
   return {
     file,
     valid: final.valid,

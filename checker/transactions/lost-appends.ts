@@ -39,7 +39,7 @@ const asStaleRead = ({ facts: { other = null, ...facts }, ...lost }: Anomaly): A
 });
 
 /** Whether the level requires a transaction to see every write acknowledged before it began. */
-const seesAcknowledged = (level: string): boolean => /^(?:strict|strong-(?!session))/.test(level);
+export const seesAcknowledged = (level: string): boolean => /^(?:strict|strong-(?!session))/.test(level);
 
 const lostAppend = (operations: readonly Operation[]): Anomaly | null => {
   const reads = new Map<string, Read[]>();

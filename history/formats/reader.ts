@@ -25,7 +25,7 @@ import { Document } from './syntax/document.ts';
 import type { Layout, RecordSink, Values } from './syntax/record.ts';
 
 /** Below this many transactions, packing their steps saves nothing worth the time. */
-const PACKED_FROM = 20_000;
+const PACKED_FROM = 2000;
 
 export class HistoryReader implements RecordSink {
   readonly document: Document;

@@ -55,12 +55,7 @@ export function finish(builder: Builder, names: Names): ParsedHistory {
     ...(renamed.length === 0 ? [] : [renamingNote(renamed)]),
     ...(list.hasRenamedTransactions ? [TRANSACTIONS_NOTE] : []),
     ...conventions.map(({ note }) => note),
-    ...some(
-      unused,
-      'was',
-      'were',
-      'completed with a different value: the invoked value is used',
-    ),
+    ...some(unused, 'was', 'were', 'completed with a different value: the invoked value is used'),
     ...some(
       dialect.records === 'own events' ? [] : withoutKey(list.operations),
       'has',
@@ -89,7 +84,10 @@ function applyTo(operations: readonly GrowingOperation[], { apply }: Convention)
 /** Next to these, poll reads a log and takes nothing out of it. */
 const OF_LOGS = ['send', 'append', 'assign', 'subscribe', 'txn'];
 
-function settleFunctions({ functions, operations, hasRenamedTransactions }: OperationList): { used: Set<string>; renamed: [string, string][] } {
+function settleFunctions({ functions, operations, hasRenamedTransactions }: OperationList): {
+  used: Set<string>;
+  renamed: [string, string][];
+} {
   const names = new Map([...functions].map(([spelled, name]) => [bareName(String(spelled)), name]));
   if (names.has('poll') && OF_LOGS.some((f) => names.has(f))) {
     names.set('poll', 'poll');

@@ -227,7 +227,11 @@ export class ValueReader extends ByteReader {
     let low = 0;
     let scale = 1;
     let at = from;
-    for (let c = bytes[at] as number; c >= ZERO && c <= NINE && at - from < DIGITS_SAFE - 9; c = bytes[++at] as number) {
+    for (
+      let c = bytes[at] as number;
+      c >= ZERO && c <= NINE && at - from < DIGITS_SAFE - 9;
+      c = bytes[++at] as number
+    ) {
       low = low * 10 + c - ZERO;
       scale *= 10;
     }

@@ -84,7 +84,9 @@ export class Wrappers {
 
   #holdsRecords(name: string, first: readonly string[]): boolean {
     const [isNamed, hasRecords] = [LIST.test(name), this.#fields.makeRecords(first)];
-    return this.#isOperation === 'no' ? isNamed || (hasRecords && this.#reader.json && this.#fields.describeOperation(first) !== 'no') : isNamed && hasRecords;
+    return this.#isOperation === 'no'
+      ? isNamed || (hasRecords && this.#reader.json && this.#fields.describeOperation(first) !== 'no')
+      : isNamed && hasRecords;
   }
 
   /** The names of the first item of the list that comes next, with those of its objects. Null if it is no object. */

@@ -1,0 +1,220 @@
+/** What a file says decides how it is read. Its size, the order of its fields and what else it holds do not. */
+
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { checkHistory } from '../../../checker/files/check-files.ts';
+import { runLoad } from '../../../checker/isolation/bench/list-append-load.ts';
+import type { ReadHistory } from '../../../history/files/read-history.ts';
+import { HistoryError } from '../../../history/formats/format.ts';
+import type { Json } from '../../../history/operation.ts';
+import { type Call, calls, DIALECTS, type Fields, table } from './dialects.ts';
+import { read } from './text.ts';
+
+const RUNS = { numRuns: 20 };
+
+/** Some dialects have no times, so only the order of events is compared. */
+function inOrder(
+  list: readonly (Omit<Call, 'f' | 'key' | 'outcome'> & { f: string; key: Json; outcome: string })[],
+): object[] {
+  const times = list.flatMap(({ start, end }) => [start, end]).sort((a, b) => a - b);
+  return list.map((call) => ({ ...call, start: times.indexOf(call.start), end: times.indexOf(call.end) }));
+}
+
+const callsOf = ({ operations }: ReadHistory): object[] =>
+  inOrder(
+    operations.map(({ process, f, key, value, result, outcome, invokedAt, completedAt }) => ({
+      client: process,
+      f,
+      key,
+      value,
+      result,
+      outcome,
+      start: invokedAt,
+      end: Number(completedAt),
+    })),
+  );
+
+const EXTRAS: Fields = [
+  ['retries', [{ op: 'read', key: 'a', start: 1, end: 2 }]],
+  ['events', [{ name: 'sent', time: 1 }]],
+  ['trace', { op: 'span', hops: [{ host: 'east' }] }],
+  ['zone', 'north "1"'],
+  ['weight', 0.5],
+];
+
+describe.each(Object.entries(DIALECTS))('%s', (_name, { records, text, isNamed }) => {
+  test('reads back the same, and every record is accounted for', async () => {
+    await fc.assert(
+      fc.asyncProperty(calls, async (written) => {
+        const history = await read(text(records(written)));
+        expect(callsOf(history)).toEqual(inOrder(written));
+        expect(history.reading).toMatchObject({ used: records(written).length, ignored: [] });
+      }),
+      RUNS,
+    );
+  });
+
+  test.runIf(isNamed)('unknown fields and the order of fields change nothing', async () => {
+    await fc.assert(
+      fc.asyncProperty(calls, fc.gen(), async (written, draw) => {
+        const varied = records(written).map((fields) => {
+          const all = [...fields, ...draw(fc.subarray<Fields[number]>, [...EXTRAS])];
+          return draw(fc.shuffledSubarray<Fields[number]>, all, { minLength: all.length });
+        });
+        expect(callsOf(await read(text(varied)))).toEqual(inOrder(written));
+      }),
+      RUNS,
+    );
+  });
+
+  test('more operations before them do not change how the last ones are read', async () => {
+    const [written = []] = fc.sample(calls, { numRuns: 1, seed: 1 });
+    const PADDING = 4000;
+    const write = { client: 9, f: 'write', key: 'a', value: 0, result: null, outcome: 'ok' } as const;
+    const padding = Array.from({ length: PADDING }, (_, at) => ({ ...write, start: 2 * at, end: 2 * at + 1 }));
+    const later = written.map((call) => ({ ...call, start: call.start + 2 * PADDING, end: call.end + 2 * PADDING }));
+    const history = await read(text(records([...padding, ...later])));
+    expect(callsOf({ ...history, operations: history.operations.slice(PADDING) })).toEqual(inOrder(written));
+  });
+});
+
+test('a row that gains or loses a cell is refused or noted with its line', async () => {
+  const { records } = DIALECTS['a table of operations'] as (typeof DIALECTS)[string];
+  const change = fc.constantFrom<string[]>([], [''], ['5'], ['read']);
+  await fc.assert(
+    fc.asyncProperty(calls, fc.nat(), fc.nat(7), change, async (written, some, column, added) => {
+      const rows = table('\t')(records(written))
+        .trimEnd()
+        .split('\r\n')
+        .map((row) => row.split('\t'));
+      const at = 1 + (some % written.length);
+      rows[at]?.splice(column, added.length === 0 ? 1 : 0, ...added);
+      const said = await read(rows.map((cells) => cells.join('\t')).join('\n')).then(
+        ({ notes }) => notes.join('\n'),
+        (error) => (error instanceof HistoryError ? error.message : ''),
+      );
+      expect(said).toMatch(new RegExp(`line ${at + 1}\\b`));
+    }),
+    { numRuns: 200 },
+  );
+});
+
+const pair = (process: number, f: string, asked: string, answered = asked, type = 'ok'): string =>
+  `{:process ${process}, :type :invoke, :f :${f}, :value ${asked}}\n{:process ${process}, :type :${type}, :f :${f}, :value ${answered}}\n`;
+const TUPLE_READ = pair(0, 'read', '[7 nil]', '[7 1]');
+
+describe.each([0, 3000])('after %i further operations', (count) => {
+  test.each([
+    ['a value without its key', TUPLE_READ, pair(0, 'write', '[7 1]'), pair(1, 'write', '5'), /--no-tuples/],
+    [
+      'a successful read without its key',
+      TUPLE_READ,
+      pair(0, 'write', '[7 1]'),
+      pair(1, 'read', 'nil', '1'),
+      /--no-tuples/,
+    ],
+    ['a key among plain values', pair(0, 'write', '5'), pair(0, 'write', '[7 1]'), TUPLE_READ, /--no-tuples/],
+    [
+      'a value without its version',
+      pair(0, 'write', '[nil 1]', '[1 1]'),
+      pair(0, 'read', '[nil nil]', '[1 1]'),
+      pair(1, 'write', '5'),
+      /version/,
+    ],
+  ])('%s is refused with its line', async (_what, first, more, odd, cure) => {
+    const refused = read(first + more.repeat(count) + odd);
+    await expect(refused).rejects.toMatchObject({ line: 2 * count + 3, message: expect.stringMatching(cure) });
+  });
+
+  test('a failed read may lack its key, before or after the first tuple', async () => {
+    const bare = pair(1, 'read', 'nil', 'nil', 'fail');
+    const { operations } = await read(bare + pair(0, 'write', '[7 1]').repeat(count) + TUPLE_READ + bare);
+    expect(operations.slice(-2)).toMatchObject([
+      { key: '7', result: 1 },
+      { key: null, outcome: 'fail' },
+    ]);
+  });
+
+  test('a field that turns out to be the key is noticed', async () => {
+    const rows = [...Array<string>(count + 2).fill('a'), 'b'].map(
+      (shelf, at) => `write,${shelf},1,${2 * at},${2 * at + 1}`,
+    );
+    await expect(read(`op,shelf,value,start,end\n${rows.join('\n')}`)).rejects.toThrow('--columns key=shelf');
+  });
+});
+
+test('the packed steps of a large file of transactions are the steps in the file, and obey the same rules', async () => {
+  const lines: string[] = [];
+  const event = (type: string, client: number, steps: readonly string[]): void => {
+    lines.push(`{:type :${type}, :f :txn, :value [${steps.join(' ')}], :process ${client}}`);
+  };
+  runLoad(
+    { transactions: 3000, clients: 5, store: 'lossy', seed: 3 },
+    {
+      invoke: (client, steps) =>
+        event(
+          'invoke',
+          client,
+          steps.map(({ isRead, key, element }) => (isRead ? `[:r ${key} nil]` : `[:append ${key} ${element}]`)),
+        ),
+      complete: (client, steps) =>
+        event(
+          steps === null ? 'fail' : 'ok',
+          client,
+          (steps ?? []).map(({ isRead, key, element, list, length }) =>
+            isRead ? `[:r ${key} [${list.slice(0, length).join(' ')}]]` : `[:append ${key} ${element}]`,
+          ),
+        ),
+    },
+  );
+  const text = `${lines.join('\n')}\n${pair(9, 'txn', '[[:w 1 -2] [:r 2 nil] [:r 3 nil]]', '[[:w 1 -2] [:r 2 5] [:r 3 nil]]')}`;
+  const [plain, packed] = [await read(text), await read(text, { onlyVerdict: true })];
+  expect(Object.getOwnPropertyDescriptor(packed.operations.at(-1), 'value')).toHaveProperty('get');
+  expect(packed.operations.map((operation) => ({ ...operation }))).toEqual(plain.operations);
+  const extraStep = pair(9, 'txn', '[[:append 1 2]]', '[[:append 1 2] [:append 1 3]]');
+  await expect(read(text + extraStep, { onlyVerdict: true })).rejects.toThrow('expected the same steps again');
+});
+
+describe('a promise about sessions', () => {
+  const ROWS = ['mia,write,1,,1,2', 'mia,write,2,,3,4', 'tom,read,,1,5,6', 'tom,read,,2,7,8'];
+  const checked = async (header: string, rows = ROWS, columns?: string) =>
+    checkHistory(
+      'h.csv',
+      await read([`${header},op,value,result,start,end`, ...rows].join('\n'), columns ? { columns } : {}),
+      { expect: ['monotonic-reads'] },
+    );
+
+  test('cannot pass if the file names no clients, and the verdict names the likely field', async () => {
+    const { outcome, verdict } = await checked('user');
+    expect(outcome).toBe('unknown');
+    expect(verdict?.reasons.join()).toContain('--columns process=user');
+    expect((await checked('user', ROWS, 'process=user')).outcome).toBe('pass');
+  });
+
+  test('cannot pass if one operation has no client', async () => {
+    const { outcome, notes } = await checked('client', [...ROWS, ',read,,1,9,10']);
+    expect(outcome).toBe('unknown');
+    expect(notes).toContain('1 operation has no client (the first, read, on line 6)');
+  });
+});
+
+test('reads that list all writes are judged as a set', async () => {
+  const outcome = async (found: string) =>
+    (
+      await checkHistory(
+        'h',
+        await read(pair(0, 'write', '1') + pair(0, 'write', '2') + pair(1, 'read', 'nil', found)),
+        {},
+      )
+    ).outcome;
+  expect([await outcome('#{1 2}'), await outcome('#{2}')]).toEqual(['pass', 'violation']);
+});
+
+test('every list of a wrapper is read or counted, and so is every wrapper', async () => {
+  const call = (start: number) => ({ op: 'write', value: start, start, end: start + 1 });
+  const wrapper = (start: number) =>
+    JSON.stringify({ ops: [call(start)], nodes: [{ name: 'n1' }], more: [call(start + 2)] });
+  const { operations, notes } = await read(`${wrapper(0)}\n${wrapper(4)}`);
+  expect(operations.map(({ value }) => value)).toEqual([0, 2, 4, 6]);
+  expect(notes).toContain('lists that hold no operations were ignored: 2, the first on line 1');
+});
