@@ -1,7 +1,7 @@
 /** `ordeal check --explain`: what the reader understood of a file, each line with the flag that changes it. */
 
 import type { CheckedFile } from '../checker/files/checked-file.ts';
-import type { Reading } from '../history/formats/dialect/account.ts';
+import type { Reading } from '../history/formats/account.ts';
 import { shortName } from '../history/formats/dialect/columns.ts';
 import type { Field } from '../history/formats/dialect/field-names.ts';
 import type { FileClock } from '../history/notation.ts';

@@ -81,3 +81,17 @@ export const putsValue = hasRole('puts');
 
 /** Whether a successful operation changes the state without removing an element. */
 export const changesState = hasRole('puts', 'counts', 'tries', 'issues');
+
+/** The names of a history's operations. */
+export function functionsIn(operations: readonly { readonly f: string }[]): ReadonlySet<string> {
+  const used = new Set<string>();
+  // Comparing with the first few is much faster than hashing each name.
+  const few: string[] = [];
+  for (let at = 0; at < operations.length; at++) {
+    const { f } = operations[at] as { readonly f: string };
+    if (f === few[0] || f === few[1] || f === few[2]) continue;
+    if (!used.has(f) && few.length < 3) few.push(f);
+    used.add(f);
+  }
+  return used;
+}

@@ -1,7 +1,7 @@
 /** The options for checking a file, and the result. */
 
 import type { ReadHistoryOptions } from '../../history/files/read-history.ts';
-import type { Reading } from '../../history/formats/dialect/account.ts';
+import type { Reading } from '../../history/formats/account.ts';
 import type { Notation } from '../../history/notation.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';

@@ -12,11 +12,11 @@
  */
 
 import { ABSENT, type Json, type Operation } from '../../history/operation.ts';
-import { CAS_REGISTER, type Functions, KV, observes, REGISTER } from '../../history/operation-names.ts';
-import { refuseListAppend } from '../files/known-tests.ts';
+import { CAS_REGISTER, type Functions, functionsIn, KV, observes, REGISTER } from '../../history/operation-names.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import { type KvInput, type KvStep, kv } from '../porcupine-ts/src/models/kv.ts';
 import { casRegister, register } from '../porcupine-ts/src/models/register.ts';
+import { refuseListAppend } from '../transactions/known-tests.ts';
 import { TRANSACTION_MODELS } from '../transactions/models.ts';
 import { priorityQueueModel, queueModel, setModel, stackModel, unorderedQueueModel } from './collections.ts';
 import { counterModel, mutexModel, semaphoreModel } from './counting.ts';
@@ -188,8 +188,7 @@ export function modelFor(name: string, operations: readonly Operation[]): Histor
     if (found !== undefined) return found;
     throw new ModelError(`unknown model "${name}"; available: auto, ${MODEL_NAMES.join(', ')}`);
   }
-  const used = new Set<string>();
-  for (const operation of operations) used.add(operation.f);
+  const used = functionsIn(operations);
   const knowing = MODELS.filter((model) => [...used].every((f) => knows(model, f)));
   const fitting = knowing.find((model) => model.recognises?.(operations) ?? true);
   if (fitting !== undefined) return fitting;

@@ -2,7 +2,6 @@
 
 import { isRecord, type Json, type Operation } from '../../history/operation.ts';
 import { sameJson } from '../../history/same-json.ts';
-import { refuseListAppend } from '../files/known-tests.ts';
 import {
   HistoryBuilder,
   type HistoryKind,
@@ -15,6 +14,7 @@ import { ModelError, shortJson, wrongOperation } from '../models/history-model.t
 import { countHistory } from '../statistics.ts';
 import type { Anomaly, Verdict } from '../verdict.ts';
 import { impliedAnomalies } from './implied-anomalies.ts';
+import { refuseListAppend } from './known-tests.ts';
 import { withLostAppends } from './lost-appends.ts';
 import { namedAnomaly } from './register-transactions.ts';
 import { stepKey, stepName } from './steps.ts';

@@ -4,6 +4,7 @@ import { namesAlike } from '../formats/dialect/conventions.ts';
 import { HistoryError, READ_LIMITS } from '../formats/format.ts';
 import type { FileClock } from '../notation.ts';
 import { type GrowingOperation, inOrderOfInvocation } from '../operation.ts';
+import { functionsIn } from '../operation-names.ts';
 import { joinClients } from './join-clients.ts';
 import type { ReadHistory } from './read-history.ts';
 
@@ -44,7 +45,7 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
   const unnamedIn = all.find(
     ({ notation, reading }) => notation?.traits?.unnamed && (!notation.anonymous || reading?.clientHint),
   );
-  const alike = namesAlike(operations, new Set(operations.map(({ f }) => f)));
+  const alike = namesAlike(operations, functionsIn(operations));
   if (alike !== null) operations.forEach(alike.apply);
   const traits = {
     ...(unnamedIn && { unnamed: `${unnamedIn.path}: ${unnamedIn.notation?.traits?.unnamed}` }),

@@ -1,7 +1,7 @@
 /** Reads a history from a file or stream, decompressing, decoding and parsing it incrementally. */
 
 import type { Readable } from 'node:stream';
-import type { Reading } from '../formats/dialect/account.ts';
+import type { Reading } from '../formats/account.ts';
 import { HistoryError, type ParsedHistory, type ParserOptions } from '../formats/format.ts';
 import { HistoryReader } from '../formats/reader.ts';
 import { FORMATS } from '../formats/registry.ts';

@@ -2,7 +2,7 @@
 
 import type { Notation } from '../notation.ts';
 import type { Json, Operation } from '../operation.ts';
-import type { Reading } from './dialect/account.ts';
+import type { Reading } from './account.ts';
 
 /** The error for an invalid file. It gives the file, the line, the problem and what was expected. */
 export class HistoryError extends Error {
@@ -65,8 +65,6 @@ export interface HistoryFormat {
   readonly name: string;
   /** One line for --help. */
   readonly summary: string;
-  /** One or two sample lines. */
-  readonly example: string;
   /** Set for Knossos' test histories, which do not specify a register's initial value. */
   readonly initialUnknown?: true;
 }

@@ -5,47 +5,20 @@ import { type Dialect, isOfEvents } from './dialect/dialect.ts';
 import type { HistoryFormat } from './format.ts';
 
 export const FORMATS: readonly HistoryFormat[] = [
-  {
-    name: 'ndjson',
-    summary: 'one operation per line as JSON, as `ordeal export` writes it',
-    example:
-      '{"index":0,"process":3,"f":"write","key":"k1","value":7,"outcome":"ok","result":null,"error":null,"invokedAt":100,"completedAt":250,"node":"n2"}',
-  },
-  {
-    name: 'jepsen-edn',
-    summary: "Jepsen's history.edn: events as EDN maps or records, one per line or in one vector",
-    example: '{:index 0, :process 3, :type :invoke, :f :cas, :value [1 2], :time 3291485}',
-  },
-  {
-    name: 'jepsen-txt',
-    summary: "Jepsen's history.txt: process, type, function and value on each line",
-    example: '0\t:invoke\t:cas\t[1 2]',
-  },
-  {
-    name: 'jepsen-log',
-    summary: "Jepsen's log: the same lines with a prefix; other lines are ignored",
-    example: 'INFO  jepsen.util - 0\t:invoke\t:read\tnil',
-  },
+  { name: 'ndjson', summary: 'one operation per line as JSON, as `ordeal export` writes it' },
+  { name: 'jepsen-edn', summary: "Jepsen's history.edn: events as EDN maps or records, one per line or in one vector" },
+  { name: 'jepsen-txt', summary: "Jepsen's history.txt: process, type, function and value on each line" },
+  { name: 'jepsen-log', summary: "Jepsen's log: the same lines with a prefix; other lines are ignored" },
   {
     name: 'knossos-edn',
     summary: "Knossos' test histories: one vector without times; the register may hold 0 at first, not nil",
-    example: '[{:process 4, :type :invoke, :f :write, :value 2} {:process 4, :type :ok, :f :write, :value 2}]',
     initialUnknown: true,
   },
-  {
-    name: 'porcupine-kv',
-    summary: "Porcupine's key-value files: EDN events with a :key",
-    example: '{:process 9, :type :invoke, :f :append, :key "0", :value "x 9 0 y"}',
-  },
-  {
-    name: 'json-events',
-    summary: "Jepsen's events as JSON: one per line, or in an array",
-    example: '{"process":3,"type":"invoke","f":"write","value":7,"time":100}',
-  },
+  { name: 'porcupine-kv', summary: "Porcupine's key-value files: EDN events with a :key" },
+  { name: 'json-events', summary: "Jepsen's events as JSON: one per line, or in an array" },
   {
     name: 'table',
     summary: 'operations or events as CSV or TSV, with a header row (--columns maps unknown column names)',
-    example: 'process,f,key,value,start,end,result\n3,write,k1,7,100,250,',
   },
 ];
 

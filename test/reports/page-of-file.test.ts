@@ -21,7 +21,7 @@ const visible = (page: string): string => page.slice(0, page.indexOf('id="page-r
 const PUT = line(0, 'enqueue', 0, 10, ',"value":"a"');
 
 test('warns that the file may omit results, but only next to an empty result', async () => {
-  const UNTOLD = 'Note on the file: 1 operation has no &quot;result&quot; that says what was found, taken as null';
+  const UNTOLD = 'Note on the file: operations with no &quot;result&quot; that says what was found, taken as null';
   const untold = await pageOf([PUT, line(1, 'dequeue', 20, 30, '')]);
   expect(untold.indexOf(UNTOLD)).toBeGreaterThan(untold.indexOf('<h1>'));
   expect(untold.indexOf(UNTOLD)).toBeLessThan(untold.indexOf('</header>'));

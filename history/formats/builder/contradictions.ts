@@ -7,21 +7,22 @@
 import type { Json, Operation } from '../../operation.ts';
 import { hasRole, isRead } from '../../operation-names.ts';
 import { sameJson } from '../../same-json.ts';
-import { type Dialect, isOfEvents } from '../dialect/dialect.ts';
+import { isOfEvents } from '../dialect/dialect.ts';
 import { isPair } from '../dialect/shapes.ts';
 import { stepsContradict } from '../dialect/steps.ts';
 import { excerpt, HistoryError, shortJson } from '../format.ts';
-import type { OperationList } from './operation-list.ts';
+import type { Builder } from './builder.ts';
 
 const isCount = hasRole('counts');
 const isUpdate = hasRole('puts', 'counts');
 /** A write's result is compared with its value. An append may return the new text, and a send returns its offset. */
 const isResultIgnored = (f: string): boolean => isUpdate(f) && f !== 'write' && f !== 'append' && f !== 'send';
 
-/** Returns the positions of operations whose result is ignored. Transactions were compared while they were read. */
-export function compareResults({ operations, answers }: OperationList, dialect: Dialect): number[] {
+const UNUSED = 'operations that were completed with a different value, taken with the invoked one';
+
+/** Transactions were compared while they were read. */
+export function compareResults({ operations, answers, dialect, account }: Builder): void {
   const hint = dialect.tuples === 'open' ? ', unless values are [key value] tuples: --tuples' : '';
-  const unused: number[] = [];
   for (let at = 0; at < operations.length; at++) {
     const operation = operations[at] as Operation;
     const { f } = operation;
@@ -31,11 +32,11 @@ export function compareResults({ operations, answers }: OperationList, dialect: 
       // An add may return its value followed by a flag that says whether it was new. In our own files, an increment returns the total.
       const told: Json = f === 'add' && Array.isArray(result) ? (result.at(-1) ?? null) : result;
       const isTotal = dialect.records.startsWith('own') && isCount(f);
-      if (!isTotal && typeof told !== 'boolean' && !sameJson(value, told)) unused.push(at);
+      if (!isTotal && typeof told !== 'boolean' && !sameJson(value, told))
+        account.assume(UNUSED, answers.at(at) as number);
     } else if (dialect.records !== 'own events')
       refuseContradiction(operation, !isOfEvents(dialect), answers.at(at) as number, hint);
   }
-  return unused;
 }
 
 /** @param isWhole whether the file has whole operations, and not events */

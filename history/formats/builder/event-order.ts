@@ -6,7 +6,7 @@
  * as operations ended (or client by client), so if its times go backwards, they take precedence. Equal times mean concurrent.
  */
 
-import { type GrowingOperation, inOrderOfInvocation } from '../../operation.ts';
+import { FINAL_READ, type GrowingOperation, inOrderOfInvocation } from '../../operation.ts';
 import { HistoryError } from '../format.ts';
 import { Integers } from './integers.ts';
 
@@ -84,4 +84,19 @@ export class EventOrder {
       begun[at] = 1;
     }
   }
+}
+
+/**
+ * An operation of which only the completion is known, as in an excerpt, is taken to have begun as early as possible: after its client's previous
+ * one, or before everything else. That rules out no order that could have happened. A final read begins when all else is over.
+ */
+export function beginEarly(lone: GrowingOperation[], operations: GrowingOperation[]): void {
+  if (lone.length === 0) return;
+  const start = operations.reduce((first, { invokedAt }) => Math.min(first, invokedAt), Infinity);
+  const freeFrom = new Map<number, number>();
+  for (const one of lone.sort((a, b) => a.index - b.index)) {
+    if (one.value !== FINAL_READ) one.invokedAt = Math.min(one.invokedAt, freeFrom.get(one.process) ?? start);
+    freeFrom.set(one.process, Number(one.completedAt) + 1);
+  }
+  inOrderOfInvocation(operations);
 }

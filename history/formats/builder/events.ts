@@ -1,20 +1,19 @@
 /** Pairs each invocation with the next completion of its client. */
 
+import type { FileTraits } from '../../notation.ts';
 import { FINAL_READ, type GrowingOperation, type Json, type OperationOutcome } from '../../operation.ts';
 import { changesState, findsSomething, isRead } from '../../operation-names.ts';
 import { sameJson } from '../../same-json.ts';
+import { UNOWNED } from '../account.ts';
 import { F } from '../dialect/field-names.ts';
 import type { Kind } from '../dialect/kinds.ts';
 import { hasKeys, isPair, PLAIN, resultIn } from '../dialect/shapes.ts';
 import { isSteps } from '../dialect/steps.ts';
 import { bareName, clientOf, functionNamed } from '../dialect/words.ts';
-import { EXPECTED_EVENT, HistoryError, shortJson } from '../format.ts';
-import { UNOWNED } from '../ignored.ts';
-import { Builder } from './builder.ts';
+import { EXPECTED_EVENT, shortJson } from '../format.ts';
+import { Builder, type Who } from './builder.ts';
 import { refuseContradiction } from './contradictions.ts';
-import { EventOrder } from './event-order.ts';
-import { LoneCompletions } from './lone-completions.ts';
-import type { Who } from './operation-list.ts';
+import { beginEarly, EventOrder } from './event-order.ts';
 import { errorIn, errorText, outcomeIn } from './outcomes.ts';
 
 /** A client's open operation, and what the file says that it asked for. */
@@ -25,178 +24,153 @@ interface Client {
 }
 
 const IDLE = -1;
+export const RENAMED = 'operations whose values are micro-operations, taken as transactions (txn)';
 
 export class Events extends Builder {
   /** The clients that have an invocation in the file. */
   readonly #clients = new Map<Who, Client>();
-  readonly #lone = new LoneCompletions();
   readonly #order = new EventOrder();
-
-  add(kind: Kind, line: number): number {
-    if (kind === 'operation') throw new HistoryError('a whole operation among events; expected one or the other', line);
-    const { record } = this.fields;
-    const who = clientOf(record[F.process]) as Who;
-    const time = this.times.in(F.time, line);
-    let client = this.#clients.get(who);
-    if (typeof who !== 'number' || !Number.isSafeInteger(who)) {
-      const reason = this.#whyIgnored(who, kind, client, line);
-      if (reason !== null) this.ignored.add(reason, line);
-      if (reason !== null) return -1;
-    }
-    const f = this.#function(line);
-    if (kind !== 'invoke')
-      return client === undefined
-        ? this.#alone(who, kind, f, time, line)
-        : this.#complete(client, who, kind, f, time, line);
-    if (client === undefined) {
-      client = { position: IDLE, f, asked: null };
-      this.#clients.set(who, client);
-    } else if (client.position !== IDLE)
-      throw new HistoryError(
-        `process ${who} invokes :${f} while its :${client.f} is still open (expected its :ok, :fail or :info first)`,
-        line,
-      );
-    client.position = this.list.operations.length;
-    client.f = f;
-    client.asked = record[F.value] ?? null;
-    this.invoke(who, f, client.asked, this.#order.add(client.position, time, true, line), line);
-    return client.position;
-  }
-
-  /** For a process that has no number. Other tools name their clients, but a name that only reports is a nemesis. */
-  #whyIgnored(who: Who, kind: Kind, client: Client | undefined, line: number): string | null {
-    const { record } = this.fields;
-    if (who === undefined && (this.dialect.records === 'completions' || isSteps(record[F.value])))
-      return kind === 'invoke' ? UNOWNED : null;
-    if (typeof who !== 'string')
-      throw new HistoryError(`:process is ${shortJson(who)}; ${this.fields.clientHint() ?? EXPECTED_EVENT}`, line);
-    if (kind !== 'info' || (client?.position ?? IDLE) !== IDLE) return null;
-    const f = functionNamed(bareName(String(record[F.f])));
-    const mayHaveActed = client === undefined && !/nemesis/i.test(who) && (f === 'txn' || changesState(f));
-    return mayHaveActed ? null : 'events of processes with no invocations';
-  }
-
-  #function(line: number): string {
-    const { record } = this.fields;
-    const f = record[F.f];
-    if (typeof f === 'string' || typeof f === 'number') return this.list.functionNamed(f);
-    const value = record[F.value];
-    if ((f ?? null) === null && (isSteps(value) || sameJson(value ?? null, []))) return this.list.functionNamed('txn');
-    throw new HistoryError(`:f is ${shortJson(f)}; ${EXPECTED_EVENT}`, line);
-  }
-
-  protected invoke(who: Who, name: string, asked: Json, invokedAt: number, line: number): GrowingOperation {
-    const { record } = this.fields;
-    const { shape, keyed, tuples } = this.dialect;
-    // A read may lack its key as long as it does not succeed.
-    const isBare = asked === null && isRead(name) && hasKeys(shape);
-    const argument = isBare ? null : this.argumentIn(name, asked, line);
-    const key = isBare ? null : this.keyIn(asked, line);
-    if (tuples === 'ruled out' && isRead(name) && isPair(asked) && asked[1] === null)
-      throw new HistoryError(
-        `:${name} has the [key value] tuple ${shortJson(asked)}, unlike earlier in this file; if it is no tuple, pass --no-tuples`,
-        line,
-      );
-    if (keyed && key === null)
-      throw new HistoryError(`there is no :key, unlike earlier in this file; ${EXPECTED_EVENT}`, line);
-    const f = name !== 'txn' && isSteps(argument) ? this.list.asTransaction() : name;
-    // Preprocessed histories have a read's result as its argument.
-    const value = !isRead(f)
-      ? argument
-      : record[F.final] === true
-        ? FINAL_READ
-        : shape === PLAIN && Array.isArray(argument)
-          ? argument
-          : null;
-    const operation = this.list.begin(who, f, key, value, invokedAt, line);
-    if (typeof record[F.node] === 'string') operation.node = record[F.node] as string;
-    return operation;
-  }
-
-  #complete(client: Client, who: Who, type: OperationOutcome, f: string, time: number | null, line: number): number {
-    const { position } = client;
-    if (position === IDLE)
-      throw new HistoryError(
-        `:${type} of process ${who}, which has no open operation (expected its :invoke of :${f} before)`,
-        line,
-      );
-    if (client.f !== f)
-      throw new HistoryError(`:${type} of :${f} by process ${who}, whose open operation is :${client.f}`, line);
-    client.position = IDLE;
-    const operation = this.list.operations[position] as GrowingOperation;
-    operation.completedAt = this.#order.add(position, time, false, line);
-    this.list.answers.set(position, line);
-    this.answer(operation, position, type, client.asked, line);
-    return position;
-  }
-
-  /** A completion without its invocation. If it has no client either, its place in the file says nothing about its time. */
-  #alone(who: Who, type: OperationOutcome, f: string, time: number | null, line: number): number {
-    const given = this.fields.record[F.value] ?? null;
-    // Only a read's tuple or steps are both its argument and its result.
-    const isResult = f === 'generate' || (findsSomething(f) && !isSteps(given) && !hasKeys(this.dialect.shape));
-    const asked = isResult ? null : given;
-    const position = this.list.operations.length;
-    const operation = this.invoke(
-      who,
-      f,
-      asked,
-      who === undefined ? 0 : this.#order.add(position, time, true, line),
-      line,
-    );
-    if (who !== undefined) this.#lone.add(position, line);
-    else if (operation.value === FINAL_READ) operation.invokedAt = 2;
-    operation.completedAt = who === undefined ? operation.invokedAt + 1 : this.#order.add(position, time, false, line);
-    this.answer(operation, position, type, asked, line);
-    return position;
-  }
-
-  protected answer(
-    operation: GrowingOperation,
-    position: number,
-    type: OperationOutcome,
-    asked: Json,
-    line: number,
-  ): void {
-    const { fields } = this;
-    const { record } = fields;
-    const { f } = operation;
-    // A generic type such as "response" does not imply success, so the other fields decide.
-    const isSaid =
-      type !== 'ok' || (record[F.failed] === undefined && (record[F.type] === ':ok' || record[F.type] === 'ok'));
-    const became = isSaid ? type : (outcomeIn(fields, record[F.outcome], line) ?? 'ok');
-    operation.outcome = became !== 'absent' ? became : isRead(f) ? 'ok' : 'fail';
-    if (record[F.error] !== undefined) operation.error = isSaid ? errorText(record[F.error]) : errorIn(fields);
-    if (record[F.final] === true && isRead(f)) operation.value = FINAL_READ;
-    if (operation.outcome !== 'ok') return;
-    if (asked === null && hasKeys(this.dialect.shape))
-      throw this.misfit(`:${f} has the value nil`, this.list.lines.at(position) ?? line);
-    const given = became === 'absent' ? null : (record[F.result] ?? record[F.value]);
-    if (given === undefined) this.list.sayNothing(position);
-    if (given === undefined) return;
-    const result = resultIn(this.dialect.shape, f, asked, given);
-    if (result === undefined)
-      throw this.misfit(`:ok of :${f} ${shortJson(given)} does not match its invocation ${shortJson(asked)}`, line);
-    // A completion that only repeats the argument has no result.
-    if (isRead(f) || f === 'echo' || !sameJson(result, operation.value)) operation.result = result;
-    if (f === 'txn') refuseContradiction(operation, false, line);
-  }
-
-  order(operations: GrowingOperation[]): ReturnType<Builder['order']> {
-    const isUnordered = this.list.unnamed.length > 0;
-    const lone = this.#lone.among(operations);
-    const notes = [...this.#order.settle(operations), ...this.#lone.settle(operations, lone)];
-    if (isUnordered)
-      notes.push(
-        `${operations.every(({ f }) => f === 'txn') ? 'transactions' : 'operations'} have no clients and no times: their order is unknown`,
-      );
-    return {
-      notes,
-      traits: { timeless: isUnordered || this.#order.usesPositions, excerpt: this.#lone.isExcerpt(operations) },
-    };
-  }
+  /** The positions of completions without an invocation. */
+  readonly #lone: number[] = [];
 
   get timeless(): boolean {
     return this.#order.timeless;
   }
+
+  add(kind: Kind): number {
+    const { fields } = this;
+    if (kind === 'operation') throw fields.error('a whole operation among events; expected one or the other');
+    const who = clientOf(fields.record[F.process]) as Who;
+    const time = this.times.in(F.time);
+    let client = this.#clients.get(who);
+    if (!Number.isSafeInteger(who) && this.#isIgnored(who, kind, client)) return -1;
+    const f = this.#function();
+    if (client === undefined) {
+      if (kind !== 'invoke') return this.#alone(who, kind, f, time);
+      client = { position: IDLE, f, asked: null };
+      this.#clients.set(who, client);
+    }
+    const position = kind === 'invoke' ? this.operations.length : client.position;
+    if ((kind === 'invoke') !== (client.position === IDLE) || (kind !== 'invoke' && client.f !== f))
+      throw fields.error(outOfTurn(who, kind, f, client));
+    const at = this.#order.add(position, time, kind === 'invoke', fields.line);
+    if (kind === 'invoke') {
+      client.position = position;
+      client.f = f;
+      client.asked = fields.record[F.value] ?? null;
+      this.invoke(who, f, client.asked, at);
+    } else {
+      client.position = IDLE;
+      this.#complete(position, kind, client.asked, at);
+    }
+    return position;
+  }
+
+  /** For a process that has no number. Other tools name their clients, but a name that only reports is a nemesis. */
+  #isIgnored(who: Who, kind: Kind, client: Client | undefined): boolean {
+    const { fields } = this;
+    const isUnowned = who === undefined && (this.dialect.records === 'completions' || isSteps(fields.record[F.value]));
+    if (!isUnowned && typeof who !== 'string')
+      throw fields.error(`:process is ${shortJson(who)}; ${fields.clientHint() ?? EXPECTED_EVENT}`);
+    if (isUnowned ? kind !== 'invoke' : kind !== 'info' || (client?.position ?? IDLE) !== IDLE) return false;
+    const f = functionNamed(bareName(String(fields.record[F.f])));
+    if (!isUnowned && client === undefined && !/nemesis/i.test(`${who}`) && (f === 'txn' || changesState(f)))
+      return false;
+    this.account.ignore(isUnowned ? UNOWNED : 'events of processes with no invocations', fields.line);
+    return true;
+  }
+
+  #function(): string {
+    const { record } = this.fields;
+    const f = record[F.f] ?? (isSteps(record[F.value]) || sameJson(record[F.value] ?? null, []) ? 'txn' : undefined);
+    if (typeof f === 'string' || typeof f === 'number') return this.functionNamed(f);
+    throw this.fields.error(`:f is ${shortJson(f)}; ${EXPECTED_EVENT}`);
+  }
+
+  protected invoke(who: Who, name: string, asked: Json, invokedAt: number): GrowingOperation {
+    const { shape, keyed, tuples } = this.dialect;
+    // A read may lack its key as long as it does not succeed.
+    const isBare = asked === null && isRead(name) && hasKeys(shape);
+    const argument = isBare ? null : this.argumentIn(name, asked);
+    const key = isBare ? null : this.keyIn(asked);
+    if (tuples === 'ruled out' && isRead(name) && isPair(asked) && asked[1] === null)
+      throw this.fields.error(
+        `${shortJson(asked)} looks like a tuple, unlike earlier values; if not, pass --no-tuples`,
+      );
+    if (keyed && key === null)
+      throw this.fields.error(`there is no :key, unlike earlier in this file; ${EXPECTED_EVENT}`);
+    const f = name !== 'txn' && isSteps(argument) ? 'txn' : name;
+    if (f !== name) this.account.assume(RENAMED, this.fields.line);
+    // Preprocessed histories have a read's result as its argument.
+    const hasArgument = !isRead(f) || (shape === PLAIN && Array.isArray(argument));
+    return this.begin(who, f, key, hasArgument ? argument : null, invokedAt);
+  }
+
+  #complete(position: number, type: OperationOutcome, asked: Json, completedAt: number): void {
+    const operation = this.operations[position] as GrowingOperation;
+    operation.completedAt = completedAt;
+    this.answers.set(position, this.fields.line);
+    this.answer(operation, type, asked);
+  }
+
+  /** A completion without its invocation. If it has no client either, all that is known of its time is that final reads come last. */
+  #alone(who: Who, type: OperationOutcome, f: string, time: number | null): number {
+    const { record, line } = this.fields;
+    // Only a read's tuple or steps are both its argument and its result.
+    const isResult =
+      f === 'generate' || (findsSomething(f) && !isSteps(record[F.value]) && !hasKeys(this.dialect.shape));
+    const asked = isResult ? null : (record[F.value] ?? null);
+    const position = this.operations.length;
+    const at = (invokes: boolean): number =>
+      who === undefined
+        ? (record[F.final] === true ? 2 : 0) + Number(!invokes)
+        : this.#order.add(position, time, invokes, line);
+    this.invoke(who, f, asked, at(true));
+    this.#complete(position, type, asked, at(false));
+    if (who === undefined) return position;
+    this.#lone.push(position);
+    this.account.assume('completions without an invocation are taken to have begun as early as possible', line);
+    return position;
+  }
+
+  protected answer(operation: GrowingOperation, type: OperationOutcome, asked: Json): void {
+    const { fields } = this;
+    const { record } = fields;
+    const { f } = operation;
+    // A generic type such as "response" does not imply success, so the other fields decide.
+    const isOk = record[F.failed] === undefined && (record[F.type] === ':ok' || record[F.type] === 'ok');
+    const became = type !== 'ok' || isOk ? type : (outcomeIn(fields, record[F.outcome]) ?? 'ok');
+    operation.outcome = became !== 'absent' ? became : isRead(f) ? 'ok' : 'fail';
+    if (record[F.error] !== undefined)
+      operation.error = type !== 'ok' || isOk ? errorText(record[F.error]) : errorIn(fields);
+    if (record[F.final] === true && isRead(f)) operation.value = FINAL_READ;
+    if (operation.outcome !== 'ok') return;
+    if (asked === null && hasKeys(this.dialect.shape))
+      throw this.misfit(`:${f} has the value nil`, this.lines.at(operation.index));
+    const given = became === 'absent' ? null : (record[F.result] ?? record[F.value]);
+    const result = given === undefined ? null : resultIn(this.dialect.shape, f, asked, given);
+    if (given === undefined) this.saysNothing(f);
+    if (result === undefined) throw this.misfit(`:ok of :${f} ${shortJson(given)} was invoked as ${shortJson(asked)}`);
+    // A completion that only repeats the argument has no result.
+    if (isRead(f) || f === 'echo' || !sameJson(result, operation.value)) operation.result = result;
+    if (f === 'txn') refuseContradiction(operation, false, fields.line);
+  }
+
+  order(operations: GrowingOperation[], notes: string[]): FileTraits {
+    const lone = this.#lone.map((at) => operations[at] as GrowingOperation);
+    const [excerpt, isUnordered] = [lone.length > 0 && lone.length < operations.length, this.unnumbered.has(undefined)];
+    notes.push(...this.#order.settle(operations));
+    beginEarly(lone, operations);
+    if (excerpt) notes.push('the file seems to be an excerpt, so what the store held at its start is unknown');
+    if (isUnordered) notes.push('operations have no clients and no times: their order is unknown');
+    return { timeless: isUnordered || this.#order.usesPositions, excerpt };
+  }
+}
+
+function outOfTurn(who: Who, kind: Kind, f: string, open: Client): string {
+  if (kind === 'invoke')
+    return `process ${who} invokes :${f} while its :${open.f} is still open (expected its :ok, :fail or :info first)`;
+  return open.position === IDLE
+    ? `:${kind} of process ${who}, which has no open operation (expected its :invoke of :${f} before)`
+    : `:${kind} of :${f} by process ${who}, whose open operation is :${open.f}`;
 }

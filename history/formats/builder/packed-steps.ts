@@ -56,11 +56,8 @@ export class PackedSteps {
     if (isResult && count <= 0) return null;
     const steps: Json[] = [];
     for (let at = from + 1; steps.length < Math.abs(count); at += 3) {
-      const [code, key, number] = [
-        numbers.at(at) as number,
-        numbers.at(at + 1) as number,
-        numbers.at(at + 2) as number,
-      ];
+      const code = numbers.at(at) as number;
+      const [key, number] = [numbers.at(at + 1) as number, numbers.at(at + 2) as number];
       const kind = code & 3;
       const isEmpty = kind === NOTHING || (kind !== WRITTEN && !isResult);
       const found = isEmpty ? null : kind === LENGTH ? (this.#longest.get(key) as Json[]).slice(0, number) : number;
@@ -74,34 +71,20 @@ class Packed {
   readonly #steps: PackedSteps;
   readonly #from: number;
 
-  /** Own properties, so that a copy made with `...` has them too. */
-  static readonly #VALUE = {
-    enumerable: true,
-    get(this: Packed): Json {
-      return this.#steps.unpack(this.#from, false);
-    },
-  };
-  static readonly #RESULT = {
-    enumerable: true,
-    get(this: Packed): Json {
-      return this.#steps.unpack(this.#from, true);
-    },
-  };
-
-  constructor(operation: GrowingOperation, steps: PackedSteps, from: number) {
+  constructor({ value: _value, result: _result, ...rest }: GrowingOperation, steps: PackedSteps, from: number) {
     this.#steps = steps;
     this.#from = from;
-    const own = this as unknown as GrowingOperation;
-    own.index = operation.index;
-    own.process = operation.process;
-    own.f = operation.f;
-    own.key = operation.key;
-    own.outcome = operation.outcome;
-    own.error = operation.error;
-    own.invokedAt = operation.invokedAt;
-    own.completedAt = operation.completedAt;
-    own.node = operation.node;
-    Object.defineProperty(this, 'value', Packed.#VALUE);
-    Object.defineProperty(this, 'result', Packed.#RESULT);
+    Object.assign(this, rest);
+    // Own properties, so that a copy made with `...` has them too.
+    Object.defineProperty(this, 'value', { enumerable: true, get: this.#value });
+    Object.defineProperty(this, 'result', { enumerable: true, get: this.#result });
+  }
+
+  #value(): Json {
+    return this.#steps.unpack(this.#from, false);
+  }
+
+  #result(): Json {
+    return this.#steps.unpack(this.#from, true);
   }
 }

@@ -3,7 +3,6 @@
 import { columnsOption } from '../dialect/columns.ts';
 import { F } from '../dialect/field-names.ts';
 import type { Fields } from '../dialect/fields.ts';
-import { HistoryError } from '../format.ts';
 import { Clock } from './clock.ts';
 import { durationOf, expectedTime, unitSince1970 } from './time-text.ts';
 
@@ -16,10 +15,10 @@ export class Times {
   }
 
   /** The time in a field; null if there is none. */
-  in(place: number, line: number, unit = this.#unitOf(place)): number | null {
+  in(place: number, unit = this.#unitOf(place)): number | null {
     const given = this.#fields.record[place];
     const time = this.clock.read(given, unit);
-    if (time === undefined) throw this.#fields.wrong(place, expectedTime(given), line);
+    if (time === undefined) throw this.#fields.wrong(place, expectedTime(given));
     return time;
   }
 
@@ -30,48 +29,45 @@ export class Times {
     return fields.columnOf(place)?.unit ?? fields.columnOf(F.invokedAt)?.unit ?? fields.columnOf(F.completedAt)?.unit;
   }
 
-  span(line: number): readonly [start: number, end: number | null] {
+  span(): readonly [start: number, end: number | null] {
     const fields = this.#fields;
     const { record } = fields;
     const hasBoth = (record[F.invokedAt] ?? null) !== null && (record[F.completedAt] ?? null) !== null;
     const span =
       hasBoth || (record[F.duration] ?? null) === null
-        ? ([this.in(F.invokedAt, line), this.in(F.completedAt, line)] as const)
-        : this.#lasting(line);
+        ? ([this.in(F.invokedAt), this.in(F.completedAt)] as const)
+        : this.#lasting();
     const [start, end] = span;
-    if (start === null) throw fields.wrong(F.invokedAt, expectedTime(null), line);
+    if (start === null) throw fields.wrong(F.invokedAt, expectedTime(null));
     if (end === null || end >= start) return span as readonly [number, number | null];
     const said = (place: number): string => `${fields.nameOf(place)} (${record[place]})`;
-    throw new HistoryError(
+    throw fields.error(
       hasBoth ? `${said(F.completedAt)} is before ${said(F.invokedAt)}` : `${said(F.duration)} is negative`,
-      line,
     );
   }
 
-  #lasting(line: number): readonly [start: number, end: number] {
+  #lasting(): readonly [start: number, end: number] {
     const fields = this.#fields;
     const { record } = fields;
     const place = (record[F.invokedAt] ?? null) === null ? F.completedAt : F.invokedAt;
     const [name, time] = [fields.nameOf(place), fields.nameOf(F.time)];
     if ((record[place] ?? null) === null)
-      throw new HistoryError(
+      throw fields.error(
         `"${time}" could be the start or the end of an operation: choose with ${columnsOption([['start', time]])} or ${columnsOption([['end', time]])}`,
-        line,
       );
     const given = record[F.duration];
     const told = typeof given === 'string' ? durationOf(given) : undefined;
-    const took = told ?? this.in(F.duration, line) ?? 0;
+    const took = told ?? this.in(F.duration) ?? 0;
     let unit = this.#unitOf(place);
     if (unit === undefined && (told !== undefined || this.#unitOf(F.duration) !== undefined)) {
       const number = Number(record[place]);
       unit = unitSince1970(number);
       if (unit === undefined && !Number.isNaN(number))
-        throw new HistoryError(
+        throw fields.error(
           `"${fields.nameOf(F.duration)}" has a unit and "${name}" has none; expected a name with a unit, like ${name}_ms`,
-          line,
         );
     }
-    const known = this.in(place, line, unit) as number;
+    const known = this.in(place, unit) as number;
     return place === F.invokedAt ? [known, known + took] : [known - took, known];
   }
 }

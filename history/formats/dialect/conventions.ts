@@ -4,7 +4,7 @@
  */
 
 import { type GrowingOperation, isRecord, type Json, type Operation } from '../../operation.ts';
-import { findsSomething, isRead } from '../../operation-names.ts';
+import { findsSomething, functionsIn, isRead } from '../../operation-names.ts';
 
 export interface Convention {
   /** What the user is told. */
@@ -115,11 +115,9 @@ export const namesAlike: Finder = (operations, used) => {
 };
 
 /** @param ofEvents whether the file has events, which can tell a written value late */
-export function conventionsOf(
-  operations: readonly Operation[],
-  used: ReadonlySet<string>,
-  ofEvents: boolean,
-): Convention[] {
+export function conventionsOf(all: readonly Operation[], ofEvents: boolean): Convention[] {
+  const used = functionsIn(all);
+  if (used.size === 1 && used.has('txn')) return [];
   const finders = [...(ofEvents ? [writtenLate] : []), emptyWords, totals, envelopes, writtenRows, namesAlike];
-  return finders.flatMap((find) => find(operations, used) ?? []);
+  return finders.flatMap((find) => find(all, used) ?? []);
 }

@@ -55,27 +55,15 @@ export class Sample {
     const answered = kind === 'ok' ? (record[F.result] ?? value) : isEvent ? undefined : record[F.result];
     const f = functionNamed(bareName(String(record[F.f] ?? 'txn')));
     this.#weigh({ f, asked: asked === undefined ? value : asked, answered }, isKeyed);
-    return [...this.#shapes.values()][0] === 'proves' || this.#shapes.size === 0;
+    // Any value is a plain one, so that shape is settled only as the last that is left.
+    return (
+      [...this.#shapes].some(([shape, evidence], at) => evidence === 'proves' && (shape !== PLAIN || at === 0)) ||
+      this.#shapes.size === 0
+    );
   }
 
   #begin({ syntax, isJson }: Layout, fields: Fields, kind: Kind): NonNullable<Sample['first']> {
-    const { record } = fields;
-    const isOwn =
-      kind === 'operation'
-        ? isJson && fields.nameOf(F.invokedAt) === 'invokedAt' && fields.columnOf(F.invokedAt) !== undefined
-        : record[F['ordeal/key']] !== undefined;
-    const records =
-      kind === 'operation'
-        ? isOwn
-          ? 'own operations'
-          : record[F.f] === undefined && isEtcdRequest(record[F.value] ?? null)
-            ? 'etcd operations'
-            : 'operations'
-        : isOwn
-          ? 'own events'
-          : kind !== 'invoke' && record[F.process] === undefined
-            ? 'completions'
-            : 'events';
+    const records = recordsLike(fields, kind, isJson === true);
     for (const shape of SHAPES) if (this.#allows(records, shape)) this.#shapes.set(shape, 'none');
     return { syntax, records, wrapped: fields.plan.isWrapped };
   }
@@ -102,11 +90,38 @@ export class Sample {
     const left = [...this.#shapes];
     const isTuple = ({ packing, versions }: Shape): boolean => packing === 'tuple' && !versions;
     const isForced = this.#tuples === true && isOfEvents(this.first) && this.first.records !== 'own events';
-    const [shape = (isForced ? SHAPES.find(isTuple) : undefined) ?? PLAIN] =
-      left.find(([one, evidence]) => evidence !== 'none' || (this.#tuples === true && isTuple(one))) ?? [];
+    const [shape = (isForced && SHAPES.find(isTuple)) || PLAIN] =
+      left.find(([one, evidence]) => evidence === 'proves' && one !== PLAIN) ??
+      left.find(([one, evidence]) => evidence !== 'none' || (this.#tuples === true && isTuple(one))) ??
+      [];
     const keyed = this.#keyed === true;
     const isAsked = shape === PLAIN && !keyed && this.#tuples === undefined && this.first.records === 'events';
     const isOpen = left.some(([one]) => isTuple(one)) && this.#shapes.get(PLAIN) === 'proves';
     return { ...this.first, keyed, shape, tuples: !isAsked ? null : isOpen ? 'open' : 'ruled out' };
   }
+}
+
+function recordsLike(fields: Fields, kind: Kind, isJson: boolean): Dialect['records'] {
+  const { record } = fields;
+  if (kind === 'operation') {
+    if (isJson && fields.columnOf(F.invokedAt)?.name === 'invokedAt') return 'own operations';
+    return record[F.f] === undefined && isEtcdRequest(record[F.value] ?? null) ? 'etcd operations' : 'operations';
+  }
+  if (record[F['ordeal/key']] !== undefined) return 'own events';
+  return kind !== 'invoke' && record[F.process] === undefined ? 'completions' : 'events';
+}
+
+export const TUPLES_NOTE = 'values are [key value] tuples of an independent test: judged by key';
+
+/** What a user would not take for granted. */
+export function notesOn({ records, shape: { packing, versions }, tuples }: Dialect, tuplesAsked?: boolean): string[] {
+  return [
+    records === 'etcd operations' && "read as a report of etcd's robustness tests; watches are not checked",
+    packing === 'tuple'
+      ? TUPLES_NOTE
+      : tuplesAsked && '--tuples does not fit the file: its values were read as they are',
+    packing.endsWith('arguments') && 'values are argument lists: the key (if reads have one), then the written value',
+    versions && 'values are [version value] pairs: only the values are judged',
+    tuples === 'open' && 'values were read as plain pairs; if they are [key value] tuples, pass --tuples',
+  ].flatMap((note) => note || []);
 }

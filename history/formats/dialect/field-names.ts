@@ -6,37 +6,17 @@
 import type { Json } from '../../operation.ts';
 import { UNITS } from '../builder/time-text.ts';
 
+// biome-ignore format: a table
+export const FIELDS = [
+  'process', 'type', 'f', 'key', 'value', 'time', 'invokedAt', 'completedAt', 'duration',
+  'outcome', 'result', 'expected', 'error', 'failed', 'message', 'final', 'node', 'index',
+  'ordeal/key', 'ordeal/value', 'ordeal/result', 'ordeal/index', 'ordeal/process', 'ordeal/outcome', 'ordeal/error', 'ordeal/judging',
+] as const;
+export type Field = (typeof FIELDS)[number];
 /** The index ("place") of each field in a record. */
-export const F = {
-  process: 0,
-  type: 1,
-  f: 2,
-  key: 3,
-  value: 4,
-  time: 5,
-  error: 6,
-  node: 7,
-  index: 8,
-  invokedAt: 9,
-  completedAt: 10,
-  outcome: 11,
-  result: 12,
-  expected: 13,
-  'ordeal/key': 14,
-  'ordeal/value': 15,
-  'ordeal/result': 16,
-  'ordeal/index': 17,
-  'ordeal/process': 18,
-  'ordeal/outcome': 19,
-  'ordeal/error': 20,
-  duration: 21,
-  failed: 22,
-  message: 23,
-  'ordeal/judging': 24,
-  final: 25,
-} as const;
-export type Field = keyof typeof F;
-export const FIELDS = Object.keys(F) as readonly Field[];
+export const F = Object.fromEntries(FIELDS.map((field, place) => [field, place])) as {
+  readonly [field in Field]: number;
+};
 export const UNKNOWN = -1;
 
 /** Maps fields to their names in a file. */

@@ -30,6 +30,8 @@ export interface Plan {
   /** Whether the whole event stands in such an object, as it does among the fields of a logger. */
   readonly isWrapped: boolean;
   readonly hasUnits: boolean;
+  /** Set once its names are in the account. */
+  isSeen: boolean;
 }
 
 const KEPT_AS_TEXT: ReadonlySet<number> = new Set([F.f, F.type, F.time, F.invokedAt, F.completedAt, F.duration]);
@@ -43,24 +45,26 @@ export class Fields {
   readonly #plans = new WeakMap<Layout, Plan>();
   #layout: Layout | null = null;
   #planOfLayout: Plan;
-  /** These three describe the last record. */
+  /** These describe the last record. */
   readonly record: EventRecord = FIELDS.map(() => undefined);
   plan: Plan;
   values: Values = [];
+  line = 0;
 
   constructor(names: FieldNames) {
     this.#names = names;
-    this.plan = this.#planOfLayout = this.#planOf([], 0);
+    this.plan = this.#planOfLayout = this.#planOf([]);
   }
 
   /** @param mayBeWrapped false in a file whose first event stood on its own, where an event in an object is part of some report */
   read(layout: Layout, given: Values, line: number, mayBeWrapped: boolean): EventRecord {
-    if (layout !== this.#layout) this.#turnTo(layout, line);
+    this.line = line;
+    if (layout !== this.#layout) this.#turnTo(layout);
     const { record, plan: before } = this;
     this.plan = this.#planOfLayout;
     this.values = layout.cells === undefined ? given : this.#parsed(given, layout.cells.decimalComma);
     if (this.plan.nesting.length > 0 && layout.cells === undefined)
-      this.#open(layout.names.length, mayBeWrapped && layout.isJson === true, line);
+      this.#open(layout.names.length, mayBeWrapped && layout.isJson === true);
     const { plan, values } = this;
     if (plan !== before) for (const { place } of before.first) record[place] = undefined;
     for (let at = 0; at < plan.first.length; at++) {
@@ -68,12 +72,10 @@ export class Fields {
       record[column.place] = values[column.at];
     }
     // Given `timedOut: false, cancelled: true`, the true value wins.
-    for (const { place, at } of plan.further)
-      if (
-        values[at] !== undefined &&
-        ((record[place] ?? null) === null || (place === F.failed && !saysFailed(record[place])))
-      )
-        record[place] = values[at];
+    for (const { place, at } of plan.further) {
+      const isVacant = place === F.failed ? !saysFailed(record[place]) : (record[place] ?? null) === null;
+      if (isVacant && values[at] !== undefined) record[place] = values[at];
+    }
     return record;
   }
 
@@ -92,21 +94,19 @@ export class Fields {
     return name === undefined ? null : `if "${name}" is the client, pass ${columnsOption([['process', name]])}`;
   }
 
-  wrong(place: number, expected: string, line: number, value = this.record[place]): HistoryError {
-    return new HistoryError(`"${this.nameOf(place)}" is ${shortJson(value)}; expected ${expected}`, line);
+  error(what: string): HistoryError {
+    return new HistoryError(what, this.line);
   }
 
-  #turnTo(layout: Layout, line: number): void {
-    let plan = this.#plans.get(layout);
-    if (plan === undefined) {
-      plan = this.#planOf(
-        layout.names.map((name, at) => this.#column(name, at)),
-        line,
-      );
-      this.#plans.set(layout, plan);
-    }
+  wrong(place: number, expected: string, value = this.record[place]): HistoryError {
+    return this.error(`"${this.nameOf(place)}" is ${shortJson(value)}; expected ${expected}`);
+  }
+
+  #turnTo(layout: Layout): void {
+    const known = this.#plans.get(layout);
     this.#layout = layout;
-    this.#planOfLayout = plan;
+    this.#planOfLayout = known ?? this.#planOf(layout.names.map((name, at) => this.#column(name, at)));
+    if (known === undefined) this.#plans.set(layout, this.#planOfLayout);
   }
 
   #column(name: string, at: number): Column {
@@ -115,25 +115,22 @@ export class Fields {
   }
 
   /** The order of the columns does not matter. */
-  #planOf(columns: readonly Column[], line: number, isWrapped = false): Plan {
+  #planOf(columns: readonly Column[], isWrapped = false): Plan {
     const [first, further, unknown]: [Column[], Column[], Column[]] = [[], [], []];
     for (const column of columns.toSorted((a, b) => a.rank - b.rank || (a.name < b.name ? -1 : 1))) {
       const rival = first.find(({ place }) => place === column.place);
       if (rival?.rank === column.rank && (rival.rank === 0 || rival.name === column.name))
-        throw new HistoryError(standsTwice(column.name), line);
+        throw this.error(standsTwice(column.name));
       if (column.place === UNKNOWN) unknown.push(column);
       else if (rival === undefined) first.push(column);
       else (MAY_BE_SPLIT.has(column.place) && rival.rank !== 0 ? further : unknown).push(column);
     }
     const inFileOrder = (some: Column[]): Column[] => some.sort((a, b) => a.at - b.at);
-    const mayWrap = !first.some(({ place }) => place === F.f) && this.#isNoOperation(columns);
+    const names = columns.map(({ name }) => name);
+    const mayWrap = !first.some(({ place }) => place === F.f) && this.#names.describeOperation(names) !== 'surely';
     const nesting = [...first.filter(({ place, rank }) => rank > 0 && NESTING.has(place)), ...(mayWrap ? unknown : [])];
-    const traits = { isWrapped, hasUnits: first.some(({ unit }) => unit !== undefined) };
+    const traits = { isWrapped, isSeen: false, hasUnits: first.some(({ unit }) => unit !== undefined) };
     return { first: inFileOrder(first), further, unknown: inFileOrder(unknown), nesting, nested: new Map(), ...traits };
-  }
-
-  #isNoOperation(columns: readonly Column[]): boolean {
-    return this.#names.describeOperation(columns.map(({ name }) => name)) !== 'surely';
   }
 
   #parsed(cells: Values, decimalComma: boolean): Values {
@@ -148,7 +145,7 @@ export class Fields {
   }
 
   /** Replaces objects that hold fields, such as `"args": {"value": 2}` or Porcupine's `Input`, with these fields. */
-  #open(length: number, mayBeWrapped: boolean, line: number): void {
+  #open(length: number, mayBeWrapped: boolean): void {
     const { plan, values } = this;
     if (!plan.nesting.some(({ at }) => isRecord(values[at]))) return;
     const opened = plan.nesting.filter((column) => this.#holdsFields(column, mayBeWrapped));
@@ -166,7 +163,7 @@ export class Fields {
     const name = inner.map((column) => `${column.rank} ${column.name}`).join();
     const kept = [...plan.first, ...plan.further, ...plan.unknown].filter((column) => !opened.includes(column));
     const isWrapped = opened.some(({ place }) => place === UNKNOWN);
-    this.plan = plan.nested.get(name) ?? this.#planOf([...kept, ...inner], line, isWrapped);
+    this.plan = plan.nested.get(name) ?? this.#planOf([...kept, ...inner], isWrapped);
     this.values = flat;
     plan.nested.set(name, this.plan);
   }

@@ -30,6 +30,12 @@ export const hasKeys = ({ packing }: Shape): boolean => packing === 'tuple' || p
 export const isPair = (value: Json | undefined): value is readonly [Json, Json] =>
   Array.isArray(value) && value.length === 2;
 
+export function neededIn({ packing, versions }: Shape): string {
+  const value = versions ? '[version value]' : 'value';
+  if (packing === 'tuple') return `a [key ${value}] tuple; if it has no keys, pass --no-tuples`;
+  return packing === 'plain' ? `a ${value} pair` : `a list of the ${packing}`;
+}
+
 /** The number of arguments, not counting the key. */
 const ARGUMENTS: { readonly [f: string]: number } = { read: 0, get: 0, write: 1, put: 1, cas: 2 };
 

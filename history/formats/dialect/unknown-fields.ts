@@ -22,6 +22,7 @@ interface Sightings {
 
 /** Stands for any list or object, which would take too much memory. */
 const COMPOUND: Json = [];
+const kept = (value: Json = null): Json => (typeof value === 'object' && value !== null ? COMPOUND : value);
 
 export class UnknownFields {
   /** Null for a harmless field. */
@@ -32,9 +33,8 @@ export class UnknownFields {
     for (const { name, at } of plan.unknown) {
       if (!this.#fields.has(name)) this.#fields.set(name, isHarmless(name) ? null : { asked: [], answered: [] });
       const sightings = this.#fields.get(name);
-      const value = typeof values[at] === 'object' && values[at] !== null ? COMPOUND : values[at];
-      if (sightings && invokes) sightings.asked[position] = value;
-      if (sightings && answers) sightings.answered[position] = value;
+      if (sightings && invokes) sightings.asked[position] = kept(values[at]);
+      if (sightings && answers) sightings.answered[position] = kept(values[at]);
     }
   }
 
@@ -42,21 +42,14 @@ export class UnknownFields {
   refuse(inFile: readonly Operation[], columns: Columns): void {
     const fields = [...this.#fields].flatMap(([name, sightings]) => (sightings ? [{ name, ...sightings }] : []));
     if (fields.length === 0) return;
-    const where = (is: (one: Operation) => boolean): number[] => inFile.flatMap((one, at) => (is(one) ? at : []));
+    const isSilent = ({ value, result }: Operation): boolean => value === null && (result === null || isStatus(result));
     /** The positions of some operations, if none of them has a value. */
-    const ifSilent = (is: (one: Operation) => boolean): number[] =>
-      inFile.every((one) => !is(one) || (one.value === null && (one.result === null || isStatus(one.result))))
-        ? where(is)
-        : [];
-    const writes = columns.value === undefined ? ifSilent(({ f }) => putsValue(f)) : [];
-    const reads =
-      columns.result === undefined ? ifSilent(({ f, outcome }) => outcome === 'ok' && findsSomething(f)) : [];
+    const silent = (is: (one: Operation) => boolean): number[] =>
+      inFile.every((one) => !is(one) || isSilent(one)) ? inFile.flatMap((one, at) => (is(one) ? at : [])) : [];
+    const writes = silent(({ f }) => columns.value === undefined && putsValue(f));
+    const reads = silent(({ f, outcome }) => columns.result === undefined && outcome === 'ok' && findsSomething(f));
     const written = new Set(
-      reads.length === 0
-        ? []
-        : inFile
-            .filter(({ f }) => putsValue(f))
-            .map(({ value }) => (typeof value === 'object' && value !== null ? COMPOUND : value)),
+      reads.length === 0 ? [] : inFile.map(({ f, value }) => (putsValue(f) ? kept(value) : null)),
     );
     const allOk = columns.outcome === undefined && inFile.every((operation) => operation.outcome === 'ok');
     const isOutcome = (found: Json | undefined): boolean => typeof found === 'string' && outcomeOf(found) !== undefined;

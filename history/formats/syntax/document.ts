@@ -5,9 +5,9 @@
 
 import { stripVTControlCharacters } from 'node:util';
 import type { Json } from '../../operation.ts';
+import { type Account, OTHER_LINES } from '../account.ts';
 import type { FieldNames } from '../dialect/field-names.ts';
 import { EXPECTED_EVENT, HistoryError, READ_LIMITS } from '../format.ts';
-import { type Ignored, OTHER_LINES } from '../ignored.ts';
 import { NEED_MORE, notUtf8 } from './byte-reader.ts';
 import { Lines, PRINTED, TYPED } from './lines.ts';
 import { JSON_OBJECT, Maps } from './maps.ts';
@@ -28,7 +28,7 @@ export class Document {
   readonly #reader = new ValueReader();
   readonly #fields: FieldNames;
   readonly #sink: RecordSink;
-  readonly #ignored: Ignored;
+  readonly #account: Account;
   readonly #maps: Maps;
   readonly #lines: Lines;
   readonly #wrappers: Wrappers;
@@ -41,16 +41,16 @@ export class Document {
   #hadMaps = false;
   readonly signs = new SignsOfHistory();
   hadVector = false;
-  /** The line on which a checker's report began. */
-  reportOn: number | null = null;
+  /** Not empty once a checker's report has begun. */
+  readonly notes: string[] = [];
 
-  constructor(fields: FieldNames, sink: RecordSink, ignored: Ignored) {
+  constructor(fields: FieldNames, sink: RecordSink, account: Account) {
     this.#fields = fields;
     this.#sink = sink;
-    this.#ignored = ignored;
+    this.#account = account;
     this.#maps = new Maps(fields);
     this.#lines = new Lines(fields);
-    this.#wrappers = new Wrappers(this.#reader, fields, ignored);
+    this.#wrappers = new Wrappers(this.#reader, fields, account);
   }
 
   get isTable(): boolean {
@@ -58,7 +58,7 @@ export class Document {
   }
 
   push(piece: Uint8Array): void {
-    if (this.reportOn !== null) return;
+    if (this.notes.length > 0) return;
     this.#reader.push(piece);
     this.#awaited -= piece.length;
     if (this.#awaited <= 0) this.#readAll();
@@ -78,7 +78,7 @@ export class Document {
   #readAll(): void {
     const reader = this.#reader;
     const wrappers = this.#wrappers;
-    while (this.reportOn === null) {
+    while (this.notes.length === 0) {
       const { position, line } = reader;
       const { depth } = wrappers;
       try {
@@ -107,7 +107,7 @@ export class Document {
     const { position, line } = reader;
     let c = first;
     if (c === HASH && !reader.json && TAGGED.test(reader.ahead(100))) {
-      reader.tag();
+      reader.skipTag();
       c = reader.next();
     }
     const isPrinted = c === OPEN_BRACE && !this.#hadMaps && PRINTED.test(reader.ahead(100));
@@ -174,14 +174,14 @@ export class Document {
     const { begun } = this.#sink;
     if (!begun) this.signs.see(text);
     else if (REPORT.test(text)) {
-      this.reportOn = line;
+      this.notes.push(`the text after the checker report on line ${line} was ignored`);
       return;
     }
     const record = this.#lines.read(text, line);
-    if (record === null && !begun) this.#table = Table.under(text, this.#fields, this.#ignored);
+    if (record === null && !begun) this.#table = Table.under(text, this.#fields, this.#account);
     if ((record ?? this.#table) !== null && !this.#reader.lineIsText) throw new HistoryError(notUtf8(text), line);
     if (record !== null) this.#sink.add(record.layout, record.values, line);
-    else if (this.#table === null && /[\p{L}\d]/u.test(text)) this.#ignored.add(OTHER_LINES, line);
+    else if (this.#table === null && /[\p{L}\d]/u.test(text)) this.#account.ignore(OTHER_LINES, line);
   }
 
   #row(table: Table, line: number): void {

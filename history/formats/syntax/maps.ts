@@ -16,28 +16,26 @@ const SPELLINGS_MAX = 6;
 /** A file whose names never repeat starts a new tree now and then. */
 const NODES_MAX = 10_000;
 
-class Name {
+interface Name {
   readonly text: string;
   readonly before: Name | null;
   /** Invalid EDN is tolerated in a value that will be ignored. */
   readonly isField: boolean;
-  readonly following = new Map<string, Name>();
+  readonly following: Map<string, Name>;
   /** What came next in the file. Null stands for the closing brace. */
-  readonly spellings: { readonly literal: Literal; readonly name: Name | null }[] = [];
+  readonly spellings: { readonly literal: Literal; readonly name: Name | null }[];
   /** The layout of a record that ends here. */
-  layout: Layout | null = null;
+  layout: Layout | null;
+}
 
-  constructor(text: string, before: Name | null, isField: boolean) {
-    this.text = text;
-    this.before = before;
-    this.isField = isField;
-  }
+function nameAfter(before: Name | null, text = '', isField = false): Name {
+  return { text, before, isField, following: new Map(), spellings: [], layout: null };
 }
 
 export class Maps {
   readonly #fields: FieldNames;
   readonly #syntax: Syntax | undefined;
-  #roots: readonly [edn: Name, json: Name] = [new Name('', null, false), new Name('', null, false)];
+  #roots: readonly [edn: Name, json: Name] = [nameAfter(null), nameAfter(null)];
   #nodes = 0;
   /** The values of the last record. */
   readonly values: Json[] = [];
@@ -49,8 +47,7 @@ export class Maps {
 
   /** The reader stands at the opening brace. */
   read(reader: ValueReader): Layout {
-    if (this.#nodes > NODES_MAX)
-      [this.#roots, this.#nodes] = [[new Name('', null, false), new Name('', null, false)], 0];
+    if (this.#nodes > NODES_MAX) [this.#roots, this.#nodes] = [[nameAfter(null), nameAfter(null)], 0];
     const { values } = this;
     let last = this.#roots[reader.json ? 1 : 0];
     reader.position++;
@@ -92,7 +89,7 @@ export class Maps {
       throw reader.error(
         'found curly quotes or special spaces from a word processor: replace them with " and plain spaces',
       );
-    const name = new Name(text, last, this.#fields.isField(text));
+    const name = nameAfter(last, text, this.#fields.isField(text));
     last.following.set(text, name);
     this.#nodes++;
     return name;

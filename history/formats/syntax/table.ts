@@ -1,9 +1,9 @@
 /** A table with a header row, as spreadsheets save it. */
 
+import type { Account } from '../account.ts';
 import { F, type FieldNames } from '../dialect/field-names.ts';
 import { eventType } from '../dialect/words.ts';
 import { excerpt, HistoryError } from '../format.ts';
-import type { Ignored } from '../ignored.ts';
 import type { ByteReader } from './byte-reader.ts';
 import { BLANKS, SEPARATORS, splitCells } from './cells.ts';
 import type { Layout, Values } from './record.ts';
@@ -15,27 +15,27 @@ const hasOddQuotes = (line: string): boolean => line.split('"').length % 2 === 0
 export class Table {
   readonly layout: Layout;
   readonly #separator: string;
-  readonly #ignored: Ignored;
+  readonly #account: Account;
   /** The columns of which an operation fills at least one, and those of its function. */
   readonly #timed: readonly number[];
   readonly #functions: readonly number[];
   #isFirst = true;
 
   /** The table that this line is the header of. A header must name a function column, and a type or a start. */
-  static under(line: string, fields: FieldNames, ignored: Ignored): Table | null {
+  static under(line: string, fields: FieldNames, account: Account): Table | null {
     for (const separator of [...SEPARATORS, BLANKS]) {
       const names = line.includes(separator) ? splitCells(line, separator).map((cell) => cell.trim()) : [];
       // Ordinary prose may contain these words too.
       const isProse = separator === BLANKS && (names.length < 4 || !names.every((name) => fields.isField(name)));
-      if (!isProse && fields.makeRecords(names)) return new Table(names, separator, fields, ignored);
+      if (!isProse && fields.makeRecords(names)) return new Table(names, separator, fields, account);
     }
     return null;
   }
 
-  private constructor(names: readonly string[], separator: string, fields: FieldNames, ignored: Ignored) {
+  private constructor(names: readonly string[], separator: string, fields: FieldNames, account: Account) {
     this.layout = { syntax: 'table', names, cells: { decimalComma: separator === ';' } };
     this.#separator = separator;
-    this.#ignored = ignored;
+    this.#account = account;
     const columnsOf = (...places: number[]): number[] =>
       names.flatMap((name, at) => (places.includes(fields.placeOf(name)) ? at : []));
     this.#timed = columnsOf(F.type, F.time, F.invokedAt, F.completedAt);
@@ -72,14 +72,14 @@ export class Table {
       (this.#timed.every((at) => cells[at] === undefined) &&
         !this.#functions.some((at) => /[a-z]/i.test(cells[at] ?? '')));
     this.#isFirst = false;
-    if (isOther && /[\p{L}\d]/u.test(text)) this.#ignored.add(OTHER_ROWS, line);
+    if (isOther && /[\p{L}\d]/u.test(text)) this.#account.ignore(OTHER_ROWS, line);
     if (isOther) return null;
     const extra = cells.length - names.length;
     if (extra === 0) return cells;
     // A cell too many or too few shifts the columns, unless it is an empty one at the end. The file cannot tell which it was.
     if (this.#separator === BLANKS || Math.abs(extra) > 1 || cells[names.length] !== undefined)
       throw new HistoryError(`${cells.length} cells in a table of ${names.length} columns: ${excerpt(text)}`, line);
-    this.#ignored.note(
+    this.#account.assume(
       extra > 0
         ? 'rows with one cell more than the header are taken to end in an empty cell'
         : 'rows with one cell fewer than the header are taken to lack the last column',

@@ -31,14 +31,9 @@ const ENDS_TOKEN = bytesOf((c) => c <= SPACE || '"(),;[]{}'.includes(String.from
 /** Bytes that may begin something other than a value. */
 const MAY_BE_BLANK = bytesOf((c) => c <= SPACE || c >= 0x80 || c === COMMA || c === SEMICOLON || c === HASH);
 
-const CHARACTER_NAMES: ReadonlyMap<string, string> = new Map([
-  ['newline', '\n'],
-  ['space', ' '],
-  ['tab', '\t'],
-  ['return', '\r'],
-  ['backspace', '\b'],
-  ['formfeed', '\f'],
-]);
+const CHARACTER_NAMES: ReadonlyMap<string, string> = new Map(
+  Object.entries({ newline: '\n', space: ' ', tab: '\t', return: '\r', backspace: '\b', formfeed: '\f' }),
+);
 const ESCAPES: ReadonlyMap<string, string> = new Map(Object.entries({ n: '\n', t: '\t', r: '\r', b: '\b', f: '\f' }));
 
 /** Tags of values that Clojure prints but can't read back. Their contents are parsed leniently. */
@@ -109,11 +104,9 @@ export class ValueReader extends ByteReader {
     return sequence.every((byte, ahead) => this.peek(ahead) === byte);
   }
 
-  /** If a `#tag` comes next, consumes it and returns its name; otherwise returns null. */
-  tag(): string | null {
-    if (this.next() !== HASH || this.peek(1) === OPEN_BRACE) return null;
-    this.position++;
-    return this.#token();
+  /** Moves past the `#tag` that comes next. */
+  skipTag(): void {
+    this.#token();
   }
 
   /** Reads a map key as a name: a keyword without its colon, or a JSON string unchanged. */
@@ -144,11 +137,9 @@ export class ValueReader extends ByteReader {
       case QUOTE:
         return this.json ? this.#string() : imageOf(this.#string());
       case OPEN_BRACKET:
-        this.position++;
-        return this.#items(CLOSE_BRACKET, depth);
       case OPEN_PAREN:
         this.position++;
-        return this.#items(CLOSE_PAREN, depth);
+        return this.#items(c === OPEN_PAREN ? CLOSE_PAREN : CLOSE_BRACKET, depth);
       case OPEN_BRACE:
         this.position++;
         return this.#map(depth, null);
@@ -212,32 +203,10 @@ export class ValueReader extends ByteReader {
     let at = start + 1;
     let c = bytes[at] as number;
     // A leading zero means octal in Clojure and is invalid in EDN.
-    if (number > 0) {
-      // Nine digits fit 32 bits, which is faster.
-      for (; c >= ZERO && c <= NINE && at - start < 9; c = bytes[++at] as number) number = (number * 10 + c - ZERO) | 0;
-      if (c >= ZERO && c <= NINE) return this.#longNumber(first, number, at);
-    }
-    if (ENDS_TOKEN[c] === 0 || at >= this.end) return this.#atom(first);
+    if (number > 0) for (; c >= ZERO && c <= NINE; c = bytes[++at] as number) number = number * 10 + (c - ZERO);
+    if (ENDS_TOKEN[c] === 0 || at >= this.end || at - start > DIGITS_SAFE) return this.#atom(first);
     this.position = at;
     return number;
-  }
-
-  #longNumber(first: number, high: number, from: number): Json {
-    const { bytes } = this;
-    let low = 0;
-    let scale = 1;
-    let at = from;
-    for (
-      let c = bytes[at] as number;
-      c >= ZERO && c <= NINE && at - from < DIGITS_SAFE - 9;
-      c = bytes[++at] as number
-    ) {
-      low = low * 10 + c - ZERO;
-      scale *= 10;
-    }
-    if (ENDS_TOKEN[bytes[at] as number] === 0 || at >= this.end) return this.#atom(first);
-    this.position = at;
-    return high * scale + low;
   }
 
   #atom(c: number): Json {
@@ -249,11 +218,8 @@ export class ValueReader extends ByteReader {
     if (token === 'false') return false;
     const numeric = (c >= ZERO && c <= NINE) || ((c === MINUS || c === PLUS) && /^[+-]\d/.test(token));
     if (!numeric) {
-      if ((c === APOSTROPHE || this.json) && !this.#lenient)
-        throw this.error(
-          this.json ? `not JSON: ${excerpt(token)}` : `a symbol can't begin with an apostrophe: ${excerpt(token)}`,
-        );
-      return `'${token}`;
+      if (this.#lenient || (c !== APOSTROPHE && !this.json)) return `'${token}`;
+      throw this.error(`${this.json ? 'not JSON' : "a symbol can't begin with an apostrophe"}: ${excerpt(token)}`);
     }
     const number = this.json
       ? jsonNumber(token)
@@ -292,10 +258,7 @@ export class ValueReader extends ByteReader {
 
   #string(): string {
     const raw = this.#quoted();
-    return this.#escaped ? this.#unescaped(raw) : raw;
-  }
-
-  #unescaped(raw: string): string {
+    if (!this.#escaped) return raw;
     return raw.replace(/\\(u[0-9a-fA-F]{4}|[0-7]{1,3}|[\s\S])/g, (_, code: string) => {
       if (code === '"' || code === '\\' || (code === '/' && this.json)) return code;
       const known = ESCAPES.get(code);
@@ -346,14 +309,9 @@ export class ValueReader extends ByteReader {
   /** `namespace` is added to unqualified keywords, as `#:namespace{…}` requires. */
   #map(depth: number, namespace: string | null): Json {
     const map: { [name: string]: Json } = {};
-    for (;;) {
-      const c = this.next();
-      if (c === CLOSE_BRACE) {
-        this.position++;
-        return map;
-      }
-      if (c === -1) throw this.error('the file ends in the middle of a value: it is cut off');
-      const key = this.json ? this.name(depth + 1) : this.#mapKey(depth + 1, namespace);
+    while (!this.#closes(CLOSE_BRACE)) {
+      if (this.next() === -1) throw this.error('the file ends in the middle of a value: it is cut off');
+      const key = this.json ? this.name(depth + 1) : mapName(qualified(this.value(depth + 1), namespace));
       if (Object.hasOwn(map, key) && !this.#lenient) throw this.error(standsTwice(key));
       const value = this.value(depth + 1);
       // Plain assignment to `__proto__` would set the prototype.
@@ -361,11 +319,7 @@ export class ValueReader extends ByteReader {
         Object.defineProperty(map, key, { value, enumerable: true, writable: true, configurable: true });
       else map[key] = value;
     }
-  }
-
-  #mapKey(depth: number, namespace: string | null): string {
-    const own = this.value(depth);
-    return mapName(namespace === null ? own : qualified(own, namespace));
+    return map;
   }
 
   #dispatch(depth: number): Json {
@@ -385,8 +339,7 @@ export class ValueReader extends ByteReader {
     const next = this.next();
     if (next === QUOTE) return `#${tag} ${JSON.stringify(this.#string())}`;
     if (OPAQUE_TAGS.has(tag)) return this.passOver(depth + 1);
-    if (next !== OPEN_BRACE || !tag.startsWith(':')) return this.value(depth + 1);
-    if (depth >= READ_LIMITS.nestingMax) return this.value(depth + 1);
+    if (next !== OPEN_BRACE || !tag.startsWith(':') || depth >= READ_LIMITS.nestingMax) return this.value(depth + 1);
     this.position++;
     return this.#map(depth + 1, tag.slice(1));
   }
@@ -424,8 +377,8 @@ export function ednMeantBy(text: string): string | null {
 }
 
 /** Qualifies a keyword in a namespaced map. `:_/a` opts out of the namespace. */
-function qualified(key: Json, namespace: string): Json {
-  if (typeof key !== 'string' || !key.startsWith(':')) return key;
+function qualified(key: Json, namespace: string | null): Json {
+  if (namespace === null || typeof key !== 'string' || !key.startsWith(':')) return key;
   if (key.startsWith(':_/')) return `:${key.slice(3)}`;
   return key.includes('/') ? key : `:${namespace}/${key.slice(1)}`;
 }

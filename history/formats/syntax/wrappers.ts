@@ -1,8 +1,8 @@
 /** Finds the lists of records in an object that wraps them: `{"test": "x", "history": [{…}, {…}]}`. */
 
+import type { Account } from '../account.ts';
 import type { FieldNames } from '../dialect/field-names.ts';
 import { HistoryError, READ_LIMITS } from '../format.ts';
-import type { Ignored } from '../ignored.ts';
 import { NEED_MORE } from './byte-reader.ts';
 import { CLOSE_BRACE, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, type ValueReader } from './value-reader.ts';
 
@@ -14,17 +14,17 @@ const LOOK_BYTES = 1 << 20;
 export class Wrappers {
   readonly #reader: ValueReader;
   readonly #fields: FieldNames;
-  readonly #ignored: Ignored;
+  readonly #account: Account;
   #isOperation: ReturnType<FieldNames['describeOperation']> = 'no';
   /** The number of objects that enclose the reader. */
   depth = 0;
   /** Whether the file has had a wrapper. */
   found = false;
 
-  constructor(reader: ValueReader, fields: FieldNames, ignored: Ignored) {
+  constructor(reader: ValueReader, fields: FieldNames, account: Account) {
     this.#reader = reader;
     this.#fields = fields;
-    this.#ignored = ignored;
+    this.#account = account;
   }
 
   /** Enters the object that comes next if it is a wrapper. An operation is none, whatever lists it holds. */
@@ -52,7 +52,7 @@ export class Wrappers {
   }
 
   #entered(passed: readonly number[]): true {
-    for (const line of passed) this.#ignored.add('lists that hold no operations', line);
+    for (const line of passed) this.#account.ignore('lists that hold no operations', line);
     this.found = true;
     return true;
   }

@@ -15,6 +15,7 @@
  * - fail: the drain took nothing.
  */
 
+import { byKey } from '../../lists.ts';
 import type { Json, Operation } from '../../operation.ts';
 import { PRIORITY_QUEUE } from '../../operation-names.ts';
 import { HistoryError, type ParsedHistory, READ_LIMITS, shortJson } from '../format.ts';
@@ -29,13 +30,15 @@ export function expandDrains(parsed: ParsedHistory): ParsedHistory {
   const drains = parsed.operations.filter(({ f }) => f === 'drain');
   if (drains.length === 0) return parsed;
   const operations = parsed.operations.filter(({ f }) => f !== 'drain');
-  const fresh = new FreshNumbers(parsed.operations);
+  const most = (field: 'index' | 'process'): number =>
+    parsed.operations.reduce((n, one) => Math.max(n, one[field]), -1);
+  const fresh = { index: most('index'), process: most('process') };
   const drainOf = new Map<number, number>();
   const clients = { ...parsed.notation?.clients };
   const add = (drain: Operation, isFirst: boolean, told: Partial<Operation>): void => {
     if (operations.length >= READ_LIMITS.operationsMax)
       throw new HistoryError(`more than ${READ_LIMITS.operationsMax} operations, counting each drained element`);
-    const numbers = isFirst ? drain : fresh.next();
+    const numbers = isFirst ? drain : { index: ++fresh.index, process: ++fresh.process };
     drainOf.set(numbers.index, drain.index);
     clients[numbers.process] = clients[drain.process] ?? String(drain.process);
     operations.push({ ...drain, ...numbers, f: 'dequeue', value: null, result: null, ...told });
@@ -46,13 +49,12 @@ export function expandDrains(parsed: ParsedHistory): ParsedHistory {
     if (drain.outcome !== 'ok') continue;
     const elements = elementsOf(drain);
     taken += elements.length;
-    elements.forEach((result, at) => {
-      add(drain, at === 0, { result });
-    });
+    for (const [at, result] of elements.entries()) add(drain, at === 0, { result });
   }
   const unknown = drains.filter(({ outcome }) => outcome === 'info');
   let mayHaveTaken = 0;
-  for (const drain of firstOfEachKey(unknown)) {
+  for (const ofKey of byKey(unknown).values()) {
+    const drain = ofKey.reduce((first, one) => (one.invokedAt < first.invokedAt ? one : first));
     const left = leftBy(operations, drain.key);
     mayHaveTaken += left;
     for (let at = 0; at < left; at++) add(drain, at === 0, {});
@@ -88,15 +90,6 @@ function elementsOf({ index, process, value, result }: Operation): readonly Json
   return elements.length === 0 ? [null] : elements;
 }
 
-function firstOfEachKey(drains: readonly Operation[]): readonly Operation[] {
-  const first = new Map<string | null, Operation>();
-  for (const drain of drains) {
-    const other = first.get(drain.key);
-    if (other === undefined || drain.invokedAt < other.invokedAt) first.set(drain.key, drain);
-  }
-  return [...first.values()];
-}
-
 /** The number of elements that may have been enqueued and are not known to have been dequeued. */
 function leftBy(operations: readonly Operation[], key: string | null): number {
   let left = 0;
@@ -107,21 +100,4 @@ function leftBy(operations: readonly Operation[], key: string | null): number {
     else if (role === 'takes' && operation.outcome === 'ok' && (operation.result ?? operation.value) !== null) left--;
   }
   return Math.max(0, left);
-}
-
-/** Allocates unused operation indexes and client numbers. */
-class FreshNumbers {
-  #index = -1;
-  #process = -1;
-
-  constructor(operations: readonly Operation[]) {
-    for (const { index, process } of operations) {
-      if (index > this.#index) this.#index = index;
-      if (process > this.#process) this.#process = process;
-    }
-  }
-
-  next(): Pick<Operation, 'index' | 'process'> {
-    return { index: ++this.#index, process: ++this.#process };
-  }
 }

@@ -54,18 +54,19 @@ describe.each(Object.entries(DIALECTS))('%s', (_name, { records, text, isNamed }
     );
   });
 
-  test.runIf(isNamed)('unknown fields and the order of fields change nothing', async () => {
-    await fc.assert(
-      fc.asyncProperty(calls, fc.gen(), async (written, draw) => {
-        const varied = records(written).map((fields) => {
-          const all = [...fields, ...draw(fc.subarray<Fields[number]>, [...EXTRAS])];
-          return draw(fc.shuffledSubarray<Fields[number]>, all, { minLength: all.length });
-        });
-        expect(callsOf(await read(text(varied)))).toEqual(inOrder(written));
-      }),
-      RUNS,
-    );
-  });
+  if (isNamed)
+    test('unknown fields and the order of fields change nothing', async () => {
+      await fc.assert(
+        fc.asyncProperty(calls, fc.gen(), async (written, draw) => {
+          const varied = records(written).map((fields) => {
+            const all = [...fields, ...draw(fc.subarray<Fields[number]>, [...EXTRAS])];
+            return draw(fc.shuffledSubarray<Fields[number]>, all, { minLength: all.length });
+          });
+          expect(callsOf(await read(text(varied)))).toEqual(inOrder(written));
+        }),
+        RUNS,
+      );
+    });
 
   test('more operations before them do not change how the last ones are read', async () => {
     const [written = []] = fc.sample(calls, { numRuns: 1, seed: 1 });
@@ -194,7 +195,7 @@ describe('a promise about sessions', () => {
   test('cannot pass if one operation has no client', async () => {
     const { outcome, notes } = await checked('client', [...ROWS, ',read,,1,9,10']);
     expect(outcome).toBe('unknown');
-    expect(notes).toContain('1 operation has no client (the first, read, on line 6)');
+    expect(notes).toContain('operations with no client, taken as clients of their own: 1, the first on line 6');
   });
 });
 

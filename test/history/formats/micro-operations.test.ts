@@ -2,10 +2,12 @@
 
 import { expect, test } from 'vitest';
 import { judge } from '../../../checker/judge.ts';
-import { TRANSACTIONS_NOTE } from '../../../history/formats/builder/finish.ts';
-import { TUPLES_NOTE } from '../../../history/formats/dialect/account.ts';
+import { RENAMED } from '../../../history/formats/builder/events.ts';
+import { TUPLES_NOTE } from '../../../history/formats/dialect/dialect.ts';
 import { ednHistory } from '../edn-history.ts';
 import { read } from './text.ts';
+
+const TRANSACTIONS_NOTE = expect.stringContaining(RENAMED);
 
 /** As Jepsen's long-fork test prints it. */
 const LONG_FORK = [
@@ -31,7 +33,7 @@ test('reads and writes of micro-operations are judged as transactions', async ()
       ],
     ],
   ]);
-  expect(notes).toContain(TRANSACTIONS_NOTE);
+  expect(notes).toContainEqual(TRANSACTIONS_NOTE);
   expect(await judge(operations)).toMatchObject({ outcome: 'pass', model: 'rw-register' });
   const stale = await read(LONG_FORK.replace('[:r 3 1]', '[:r 3 nil]'));
   expect(await judge(stale.operations)).toMatchObject({ outcome: 'violation', model: 'rw-register' });
@@ -79,7 +81,7 @@ test.each([
 ])('operations keep their names if %s', async (_what, text) => {
   const { operations, notes } = await read(text);
   expect(operations[0]?.f).toBe('write');
-  expect(notes).not.toContain(TRANSACTIONS_NOTE);
+  expect(notes).not.toContainEqual(TRANSACTIONS_NOTE);
 });
 
 test('the value of a failed completion is ignored', async () => {

@@ -81,7 +81,7 @@ test('in NDJSON an open operation needs no outcome, and a missing result gets a 
     ['ok', null],
   ]);
   expect(notes).toEqual([
-    '1 operation has no "result" that says what was found, taken as null (the first, read, on line 3)',
+    'operations with no "result" that says what was found, taken as null: 1, the first on line 3',
   ]);
 });
 
@@ -101,7 +101,7 @@ test('a process that continues after an unknown outcome gets a note, with or wit
   const next = '{"process":0,"f":"write","value":2,"outcome":"ok","invokedAt":4,"completedAt":9}\n';
   for (const end of ['', ',"completedAt":null', ',"completedAt":4'])
     expect((await read(gaveUp(end) + next)).notes).toEqual([
-      '1 operation was invoked by a process after one of unknown outcome (info), which retires a process',
+      'operations that a process invoked after an unknown outcome, which retires it: 1',
     ]);
   await expect(read(gaveUp(',"completedAt":5') + next)).rejects.toThrow('line 2: process 0 invokes');
 });
@@ -264,7 +264,7 @@ test.each<[string, Json, Json]>([
 
 test.each(['enqueue', 'put', 'add'])('NDJSON notes an ok %s that returned a different value', async (f) => {
   expect((await answered(f, 1, 5)).notes).toEqual([
-    `1 operation was completed with a different value: the invoked value is used (the first, ${f}, on line 1)`,
+    'operations that were completed with a different value, taken with the invoked one: 1, the first on line 1',
   ]);
 });
 
@@ -273,7 +273,7 @@ test('NDJSON notes a mix of operations with and without keys, except for transac
   const bare = operation({ index: 1, process: 1 });
   const notes = async (...operations: Operation[]) => (await read([...writeNdjson(operations)].join(''))).notes;
   expect(await notes(keyed, bare)).toEqual([
-    '1 operation has no "key", unlike others: assigned to one separate object (the first, read, on line 2)',
+    'operations with no key, unlike others, taken to act on one separate object: 1, the first on line 2',
   ]);
   expect(await notes(bare, operation({ index: 2, process: 2 }))).toEqual([]);
   expect(await notes(keyed, { ...bare, f: 'txn', value: [], result: [] })).toEqual([]);
@@ -287,7 +287,7 @@ test.each(['fail', 'info'])('a write that is %s may carry any value', async (typ
 test('a put that returned a different value gets a note', async () => {
   for (const written of EVENT_FORMATS)
     expect((await read(written('put', '1', '9'))).notes).toContain(
-      '1 operation was completed with a different value: the invoked value is used (the first, put, on line 2)',
+      'operations that were completed with a different value, taken with the invoked one: 1, the first on line 2',
     );
 });
 
@@ -333,7 +333,7 @@ test('our own EDN follows the same rules: completions match invocations, and a p
 test('an ok read without a value in EDN gets a note', async () => {
   const text = '{:type :invoke, :f :read, :process 0}\n{:type :ok, :f :read, :process 0}';
   expect((await read(text)).notes).toContain(
-    '1 operation has no :value that says what was found, taken as nil (the first, read, on line 2)',
+    'operations with no :value that says what was found, taken as nil: 1, the first on line 2',
   );
 });
 

@@ -35,11 +35,23 @@ async function summary(text: string, options?: ReadHistoryOptions): Promise<unkn
   ]);
 }
 
-test.each(FORMATS.map((format) => [format.name, format]))(
+const EXAMPLES: { readonly [format: string]: string } = {
+  ndjson:
+    '{"index":0,"process":3,"f":"write","key":"k1","value":7,"outcome":"ok","result":null,"error":null,"invokedAt":100,"completedAt":250,"node":"n2"}',
+  'jepsen-edn': '{:index 0, :process 3, :type :invoke, :f :cas, :value [1 2], :time 3291485}',
+  'jepsen-txt': '0\t:invoke\t:cas\t[1 2]',
+  'jepsen-log': 'INFO  jepsen.util - 0\t:invoke\t:read\tnil',
+  'knossos-edn': '[{:process 4, :type :invoke, :f :write, :value 2} {:process 4, :type :ok, :f :write, :value 2}]',
+  'porcupine-kv': '{:process 9, :type :invoke, :f :append, :key "0", :value "x 9 0 y"}',
+  'json-events': '{"process":3,"type":"invoke","f":"write","value":7,"time":100}',
+  table: 'process,f,key,value,start,end,result\n3,write,k1,7,100,250,',
+};
+
+test.each(FORMATS.map(({ name }) => [name, EXAMPLES[name] ?? '']))(
   'the example of %s is recognised as that format',
-  async (name, format) => {
-    expect((await read(`${format.example}\n`)).format).toBe(name);
-    expect((await read(format.example, { format: name })).operations).toHaveLength(1);
+  async (name, example) => {
+    expect((await read(`${example}\n`)).format).toBe(name);
+    expect((await read(example, { format: name })).operations).toHaveLength(1);
   },
 );
 
@@ -279,7 +291,9 @@ test('the error for a missing file names it', async () => {
 });
 
 test('an arbitrarily mutated file is either read or rejected with a reason', async () => {
-  const seeds = FORMATS.map((format) => `${format.example}\n`).concat(EDN.repeat(3), `[${EDN}]`);
+  const seeds = Object.values(EXAMPLES)
+    .map((example) => `${example}\n`)
+    .concat(EDN.repeat(3), `[${EDN}]`);
   const spoilt = fc
     .tuple(
       fc.constantFrom(...seeds),
