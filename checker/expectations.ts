@@ -1,6 +1,6 @@
 /** The promises that `--expect` names: isolation levels, also under Elle's names, consistency models of registers, and how often a job is done. */
 
-import { type AnomalyName, LEVEL_NAMES, type LevelName } from './isolation/src/index.ts';
+import { type AnomalyName, LEVEL_NAMES, type LevelName, SYNONYMS, usualName } from './isolation/src/index.ts';
 
 /** Promises of one register that are weaker than linearizability, strongest first. */
 export const WEAKER_PROMISES = ['sequential', 'read-your-writes', 'monotonic-reads'] as const;
@@ -12,7 +12,8 @@ export type JobPromise = (typeof JOB_PROMISES)[number];
 
 /** A level is broken if the weaker one is, or if an anomaly occurs that it forbids. It holds if the stronger one does. */
 export interface Bounds {
-  readonly weaker: LevelName;
+  /** Absent if it implies none of the levels that have a check. */
+  readonly weaker?: LevelName;
   readonly stronger: LevelName;
   readonly forbids?: AnomalyName;
 }
@@ -24,23 +25,17 @@ const BOUNDED = {
   'monotonic-view': { weaker: 'read-committed', stronger: 'parallel-snapshot-isolation' },
   'monotonic-snapshot-read': { weaker: 'read-committed', stronger: 'snapshot-isolation' },
   rola: { weaker: 'read-atomic', stronger: 'parallel-snapshot-isolation', forbids: 'lost-update' },
+  'update-atomic': { weaker: 'read-atomic', stronger: 'parallel-snapshot-isolation', forbids: 'lost-update' },
   'forward-consistent-view': { weaker: 'parallel-snapshot-isolation', stronger: 'snapshot-isolation' },
   'update-serializable': { weaker: 'parallel-snapshot-isolation', stronger: 'serializable' },
+  // These let clients disagree on the order of writes, which even read uncommitted forbids.
+  pram: { stronger: 'strong-session-causal', forbids: 'garbage-read' },
+  'monotonic-writes': { stronger: 'strong-session-causal', forbids: 'garbage-read' },
+  'writes-follow-reads': { stronger: 'strong-session-causal', forbids: 'garbage-read' },
 } as const satisfies { readonly [name: string]: Bounds };
 
 export type IsolationPromise = LevelName | keyof typeof BOUNDED;
 export type Expectation = IsolationPromise | RegisterPromise | JobPromise;
-
-/** Other names for the same level. Without predicates, repeatable read is serializability; PostgreSQL's is snapshot isolation. */
-const SYNONYMS: ReadonlyMap<string, Expectation> = new Map([
-  ['strong-serializable', 'strict-serializable'],
-  ['conflict-serializable', 'serializable'],
-  ['view-serializable', 'serializable'],
-  ['repeatable-read', 'serializable'],
-  ['strong-session-consistent-view', 'strong-session-parallel-snapshot-isolation'],
-  ['consistent-view', 'parallel-snapshot-isolation'],
-  ['causal-cerone', 'causal'],
-]);
 
 export const EXPECTATIONS = [
   'linearizable',
@@ -54,8 +49,8 @@ export const EXPECTED_NAMES: readonly string[] = [...EXPECTATIONS, ...SYNONYMS.k
 
 /** Looks up a level by name, ignoring colons, case and spaces. Returns undefined for an unknown name. */
 export function levelNamed(text: string): Expectation | undefined {
-  const name = text.trim().replace(/^:/, '').toLowerCase().replace(/[ _]/g, '-');
-  return EXPECTATIONS.find((level) => level === name) ?? SYNONYMS.get(name);
+  const name = usualName(text);
+  return EXPECTATIONS.find((level) => level === name);
 }
 
 export const isWeakerPromise = (level: Expectation): level is WeakerPromise =>

@@ -49,7 +49,7 @@ export const judgeHistory = (
   const bounds = expected.map(boundsOf);
   const needsAll = everyKind === true || bounds.some(({ weaker, stronger }) => weaker !== stronger);
   const result = checkIsolation(history, {
-    expect: bounds.map(({ weaker }) => weaker),
+    expect: bounds.flatMap(({ weaker }) => weaker ?? []),
     timeMs,
     memoryBytes,
     strongerMs: needsAll ? timeMs : STRONGER_MS,
@@ -68,10 +68,10 @@ export const verdictOf = (
   const { valid: keepsWeaker, certificate, ...levels } = result;
   const proved = certificate === null ? null : levelName(certificate.level, certificate.strength);
   const isolation = { ...levels, expected, proved };
+  const isForbidden = ({ name, breaks }: IsolationAnomaly): boolean =>
+    expected.map(boundsOf).some(({ weaker, forbids }) => forbids === name || (weaker && isAtLeast(weaker, breaks)));
   const anomalies = levels.anomalies.flatMap((example, place) =>
-    expected.map(boundsOf).some(({ weaker, forbids }) => isAtLeast(weaker, example.breaks) || forbids === example.name)
-      ? anomalyOf(example, place, at)
-      : [],
+    isForbidden(example) ? anomalyOf(example, place, at) : [],
   );
   const open = expected.find((level) => !levels.holds.some((held) => isAtLeast(held, boundsOf(level).stronger)));
   const valid = keepsWeaker !== true || open === undefined ? keepsWeaker : anomalies.length > 0 ? false : 'unknown';
@@ -105,7 +105,8 @@ export const verdictOf = (
 
 const betweenBounds = (level: IsolationPromise): string => {
   const { weaker, stronger } = boundsOf(level);
-  return `${levelWords(level)} has no check of its own. It lies between ${levelWords(weaker)}, which holds, and ${levelWords(stronger)}, which was not proved: see --expect ${stronger}`;
+  const lies = weaker === undefined ? 'follows from' : `lies between ${levelWords(weaker)}, which holds, and`;
+  return `${levelWords(level)} has no check of its own. It ${lies} ${levelWords(stronger)}, which was not proved: see --expect ${stronger}`;
 };
 
 /** @param place the example's index in `Verdict.isolation.anomalies` */

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it, test } from 'vitest';
-import { levelNamed } from '../../checker/expectations.ts';
+import { EXPECTED_NAMES, levelNamed } from '../../checker/expectations.ts';
 import { checkedFileJson, checkFiles, checkHistory } from '../../checker/files/check-files.ts';
 import type { CheckFilesOptions } from '../../checker/files/checked-file.ts';
 import { givenCases } from '../../checker/isolation/test/data.ts';
@@ -102,4 +102,29 @@ test("Elle's names for levels are accepted", () => {
     'serializable',
     undefined,
   ]);
+  const same = {
+    'PL-1': 'read-uncommitted',
+    ':PL-2': 'read-committed',
+    'pl-2+': 'consistent-view',
+    'PL-2L': 'monotonic-view',
+    'PL-2.99': 'repeatable-read',
+    'PL-3': 'serializable',
+    'PL-3U': 'update-serializable',
+    'PL-CS': 'cursor-stability',
+    'PL-FCV': 'forward-consistent-view',
+    'PL-MSR': 'monotonic-snapshot-read',
+    'PL-SI': 'snapshot-isolation',
+    'PL-SS': 'strict-serializable',
+    'strong-PL-1': 'strong-read-uncommitted',
+    ':strong-session-PL-2': 'strong-session-read-committed',
+    '1SR': 'serializable',
+  };
+  for (const [name, other] of Object.entries(same)) expect(levelNamed(name) ?? name).toBe(levelNamed(other));
+  expect(EXPECTED_NAMES.filter((name) => levelNamed(`:${name.toUpperCase()}`) === undefined)).toEqual([]);
+});
+
+test('a level that implies no other passes with a stronger one, and fails only on a value that nobody wrote', async () => {
+  const outcomeOf = async (file: string): Promise<string> => (await told(file, { expect: ['pram'] })).outcome;
+  expect(await outcomeOf('elle/paper-example.edn')).toBe('pass');
+  expect(await outcomeOf('elle-cli/elle--rw-register.edn')).toBe('violation');
 });

@@ -12,6 +12,7 @@ export {
   type TransactionHistory,
   type Value,
 } from './history.ts';
+export { SYNONYMS, usualName } from './level-names.ts';
 export { isAtLeast, LEVEL_NAMES, type LevelName, levelName } from './levels.ts';
 export { neverSeesWrites } from './unseen-writes.ts';
 export { verify } from './verify.ts';

@@ -1,7 +1,7 @@
 /** A plain system as YAML describes it. The fields are those of a system file, with lists of words in place of functions. */
 
 import { z } from 'zod';
-import { LEVEL_NAMES } from '../../../checker/isolation/src/index.ts';
+import { LEVEL_NAMES, usualName } from '../../../checker/isolation/src/index.ts';
 import { NODES_OF_ROLES_MAX } from '../roles.ts';
 import { hasPlaceholder, scriptWithPlaceholder } from './placeholders.ts';
 
@@ -72,7 +72,7 @@ export const descriptionSchema = z
       )
       .describe('a program that speaks JSON lines'),
     network: z.enum(['proxies', 'namespaces']).optional(),
-    isolation: z.enum(LEVEL_NAMES).optional().describe('what its transactions promise'),
+    isolation: z.preprocess((name) => usualName(String(name)), z.enum(LEVEL_NAMES)).optional().describe('what its transactions promise'),
     raft: z.boolean().optional().describe('whether two leaders of one term are a violation'),
     startMs: z.number().int().min(100).max(3_600_000).optional(),
     failoverMs: milliseconds.optional().describe('how long it takes to replace a leader'),
