@@ -1,9 +1,16 @@
 /** Describes isolation anomalies in terms of the data: "process 3 read x without process 2's append of 7". */
 
-import { mention } from '../../history/notation.ts';
+import { mention, type Notation, replaceMentions } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { boundsOf, type IsolationPromise } from '../expectations.ts';
-import { type Anomaly, type EdgeKind, isAtLeast, type ProvenEdge, type StepReference } from '../isolation/src/index.ts';
+import {
+  type Anomaly,
+  type EdgeKind,
+  isAtLeast,
+  orderReads,
+  type ProvenEdge,
+  type StepReference,
+} from '../isolation/src/index.ts';
 import { plainName, shortJson } from '../models/history-model.ts';
 import type { IsolationVerdict } from '../verdict.ts';
 
@@ -12,27 +19,55 @@ export type OperationAt = (index: number) => Operation | undefined;
 
 /** The maximum number of a cycle's edges that a sentence describes; the rest are only counted. */
 const EDGES_TOLD = 4;
+/** The maximum number of transactions outside a cycle that a sentence names. */
+const NAMES_TOLD = 2;
 /** How many list elements to show on each side of the relevant one. */
 const NEIGHBOURS = 2;
 
 /** Describes the anomaly in one sentence, without the full stop. `apart` formats a duration. */
-export const exampleSentence = (example: Anomaly, at: OperationAt, apart: (ns: number) => string): string => {
+export const exampleSentence = (example: Anomaly, at: OperationAt, apart?: (ns: number) => string): string => {
   const words = new Words(example, at);
   const [first, ...others] = example.circle;
   if (first === undefined) return words.ofSteps(example);
+  const assumed = words.ofOtherOrders(example);
+  return `${circleSentence(first, others, words, at, apart)}${assumed === null ? words.ofConflict(example) : `; ${assumed.text}`}`;
+};
+
+const circleSentence = (
+  first: ProvenEdge,
+  others: readonly ProvenEdge[],
+  words: Words,
+  at: OperationAt,
+  apart?: (ns: number) => string,
+): string => {
   const [only] = others;
   if (first.kind === 'rw' && others.length === 1 && only !== undefined && isOfTime(only)) {
     const [writer, reader] = [at(only.from), at(only.to)];
     const ns = Math.max(0, (reader?.invokedAt ?? 0) - (writer?.completedAt ?? 0));
     const missed = writer?.process === reader?.process ? words.ownMissed(first) : words.ofEdge(first);
-    return `${missed}, acknowledged ${apart(ns)} before`;
+    return `${missed}, acknowledged ${apart === undefined ? '' : `${apart(ns)} `}before`;
   }
-  const sawPart = words.ofParts(example.circle);
+  const sawPart = words.ofParts([first, ...others]);
   if (sawPart !== null) return sawPart;
   const joint = first.kind === 'rw' && others.every(({ kind }) => kind !== 'rw') ? 'although' : 'and';
   const told = others.slice(0, EDGES_TOLD - 1).map((edge) => words.ofEdge(edge));
   const more = others.length - told.length;
   return `${words.ofEdge(first)}, ${joint} ${told.join(', and ')}${more > 0 ? `, and so on over ${more} more` : ''}`;
+};
+
+/** Adds its sentence to each example, with the clients' names from the file. `operations` may be only those that the examples name. */
+export const withSentences = (
+  examples: readonly Anomaly[],
+  operations: readonly Operation[],
+  notation?: Notation,
+): readonly (Anomaly & { readonly sentence: string })[] => {
+  const at: OperationAt = (index) =>
+    operations[index]?.index === index ? operations[index] : operations.find((one) => one.index === index);
+  const client = (process: number): string => `client ${notation?.clients?.[process] ?? process}`;
+  return examples.map((example) => ({
+    ...example,
+    sentence: `${capital(replaceMentions(exampleSentence(example, at), client))}.`,
+  }));
 };
 
 /** Describes an acknowledged append that no later read saw. */
@@ -92,12 +127,20 @@ export const stepsThatMatter = (
     const reads = name !== 'lost-update' ? [] : steps.flatMap((step) => readBefore(step, at));
     return [...reads, ...steps].map(({ transaction, step }) => [transaction, step, written]);
   }
-  return circle.flatMap(({ kind, from, to, fromStep, toStep }) => {
+  const onCircle = circle.flatMap(({ kind, from, to, fromStep, toStep }) => {
     if (fromStep === undefined || toStep === undefined) return [];
     const written = valueAt(kind === 'wr' ? { transaction: from, step: fromStep } : { transaction: to, step: toStep });
     const before = kind === 'ww' ? valueAt({ transaction: from, step: fromStep }) : written;
     return [[from, fromStep, before] as const, [to, toStep, written] as const];
   });
+  const others = steps.map(({ transaction, step }) => [transaction, step, null] as const);
+  const orders = circle.flatMap(({ kind, to, toStep = 0, proof }) =>
+    kind === 'ww' && proof !== undefined
+      ? [[proof.transaction, proof.step, valueAt({ transaction: to, step: toStep })] as const]
+      : [],
+  );
+  // Where a step is listed twice, the later value counts.
+  return [...others, ...orders, ...onCircle];
 };
 
 /** Explains why each transaction in a cycle precedes the next. Returns nothing for an anomaly without a cycle. */
@@ -107,10 +150,12 @@ export const exampleArgument = (
 ): readonly { readonly text: string; readonly operations: readonly number[] }[] => {
   const words = new Words(example, at);
   if (example.circle.length === 0) return [];
-  return example.circle.map((edge) => ({
+  const edges = example.circle.map((edge) => ({
     text: `${capital(words.ofEdge(edge))}: ${COMES_FIRST[edge.kind]}.`,
     operations: [edge.from, edge.to],
   }));
+  const assumed = words.ofOtherOrders(example);
+  return assumed === null ? edges : [...edges, { ...assumed, text: `${capital(assumed.text)}.` }];
 };
 
 /** The ordering that each kind of edge implies. */
@@ -124,7 +169,10 @@ const COMES_FIRST: { readonly [kind in EdgeKind]: string } = {
 
 /** The example's transactions in order of appearance, without duplicates. */
 export const transactionsOf = ({ steps, circle }: Anomaly): readonly number[] => [
-  ...new Set([...steps.map(({ transaction }) => transaction), ...circle.map(({ from }) => from)]),
+  ...new Set([
+    ...circle.map(({ from }) => from),
+    ...[...steps, ...orderReads({ circle })].map(({ transaction }) => transaction),
+  ]),
 ];
 
 /** Finds the transaction's first read of the key that this step writes. Only reads before the step count. */
@@ -134,6 +182,12 @@ const readBefore = ({ transaction, step }: StepReference, at: OperationAt): read
   const key = JSON.stringify(all[step]?.[1]);
   const read = all.findIndex(([f, of]) => plainName(String(f)) === 'r' && JSON.stringify(of) === key);
   return read < 0 || read > step ? [] : [{ transaction, step: read }];
+};
+
+/** Whether a reader saw a write, but not the one that its writer had seen. */
+export const isCauseUnseen = (circle: readonly ProvenEdge[]): boolean => {
+  const [missed, seen] = circle;
+  return circle.map(({ kind }) => kind).join(' ') === 'rw wr wr' && missed?.toStep === seen?.fromStep;
 };
 
 const isOfTime = ({ kind }: ProvenEdge): boolean => kind === 'process' || kind === 'realtime';
@@ -174,21 +228,49 @@ class Words {
       case 'wr':
         return `${second} saw ${this.write(from, fromStep)} to ${keyWords(key)} by ${first}`;
       case 'ww':
-        return `${this.write(from, fromStep)} by ${first} came before ${this.write(to, toStep)} by ${second} in ${keyWords(key)}${proof === undefined ? '' : `, as ${this.reader(proof.transaction)} read`}`;
+        return `${this.write(from, fromStep)} by ${first} came before ${this.write(to, toStep)} by ${second} in ${keyWords(key)}${proof === undefined ? '' : `, as ${this.name(proof.transaction)} read`}`;
     }
   }
 
-  /** Describes read skew and long fork: readers that saw one write but not another. Null for other cycles. */
+  /** Describes read skew, an unseen cause and long fork: readers that saw one write but not another. Null for other cycles. */
   ofParts(circle: readonly ProvenEdge[]): string | null {
     const kinds = circle.map(({ kind }) => kind).join(' ');
-    const [missed, seen, missedToo, seenToo] = circle;
+    const [missed, seen, third, fourth] = circle;
     if (missed === undefined || seen === undefined) return null;
     const put = ({ kind, from, to, key, fromStep = 0, toStep = 0 }: ProvenEdge): string =>
       `${kind === 'wr' ? this.write(from, fromStep) : this.write(to, toStep)} to ${keyWords(key)}`;
     if (kinds === 'rw wr')
       return `${this.name(missed.from)} saw ${put(seen)} but not ${put(missed)}, both by ${this.name(seen.from)}`;
-    if (kinds !== 'rw wr rw wr' || missedToo === undefined || seenToo === undefined) return null;
-    return `${this.name(missed.from)} saw ${put(seenToo)} but not ${put(missed)}, and ${this.name(missedToo.from)} saw ${put(seen)} but not ${put(missedToo)}`;
+    if (third !== undefined && isCauseUnseen(circle))
+      return `${this.name(missed.from)} saw ${put(third)} by ${this.name(seen.to)}, but not ${put(missed)}, although ${this.name(seen.to)} had seen it`;
+    if (kinds !== 'rw wr rw wr' || third === undefined || fourth === undefined) return null;
+    return `${this.name(missed.from)} saw ${put(fourth)} but not ${put(missed)}, and ${this.name(third.from)} saw ${put(seen)} but not ${put(third)}`;
+  }
+
+  /** Names the transactions outside a cycle that it relies on; null if there are none. */
+  ofOtherOrders({ steps }: Anomaly): { readonly text: string; readonly operations: readonly number[] } | null {
+    const operations = [...new Set(steps.map(({ transaction }) => transaction))];
+    if (operations.length === 0) return null;
+    const who =
+      operations.length > NAMES_TOLD
+        ? `${operations.length} more transactions`
+        : operations.map((one) => this.transaction(one)).join(' and ');
+    return {
+      text: `${who} ${operations.length === 1 ? 'rules' : 'rule'} out any other order of the writes`,
+      operations,
+    };
+  }
+
+  /** Below serializability, two transactions may miss each other's writes, unless they wrote the same key. Empty for other cycles. */
+  ofConflict({ name, circle }: Anomaly): string {
+    if (name.startsWith('G2') || circle.map(({ kind }) => kind).join(' ') !== 'rw rw') return '';
+    const [one = [], other = []] = circle.map(({ from }) => {
+      const operation = this.at(from);
+      const steps = operation === undefined ? [] : stepsOf(operation);
+      return steps.filter((_, step) => !this.isRead({ transaction: from, step })).map(([, key]) => keyWords(key));
+    });
+    const both = one.find((key) => other.includes(key));
+    return both === undefined ? '' : `, although both wrote to ${both}`;
   }
 
   /** Describes a client that missed its own write. */
@@ -235,6 +317,8 @@ class Words {
       }
       case 'lost-update':
         return `${who} and ${two === undefined ? 'another client' : this.name(two.transaction)} read the same version of ${of}, and both ${this.isAppend(one) ? 'appended to it' : 'replaced it'}, each without the other's change`;
+      case 'no-order':
+        return 'no order of these transactions explains their reads';
       default:
         return 'transactions contradict each other';
     }
@@ -244,10 +328,6 @@ class Words {
   private transaction(transaction: number): string {
     const name = this.name(transaction);
     return this.withOrdinal.has(transaction) ? name : `${name}'s transaction`;
-  }
-
-  private reader(transaction: number): string {
-    return this.names.get(transaction) ?? mention(this.at(transaction)?.process);
   }
 
   private name(transaction: number): string {

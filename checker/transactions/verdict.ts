@@ -112,7 +112,9 @@ const betweenBounds = (level: IsolationPromise): string => {
 /** @param place the example's index in `Verdict.isolation.anomalies` */
 const anomalyOf = (example: IsolationAnomaly, place: number, at: OperationAt): Anomaly => {
   const transactions = transactionsOf(example);
-  const answers = transactions.map((transaction) => at(transaction)?.completedAt ?? at(transaction)?.invokedAt ?? 0);
+  // The read that shows an order of writes may come much later than the cycle.
+  const timed = example.circle.length === 0 ? transactions : example.circle.map(({ from }) => from);
+  const answers = timed.map((transaction) => at(transaction)?.completedAt ?? at(transaction)?.invokedAt ?? 0);
   const keys = new Set([example, ...example.circle].flatMap(({ key }) => (key === undefined ? [] : [String(key)])));
   const [key = null] = keys.size === 1 ? keys : [];
   return {

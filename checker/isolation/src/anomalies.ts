@@ -8,7 +8,7 @@ import type { Evidence, ProvenEdge, StepReference } from './evidence.ts';
 import { BROKEN_BY_FAULTS, type FaultName, type Faults } from './faults.ts';
 import { componentsOf } from './graph.ts';
 import type { TransactionHistory, Value } from './history.ts';
-import { type BrokenFrom, type LevelName, levelName, NEVER, type Strength } from './levels.ts';
+import { type BrokenFrom, type Level, type LevelName, levelName, modelOf, NEVER, type Strength } from './levels.ts';
 import { type CircleLevel, levelGraph } from './rules.ts';
 
 type CircleKind = 'G0' | 'G1c' | 'G-single' | 'G-nonadjacent' | 'G2-item';
@@ -23,7 +23,10 @@ export interface Anomaly {
   readonly breaks: LevelName;
   /** How often the anomaly occurs. For a cycle, this counts only equally short cycles found within the search budget. */
   readonly count: number;
-  /** For a fault: the steps that prove it, the offending step first. */
+  /**
+   * For a fault: the steps that prove it, the offending step first. For a cycle that assumes an order of writes: the steps of other
+   * transactions that rule out the remaining orders.
+   */
   readonly steps: readonly StepReference[];
   /** For a fault: the affected key. */
   readonly key?: Value;
@@ -34,6 +37,10 @@ export interface Anomaly {
   /** Whether the search ruled out shorter cycles of this kind in the graph it examined. */
   readonly isShortest: boolean;
 }
+
+/** The reads that show the order of a cycle's writes. They may belong to transactions outside the cycle. */
+export const orderReads = ({ circle }: Pick<Anomaly, 'circle'>): readonly StepReference[] =>
+  circle.flatMap(({ kind, proof }) => (kind === 'ww' && proof !== undefined ? [proof] : []));
 
 const SUFFIXES = ['', '-process', '-realtime'] as const;
 
@@ -62,7 +69,10 @@ const KINDS: readonly (readonly Kind[])[] = [
 ];
 
 /** A graph in which to search for a level's cycles. */
-export type CircleGraph = Pick<Core, 'edges' | 'original'>;
+export interface CircleGraph extends Pick<Core, 'edges' | 'original'> {
+  /** The ww edges, if `edges` lacks them. */
+  readonly writeOrder?: Edges;
+}
 
 /**
  * @param shownBy the graphs that may contain a level's cycle, best first
@@ -95,6 +105,26 @@ export const circleAnomalies = (
   return anomalies;
 };
 
+/** The levels that forbid only some cycles of a kind, so that the shortest cycle of that kind need not break them. */
+export const isPartial = (level: Level): boolean => level === 'prefix' || level === 'causal' || level === 'read-atomic';
+
+/** A cycle that breaks a partial level. @param graphs best first; for causal and read atomic, the first comes from missed-writes.ts */
+export const partialAnomaly = (
+  breaks: LevelName,
+  graphs: readonly CircleGraph[],
+  evidence: Evidence,
+  budget: Budget,
+): Anomaly => {
+  const { level, strength } = modelOf(breaks);
+  const kind: Wanted =
+    level === 'prefix'
+      ? { name: 'G-nonadjacent', walks: 'prefix', closing: RW }
+      : { name: 'G-single', walks: 'read-committed', closing: RW };
+  const { edges = [], count = 1, isShortest = false } = exampleOf(graphs, kind, strength, evidence, budget) ?? {};
+  const name = edges.filter((edge) => edge.kind === 'rw').length > 1 ? kind.name : 'G-single';
+  return { name: `${name}${SUFFIXES[strength]}`, breaks, count, steps: [], circle: edges, isShortest };
+};
+
 const exampleOf = (
   graphs: readonly CircleGraph[],
   kind: Wanted,
@@ -110,9 +140,9 @@ const exampleOf = (
     { name: 'G0', walks: 'serializable', closing: WW },
   ];
   for (const attempt of attempts)
-    for (const { edges, original } of graphs) {
-      const circle = circleOf(edges, attempt, strength, budget);
-      if (circle !== null) return { ...circle, edges: proven(circle, original, evidence) };
+    for (const graph of graphs) {
+      const circle = circleOf(graph.edges, attempt, strength, budget);
+      if (circle !== null) return { ...circle, edges: proven(circle, graph, evidence) };
     }
   return null;
 };
@@ -132,8 +162,16 @@ const circleOf = (
   return shortestCircle(edges, graph, closing, (source, target) => of[begin(source)] === of[end(target)], budget);
 };
 
-const proven = ({ hops }: Circle, original: Int32Array, evidence: Evidence): readonly ProvenEdge[] =>
-  hops.map(({ from, to, kind }) => evidence({ from: original[from]!, to: original[to]!, kind }));
+const proven = ({ hops }: Circle, graph: CircleGraph, evidence: Evidence): readonly ProvenEdge[] => {
+  const { original } = graph;
+  const { sources, targets, kinds } = graph.writeOrder ?? graph.edges;
+  const wroteBefore = (first: number, second: number): boolean =>
+    kinds.used.some(
+      (kind, edge) =>
+        kind === WW && original[sources.values[edge]!] === first && original[targets.values[edge]!] === second,
+    );
+  return hops.map(({ from, to, kind }) => evidence({ from: original[from]!, to: original[to]!, kind }, wroteBefore));
+};
 
 export const faultAnomalies = (history: TransactionHistory, faults: Faults): readonly Anomaly[] => {
   const ownerOf = (step: number): number => {

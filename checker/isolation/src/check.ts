@@ -3,11 +3,12 @@
 import { type Anomaly, faultAnomalies } from './anomalies.ts';
 import { Budget } from './budget.ts';
 import { type Certificate, ORDERED_LEVELS } from './certificate.ts';
+import { excerptsOf } from './excerpt.ts';
 import { BROKEN_BY_FAULTS, type Faults } from './faults.ts';
 import type { TransactionHistory } from './history.ts';
 import { judgeLists } from './judge-lists.ts';
 import { judgeRegisters } from './judge-registers.ts';
-import type { OnHeld } from './judgement.ts';
+import type { Judgement, OnHeld } from './judgement.ts';
 import {
   type BrokenFrom,
   closed,
@@ -27,6 +28,8 @@ import {
   UNBROKEN,
 } from './levels.ts';
 import { hasRepeatedValues, searchOrder } from './repeated-values.ts';
+import { selfContained } from './self-contained.ts';
+import { Writes } from './writes.ts';
 
 export interface CheckOptions {
   /** The levels that were promised. */
@@ -46,6 +49,9 @@ export interface IsolationResult extends LevelSummary {
   readonly certificate: Certificate | null;
 }
 
+/** The time for finding the transactions that the cycles rely on. */
+const EXAMPLES_MS = 2000;
+
 /** Throws HistoryRefused for a history that can't be judged. */
 export const checkIsolation = (history: TransactionHistory, options: CheckOptions = {}): IsolationResult => {
   const { expect = ['strict-serializable'], strongerMs } = options;
@@ -56,11 +62,10 @@ export const checkIsolation = (history: TransactionHistory, options: CheckOption
     if (strongerMs !== undefined && expect.every((level) => isHeld(level, UNBROKEN, sure) === true))
       budget.shorten(strongerMs);
   };
-  const { faults, ...circles } = (history.kind === 'list-append' ? judgeLists : judgeRegisters)(
-    history,
-    budget,
-    onHeld,
-  );
+  const judge = history.kind === 'list-append' ? judgeLists : judgeRegisters;
+  const writes = new Writes(history);
+  const circles = judge(history, writes, budget, onHeld);
+  const { faults } = circles;
   const byFaults = brokenByFaults(faults);
   const brokenFrom = closed(leastOf(byFaults, circles.brokenFrom));
   const heldBelow = closed(leastOf(byFaults, circles.heldBelow));
@@ -73,12 +78,48 @@ export const checkIsolation = (history: TransactionHistory, options: CheckOption
     expect.every((promised) => isAtLeast(levelName(level, strength), promised)),
   );
   const kept = expect.map((level) => isHeld(level, brokenFrom, heldBelow));
+  const summary = summarise(brokenFrom, heldBelow);
+  const plain = faultAnomalies(history, faults);
+  let cyclic = withPartial(circles, plain, summary.broken, expect);
+  if (cyclic.some((anomaly) => breaksAny(anomaly, expect))) {
+    const limit = new Budget(Math.min(EXAMPLES_MS, options.timeMs ?? EXAMPLES_MS), options.memoryBytes);
+    const surroundings = {
+      size: history.size,
+      excerpt: excerptsOf(history, writes),
+      judge: (part: TransactionHistory) => judge(part, new Writes(part), limit, () => {}),
+      budget: limit,
+    };
+    cyclic = cyclic.map((anomaly) => (breaksAny(anomaly, expect) ? selfContained(anomaly, surroundings) : anomaly));
+  }
   return {
     valid: kept.includes(false) ? false : kept.includes('unknown') ? 'unknown' : true,
-    ...summarise(brokenFrom, heldBelow),
-    anomalies: [...faultAnomalies(history, faults), ...circles.anomalies],
+    ...summary,
+    anomalies: [...plain, ...cyclic],
     certificate: proved === undefined ? null : circles.certify(proved.level, proved.strength),
   };
+};
+
+const breaksAny = ({ breaks }: Anomaly, levels: readonly LevelName[]): boolean =>
+  levels.some((level) => isAtLeast(level, breaks));
+
+/**
+ * The cyclic anomalies, with one for each expected level that is broken and has none yet. It replaces an example of the same name that
+ * breaks no expected level.
+ */
+const withPartial = (
+  { anomalies, partialAnomaly }: Judgement,
+  faults: readonly Anomaly[],
+  broken: readonly LevelName[],
+  expect: readonly LevelName[],
+): readonly Anomaly[] => {
+  let all = anomalies;
+  for (const level of expect) {
+    const weakest = broken.find((one) => isAtLeast(level, one));
+    if (weakest === undefined || [...faults, ...all].some((anomaly) => breaksAny(anomaly, [level]))) continue;
+    const found = partialAnomaly(weakest);
+    if (found !== null) all = [found, ...all.filter((one) => one.name !== found.name || breaksAny(one, expect))];
+  }
+  return all;
 };
 
 /** With repeated values, the only available test is to search for a total order of the transactions. */

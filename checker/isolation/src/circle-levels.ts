@@ -6,7 +6,7 @@ import { componentsOf } from './graph.ts';
 import { type From, type Level, NEVER, PLAIN, SESSION, STRONG, type Strength } from './levels.ts';
 import { push } from './lists.ts';
 import { timeKinds } from './oracle.ts';
-import { isReached, type Overwritten } from './reach.ts';
+import { isReached, type Overwritten, type ReachOptions } from './reach.ts';
 import { type CircleLevel, closesCircle, levelGraph } from './rules.ts';
 
 /** The strength from which a level is proven broken, and the one below which it is proven to hold. They differ if time ran out. */
@@ -22,6 +22,13 @@ export interface Sight {
   readonly overwritten: Overwritten;
 }
 
+/** What a transaction must see: transitively at causal, only directly at read atomic. */
+export const seenAt = (strength: Strength, isTransitive: boolean): ReachOptions => ({
+  kinds: WR | timeKinds(strength),
+  orderedBy: WW,
+  isTransitive,
+});
+
 /** Decides all levels for a known version order. */
 export const levelsIn = (
   edges: Edges,
@@ -33,10 +40,11 @@ export const levelsIn = (
   const held = Math.max(circles.prefix, parallel.held) as From;
   const sight = held === NEVER || budget.isSpent ? null : sightOf();
   const seen = (isTransitive: boolean): Decided =>
-    firstOf((strength) => {
-      const options = { kinds: WR | timeKinds(strength), orderedBy: WW, isTransitive };
-      return sight === null ? 'unknown' : isReached(sight.edges, sight.overwritten, options, budget);
-    }, held);
+    firstOf(
+      (strength) =>
+        sight === null ? 'unknown' : isReached(sight.edges, sight.overwritten, seenAt(strength, isTransitive), budget),
+      held,
+    );
   const [atomic, causal] = [seen(false), seen(true)];
   const all = (side: keyof Decided): Record<Level, From> => ({
     ...circles,

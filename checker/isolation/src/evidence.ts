@@ -31,8 +31,8 @@ export interface ProvenEdge {
   readonly proof?: StepReference;
 }
 
-/** Finds the steps that prove an edge. */
-export type Evidence = (hop: Hop) => ProvenEdge;
+/** Finds the steps that prove an edge. `wroteBefore` tells the order of writes in the edge's graph, which registers do not show. */
+export type Evidence = (hop: Hop, wroteBefore: (first: number, second: number) => boolean) => ProvenEdge;
 
 export const listEvidence = (history: TransactionHistory, writes: Writes, versions: ListVersions): Evidence => {
   const { stepsFrom, stepsTo, stepKind, stepKey, stepValue } = history;
@@ -95,6 +95,14 @@ export const listEvidence = (history: TransactionHistory, writes: Writes, versio
           if (shown !== null) return proven('ww', first, second, shown);
         }
       }
+    // At read atomic and causal, a read sees or misses any element, not only those at the end of what it found.
+    if (kind !== WW)
+      for (const first of stepsOf(from, isRead ? READ : WRITE))
+        for (const second of later.filter((step) => stepKey[step] === stepKey[first])) {
+          const [append, read] = isRead ? [second, first] : [first, second];
+          const isSeen = place[append]! >= 0 && place[append]! < stepValue[read]!;
+          if (isSeen !== isRead) return proven(isRead ? 'rw' : 'wr', first, second);
+        }
     throw new Error(`no steps of transactions ${from} and ${to} show why one comes first`);
   };
 };

@@ -1,4 +1,4 @@
-export type { Anomaly, AnomalyName } from './anomalies.ts';
+export { type Anomaly, type AnomalyName, orderReads } from './anomalies.ts';
 export type { Certificate } from './certificate.ts';
 export { type CheckOptions, checkIsolation, type IsolationResult } from './check.ts';
 export type { EdgeKind, ProvenEdge, StepReference } from './evidence.ts';

@@ -1,20 +1,22 @@
 /** Decides the levels of a list-append history. Reads reveal the whole version order, except among unread appends. */
 
-import { circleAnomalies } from './anomalies.ts';
+import { type Anomaly, circleAnomalies, partialAnomaly } from './anomalies.ts';
 import type { Budget } from './budget.ts';
 import { levelsIn } from './circle-levels.ts';
 import { coreOf } from './core.ts';
 import { componentsOf } from './graph.ts';
 import type { TransactionHistory } from './history.ts';
 import { type Judgement, type OnHeld, withoutCircles } from './judgement.ts';
-import { closed, type From, PLAIN, STRONG, type Strength } from './levels.ts';
+import { closed, type From, type LevelName, modelOf, PLAIN, STRONG, type Strength } from './levels.ts';
 import { listDependencies } from './list-dependencies.ts';
+import { missedAppends } from './missed-writes.ts';
 import { piecesOf } from './pieces.ts';
 import { levelGraph } from './rules.ts';
 import { decideLevel, NODES_MAX } from './version-search.ts';
+import type { Writes } from './writes.ts';
 
-export const judgeLists = (history: TransactionHistory, budget: Budget, onHeld: OnHeld): Judgement => {
-  const dependencies = listDependencies(history);
+export const judgeLists = (history: TransactionHistory, writes: Writes, budget: Budget, onHeld: OnHeld): Judgement => {
+  const dependencies = listDependencies(history, writes);
   const { edges, faults, certify } = dependencies;
   const components = componentsOf(levelGraph(edges, 'serializable', STRONG));
   if (!components.anyCircular || faults.breakEverything) return withoutCircles(faults, certify);
@@ -39,5 +41,11 @@ export const judgeLists = (history: TransactionHistory, budget: Budget, onHeld: 
     }
   }
   const anomalies = circleAnomalies(() => [core], dependencies.evidence, brokenFrom, budget);
-  return { faults, brokenFrom, heldBelow, anomalies, certify };
+  const partial = (breaks: LevelName): Anomaly => {
+    const { level, strength } = modelOf(breaks);
+    if (level === 'prefix') return partialAnomaly(breaks, [core], dependencies.evidence, budget);
+    const { edges, count } = missedAppends(dependencies.sight(core), level === 'causal', strength);
+    return { ...partialAnomaly(breaks, [{ edges, original: core.original }], dependencies.evidence, budget), count };
+  };
+  return { faults, brokenFrom, heldBelow, anomalies, partialAnomaly: partial, certify };
 };

@@ -4,12 +4,13 @@
  * one, on all transactions or, if there are too many, on each cyclic component of the guess.
  */
 
-import { type Anomaly, type CircleGraph, circleAnomalies } from './anomalies.ts';
+import { type Anomaly, type CircleGraph, circleAnomalies, partialAnomaly } from './anomalies.ts';
 import type { Budget } from './budget.ts';
 import { type Certify, orderOf } from './certificate.ts';
 import { circlesIn } from './circle-levels.ts';
 import { coreOf, inWhole } from './core.ts';
 import { Edges } from './edges.ts';
+import type { Evidence } from './evidence.ts';
 import { Faults } from './faults.ts';
 import type { Components } from './graph.ts';
 import type { TransactionHistory } from './history.ts';
@@ -20,6 +21,8 @@ import {
   impliedBy,
   LEVELS,
   type Level,
+  type LevelName,
+  modelOf,
   NEVER,
   NOTHING_HELD,
   PLAIN,
@@ -29,6 +32,7 @@ import {
 } from './levels.ts';
 import { push } from './lists.ts';
 import { mendedOrder, orderedVersions } from './mended-order.ts';
+import { missedWrites } from './missed-writes.ts';
 import { isSmall, orderedEdges, type RegisterProblem, registerProblem } from './register-edges.ts';
 import { registerEvidence } from './register-evidence.ts';
 import { heldInOrder } from './register-held.ts';
@@ -37,7 +41,7 @@ import { INITIAL, type RegisterVersions, registerVersions } from './register-ver
 import { findOrder, hasClientAtOnce } from './repeated-values.ts';
 import { decideLevel } from './version-search.ts';
 import { WEAK_LEVELS, WeakLevels } from './weak-levels.ts';
-import { Writes } from './writes.ts';
+import type { Writes } from './writes.ts';
 
 /** Placing a transaction takes about 100 tries under high concurrency. */
 const TRIES_PER_TRANSACTION = 300;
@@ -53,9 +57,15 @@ interface Proof {
   readonly edges: Edges;
 }
 
-export const judgeRegisters = (history: TransactionHistory, budget: Budget, onHeld: OnHeld): Judgement => {
+const shownIn = ({ problem, edges }: Proof): CircleGraph => ({ edges, original: problem.original });
+
+export const judgeRegisters = (
+  history: TransactionHistory,
+  writes: Writes,
+  budget: Budget,
+  onHeld: OnHeld,
+): Judgement => {
   const faults = new Faults();
-  const writes = new Writes(history);
   const versions = registerVersions(history, writes, faults);
   if (faults.breakEverything) return withoutCircles(faults, () => null);
   /** The edges of each candidate version order; each order satisfies some levels. */
@@ -105,8 +115,22 @@ export const judgeRegisters = (history: TransactionHistory, budget: Budget, onHe
       proofs.set(level, found);
     }
   }
-  const anomalies = anomaliesOf(history, writes, versions, brokenFrom, proofs, coreOf(likely, components), budget);
-  return { faults, brokenFrom, heldBelow, anomalies, certify };
+  const evidence = registerEvidence(history, writes, versions);
+  const core = coreOf(likely, components);
+  const anomalies = anomaliesOf(evidence, brokenFrom, proofs, core, budget);
+  const partial = (breaks: LevelName): Anomaly | null => {
+    const { level } = modelOf(breaks);
+    const proof = proofs.get(level);
+    if (proof === undefined) return null;
+    const graphs = [shownIn(proof), core];
+    return partialAnomaly(
+      breaks,
+      level === 'prefix' ? graphs : [missedWrites(graphs[0]!), ...graphs],
+      evidence,
+      budget,
+    );
+  };
+  return { faults, brokenFrom, heldBelow, anomalies, partialAnomaly: partial, certify };
 };
 
 /** The weak levels that hold, and a proof for each level and strength that does not. */
@@ -188,9 +212,7 @@ const decide = (
 
 /** A level is skipped if a weaker one is broken, since the same anomaly breaks both. */
 const anomaliesOf = (
-  history: TransactionHistory,
-  writes: Writes,
-  versions: RegisterVersions,
+  evidence: Evidence,
   brokenFrom: BrokenFrom,
   proofs: ReadonlyMap<Level, Proof>,
   /** Cycles in the likely version order, which are easier to follow than cycles that leave the order open. */
@@ -218,7 +240,7 @@ const anomaliesOf = (
   const shownBy = (level: Level): readonly CircleGraph[] => {
     const culprit = impliedBy(level).find((weaker) => proofs.has(weaker) && brokenFrom[weaker] === circles[level]);
     const proof = culprit === undefined ? undefined : proofs.get(culprit);
-    return [proof === undefined ? problem : { edges: proof.edges, original: proof.problem.original }, likely];
+    return [proof === undefined ? problem : shownIn(proof), likely];
   };
-  return circleAnomalies(shownBy, registerEvidence(history, writes, versions), circles, budget);
+  return circleAnomalies(shownBy, evidence, circles, budget);
 };

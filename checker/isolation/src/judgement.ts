@@ -3,7 +3,7 @@
 import type { Anomaly } from './anomalies.ts';
 import type { Certify } from './certificate.ts';
 import type { Faults } from './faults.ts';
-import { type BrokenFrom, UNBROKEN } from './levels.ts';
+import { type BrokenFrom, type LevelName, UNBROKEN } from './levels.ts';
 
 export interface Judgement {
   readonly faults: Faults;
@@ -12,6 +12,8 @@ export interface Judgement {
   readonly heldBelow: BrokenFrom;
   /** Cyclic anomalies only. */
   readonly anomalies: readonly Anomaly[];
+  /** Finds a cycle for a broken level that `isPartial`. */
+  readonly partialAnomaly: (breaks: LevelName) => Anomaly | null;
   /** Finds an order for a level that holds. */
   readonly certify: Certify;
 }
@@ -24,5 +26,6 @@ export const withoutCircles = (faults: Faults, certify: Certify): Judgement => (
   brokenFrom: UNBROKEN,
   heldBelow: UNBROKEN,
   anomalies: [],
+  partialAnomaly: () => null,
   certify,
 });

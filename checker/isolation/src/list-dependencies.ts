@@ -15,7 +15,7 @@ import { listVersions } from './list-versions.ts';
 import { addTimeEdges } from './time-edges.ts';
 import { UnreadAppends } from './unread-appends.ts';
 import type { OpenPair } from './version-search.ts';
-import { Writes } from './writes.ts';
+import type { Writes } from './writes.ts';
 
 export interface ListDependencies {
   readonly edges: Edges;
@@ -27,9 +27,8 @@ export interface ListDependencies {
   readonly certify: Certify;
 }
 
-export const listDependencies = (recorded: TransactionHistory): ListDependencies => {
+export const listDependencies = (recorded: TransactionHistory, writes: Writes): ListDependencies => {
   const faults = new Faults();
-  const writes = new Writes(recorded);
   const history = withoutFailedElements(recorded, writes, faults);
   const versions = listVersions(history, writes, faults);
   const edges = new Edges(history.size);

@@ -25,12 +25,16 @@ export interface ReachOptions {
   readonly isTransitive: boolean;
 }
 
-/** Whether a reader comes after the writer of a newer version than the one it read. */
+/**
+ * Whether a reader comes after the writer of a newer version than the one it read.
+ * @param onReached receives every such read; without it, the first one ends the search
+ */
 export const isReached = (
   edges: Edges,
   overwritten: Overwritten,
   options: ReachOptions,
   budget: Budget,
+  onReached?: (version: number, reader: number) => void,
 ): boolean | 'unknown' => {
   if (budget.isSpent) return 'unknown';
   const { transactions, nodes } = edges;
@@ -65,6 +69,7 @@ export const isReached = (
 
   const arrived = new Int32Array(count);
   const started = new Int32Array(count);
+  let isFound = false;
   for (let begin = 0; begin < spans.length; begin += 32) {
     if (budget.isSpent) return 'unknown';
     const batch = spans.slice(begin, begin + 32);
@@ -91,10 +96,14 @@ export const isReached = (
       }
     }
     for (const [bit, { version }] of batch.entries())
-      for (const reader of overwritten.readers(version))
-        if ((arrived[positionOf(reader)]! & (1 << bit)) !== 0) return true;
+      for (const reader of overwritten.readers(version)) {
+        if ((arrived[positionOf(reader)]! & (1 << bit)) === 0) continue;
+        if (onReached === undefined) return true;
+        onReached(version, reader);
+        isFound = true;
+      }
     arrived.fill(0, first, last + 1);
     started.fill(0, first, last + 1);
   }
-  return false;
+  return isFound;
 };

@@ -12,7 +12,7 @@ export const registerEvidence = (
   { versions, reads, strayReads }: RegisterVersions,
 ): Evidence => {
   const stepOf = (step: number): number => step - history.stepsFrom[owner[step]!]!;
-  return ({ from, to, kind }) => {
+  return ({ from, to, kind }, wroteBefore) => {
     if (kind === PROCESS) return { kind: 'process', from, to };
     if (kind === REALTIME) return { kind: 'realtime', from, to };
     const keyOf = (step: number) => history.keys[history.stepKey[step]!]!;
@@ -24,12 +24,17 @@ export const registerEvidence = (
       return { kind: 'wr', from, to, key: keyOf(step), fromStep: stepOf(version), toStep: stepOf(step) };
     }
     const written = versions.flatMap((all) => Array.from(all.filter((version) => owner[version] === to)));
-    if (kind === RW)
-      for (const { transaction, key, version, step } of reads) {
-        const overwriter = written.find((other) => history.stepKey[other] === key && other !== version);
-        if (transaction === from && overwriter !== undefined)
-          return { kind: 'rw', from, to, key: keyOf(step), fromStep: stepOf(step), toStep: stepOf(overwriter) };
-      }
+    if (kind === RW) {
+      const missed = reads.flatMap(({ transaction, key, version, step }) => {
+        if (transaction !== from) return [];
+        const write = written.find((other) => history.stepKey[other] === key && other !== version);
+        return write === undefined ? [] : [{ version, step, write }];
+      });
+      // On another key, the reader may rightly have found a value that replaced this writer's.
+      const one = missed.find(({ version }) => version === INITIAL || wroteBefore(owner[version]!, to)) ?? missed[0];
+      if (one !== undefined)
+        return { kind: 'rw', from, to, key: keyOf(one.step), fromStep: stepOf(one.step), toStep: stepOf(one.write) };
+    }
     for (const version of written) {
       const before = versions[history.stepKey[version]!]!.find((other) => owner[other] === from);
       if (before === undefined) continue;

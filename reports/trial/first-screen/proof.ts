@@ -44,8 +44,10 @@ const either = (wide: Markup, narrow: Markup): Markup =>
 function cycleFigure(context: Context, anomaly: Anomaly): Markup | null {
   const graph = graphOf(context, anomaly);
   if (graph === null) return null;
-  const isCycle = graph.arrows.length === graph.boxes.length;
-  const caption = `Each box is a transaction.${isCycle ? ' Each must have run before the one that its arrow points to, which is impossible in a circle.' : ''}`;
+  const isCycle = graph.arrows.length > 1;
+  const aside =
+    isCycle && graph.boxes.length > graph.arrows.length ? ' Those without arrows show the order of the writes.' : '';
+  const caption = `Each box is a transaction.${isCycle ? ' Each must have run before the one that its arrow points to, which is impossible in a circle.' : ''}${aside}`;
   return figure(either(cyclePicture(graph, 'row'), cyclePicture(graph, 'column')), caption);
 }
 

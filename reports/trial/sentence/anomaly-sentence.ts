@@ -1,7 +1,7 @@
 /** The title and the sentences of one anomaly. They name the faults that were near, but never claim that one was the cause. */
 
 import { waitedSentence } from '../../../checker/absence.ts';
-import { exampleSentence, lostSentence } from '../../../checker/explain/isolation-words.ts';
+import { exampleSentence, isCauseUnseen, lostSentence } from '../../../checker/explain/isolation-words.ts';
 import type { Kind, Told } from '../../../checker/explain/kind.ts';
 import { KINDS, kindOf } from '../../../checker/explain/kinds.ts';
 import { SYSTEM_KINDS } from '../../../checker/explain/system-kinds.ts';
@@ -176,7 +176,8 @@ function ofTransactions(
   const example = data.verdict.isolation?.anomalies[Number(anomaly.facts.example ?? -1)];
   if (example !== undefined && example.name !== 'no-order') {
     const [sentence, { length }] = [exampleSentence(example, at, apart), example.circle];
-    const isTooLong = sentence.length > CYCLE_CHARACTERS_MAX || (length > 2 && anomaly.shape !== 'long-fork');
+    const isShort = length <= 2 || anomaly.shape === 'long-fork' || isCauseUnseen(example.circle);
+    const isTooLong = sentence.length > CYCLE_CHARACTERS_MAX || !isShort;
     if (detail === 'full' || length === 0 || !isTooLong) return sentence;
     const order = length === 2 ? 'the other' : 'the next, and the last before the first';
     return `each of ${inWords(length)} transactions must have run before ${order}`;

@@ -72,7 +72,10 @@ export const descriptionSchema = z
       )
       .describe('a program that speaks JSON lines'),
     network: z.enum(['proxies', 'namespaces']).optional(),
-    isolation: z.preprocess((name) => usualName(String(name)), z.enum(LEVEL_NAMES)).optional().describe('what its transactions promise'),
+    isolation: z
+      .preprocess((name) => usualName(String(name)), z.enum(LEVEL_NAMES))
+      .optional()
+      .describe('what its transactions promise'),
     raft: z.boolean().optional().describe('whether two leaders of one term are a violation'),
     startMs: z.number().int().min(100).max(3_600_000).optional(),
     failoverMs: milliseconds.optional().describe('how long it takes to replace a leader'),
