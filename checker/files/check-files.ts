@@ -19,6 +19,7 @@ import { HistoryError } from '../../history/formats/format.ts';
 import { refuseMissing } from '../../history/formats/missing-columns.ts';
 import { timeInFile } from '../../history/notation.ts';
 import { reasoned, reasonsOf } from '../../history/reasons/reason.ts';
+import { withSentences } from '../explain/isolation-words.ts';
 import { verdictOrObjection } from '../judge.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import { unlessVacuous } from '../vacuous.ts';
@@ -26,7 +27,8 @@ import { checkScanned } from './check-scanned.ts';
 import type { CheckedFile, CheckFilesOptions } from './checked-file.ts';
 import { judgeExcerpt } from './excerpts.ts';
 import { withExportedJudging } from './exported-judging.ts';
-import { limitsOfPass, otherReadings } from './other-readings.ts';
+import { limitsOfPass } from './limits-of-pass.ts';
+import { withOtherReadings } from './other-readings.ts';
 
 /**
  * Judges each file, and each history in each folder. Throws HistoryError for a missing path or an unknown format. An unreadable file yields
@@ -129,14 +131,13 @@ export async function checkHistory(
     return { ...unreadable(file, error, performance.now() - started), ops: operations.length, format };
   }
   const isExcerpt = history.notation?.traits?.excerpt && options.initial === undefined;
-  const verdict = isExcerpt && whole.outcome === 'violation' ? await judgeExcerpt(operations, whole, judging) : whole;
-  const doubts =
-    verdict.outcome === 'violation'
-      ? await otherReadings(operations, verdict, judging, options.initial !== undefined)
-      : verdict.outcome === 'pass'
-        ? await limitsOfPass(history, verdict, judging)
-        : [];
-  // An excerpt's guessed initial values are not stored, because judging it again guesses them again.
+  const first = isExcerpt && whole.outcome === 'violation' ? await judgeExcerpt(operations, whole, judging) : whole;
+  const verdict =
+    first.outcome === 'violation'
+      ? await withOtherReadings(operations, first, judging, isExcerpt || options.initial !== undefined)
+      : first;
+  const doubts = verdict.outcome === 'pass' ? await limitsOfPass(history, verdict, judging) : [];
+  // Guessed initial values are not stored, because judging it again guesses them again.
   const doubted = { ...verdict, judging: whole.judging, ...reasoned([...doubts, ...reasonsOf(verdict)]) };
   const final = unlessVacuous(doubted, operations, options.model);
   return {
@@ -165,7 +166,11 @@ export function checkedFileJson(checked: CheckedFile): object {
   const found =
     isolation === undefined
       ? { anomalies, keys, promises }
-      : { ...isolation, anomalies: isolation.anomalies.map(({ name }) => name), examples: isolation.anomalies };
+      : {
+          ...isolation,
+          anomalies: isolation.anomalies.map(({ name }) => name),
+          examples: withSentences(isolation.anomalies, checked.operations, checked.notation),
+        };
   return { ...head, reasons, ...found, culprits: culpritsOf(checked) };
 }
 

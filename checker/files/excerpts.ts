@@ -4,7 +4,7 @@ import type { Operation } from '../../history/operation.ts';
 import { reasoned } from '../../history/reasons/reason.ts';
 import { judge } from '../judge.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from '../judge-options.ts';
-import { COLLECTIONS, likelyFirstValues } from '../models/first-values.ts';
+import { likelyInitials } from '../models/likely-initial.ts';
 import { anyModelFor } from '../models/registry.ts';
 import type { AnomalyShape, Verdict } from '../verdict.ts';
 
@@ -26,13 +26,9 @@ export async function judgeExcerpt(
   options: JudgeOptions,
 ): Promise<Verdict> {
   const model = anyModelFor(options.model ?? fromEmpty.model, operations);
-  const values = [...likelyFirstValues(operations, model)].map(
-    ([key, list]) => [key, COLLECTIONS.has(model.name) ? list : (list[0] ?? null)] as const,
-  );
-  const initial = values.find(([key]) => key === null)?.[1] ?? Object.fromEntries(values);
-  const canGuess = values.length > 0 && model.takes?.includes('initial') === true && model.name !== 'bank';
+  const initial = likelyInitials(operations, model, fromEmpty, options).at(-1)?.initial;
   const timeMs = Math.max(0, (options.timeMs ?? DEFAULT_TIME_MS) - fromEmpty.statistics.ms);
-  const verdict = canGuess ? await judge(operations, { ...options, initial, timeMs }) : fromEmpty;
+  const verdict = initial === undefined ? fromEmpty : await judge(operations, { ...options, initial, timeMs });
   if (verdict.outcome === 'pass')
     return { ...verdict, ...reasoned(['its first reads were taken to show what the store held']) };
   for (const one of [verdict, fromEmpty]) {
@@ -44,13 +40,6 @@ export async function judgeExcerpt(
   }
   const reason =
     'the excerpt is inconsistent only if nothing before it explains its answers; check the whole history, or pass --initial';
-  return {
-    outcome: 'unknown',
-    valid: 'unknown',
-    model: model.name,
-    ...reasoned([reason]),
-    anomalies: [],
-    keys: [],
-    statistics: verdict.statistics,
-  };
+  const nothing = { anomalies: [], keys: [], statistics: verdict.statistics, ...reasoned([reason]) };
+  return { outcome: 'unknown', valid: 'unknown', model: model.name, ...nothing };
 }

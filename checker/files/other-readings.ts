@@ -3,72 +3,63 @@
  * numbers, or a weaker promise. The user needs to know if the history passes under one of them.
  */
 
-import type { ReadHistory } from '../../history/files/read-history.ts';
-import { sameJson } from '../../history/formats/same-json.ts';
-import type { Json, Operation } from '../../history/operation.ts';
+import type { Operation } from '../../history/operation.ts';
+import { reasoned, reasonsOf } from '../../history/reasons/reason.ts';
 import { judge } from '../judge.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from '../judge-options.ts';
 import { tellsSomething } from '../linearizability.ts';
 import { COLLECTION_ORDER_NOTE } from '../models/collections.ts';
-import { COLLECTIONS, type FirstValues, likelyFirstValues, openingWith } from '../models/first-values.ts';
+import { likelyInitials } from '../models/likely-initial.ts';
 import { OFFERED_MODELS } from '../models/registry.ts';
 import type { Verdict } from '../verdict.ts';
+import { initialHint } from './initial-hint.ts';
+import { withNumbersForTexts } from './numeric-texts.ts';
 
 /** The time limit per interpretation. Together they may use only the time left over from the verdict. */
 const READING_MS = 5000;
-const SHOWN_MAX = 5;
 
-/** The interpretations under which the history passes, one sentence each. */
-export async function otherReadings(
+/** Notes the interpretation under which the history passes. If an initial value explains only the first reads, blames the fault that remains. */
+export async function withOtherReadings(
   operations: readonly Operation[],
   verdict: Verdict,
   options: JudgeOptions,
-  initialGiven: boolean,
-): Promise<string[]> {
+  isInitialSettled: boolean,
+): Promise<Verdict> {
   const model = OFFERED_MODELS.find(({ name }) => name === verdict.model);
-  if (model === undefined) return [];
-  // For transactions, another initial value or value type can only explain a read of a value that was never written.
-  if (verdict.isolation?.anomalies.every(({ name }) => name !== 'garbage-read')) return [];
+  if (model === undefined) return verdict;
   const until = performance.now() + (options.timeMs ?? DEFAULT_TIME_MS) - verdict.statistics.ms;
-  const passes = async (read: readonly Operation[], other: JudgeOptions = {}): Promise<boolean> => {
-    const timeMs = Math.min(READING_MS, until - performance.now());
-    if (timeMs <= 0) return false;
+  const judgeWith = (other: JudgeOptions, read = operations): Promise<Verdict> => {
+    const timeMs = Math.max(0, Math.min(READING_MS, until - performance.now()));
     // "any if 0 at first" applies only after a confirmed violation, and `onlyPass` skips confirmation.
     const onlyPass = options.nilReads !== 'any if 0 at first';
-    return (await judge(read, { ...options, model: model.name, timeMs, onlyPass, ...other })).outcome === 'pass';
+    return judge(read, { ...options, model: model.name, timeMs, onlyPass, ...other });
   };
-  if (!initialGiven && model.name !== 'bank') {
-    const values = likelyFirstValues(operations, model);
-    const lists = [...values.values()];
-    const [one = null] = lists[0] ?? [];
-    const isOne = lists.length > 0 && lists.every((list) => list.length === 1 && sameJson(list[0] as Json, one));
-    const isShared = isOne && !COLLECTIONS.has(model.name) && typeof one !== 'object';
-    if (isShared && (await passes(operations, { initial: one }))) return [heldAtFirst(values, model.name, one)];
-    // In a history without keys, per-key initial values would only repeat the interpretation that just failed.
-    const opening =
-      isShared && operations.every(({ key }) => key === null) ? [] : openingWith(values, model, operations);
-    const explains =
-      verdict.isolation !== undefined
-        ? await passes(operations, {
-            initial: Object.fromEntries([...values].map(([key, [value = null]]) => [key, value])),
-          })
-        : opening.length > 0 && (await passes([...opening, ...operations]));
-    if (explains) return [heldAtFirst(values, model.name, null)];
-  }
-  const alike = numbersForTexts(operations);
-  if (alike !== null && (await passes(alike.operations)))
-    return [
-      `a violation only if ${alike.number} and "${alike.number}" differ: it was written as a ${alike.written} and read as a ${alike.written === 'number' ? 'text' : 'number'}`,
-    ];
+  const passes = async (other: JudgeOptions, read = operations): Promise<boolean> =>
+    performance.now() < until && (await judgeWith(other, read)).outcome === 'pass';
+  const noted = (one: Verdict, note: string): Verdict => ({ ...one, ...reasoned([note, ...reasonsOf(one)]) });
+
+  const guesses = isInitialSettled ? [] : likelyInitials(operations, model, verdict, options);
+  // The flag also ends a format's assumption about reads of nil.
+  const nilReads = options.nilReads === 'any' ? 'any' : 'value';
+  const hint = await initialHint(guesses, (flags) => judgeWith({ ...flags, nilReads }));
+  if (hint?.verdict.valid === true) return noted(verdict, hint.note);
+  // For transactions, another value type can only explain a read of a value that was never written.
+  const mayBeText = verdict.isolation?.anomalies.some(({ name }) => name === 'garbage-read') ?? true;
+  const alike = mayBeText ? withNumbersForTexts(operations) : null;
+  if (alike !== null && (await passes({}, alike.operations))) return noted(verdict, alike.note);
   const hasNilRead = operations.some((one) => !tellsSomething(one));
   for (const [models, other, note] of WEAKER)
-    if (
-      models.includes(model.name) &&
-      (other.nilReads === undefined || hasNilRead) &&
-      (await passes(operations, other))
-    )
-      return [note];
-  return [];
+    if (models.includes(model.name) && (other.nilReads === undefined || hasNilRead) && (await passes(other)))
+      return noted(verdict, note);
+  if (hint?.verdict.valid !== false) return hint === null ? verdict : noted(verdict, hint.note);
+  // A core must be a violation by itself. If it is one only with the initial value, it needs the first read that shows that value.
+  const [first, ...others] = hint.verdict.anomalies;
+  const alone = operations.filter(({ index }) => first?.core.includes(index));
+  if (first === undefined || verdict.isolation || (await judgeWith({ onlyPass: false }, alone)).valid === false)
+    return noted(hint.verdict, hint.note);
+  const shown = verdict.anomalies.find(({ key }) => key === first.key) ?? verdict.anomalies[0];
+  const core = [...new Set([...first.core, ...(shown?.core ?? [])])].sort((a, b) => a - b);
+  return noted({ ...hint.verdict, anomalies: [{ ...first, core }, ...others] }, hint.note);
 }
 
 const eventually = (model: string): string =>
@@ -96,71 +87,3 @@ const WEAKER: readonly (readonly [models: readonly string[], options: JudgeOptio
     'a violation only if a read of nil found nothing; if its result is unknown, as in Knossos, it passes: --nil-reads any',
   ],
 ];
-
-/** What a pass leaves open although a user would take it as checked. */
-export async function limitsOfPass(
-  { operations, notation }: ReadHistory,
-  { model }: Verdict,
-  options: JudgeOptions,
-): Promise<string[]> {
-  if (model === 'bank' && (options.total ?? options.initial) === undefined)
-    return ['all reads agree on the total; to find money that was lost before the first read, pass --total'];
-  if (!notation?.traits?.drained || model === 'total-queue') return [];
-  const { anomalies } = await judge(operations, { model: 'total-queue', drained: true, timeMs: READING_MS });
-  const lost = anomalies.find(({ shape }) => shape === 'never-taken')?.argument[0]?.text;
-  return lost === undefined ? [] : [`${lost} If the drain emptied the queue, that is a violation: --model total-queue`];
-}
-
-/** Describes the assumed initial values and suggests an --initial flag. `one` is the value shared by all keys, or null. */
-function heldAtFirst(values: FirstValues, model: string, one: Json): string {
-  const shown = [...values].slice(0, SHOWN_MAX).map(([key, list]) => {
-    const held = list.slice(0, SHOWN_MAX).map((value) => JSON.stringify(value));
-    return `${key === null ? `the ${model.replace('cas-', '')}` : key} did not hold ${held.join(', ')}${list.length > SHOWN_MAX ? ', …' : ''}`;
-  });
-  const told = `a violation only if ${shown.join(' or ')}${values.size > SHOWN_MAX ? ', …' : ''} before the test`;
-  if (COLLECTIONS.has(model)) return `${told}: was the store emptied?`;
-  const flag = one ?? Object.fromEntries([...values].map(([key, [value = null]]) => [key, value]));
-  return `${told}; if it did, pass --initial ${quoted(JSON.stringify(flag))}`;
-}
-
-/** Quotes JSON for a shell. */
-const quoted = (json: string): string => (/^[\w.-]+$/.test(json) ? json : `'${json.replaceAll("'", "'\\''")}'`);
-
-/** Converts numeric strings to numbers. Returns null unless some value was written as one type and read as the other. */
-function numbersForTexts(
-  operations: readonly Operation[],
-): { readonly operations: Operation[]; readonly number: string; readonly written: 'number' | 'text' } | null {
-  if (!operations.some(({ value, result }) => hasText(value) || hasText(result))) return null;
-  const kinds = new Map<string, Set<string>>();
-  const see = (value: Json, where: string): void => {
-    if (Array.isArray(value)) for (const item of value as readonly Json[]) see(item, where);
-    else if (typeof value === 'number' || typeof value === 'string') {
-      const text = String(value);
-      if (text !== String(Number(text))) return;
-      kinds.set(text, (kinds.get(text) ?? new Set()).add(`${where} ${typeof value}`));
-    }
-  };
-  for (const { value, result, outcome } of operations) {
-    see(value, 'asked');
-    if (outcome === 'ok') see(result, 'found');
-  }
-  for (const [number, seen] of kinds)
-    for (const [asked, found, written] of [
-      ['number', 'string', 'number'],
-      ['string', 'number', 'text'],
-    ] as const)
-      if (seen.has(`asked ${asked}`) && seen.has(`found ${found}`))
-        return {
-          number,
-          written,
-          operations: operations.map((one) => ({ ...one, value: numeric(one.value), result: numeric(one.result) })),
-        };
-  return null;
-}
-
-const hasText = (value: Json): boolean => typeof value === 'string' || (Array.isArray(value) && value.some(hasText));
-
-function numeric(value: Json): Json {
-  if (Array.isArray(value)) return (value as readonly Json[]).map(numeric);
-  return typeof value === 'string' && value === String(Number(value)) ? Number(value) : value;
-}

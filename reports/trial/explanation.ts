@@ -46,6 +46,8 @@ export function explanation(context: Context, anomaly: Anomaly, pictures: Conten
     core.operations.length === 1 ? 'This operation' : `These ${plural(core.operations.length, 'operation')}`;
   const body = [
     paragraph(meaningOf(data, anomaly), 'meaning'),
+    // For a file, these name the assumptions that the violation rests on.
+    data.trial.world === null ? data.verdict.reasons.map((note) => paragraph(`Note: ${note}`, 'meaning')) : null,
     anomaly.core.length === 0 ? observed(data, anomaly) : argument(data, anomaly, core),
     pictures,
     paragraph(powerLossNotes(data).join(' '), 'meaning'),
