@@ -9,9 +9,10 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { checkedFileJson, checkFiles } from '../checker/files/check-files.ts';
+import { checkFiles } from '../checker/files/check-files.ts';
 import { type LoadStep, runLoad } from '../checker/isolation/bench/list-append-load.ts';
 import { checkIsolation, HistoryBuilder } from '../checker/isolation/src/index.ts';
+import { checkedFileJson } from '../cli/check-json.ts';
 
 const [part = '1000000', ...rest] = process.argv.slice(2);
 

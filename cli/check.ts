@@ -3,7 +3,7 @@
 import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { Command, Option } from 'commander';
-import { checkedFileJson, checkFiles } from '../checker/files/check-files.ts';
+import { checkFiles } from '../checker/files/check-files.ts';
 import type { CheckedFile } from '../checker/files/checked-file.ts';
 import { decimalOf } from '../checker/models/decimals.ts';
 import { OFFERED_MODELS } from '../checker/models/registry.ts';
@@ -23,6 +23,7 @@ import { InputError, unknownName } from '../trial/input-error.ts';
 import { appendingFlag } from '../trial/spec/flag-values.ts';
 import { unwritable, writeWhole } from '../trial/write-file.ts';
 import { explanationOf } from './check-explain.ts';
+import { checkedFileJson } from './check-json.ts';
 import { columnsFlag, jsonFlag, positiveDurationFlag, positiveFlag } from './flags.ts';
 import { type JudgeFlags, judgingFor, withJudgeFlags } from './judge-flags.ts';
 import { complain, print, printJson, say } from './print.ts';

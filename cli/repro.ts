@@ -1,7 +1,6 @@
 /** `ordeal repro`: judge a recorded trial again, then run it again. */
 
 import { Command } from 'commander';
-import { checkedFileJson } from '../checker/files/check-files.ts';
 import { EXIT_INTERRUPTED, exitCodeOf, WORST_FIRST } from '../history/outcome.ts';
 import { hasReason } from '../history/reasons/reason.ts';
 import { changeOf } from '../history/store/changed-history.ts';
@@ -24,6 +23,7 @@ import { writeReport } from '../trial/trial-report.ts';
 import { describeOracle, type Oracle, oracleOf, sameOracle } from '../trial/verdict/oracle.ts';
 import { differingOperation, rejudge } from '../trial/verdict/rejudge.ts';
 import { judgeAsStored } from '../trial/verdict/stored-judging.ts';
+import { checkedFileJson } from './check-json.ts';
 import { type OutputFlags, threadsFlag, withOutputFlags } from './flags.ts';
 import { interruptible } from './interruptible.ts';
 import { expectOption, judgingFor } from './judge-flags.ts';

@@ -12,23 +12,13 @@ import {
   seemsPartOfRun,
 } from '../../history/files/history-files.ts';
 import { joinHistories, type NamedHistory } from '../../history/files/join-histories.ts';
-import { placeOf, type ReadHistory, readHistory } from '../../history/files/read-history.ts';
+import { type ReadHistory, readHistory } from '../../history/files/read-history.ts';
 import { readStandardInput } from '../../history/files/standard-input.ts';
 import { UnrecognisedError } from '../../history/files/unrecognised.ts';
-import { withWholePolls } from '../../history/files/whole-polls.ts';
 import { parseColumns, refuseMissing } from '../../history/formats/dialect/columns.ts';
 import { HistoryError } from '../../history/formats/format.ts';
-import { timeInFile } from '../../history/notation.ts';
-import { reasoned, reasonsOf } from '../../history/reasons/reason.ts';
-import { verdictOrObjection } from '../judge.ts';
-import type { JudgeOptions } from '../judge-options.ts';
-import { unlessVacuous } from '../vacuous.ts';
-import type { CheckedFile, CheckFilesOptions } from './checked-file.ts';
-import { asDescribed } from './described-judging.ts';
-import { judgeExcerpt } from './excerpts.ts';
-import { withExportedJudging } from './exported-judging.ts';
-import { limitsOfPass, otherReadings } from './other-readings.ts';
-import { withoutSessions } from './unnamed-clients.ts';
+import { checkHistory, checkRun } from './check-history.ts';
+import { type CheckedFile, type CheckFilesOptions, unreadable } from './checked-file.ts';
 
 /**
  * Judges each file, and each history in each folder. Throws HistoryError for a missing path or an unknown format. An unreadable file yields
@@ -100,127 +90,4 @@ async function read({ path, bytes }: HistoryFile, options: CheckFilesOptions): P
   return readHistory(stream, options).catch((error: unknown) => {
     throw error instanceof HistoryError ? error.in(name) : error;
   });
-}
-
-/** Judges a history with the help of the files that its test left beside it. */
-export async function checkRun(
-  path: string,
-  read: ReadHistory,
-  asked: CheckFilesOptions,
-  started?: number,
-): Promise<CheckedFile> {
-  const history = await withWholePolls(path, read);
-  const check = (options: CheckFilesOptions) => checkHistory(path, history, options, started);
-  return history.judging ? check(asked) : asDescribed(path, asked, check);
-}
-
-/** Judges a parsed history. `file` is the name to use in the result. */
-export async function checkHistory(
-  file: string,
-  history: ReadHistory,
-  asked: CheckFilesOptions,
-  started: number = performance.now(),
-): Promise<CheckedFile> {
-  const options = await withExportedJudging(asked, history.judging ?? null);
-  if (options instanceof Error) return unreadable(file, `${file}: ${options.message}`, performance.now() - started);
-  const { operations, format, notes, reading } = history;
-  const judging = { ...options, ...conventions(history, options), drained: history.notation?.traits?.drained === true };
-  const whole = verdictOrObjection(operations, judging);
-  // Report an invalid history as an error in the file, not as a checker failure.
-  if (whole instanceof Error) {
-    const place = whole.operation === null ? null : placeOf(whole.operation, history);
-    const error = [file, place ?? [], whole.message].flat().join(': ');
-    return {
-      ...unreadable(file, error, performance.now() - started),
-      ops: operations.length,
-      format,
-      ...(reading && { reading }),
-    };
-  }
-  const isExcerpt = history.notation?.traits?.excerpt && options.initial === undefined;
-  const verdict = isExcerpt && whole.outcome === 'violation' ? await judgeExcerpt(operations, whole, judging) : whole;
-  const doubts =
-    verdict.outcome === 'violation'
-      ? await otherReadings(operations, verdict, judging, options.initial !== undefined)
-      : verdict.outcome === 'pass'
-        ? await limitsOfPass(history, verdict, judging)
-        : [];
-  // An excerpt's guessed initial values are not stored, because judging it again guesses them again.
-  const doubted = { ...verdict, judging: whole.judging, ...reasoned([...doubts, ...reasonsOf(verdict)]) };
-  const final = withoutSessions(
-    unlessVacuous(doubted, operations, typeof options.model === 'object' ? options.model : verdict.model),
-    history.notation,
-  );
-  return {
-    file,
-    valid: final.valid,
-    outcome: final.outcome,
-    ops: operations.length,
-    ms: Math.round(performance.now() - started),
-    model: verdict.model,
-    format,
-    notes,
-    error: null,
-    verdict: final,
-    operations,
-    ...(reading && { reading }),
-    ...(history.notation && { notation: history.notation }),
-    placeOf: (index) => placeOf(index, history),
-  };
-}
-
-/** One JSON object for a file, as `--json` prints it. */
-export function checkedFileJson(checked: CheckedFile): object {
-  const { file, valid, outcome, ops, ms, model, format, notes, error, verdict } = checked;
-  const head = { file, valid, outcome, ops, ms, model, format, notes };
-  if (verdict === null) return { ...head, error };
-  const { reasons, anomalies, keys, promises, isolation } = verdict;
-  const found =
-    isolation === undefined
-      ? { anomalies, keys, promises }
-      : { ...isolation, anomalies: isolation.anomalies.map(({ name }) => name), examples: isolation.anomalies };
-  return { ...head, reasons, ...found, culprits: culpritsOf(checked) };
-}
-
-/** The operation that each anomaly blames, in the file's own words. */
-function culpritsOf({ verdict, operations, notation, placeOf }: CheckedFile): object[] {
-  const timeOf = (time: number | null): string | null =>
-    time === null ? null : notation?.clock === undefined ? String(time) : timeInFile(time, notation.clock);
-  return (verdict?.anomalies ?? [])
-    .flatMap(({ culprit }) => operations.find(({ index }) => index === culprit) ?? [])
-    .map(({ index, process, invokedAt, completedAt }) => ({
-      operation: index,
-      place: placeOf?.(index) ?? null,
-      client: notation?.clients?.[process] ?? String(process),
-      start: timeOf(invokedAt),
-      end: timeOf(completedAt),
-    }));
-}
-
-/** The format's defaults for initial values and nil reads. The caller's options override them. */
-function conventions(
-  history: Pick<ReadHistory, 'format' | 'initialUnknown'>,
-  options: Pick<JudgeOptions, 'initial' | 'nilReads'>,
-): Pick<JudgeOptions, 'initialOfFormat' | 'nilReads'> {
-  const nilReads = options.nilReads === undefined ? {} : { nilReads: options.nilReads };
-  if (options.initial !== undefined) return nilReads;
-  // Porcupine's files come from MIT 6.824 servers, which return "" for a key that was never written.
-  if (history.format === 'porcupine-kv') return { ...nilReads, initialOfFormat: '' };
-  return history.initialUnknown && options.nilReads === undefined ? { nilReads: 'any if 0 at first' } : nilReads;
-}
-
-export function unreadable(file: string, error: string, ms: number): CheckedFile {
-  return {
-    file,
-    valid: 'unknown',
-    outcome: 'broken',
-    ops: 0,
-    ms: Math.round(ms),
-    model: null,
-    format: null,
-    notes: [],
-    error,
-    verdict: null,
-    operations: [],
-  };
 }

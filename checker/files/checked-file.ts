@@ -40,3 +40,8 @@ export interface CheckedFile {
   /** Where an operation stands in the file: "line 5". */
   readonly placeOf?: (index: number) => string | null;
 }
+
+export function unreadable(file: string, error: string, ms: number): CheckedFile {
+  const nothing = { ops: 0, model: null, format: null, notes: [], verdict: null, operations: [] };
+  return { file, valid: 'unknown', outcome: 'broken', ms: Math.round(ms), error, ...nothing };
+}

@@ -2,10 +2,11 @@
 
 import type { Notation } from '../../history/notation.ts';
 import { because, reasoned, reasonsOf } from '../../history/reasons/reason.ts';
-import { type Expectation, isWeakerPromise } from '../expectations.ts';
+import { boundsOf, type Expectation, isIsolationPromise, isWeakerPromise } from '../expectations.ts';
 import type { Verdict } from '../verdict.ts';
 
-const isAboutSessions = (level: Expectation): boolean => isWeakerPromise(level) || level.startsWith('strong-session');
+const isAboutSessions = (level: Expectation): boolean =>
+  isWeakerPromise(level) || (isIsolationPromise(level) && boundsOf(level).stronger.startsWith('strong-session'));
 
 /** Takes back what a verdict says in favour of such promises. A violation stands, because sessions could only add to it. */
 export function withoutSessions(verdict: Verdict, notation: Notation = {}): Verdict {

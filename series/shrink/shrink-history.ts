@@ -1,7 +1,8 @@
 /** Shrinks a history that cannot be replayed exactly, by keeping only the operations of its first core. */
 
-import { checkRun, unreadable } from '../../checker/files/check-files.ts';
+import { checkRun } from '../../checker/files/check-history.ts';
 import type { CheckedFile } from '../../checker/files/checked-file.ts';
+import { unreadable } from '../../checker/files/checked-file.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { smallHistory } from '../../checker/transactions/small-transactions.ts';
 import type { Judging, Verdict } from '../../checker/verdict.ts';

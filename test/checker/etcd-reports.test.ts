@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
-import { checkHistory } from '../../checker/files/check-files.ts';
+import { checkHistory } from '../../checker/files/check-history.ts';
 import { readHistory } from '../../history/files/read-history.ts';
 
 type Exchange = readonly [input: object, output: object];

@@ -2,7 +2,7 @@
 
 import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
-import { checkHistory } from '../../checker/files/check-files.ts';
+import { checkHistory } from '../../checker/files/check-history.ts';
 import { drawsFrom } from '../../checker/isolation/test/random-histories.ts';
 import { judge } from '../../checker/judge.ts';
 import { readHistory } from '../../history/files/read-history.ts';

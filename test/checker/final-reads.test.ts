@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
-import { checkHistory } from '../../checker/files/check-files.ts';
+import { checkHistory } from '../../checker/files/check-history.ts';
 import { judge } from '../../checker/judge.ts';
 import { readHistory } from '../../history/files/read-history.ts';
 import { writeJepsenEdn } from '../../history/formats/writers/jepsen-edn.ts';

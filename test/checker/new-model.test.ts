@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
-import { checkHistory } from '../../checker/files/check-files.ts';
+import { checkHistory } from '../../checker/files/check-history.ts';
 import { toCheck } from '../../checker/linearizability.ts';
 import type { HistoryModel } from '../../checker/models/history-model.ts';
 import { anyModelFor, ownModel } from '../../checker/models/registry.ts';

@@ -2,7 +2,7 @@
 
 import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
-import { checkHistory } from '../../checker/files/check-files.ts';
+import { checkHistory } from '../../checker/files/check-history.ts';
 import { judgingToExport } from '../../checker/files/exported-judging.ts';
 import { judge } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';

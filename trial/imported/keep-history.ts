@@ -1,6 +1,6 @@
 /** Judges a history from elsewhere as `ordeal check` does, and stores it as a trial that has no system, world or workload. */
 
-import { checkHistory } from '../../checker/files/check-files.ts';
+import { checkHistory } from '../../checker/files/check-history.ts';
 import { readHistory } from '../../history/files/read-history.ts';
 import { HistoryError } from '../../history/formats/format.ts';
 import type { Json } from '../../history/operation.ts';

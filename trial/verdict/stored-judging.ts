@@ -1,7 +1,7 @@
 /** Judges the history of a stored trial in the way that its verdict was reached. */
 
 import { levelNamed } from '../../checker/expectations.ts';
-import { checkHistory } from '../../checker/files/check-files.ts';
+import { checkHistory } from '../../checker/files/check-history.ts';
 import { judge } from '../../checker/judge.ts';
 import { type JudgeOptions, judgingIn } from '../../checker/judge-options.ts';
 import { isBuiltInModel } from '../../checker/models/registry.ts';

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { checkHistory } from '../../../checker/files/check-files.ts';
+import { checkHistory } from '../../../checker/files/check-history.ts';
 import { runLoad } from '../../../checker/isolation/bench/list-append-load.ts';
 import type { ReadHistory } from '../../../history/files/read-history.ts';
 import { HistoryError } from '../../../history/formats/format.ts';

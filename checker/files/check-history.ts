@@ -1,0 +1,70 @@
+/** Judges one history that was recorded elsewhere, with all that its file says about it. */
+
+import { placeOf, type ReadHistory } from '../../history/files/read-history.ts';
+import { withWholePolls } from '../../history/files/whole-polls.ts';
+import { reasoned, reasonsOf } from '../../history/reasons/reason.ts';
+import { verdictOrObjection } from '../judge.ts';
+import type { JudgeOptions } from '../judge-options.ts';
+import { unlessVacuous } from '../vacuous.ts';
+import { type CheckedFile, type CheckFilesOptions, unreadable } from './checked-file.ts';
+import { asDescribed } from './described-judging.ts';
+import { judgeExcerpt } from './excerpts.ts';
+import { withExportedJudging } from './exported-judging.ts';
+import { limitsOfPass } from './limits-of-pass.ts';
+import { withOtherReadings } from './other-readings.ts';
+import { withoutSessions } from './unnamed-clients.ts';
+
+/** Judges a history with the help of the files that its test left beside it. */
+export async function checkRun(path: string, read: ReadHistory, asked: CheckFilesOptions, began?: number) {
+  const history = await withWholePolls(path, read);
+  const check = (options: CheckFilesOptions) => checkHistory(path, history, options, began);
+  return history.judging ? check(asked) : asDescribed(path, asked, check);
+}
+
+/** `file` is the name to use in the result. */
+export async function checkHistory(
+  file: string,
+  history: ReadHistory,
+  asked: CheckFilesOptions,
+  began = performance.now(),
+): Promise<CheckedFile> {
+  const { operations, format, notes, notation, reading } = history;
+  const known = { ops: operations.length, format, ...(reading && { reading }) };
+  const options = await withExportedJudging(asked, history.judging ?? null);
+  if (options instanceof Error) return unreadable(file, `${file}: ${options.message}`, performance.now() - began);
+  const judging = { ...options, ...conventions(history, options), drained: notation?.traits?.drained === true };
+  const whole = verdictOrObjection(operations, judging);
+  // Report an invalid history as an error in the file, not as a checker failure.
+  if (whole instanceof Error) {
+    const place = whole.operation === null ? null : placeOf(whole.operation, history);
+    const error = [file, place ?? [], whole.message].flat().join(': ');
+    return { ...unreadable(file, error, performance.now() - began), ...known };
+  }
+  const isExcerpt = notation?.traits?.excerpt && options.initial === undefined;
+  const first = isExcerpt && whole.outcome === 'violation' ? await judgeExcerpt(operations, whole, judging) : whole;
+  const isSettled = isExcerpt || options.initial !== undefined;
+  const found = first.outcome === 'violation' ? await withOtherReadings(operations, first, judging, isSettled) : first;
+  const doubts = found.outcome === 'pass' ? await limitsOfPass(history, found, judging) : [];
+  // Guessed initial values are not stored, because judging it again guesses them again.
+  const doubted = { ...found, judging: whole.judging, ...reasoned([...doubts, ...reasonsOf(found)]) };
+  const judgedBy = typeof options.model === 'object' ? options.model : found.model;
+  const verdict = withoutSessions(unlessVacuous(doubted, operations, judgedBy), notation);
+  const { valid, outcome, model } = verdict;
+  const result = { file, valid, outcome, model, ms: Math.round(performance.now() - began), error: null, verdict };
+  return {
+    ...result,
+    ...known,
+    notes,
+    operations,
+    ...(notation && { notation }),
+    placeOf: (at) => placeOf(at, history),
+  };
+}
+
+/** The format's defaults for initial values and nil reads. The caller's options override them. */
+function conventions({ format, initialUnknown }: ReadHistory, { initial, nilReads }: JudgeOptions): JudgeOptions {
+  if (initial !== undefined) return {};
+  // Porcupine's files come from MIT 6.824 servers, which return "" for a key that was never written.
+  if (format === 'porcupine-kv') return { initialOfFormat: '' };
+  return initialUnknown && nilReads === undefined ? { nilReads: 'any if 0 at first' } : {};
+}
