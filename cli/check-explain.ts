@@ -13,7 +13,8 @@ type Row = readonly [topic: string, understood: string, flag?: string];
 const SYNTAXES: { readonly [syntax in Reading['syntax']]: string } = {
   EDN: 'EDN',
   JSON: 'JSON',
-  log: 'lines of a log',
+  log: 'maps in a log',
+  'log rows': "Jepsen's rows in a log",
   rows: "Jepsen's rows",
   'name=value': 'lines of name=value',
   table: 'rows of a table',
@@ -53,7 +54,8 @@ export function explanationOf(checked: CheckedFile): string {
 function rowsOf({ format, model, notation, operations, error }: CheckedFile, reading: Reading): Row[] {
   const { fields, shape, ignoredFields, ignored, used } = reading;
   const named = (field: Field): string | undefined => fields[field]?.map((name) => `"${name}"`).join(' or ');
-  const flag = (...some: Field[]): string => `--columns ${some.map((field) => `${shortName(field)}=NAME`).join(',')}`;
+  const flag = (...some: Field[]): string =>
+    reading.syntax.endsWith('rows') ? '' : `--columns ${some.map((field) => `${shortName(field)}=NAME`).join(',')}`;
   const times = (['time', 'invokedAt', 'completedAt', 'duration'] as const).flatMap((field) =>
     field in fields ? [[field, `${field === 'time' ? '' : `${shortName(field)} `}${named(field)}`] as const] : [],
   );
@@ -63,13 +65,13 @@ function rowsOf({ format, model, notation, operations, error }: CheckedFile, rea
   return [
     ['format', `${SYNTAXES[reading.syntax]}${format === null ? '' : ` (${format})`}`, '--format'],
     ['record', RECORDS[reading.records]],
-    ['client', named('process') ?? 'none: each operation is its own', flag('process')],
+    ['client', named('process') ?? 'none', flag('process')],
     ['function', named('f') ?? named('type') ?? 'shown by the value', flag('f')],
     ['key', isInValue ? 'the first item of the value' : (named('key') ?? 'none'), flag('key')],
     [
       'value',
       `${named('value') ?? 'none'}, ${PACKINGS[shape.packing]}${shape.versions ? ', with versions' : ''}`,
-      `${flag('value')}, --${shape.packing === 'tuple' ? 'no-' : ''}tuples`,
+      [flag('value') || [], shape.packing === 'tuple' ? '--no-tuples' : '--tuples'].flat().join(', '),
     ],
     [
       'time',

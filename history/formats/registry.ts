@@ -27,7 +27,7 @@ export function formatOf(dialect: Dialect, operations: readonly Operation[], isB
   const { syntax, keyed } = dialect;
   if (syntax === 'table' || (syntax === 'name=value' && !isOfEvents(dialect))) return 'table';
   if (syntax === 'JSON') return isOfEvents(dialect) ? 'json-events' : 'ndjson';
-  if (syntax !== 'EDN') return syntax === 'log' ? 'jepsen-log' : 'jepsen-txt';
+  if (syntax !== 'EDN') return syntax.startsWith('log') ? 'jepsen-log' : 'jepsen-txt';
   // The servers behind Porcupine's files return "" for a key that was never written.
   const isOfPorcupine = ({ f, outcome, result }: Operation): boolean =>
     f === 'put' || f === 'append' || (f === 'get' && (outcome !== 'ok' || result !== null));

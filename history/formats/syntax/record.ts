@@ -2,7 +2,7 @@
 
 import type { Json } from '../../operation.ts';
 
-export type Syntax = 'EDN' | 'JSON' | 'log' | 'rows' | 'name=value' | 'table';
+export type Syntax = 'EDN' | 'JSON' | 'log' | 'rows' | 'log rows' | 'name=value' | 'table';
 
 /** The names of a record's values. Records that look alike share one layout, so that each name is resolved once. */
 export interface Layout {
