@@ -138,7 +138,9 @@ function anomalyOf({ key, operations, model }: Rejected, violation: Violation, k
     confirmedBy,
     culprit,
     at: answer?.completedAt ?? answer?.invokedAt ?? 0,
-    argument: stepsOf(violation, (id) => (model.name === 'set' ? wholeRead(operations, id, kind) : null)),
+    argument: stepsOf(violation, model.name === 'set', (id) =>
+      model.name === 'set' ? wholeRead(operations, id, kind) : null,
+    ),
     facts: {
       ...kind?.facts,
       ...(kind === null ? { minimal } : {}),
@@ -162,21 +164,24 @@ function wholeRead(operations: readonly Operation[], id: number, kind: Found | n
 
 const ORDERS_TOLD = 3;
 
-/** Where the longest orders get stuck. */
+/** Where the longest orders get stuck. The core of a set leaves out the other elements, so its states are only part of the set. */
 function stepsOf(
   { core, startsFrom, longest }: Violation,
+  isSet: boolean,
   describe: (id: number) => string | null,
 ): Anomaly['argument'] {
+  const told = (state: string, verb = 'is'): string =>
+    isSet ? `the set ${verb === 'is' ? 'has' : 'had'} ${state}, other elements aside` : `the state ${verb} ${state}`;
   const steps: Anomaly['argument'][number][] = [];
   if (startsFrom !== null)
-    steps.push({ text: `After this operation the state was ${startsFrom.state}.`, operations: [startsFrom.operation] });
+    steps.push({ text: `After this operation ${told(startsFrom.state, 'was')}.`, operations: [startsFrom.operation] });
   if (core.length === 1)
     return [...steps, { text: 'No earlier or concurrent operation explains this answer.', operations: core }];
   if (longest.length === 0)
     return [...steps, { text: 'No order of these operations explains all answers.', operations: core }];
   for (const { ids, state, blocked } of longest.slice(0, ORDERS_TOLD)) {
     const these = ids.length === 1 ? 'this operation' : 'these operations';
-    if (ids.length > 0) steps.push({ text: `After ${these} the state is ${state}.`, operations: ids });
+    if (ids.length > 0) steps.push({ text: `After ${these} ${told(state)}.`, operations: ids });
     else if (startsFrom === null) steps.push({ text: `The initial state is ${state}.`, operations: [] });
     for (const { id, operation } of blocked)
       steps.push({
