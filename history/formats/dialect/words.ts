@@ -77,5 +77,6 @@ export const bareName = (f: string): string => (/^[:']/.test(f) ? f.slice(1) : s
 export const functionNamed = (bare: string): string => FUNCTIONS.get(bare) ?? FUNCTIONS.get(plain(bare)) ?? bare;
 
 /** Converts a numeric string to a process number. Undefined if there is no client. */
-export const clientOf = (who: Json | undefined): Json | undefined =>
-  typeof who === 'string' && /^\d{1,15}$/.test(who) ? Number(who) : (who ?? undefined);
+export function clientOf(who: Json | undefined): Json | undefined {
+  return typeof who === 'string' && /^[\d０-９]{1,15}$/.test(who) ? Number(who.normalize('NFKC')) : (who ?? undefined);
+}
