@@ -2,9 +2,10 @@
 
 import { type AnomalyName, LEVEL_NAMES, type LevelName } from './isolation/src/index.ts';
 
-/** Promises of one register that are weaker than linearizability, strongest first. */
-export const WEAKER_PROMISES = ['sequential', 'read-your-writes', 'monotonic-reads'] as const;
+/** Promises of registers that are weaker than linearizability, strongest first. */
+export const WEAKER_PROMISES = ['sequential-across-keys', 'sequential', 'read-your-writes', 'monotonic-reads'] as const;
 export type WeakerPromise = (typeof WEAKER_PROMISES)[number];
+export type PromiseOfKey = Exclude<WeakerPromise, 'sequential-across-keys'>;
 export type RegisterPromise = 'linearizable' | WeakerPromise;
 
 const JOB_PROMISES = ['at-least-once', 'exactly-once'] as const;

@@ -1,18 +1,17 @@
 /** Turns a history into a verdict, by the model and the promise that were asked for. */
 
 import { runInNewContext } from 'node:vm';
-import type { Json, Operation } from '../history/operation.ts';
+import type { Operation } from '../history/operation.ts';
 import { reasoned } from '../history/reasons/reason.ts';
-import { isWeakerPromise, type RegisterPromise } from './expectations.ts';
+import { isWeakerPromise } from './expectations.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions, judgingIn, OVERTIME_MS } from './judge-options.ts';
-import { judgeLinearizable, NIL_IS_ANY, tellsSomething, toCheck, withReason } from './linearizability.ts';
-import { initialFor } from './models/first-values.ts';
+import { judgeLinearizable, NIL_IS_ANY, tellsSomething, withReason } from './linearizability.ts';
 import { type HistoryModel, ModelError } from './models/history-model.ts';
 import { anyModelFor } from './models/registry.ts';
 import { unusedSetting, withUsualExpect } from './models/settings.ts';
-import { verdictOfFindings, type WholeModel } from './models/whole/whole-model.ts';
+import type { WholeModel } from './models/whole/whole-model.ts';
 import { HistoryError } from './porcupine-ts/src/operation.ts';
-import { untestedPromises, weakerPromises } from './sessions/promises.ts';
+import { judgeWeaker, promisesLeft } from './sessions/verdict.ts';
 import { countHistory } from './statistics.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -70,35 +69,16 @@ function judgeObject(
   options: JudgeOptions,
   started: number,
 ): Verdict {
-  const { expect = [], nilReads, timeMs = DEFAULT_TIME_MS } = options;
-  const judged = nilReads === 'any' ? operations.filter(tellsSomething) : operations;
-  const initialValues = (): ((key: string | null) => Json) => {
-    const { initial, opening } = initialFor(model, operations, options.initial ?? options.initialOfFormat);
-    const given = new Map(opening.map(({ key, value }) => [key, value]));
-    return (key) => given.get(key) ?? initial;
-  };
-  const weaker = (expected: readonly RegisterPromise[]): ReturnType<typeof weakerPromises> =>
-    weakerPromises(judged, initialValues(), expected, started + timeMs);
-  if (expect.length === 0 || !expect.every(isWeakerPromise)) {
-    const verdict = judgeLinearizable(model, operations, options, started);
-    if (verdict.outcome !== 'violation' || !model.takes?.includes('sessions')) return verdict;
-    const left = weaker(['linearizable']);
-    return typeof left === 'string' ? verdict : { ...verdict, promises: left.promises };
-  }
-  // This refuses operations that the model does not know.
-  toCheck(judged, model);
-  const found = weaker(expect);
-  if (typeof found !== 'string')
-    return { ...verdictOfFindings(model.name, operations, found.results, started), promises: found.promises };
-  const stronger = judgeLinearizable(model, operations, { ...options, onlyPass: true }, started);
-  const untested = stronger.outcome === 'pass' ? untestedPromises(judged, initialValues(), expect) : [];
-  if (untested.length > 0) return verdictOfFindings(model.name, operations, untested, started);
-  if (stronger.outcome !== 'unknown') return stronger;
-  const undecided = verdictOfFindings(
-    model.name,
-    operations,
-    [`whether ${expect.join(' and ')} holds; ${found}`],
+  const { expect = [], nilReads } = options;
+  if (expect.length > 0 && expect.every(isWeakerPromise))
+    return judgeWeaker(model, operations, expect, options, started);
+  const verdict = judgeLinearizable(model, operations, options, started);
+  if (verdict.outcome !== 'violation' || !model.takes?.includes('sessions')) return verdict;
+  const promises = promisesLeft(
+    model,
+    nilReads === 'any' ? operations.filter(tellsSomething) : operations,
+    options,
     started,
   );
-  return { ...undecided, promises: { expected: expect, holds: [], broken: [], stalest: null } };
+  return promises === null ? verdict : { ...verdict, promises };
 }

@@ -44,7 +44,17 @@ export function judgeLinearizable(
     opening.length === 0
       ? judgeReading(part, counts, model, options, first, started)
       : withoutOpening(judgeReading([...opening, ...part], counts, model, options, first, started));
-  const nilReads = options.nilReads ?? 'value';
+  return underNilReads(model, operations, options, initial, judged);
+}
+
+/** Has `judged` judge the operations that count, from the initial value that applies. Both depend on what a read of nil means. */
+export function underNilReads(
+  model: HistoryModel,
+  operations: readonly Operation[],
+  { nilReads = 'value' }: JudgeOptions,
+  initial: Value,
+  judged: (part: readonly Operation[], first: Value) => Verdict,
+): Verdict {
   if (nilReads === 'any') return withReason(judged(operations.filter(tellsSomething), initial), NIL_IS_ANY);
   const verdict = judged(operations, initial);
   if (nilReads === 'value' || verdict.outcome !== 'violation' || !knows(model, 'write')) return verdict;

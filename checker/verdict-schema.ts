@@ -185,7 +185,7 @@ const misunderstandingSchema = z.object({
   hint: z.string().exactOptional(),
 });
 
-/** A promise that neither holds nor is broken was not put to the test. */
+/** A promise that neither holds nor is broken was not put to the test, or not decided. */
 const promisesSchema = z.object({
   expected: list(z.enum(['linearizable', ...WEAKER_PROMISES])),
   holds: list(z.enum(WEAKER_PROMISES)),
@@ -222,7 +222,7 @@ export const verdictSchema = z
     clues: list(clueSchema).exactOptional(),
     /** Present for a trial that failed its preflight. */
     misunderstanding: misunderstandingSchema.exactOptional(),
-    /** Present for registers with unique values, if a weaker promise was expected or linearizability is broken. */
+    /** Present for registers if a weaker promise was expected, or if their values are unique and linearizability is broken. */
     promises: promisesSchema.exactOptional(),
   })
   .meta({ id: 'Verdict' });

@@ -20,7 +20,7 @@ export const expectOption = (): Option =>
   new Option(
     '--expect <level>',
     'promise required to pass. For transactions, an isolation level such as read-committed; ' +
-      'for registers, sequential, read-your-writes or monotonic-reads ' +
+      'for registers, sequential-across-keys, sequential (per key), read-your-writes or monotonic-reads ' +
       `(default: as in ${CONFIG_FILE} unless a flag names the model or workload; else strict-serializable or linearizable)`,
   ).argParser(appendingFlag);
 

@@ -17,7 +17,7 @@ import { OrdealError } from './failure.ts';
 import { isRecorded, recordedOperations } from './record.ts';
 
 export interface CheckOptions {
-  /** The promise to check: an isolation level, or `sequential`, `read-your-writes` or `monotonic-reads`. Commas separate several. */
+  /** The promise to check: an isolation level, or `sequential-across-keys`, `sequential`, `read-your-writes` or `monotonic-reads`. Commas separate several. */
   readonly expect?: string;
   /** The history ends before its final reads were over, so what is missing is not called lost. */
   readonly cutShort?: boolean;

@@ -37,7 +37,7 @@ export interface TrialOptions {
   readonly workload?: Workload | string;
   /** Judges the history in place of the workload's own model. */
   readonly model?: Model | string;
-  /** The promise to check: an isolation level, or `sequential`, `read-your-writes` or `monotonic-reads`. Commas separate several. */
+  /** The promise to check: an isolation level, or `sequential-across-keys`, `sequential`, `read-your-writes` or `monotonic-reads`. Commas separate several. */
   readonly expect?: string;
   /** Kinds of faults, "all" or "none". Default: partitions, kills, pauses and clocks, as far as the system allows. */
   readonly faults?: 'all' | 'none' | readonly string[];

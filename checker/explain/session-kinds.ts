@@ -1,6 +1,9 @@
 /** Anomalies that break the weaker promises of a register. */
 
-import { kind } from './kind.ts';
+import { type Facts, kind, type Told } from './kind.ts';
+
+const withoutOrder = ({ read }: { readonly read: Told }, { summary, rule }: Facts): string =>
+  `${read.answered()}, but ${summary}. No order explains this and ${rule}`;
 
 export const SESSION_KINDS = {
   'own-write-missed': kind({
@@ -24,5 +27,19 @@ export const SESSION_KINDS = {
     roles: ['read', 'earlier'],
     sentence: ({ read, earlier }, { before, after }) =>
       `${read.call} followed ${earlier.call}, but ${after === undefined ? 'the order of their values is the opposite' : `its value, ${after}, is older than ${before}`}`,
+  }),
+  'no-write-fits': kind({
+    title: 'No write fits',
+    meaning:
+      'A value that was written several times may come from any of these writes. Here, every choice breaks the promise.',
+    roles: ['read'],
+    sentence: withoutOrder,
+  }),
+  'keys-out-of-order': kind({
+    title: 'No order across keys',
+    meaning:
+      'All clients must see the operations on all keys in one order, which agrees with the order of their own operations.',
+    roles: ['read'],
+    sentence: withoutOrder,
   }),
 };

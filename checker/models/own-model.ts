@@ -30,6 +30,8 @@ export interface Finding {
   readonly isAbsence?: boolean;
   /** The steps of the proof, if `text` is not enough. */
   readonly argument?: Anomaly['argument'];
+  /** The second method that rejects these operations too. */
+  readonly confirmedBy?: string;
 }
 
 /** Returns the problems in a history (an empty list is a pass), or a sentence that says why the history can't be judged. */

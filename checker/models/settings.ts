@@ -22,7 +22,7 @@ export function unusedSetting(model: NamedModel, options: JudgeOptions): string 
   const instead = model.takes?.includes('isolation')
     ? 'isolation levels, such as serializable'
     : model.takes?.includes('sessions')
-      ? 'linearizable, sequential, read-your-writes and monotonic-reads'
+      ? 'linearizable, sequential-across-keys, sequential, read-your-writes and monotonic-reads'
       : model.takes?.includes('jobs')
         ? 'at-least-once and exactly-once'
         : `only ${'judge' in model ? 'its own promise' : 'linearizability'}`;

@@ -1,63 +1,157 @@
-/** Judges registers by promises that are weaker than linearizability. Each key is judged separately, and a session is one process. */
+/**
+ * Judges registers by promises that are weaker than linearizability. A session is one process. A key with unique values is decided in
+ * linear time; repeated values, and all keys together, take a search.
+ */
 
 import { byKey } from '../../history/lists.ts';
-import type { Json, Operation } from '../../history/operation.ts';
-import { type RegisterPromise, WEAKER_PROMISES, type WeakerPromise } from '../expectations.ts';
-import type { Finding } from '../models/own-model.ts';
+import type { Operation } from '../../history/operation.ts';
+import { type PromiseOfKey, type RegisterPromise, WEAKER_PROMISES, type WeakerPromise } from '../expectations.ts';
 import type { Findings } from '../models/whole/whole-model.ts';
+import type { Limits } from '../porcupine-ts/src/limits.ts';
 import type { PromisesVerdict, Staleness } from '../verdict.ts';
+import { findingOfCore } from './core-finding.ts';
+import { decide, EFFORT_MIN } from './decide.ts';
 import { stalestRead } from './staleness.ts';
-import { keptOrUntested } from './untested.ts';
+import { registersOf } from './steps.ts';
+import { whyUntested } from './untested.ts';
 import { findBroken } from './version-order.ts';
-import { versionsOf } from './versions.ts';
+import { type InitialOf, isOfRegister, versionsOf } from './versions.ts';
 
-export interface WeakerResult {
-  readonly promises: PromisesVerdict;
-  /** What was found against the expected promises. */
-  readonly results: readonly Findings[];
+const ACROSS = 'sequential-across-keys';
+const EXPLAINED_MAX = 10;
+
+/** Whether some operations keep a promise. */
+interface Question {
+  readonly promise: WeakerPromise;
+  readonly operations: readonly Operation[];
+  /** Those that are kept if this one is. If one of them is broken, so is this one. */
+  readonly weaker: readonly Question[];
+  /** A function stands for broken, and explains why: that can take longer than the decision. */
+  answer: 'kept' | 'open' | (() => Findings);
 }
 
-/** Returns a sentence instead if the promises can't be decided. `until` is a deadline on `performance.now()`. */
-export function weakerPromises(
-  operations: readonly Operation[],
-  initialOf: (key: string | null) => Json,
-  expected: readonly RegisterPromise[],
-  until: number,
-): WeakerResult | string {
-  const byPromise = new Map(WEAKER_PROMISES.map((promise): [WeakerPromise, Findings[]] => [promise, []]));
-  let stalest = null as Staleness | null;
-  for (const ofKey of byKey(operations).values()) {
-    const initial = initialOf(ofKey[0]?.key ?? null);
-    const versions = versionsOf(ofKey, initial);
-    if (typeof versions === 'string')
-      return `that takes reads, writes and compare-and-sets of unique values, but ${versions}`;
-    for (const [promise, results] of byPromise) {
-      if (performance.now() > until) return 'out of time';
-      const findings = findBroken(promise, versions);
-      results.push(findings.length > 0 ? findings : keptOrUntested(promise, ofKey, initial));
-    }
-    const stale = stalestRead(versions);
-    if (stale !== null && stale.staleByNs > (stalest?.staleByNs ?? 0)) stalest = stale;
+export class WeakerPromises {
+  /** Each comes before its weaker ones, except that the one across keys is last. */
+  readonly #questions: Question[] = [];
+  readonly #expected: readonly RegisterPromise[];
+  readonly #initialOf: InitialOf;
+  readonly #limits: Limits;
+  #stalest: Staleness | null = null;
+  /** An operation that is no read, write or compare-and-set. Only linearizability can then show that a promise is kept. */
+  readonly stranger: Operation | undefined;
+
+  /** Decides what needs no search. */
+  constructor(
+    operations: readonly Operation[],
+    initialOf: InitialOf,
+    expected: readonly RegisterPromise[],
+    limits: Limits,
+  ) {
+    this.#expected = expected;
+    this.#initialOf = initialOf;
+    this.#limits = limits;
+    this.stranger = operations.find((one) => !isOfRegister(one));
+    const ofKeys = [...byKey(operations)].map(([key, ofKey]) => this.#askOfKey(key, ofKey));
+    if (this.#questions.some(isOpen)) this.#stalest = null;
+    if (expected.includes(ACROSS))
+      this.#questions.push({ promise: ACROSS, operations, weaker: ofKeys, answer: 'open' });
+    this.#infer();
   }
-  const of = (promise: WeakerPromise): readonly Findings[] => byPromise.get(promise) ?? [];
-  const isTested = (result: Findings): result is readonly Finding[] => Array.isArray(result);
-  const broken = WEAKER_PROMISES.filter((promise) =>
-    of(promise).some((result) => isTested(result) && result.length > 0),
-  );
-  const holds = WEAKER_PROMISES.filter((promise) => !broken.includes(promise) && of(promise).some(isTested));
-  const open = WEAKER_PROMISES.filter((promise) => expected.includes(promise) && !holds.includes(promise));
-  return { promises: { expected, holds, broken, stalest }, results: open.flatMap(of) };
+
+  #askOfKey(key: string | null, operations: readonly Operation[]): Question {
+    const canTell = this.stranger === undefined && !this.#limits.interrupted();
+    const versions = canTell ? versionsOf(operations, this.#initialOf(key)) : null;
+    const stale = versions && stalestRead(versions);
+    if (stale !== null && stale.staleByNs > (this.#stalest?.staleByNs ?? 0)) this.#stalest = stale;
+    const ask = (promise: PromiseOfKey, weaker: Question[] = []): Question => {
+      const findings = versions && findBroken(promise, versions);
+      const answer = findings === null ? 'open' : findings.length === 0 ? 'kept' : () => findings;
+      return { promise, operations, weaker, answer };
+    };
+    const sequential = ask('sequential', [ask('read-your-writes'), ask('monotonic-reads')]);
+    this.#questions.push(sequential, ...sequential.weaker);
+    return sequential;
+  }
+
+  get isComplete(): boolean {
+    return !this.#questions.some(isOpen);
+  }
+
+  /** Whether an expected promise is broken, or all are kept. */
+  get isDecided(): boolean {
+    const asked = this.#questions.filter(({ promise }) => this.#expected.includes(promise));
+    return asked.some(isBroken) || !asked.some(isOpen);
+  }
+
+  /** Gives every open question a short search, so that a hard key cannot hide a plain violation on another. */
+  searchBriefly(): void {
+    this.#search(EFFORT_MIN, WEAKER_PROMISES);
+  }
+
+  searchToTheLimits(): void {
+    const promises = this.#expected.includes(ACROSS) ? [...this.#expected, 'sequential' as const] : this.#expected;
+    for (let effort = 4 * EFFORT_MIN; !this.isDecided && !this.#limits.interrupted(); effort *= 4)
+      this.#search(effort, promises);
+  }
+
+  /** For a linearizable history. */
+  keepAll(): void {
+    for (const question of this.#questions.filter(isOpen)) question.answer = 'kept';
+  }
+
+  #search(effort: number, promises: readonly RegisterPromise[]): void {
+    for (const question of this.#questions) {
+      const { promise, operations } = question;
+      infer(question);
+      if (!isOpen(question) || !promises.includes(promise) || this.#limits.interrupted()) continue;
+      const registers = registersOf(operations, this.#initialOf);
+      const decision = decide(promise, registers, effort, this.#limits);
+      if (decision === 'kept') question.answer = 'kept';
+      else if (decision !== 'undecided')
+        question.answer = () => {
+          const finding = findingOfCore(promise, decision.broken, registers, this.#initialOf, this.#limits);
+          return typeof finding === 'string' ? finding : [finding];
+        };
+      infer(question);
+    }
+    this.#infer();
+  }
+
+  #infer(): void {
+    for (const question of this.#questions) infer(question);
+  }
+
+  /** `results` is what was found against the expected promises. `whyOpen` completes a sentence about those that are undecided. */
+  conclude(whyOpen: string): { readonly promises: PromisesVerdict; readonly results: readonly Findings[] } {
+    const of = (promise: WeakerPromise): Question[] => this.#questions.filter((one) => one.promise === promise);
+    const untested = ({ promise, operations }: Question) => whyUntested(promise, operations, this.#initialOf);
+    const broken = WEAKER_PROMISES.filter((promise) => of(promise).some(isBroken));
+    const holds = WEAKER_PROMISES.filter(
+      (promise) => of(promise).every(isKept) && of(promise).some((one) => untested(one) === null),
+    );
+    const unmet = WEAKER_PROMISES.filter((one) => this.#expected.includes(one) && !holds.includes(one)).flatMap(of);
+    const explainers = new Set(unmet.flatMap(({ answer }) => (typeof answer === 'function' ? answer : [])));
+    const open = [...new Set(unmet.filter(isOpen).map(({ promise }) => promise))];
+    const results =
+      explainers.size > 0
+        ? [...explainers].slice(0, EXPLAINED_MAX).map((explain) => explain())
+        : open.length > 0
+          ? [`whether ${open.join(' and ')} holds; ${whyOpen}`]
+          : unmet.map((one) => ({ vacuous: untested(one) ?? '' }));
+    return { promises: { expected: this.#expected, holds, broken, stalest: this.#stalest }, results };
+  }
 }
 
-/** For a linearizable history, which breaks no weaker promise: why some of the expected ones were not tested. */
-export function untestedPromises(
-  operations: readonly Operation[],
-  initialOf: (key: string | null) => Json,
-  expected: readonly WeakerPromise[],
-): Findings[] {
-  const keys = [...byKey(operations).values()];
-  return expected.flatMap((promise) => {
-    const results = keys.map((ofKey) => keptOrUntested(promise, ofKey, initialOf(ofKey[0]?.key ?? null)));
-    return results.some(Array.isArray) ? [] : results;
-  });
+const isOpen = ({ answer }: Question): boolean => answer === 'open';
+const isKept = ({ answer }: Question): boolean => answer === 'kept';
+const isBroken = ({ answer }: Question): boolean => typeof answer === 'function';
+
+function infer(question: Question): void {
+  const { weaker } = question;
+  for (const one of weaker) {
+    if (isKept(question) && isOpen(one)) one.answer = 'kept';
+    infer(one);
+  }
+  // With one key, the promise across keys is the one for that key.
+  if (isOpen(question)) question.answer = (weaker.length === 1 ? weaker[0] : weaker.find(isBroken))?.answer ?? 'open';
 }

@@ -6,7 +6,7 @@
 
 import { mention } from '../../history/notation.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { WeakerPromise } from '../expectations.ts';
+import type { PromiseOfKey } from '../expectations.ts';
 import { found, shown } from '../explain/part.ts';
 import { componentsOf, graphOf } from '../isolation/src/graph.ts';
 import type { Finding } from '../models/own-model.ts';
@@ -27,7 +27,7 @@ const KIND = {
   'monotonic-reads': 'read-went-back',
 } as const;
 
-export function findBroken(promise: WeakerPromise, versions: Versions): readonly Finding[] {
+export function findBroken(promise: PromiseOfKey, versions: Versions): readonly Finding[] {
   if (versions.unexplained.length > 0) return versions.unexplained.slice(0, 1);
   const constraints = constraintsOf(promise, versions).filter(
     ([a, b]) => a.version !== b.version || b.verb === 'wrote',
@@ -42,7 +42,7 @@ export function findBroken(promise: WeakerPromise, versions: Versions): readonly
   return cycle === null ? [] : [findingOf(promise, cycle, versions)];
 }
 
-function constraintsOf(promise: WeakerPromise, { accesses }: Versions): Constraint[] {
+function constraintsOf(promise: PromiseOfKey, { accesses }: Versions): Constraint[] {
   const constraints: Constraint[] = [];
   const [lastRead, lastWrite] = [new Map<number, Touch>(), new Map<number, Touch>()];
   for (const { operation, reads, writes } of accesses) {
@@ -110,7 +110,7 @@ function cycleIn(constraints: readonly Constraint[], head: readonly number[]): C
   return cycle.reverse();
 }
 
-function findingOf(promise: WeakerPromise, cycle: readonly Constraint[], { values, writers }: Versions): Finding {
+function findingOf(promise: PromiseOfKey, cycle: readonly Constraint[], { values, writers }: Versions): Finding {
   // Blame the read that goes furthest back by the order in which the writes began.
   const setback = ([a, b]: Constraint): number => a.version - b.version - (b.verb === 'read' ? 0 : 2 * values.length);
   const [earlier, later] = cycle.reduce((worst, one) => (setback(one) > setback(worst) ? one : worst));

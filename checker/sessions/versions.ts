@@ -2,7 +2,7 @@
 
 import { isRead } from '../../history/formats/event.ts';
 import type { Json, Operation } from '../../history/operation.ts';
-import { found, identity, shown } from '../explain/part.ts';
+import { found, identity } from '../explain/part.ts';
 import type { Finding } from '../models/own-model.ts';
 
 /** The version that the register had before the history began. */
@@ -25,26 +25,27 @@ export interface Versions {
   readonly unexplained: readonly Finding[];
 }
 
+export type InitialOf = (key: string | null) => Json;
+
+export const isOfRegister = ({ f }: Operation): boolean => ['read', 'get', 'write', 'put', 'cas'].includes(f);
 export const valueRead = ({ f, value, result }: Operation): Json | undefined =>
   f === 'cas' ? (value as readonly Json[])[0] : isRead(f) ? result : undefined;
-const valueWritten = ({ f, value }: Operation): Json | undefined =>
+export const valueWritten = ({ f, value }: Operation): Json | undefined =>
   f === 'cas' ? (value as readonly Json[])[1] : isRead(f) ? undefined : value;
 export const hasFailed = ({ f, outcome, result }: Operation): boolean =>
   outcome === 'fail' || (f === 'cas' && result === false);
 
-/** Returns a sentence instead if reads do not name their writes. */
-export function versionsOf(operations: readonly Operation[], initial: Json): Versions | string {
+/** Null if a value was written more than once, or the initial one again. */
+export function versionsOf(operations: readonly Operation[], initial: Json): Versions | null {
   const numbers = new Map([[identity(initial), INITIAL]]);
   const values = [initial];
   const writers: (Operation | undefined)[] = [undefined];
   const failed = new Map<Json, Operation>();
   for (const operation of operations) {
-    if (!['read', 'get', 'write', 'put', 'cas'].includes(operation.f))
-      return `the history has the operation ${operation.f}`;
     const value = valueWritten(operation);
     if (value === undefined) continue;
     if (hasFailed(operation)) failed.set(identity(value), operation);
-    else if (numbers.has(identity(value))) return `${shown(value)} was written more than once`;
+    else if (numbers.has(identity(value))) return null;
     else {
       numbers.set(identity(value), values.length);
       values.push(value);

@@ -9,16 +9,17 @@ import { trialOfHistory } from '../../reports/trial/trial-data.ts';
 import { expectationsIn } from '../../trial/spec/expect.ts';
 
 /**
- * Each block of the file is a small history followed by its report text. A line is `client f value → answer @from-to outcome error`, with
+ * Each block of the file is a small history followed by its report text. A line is `client key: f value → answer @from-to outcome error`, with
  * times in milliseconds. Regenerate the file with `npx vitest run test/checker/anomalies.test.ts -u`, then review the diff.
  */
 const FILE = fileURLToPath(new URL('./anomalies.txt', import.meta.url));
 
 const MS = 1e6;
-const LINE = /^(\d+) (\S+)(?: (?!→)(\S.*?))?(?: → (.*?))? @(\d+)-(\d+)(?: (ok|info|fail)(?: (.*))?)?$/;
+const LINE = /^(\d+) (?:(\w+): )?(\S+)(?: (?!→)(\S.*?))?(?: → (.*?))? @(\d+)-(\d+)(?: (ok|info|fail)(?: (.*))?)?$/;
 
-function operationOf(line: string, key: string | null): Omit<Operation, 'index'> {
-  const [, process, f = '', value, result, from, to, outcome = 'ok', error = null] = LINE.exec(line) ?? [];
+function operationOf(line: string, usualKey: string | null): Omit<Operation, 'index'> {
+  const [, process, key = usualKey, f = '', value, result, from, to, outcome = 'ok', error = null] =
+    LINE.exec(line) ?? [];
   const json = (text: string | undefined): Json => (text === undefined ? null : (JSON.parse(text) as Json));
   return {
     process: Number(process),

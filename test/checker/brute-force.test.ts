@@ -5,6 +5,7 @@ import { WEAKER_PROMISES, type WeakerPromise } from '../../checker/expectations.
 import { drawsFrom } from '../../checker/isolation/test/random-histories.ts';
 import { judge } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
+import { byKey } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 
 type Draw = (limit: number) => number;
@@ -44,63 +45,113 @@ const orders = (items: History): History[] =>
     ? [[]]
     : items.flatMap((item, at) => orders(items.toSpliced(at, 1)).map((rest) => [item, ...rest]));
 
-async function agree(options: JudgeOptions, drawn: (draw: Draw) => History, isValid: (history: History) => boolean) {
+async function agree(
+  options: JudgeOptions,
+  drawn: (draw: Draw) => History,
+  isValid: (history: History) => boolean,
+  checkCore?: (core: History) => void,
+) {
   let valid = 0;
   for (let seed = 0; seed < SEEDS; seed++) {
     const history = drawn(drawsFrom(seed));
     const truth = isValid(history);
-    expect({ seed, valid: (await judge(history, options)).valid }).toEqual({ seed, valid: truth });
+    const verdict = await judge(history, options);
+    expect({ seed, valid: verdict.valid }).toEqual({ seed, valid: truth });
+    for (const { core } of verdict.anomalies) checkCore?.(history.filter(({ index }) => core.includes(index)));
     valid += Number(truth);
   }
   expect(Math.min(valid, SEEDS - valid)).toBeGreaterThan(SEEDS / 20);
 }
 
-function registerHistory(draw: Draw): History {
-  const kinds = some(6, () => ['write', 'write', 'cas'][draw(6)] ?? 'read');
-  const values = [null, ...kinds.flatMap((f, at) => (f === 'read' ? [] : at))];
+/** Written values are unique, or come from a few that include the initial one. */
+function registerHistory(draw: Draw, keys: number): History {
+  const isUnique = draw(3) === 0;
+  const parts = some(6, (at) => ({
+    f: ['write', 'write', 'cas'][draw(6)] ?? 'read',
+    key: String(draw(keys)),
+    written: isUnique ? at : ([null, 0, 0, 1, 1, 2][draw(6)] ?? null),
+  }));
+  const clients = 2 + draw(2);
   return inARow(
-    kinds.map((f, at) => {
-      const [process, seen] = [draw(3), values[draw(values.length)] ?? null];
+    parts.map(({ f, key, written }) => {
+      const values = [null, ...parts.flatMap((one) => (one.f === 'read' || one.key !== key ? [] : [one.written]))];
+      const [process, seen] = [draw(clients), values[draw(values.length)] ?? null];
       return f === 'read'
-        ? { process, result: seen }
-        : { process, f, value: f === 'cas' ? [seen, at] : at, outcome: outcomeOf(draw) };
+        ? { process, key, result: seen }
+        : { process, key, f, value: f === 'cas' ? [seen, written] : written, outcome: outcomeOf(draw) };
     }),
   );
 }
 
-const seenBy = ({ f, value, result }: Operation) =>
-  f === 'cas' ? (value as Json[])[0] : f === 'read' ? result : undefined;
+const seenBy = ({ f, value, result }: Operation) => (f === 'cas' ? (value as Json[])[0] : result);
+const writtenBy = ({ f, value }: Operation) => (f === 'cas' ? (value as Json[])[1] : value) ?? null;
 const precedes = (a: Operation, b: Operation): boolean =>
   a.process === b.process && a.index < b.index && a.outcome === 'ok';
 
-const isSequential = (left: History, state: Json = null): boolean =>
+const isSequential = (left: History, state: { readonly [key: string]: Json } = {}): boolean =>
   left.length === 0 ||
   left.some(
     (one, at) =>
       !left.some((other) => precedes(other, one)) &&
-      (one.f === 'write' || seenBy(one) === state) &&
-      isSequential(left.toSpliced(at, 1), one.f === 'read' ? state : one.index),
+      (one.f === 'write' || seenBy(one) === (state[String(one.key)] ?? null)) &&
+      isSequential(left.toSpliced(at, 1), one.f === 'read' ? state : { ...state, [String(one.key)]: writtenBy(one) }),
   );
 
+/** Tries every order of the writes, and for each read every version with its value. */
 function keepsSessions(promise: WeakerPromise, history: History): boolean {
   const [reads, writes] = [history.filter(({ f }) => f !== 'write'), history.filter(({ f }) => f !== 'read')];
   return orders(writes).some((order) => {
-    const age = (value: unknown): number => [null, ...order.map(({ index }) => index)].indexOf(value as number);
-    const floors = (read: Operation): unknown[] =>
-      promise === 'monotonic-reads'
-        ? reads.filter((one) => precedes(one, read)).map(seenBy)
-        : writes.filter((one) => precedes(one, read)).map(({ index }) => index);
-    return (
-      writes.every(
-        (a) => age(seenBy(a)) < age(a.index) && writes.every((b) => !precedes(a, b) || age(a.index) < age(b.index)),
-      ) && reads.every((read) => [null, ...floors(read)].every((floor) => age(floor) <= age(seenBy(read))))
-    );
+    if (order.some((a, at) => order.slice(at).some((b) => precedes(b, a)))) return false;
+    const age = (write: Operation): number => order.indexOf(write) + 1;
+    const canRead = (seen: readonly number[]): boolean => {
+      const read = reads[seen.length];
+      if (read === undefined) return true;
+      const floors =
+        promise === 'monotonic-reads'
+          ? seen.filter((_, at) => precedes(reads[at] as Operation, read))
+          : writes.filter((one) => precedes(one, read)).map(age);
+      return [null, ...order.map(writtenBy)].some(
+        (value, at) =>
+          value === seenBy(read) &&
+          floors.every((floor) => floor <= at) &&
+          (read.f === 'read' || at < age(read)) &&
+          canRead([...seen, at]),
+      );
+    };
+    return canRead([]);
   });
 }
 
-it.each(WEAKER_PROMISES)('%s holds if some order keeps it', (promise) =>
-  agree({ model: 'cas-register', expect: [promise] }, registerHistory, (history) =>
-    choices(history).some((done) => (promise === 'sequential' ? isSequential(done) : keepsSessions(promise, done))),
+function keeps(promise: WeakerPromise, history: History): boolean {
+  const parts = promise === 'sequential-across-keys' ? [history] : [...byKey(history).values()];
+  return parts.every((part) =>
+    choices(part).some((done) =>
+      promise.startsWith('sequential') ? isSequential(done) : keepsSessions(promise, done),
+    ),
+  );
+}
+
+/** Few random histories break the promise across keys without breaking that of a key. */
+function keptOnEachKey(draw: Draw): History {
+  const history = inARow(
+    some(7, (at) => {
+      const [process, key, seen] = [at % 2, String(draw(2)), [null, null, 0, 1][draw(4)] ?? null];
+      const [f, written] = [['write', 'write', 'write', 'cas'][draw(at < 4 ? 5 : 12)] ?? 'read', draw(2)];
+      return f === 'read'
+        ? { process, key, result: seen }
+        : { process, key, f, value: f === 'cas' ? [seen, written] : written, outcome: outcomeOf(draw) };
+    }),
+  );
+  return keeps('sequential', history) ? history : keptOnEachKey(draw);
+}
+
+it.each(WEAKER_PROMISES)('%s holds if some order keeps it, and its core has none', (promise) =>
+  agree(
+    { model: 'cas-register', expect: [promise] },
+    (draw) =>
+      promise === 'sequential-across-keys' && draw(2) === 0 ? keptOnEachKey(draw) : registerHistory(draw, 1 + draw(2)),
+    (history) => keeps(promise, history),
+    (core) => expect(keeps(promise, core)).toBe(false),
   ),
 );
 

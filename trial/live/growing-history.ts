@@ -18,9 +18,9 @@ const KEY_TIME_MS = 2000;
 /** A key in use is judged again once it has grown by this factor, which keeps the total work linear. */
 const GROWTH = 1.1;
 
-/** A message or an append that is missing so far may still be read. Only the whole record can show that it is lost. */
+/** A message or an append that is missing so far may still be read. Only the whole record can show that it is lost, or that no write fits a read. */
 function isAbsence({ shape, facts }: Anomaly, key: string | null): boolean {
-  return shape === 'skipped-message' || (key === null && facts.missing !== undefined);
+  return shape === 'skipped-message' || shape === 'no-write-fits' || (key === null && facts.missing !== undefined);
 }
 
 export class GrowingHistory {

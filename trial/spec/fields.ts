@@ -54,7 +54,7 @@ export const FIELDS = {
   },
   expect: {
     flag: '--expect <level>',
-    help: "promise required to pass. For transactions, an isolation level (default: the system's); for registers, sequential, read-your-writes or monotonic-reads (default: linearizable); for jobs, exactly-once",
+    help: "promise required to pass. For transactions, an isolation level (default: the system's); for registers, sequential-across-keys, sequential (per key), read-your-writes or monotonic-reads (default: linearizable); for jobs, exactly-once",
     parse: appendingFlag,
   },
   nodes: { flag: '--nodes <n>', help: 'size of the cluster (default: 5, unless the system sets its own)', ...whole },

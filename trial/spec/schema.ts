@@ -26,7 +26,7 @@ export const specSchema = z.strictObject({
   workload: z.string().default('register'),
   /** Judges the history in place of the workload's own model. */
   model: z.string().optional(),
-  /** The promise to check: an isolation level, or `sequential`, `read-your-writes` or `monotonic-reads`. Commas separate several. */
+  /** The promise to check: an isolation level, or `sequential-across-keys`, `sequential`, `read-your-writes` or `monotonic-reads`. Commas separate several. */
   expect: z.string().max(200).optional(),
   /** Concurrent clients, each with at most one open operation. */
   clients: z.number().int().min(1).max(1000).default(15),

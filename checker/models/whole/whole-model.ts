@@ -94,7 +94,8 @@ export function verdictOfFindings(
   };
 }
 
-function anomalyOf({ text, operations, found, argument, isAbsence }: Finding, waitedMs: number | undefined): Anomaly {
+function anomalyOf(finding: Finding, waitedMs: number | undefined): Anomaly {
+  const { text, operations, found, argument, isAbsence, confirmedBy = null } = finding;
   const last = operations.at(-1);
   const culprit = found?.answer ?? last?.index ?? null;
   return {
@@ -102,7 +103,7 @@ function anomalyOf({ text, operations, found, argument, isAbsence }: Finding, wa
     shape: found?.kind ?? 'judged',
     key: last?.key ?? null,
     core: [...new Set(operations.map(({ index }) => index))].sort((a, b) => a - b),
-    confirmedBy: null,
+    confirmedBy,
     culprit,
     at: last?.completedAt ?? last?.invokedAt ?? 0,
     argument: argument ?? [{ text, operations: operations.map(({ index }) => index) }],

@@ -13,7 +13,7 @@ import { periodTimes } from '../strips.ts';
 import type { TrialData } from '../trial-data.ts';
 import { BAR_HEIGHT, type Bar, type Box, type Curve, curveBetween, type PlacedLabel, placeLabels } from './labels.ts';
 import { orderArrows, type Stretch, type TimeMapping, timeMapping } from './layout.ts';
-import type { Core } from './selection.ts';
+import { type Core, labelAmong } from './selection.ts';
 
 const WIDTH = 960;
 const LEFT = 108;
@@ -212,7 +212,7 @@ function labelled(
 ): Markup {
   const cuts = mapping.stretches.filter((stretched) => stretched.cut);
   const texts = operations.map((operation) => ({
-    text: shortened(label(operation), 34),
+    text: shortened(labelAmong(operation, operations), 34),
     where: nodeLabel(operation, spans),
     times: timesOf(operation, scale),
   }));

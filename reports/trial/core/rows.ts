@@ -2,14 +2,14 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { html, type Markup } from '../../escape.ts';
-import { client, label, letter } from '../../wording.ts';
+import { client, letter } from '../../wording.ts';
 import { bandsDuring } from '../faults/periods.ts';
 import type { Context } from '../sentence/context.ts';
 import { scaleFor } from '../sentence/precision.ts';
 import { block, faultBlock, faultStrip, strip, strips } from '../strips.ts';
 import { timeMapping } from './layout.ts';
 import { nodeLabel, timesOf } from './picture.ts';
-import type { Core } from './selection.ts';
+import { type Core, labelAmong } from './selection.ts';
 
 /** The pixels that the mapping assumes, and the share of them that stays free on each side. */
 const [WIDTH, MARGIN] = [400, 0.02];
@@ -27,7 +27,7 @@ export function coreRows({ data, spans }: Context, anomaly: Anomaly, { operation
     const kind = index === anomaly.culprit ? 'culprit' : completedAt === null ? 'info' : outcome;
     const about = [client(operation, data.notation), nodeLabel(operation, spans), timesOf(operation, scale)];
     const words = html`<a class="letter ${kind}" href="#op=${index}">${letter(at)}</a>
-<b>${label(operation)}</b> <small>${about.filter(Boolean).join(', ')}</small>`;
+<b>${labelAmong(operation, operations)}</b> <small>${about.filter(Boolean).join(', ')}</small>`;
     const bar = block(kind, x(invokedAt), completedAt === null || outcome === 'info' ? 100 : x(completedAt));
     return strip(words, [faults.map((fault) => faultBlock('fault-ground', fault, x)), bar], 12);
   });

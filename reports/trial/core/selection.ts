@@ -2,6 +2,7 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import type { Operation } from '../../../history/operation.ts';
+import { keyWords, label } from '../../wording.ts';
 import { cutToDifference } from '../sentence/long-values.ts';
 import { withStepsThatMatter } from './transaction-steps.ts';
 
@@ -25,6 +26,12 @@ export function coreOf(byIndex: ReadonlyMap<number, Operation>, anomaly: Anomaly
       .map((operation, _, shown) => cutToDifference(withStepsThatMatter(operation, anomaly), shown)),
     total: all.length,
   };
+}
+
+/** Names the operation's key too, if the operations beside it have other keys. */
+export function labelAmong(operation: Operation, all: readonly Operation[]): string {
+  const isNeeded = operation.key !== null && all.some(({ key }) => key !== null && key !== operation.key);
+  return `${isNeeded ? `${keyWords(operation.key)}: ` : ''}${label(operation)}`;
 }
 
 function distance(operation: Operation, anomaly: Anomaly): number {

@@ -9,6 +9,7 @@ import type { TrialData } from '../trial-data.ts';
 
 export const PROMISE_WORDS: { readonly [promise in RegisterPromise]: string } = {
   linearizable: 'linearizability',
+  'sequential-across-keys': 'sequential consistency across keys',
   sequential: 'sequential consistency per key',
   'read-your-writes': 'read your writes',
   'monotonic-reads': 'monotonic reads',

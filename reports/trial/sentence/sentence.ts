@@ -76,8 +76,11 @@ function passSentence({ verdict, faults }: TrialData): string {
     faults.length === 0 ? '' : `, with ${plural(faults.filter(({ bit }) => bit).length, 'fault')} that took effect`;
   if (verdict.isolation !== undefined)
     return `none of ${plural(operations, 'transaction')} saw anything that ${verdict.isolation.expected.map(levelWords).join(' or ')} forbids${active}.`;
-  if (verdict.promises !== undefined)
-    return `${plural(operations, 'operation')}${on} kept ${listed(verdict.promises.expected.map((one) => PROMISE_WORDS[one]))}${active}.`;
+  if (verdict.promises !== undefined) {
+    const kept = listed(verdict.promises.expected.map((one) => PROMISE_WORDS[one]));
+    const notes = verdict.reasons.map((reason) => ` ${capital(reason)}.`).join('');
+    return `${plural(operations, 'operation')}${on} kept ${kept}${active}.${notes}`;
+  }
   if (verdict.model === 'jobs')
     return `every accepted job was done ${verdict.judging?.expect?.includes('exactly-once') ? 'exactly' : 'at least'} once, in ${plural(operations, 'operation')}${active}.`;
   return `no inconsistency found in ${plural(operations, 'operation')}${on}${active}.`;

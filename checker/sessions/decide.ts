@@ -1,0 +1,72 @@
+/**
+ * Decides a weaker promise by search. The problem is NP-complete, but real histories are easy in two ways: an order, if there is one, is
+ * near the order in time, and a contradiction usually lies among a few operations near the place where the search gets stuck.
+ */
+
+import { countLeading } from '../../history/lists.ts';
+import type { WeakerPromise } from '../expectations.ts';
+import type { Limits } from '../porcupine-ts/src/limits.ts';
+import { minimalWitness } from '../porcupine-ts/src/search/quick-xplain.ts';
+import { replays } from './replay.ts';
+import { type Searched, search } from './search.ts';
+import { type Numbered, type Registers, type Step, stepsOf } from './steps.ts';
+
+export const EFFORT_MIN = 4;
+const UNBOUNDED = Number.POSITIVE_INFINITY;
+const OVERTAKING = [0, 30, UNBOUNDED];
+const RADIUS_MIN = 4;
+/** Making a core small may take this many steps of the search. */
+const SHRINKING_STEPS = 1_000_000;
+
+/** `broken` has operations that have no order, whatever the others do. */
+export type Decision = 'kept' | 'undecided' | { readonly broken: readonly Numbered[] };
+
+export function decide(promise: WeakerPromise, registers: Registers, effort: number, limits: Limits): Decision {
+  const steps = stepsOf(promise, registers);
+  let furthest: readonly Step[] = [];
+  let isBroken = false;
+  for (const overtaking of OVERTAKING) {
+    const searched = search(steps, registers, { effort, overtaking, limits });
+    if ('order' in searched) return replays(searched.order, steps, registers) ? 'kept' : 'undecided';
+    if ((searched.stuckAt[0]?.id ?? -1) > (furthest[0]?.id ?? -1)) furthest = searched.stuckAt;
+    isBroken = searched.isExhausted;
+  }
+  const { all } = registers;
+  const places = furthest.map(({ operation }) =>
+    countLeading(all, (one) => one.operation.invokedAt < operation.invokedAt),
+  );
+  // At the end, no later write can explain a read.
+  for (const centres of [places, [all.length]])
+    for (let radius = RADIUS_MIN; 2 * radius < all.length && !limits.isOver; radius *= 2) {
+      const near = all.filter((_, at) => centres.some((centre) => Math.abs(at - centre) <= radius));
+      const searched = searchAmong(near, promise, registers, effort, limits);
+      if (isRejected(searched)) return { broken: near };
+      if (!('order' in searched)) break;
+    }
+  return isBroken ? { broken: all } : 'undecided';
+}
+
+/** Drops the operations that a contradiction does not need, as far as the limits allow. */
+export function coreOf(
+  broken: readonly Numbered[],
+  promise: WeakerPromise,
+  registers: Registers,
+  limits: Limits,
+): readonly Numbered[] {
+  const stepsLeft = limits.stepsLeft - SHRINKING_STEPS;
+  return minimalWitness(
+    broken,
+    (some) => isRejected(searchAmong(some, promise, registers, EFFORT_MIN, limits)),
+    () => limits.isOver || limits.stepsLeft < stepsLeft,
+  );
+}
+
+const searchAmong = (
+  kept: readonly Numbered[],
+  promise: WeakerPromise,
+  registers: Registers,
+  effort: number,
+  limits: Limits,
+): Searched => search(stepsOf(promise, registers, new Set(kept)), registers, { effort, overtaking: UNBOUNDED, limits });
+
+const isRejected = (searched: Searched): boolean => 'isExhausted' in searched && searched.isExhausted;

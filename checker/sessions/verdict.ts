@@ -1,0 +1,78 @@
+/** The verdict on a history of which only weaker promises are expected, and what is left of them after a violation of linearizability. */
+
+import type { Operation } from '../../history/operation.ts';
+import type { WeakerPromise } from '../expectations.ts';
+import { DEFAULT_TIME_MS, type JudgeOptions } from '../judge-options.ts';
+import { judgeLinearizable, toCheck, underNilReads, withReason } from '../linearizability.ts';
+import { initialFor } from '../models/first-values.ts';
+import type { HistoryModel } from '../models/history-model.ts';
+import { verdictOfFindings } from '../models/whole/whole-model.ts';
+import { Limits } from '../porcupine-ts/src/limits.ts';
+import type { Value } from '../porcupine-ts/src/model.ts';
+import type { PromisesVerdict, Verdict } from '../verdict.ts';
+import { WeakerPromises } from './promises.ts';
+import type { InitialOf } from './versions.ts';
+
+const KEY_BY_KEY =
+  'each key was judged alone; to require one order of the operations on all keys, expect sequential-across-keys';
+
+export function judgeWeaker(
+  model: HistoryModel,
+  operations: readonly Operation[],
+  expected: readonly WeakerPromise[],
+  options: JudgeOptions,
+  started: number,
+): Verdict {
+  const { timeMs = DEFAULT_TIME_MS } = options;
+  const { initial, opening } = initialFor(model, operations, options.initial ?? options.initialOfFormat);
+  const judged = (part: readonly Operation[], first: Value): Verdict => {
+    // This refuses operations that the model does not know.
+    toCheck(part, model);
+    const limits = limitsOf(options, started);
+    const weaker = new WeakerPromises(part, initialValues(first, opening), expected, limits);
+    const { stranger } = weaker;
+    if (stranger === undefined) weaker.searchBriefly();
+    if (!weaker.isDecided) {
+      const share = stranger === undefined ? timeMs / 4 : timeMs;
+      const same = { ...options, nilReads: 'value', ...(first !== initial && { initial: first }) } as const;
+      if (judgeLinearizable(model, part, { ...same, timeMs: share, onlyPass: true }, started).outcome === 'pass')
+        weaker.keepAll();
+      else if (stranger === undefined) weaker.searchToTheLimits();
+    }
+    const { promises, results } = weaker.conclude(
+      stranger !== undefined
+        ? `that takes reads, writes and compare-and-sets, but the history has the operation ${stranger.f}`
+        : limits.exceeded === 'aborted'
+          ? 'the check was stopped'
+          : `the search ran out of ${limits.exceeded}${limits.exceeded === 'time' ? ` after ${timeMs} ms` : ''}`,
+    );
+    return { ...verdictOfFindings(model.name, operations, results, started), promises };
+  };
+  const verdict = underNilReads(model, operations, options, initial, judged);
+  const isKeyByKey = expected.includes('sequential') && !expected.includes('sequential-across-keys');
+  return verdict.outcome === 'pass' && isKeyByKey && verdict.statistics.keys > 1
+    ? withReason(verdict, KEY_BY_KEY)
+    : verdict;
+}
+
+/** Null if that would take a search, which nobody asked to wait for. */
+export function promisesLeft(
+  model: HistoryModel,
+  operations: readonly Operation[],
+  options: JudgeOptions,
+  started: number,
+): PromisesVerdict | null {
+  const { initial, opening } = initialFor(model, operations, options.initial ?? options.initialOfFormat);
+  const limits = limitsOf(options, started);
+  const weaker = new WeakerPromises(operations, initialValues(initial, opening), ['linearizable'], limits);
+  return weaker.isComplete ? weaker.conclude('').promises : null;
+}
+
+function initialValues(initial: Value, opening: readonly Operation[]): InitialOf {
+  const given = new Map(opening.map(({ key, value }) => [key, value]));
+  return (key) => given.get(key) ?? initial;
+}
+
+/** The steps are always counted, because they also limit the work on a core. */
+const limitsOf = (options: JudgeOptions, started: number): Limits =>
+  new Limits({ timeMs: DEFAULT_TIME_MS, stepsMax: Number.MAX_SAFE_INTEGER, ...options }, started);
