@@ -41,10 +41,12 @@ export function findingOfCore(
   const few = [...core].map(writersFor).filter(({ length }) => length <= WRITERS_MAX);
   const members = new Set([...core, ...few.flat()]);
   const operations = registers.all.filter((one) => members.has(one)).map(({ operation }) => operation);
-  const isAcross = operations.some(({ key }) => key !== operations[0]?.key);
+  const key = operations[0]?.key ?? null;
+  const isAcross = operations.some((one) => one.key !== key);
   // If the core leaves its reads no choice, the explanation for unique values is the more exact one.
   const isClosed = !isAcross && [...members].every((one) => writersFor(one).every((write) => members.has(write)));
-  const versions = isClosed ? versionsOf(operations, initialOf(operations[0]?.key ?? null)) : null;
+  const failed = registers.failed.filter((one) => one.key === key);
+  const versions = isClosed ? versionsOf([...operations, ...failed], initialOf(key)) : null;
   const [exact] = versions === null || promise === 'sequential-across-keys' ? [] : findBroken(promise, versions);
   const read = [...core].findLast((one) => one.reads !== NONE && one.operation.outcome === 'ok')!.operation;
   const hasChoice = [...core].some((one) => writersFor(one).length > 1);

@@ -7,6 +7,7 @@ import { countLeading } from '../../history/lists.ts';
 import type { WeakerPromise } from '../expectations.ts';
 import type { Limits } from '../porcupine-ts/src/limits.ts';
 import { minimalWitness } from '../porcupine-ts/src/search/quick-xplain.ts';
+import { beamSearch } from './beam.ts';
 import { replays } from './replay.ts';
 import { type Searched, search } from './search.ts';
 import { type Numbered, type Registers, type Step, stepsOf } from './steps.ts';
@@ -23,27 +24,43 @@ export type Decision = 'kept' | 'undecided' | { readonly broken: readonly Number
 
 export function decide(promise: WeakerPromise, registers: Registers, effort: number, limits: Limits): Decision {
   const steps = stepsOf(promise, registers);
+  const certified = (order: readonly Step[] | null): Decision =>
+    order !== null && replays(order, steps, registers) ? 'kept' : 'undecided';
   let furthest: readonly Step[] = [];
   let isBroken = false;
   for (const overtaking of OVERTAKING) {
     const searched = search(steps, registers, { effort, overtaking, limits });
-    if ('order' in searched) return replays(searched.order, steps, registers) ? 'kept' : 'undecided';
+    if ('order' in searched) return certified(searched.order);
     if ((searched.stuckAt[0]?.id ?? -1) > (furthest[0]?.id ?? -1)) furthest = searched.stuckAt;
-    isBroken = searched.isExhausted;
+    isBroken = searched.isExhausted && overtaking === UNBOUNDED;
   }
+  const broken = brokenNear(furthest, promise, registers, effort, limits) ?? (isBroken ? registers.all : null);
+  if (broken !== null) return { broken };
+  if (effort === EFFORT_MIN) return 'undecided';
+  const beam = (overtaking: number) => beamSearch(steps, registers, { effort, overtaking, limits });
+  return certified(beam(0) ?? beam(UNBOUNDED));
+}
+
+/** Looks for a contradiction in growing windows around the obstacles, and then at the end, where no later write can explain a read. */
+function brokenNear(
+  obstacles: readonly Step[],
+  promise: WeakerPromise,
+  registers: Registers,
+  effort: number,
+  limits: Limits,
+): Numbered[] | null {
   const { all } = registers;
-  const places = furthest.map(({ operation }) =>
+  const places = obstacles.map(({ operation }) =>
     countLeading(all, (one) => one.operation.invokedAt < operation.invokedAt),
   );
-  // At the end, no later write can explain a read.
   for (const centres of [places, [all.length]])
     for (let radius = RADIUS_MIN; 2 * radius < all.length && !limits.isOver; radius *= 2) {
       const near = all.filter((_, at) => centres.some((centre) => Math.abs(at - centre) <= radius));
       const searched = searchAmong(near, promise, registers, effort, limits);
-      if (isRejected(searched)) return { broken: near };
+      if (isRejected(searched)) return near;
       if (!('order' in searched)) break;
     }
-  return isBroken ? { broken: all } : 'undecided';
+  return null;
 }
 
 /** Drops the operations that a contradiction does not need, as far as the limits allow. */

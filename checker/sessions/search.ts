@@ -3,7 +3,7 @@
 import type { Limits } from '../porcupine-ts/src/limits.ts';
 import { ConfigurationSet } from '../porcupine-ts/src/search/seen.ts';
 import { HASH_WORDS, Prefix } from './prefix.ts';
-import type { Registers, Step } from './steps.ts';
+import { areAlike, type Registers, type Step } from './steps.ts';
 
 export interface Bounds {
   /** How many states the search may visit for each step. */
@@ -60,17 +60,12 @@ export function search(steps: readonly Step[], registers: Registers, { effort, o
 
 function nextChoice(prefix: Prefix, steps: readonly Step[], triedId: number, overtaking: number): Step | undefined {
   const tried = steps[triedId];
-  const limit = prefix.first + overtaking;
-  const latest = limit < prefix.required ? Number(steps[limit]?.operation.completedAt) : Number.POSITIVE_INFINITY;
+  const horizon = prefix.horizon(overtaking);
   let next: Step | undefined;
   for (const step of prefix.ready) {
-    if (step.id <= triedId || step.operation.invokedAt > latest || !prefix.allows(step)) continue;
+    if (step.id <= triedId || step.operation.invokedAt > horizon || !prefix.allows(step)) continue;
     if (prefix.isSafe(step)) return step;
-    if (step.id < (next?.id ?? NO_MORE) && !(tried !== undefined && areAlike(step, tried))) next = step;
+    if (step.id < (next?.id ?? NO_MORE) && !areAlike(step, tried)) next = step;
   }
   return next;
 }
-
-/** Nothing follows a write that need not occur, so one can stand in for another. */
-const areAlike = (a: Step, b: Step): boolean =>
-  a.occurs !== 'once' && a.occurs === b.occurs && a.reads === b.reads && a.writes === b.writes;

@@ -23,6 +23,7 @@ export interface Numbered {
 export interface Registers {
   /** In the order of their invocations. */
   readonly all: readonly Numbered[];
+  readonly failed: readonly Operation[];
   /** By key. */
   readonly initial: readonly number[];
   readonly valueCount: number;
@@ -58,11 +59,13 @@ export function registersOf(operations: readonly Operation[], initialOf: Initial
     .filter((one) => !hasFailed(one) && (one.outcome === 'ok' || valueWritten(one) !== undefined))
     .sort((a, b) => a.invokedAt - b.invokedAt || a.index - b.index)
     .map(numbered);
-  return { all, initial, valueCount };
+  return { all, failed: operations.filter(hasFailed), initial, valueCount };
 }
 
 interface Session {
   lastRead?: Step;
+  /** The latest one of each value. */
+  readonly plainReads: Map<number, Step>;
   /** The step that the client's next write must follow. */
   last?: Step;
   /** The spare writes since then, by value. */
@@ -80,11 +83,12 @@ export function stepsOf(promise: WeakerPromise, { all }: Registers, kept?: Reado
   const isAtomic = promise === 'sequential' || promise === 'sequential-across-keys';
   const sessions = new Map<number, Session>();
   const steps: Step[] = [];
+  const implied = new Set<Step>();
   for (const one of all) {
     const { operation, key, reads, writes } = one;
     const isSpare = kept !== undefined && !kept.has(one);
     if (isSpare && !wanted.has(writes)) continue;
-    const session: Session = sessions.get(operation.process) ?? { spares: new Map() };
+    const session: Session = sessions.get(operation.process) ?? { plainReads: new Map(), spares: new Map() };
     sessions.set(operation.process, session);
     // An operation of unknown outcome may take effect after its client's later ones.
     const isOk = operation.outcome === 'ok';
@@ -107,6 +111,12 @@ export function stepsOf(promise: WeakerPromise, { all }: Registers, kept?: Reado
       if (writes !== NONE) last = add(NONE, writes, session.last, read);
     }
     if (isOk && read !== undefined) session.lastRead = read;
+    if (isOk && read !== undefined && promise === 'read-your-writes') {
+      // The write that explains this read also explains the client's earlier reads of the value.
+      const earlier = session.plainReads.get(reads);
+      if (earlier !== undefined) implied.add(earlier);
+      if (writes === NONE) session.plainReads.set(reads, read);
+    }
     if (isOk && last !== undefined) {
       session.last = last;
       for (const spare of session.spares.values()) spare.until = last;
@@ -115,7 +125,7 @@ export function stepsOf(promise: WeakerPromise, { all }: Registers, kept?: Reado
   }
   const answeredAt = ({ operation }: Step): number => Number(operation.completedAt);
   const sorted = [
-    ...steps.filter(isRequired).sort((a, b) => answeredAt(a) - answeredAt(b)),
+    ...steps.filter((step) => isRequired(step) && !implied.has(step)).sort((a, b) => answeredAt(a) - answeredAt(b)),
     ...steps.filter((step) => !isRequired(step)).sort((a, b) => a.writes - b.writes || a.reads - b.reads),
   ];
   for (const [id, step] of sorted.entries()) step.id = id;
@@ -123,3 +133,7 @@ export function stepsOf(promise: WeakerPromise, { all }: Registers, kept?: Reado
 }
 
 export const isRequired = ({ occurs }: Step): boolean => occurs === 'once';
+
+/** Nothing follows a write that need not occur, so one can stand in for another. */
+export const areAlike = (a: Step, b: Step | undefined): boolean =>
+  !isRequired(a) && a.occurs === b?.occurs && a.reads === b.reads && a.writes === b.writes;

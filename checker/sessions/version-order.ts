@@ -28,6 +28,15 @@ const KIND = {
 } as const;
 
 export function findBroken(promise: PromiseOfKey, versions: Versions): readonly Finding[] {
+  return contradictions(promise, versions).map((finding) => {
+    // Without the reads that saw them, writes of unknown outcome need not have happened.
+    const core = new Set(finding.operations);
+    for (const operation of core) core.add(versions.seenBy.get(operation) ?? operation);
+    return { ...finding, operations: [...core, ...finding.operations.slice(-1)] };
+  });
+}
+
+function contradictions(promise: PromiseOfKey, versions: Versions): readonly Finding[] {
   if (versions.unexplained.length > 0) return versions.unexplained.slice(0, 1);
   const constraints = constraintsOf(promise, versions).filter(
     ([a, b]) => a.version !== b.version || b.verb === 'wrote',

@@ -21,6 +21,8 @@ export interface Versions {
   /** By version. The initial one has no writer. */
   readonly values: readonly Json[];
   readonly writers: readonly (Operation | undefined)[];
+  /** For each write of unknown outcome that counts, the operation that saw it. */
+  readonly seenBy: ReadonlyMap<Operation, Operation>;
   /** Reads of values that no write explains. */
   readonly unexplained: readonly Finding[];
 }
@@ -58,16 +60,20 @@ export function versionsOf(operations: readonly Operation[], initial: Json): Ver
   const effective = new Set(operations.filter((one) => one.outcome === 'ok' && !hasFailed(one)));
   const accesses: Access[] = [];
   const unexplained: Finding[] = [];
+  const seenBy = new Map<Operation, Operation>();
   for (const operation of effective) {
     const value = valueRead(operation);
     const reads = versionOf(value);
     const writer = writers[reads ?? INITIAL];
-    if (writer !== undefined) effective.add(writer);
+    if (writer !== undefined && !effective.has(writer)) {
+      effective.add(writer);
+      seenBy.set(writer, operation);
+    }
     if (value !== undefined && reads === null) unexplained.push(neverWritten(operation, failed.get(identity(value))));
     accesses.push({ operation, reads, writes: versionOf(valueWritten(operation)) });
   }
   accesses.sort(({ operation: a }, { operation: b }) => a.invokedAt - b.invokedAt || a.index - b.index);
-  return { accesses, values, writers, unexplained };
+  return { accesses, values, writers, seenBy, unexplained };
 }
 
 function neverWritten(read: Operation, write: Operation | undefined): Finding {
