@@ -28,7 +28,7 @@ const scoreOf = (step: Step, place: number): number =>
   isRequired(step) ? 1 - EARLY_COST * (step.id - place) : -OPTIONAL_COST;
 
 export function beamSearch(steps: readonly Step[], registers: Registers, { effort, overtaking, limits }: Bounds): readonly Step[] | null {
-  const prefix = new Prefix(steps, registers);
+  const prefix = new Prefix(steps, registers, true);
   const width = Math.min(effort, limits.memoryMax / NODE_BYTES / steps.length);
   const path: Node[] = [{ parent: null, choice: null, depth: 0, length: prefix.order.length, score: 0 }];
   const moveTo = (node: Node): void => {

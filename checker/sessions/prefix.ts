@@ -14,6 +14,7 @@ export class Prefix {
   /** The id of the first required step that is not done, or `required`. */
   first = 0;
   readonly required: number;
+  readonly #isExact: boolean;
   readonly #steps: readonly Step[];
   /** By key. */
   readonly #values: number[];
@@ -30,7 +31,9 @@ export class Prefix {
   readonly #writers: Int32Array;
   readonly #readyReaders: (Set<Step> | undefined)[];
 
-  constructor(steps: readonly Step[], { initial, valueCount }: Registers) {
+  /** Unless `isExact`, states that differ only in the optional steps that they used have one hash. That can hide a solution. */
+  constructor(steps: readonly Step[], { initial, valueCount }: Registers, isExact: boolean) {
+    this.#isExact = isExact;
     this.#steps = steps;
     this.required = steps.filter(isRequired).length;
     this.#values = [...initial];
@@ -135,7 +138,7 @@ export class Prefix {
     this.#values[step.key] = value;
     if (step.occurs !== 'any number of times') {
       this.#isDone[step.id] = Number(isDone);
-      this.#toggle(step.id);
+      if (this.#isExact || isRequired(step)) this.#toggle(step.id);
       this.#count(step, isDone ? -1 : 1);
       this.#setReady(step, !isDone);
       for (const next of this.#followers[step.id]!)

@@ -30,7 +30,7 @@ const STEPS_GRANTED = 500;
 const NO_MORE = Number.POSITIVE_INFINITY;
 
 export function search(steps: readonly Step[], registers: Registers, { effort, overtaking, limits }: Bounds): Searched {
-  const prefix = new Prefix(steps, registers);
+  const prefix = new Prefix(steps, registers, overtaking === Number.POSITIVE_INFINITY);
   const unwritten = steps.find((step) => prefix.isUnwritten(step));
   if (unwritten !== undefined) return { isExhausted: true, stuckAt: [unwritten] };
   const seen = new ConfigurationSet(HASH_WORDS);
