@@ -3,9 +3,9 @@
  * store's stale reads, a wrong choice shows too late for a depth-first search to take it back. This can find an order, but not rule one out.
  */
 
+import type { Limits } from '../porcupine-ts/src/limits.ts';
 import { ConfigurationSet } from '../porcupine-ts/src/search/seen.ts';
 import { HASH_WORDS, Prefix } from './prefix.ts';
-import type { Bounds } from './search.ts';
 import { areAlike, isRequired, type Registers, type Step } from './steps.ts';
 
 /** A beginning of an order: its parent, and one more choice. */
@@ -27,7 +27,12 @@ const OPTIONAL_COST = 4;
 const scoreOf = (step: Step, place: number): number =>
   isRequired(step) ? 1 - EARLY_COST * (step.id - place) : -OPTIONAL_COST;
 
-export function beamSearch(steps: readonly Step[], registers: Registers, { effort, overtaking, limits }: Bounds): readonly Step[] | null {
+export function beamSearch(
+  steps: readonly Step[],
+  registers: Registers,
+  effort: number,
+  limits: Limits,
+): readonly Step[] | null {
   const prefix = new Prefix(steps, registers, true);
   const width = Math.min(effort, limits.memoryMax / NODE_BYTES / steps.length);
   const path: Node[] = [{ parent: null, choice: null, depth: 0, length: prefix.order.length, score: 0 }];
@@ -47,15 +52,15 @@ export function beamSearch(steps: readonly Step[], registers: Registers, { effor
     const children: Node[] = [];
     for (const parent of beam) {
       moveTo(parent);
-      const horizon = prefix.horizon(overtaking);
-      const allowed = [...prefix.ready].filter((step) => step.operation.invokedAt <= horizon && prefix.allows(step)).sort((a, b) => a.id - b.id);
+      const allowed = [...prefix.ready].filter((step) => prefix.allows(step)).sort((a, b) => a.id - b.id);
       for (const choice of allowed.filter((step, at) => !areAlike(step, allowed[at - 1]))) {
         if (!limits.spend(1) || limits.interrupted()) return null;
         prefix.extend(choice);
         if (prefix.first === prefix.required) return prefix.order;
         let { score } = parent;
         for (let at = parent.length; at < prefix.order.length; at++) score += scoreOf(prefix.order[at]!, at);
-        if (seen.add(prefix.hash)) children.push({ parent, choice, depth: parent.depth + 1, length: prefix.order.length, score });
+        if (seen.add(prefix.hash))
+          children.push({ parent, choice, depth: parent.depth + 1, length: prefix.order.length, score });
         prefix.cutTo(parent.length);
       }
     }

@@ -9,12 +9,16 @@ import type { Limits } from '../porcupine-ts/src/limits.ts';
 import { minimalWitness } from '../porcupine-ts/src/search/quick-xplain.ts';
 import { beamSearch } from './beam.ts';
 import { replays } from './replay.ts';
-import { type Searched, search } from './search.ts';
+import { type Searched, search, UNBOUNDED } from './search.ts';
 import { type Numbered, type Registers, type Step, stepsOf } from './steps.ts';
 
 export const EFFORT_MIN = 4;
-const UNBOUNDED = Number.POSITIVE_INFINITY;
-const OVERTAKING = [0, 30, UNBOUNDED];
+const BOUNDS = [
+  { overtaking: 0, delay: 60 },
+  { ...UNBOUNDED, overtaking: 0 },
+  { ...UNBOUNDED, overtaking: 30 },
+  UNBOUNDED,
+];
 const RADIUS_MIN = 4;
 /** Making a core small may take this many steps of the search. */
 const SHRINKING_STEPS = 1_000_000;
@@ -28,17 +32,15 @@ export function decide(promise: WeakerPromise, registers: Registers, effort: num
     order !== null && replays(order, steps, registers) ? 'kept' : 'undecided';
   let furthest: readonly Step[] = [];
   let isBroken = false;
-  for (const overtaking of OVERTAKING) {
-    const searched = search(steps, registers, { effort, overtaking, limits });
+  for (const bounds of BOUNDS) {
+    const searched = search(steps, registers, bounds, effort, limits);
     if ('order' in searched) return certified(searched.order);
     if ((searched.stuckAt[0]?.id ?? -1) > (furthest[0]?.id ?? -1)) furthest = searched.stuckAt;
-    isBroken = searched.isExhausted && overtaking === UNBOUNDED;
+    isBroken = searched.isRejected;
   }
   const broken = brokenNear(furthest, promise, registers, effort, limits) ?? (isBroken ? registers.all : null);
   if (broken !== null) return { broken };
-  if (effort === EFFORT_MIN) return 'undecided';
-  const beam = (overtaking: number) => beamSearch(steps, registers, { effort, overtaking, limits });
-  return certified(beam(0) ?? beam(UNBOUNDED));
+  return effort === EFFORT_MIN ? 'undecided' : certified(beamSearch(steps, registers, effort, limits));
 }
 
 /** Looks for a contradiction in growing windows around the obstacles, and then at the end, where no later write can explain a read. */
@@ -84,6 +86,6 @@ const searchAmong = (
   registers: Registers,
   effort: number,
   limits: Limits,
-): Searched => search(stepsOf(promise, registers, new Set(kept)), registers, { effort, overtaking: UNBOUNDED, limits });
+): Searched => search(stepsOf(promise, registers, new Set(kept)), registers, UNBOUNDED, effort, limits);
 
-const isRejected = (searched: Searched): boolean => 'isExhausted' in searched && searched.isExhausted;
+const isRejected = (searched: Searched): boolean => 'isRejected' in searched && searched.isRejected;

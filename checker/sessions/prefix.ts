@@ -77,12 +77,6 @@ export class Prefix {
     }
   }
 
-  /** The latest time at which the next choice may have begun, if it may overtake only this many steps that were answered before that. */
-  horizon(overtaking: number): number {
-    const id = this.first + overtaking;
-    return id < this.required ? Number(this.#steps[id]?.operation.completedAt) : Number.POSITIVE_INFINITY;
-  }
-
   /** Whether a ready step is possible, and worth trying. */
   allows(step: Step): boolean {
     const { reads, writes, until } = step;

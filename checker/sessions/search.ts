@@ -3,24 +3,23 @@
 import type { Limits } from '../porcupine-ts/src/limits.ts';
 import { ConfigurationSet } from '../porcupine-ts/src/search/seen.ts';
 import { HASH_WORDS, Prefix } from './prefix.ts';
-import { areAlike, type Registers, type Step } from './steps.ts';
+import { areAlike, isRequired, type Registers, type Step } from './steps.ts';
 
+/** How far an order may stray from the order in time. Within narrow bounds, the search notices a wrong choice early. */
 export interface Bounds {
-  /** How many states the search may visit for each step. */
-  readonly effort: number;
-  /**
-   * A step may not be chosen while more than this many steps that were answered before it began are still to come. A store that orders
-   * its writes as they arrive and lets only reads lag needs 0, and the search then notices a wrong choice early.
-   */
+  /** How many steps that were answered before a step began may come after it. A read may always come early, so 0 suffices if only reads lag. */
   readonly overtaking: number;
-  readonly limits: Limits;
+  /** How many steps may be answered between the start of a write of unknown outcome and its effect. */
+  readonly delay: number;
 }
+
+export const UNBOUNDED: Bounds = { overtaking: Number.POSITIVE_INFINITY, delay: Number.POSITIVE_INFINITY };
 
 export type Searched =
   | { readonly order: readonly Step[] }
   | {
-      /** Whether every possibility within `overtaking` was tried. */
-      readonly isExhausted: boolean;
+      /** Whether there is certainly no order. */
+      readonly isRejected: boolean;
       /** The obstacles at the furthest dead end. */
       readonly stuckAt: readonly Step[];
     };
@@ -29,10 +28,17 @@ export type Searched =
 const STEPS_GRANTED = 500;
 const NO_MORE = Number.POSITIVE_INFINITY;
 
-export function search(steps: readonly Step[], registers: Registers, { effort, overtaking, limits }: Bounds): Searched {
-  const prefix = new Prefix(steps, registers, overtaking === Number.POSITIVE_INFINITY);
+/** `effort` is how many states the search may visit for each step. */
+export function search(
+  steps: readonly Step[],
+  registers: Registers,
+  bounds: Bounds,
+  effort: number,
+  limits: Limits,
+): Searched {
+  const prefix = new Prefix(steps, registers, bounds === UNBOUNDED);
   const unwritten = steps.find((step) => prefix.isUnwritten(step));
-  if (unwritten !== undefined) return { isExhausted: true, stuckAt: [unwritten] };
+  if (unwritten !== undefined) return { isRejected: true, stuckAt: [unwritten] };
   const seen = new ConfigurationSet(HASH_WORDS);
   const statesMax = effort * (steps.length + STEPS_GRANTED);
   let stuckAt: readonly Step[] = [];
@@ -43,9 +49,9 @@ export function search(steps: readonly Step[], registers: Registers, { effort, o
     // While the table grows, the old one and the new one both exist.
     if (3 * seen.memoryBytes > limits.memoryMax) limits.exceeded ??= 'memory';
     if (choice === undefined || seen.size > statesMax || !limits.spend(1) || limits.interrupted())
-      return { isExhausted: choice === undefined, stuckAt };
+      return { isRejected: choice === undefined && bounds === UNBOUNDED, stuckAt };
     prefix.cutTo(choice.length);
-    const step = choice.tried === NO_MORE ? undefined : nextChoice(prefix, steps, choice.tried, overtaking);
+    const step = choice.tried === NO_MORE ? undefined : nextChoice(prefix, steps, choice.tried, bounds);
     if (step === undefined) {
       if (prefix.first > (stuckAt[0]?.id ?? -1)) stuckAt = prefix.obstacles();
       choices.pop();
@@ -58,12 +64,25 @@ export function search(steps: readonly Step[], registers: Registers, { effort, o
   return { order: prefix.order };
 }
 
-function nextChoice(prefix: Prefix, steps: readonly Step[], triedId: number, overtaking: number): Step | undefined {
+function nextChoice(
+  prefix: Prefix,
+  steps: readonly Step[],
+  triedId: number,
+  { overtaking, delay }: Bounds,
+): Step | undefined {
   const tried = steps[triedId];
-  const horizon = prefix.horizon(overtaking);
+  const answeredAt = (id: number): number =>
+    id < 0
+      ? Number.NEGATIVE_INFINITY
+      : id < prefix.required
+        ? Number(steps[id]?.operation.completedAt)
+        : Number.POSITIVE_INFINITY;
+  const [earliest, latest] = [answeredAt(prefix.first - delay), answeredAt(prefix.first + overtaking)];
   let next: Step | undefined;
   for (const step of prefix.ready) {
-    if (step.id <= triedId || step.operation.invokedAt > horizon || !prefix.allows(step)) continue;
+    const { invokedAt } = step.operation;
+    if (step.id <= triedId || invokedAt > latest || (invokedAt < earliest && !isRequired(step))) continue;
+    if (!prefix.allows(step)) continue;
     if (prefix.isSafe(step)) return step;
     if (step.id < (next?.id ?? NO_MORE) && !areAlike(step, tried)) next = step;
   }
