@@ -3,13 +3,13 @@
  * near the order in time, and a contradiction usually lies among a few operations near the place where the search gets stuck.
  */
 
-import { countLeading } from '../../history/lists.ts';
 import type { WeakerPromise } from '../expectations.ts';
 import type { Limits } from '../porcupine-ts/src/limits.ts';
 import { minimalWitness } from '../porcupine-ts/src/search/quick-xplain.ts';
 import { beamSearch } from './beam.ts';
+import { suspectsAfter } from './deadlock.ts';
 import { replays } from './replay.ts';
-import { type Searched, search, UNBOUNDED } from './search.ts';
+import { type Failure, type Searched, search, UNBOUNDED } from './search.ts';
 import { type Numbered, type Registers, type Step, stepsOf } from './steps.ts';
 
 export const EFFORT_MIN = 4;
@@ -19,7 +19,6 @@ const BOUNDS = [
   { ...UNBOUNDED, overtaking: 30 },
   UNBOUNDED,
 ];
-const RADIUS_MIN = 4;
 /** Making a core small may take this many steps of the search. */
 const SHRINKING_STEPS = 1_000_000;
 
@@ -30,33 +29,33 @@ export function decide(promise: WeakerPromise, registers: Registers, effort: num
   const steps = stepsOf(promise, registers);
   const certified = (order: readonly Step[] | null): Decision =>
     order !== null && replays(order, steps, registers) ? 'kept' : 'undecided';
-  let furthest: readonly Step[] = [];
-  let isBroken = false;
+  const failures: Failure[] = [];
   for (const bounds of BOUNDS) {
     const searched = search(steps, registers, bounds, effort, limits);
     if ('order' in searched) return certified(searched.order);
-    if ((searched.stuckAt[0]?.id ?? -1) > (furthest[0]?.id ?? -1)) furthest = searched.stuckAt;
-    isBroken = searched.isRejected;
+    failures.push(searched);
   }
-  const broken = brokenNear(furthest, promise, registers, effort, limits) ?? (isBroken ? registers.all : null);
+  const { deadEnd } = failures.reduce((furthest, one) => (one.reached > furthest.reached ? one : furthest));
+  const suspects = suspectsAfter(deadEnd, steps, registers);
+  const broken =
+    brokenNear(suspects, promise, registers, effort, limits) ?? (failures.some(isRejected) ? registers.all : null);
   if (broken !== null) return { broken };
   return effort === EFFORT_MIN ? 'undecided' : certified(beamSearch(steps, registers, effort, limits));
 }
 
-/** Looks for a contradiction in growing windows around the obstacles, and then at the end, where no later write can explain a read. */
+/** Looks for a contradiction in growing windows around the suspects, and then at the end, where no later write can explain a read. */
 function brokenNear(
-  obstacles: readonly Step[],
+  suspects: readonly Step[],
   promise: WeakerPromise,
   registers: Registers,
   effort: number,
   limits: Limits,
 ): Numbered[] | null {
   const { all } = registers;
-  const places = obstacles.map(({ operation }) =>
-    countLeading(all, (one) => one.operation.invokedAt < operation.invokedAt),
-  );
+  const suspected = new Set(suspects.map(({ operation }) => operation));
+  const places = all.flatMap(({ operation }, at) => (suspected.has(operation) ? at : []));
   for (const centres of [places, [all.length]])
-    for (let radius = RADIUS_MIN; 2 * radius < all.length && !limits.isOver; radius *= 2) {
+    for (let radius = 0; 2 * radius < all.length && !limits.isOver; radius = 2 * radius + 3) {
       const near = all.filter((_, at) => centres.some((centre) => Math.abs(at - centre) <= radius));
       const searched = searchAmong(near, promise, registers, effort, limits);
       if (isRejected(searched)) return near;

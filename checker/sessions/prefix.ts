@@ -105,14 +105,6 @@ export class Prefix {
     return isRequired(step) && this.#writers[step.reads] === 0 && this.#values[step.key] !== step.reads;
   }
 
-  /** The first step that is not done. If it must not replace its key's value, also the last read of that value, however late. */
-  obstacles(): Step[] {
-    const step = this.#steps[this.first]!;
-    const value = this.#values[step.key]!;
-    const isHeldUpBy = (read: Step): boolean => read.reads === value && isRequired(read) && this.#isDone[read.id] === 0;
-    return this.#isLastChance(value, step) ? [step, this.#steps.findLast(isHeldUpBy)!] : [step];
-  }
-
   /** Whether replacing the value would leave a read of it that nothing can explain. */
   #isLastChance(value: number, step: Step): boolean {
     const own = step.reads === value && isRequired(step) ? 1 : 0;

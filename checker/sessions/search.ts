@@ -15,14 +15,15 @@ export interface Bounds {
 
 export const UNBOUNDED: Bounds = { overtaking: Number.POSITIVE_INFINITY, delay: Number.POSITIVE_INFINITY };
 
-export type Searched =
-  | { readonly order: readonly Step[] }
-  | {
-      /** Whether there is certainly no order. */
-      readonly isRejected: boolean;
-      /** The obstacles at the furthest dead end. */
-      readonly stuckAt: readonly Step[];
-    };
+export interface Failure {
+  /** Whether there is certainly no order. */
+  readonly isRejected: boolean;
+  /** The order at the furthest dead end, and the id of the first step that it lacks. */
+  readonly deadEnd: readonly Step[];
+  readonly reached: number;
+}
+
+export type Searched = { readonly order: readonly Step[] } | Failure;
 
 /** Small problems get the effort of this many more steps. */
 const STEPS_GRANTED = 500;
@@ -37,11 +38,12 @@ export function search(
   limits: Limits,
 ): Searched {
   const prefix = new Prefix(steps, registers, bounds === UNBOUNDED);
-  const unwritten = steps.find((step) => prefix.isUnwritten(step));
-  if (unwritten !== undefined) return { isRejected: true, stuckAt: [unwritten] };
+  if (steps.some((step) => prefix.isUnwritten(step))) return { isRejected: true, deadEnd: [], reached: 0 };
   const seen = new ConfigurationSet(HASH_WORDS);
   const statesMax = effort * (steps.length + STEPS_GRANTED);
-  let stuckAt: readonly Step[] = [];
+  const deadEnd: Step[] = [];
+  /** `shared` is how much of the dead end the order still begins with. */
+  let [reached, shared] = [-1, 0];
   /** For each choice so far: the length of the order before it, and the id of the step that was tried last. */
   const choices = [{ length: prefix.order.length, tried: -1 }];
   while (prefix.first < prefix.required) {
@@ -49,11 +51,15 @@ export function search(
     // While the table grows, the old one and the new one both exist.
     if (3 * seen.memoryBytes > limits.memoryMax) limits.exceeded ??= 'memory';
     if (choice === undefined || seen.size > statesMax || !limits.spend(1) || limits.interrupted())
-      return { isRejected: choice === undefined && bounds === UNBOUNDED, stuckAt };
+      return { isRejected: choice === undefined && bounds === UNBOUNDED, deadEnd, reached };
     prefix.cutTo(choice.length);
+    shared = Math.min(shared, choice.length);
     const step = choice.tried === NO_MORE ? undefined : nextChoice(prefix, steps, choice.tried, bounds);
     if (step === undefined) {
-      if (prefix.first > (stuckAt[0]?.id ?? -1)) stuckAt = prefix.obstacles();
+      if (prefix.first > reached) {
+        reached = prefix.first;
+        for (deadEnd.length = shared; shared < choice.length; shared++) deadEnd.push(prefix.order[shared]!);
+      }
       choices.pop();
       continue;
     }
