@@ -3,7 +3,7 @@
 import { type Facts, kind, type Told } from './kind.ts';
 
 const withoutOrder = ({ read }: { readonly read: Told }, { summary, rule }: Facts): string =>
-  `${read.answered()}, but ${summary}. No order explains this and ${rule}`;
+  `${read.answered()}, but no order explains this and ${rule}: ${summary}`;
 
 export const SESSION_KINDS = {
   'own-write-missed': kind({

@@ -112,7 +112,7 @@ it.each([
     'repeated values',
     [table('a,write,1,,0,1, a,write,1,,2,3, a,read,,,4,5,')],
     '--expect sequential',
-    /^violation.*found nothing/,
+    /^violation.*its value, nothing, is older than 1/,
   ],
   ['a long fork', [transactions(...FORK, '[:r 1 nil] [:r 2 1]')], '--model long-fork', /^violation.*long fork/],
   ['no long fork', [transactions(...FORK, '[:r 1 1] [:r 2 1]')], '--model long-fork', /^pass/],

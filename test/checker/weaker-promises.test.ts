@@ -1,0 +1,149 @@
+/** The search for the weaker promises, on histories that are too long for brute-force.test.ts. */
+
+import { expect, it } from 'vitest';
+import { WEAKER_PROMISES, type WeakerPromise } from '../../checker/expectations.ts';
+import { drawsFrom } from '../../checker/isolation/test/random-histories.ts';
+import { judge } from '../../checker/judge.ts';
+import type { JudgeOptions } from '../../checker/judge-options.ts';
+import { Limits } from '../../checker/porcupine-ts/src/limits.ts';
+import { beamSearch } from '../../checker/sessions/beam.ts';
+import { hasOrder, replays } from '../../checker/sessions/replay.ts';
+import { search, UNBOUNDED } from '../../checker/sessions/search.ts';
+import { registersOf, stepsOf } from '../../checker/sessions/steps.ts';
+import type { Json, Operation } from '../../history/operation.ts';
+import { labelAmong } from '../../reports/trial/core/selection.ts';
+import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { trialOfHistory } from '../../reports/trial/trial-data.ts';
+import { laggingHistory, type Store } from './lagging-store.ts';
+
+const SEEDS = Number(process.env.BRUTE_FORCE_SEEDS ?? 200);
+const ACROSS = 'sequential-across-keys';
+const STORE: Store = { operations: 1500, clients: 5, keys: 3, values: 5, lag: 20, waitsFor: 'session', timeouts: 50 };
+const NO_LIMITS = new Limits({}, 0);
+
+type Call = readonly [process: number, f: 'read' | 'write', key: string, value: Json];
+
+/** Spreads the calls evenly over a history. */
+function withCalls(history: readonly Operation[], ...calls: Call[]): Operation[] {
+  const apart = Math.floor((history.at(-1)?.invokedAt ?? 100) / calls.length);
+  const added = calls.map(([process, f, key, value], at) => ({
+    index: 0,
+    process: -1 - process,
+    f,
+    key,
+    outcome: 'ok' as const,
+    error: null,
+    node: null,
+    ...(f === 'read' ? { value: null, result: value } : { value, result: null }),
+    invokedAt: at * apart,
+    completedAt: at * apart + 1,
+  }));
+  return [...history, ...added].sort((a, b) => a.invokedAt - b.invokedAt).map((one, index) => ({ ...one, index }));
+}
+
+const judged = (history: readonly Operation[], promise: WeakerPromise, options: JudgeOptions = {}) =>
+  judge(history, { model: 'cas-register', expect: [promise], ...options });
+
+const FLAG_BEFORE_DATA: Call[] = [
+  [0, 'write', 'data', 7],
+  [0, 'write', 'flag', 1],
+  [0, 'read', 'data', 7],
+  [1, 'read', 'flag', 1],
+  [1, 'read', 'data', null],
+];
+
+it('the shortcuts of the search lose no order, and dropping operations never makes a contradiction', () => {
+  let rejected = 0;
+  for (let seed = 0; seed < SEEDS; seed++) {
+    const draw = drawsFrom(seed);
+    const promise = WEAKER_PROMISES[draw(4)] ?? ACROSS;
+    const size = { operations: 12, clients: 2 + draw(2), keys: promise === ACROSS ? 2 : 1, values: draw(4) };
+    const registers = registersOf(
+      laggingHistory(seed, { ...size, lag: 3, waitsFor: 'nothing', timeouts: 6 }),
+      () => null,
+    );
+    const [whole, part] = [undefined, new Set(registers.all.filter(() => draw(3) > 0))].map((kept) => {
+      const steps = stepsOf(promise, registers, kept);
+      const searched = search(steps, registers, UNBOUNDED, 1000, NO_LIMITS);
+      const isFound = 'order' in searched && replays(searched.order, steps, registers);
+      expect({ seed, isFound }).toEqual({ seed, isFound: hasOrder(steps, registers) });
+      return isFound;
+    });
+    expect({ seed, isSound: part || !whole }).toEqual({ seed, isSound: true });
+    rejected += Number(!part);
+  }
+  expect(rejected).toBeGreaterThan(SEEDS / 10);
+});
+
+it.each([
+  [ACROSS, {}],
+  [ACROSS, { values: 0 }],
+  ['read-your-writes', { waitsFor: 'writes' }],
+  ['monotonic-reads', { waitsFor: 'reads' }],
+] as const)('a lagging store keeps %s with %o', async (promise, store) => {
+  const { outcome, promises } = await judged(laggingHistory(1, { ...STORE, ...store }), promise);
+  expect(outcome).toBe('pass');
+  expect(promises?.holds).toContain(promise);
+});
+
+it('the beam search finds an order that replays', () => {
+  const registers = registersOf(laggingHistory(1, { ...STORE, operations: 200, keys: 1, timeouts: 1e9 }), () => null);
+  const steps = stepsOf('monotonic-reads', registers);
+  expect(replays(beamSearch(steps, registers, 16, NO_LIMITS) ?? [], steps, registers)).toBe(true);
+});
+
+it.each([0, 5])('four operations far apart are the core of a long history with %i repeated values', async (values) => {
+  const history = withCalls(laggingHistory(2, { ...STORE, values }), ...FLAG_BEFORE_DATA);
+  const verdict = await judged(history, ACROSS);
+  expect(verdict.promises).toMatchObject({ broken: [ACROSS], holds: WEAKER_PROMISES.slice(1) });
+  expect(verdict.anomalies).toMatchObject([{ shape: 'keys-out-of-order', confirmedBy: 'enumeration' }]);
+  const core = history.filter(({ index }) => verdict.anomalies[0]?.core.includes(index));
+  expect(core.map((one) => labelAmong(one, core)).join()).toBe(
+    'data: write 7,flag: write 1,flag: read → 1,data: read → nil',
+  );
+});
+
+it('a pass key by key names the promise across keys', async () => {
+  const history = withCalls([], ...FLAG_BEFORE_DATA);
+  const told = async (some: Operation[]) =>
+    verdictSentence(trialOfHistory('h', some, await judged(some, 'sequential'), {}, []));
+  expect(await told(history)).toMatch(/^Pass.*sequential-across-keys/);
+  expect(await told(history.filter(({ key }) => key === 'data'))).toMatch(/^Pass(?!.*across)/);
+});
+
+it.each([
+  ['vacuous', 'y'],
+  ['pass', 'x'],
+])(
+  'across keys, the verdict is %s if the reader of y goes on to read x, and the writer of y writes %s',
+  async (outcome, key) => {
+    const history = withCalls(
+      [],
+      [0, 'write', key, 1],
+      [0, 'write', 'y', 2],
+      [1, 'read', 'y', 2],
+      [1, 'read', 'x', key === 'x' ? 1 : null],
+    );
+    expect((await judged(history, ACROSS)).outcome).toBe(outcome);
+  },
+);
+
+it.each([
+  ['time', { timeMs: 0 }],
+  ['memory', { memoryBytes: 5000 }],
+  ['steps', { stepsMax: 10 }],
+])('a search that runs out of %s is unknown', async (limit, options) => {
+  const { outcome, reasons } = await judged(laggingHistory(1, STORE), 'sequential', options);
+  expect([outcome, reasons[0]]).toEqual(['unknown', expect.stringContaining(`out of ${limit}`)]);
+});
+
+it('a violation of linearizability does not wait for a search', async () => {
+  const { outcome, promises } = await judge(laggingHistory(1, { ...STORE, operations: 100 }));
+  expect([outcome, promises]).toEqual(['violation', undefined]);
+});
+
+it('a read of a failed write is named as such although values repeat', async () => {
+  const history = withCalls([], [0, 'write', 'x', 1], [0, 'write', 'x', 1], [0, 'write', 'x', 2], [1, 'read', 'x', 2]);
+  const failed = history.map((one) => (one.value === 2 ? { ...one, outcome: 'fail' as const } : one));
+  expect((await judged(failed, 'sequential')).anomalies).toMatchObject([{ shape: 'failed-write-read', core: [2, 3] }]);
+});
