@@ -31,7 +31,7 @@ interface Question {
 }
 
 export class WeakerPromises {
-  /** Each comes before its weaker ones, except that the one across keys is last. */
+  /** In the order in which they are searched. */
   readonly #questions: Question[] = [];
   readonly #expected: readonly RegisterPromise[];
   readonly #initialOf: InitialOf;
@@ -83,15 +83,14 @@ export class WeakerPromises {
     return asked.some(isBroken) || !asked.some(isOpen);
   }
 
-  /** Gives every open question a short search, so that a hard key cannot hide a plain violation on another. */
-  searchBriefly(): void {
-    this.#search(EFFORT_MIN, WEAKER_PROMISES);
+  /** Every key gets a short search first, so that a hard one cannot hide a plain violation on another. */
+  searchBriefly(promises: readonly RegisterPromise[] = this.#expected): void {
+    this.#search(EFFORT_MIN, promises);
   }
 
   searchToTheLimits(): void {
-    const promises = this.#expected.includes(ACROSS) ? [...this.#expected, 'sequential' as const] : this.#expected;
     for (let effort = 4 * EFFORT_MIN; !this.isDecided && !this.#limits.interrupted(); effort *= 4)
-      this.#search(effort, promises);
+      this.#search(effort, this.#expected);
   }
 
   /** For a linearizable history. */
@@ -103,7 +102,9 @@ export class WeakerPromises {
     for (const question of this.#questions) {
       const { promise, operations } = question;
       infer(question);
-      if (!isOpen(question) || !promises.includes(promise) || this.#limits.interrupted()) continue;
+      // A contradiction within one key is easier to find there.
+      const isAsked = promises.includes(promise) || (promise === 'sequential' && promises.includes(ACROSS));
+      if (!isOpen(question) || !isAsked || this.#limits.interrupted()) continue;
       const registers = registersOf(operations, this.#initialOf);
       const decision = decide(promise, registers, effort, this.#limits);
       if (decision === 'kept') question.answer = 'kept';

@@ -1,7 +1,7 @@
 /** The verdict on a history of which only weaker promises are expected, and what is left of them after a violation of linearizability. */
 
 import type { Operation } from '../../history/operation.ts';
-import type { WeakerPromise } from '../expectations.ts';
+import { WEAKER_PROMISES, type WeakerPromise } from '../expectations.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from '../judge-options.ts';
 import { judgeLinearizable, toCheck, underNilReads, withReason } from '../linearizability.ts';
 import { initialFor } from '../models/first-values.ts';
@@ -13,6 +13,8 @@ import type { PromisesVerdict, Verdict } from '../verdict.ts';
 import { WeakerPromises } from './promises.ts';
 import type { InitialOf } from './versions.ts';
 
+/** In a longer history, promises that were not expected get no search. */
+const UNASKED_OPERATIONS_MAX = 10_000;
 const KEY_BY_KEY =
   'each key was judged alone; to require one order of the operations on all keys, expect sequential-across-keys';
 
@@ -33,12 +35,15 @@ export function judgeWeaker(
     const { stranger } = weaker;
     if (stranger === undefined) weaker.searchBriefly();
     if (!weaker.isDecided) {
-      const share = stranger === undefined ? timeMs / 4 : timeMs;
+      // A linearizable history keeps every promise, and that check is better at timeouts.
+      const share = stranger === undefined ? Math.min(timeMs, performance.now() - started + timeMs / 4) : timeMs;
       const same = { ...options, nilReads: 'value', ...(first !== initial && { initial: first }) } as const;
       if (judgeLinearizable(model, part, { ...same, timeMs: share, onlyPass: true }, started).outcome === 'pass')
         weaker.keepAll();
       else if (stranger === undefined) weaker.searchToTheLimits();
     }
+    if (stranger === undefined && part.length <= UNASKED_OPERATIONS_MAX)
+      weaker.searchBriefly(WEAKER_PROMISES.filter((promise) => !expected.includes(promise)));
     const { promises, results } = weaker.conclude(
       stranger !== undefined
         ? `that takes reads, writes and compare-and-sets, but the history has the operation ${stranger.f}`

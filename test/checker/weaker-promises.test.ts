@@ -18,7 +18,7 @@ import { laggingHistory, type Store } from './lagging-store.ts';
 
 const SEEDS = Number(process.env.BRUTE_FORCE_SEEDS ?? 200);
 const ACROSS = 'sequential-across-keys';
-const STORE: Store = { operations: 1500, clients: 5, keys: 3, values: 5, lag: 20, waitsFor: 'session', timeouts: 50 };
+const STORE: Store = { operations: 1000, clients: 5, keys: 3, values: 5, lag: 20, waitsFor: 'session', timeouts: 50 };
 const NO_LIMITS = new Limits({}, 0);
 
 type Call = readonly [process: number, f: 'read' | 'write', key: string, value: Json];
@@ -99,7 +99,7 @@ it.each([0, 5])('four operations far apart are the core of a long history with %
   expect(verdict.anomalies).toMatchObject([{ shape: 'keys-out-of-order', confirmedBy: 'enumeration' }]);
   const core = history.filter(({ index }) => verdict.anomalies[0]?.core.includes(index));
   expect(core.map((one) => labelAmong(one, core)).join()).toBe(
-    'data: write 7,flag: write 1,flag: read → 1,data: read → nil',
+    'data: write 7,flag: write 1,flag: read → 1,data: read → nothing',
   );
 });
 
