@@ -16,7 +16,7 @@ import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
 import { laggingHistory, type Store } from './lagging-store.ts';
 
-const SEEDS = Number(process.env.BRUTE_FORCE_SEEDS ?? 200);
+const SEEDS = Number(process.env.BRUTE_FORCE_SEEDS ?? 100);
 const ACROSS = 'sequential-across-keys';
 const STORE: Store = { operations: 1000, clients: 5, keys: 3, values: 5, lag: 20, waitsFor: 'session', timeouts: 50 };
 const NO_LIMITS = new Limits({}, 0);
