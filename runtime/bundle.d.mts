@@ -7,5 +7,5 @@ export function freshBundle(): string;
  */
 export function freshBuild(root: string, cache: string, build: (directory: string) => readonly string[]): string;
 
-/** Compiles into a folder. Returns the files that went into it. */
-export function buildBundle(directory: string): string[];
+/** Compiles into a folder, together with the given dependencies. Returns the files that went into it. */
+export function buildBundle(directory: string, packages?: readonly string[]): string[];

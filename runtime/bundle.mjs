@@ -48,6 +48,14 @@ const BROWSER = {
   bar: 'service/bar.css',
   service: 'service/service.css',
 };
+/**
+ * Nearly every command loads these, and Node takes longer to find their many files than to run them. A checkout compiles them in. The
+ * published package imports them, so that users get their updates. zod-openapi must use the same copy of zod as we do.
+ */
+const COMPILED_IN = ['big.js', 'commander', 'yaml', 'zod', 'zod-openapi'];
+/** The CommonJS among those requires Node's own modules. */
+const REQUIRE =
+  "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);";
 /** Files that affect the bundle without being part of it. */
 const SETTINGS = ['package.json', 'package-lock.json', 'tsconfig.json', 'runtime/bundle.mjs'];
 
@@ -62,7 +70,7 @@ const KEPT_MS = 24 * 3600 * 1000;
 /** Returns the folder with this checkout's compiled code, recompiling first if the sources have changed. */
 export function freshBundle() {
   const root = sourceRoot();
-  const build = (directory) => [...buildBundle(directory), ...SETTINGS];
+  const build = (directory) => [...buildBundle(directory, COMPILED_IN), ...SETTINGS];
   return freshBuild(root, join(root, 'node_modules', '.cache', 'ordeal'), build);
 }
 
@@ -94,9 +102,10 @@ export function freshBuild(root, cache, build) {
   return join(cache, directory);
 }
 
-/** Compiles into a folder. Returns the files that went into it. */
-export function buildBundle(directory) {
+/** Compiles into a folder, together with the given dependencies. Returns the files that went into it. */
+export function buildBundle(directory, packages = []) {
   const absWorkingDir = sourceRoot();
+  const { dependencies } = read(join(absWorkingDir, 'package.json'));
   const { buildSync } = esbuild();
   const common = { absWorkingDir, outdir: directory, bundle: true, metafile: true, logLevel: 'error' };
   const forNode = { ...common, platform: 'node', target: TARGET };
@@ -106,7 +115,8 @@ export function buildBundle(directory) {
       entryPoints: PROGRAMS,
       format: 'esm',
       splitting: true,
-      packages: 'external',
+      external: Object.keys(dependencies).filter((name) => !packages.includes(name)),
+      banner: { js: REQUIRE },
       outExtension: { '.js': '.mjs' },
       define: { ORDEAL_COMPILED: 'true' },
     },
