@@ -6,6 +6,8 @@ import { scratchDirectory } from '../history/scratch.ts';
 import { STATEMENT_LINE, writeSolo } from './solo-node.ts';
 
 const LOOP = "if (host.id === 'n2' && asked === 12) for (;;);";
+/** The same for Ordeal, but it leaves the processor to other tests. */
+const PAUSING_LOOP = LOOP.replace(';;);', ';;) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);');
 const FINDING = new RegExp(`loops forever at solo\\.mjs:${STATEMENT_LINE}:`);
 const SIMULATED = 'run --world simulator --seed 5 --faults none --time 1s';
 
@@ -19,7 +21,7 @@ function projectWith(statement: string, definition = '') {
 
 describe('a node that loops forever', () => {
   it('is a finding with its seed and its line in every command', async ({ expect }) => {
-    const ordeal = projectWith(LOOP);
+    const ordeal = projectWith(PAUSING_LOOP);
     const first = await ordeal(`${SIMULATED} --json`);
     const { trial, ...told } = JSON.parse(first.out);
     expect(told).toMatchObject({ outcome: 'violation', seed: 5, sentence: expect.stringMatching(FINDING) });
