@@ -10,6 +10,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Operation } from '../history/operation.ts';
 import { compiled, ordealDirectory } from '../runtime/compiled.ts';
 import { COMMAND, ordealIn } from './cli/command.ts';
+import { ordealInProcess } from './cli/in-process.ts';
 
 export interface Asked {
   readonly name: string;
@@ -31,6 +32,9 @@ interface Answer {
   readonly answer: unknown;
 }
 
+/** These commands run none of the data's programs, so they need no process of their own. */
+const ONLY_DATA = ['show', 'export', 'report', 'import', 'merge'];
+
 /** Defines the tests of one format. Returns the folder with the copy of its data. */
 export function testStoredData(
   data: string,
@@ -50,7 +54,7 @@ export function testStoredData(
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   const run = async ({ name, args, keep, runsReplicas }: Asked): Promise<void> => {
-    const { code, out, err } = await ordealIn(folder, ...args);
+    const { code, out, err } = await (ONLY_DATA.includes(args[0] ?? '') ? ordealInProcess : ordealIn)(folder, ...args);
     if (runsReplicas) expect([0, 1], err).toContain(code);
     else expect({ exit: code, answer: keep(out, folder) ?? null }, err).toEqual(pick(expected[name]));
   };

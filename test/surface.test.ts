@@ -3,7 +3,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { OFFERED_MODELS } from '../checker/models/registry.ts';
 import { parseSpec } from '../trial/spec/spec.ts';
-import { ordeal } from './cli/command.ts';
+import { ordealInProcess } from './cli/in-process.ts';
 import { runService, scratchStore, stopAndRemove } from './service/running.ts';
 
 const COMMANDS: { readonly [command: string]: string } = {
@@ -61,7 +61,7 @@ const JUDGED_BY =
 
 describe('the public interface of version 0.1.0', () => {
   it.each(Object.entries(COMMANDS))('ordeal %s has its flags', async (command, flags) => {
-    const { code, out } = await ordeal(...command.split(' '), '--help');
+    const { code, out } = await ordealInProcess('.', ...command.split(' '), '--help');
     expect(code).toBe(0);
     const offered = new Set(out.match(/--[a-z-]+/g));
     expect(flags.split(' ').filter((flag) => !offered.has(flag))).toEqual([]);

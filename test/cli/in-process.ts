@@ -1,0 +1,21 @@
+/** Runs a command in the test's own process, which saves half a second. Not for commands that load a user's file or start nodes. */
+
+import { vi } from 'vitest';
+import { main } from '../../cli/main.ts';
+import { saveProcessState } from '../process-state.ts';
+import type { Ended } from './command.ts';
+
+/** Nothing else may run meanwhile, because the folder and the output belong to the whole process. */
+export async function ordealInProcess(folder: string, ...args: readonly string[]): Promise<Ended> {
+  const restore = saveProcessState();
+  const spies = [process.stdout, process.stderr].map((stream) => vi.spyOn(stream, 'write').mockReturnValue(true));
+  process.chdir(folder);
+  try {
+    const code = await main(args);
+    const [out = '', err = ''] = spies.map((spy) => spy.mock.calls.map(([text]) => text).join(''));
+    return { code, out, err };
+  } finally {
+    for (const spy of spies) spy.mockRestore();
+    restore();
+  }
+}
