@@ -15,6 +15,7 @@ const TRIALS = [
   '2026-12-25-0731-workload-s107',
 ];
 const SMALL = '--faults none --time 3s --rate 100 --seed 1 --json --quiet';
+const OWN_WORKLOAD = 'system.js --set reads=old --workload ./programs/workload.ts --model ./programs/model.js';
 
 /** Order matters: some commands use the output of earlier ones. */
 export const COMMANDS: readonly Asked[] = [
@@ -42,7 +43,6 @@ export const COMMANDS: readonly Asked[] = [
   ].map((rest) => ask(`check --json histories/${rest}`, checked)),
   ...[
     'system.js',
-    'system.js --set reads=old --workload ./programs/workload.ts --model ./programs/model.js',
     'node.js',
     'node.js --world simulator',
     'node.js --world simulator --workload ./programs/judged.js',
@@ -52,9 +52,12 @@ export const COMMANDS: readonly Asked[] = [
   ask('run --spec spec.json --system ./programs/node.js --json --quiet', outcome),
   // A spec alone never runs a file.
   ask('run --spec spec.json --quiet'),
-  ask('run --spec-of s106 --store store --system ./programs/system.js --json --quiet', outcome),
   ask('hunt --system ./programs/node.js --set reads=local --seeds 10 --threads 1 --no-shrink --quiet'),
-  ask(`compare ./programs/system.js ./programs/system.js:reads=old --workload register ${SMALL}`),
+  ...[
+    ask(`run --system ./programs/${OWN_WORKLOAD} ${SMALL}`, outcome),
+    ask('run --spec-of s106 --store store --system ./programs/system.js --json --quiet', outcome),
+    ask(`compare ./programs/system.js ./programs/system.js:reads=old --workload register ${SMALL}`),
+  ].map((asked): Asked => ({ ...asked, waits: true })),
 ];
 
 export const ROUTES: readonly Route[] = [
