@@ -1,6 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 const results = process.env.ORDEAL_TEST_RESULTS;
 
@@ -13,18 +15,28 @@ const FILES = ['checker', 'examples', 'test'].flatMap((folder) =>
     .filter((name) => name.endsWith('.test.ts') && !name.includes('node_modules'))
     .map((name) => `${folder}/${name}`),
 );
-/** Small files that take long. The isolated files start first, so none of these is left for the end. */
-const LONG = /^(examples|test\/(format-\d+|project))\//;
-const CHANGES_GLOBAL_STATE = /\bvi\b|own-definitions|shared-runner|process\.(chdir|on\(|env\.\w+ =)/;
+/** Replaced modules and timers would reach other files, and so would what Ordeal has learnt from a replaced environment. */
+const NEEDS_OWN_PROCESS = /\bvi\.(mock|stubEnv|useFakeTimers)\b|process\.on\(/;
 /** All other files share a process, which loads the source once. */
-const ISOLATED = FILES.filter(
-  (file) => LONG.test(file) || CHANGES_GLOBAL_STATE.test(readFileSync(pathOf(file), 'utf8')),
-);
+const ISOLATED = FILES.filter((file) => NEEDS_OWN_PROCESS.test(readFileSync(pathOf(file), 'utf8')));
+const LONG = /\/test\/(format-\d+|project)\//;
+const QUICK = /\/(checker\/porcupine-ts|test\/(checker|cluster\/(?!lab)|history|world))/;
+
+/** Vitest takes a large file for a long one. Here small files that take long start early, and quick ones keep the cores busy at the end. */
+class LongFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    // The isolated files stay together, because a shared process ends when one of them is next.
+    const rank = ({ project, moduleId }: TestSpecification): number =>
+      project.name === 'isolated' ? 0 : LONG.test(moduleId) ? 1 : QUICK.test(moduleId) ? 3 : 2;
+    return (await super.sort(files)).sort((a, b) => rank(a) - rank(b));
+  }
+}
 
 export default defineConfig({
   resolve: { alias: { ordeal: pathOf('index.ts') } },
   test: {
     setupFiles: ['test/setup.ts'],
+    sequence: { sequencer: LongFirst },
     projects: [
       { extends: true, test: { name: 'isolated', include: ISOLATED } },
       { extends: true, test: { name: 'shared', include: FILES, exclude: ISOLATED, isolate: false } },
@@ -32,8 +44,8 @@ export default defineConfig({
     // Generous: a timeout guards against a hang, it measures nothing, and a machine may be starved.
     testTimeout: 600_000,
     hookTimeout: 600_000,
-    // One more than CI has cores, because many tests wait for their servers.
-    maxWorkers: 3,
+    // One more than there are cores, because many tests wait for their servers.
+    maxWorkers: availableParallelism() + 1,
     // CI reads the counts of its closing line from the JSON record.
     reporters: results ? ['default', ['json', { outputFile: results }]] : ['default'],
   },

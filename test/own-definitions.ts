@@ -1,13 +1,31 @@
 /** Collects the systems, workloads and files of one test file, and parses specs that name them. */
 
+import { expect } from 'vitest';
 import type { System } from '../systems/define/system.ts';
-import { BUILT_IN, type FileRole, type GivenFile, withSystem, withWorkload } from '../trial/spec/definitions.ts';
+import {
+  BUILT_IN,
+  type Definitions,
+  type FileRole,
+  type GivenFile,
+  withSystem,
+  withWorkload,
+} from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { parseSpec } from '../trial/spec/spec.ts';
 import { withFile } from '../trial/spec/user-files.ts';
 import type { Workload } from '../workload/workload.ts';
 
-export const own = { definitions: BUILT_IN };
+/** Test files share this module, but not their definitions. */
+const byFile = new Map<string | undefined, Definitions>();
+
+export const own = {
+  get definitions(): Definitions {
+    return byFile.get(expect.getState().testPath) ?? BUILT_IN;
+  },
+  set definitions(definitions: Definitions) {
+    byFile.set(expect.getState().testPath, definitions);
+  },
+};
 
 export const ownSpec = (input: object): CompleteSpec => parseSpec({ ...input, ...own });
 

@@ -7,9 +7,10 @@ import { openStore } from '../../history/store/store.ts';
 import { keepFinds } from '../../series/hunt/keep-finds.ts';
 import { readCorpus } from '../../series/repeat/corpus.ts';
 import { Tally } from '../../series/tally.ts';
-import { hunted, runner } from '../series/shared-runner.ts';
+import { sharedRunner } from '../series/shared-runner.ts';
 import { ordeal } from './command.ts';
 
+const { hunted, runner } = sharedRunner();
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-finding-'));
 const file = join(directory, 'file');
 writeFileSync(file, '');

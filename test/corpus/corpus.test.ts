@@ -4,9 +4,10 @@ import { describe, expect, it } from 'vitest';
 import { addToCorpus, readCorpus } from '../../series/repeat/corpus.ts';
 import { checkEntry } from '../../series/repeat/check-entry.ts';
 import { openStore } from '../../history/store/store.ts';
-import { runner } from '../series/shared-runner.ts';
+import { sharedRunner } from '../series/shared-runner.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
+const { runner } = sharedRunner();
 const entries = readCorpus(fileURLToPath(new URL('.', import.meta.url)));
 
 describe('the corpus', () => {

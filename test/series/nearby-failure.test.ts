@@ -2,8 +2,9 @@ import { expect, it } from 'vitest';
 import { nearbyFailure } from '../../series/repeat/nearby-failure.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { runner } from './shared-runner.ts';
+import { sharedRunner } from './shared-runner.ts';
 
+const { runner } = sharedRunner();
 const ORACLE = { violation: 'linearizability', invariant: null } as const;
 const SHRUNK = parseSpec({
   seed: 1,

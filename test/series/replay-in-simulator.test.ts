@@ -6,8 +6,9 @@ import { Tally } from '../../series/tally.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { oracleOf, sameOracle } from '../../trial/verdict/oracle.ts';
-import { runner } from './shared-runner.ts';
+import { sharedRunner } from './shared-runner.ts';
 
+const { runner } = sharedRunner();
 const SECOND = 1_000_000_000;
 
 /** A failing trial, as if it had been seen on processes: what clients saw, and when its faults began and ended. */

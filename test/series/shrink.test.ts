@@ -6,8 +6,9 @@ import { type Simulated, simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { type Oracle, oracleOf, sameOracle } from '../../trial/verdict/oracle.ts';
-import { runner } from './shared-runner.ts';
+import { sharedRunner } from './shared-runner.ts';
 
+const { runner } = sharedRunner();
 const BUG = 'no-dedupe';
 
 async function failing(): Promise<{ spec: CompleteSpec; simulated: Simulated }> {

@@ -11,9 +11,10 @@ import { startSystem } from '../../trial/start-system.ts';
 import type { Oracle } from '../../trial/verdict/oracle.ts';
 import { ordealIn } from '../cli/command.ts';
 import { addFile, own, ownSpec } from '../own-definitions.ts';
-import { hunted, runner } from '../series/shared-runner.ts';
+import { sharedRunner } from '../series/shared-runner.ts';
 import { observed, SECOND } from '../world/simulator/stand-in.ts';
 
+const { hunted, runner } = sharedRunner();
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-nodes-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const EXAMPLE = 'examples/my-node.js';

@@ -9,8 +9,9 @@ import { withoutUndefined } from '../../trial/project/project.ts';
 import { BUILT_IN, withProgram, withSystem } from '../../trial/spec/definitions.ts';
 import { type FieldName, type Fields, runCommandOf } from '../../trial/spec/fields.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { runner } from '../series/shared-runner.ts';
+import { sharedRunner } from '../series/shared-runner.ts';
 
+const { runner } = sharedRunner();
 const SEED = 20_261_225;
 
 /** Reads a printed command as a shell and Ordeal's own command line would. */

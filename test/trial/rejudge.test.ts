@@ -12,8 +12,9 @@ import { storedSpec, storedVerdict } from '../../trial/stored.ts';
 import { judgeRecord } from '../../trial/verdict/judge-record.ts';
 import { oracleOf } from '../../trial/verdict/oracle.ts';
 import { differingOperation, rejudge } from '../../trial/verdict/rejudge.ts';
-import { runner } from '../series/shared-runner.ts';
+import { sharedRunner } from '../series/shared-runner.ts';
 
+const { runner } = sharedRunner();
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-rejudge-'));
 const original = join(directory, 'original');
 let recorded: TrialResult;

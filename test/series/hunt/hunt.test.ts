@@ -4,9 +4,10 @@ import type { TrialSummary } from '../../../series/summary.ts';
 import type { Tally } from '../../../series/tally.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { addFile, own } from '../../own-definitions.ts';
-import { hunted } from '../shared-runner.ts';
+import { sharedRunner } from '../shared-runner.ts';
 import { writeSolo } from '../solo-node.ts';
 
+const { hunted } = sharedRunner();
 const correct = { bugs: [], timeMs: 1000 };
 const limits = { seedsMax: 24, keepGoing: true };
 

@@ -10,8 +10,9 @@ import { parseSpec } from '../../../trial/spec/spec.ts';
 import { register } from '../../../workload/register.ts';
 import { WorkloadRun } from '../../../workload/run.ts';
 import { ordeal } from '../../cli/command.ts';
-import { runner } from '../shared-runner.ts';
+import { sharedRunner } from '../shared-runner.ts';
 
+const { runner } = sharedRunner();
 const store = mkdtempSync(join(tmpdir(), 'ordeal-hunt-'));
 afterAll(() => rmSync(store, { recursive: true, force: true }));
 const seeds = Array.from({ length: 200 }, (_, at) => at);
