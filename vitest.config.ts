@@ -3,11 +3,11 @@ import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { speedUpProcesses } from './test/environment.ts';
 
 const results = process.env.ORDEAL_TEST_RESULTS;
 
-// Node parses these certificates at every start. The tests start thousands of processes, and none of them leaves this machine.
-delete process.env.NODE_EXTRA_CA_CERTS;
+speedUpProcesses();
 
 const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 const FILES = ['checker', 'examples', 'test'].flatMap((folder) =>

@@ -1,0 +1,19 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { withoutShim } from '../../../../world/simulator/programs/interpreter.ts';
+import { scratchDirectory } from '../../../history/scratch.ts';
+import { saveProcessState } from '../../../process-state.ts';
+
+it("a version manager's script is replaced by the interpreter that it stands for", () => {
+  const folder = scratchDirectory();
+  const [shims, real, program] = [join(folder, 'shims'), join(folder, 'python'), join(folder, 'node.py')];
+  mkdirSync(shims);
+  writeFileSync(join(shims, 'python0.1'), `#!/bin/sh\necho '${real}'\n`, { mode: 0o755 });
+  writeFileSync(real, '');
+  writeFileSync(program, '#!/usr/bin/env python0.1\n');
+  onTestFinished(saveProcessState());
+  process.env.PATH = shims + delimiter + process.env.PATH;
+  expect(withoutShim(['python0.1', program])).toEqual([real, program]);
+  expect(withoutShim([program, '--flag'])).toEqual([real, program, '--flag']);
+});
