@@ -63,7 +63,8 @@ it('the first commands lead from an empty folder to a report', async () => {
     '--faults',
     'none',
     '--time',
-    '4s',
+    '20s',
+    '--fail-fast',
     '--json',
   ];
   const ran = await ordealIn(folder, ...command);
