@@ -11,10 +11,11 @@ import type { Violation } from '../porcupine-ts/src/outcome.ts';
 import type { Timeline } from '../porcupine-ts/src/timeline.ts';
 import type { Anomaly } from '../verdict.ts';
 import { counterAnomaly, recounted } from './counters.ts';
+import { revisionAnomaly } from './etcd.ts';
 import { KINDS } from './kinds.ts';
 import { idAnomaly, lockAnomaly, twoHolders } from './locks.ts';
 import { type Call, type Found, type Part, shown } from './part.ts';
-import { type CheckedModel, smallCore, tryEveryOrder } from './proof.ts';
+import { type CheckedModel, searchBriefly, smallCore, tryEveryOrder } from './proof.ts';
 import { queueAnomaly } from './queues.ts';
 import { refusedCas, registerAnomalies } from './registers.ts';
 import { setAnomalies, setAnomaly } from './sets.ts';
@@ -88,22 +89,15 @@ export function explainAnomaly(rejected: Rejected): Anomaly | readonly number[] 
     }
   const count = recounted(part, rejection.timeline);
   if (count !== null) {
-    const core = (count.proof ?? []).map(({ id }) => id);
-    const violation = {
-      core,
-      about: null,
-      startsFrom: null,
-      confirmedBy: null,
-      minimal: false,
-      stuckAt: count.answer,
-      longest: [],
-    };
-    const text = `No choice among the adds ${core.length > 1 ? 'between these reads' : 'before this read'} gives this count.`;
-    return {
-      ...anomalyOf(rejected, violation, count),
-      confirmedBy: 'recounting',
-      argument: [{ text, operations: core }],
-    };
+    const text = `No choice among the adds ${count.proof?.[1] ? 'between these reads' : 'before this read'} gives this count.`;
+    return argued(rejected, count, 'recounting', text);
+  }
+  const misfit = revisionAnomaly(part, rejection.timeline);
+  if (misfit !== null) {
+    // Any late answer is impossible in an empty store, so a search of the core alone would confirm nothing.
+    const { outcome, linearization } = searchBriefly(model, calls);
+    const confirmedBy = outcome === 'violation' ? 'textbook search' : null;
+    return linearization ?? argued(rejected, misfit, confirmedBy, `The request ${misfit.facts.summary}.`);
   }
   const core = smallCore(model, rejection, Math.min(CORE_MS, started + timeMs - performance.now()));
   if (core === null) return null;
@@ -116,6 +110,21 @@ export function explainAnomaly(rejected: Rejected): Anomaly | readonly number[] 
   // Prefer the classifier's proof: it has every operation that the sentence relies on, so it is easier to follow than the core.
   const complete = kind?.proof === undefined ? null : tryEveryOrder(model, kind.proof);
   return anomalyOf(rejected, complete ?? core, kind ?? null);
+}
+
+/** An anomaly that rests on an argument about the whole partition. */
+function argued(rejected: Rejected, kind: Found, confirmedBy: string | null, text: string): Anomaly {
+  const core = (kind.proof ?? []).map(({ id }) => id);
+  const violation = {
+    core,
+    about: null,
+    startsFrom: null,
+    confirmedBy: null,
+    minimal: false,
+    stuckAt: kind.answer,
+    longest: [],
+  };
+  return { ...anomalyOf(rejected, violation, kind), confirmedBy, argument: [{ text, operations: core }] };
 }
 
 function anomalyOf({ key, operations, model }: Rejected, violation: Violation, kind: Found | null): Anomaly {

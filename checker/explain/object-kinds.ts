@@ -1,4 +1,4 @@
-/** Anomalies of queues, stacks, priority queues, sets, counters, locks and jobs. */
+/** Anomalies of queues, stacks, priority queues, sets, counters, locks, jobs and etcd. */
 
 import { kind } from './kind.ts';
 import { part } from './register-kinds.ts';
@@ -159,5 +159,12 @@ export const OBJECT_KINDS = {
       'An acquire may be refused only while the lock is held, and a release only if the client does not hold the lock.',
     roles: ['read'],
     sentence: ({ read }) => `${read.call} was refused, although it should have succeeded`,
+  }),
+  'contradicts-revisions': kind({
+    title: 'Answer that contradicts the revisions',
+    meaning:
+      'Each change to etcd gets the next revision, and each answer must show the store as it was at its revision. This one does not.',
+    roles: ['read'],
+    sentence: ({ read }, { summary }) => `${read.call} ${summary}`,
   }),
 };

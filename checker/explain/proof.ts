@@ -5,7 +5,7 @@ import { confirm } from '../porcupine-ts/src/explain/proof.ts';
 import { explainViolation, type Rejection } from '../porcupine-ts/src/explain/violation.ts';
 import type { Model, Value } from '../porcupine-ts/src/model.ts';
 import type { Violation } from '../porcupine-ts/src/outcome.ts';
-import { textbookSearch } from '../porcupine-ts/src/textbook-search.ts';
+import { type TextbookResult, textbookSearch } from '../porcupine-ts/src/textbook-search.ts';
 import type { Call } from './part.ts';
 
 export type CheckedModel = Model<unknown, unknown, Value>;
@@ -20,6 +20,10 @@ export function tryEveryOrder(model: CheckedModel, calls: readonly Call[]): Viol
   const core = [...calls].sort((a, b) => a.call - b.call).map(({ id }) => id);
   return { core, about: null, startsFrom: null, confirmedBy, minimal: false, stuckAt: core.at(-1) ?? 0, longest };
 }
+
+/** A second opinion on a whole partition, if one is cheap. */
+export const searchBriefly = (model: CheckedModel, calls: readonly Call[]): TextbookResult =>
+  textbookSearch(model, calls, { stepsMax: 20_000, memoryBytes: 2 ** 26 });
 
 /**
  * Finds a small non-linearizable core of a partition. If none is confirmed in time, an independent search checks the whole partition. That

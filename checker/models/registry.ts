@@ -20,7 +20,7 @@ import { casRegister, register } from '../porcupine-ts/src/models/register.ts';
 import { TRANSACTION_MODELS } from '../transactions/models.ts';
 import { priorityQueueModel, queueModel, setModel, stackModel, unorderedQueueModel } from './collections.ts';
 import { counterModel, mutexModel, semaphoreModel } from './counting.ts';
-import { etcdModel } from './etcd.ts';
+import { etcdModel } from './etcd/model.ts';
 import {
   type HistoryModel,
   knows,

@@ -3,70 +3,86 @@
 import type { Json } from '../operation.ts';
 import { type EventRecord, F } from './fields.ts';
 
-/** Go writes unused parts of a request as null, 0 or "". */
+/** Go writes unused parts of a request as null, 0 or "". A field that an older layout lacks is null, too. */
 const at = (json: Json | undefined, ...path: readonly string[]): Json =>
   path.reduce<Json>((inner, name) => (inner as { readonly [name: string]: Json } | null)?.[name] ?? null, json ?? null);
-const listOf = (json: Json): readonly Json[] => (Array.isArray(json) ? json : []);
-const used = (fields: { readonly [name: string]: Json }): Json =>
-  Object.fromEntries(Object.entries(fields).filter(([, value]) => (Array.isArray(value) ? value.length > 0 : value)));
+const each = (json: Json, read: (item: Json) => Json): Json => (Array.isArray(json) ? json.map(read) : null);
+const used = (fields: { readonly [name: string]: Json }): { readonly [name: string]: Json } =>
+  Object.fromEntries(Object.entries(fields).filter(([, value]) => value));
 
 /** Long values are recorded as hashes. */
 const storedIn = (json: Json): Json => at(json, 'Value', 'Hash') || at(json, 'Value', 'Value');
-const rangeOf = (range: Json): Json =>
-  used({ get: at(range, 'Start'), to: at(range, 'End'), limit: at(range, 'Limit') });
-const entriesOf = (answer: Json): Json =>
-  listOf(at(answer, 'KVs')).map((entry) => [at(entry, 'Key'), storedIn(entry), at(entry, 'ModRevision')]);
+const entryOf = (entry: Json): Json => [
+  at(entry, 'Key'),
+  storedIn(entry),
+  at(entry, 'ModRevision'),
+  at(entry, 'Version'),
+];
+const conditionOf = (one: Json): Json =>
+  used({ key: at(one, 'Key'), revision: at(one, 'ExpectedRevision'), version: at(one, 'ExpectedVersion') });
 
 function stepOf(step: Json): Json {
-  const put = at(step, 'Put');
-  if (at(step, 'Type') === 'put-operation')
-    return used({ put: at(put, 'Key'), value: storedIn(put), lease: at(put, 'LeaseID') });
-  return at(step, 'Type') === 'delete-operation' ? { delete: at(step, 'Delete', 'Key') } : rangeOf(at(step, 'Range'));
+  const [type, put, range] = [at(step, 'Type'), at(step, 'Put'), at(step, 'Range')];
+  if (type === 'put-operation') return used({ put: at(put, 'Key'), value: storedIn(put), lease: at(put, 'LeaseID') });
+  if (type === 'delete-operation') return { delete: at(step, 'Delete', 'Key') };
+  const [to, limit, keysOnly] = [at(range, 'End'), at(range, 'Limit'), at(range, 'KeysOnly')];
+  return { get: at(range, 'Start') ?? '', ...used({ to, limit, keysOnly, revision: at(range, 'Revision') }) };
 }
 
-/** Rewrites a record of such a report into an operation of the model `etcd`. Returns false for any other record. */
-export function fromEtcdReport(record: EventRecord): boolean {
-  const [input, output] = [record[F.value], record[F.result]];
-  const type = at(input, 'Type');
-  if (
-    typeof type !== 'string' ||
-    !['Txn', 'Range', 'LeaseGrant', 'LeaseRevoke'].some((name) => name in (input as object))
-  )
-    return false;
+function requestOf(input: Json): readonly [f: string, value: Json] {
+  const type = String(at(input, 'Type'));
+  if (type === 'range') return [type, stepOf(input)];
+  if (type === 'compact') return [type, at(input, 'Compact', 'Revision')];
+  if (type === 'leaseGrant') return ['grant', at(input, 'LeaseGrant', 'LeaseID')];
+  if (type === 'leaseRevoke') return ['revoke', at(input, 'LeaseRevoke', 'LeaseID')];
+  if (type !== 'txn') return type === 'defragment' ? ['unchecked', type] : [type, null];
+  const steps = (name: string): Json => each(at(input, 'Txn', name), stepOf);
+  const conditions = used({ if: each(at(input, 'Txn', 'Conditions'), conditionOf) });
+  return [
+    'transaction',
+    { ...conditions, do: steps('OperationsOnSuccess') ?? [], ...used({ else: steps('OperationsOnFailure') }) },
+  ];
+}
+
+function answerOf(f: string, output: Json): Json {
   const revision = at(output, 'Revision');
-  const set = (f: string, value: Json, result: Json): void => {
-    [record[F.f], record[F.value], record[F.result]] = [f, value, result];
-  };
-  if (type === 'range' && !at(input, 'Range', 'Revision'))
-    set('range', rangeOf(at(input, 'Range')), { found: [entriesOf(at(output, 'Range'))], revision });
-  else if (type === 'txn') {
-    const part = (name: string): readonly Json[] => listOf(at(input, 'Txn', name));
-    const conditions = part('Conditions').map((one) =>
-      used({ key: at(one, 'Key'), revision: at(one, 'ExpectedRevision'), version: at(one, 'ExpectedVersion') }),
-    );
-    const request = used({
-      if: conditions,
-      do: part('OperationsOnSuccess').map(stepOf),
-      else: part('OperationsOnFailure').map(stepOf),
-    });
-    set(
-      'transaction',
-      request,
-      used({
-        failed: at(output, 'Txn', 'Failure'),
-        found: listOf(at(output, 'Txn', 'Results')).map(entriesOf),
-        revision,
-      }),
-    );
-  } else if (type === 'leaseGrant') set('grant', at(input, 'LeaseGrant', 'LeaseID'), null);
-  else if (type === 'leaseRevoke') set('revoke', at(input, 'LeaseRevoke', 'LeaseID'), { revision });
-  else if (['range', 'compact', 'defragment'].includes(type)) set('unchecked', type, null);
-  else set(type, null, null);
-  const isPartial = at(output, 'Persisted') || at(output, 'PartialResponse');
-  const error = at(output, 'Error') || at(output, 'ClientError') || (isPartial ? 'no answer' : null);
-  if (error !== null) [record[F.error], record[F.result], record[F.completedAt]] = [error, null, null];
+  if (at(output, 'Persisted') || at(output, 'PartialResponse'))
+    return used({ partial: true, revision: at(output, 'PersistedRevision') || revision });
+  // The revision in these answers is a placeholder.
+  if (f === 'compact' || f === 'unchecked') return {};
+  const results = f === 'range' ? [at(output, 'Range')] : at(output, 'Txn', 'Results');
+  const found = each(results, (result) => each(at(result, 'KVs'), entryOf) ?? []);
+  const counts = each(results, (result) => at(result, 'Count'));
+  const deleted = f === 'range' ? null : each(results, (result) => at(result, 'Deleted'));
+  return { revision, ...used({ failed: at(output, 'Txn', 'Failure'), found, counts, deleted }) };
+}
+
+/** The two constants that a report uses as codes for a definite refusal. */
+const REFUSALS: ReadonlyMap<Json, string> = new Map([
+  ['mvcc: required revision has been compacted', 'compacted'],
+  ['mvcc: required revision is a future revision', 'future'],
+]);
+
+export const isEtcdRequest = (input: Json): boolean =>
+  typeof at(input, 'Type') === 'string' &&
+  ['Txn', 'Range', 'LeaseGrant', 'LeaseRevoke', 'Compact'].some((name) => name in (input as object));
+
+/** An operation of the model `etcd`. With an error, its outcome is unknown: it may still take effect after its recorded return. */
+export function etcdOperation(input: Json, output: Json): { f: string; value: Json; result: Json; error: Json } {
+  const [f, value] = requestOf(input);
+  const refused = REFUSALS.get(at(output, 'ClientError'));
+  if (refused !== undefined) return { f, value, result: { refused }, error: null };
+  const error = at(output, 'Error') || at(output, 'ClientError') || (output === null ? 'no answer' : null);
+  return { f, value, result: error === null ? answerOf(f, output) : null, error };
+}
+
+/** Rewrites a record of such a report. Returns false for any other record. */
+export function fromEtcdReport(record: EventRecord): boolean {
+  if (!isEtcdRequest(record[F.value] ?? null)) return false;
+  const { f, value, result, error } = etcdOperation(record[F.value] ?? null, record[F.result] ?? null);
+  [record[F.f], record[F.value], record[F.result]] = [f, value, result];
+  if (error !== null) [record[F.error], record[F.completedAt]] = [error, null];
   return true;
 }
 
-export const ETCD_NOTE =
-  "read as a report of etcd's robustness tests; watches, compactions and reads of past revisions are not checked";
+export const ETCD_NOTE = "read as a report of etcd's robustness tests; watches are not checked";

@@ -1,0 +1,176 @@
+/**
+ * Places operations among the revisions. Every revision after the first has exactly one writer, and an answer names the revision that it
+ * saw or made. A timed-out write is placed too, if a read shows a value that no other request puts. The revisions that remain are free:
+ * each was made by one of the unplaced writes.
+ */
+
+import { push } from '../../../history/lists.ts';
+import type { Json } from '../../../history/operation.ts';
+import type { CheckOperation } from '../../porcupine-ts/src/operation.ts';
+import type { Timeline } from '../../porcupine-ts/src/timeline.ts';
+import { canonical } from '../../porcupine-ts/src/value.ts';
+import {
+  type Answer,
+  branchOf,
+  isRange,
+  oldestNeeded,
+  type Request,
+  type Step,
+  type Transaction,
+  transactionOf,
+} from './store.ts';
+
+export type History = Timeline<Request, Answer | null>;
+export type Call = CheckOperation<Request, Answer | null>;
+
+export interface Contradiction {
+  readonly culprit: Call;
+  /** Completes a sentence whose subject is the culprit. */
+  readonly summary: string;
+  /** The operations that it contradicts. */
+  readonly others: readonly Call[];
+}
+
+/** An operation that ran at a known revision. */
+export interface Placed {
+  readonly call: Call;
+  /** Which branch ran; null if that is unknown. */
+  readonly failed: boolean | null;
+  /** The read that placed it, if its own answer did not. */
+  readonly shownBy?: Call;
+}
+
+/** An operation that may have made one of the free revisions in a span. */
+export interface Unplaced {
+  readonly call: Call;
+  readonly from: number;
+  readonly to: number;
+}
+
+export interface Revisions {
+  readonly last: number;
+  readonly writers: ReadonlyMap<number, Placed>;
+  /** The other operations whose answers name a revision. */
+  readonly readers: ReadonlyMap<number, readonly Placed[]>;
+  /** In call order. */
+  readonly unplaced: readonly Unplaced[];
+}
+
+export const stepsOf = ({ input }: Call): readonly Step[] => {
+  const transaction = transactionOf(input) ?? {};
+  return [...branchOf(transaction), ...branchOf(transaction, true)];
+};
+
+export const nameOfValue = (key: string, value: Json | undefined): string => canonical([key, value ?? '']);
+
+const revisionOf = (call: Call | undefined): number => call?.output?.revision ?? 1;
+
+export function placeOperations(history: History): Revisions | Contradiction {
+  const { operations, events } = history;
+  const writers = new Map<number, Placed>();
+  const readers = new Map<number, Placed[]>();
+  const unplaced: Unplaced[] = [];
+  const isLeased = leasesOf(operations);
+  // Of the operations that have returned, those with the highest revision and the highest compaction.
+  let latest: Call | undefined;
+  let compaction: Call | undefined;
+  for (const event of events) {
+    const call = operations[event < 0 ? ~event : event] as Call;
+    const { input, output } = call;
+    const isCarriedOut = output != null && !output.partial && output.refused === undefined;
+    const compacted = Number(compaction?.input.value ?? -1);
+    if (event < 0) {
+      if (revisionOf(call) > revisionOf(latest)) latest = call;
+      if (isCarriedOut && input.f === 'compact' && Number(input.value) > compacted) compaction = call;
+      continue;
+    }
+    if (isCarriedOut && compaction !== undefined && (oldestNeeded(input) ?? compacted) < compacted)
+      return {
+        culprit: call,
+        summary: `succeeded, but revision ${compacted} was already compacted`,
+        others: [compaction],
+      };
+    const revision = output?.revision ?? null;
+    const transaction = isCarriedOut && revision !== null ? transactionOf(input) : null;
+    const writes = transaction === null ? null : writesOf(call, transaction, isLeased);
+    const mayWrite = writes === null && (input.f === 'revoke' || !stepsOf(call).every(isRange));
+    const floor = revisionOf(latest);
+    if (mayWrite)
+      unplaced.push({ call, from: Math.max(floor + 1, revision ?? 0), to: revision ?? Number.POSITIVE_INFINITY });
+    if (revision === null) continue;
+    const says = `${writes ? 'reported a change' : 'was answered'} at revision ${revision}`;
+    if (revision < floor + Number(writes))
+      return {
+        culprit: call,
+        summary: `${says}, but the store had reached revision ${floor} before it began`,
+        others: latest ? [latest] : [],
+      };
+    const placed = { call, failed: writes === null ? null : (output?.failed ?? false) };
+    const rival = writes ? writers.get(revision) : undefined;
+    if (rival !== undefined)
+      return { culprit: call, summary: `${says}, and so did another request`, others: [rival.call] };
+    if (writes) writers.set(revision, placed);
+    else push(readers, revision, placed);
+  }
+  return { last: revisionOf(latest), writers, readers, unplaced: placeByValues(operations, unplaced, writers) };
+}
+
+/** Whether an answered transaction made a revision; null if its answer does not tell all that it changed. */
+function writesOf(
+  call: Call,
+  transaction: Transaction,
+  isLeased: (lease: Json, call: Call) => boolean,
+): boolean | null {
+  const steps = branchOf(transaction, call.output?.failed);
+  if (steps.some((step) => 'put' in step && step.lease != null && !isLeased(step.lease, call))) return null;
+  if (steps.some((step) => 'put' in step)) return true;
+  const deleted = steps.flatMap((step, at) => ('delete' in step ? [call.output?.deleted?.[at] ?? null] : []));
+  return deleted.includes(1) || (deleted.includes(null) ? null : false);
+}
+
+/** Tells whether a lease certainly existed during a call. */
+function leasesOf(operations: readonly Call[]): (lease: Json, call: Call) => boolean {
+  const granted = new Map<Json, number>();
+  const revoked = new Map<Json, number>();
+  for (const { input, call, return: end } of operations.toReversed()) {
+    if (input.f === 'grant' && end !== null) granted.set(input.value, end);
+    if (input.f === 'revoke') revoked.set(input.value, call);
+  }
+  const never = Number.POSITIVE_INFINITY;
+  return (lease, { call, return: end }) =>
+    (granted.get(lease) ?? never) < call && (end ?? never) < (revoked.get(lease) ?? never);
+}
+
+/** Adds to `writers` the writes whose revision a read has shown. Returns the others. */
+function placeByValues(operations: readonly Call[], unplaced: Unplaced[], writers: Map<number, Placed>): Unplaced[] {
+  if (unplaced.length === 0) return unplaced;
+  const puts = new Map<string, number>();
+  const shown = new Map<string, { readonly revision: number; readonly by: Call }>();
+  for (const call of operations) {
+    for (const step of stepsOf(call)) {
+      const name = 'put' in step ? nameOfValue(step.put, step.value) : null;
+      if (name !== null) puts.set(name, (puts.get(name) ?? 0) + 1);
+    }
+    for (const [key, value, revision] of call.output?.found?.flat() ?? []) {
+      // A read of keys only has no values.
+      const name = value && revision <= revisionOf(call) ? nameOfValue(key, value) : null;
+      if (name !== null && !shown.has(name)) shown.set(name, { revision, by: call });
+    }
+  }
+  return unplaced.filter(({ call, from, to }) => {
+    for (const failed of [false, true]) {
+      const steps = branchOf(transactionOf(call.input) ?? {}, failed);
+      // A second put with a lease may have been skipped.
+      if (steps.length > 1 && steps.some((step) => 'lease' in step)) continue;
+      for (const step of steps) {
+        const name = 'put' in step ? nameOfValue(step.put, step.value) : '';
+        const { revision = 0, by } = shown.get(name) ?? {};
+        if (by === undefined || puts.get(name) !== 1 || revision < from || revision > to || writers.has(revision))
+          continue;
+        writers.set(revision, { call, failed, shownBy: by });
+        return false;
+      }
+    }
+    return true;
+  });
+}
