@@ -54,7 +54,9 @@ export function followKeys(history: History, isOver: () => boolean): Followed | 
       }
       if (free.size >= supply) return unwritten(history, revision);
       active = active.filter(({ to }) => to >= revision);
-      const widened = keys.widen(active, revision);
+      const changed = (reads.get(revision) ?? []).flatMap(({ call }) => revokedBy(call, keys));
+      const able = active.filter((candidate) => changed.every((key) => candidate.keys.includes(key)));
+      const widened = keys.widen(able, revision);
       if (widened === null) return null;
       free.set(revision, widened);
     }
@@ -65,6 +67,12 @@ export function followKeys(history: History, isOver: () => boolean): Followed | 
   keys.lookBack(free);
   for (const [revision, { candidates }] of free) if (candidates.size === 0) return unwritten(history, revision);
   return { writers, free, nameOf };
+}
+
+/** The keys that certainly hold the lease that this call revokes. Whoever wrote its revision must have changed them all. */
+function revokedBy({ input: { f, value } }: Call, keys: Possibilities): string[] {
+  if (f !== 'revoke' || !value) return [];
+  return [...keys.keys()].filter((key) => keys.entriesOf(key).every((entry) => entry?.lease === value));
 }
 
 /** Blames the answer that is closest to a revision without a writer. */

@@ -9,6 +9,7 @@ import type { Json } from '../../../history/operation.ts';
 import type { CheckOperation } from '../../porcupine-ts/src/operation.ts';
 import type { Timeline } from '../../porcupine-ts/src/timeline.ts';
 import { canonical } from '../../porcupine-ts/src/value.ts';
+import { type Leases, leasesOf } from './leases.ts';
 import {
   type Answer,
   branchOf,
@@ -70,7 +71,7 @@ export function placeOperations(history: History): Revisions | Contradiction {
   const writers = new Map<number, Placed>();
   const readers = new Map<number, Placed[]>();
   const unplaced: Unplaced[] = [];
-  const isLeased = leasesOf(operations);
+  const leases = leasesOf(operations);
   // Of the operations that have returned, those with the highest revision and the highest compaction.
   let latest: Call | undefined;
   let compaction: Call | undefined;
@@ -92,11 +93,11 @@ export function placeOperations(history: History): Revisions | Contradiction {
       };
     const revision = output?.revision ?? null;
     const transaction = isCarriedOut && revision !== null ? transactionOf(input) : null;
-    const writes = transaction === null ? null : writesOf(call, transaction, isLeased);
+    const writes = transaction === null ? null : writesOf(call, transaction, leases);
     const mayWrite = writes === null && (input.f === 'revoke' || !stepsOf(call).every(isRange));
     const floor = revisionOf(latest);
     if (mayWrite)
-      unplaced.push({ call, from: Math.max(floor + 1, revision ?? 0), to: revision ?? Number.POSITIVE_INFINITY });
+      unplaced.push({ call, from: Math.max(floor + 1, revision ?? 0), to: revision ?? lastChance(call, leases) });
     if (revision === null) continue;
     const says = `${writes ? 'reported a change' : 'was answered'} at revision ${revision}`;
     if (revision < floor + Number(writes))
@@ -116,29 +117,18 @@ export function placeOperations(history: History): Revisions | Contradiction {
 }
 
 /** Whether an answered transaction made a revision; null if its answer does not tell all that it changed. */
-function writesOf(
-  call: Call,
-  transaction: Transaction,
-  isLeased: (lease: Json, call: Call) => boolean,
-): boolean | null {
+function writesOf(call: Call, transaction: Transaction, leases: Leases): boolean | null {
   const steps = branchOf(transaction, call.output?.failed);
-  if (steps.some((step) => 'put' in step && step.lease != null && !isLeased(step.lease, call))) return null;
+  if (steps.some((step) => 'put' in step && step.lease != null && !leases.existedDuring(step.lease, call))) return null;
   if (steps.some((step) => 'put' in step)) return true;
   const deleted = steps.flatMap((step, at) => ('delete' in step ? [call.output?.deleted?.[at] ?? null] : []));
   return deleted.includes(1) || (deleted.includes(null) ? null : false);
 }
 
-/** Tells whether a lease certainly existed during a call. */
-function leasesOf(operations: readonly Call[]): (lease: Json, call: Call) => boolean {
-  const granted = new Map<Json, number>();
-  const revoked = new Map<Json, number>();
-  for (const { input, call, return: end } of operations.toReversed()) {
-    if (input.f === 'grant' && end !== null) granted.set(input.value, end);
-    if (input.f === 'revoke') revoked.set(input.value, call);
-  }
-  const never = Number.POSITIVE_INFINITY;
-  return (lease, { call, return: end }) =>
-    (granted.get(lease) ?? never) < call && (end ?? never) < (revoked.get(lease) ?? never);
+/** A put with a lease cannot take effect after the lease has ended. */
+function lastChance(call: Call, leases: Leases): number {
+  const [step, another] = stepsOf(call);
+  return leases.endOf(step !== undefined && another === undefined && 'put' in step ? (step.lease ?? null) : null);
 }
 
 /** Adds to `writers` the writes whose revision a read has shown. Returns the others. */
