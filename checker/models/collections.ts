@@ -1,11 +1,12 @@
 /** Sets, queues and stacks as Jepsen and Knossos record them. */
 
-import { push } from '../../history/lists.ts';
+import { countLeading, groupBy } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { type Functions, namesOf, PRIORITY_QUEUE, QUEUE, SET, STACK } from '../../history/operation-names.ts';
 import type { Model, Value } from '../porcupine-ts/src/model.ts';
 import { priorityQueue, type QueueInput, queue, stack } from '../porcupine-ts/src/models/queues.ts';
 import { set } from '../porcupine-ts/src/models/set.ts';
+import type { CheckOperation } from '../porcupine-ts/src/operation.ts';
 import { type HistoryModel, type Meaning, perKey, shortJson, wrongOperation } from './history-model.ts';
 
 export const setModel: HistoryModel = {
@@ -101,6 +102,8 @@ interface Heap {
   readonly unknown: number;
 }
 
+type QueueCall = CheckOperation<QueueInput, Value>;
+
 /** An unordered queue: each element is taken at most once, and an empty result is legal only if the queue may be empty. */
 const inAnyOrder: Model<Heap, QueueInput, Value> = {
   name: 'unordered-queue',
@@ -115,16 +118,27 @@ const inAnyOrder: Model<Heap, QueueInput, Value> = {
     return input.f === 'take' ? { elements: elements.toSpliced(at, 1), unknown } : { elements, unknown };
   },
   key: ({ elements, unknown }) => JSON.stringify([unknown, elements]),
-  /** Checks each element separately, unless an operation found the queue empty. */
+  /** Checks each element separately, except those that may have been there when an operation found the queue empty. */
   partition(operations) {
-    if (operations.some(({ input, output }) => input.f !== 'put' && output === null)) return [{ key: '', operations }];
-    const parts = new Map<string, (typeof operations)[number][]>();
-    for (const operation of operations) {
-      const element = operation.input.f === 'put' ? operation.input.value : operation.output;
-      // Takes with unknown outcome contradict nothing, so they share a separate partition.
-      const key = JSON.stringify(element) ?? 'unknown';
-      push(parts, key, operation);
-    }
+    const endOf = ({ return: end }: QueueCall): number => end ?? Infinity;
+    const empties = operations
+      .filter(({ input, output }) => input.f !== 'put' && output === null)
+      .sort((a, b) => a.call - b.call);
+    const latestEnds: number[] = [];
+    for (const empty of empties) latestEnds.push(Math.max(endOf(empty), latestEnds.at(-1) ?? -Infinity));
+    const meetsEmpty = (calls: readonly QueueCall[]): boolean => {
+      const left = calls.reduce((sum, { input: { f } }) => sum + Number(f === 'put') - Number(f === 'take'), 0);
+      const gone = left === 0 ? calls.reduce((last, one) => Math.max(last, endOf(one)), -Infinity) : Infinity;
+      const latest = latestEnds[countLeading(empties, ({ call }) => call <= gone) - 1] ?? -Infinity;
+      return calls.some(({ call }) => call <= latest);
+    };
+    // Takes with unknown outcome contradict nothing, so they count as one more element.
+    const elementOf = ({ input, output }: QueueCall): string =>
+      JSON.stringify(input.f === 'put' ? input.value : output) ?? 'unknown';
+    const together = new Set<string>();
+    if (empties.length > 0)
+      for (const [element, calls] of groupBy(operations, elementOf)) if (meetsEmpty(calls)) together.add(element);
+    const parts = groupBy(operations, (one) => (together.has(elementOf(one)) ? '' : elementOf(one)));
     return Array.from(parts, ([key, part]) => ({ key, operations: part }));
   },
 };
