@@ -5,6 +5,8 @@ import type { GrowingOperation, Json } from '../../operation.ts';
 import { durationOf, UNITS } from './time-text.ts';
 
 const DIGITS_SAFE = 15;
+/** Users of Porcupine give the largest integer as the end of a call that never returned. */
+const NEVER: ReadonlySet<Json> = new Set(['9223372036854775807', '9223372036854775807N']);
 const DAY = 86_400;
 
 const CLOCK =
@@ -29,7 +31,7 @@ export class Clock {
   /** Returns null for a missing time and undefined for an invalid one. `unit` is nanoseconds per unit of a numeric value, if known. */
   read(value: Json | undefined, unit?: number): number | null | undefined {
     if (unit === undefined && Number.isSafeInteger(value) && value !== -1) return value as number;
-    if (value === undefined || value === null || value === -1 || value === '') return null;
+    if (value === undefined || value === null || value === -1 || value === '' || NEVER.has(value)) return null;
     this.#unit ??= unit;
     if (typeof value === 'string') return this.#text(value.trim(), unit);
     if (typeof value !== 'number') return undefined;

@@ -4,8 +4,8 @@
  */
 
 import type { Json } from '../../operation.ts';
-import { isEtcdRequest } from '../etcd-reports.ts';
 import type { Layout, Syntax } from '../syntax/record.ts';
+import { isEtcdRequest } from '../workloads/etcd-reports.ts';
 import { F } from './field-names.ts';
 import type { Fields } from './fields.ts';
 import type { Kind } from './kinds.ts';
