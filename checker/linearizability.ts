@@ -5,7 +5,7 @@
  */
 
 import type { Operation } from '../history/operation.ts';
-import { isRead } from '../history/operation-names.ts';
+import { functionsIn, isRead } from '../history/operation-names.ts';
 import { because, type Reason, reasoned } from '../history/reasons/reason.ts';
 import { finalFrom } from './absence.ts';
 import { explainAnomaly } from './explain/explain.ts';
@@ -178,10 +178,11 @@ function certificateError(model: Model<unknown, unknown, Value>, part: Part, res
 export function toCheck(operations: readonly Operation[], model: HistoryModel): CheckOperation<unknown, Value>[] {
   model.refuse?.(operations);
   const checked = new Array<CheckOperation<unknown, Value>>(operations.length);
+  const stranger = [...functionsIn(operations)].find((f) => !knows(model, f));
   let count = 0;
   for (let at = 0; at < operations.length; at++) {
     const operation = operations[at] as Operation;
-    if (!knows(model, operation.f)) throw unknownFunction(operation, model.name, Object.keys(model.functions));
+    if (operation.f === stranger) throw unknownFunction(operation, model.name, Object.keys(model.functions));
     if (!constrains(operation)) continue;
     const { index, process, invokedAt, completedAt, outcome } = operation;
     if (outcome !== 'info' && completedAt === null)

@@ -8,18 +8,22 @@ export type HistoryCounts = Omit<CheckStatistics, 'concurrencyMax' | 'steps' | '
 export function countHistory(operations: readonly Operation[]): HistoryCounts {
   let [ok, fail] = [0, 0];
   const byKey = new Map<string | null, Operation[]>();
+  let [lastKey, completed]: [string | null | undefined, Operation[]] = [undefined, []];
   for (let at = 0; at < operations.length; at++) {
     const operation = operations[at] as Operation;
     const { key, outcome, completedAt } = operation;
-    const completed = byKey.get(key) ?? [];
-    if (completed.length === 0) byKey.set(key, completed);
+    if (key !== lastKey) {
+      completed = byKey.get(key) ?? [];
+      if (completed.length === 0) byKey.set(key, completed);
+      lastKey = key;
+    }
     if (outcome === 'fail') fail++;
     if (outcome !== 'ok') continue;
     ok++;
     if (completedAt !== null) completed.push(operation);
   }
   let overlappingPairs = 0;
-  for (const completed of byKey.values()) overlappingPairs += overlaps(completed);
+  for (const ofKey of byKey.values()) overlappingPairs += overlaps(ofKey);
   return {
     operations: operations.length,
     ok,

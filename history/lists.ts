@@ -8,7 +8,17 @@ export function push<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): 
 
 export function groupBy<Key, Item>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> {
   const groups = new Map<Key, Item[]>();
-  for (const item of items) push(groups, keyOf(item), item);
+  let [last, group]: [Key?, Item[]?] = [];
+  for (const item of items) {
+    const key = keyOf(item);
+    // Neighbours often have the same key.
+    if (group === undefined || key !== last) {
+      group = groups.get(key) ?? [];
+      if (group.length === 0) groups.set(key, group);
+      last = key;
+    }
+    group.push(item);
+  }
   return groups;
 }
 

@@ -1,8 +1,9 @@
 /** The interface of a history model: the operation names it accepts, and how it translates operations for the checker. */
 
+import { groupBy } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { type Functions, findsSomething } from '../../history/operation-names.ts';
-import { type Model, type Partition, partitionBy, type Value } from '../porcupine-ts/src/model.ts';
+import type { Model, Partition, Value } from '../porcupine-ts/src/model.ts';
 
 /** The model cannot interpret an operation. `operation` is its index, or null if no single operation is at fault. */
 export class ModelError extends Error {
@@ -75,12 +76,12 @@ export function perKey<S, I, O>(
   model: Model<S, I, O>,
   objectOf: (input: I) => string | null = (input) => (input as Keyed).key,
 ): Model<unknown, unknown, Value> {
-  const byKey = partitionBy<I, O>((input) => keyTag(objectOf(input)));
-  const partition: typeof byKey = (operations) => {
+  const partition = (operations: Partition<I, O>['operations']): readonly Partition<I, O>[] => {
     const first = operations[0] && objectOf(operations[0].input);
-    // Most long histories have one key, and need no tag per operation.
+    // Most long histories have one key, and need no second list.
     const isOne = first !== undefined && operations.every(({ input }) => objectOf(input) === first);
-    const keys = isOne ? [{ key: keyTag(first), operations }] : byKey(operations);
+    const groups = isOne ? [[first, operations] as const] : groupBy(operations, ({ input }) => objectOf(input));
+    const keys = Array.from(groups, ([key, own]) => ({ key: keyTag(key), operations: own }));
     if (model.partition === undefined) return keys;
     const parts: Partition<I, O>[] = [];
     for (const { key, operations: own } of keys)

@@ -35,6 +35,8 @@ export abstract class Builder {
   readonly unnumbered = new Map<string | undefined, number[]>();
   /** The assumption about a read that does not say what it found. */
   readonly untold: string;
+  /** How many operations have a key. */
+  keyed = 0;
   readonly #keys = new KeyNames();
 
   constructor(dialect: Dialect, fields: Fields, account: Account) {
@@ -61,6 +63,7 @@ export abstract class Builder {
     if (index >= READ_LIMITS.operationsMax)
       throw this.fields.error(`more than ${READ_LIMITS.operationsMax} operations`);
     if (typeof who !== 'number') push(this.unnumbered, who, index);
+    if (key !== null) this.keyed++;
     const node = record[F.node];
     const operation: GrowingOperation = {
       index,
@@ -112,6 +115,7 @@ export abstract class Builder {
 
   /** For files that give each operation's index. */
   protected sortByIndex(operations: GrowingOperation[]): void {
+    if (operations.every(({ index }, at) => index === at)) return;
     operations.sort((a, b) => a.index - b.index);
     const twice = operations.find(({ index }, at) => operations[at + 1]?.index === index)?.index;
     if (twice === undefined) return;

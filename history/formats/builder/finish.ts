@@ -36,7 +36,7 @@ export function finish(builder: Builder, { fields, syntax, records, clientHint }
   }
   if (reused > 0) notes.push(`operations that a process invoked after an unknown outcome, which retires it: ${reused}`);
   notes.push(...followConventions(builder));
-  if (records !== 'own events') countKeyless(builder);
+  if (records !== 'own events' && builder.keyed > 0 && builder.keyed < operations.length) countKeyless(builder);
   const nameless = builder.unnumbered.get(undefined) ?? [];
   const anonymous = nameless.length > 0 && nameless.length === operations.length;
   if (!anonymous) for (const at of nameless) account.assume(NO_CLIENT, builder.lines.at(at) as number);
@@ -89,7 +89,7 @@ function linesByIndex({ operations, lines }: Builder): ParsedHistory['lineOf'] {
 
 function countKeyless({ operations, answers, account }: Builder): void {
   const isBare = ({ f, key, outcome }: Operation): boolean => key === null && f !== 'txn' && outcome !== 'fail';
-  if (!operations.some(isBare) || !operations.some(({ f, key }) => key !== null && f !== 'txn')) return;
+  if (!operations.some(({ f, key }) => key !== null && f !== 'txn')) return;
   const what = 'operations with no key, unlike others, taken to act on one separate object';
   for (const [at, operation] of operations.entries())
     if (isBare(operation)) account.assume(what, answers.at(at) as number);

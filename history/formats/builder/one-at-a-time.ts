@@ -21,21 +21,22 @@ export function clientsAtWork(operations: readonly Operation[]): ClientsAtWork {
     sorted = (operations[at - 1] as Operation).invokedAt <= (operations[at] as Operation).invokedAt;
   const order = sorted ? null : operations.map((_, at) => at);
   order?.sort((a, b) => (operations[a] as Operation).invokedAt - (operations[b] as Operation).invokedAt || a - b);
-  const latest = new Map<number, number>();
-  const retired = new Set<number>();
+  // By process. Lists are faster than maps for the usual small numbers, and work for all others.
+  const latest: number[] = [];
+  const retired: boolean[] = [];
   let reused = 0;
   for (let i = 0; i < operations.length; i++) {
     const at = order === null ? i : (order[i] as number);
     const operation = operations[at] as Operation;
     const { process, outcome } = operation;
-    const before = latest.get(process);
+    const before = latest[process];
     if (before !== undefined) {
       if (overlaps(operations[before] as Operation, operation)) return { overlap: [before, at], reused };
-      if (retired.has(process)) reused++;
+      if (retired[process]) reused++;
     }
-    if (outcome === 'info') retired.add(process);
+    if (outcome === 'info') retired[process] = true;
     // A zero-length operation at the start time of another counts as the earlier of the two.
-    if (before === undefined || ended(operation) >= ended(operations[before] as Operation)) latest.set(process, at);
+    if (before === undefined || ended(operation) >= ended(operations[before] as Operation)) latest[process] = at;
   }
   return { overlap: null, reused };
 }

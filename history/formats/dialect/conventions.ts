@@ -40,7 +40,7 @@ const writtenLate: Finder = (operations, used) => {
 /** Unless some operation wrote such a word. */
 const emptyWords: Finder = (operations) => {
   const isEmpty = ({ f }: Operation, result: Json): boolean => isEmptyWord(result) && findsSomething(f);
-  const first = operations.find((one) => one.f !== 'txn' && isEmpty(one, one.result));
+  const first = operations.find((one) => one.f !== 'txn' && typeof one.result === 'string' && isEmpty(one, one.result));
   if (first === undefined || operations.some((one) => isEmptyWord(stored(one)))) return null;
   return {
     note: `an answer such as ${JSON.stringify(first.result)} means that nothing was found`,

@@ -30,6 +30,8 @@ export interface Plan {
   /** Whether the whole event stands in such an object, as it does among the fields of a logger. */
   readonly isWrapped: boolean;
   readonly hasUnits: boolean;
+  /** One bit for the place of each field. */
+  readonly places: number;
   /** Set once its names are in the account. */
   isSeen: boolean;
 }
@@ -66,7 +68,7 @@ export class Fields {
     if (this.plan.nesting.length > 0 && layout.cells === undefined)
       this.#open(layout.names.length, mayBeWrapped && layout.isJson === true);
     const { plan, values } = this;
-    if (plan !== before) for (const { place } of before.first) record[place] = undefined;
+    if (plan !== before) for (let left = before.places & ~plan.places; left !== 0; left &= left - 1) record[31 - Math.clz32(left & -left)] = undefined;
     for (let at = 0; at < plan.first.length; at++) {
       const column = plan.first[at] as Column;
       record[column.place] = values[column.at];
@@ -129,7 +131,8 @@ export class Fields {
     const names = columns.map(({ name }) => name);
     const mayWrap = !first.some(({ place }) => place === F.f) && this.#names.describeOperation(names) !== 'surely';
     const nesting = [...first.filter(({ place, rank }) => rank > 0 && NESTING.has(place)), ...(mayWrap ? unknown : [])];
-    const traits = { isWrapped, isSeen: false, hasUnits: first.some(({ unit }) => unit !== undefined) };
+    const places = first.reduce((bits, { place }) => bits | (1 << place), 0);
+    const traits = { places, isWrapped, isSeen: false, hasUnits: first.some(({ unit }) => unit !== undefined) };
     return { first: inFileOrder(first), further, unknown: inFileOrder(unknown), nesting, nested: new Map(), ...traits };
   }
 
