@@ -19,6 +19,9 @@ import { Times } from './times.ts';
 /** A process number or name; undefined if the record names no client. */
 export type Who = number | string | undefined;
 
+/** The end of an open operation until `finish`. With null, V8 would box every end time anew, which doubles the garbage collector's work. */
+export const PENDING = Number.NaN;
+
 export abstract class Builder {
   readonly dialect: Dialect;
   readonly fields: Fields;
@@ -75,7 +78,7 @@ export abstract class Builder {
       result: null,
       error: null,
       invokedAt,
-      completedAt: null,
+      completedAt: PENDING,
       node: typeof node === 'string' ? node : null,
     };
     this.operations.push(operation);

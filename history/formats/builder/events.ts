@@ -28,7 +28,7 @@ export const RENAMED = 'operations whose values are micro-operations, taken as t
 
 export class Events extends Builder {
   /** The clients that have an invocation in the file. */
-  readonly #clients = new Map<Who, Client>();
+  readonly #clients: { [who: string]: Client | undefined } = Object.create(null);
   readonly #order = new EventOrder();
   /** The positions of completions without an invocation. */
   readonly #lone: number[] = [];
@@ -42,13 +42,13 @@ export class Events extends Builder {
     if (kind === 'operation') throw fields.error('a whole operation among events; expected one or the other');
     const who = clientOf(fields.record[F.process]) as Who;
     const time = this.times.in(F.time);
-    let client = this.#clients.get(who);
+    let client = who === undefined ? who : this.#clients[who];
     if (!Number.isSafeInteger(who) && this.#isIgnored(who, kind, client)) return -1;
     const f = this.#function();
     if (client === undefined) {
       if (kind !== 'invoke') return this.#alone(who, kind, f, time);
       client = { position: IDLE, f, asked: null };
-      this.#clients.set(who, client);
+      this.#clients[who as string] = client;
     }
     const position = kind === 'invoke' ? this.operations.length : client.position;
     if ((kind === 'invoke') !== (client.position === IDLE) || (kind !== 'invoke' && client.f !== f))

@@ -17,6 +17,7 @@ export function finish(builder: Builder, { fields, syntax, records, clientHint }
   const { account } = builder;
   const clients = numberClients(builder);
   const operations = builder.operations.slice();
+  for (const one of operations) if (Number.isNaN(one.completedAt)) one.completedAt = null;
   const hasJepsensTime = isOfEvents({ records }) && syntax !== 'table' && (fields.time?.[0] ?? 'time') === 'time';
   const inNanoseconds = builder.timeless || hasJepsensTime || /^(?:own|etcd) /.test(records);
   const { clock, notes } = builder.times.clock.settle(operations, inNanoseconds);

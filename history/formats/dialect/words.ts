@@ -42,6 +42,8 @@ export const isStatus = (result: Json | undefined): boolean =>
 
 export function eventType(value: Json | undefined): EventType | null {
   if (typeof value !== 'string') return null;
+  if (value === ':invoke') return 'invoke';
+  if (value === ':ok') return 'ok';
   return USUAL_TYPES.get(value) ?? TYPES.get(plain(value)) ?? null;
 }
 

@@ -192,8 +192,10 @@ export class ValueReader extends ByteReader {
     for (let at = start; at < end; at++) high |= bytes[at] as number;
     const text = bytes.toString(high < 0x80 ? 'latin1' : 'utf8', start, end);
     if (high >= 0x80 && !this.#lenient && !isUtf8(bytes.subarray(start, end))) throw this.error(notUtf8(text));
-    if (end - start <= WORD_BYTES_MAX) words[slot] = text;
-    return text;
+    if (end - start > WORD_BYTES_MAX) return text;
+    // As a property name, a keyword becomes the one copy that V8 compares by address.
+    words[slot] = bytes[start] === COLON && end - start < 12 ? (Object.keys({ [text]: 0 })[0] as string) : text;
+    return words[slot];
   }
 
   /** Most tokens are integers, which are parsed without allocating a string. */
