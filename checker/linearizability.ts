@@ -8,6 +8,7 @@ import type { Operation } from '../history/operation.ts';
 import { functionsIn, isRead } from '../history/operation-names.ts';
 import { because, type Reason, reasoned } from '../history/reasons/reason.ts';
 import { finalFrom } from './absence.ts';
+import { LONG_HISTORY, withoutEasyKeys } from './easy-keys.ts';
 import { explainAnomaly } from './explain/explain.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from './judge-options.ts';
 import { initialFor, withoutOpening } from './models/first-values.ts';
@@ -79,7 +80,7 @@ export function tellsSomething({ f, outcome, result }: Operation): boolean {
 }
 
 function judgeReading(
-  operations: readonly Operation[],
+  all: readonly Operation[],
   counts: HistoryCounts,
   historyModel: HistoryModel,
   options: JudgeOptions,
@@ -87,8 +88,23 @@ function judgeReading(
   started: number,
 ): Verdict {
   const model = historyModel.checked(initial);
+  const effort = { concurrencyMax: 0, steps: 0 };
+  const spend = ({ statistics: { concurrencyMax, steps } }: CheckResult): void => {
+    effort.concurrencyMax = Math.max(effort.concurrencyMax, concurrencyMax);
+    effort.steps += steps;
+  };
+  const passes = (batch: readonly Operation[], stepsMax: number): boolean => {
+    const { onProgress: _, ...limits } = checkOptions(options, started);
+    const { result, parts } = checkParts(model, toCheck(batch, historyModel), { ...limits, stepsMax });
+    spend(result);
+    const replays = (part: PartitionResult, at: number): boolean => certificateError(model, parts[at]?.operations ?? [], part) === null;
+    return result.outcome === 'pass' && result.partitions.every(replays);
+  };
+  const isLong = all.length > LONG_HISTORY && historyModel.byKey && counts.keys > 1 && options.stepsMax === undefined;
+  const operations = isLong ? withoutEasyKeys(all, passes) : all;
   const checked = toCheck(operations, historyModel);
   const { result, parts } = checkParts(model, checked, checkOptions(options, started));
+  spend(result);
   const { byKey: partsAreKeys } = historyModel;
   const keyName = (key: string): string | null => (partsAreKeys ? keyOfTag(key) : key || null);
 
@@ -158,7 +174,7 @@ function judgeReading(
     ...reasoned([...broken, ...unproved].slice(0, 20)),
     anomalies,
     keys,
-    statistics: { ...counts, ...effort(result), ms: Math.round(performance.now() - started) },
+    statistics: { ...counts, ...effort, ms: Math.round(performance.now() - started) },
   };
 }
 
@@ -220,8 +236,4 @@ function recordedPart(operations: readonly Operation[], part: Part): readonly Op
 function byUrgency(a: Anomaly, b: Anomaly): number {
   const vague = (anomaly: Anomaly): number => (anomaly.shape === 'no-order' ? 1 : 0);
   return vague(a) - vague(b) || a.core.length - b.core.length || a.at - b.at;
-}
-
-function effort(result: CheckResult): { concurrencyMax: number; steps: number } {
-  return { concurrencyMax: result.statistics.concurrencyMax, steps: result.statistics.steps };
 }
