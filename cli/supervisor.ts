@@ -4,7 +4,6 @@
  */
 
 import { spawn } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
@@ -39,7 +38,7 @@ export async function runSupervised([command = '']: readonly string[]): Promise<
     endWithParent();
     return null;
   }
-  const note = join(tmpdir(), `ordeal-run-${randomBytes(8).toString('hex')}.json`);
+  const note = join(tmpdir(), `ordeal-run-${crypto.randomUUID()}.json`);
   process.once('exit', () => rmSync(note, { force: true }));
   const inner = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
     stdio: 'inherit',

@@ -9,7 +9,7 @@ import { ValueReader } from './value-reader.ts';
 
 /** The usual row in the usual log, whose value needs no parser. */
 const USUAL_ROW =
-  /^([^\t:]* jepsen\.util - )?(\d+)\t(:invoke|:ok|:fail|:info)\t(:[a-z]+)\t(?:nil|(0|[1-9]\d{0,8})|\[(0|[1-9]\d{0,8}) (0|[1-9]\d{0,8})\])$/;
+  /^(INFO +jepsen\.util - )?(\d+)\t(:invoke|:ok|:fail|:info)\t(:[a-z]+)\t(?:nil|(0|[1-9]\d{0,8})|\[(0|[1-9]\d{0,8}) (0|[1-9]\d{0,8})\]|(?<=:(?:fail|info)\t:[a-z]+\t):([a-z-]+))$/;
 const ROW = /(?:^|\s)(:?[^\s:]+)[ \t]+(:(?:invoke|ok|fail|info))[ \t]+(:[^\s]+)(?:[ \t]+(.*))?$/s;
 /** Like ROW, but without colons. Only numbers and timestamps may precede the event. */
 const BARE_ROW = /^\s*(?:[\d:.,TZ/-]+[ \t]+)*(\d+)[ \t]+(invoke|ok|fail|info)[ \t]+([a-z][\w-]*)(?:[ \t]+(.*))?$/s;
@@ -39,7 +39,7 @@ export function usualRow(line: string): LineRecord | null {
   const row = USUAL_ROW.exec(line);
   if (row === null) return null;
   const value = row[5] !== undefined ? Number(row[5]) : row[6] === undefined ? null : [Number(row[6]), Number(row[7])];
-  return { layout: row[1] === undefined ? PLAIN : PREFIXED, values: [Number(row[2]), row[3], row[4], value] };
+  return { layout: row[1] === undefined ? PLAIN : PREFIXED, values: [Number(row[2]), row[3], row[4], value, row[8]] };
 }
 
 /** Null for other text. Words such as "ok" in a cell make a row only after an invocation in cells. */
