@@ -59,6 +59,9 @@ const REQUIRE =
 /** Files that affect the bundle without being part of it. */
 const SETTINGS = ['package.json', 'package-lock.json', 'tsconfig.json', 'runtime/bundle.mjs'];
 
+/** Every start looks at each input. package-lock.json stands for the files of the dependencies. */
+const isOwn = (file) => !file.includes('node_modules/');
+
 const TARGET = 'node20';
 const TRIES_MAX = 3;
 /** Resolution of file timestamps. */
@@ -70,7 +73,7 @@ const KEPT_MS = 24 * 3600 * 1000;
 /** Returns the folder with this checkout's compiled code, recompiling first if the sources have changed. */
 export function freshBundle() {
   const root = sourceRoot();
-  const build = (directory) => [...buildBundle(directory, COMPILED_IN), ...SETTINGS];
+  const build = (directory) => [...buildBundle(directory, COMPILED_IN).filter(isOwn), ...SETTINGS];
   return freshBuild(root, join(root, 'node_modules', '.cache', 'ordeal'), build);
 }
 
@@ -115,6 +118,8 @@ export function buildBundle(directory, packages = []) {
       entryPoints: PROGRAMS,
       format: 'esm',
       splitting: true,
+      // Puts constants in place, which the hot loops of the reader need.
+      minifySyntax: true,
       external: Object.keys(dependencies).filter((name) => !packages.includes(name)),
       banner: { js: REQUIRE },
       outExtension: { '.js': '.mjs' },

@@ -68,7 +68,9 @@ export class Fields {
     if (this.plan.nesting.length > 0 && layout.cells === undefined)
       this.#open(layout.names.length, mayBeWrapped && layout.isJson === true);
     const { plan, values } = this;
-    if (plan !== before) for (let left = before.places & ~plan.places; left !== 0; left &= left - 1) record[31 - Math.clz32(left & -left)] = undefined;
+    if (plan !== before)
+      for (let left = before.places & ~plan.places; left !== 0; left &= left - 1)
+        record[31 - Math.clz32(left & -left)] = undefined;
     for (let at = 0; at < plan.first.length; at++) {
       const column = plan.first[at] as Column;
       record[column.place] = values[column.at];

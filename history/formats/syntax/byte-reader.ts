@@ -2,11 +2,10 @@
 
 import { isUtf8 } from 'node:buffer';
 import { excerpt, HistoryError, READ_LIMITS } from '../format.ts';
+import { CR, LF } from './bytes.ts';
 
 export const NEED_MORE = Symbol('more text is needed');
 
-export const LF = 10;
-export const CR = 13;
 /** Room behind the text for the 0 that marks its end, and for comparing eight bytes at once. */
 const SPARE_BYTES = 8;
 

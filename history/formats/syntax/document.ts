@@ -9,15 +9,15 @@ import { type Account, OTHER_LINES } from '../account.ts';
 import type { FieldNames } from '../dialect/field-names.ts';
 import { EXPECTED_EVENT, HistoryError, READ_LIMITS } from '../format.ts';
 import { NEED_MORE, notUtf8 } from './byte-reader.ts';
+import { CLOSE_BRACKET, CLOSE_PAREN, HASH, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN } from './bytes.ts';
 import { Lines, PRINTED, TYPED } from './lines.ts';
 import { JSON_OBJECT, Maps } from './maps.ts';
 import { type Layout, type RecordSink, rowLayout } from './record.ts';
 import { SignsOfHistory } from './signs-of-history.ts';
 import { Table } from './table.ts';
-import { CLOSE_BRACKET, CLOSE_PAREN, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, ValueReader } from './value-reader.ts';
+import { ValueReader } from './value-reader.ts';
 import { Wrappers } from './wrappers.ts';
 
-const HASH = 35;
 const ROW_AS_VECTOR = /^[[(]\s*(?:"[^"]*"|[\w:-]+)[\s,]+:(?:invoke|ok|fail|info)[\s,]/;
 const VECTOR = /^[[(]\s*(?:[[({#;\])]|$)/;
 const TAGGED = /^#[\w.:/-]+\s*[[{(]/;

@@ -6,8 +6,9 @@
 import type { Json } from '../../operation.ts';
 import type { FieldNames } from '../dialect/field-names.ts';
 import type { Literal } from './byte-reader.ts';
+import { CLOSE_BRACE } from './bytes.ts';
 import type { Layout, Syntax } from './record.ts';
-import { CLOSE_BRACE, type ValueReader } from './value-reader.ts';
+import type { ValueReader } from './value-reader.ts';
 
 /** Matches a JSON object's first name and colon. A colon directly followed by a letter starts an EDN keyword instead. */
 export const JSON_OBJECT = /^\{\s*"(?:[^"\\]|\\.)*"\s*:(?!(?!true|false|null)[a-zA-Z])/;

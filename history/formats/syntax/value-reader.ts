@@ -11,25 +11,22 @@
 import { isUtf8 } from 'node:buffer';
 import type { Json } from '../../operation.ts';
 import { excerpt, HistoryError, READ_LIMITS } from '../format.ts';
-import { ByteReader, CR, LF, NEED_MORE, notUtf8 } from './byte-reader.ts';
+import { ByteReader, NEED_MORE, notUtf8 } from './byte-reader.ts';
+import * as BYTE from './bytes.ts';
 import { canonical, mapName } from './map-name.ts';
 import { jsonNumber, numberOf } from './numbers.ts';
 
-const [SPACE, QUOTE, HASH, APOSTROPHE, PLUS, COMMA, MINUS, ZERO, NINE, COLON, SEMICOLON, BACKSLASH, UNDERSCORE] = [
-  32, 34, 35, 39, 43, 44, 45, 48, 57, 58, 59, 92, 95,
-];
-export const [OPEN_PAREN, CLOSE_PAREN, OPEN_BRACKET, CLOSE_BRACKET, OPEN_BRACE, CLOSE_BRACE] = [
-  40, 41, 91, 93, 123, 125,
-];
+const DIGITS_SAFE = 15;
 const BYTE_ORDER_MARK = [0xef, 0xbb, 0xbf];
 const NO_BREAK_SPACE = [0xc2, 0xa0];
-const DIGITS_SAFE = 15;
 
 const bytesOf = (isOne: (c: number) => boolean): Uint8Array => new Uint8Array(256).map((_, c) => Number(isOne(c)));
 /** Bytes that end a keyword, number or symbol, including the 0 at the end of the text. */
-const ENDS_TOKEN = bytesOf((c) => c <= SPACE || '"(),;[]{}'.includes(String.fromCharCode(c)));
+const ENDS_TOKEN = bytesOf((c) => c <= BYTE.SPACE || '"(),;[]{}'.includes(String.fromCharCode(c)));
 /** Bytes that may begin something other than a value. */
-const MAY_BE_BLANK = bytesOf((c) => c <= SPACE || c >= 0x80 || c === COMMA || c === SEMICOLON || c === HASH);
+const MAY_BE_BLANK = bytesOf(
+  (c) => c <= BYTE.SPACE || c >= 0x80 || c === BYTE.COMMA || c === BYTE.SEMICOLON || c === BYTE.HASH,
+);
 
 const CHARACTER_NAMES: ReadonlyMap<string, string> = new Map(
   Object.entries({ newline: '\n', space: ' ', tab: '\t', return: '\r', backspace: '\b', formfeed: '\f' }),
@@ -71,15 +68,15 @@ export class ValueReader extends ByteReader {
     const bytes = this.bytes;
     for (;;) {
       const c = bytes[this.position] as number;
-      if (c <= SPACE || c === COMMA) {
-        if (c === LF || (c === CR && this.peek(1) !== LF)) this.line++;
+      if (c <= BYTE.SPACE || c === BYTE.COMMA) {
+        if (c === BYTE.LF || (c === BYTE.CR && this.peek(1) !== BYTE.LF)) this.line++;
         else if (c === 0 && this.position >= this.end) {
           if (this.final) return -1;
           throw NEED_MORE;
         }
         this.position++;
-      } else if (c === SEMICOLON && !this.json) this.position = this.lineEnd();
-      else if (c === HASH && this.peek(1) === UNDERSCORE) this.#discard();
+      } else if (c === BYTE.SEMICOLON && !this.json) this.position = this.lineEnd();
+      else if (c === BYTE.HASH && this.peek(1) === BYTE.UNDERSCORE) this.#discard();
       else if (c >= 0x80 && this.#stands(BYTE_ORDER_MARK)) this.position += 3;
       else if (c >= 0x80 && this.#stands(NO_BREAK_SPACE)) this.position += 2;
       else return c;
@@ -89,11 +86,11 @@ export class ValueReader extends ByteReader {
   /** Each of several consecutive `#_` discards one value: `#_ #_ 1 2`. */
   #discard(): void {
     let values = 0;
-    for (; this.bytes[this.position] === HASH && this.peek(1) === UNDERSCORE; values++) {
+    for (; this.bytes[this.position] === BYTE.HASH && this.peek(1) === BYTE.UNDERSCORE; values++) {
       if (values >= READ_LIMITS.nestingMax) throw this.error(`more than ${READ_LIMITS.nestingMax} times #_ in a row`);
       this.position += 2;
-      while (this.position < this.end && (this.bytes[this.position] as number) <= SPACE) {
-        if (this.bytes[this.position] === LF) this.line++;
+      while (this.position < this.end && (this.bytes[this.position] as number) <= BYTE.SPACE) {
+        if (this.bytes[this.position] === BYTE.LF) this.line++;
         this.position++;
       }
     }
@@ -112,14 +109,14 @@ export class ValueReader extends ByteReader {
   /** Reads a map key as a name: a keyword without its colon, or a JSON string unchanged. */
   name(depth: number): string {
     const c = this.next();
-    if (c === COLON) {
+    if (c === BYTE.COLON) {
       this.position++;
       return this.#token();
     }
     if (!this.json) return mapName(this.value(depth));
-    if (c !== QUOTE) throw this.error(`a name in quotes was expected: ${this.here()}`);
+    if (c !== BYTE.QUOTE) throw this.error(`a name in quotes was expected: ${this.here()}`);
     const name = this.#string();
-    if (this.next() !== COLON) throw this.error(`a colon was expected after ${excerpt(name)}: ${this.here()}`);
+    if (this.next() !== BYTE.COLON) throw this.error(`a colon was expected after ${excerpt(name)}: ${this.here()}`);
     this.position++;
     return name;
   }
@@ -127,29 +124,29 @@ export class ValueReader extends ByteReader {
   /** Reads one value. `depth` is how deep the caller already is. */
   value(depth: number): Json {
     const c = this.next();
-    if (c >= ZERO && c <= NINE) return this.#number(c);
-    if (c === COLON && !this.json) return this.#token();
+    if (c >= BYTE.ZERO && c <= BYTE.NINE) return this.#number(c);
+    if (c === BYTE.COLON && !this.json) return this.#token();
     if (depth > READ_LIMITS.nestingMax)
       throw this.error(`values are nested deeper than ${READ_LIMITS.nestingMax} levels`);
     switch (c) {
       case -1:
         throw this.error('the file ends in the middle of a value: it is cut off');
-      case QUOTE:
+      case BYTE.QUOTE:
         return this.json ? this.#string() : imageOf(this.#string());
-      case OPEN_BRACKET:
-      case OPEN_PAREN:
+      case BYTE.OPEN_BRACKET:
+      case BYTE.OPEN_PAREN:
         this.position++;
-        return this.#items(c === OPEN_PAREN ? CLOSE_PAREN : CLOSE_BRACKET, depth);
-      case OPEN_BRACE:
+        return this.#items(c === BYTE.OPEN_PAREN ? BYTE.CLOSE_PAREN : BYTE.CLOSE_BRACKET, depth);
+      case BYTE.OPEN_BRACE:
         this.position++;
         return this.#map(depth, null);
-      case HASH:
+      case BYTE.HASH:
         return this.#dispatch(depth);
-      case BACKSLASH:
+      case BYTE.BACKSLASH:
         return this.#character();
-      case CLOSE_BRACKET:
-      case CLOSE_PAREN:
-      case CLOSE_BRACE:
+      case BYTE.CLOSE_BRACKET:
+      case BYTE.CLOSE_PAREN:
+      case BYTE.CLOSE_BRACE:
         throw this.error(`a value was expected, not "${String.fromCharCode(c)}"`);
       default:
         return this.#atom(c);
@@ -194,18 +191,19 @@ export class ValueReader extends ByteReader {
     if (high >= 0x80 && !this.#lenient && !isUtf8(bytes.subarray(start, end))) throw this.error(notUtf8(text));
     if (end - start > WORD_BYTES_MAX) return text;
     // As a property name, a keyword becomes the one copy that V8 compares by address.
-    words[slot] = bytes[start] === COLON && end - start < 12 ? (Object.keys({ [text]: 0 })[0] as string) : text;
+    words[slot] = bytes[start] === BYTE.COLON && end - start < 12 ? (Object.keys({ [text]: 0 })[0] as string) : text;
     return words[slot];
   }
 
   /** Most tokens are integers, which are parsed without allocating a string. */
   #number(first: number): Json {
     const { bytes, position: start } = this;
-    let number = first - ZERO;
+    let number = first - BYTE.ZERO;
     let at = start + 1;
     let c = bytes[at] as number;
     // A leading zero means octal in Clojure and is invalid in EDN.
-    if (number > 0) for (; c >= ZERO && c <= NINE; c = bytes[++at] as number) number = number * 10 + (c - ZERO);
+    if (number > 0)
+      for (; c >= BYTE.ZERO && c <= BYTE.NINE; c = bytes[++at] as number) number = number * 10 + (c - BYTE.ZERO);
     if (ENDS_TOKEN[c] === 0 || at >= this.end || at - start > DIGITS_SAFE) return this.#atom(first);
     this.position = at;
     return number;
@@ -218,9 +216,10 @@ export class ValueReader extends ByteReader {
     if (token === 'nil' || token === 'null') return this.json || token === 'nil' ? null : `'${token}`;
     if (token === 'true') return true;
     if (token === 'false') return false;
-    const numeric = (c >= ZERO && c <= NINE) || ((c === MINUS || c === PLUS) && /^[+-]\d/.test(token));
+    const numeric =
+      (c >= BYTE.ZERO && c <= BYTE.NINE) || ((c === BYTE.MINUS || c === BYTE.PLUS) && /^[+-]\d/.test(token));
     if (!numeric) {
-      if (this.#lenient || (c !== APOSTROPHE && !this.json)) return `'${token}`;
+      if (this.#lenient || (c !== BYTE.APOSTROPHE && !this.json)) return `'${token}`;
       throw this.error(`${this.json ? 'not JSON' : "a symbol can't begin with an apostrophe"}: ${excerpt(token)}`);
     }
     const number = this.json
@@ -240,11 +239,11 @@ export class ValueReader extends ByteReader {
     let hash = 0;
     let lines = 0;
     this.#escaped = false;
-    for (let c = bytes[at] as number; c !== QUOTE; c = bytes[++at] as number) {
-      if (c === BACKSLASH) {
+    for (let c = bytes[at] as number; c !== BYTE.QUOTE; c = bytes[++at] as number) {
+      if (c === BYTE.BACKSLASH) {
         this.#escaped = true;
         if (++at >= this.end) break;
-      } else if (c === LF) lines++;
+      } else if (c === BYTE.LF) lines++;
       else if (c === 0 && at >= this.end) break;
       hash = (hash * 31 + c) | 0;
     }
@@ -285,7 +284,7 @@ export class ValueReader extends ByteReader {
     if (character.length !== 1) throw this.error(`an unknown character: ${excerpt(`\\${name}`)}`);
     for (const [known, same] of CHARACTER_NAMES) if (same === character) return `\\${known}`;
     const code = character.charCodeAt(0);
-    const printable = code > SPACE && (code < 0xd800 || code > 0xdfff);
+    const printable = code > BYTE.SPACE && (code < 0xd800 || code > 0xdfff);
     return `\\${printable ? character : `u${code.toString(16).padStart(4, '0')}`}`;
   }
 
@@ -302,7 +301,7 @@ export class ValueReader extends ByteReader {
   }
 
   #closes(close: number): boolean {
-    if (this.bytes[this.position] === SPACE) this.position++;
+    if (this.bytes[this.position] === BYTE.SPACE) this.position++;
     if (this.next() !== close) return false;
     this.position++;
     return true;
@@ -311,7 +310,7 @@ export class ValueReader extends ByteReader {
   /** `namespace` is added to unqualified keywords, as `#:namespace{…}` requires. */
   #map(depth: number, namespace: string | null): Json {
     const map: { [name: string]: Json } = {};
-    while (!this.#closes(CLOSE_BRACE)) {
+    while (!this.#closes(BYTE.CLOSE_BRACE)) {
       if (this.next() === -1) throw this.error('the file ends in the middle of a value: it is cut off');
       const key = this.json ? this.name(depth + 1) : mapName(qualified(this.value(depth + 1), namespace));
       if (Object.hasOwn(map, key) && !this.#lenient) throw this.error(standsTwice(key));
@@ -326,22 +325,23 @@ export class ValueReader extends ByteReader {
 
   #dispatch(depth: number): Json {
     const c = this.peek(1);
-    if (c === OPEN_BRACE) {
+    if (c === BYTE.OPEN_BRACE) {
       this.position += 2;
-      const texts = new Map(this.#items(CLOSE_BRACE, depth).map((item) => [canonical(item), item]));
+      const texts = new Map(this.#items(BYTE.CLOSE_BRACE, depth).map((item) => [canonical(item), item]));
       return [...texts.keys()].sort().map((text) => texts.get(text) ?? null);
     }
     this.position++;
     // A regular expression: its backslashes are literal.
-    if (c === QUOTE) return `#"${this.#quoted()}"`;
+    if (c === BYTE.QUOTE) return `#"${this.#quoted()}"`;
     const tag = this.#token();
     // Symbolic values: ##Inf, ##-Inf, ##NaN; and vars: #'user/f.
     if (tag.startsWith('#') || tag.startsWith("'")) return `#${tag}`;
     if (tag === '') throw this.error(`an unexpected character: ${this.here()}`);
     const next = this.next();
-    if (next === QUOTE) return `#${tag} ${JSON.stringify(this.#string())}`;
+    if (next === BYTE.QUOTE) return `#${tag} ${JSON.stringify(this.#string())}`;
     if (OPAQUE_TAGS.has(tag)) return this.passOver(depth + 1);
-    if (next !== OPEN_BRACE || !tag.startsWith(':') || depth >= READ_LIMITS.nestingMax) return this.value(depth + 1);
+    if (next !== BYTE.OPEN_BRACE || !tag.startsWith(':') || depth >= READ_LIMITS.nestingMax)
+      return this.value(depth + 1);
     this.position++;
     return this.#map(depth + 1, tag.slice(1));
   }
@@ -351,7 +351,7 @@ export const standsTwice = (name: string): string => `${excerpt(name)} appears t
 
 /** Encodes an EDN string as a JSON string, adding quotes if it could be mistaken for another EDN type. */
 function imageOf(text: string): string {
-  return text.charCodeAt(0) > BACKSLASH || ednMeantBy(text) === null ? text : JSON.stringify(text);
+  return text.charCodeAt(0) > BYTE.BACKSLASH || ednMeantBy(text) === null ? text : JSON.stringify(text);
 }
 
 /** The inverse of `imageOf`: removes the disambiguating quotes. */

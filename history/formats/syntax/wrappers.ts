@@ -4,7 +4,8 @@ import type { Account } from '../account.ts';
 import type { FieldNames } from '../dialect/field-names.ts';
 import { HistoryError, READ_LIMITS } from '../format.ts';
 import { NEED_MORE } from './byte-reader.ts';
-import { CLOSE_BRACE, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, type ValueReader } from './value-reader.ts';
+import { CLOSE_BRACE, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN } from './bytes.ts';
+import type { ValueReader } from './value-reader.ts';
 
 /** A list under one of these names holds the records, whatever they look like. */
 const LIST = /^(?:history|operations|ops|events|entries|records|calls|log)$/;
