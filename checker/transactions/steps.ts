@@ -5,8 +5,8 @@ import { plainName } from '../models/history-model.ts';
 
 export type Step = readonly Json[];
 
-export const stepName = ([f]: Step): string => {
-  const name = plainName(String(f));
+export const stepName = (step: Step): string => {
+  const name = step[0] === ':r' ? 'r' : step[0] === ':append' ? 'append' : plainName(String(step[0]));
   return name === 'read' ? 'r' : name === 'write' ? 'w' : name;
 };
 

@@ -25,17 +25,17 @@ import { type JudgedHistory, judgeHistory, verdictOf } from './verdict.ts';
  * history that appends only strings counts as list-append only if it has "r" steps.
  */
 export const transactionKind = (operations: readonly Operation[]): HistoryKind | null => {
-  const names = new Set<string>();
+  const spellings = new Set<string>();
   let appendsData = false;
   for (const { value } of operations) {
     if (!Array.isArray(value)) return null;
     for (const step of value) {
       if (!Array.isArray(step) || typeof step[0] !== 'string') return null;
-      const name = stepName(step);
-      names.add(name);
-      appendsData ||= name === 'append' && typeof step[2] !== 'string';
+      spellings.add(step[0]);
+      appendsData ||= stepName(step) === 'append' && typeof step[2] !== 'string';
     }
   }
+  const names = new Set([...spellings].map((name) => stepName([name])));
   const isOnly = (...known: string[]): boolean => [...names].every((name) => known.includes(name));
   if (isOnly('append', 'r') && names.has('append') && (names.has('r') || appendsData)) return 'list-append';
   return isOnly('w', 'r') && names.size > 0 ? 'rw-register' : null;
@@ -82,13 +82,14 @@ const historyOf = (kind: HistoryKind, operations: readonly Operation[], initial:
     return sameJson(first, value) ? null : plain(value);
   };
   const complete = (operation: Operation): void => {
-    const { index, key: test, outcome, value, result } = operation;
+    const { index, key: test, outcome } = operation;
     builder.complete(index, operation.completedAt === null ? 'info' : outcome);
-    const steps = outcome === 'ok' && result !== null ? result : value;
+    const steps = (outcome === 'ok' ? operation.result : null) ?? operation.value;
     if (!Array.isArray(steps)) throw wrongStep(operation, steps);
     for (const step of steps as readonly Json[]) {
       if (!Array.isArray(step) || step.length < 2) throw wrongStep(operation, step);
-      const [, key = null, found = null] = step as readonly Json[];
+      const key: Json = step[1];
+      const found: Json = step[2] ?? null;
       const name = test === null ? plain(key) : stepKey(operation, step);
       const f = stepName(step);
       if (f !== 'r' && f !== (kind === 'list-append' ? 'append' : 'w')) throw wrongStep(operation, step);

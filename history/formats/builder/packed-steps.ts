@@ -71,10 +71,12 @@ class Packed {
   readonly #steps: PackedSteps;
   readonly #from: number;
 
-  constructor({ value: _value, result: _result, ...rest }: GrowingOperation, steps: PackedSteps, from: number) {
+  constructor(operation: GrowingOperation, steps: PackedSteps, from: number) {
     this.#steps = steps;
     this.#from = from;
-    Object.assign(this, rest);
+    const own = this as unknown as GrowingOperation;
+    ({ index: own.index, process: own.process, f: own.f, key: own.key, node: own.node, error: own.error } = operation);
+    ({ outcome: own.outcome, invokedAt: own.invokedAt, completedAt: own.completedAt } = operation);
     // Own properties, so that a copy made with `...` has them too.
     Object.defineProperty(this, 'value', { enumerable: true, get: this.#value });
     Object.defineProperty(this, 'result', { enumerable: true, get: this.#result });

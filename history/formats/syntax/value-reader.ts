@@ -296,8 +296,21 @@ export class ValueReader extends ByteReader {
     const second = this.value(depth + 1);
     if (this.#closes(close)) return [first, second];
     const items = [first, second, this.value(depth + 1)];
-    while (!this.#closes(close)) items.push(this.value(depth + 1));
+    while (!this.#closes(close)) if (!this.#smallIntegers(items)) items.push(this.value(depth + 1));
     return items.length > 3 ? items.slice() : items;
+  }
+
+  /** Long lists of them are most of a file of transactions or sets. False if none comes next. */
+  #smallIntegers(items: Json[]): boolean {
+    const { bytes, position } = this;
+    for (let at = position, c = bytes[at] as number; c > BYTE.ZERO && c <= BYTE.NINE; c = bytes[at] as number) {
+      let number = 0;
+      for (; c >= BYTE.ZERO && c <= BYTE.NINE && number < 1e8; c = bytes[++at] as number) number = number * 10 + c - BYTE.ZERO;
+      if (c !== BYTE.SPACE && c !== BYTE.COMMA) break;
+      items.push(number);
+      this.position = ++at;
+    }
+    return this.position > position;
   }
 
   #closes(close: number): boolean {

@@ -21,8 +21,10 @@ const isSend = (step: Json): boolean => Array.isArray(step) && (step[0] === ':se
 const isPoll = (step: Json): boolean => Array.isArray(step) && (step[0] === ':poll' || step[0] === 'poll');
 const nameOf = (key: Json = null): string => (typeof key === 'string' ? key : canonical(key));
 
-export const isKafka = (operations: readonly Operation[]): boolean =>
-  operations.some((one) => hasSteps(one) && Array.isArray(one.value) && (isSend(one.value[0]) || isPoll(one.value[0])));
+export function isKafka(operations: readonly Operation[]): boolean {
+  const first = operations.find((one) => hasSteps(one) && Array.isArray(one.value) && Array.isArray(one.value[0]));
+  return [first?.value ?? []].flat().some((step) => isSend(step) || isPoll(step));
+}
 
 /** Numbers the operations anew. Throws HistoryError for a step that is neither a send nor a poll. */
 export function kafkaAsLog(parsed: ParsedHistory): ParsedHistory {
