@@ -25,16 +25,25 @@ for (const stream of [process.stdout, process.stderr])
     if (error.code !== 'EPIPE') throw error;
     process.exit(141);
   });
-const { start } = await import(await program());
-process.exitCode = await start();
+const directory = await compiled();
+process.exitCode = (await checkAlone()) ?? (await (await import(pathToFileURL(`${directory}/main.mjs`).href)).start());
 // Timers or sockets that a user's file left open must not keep the process alive after its output is written.
 setInterval(() => process.stdout.writableLength === 0 && process.exit(), 1000).unref();
 
-async function program() {
+async function checkAlone() {
+  if (process.argv[2] !== 'check') return null;
+  const { loadCached } = await import('./cached-script.mjs');
+  const { exports, keep } = loadCached(`${directory}/check-alone.cjs`);
+  const exitCode = await exports.checkAlone(process.argv.slice(3));
+  if (exitCode === 0 || exitCode === 1) keep();
+  return exitCode;
+}
+
+async function compiled() {
   const isCheckout = existsSync(new URL('../cli/main.ts', import.meta.url));
   if (!isCheckout) {
-    const compiled = new URL('../dist/main.mjs', import.meta.url);
-    if (existsSync(compiled)) return compiled.href;
+    const dist = fileURLToPath(new URL('../dist', import.meta.url));
+    if (existsSync(`${dist}/main.mjs`)) return dist;
     console.error(
       'ordeal: not compiled: npm ran no scripts when it installed this from a git URL; install it again with --ignore-scripts=false',
     );
@@ -42,7 +51,7 @@ async function program() {
   }
   const { freshBundle } = await import('../runtime/bundle.mjs');
   try {
-    return pathToFileURL(`${freshBundle()}/main.mjs`).href;
+    return freshBundle();
   } catch (error) {
     const root = fileURLToPath(new URL('..', import.meta.url));
     const missing = error.code === 'MODULE_NOT_FOUND';

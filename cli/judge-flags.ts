@@ -51,15 +51,20 @@ export async function judgingFor(flags: JudgeFlags, settings: Omit<HistoryReadin
   return { asked, options };
 }
 
+const isConfigured = ({ config, model, workload }: JudgeFlags): boolean =>
+  config !== undefined || ((model ?? workload) === undefined && existsSync(join(projectRoot(), CONFIG_FILE)));
+
+export const needsProject = (flags: JudgeFlags): boolean =>
+  isConfigured(flags) || flags.workload !== undefined || isFileName(flags.model ?? '');
+
 /** The project's code is imported only when needed: that loads every system and schema, which takes longer than most checks. */
-async function loaded({ config, ...flags }: JudgeFlags) {
+async function loaded(given: JudgeFlags) {
+  const { config, ...flags } = given;
   const { model, workload } = flags;
-  const isNamed = (model ?? workload) !== undefined;
-  const isConfigured = config !== undefined || (!isNamed && existsSync(join(projectRoot(), CONFIG_FILE)));
-  if (!isConfigured && workload === undefined && !isFileName(model ?? '')) return askedFor(flags, {});
+  if (!needsProject(given)) return askedFor(flags, {});
   const { loadTarget, openProject, respelled } = await import('../trial/project/project.ts');
   const { workloadOf } = await import('../trial/spec/definitions.ts');
-  const project = isConfigured ? openProject(config).config : {};
+  const project = isConfigured(given) ? openProject(config).config : {};
   const asked = askedFor({ ...flags, ...respelled({ model, workload }, '.') }, project);
   const definitions = await loadTarget({ model: asked.model, workload: asked.workload });
   // This refuses an unknown name.

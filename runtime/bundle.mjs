@@ -33,6 +33,8 @@ const NODE_PROGRAMS = {
   disk: 'world/processes/disk/disk-main.ts',
   network: 'world/processes/network/main.ts',
 };
+/** `check` imports these on demand, for the command lines that cli/check-alone.ts leaves to the whole program. */
+const NOT_FOR_CHECK_ALONE = ['*/report.ts', '*/provenance.ts', '*/project.ts', '*/definitions.ts'];
 const BROWSER = {
   'report-page': 'reports/browser/main.ts',
   page: 'reports/page.css',
@@ -112,6 +114,7 @@ export function buildBundle(directory, packages = []) {
   const { buildSync } = esbuild();
   const common = { absWorkingDir, outdir: directory, bundle: true, metafile: true, logLevel: 'error' };
   const forNode = { ...common, platform: 'node', target: TARGET };
+  const external = Object.keys(dependencies).filter((name) => !packages.includes(name));
   const builds = [
     {
       ...forNode,
@@ -120,10 +123,19 @@ export function buildBundle(directory, packages = []) {
       splitting: true,
       // Puts constants in place, which the hot loops of the reader need.
       minifySyntax: true,
-      external: Object.keys(dependencies).filter((name) => !packages.includes(name)),
+      external,
       banner: { js: REQUIRE },
       outExtension: { '.js': '.mjs' },
       define: { ORDEAL_COMPILED: 'true' },
+    },
+    {
+      ...forNode,
+      entryPoints: ['cli/check-alone.ts'],
+      format: 'cjs',
+      minifySyntax: true,
+      external: [...external, 'zod', ...NOT_FOR_CHECK_ALONE],
+      supported: { 'dynamic-import': false },
+      outExtension: { '.js': '.cjs' },
     },
     { ...forNode, entryPoints: NODE_PROGRAMS, format: 'cjs', outExtension: { '.js': '.cjs' } },
     {
@@ -165,7 +177,7 @@ function read(file) {
 
 /** Uses ctime because, unlike mtime, it cannot be set: a copied or checked-out file is never mistaken for the previous one. */
 function stampOf(root, file) {
-  const stat = statSync(join(root, file), { throwIfNoEntry: false });
+  const stat = statSync(`${root}/${file}`, { throwIfNoEntry: false });
   return stat === undefined ? 'missing' : `${stat.size} ${stat.ctimeMs} ${stat.ino}`;
 }
 
