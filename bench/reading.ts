@@ -1,54 +1,59 @@
 /**
- * Measures the time and memory needed to read and judge a million operations, in our NDJSON and in Jepsen's EDN. Each format runs in its
- * own process, so that memory is measured separately. On a busy machine, trust CPU time over wall time.
- * Usage: `npx tsx bench/reading.ts [operations]`
+ * Times the whole command `ordeal check` on a million register operations in three formats, and on a folder of logs. With `--other`, another
+ * checkout takes turns with this one, and the ratios are the medians of the pairs. It needs GNU time.
+ * Usage: `npx tsx bench/reading.ts [--other CHECKOUT] [--logs FOLDER] [--operations 1000000] [--rounds 5]`
  */
 
 import { spawnSync } from 'node:child_process';
-import { createWriteStream, mkdtempSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { fileURLToPath } from 'node:url';
-import { judge } from '../checker/judge.ts';
-import { readHistory } from '../history/files/read-history.ts';
+import { parseArgs } from 'node:util';
 import { writeJepsenEdn } from '../history/formats/writers/jepsen-edn.ts';
 import { writeNdjson } from '../history/formats/writers/ndjson.ts';
 import type { Operation } from '../history/operation.ts';
+import { ordealDirectory } from '../runtime/compiled.ts';
+import { COMMAND, directory, load } from './command.ts';
 
-const [mode = '1000000', path = ''] = process.argv.slice(2);
+const { values } = parseArgs({
+  options: {
+    other: { type: 'string' },
+    logs: { type: 'string', default: join(ordealDirectory(), 'test/checker/histories/porcupine-etcd') },
+    operations: { type: 'string', default: '1000000' },
+    rounds: { type: 'string', default: '5' },
+  },
+});
 
-if (mode === 'read') {
-  const measured = async <Result>(work: () => Result | Promise<Result>): Promise<[Result, string]> => {
-    const [start, before] = [performance.now(), process.cpuUsage()];
-    const result = await work();
-    const { user, system } = process.cpuUsage(before);
-    return [
-      result,
-      `${((performance.now() - start) / 1000).toFixed(2)} s (processor ${((user + system) / 1e6).toFixed(2)} s)`,
-    ];
-  };
-  const [{ operations, format }, read] = await measured(() => readHistory(path));
-  const [{ outcome }, judged] = await measured(() => judge(operations));
-  const rssMb = process.resourceUsage().maxRSS / 1024;
-  console.log(
-    `${format.padEnd(10)} ${operations.length} operations, ${(statSync(path).size / 1e6).toFixed(0)} MB: ` +
-      `read in ${read}, ${outcome} after ${judged}, ${rssMb.toFixed(0)} MB in all`,
-  );
-} else {
-  const directory = mkdtempSync(join(tmpdir(), 'ordeal-bench-'));
-  try {
-    const operations = history(Number(mode));
-    const files = { ndjson: writeNdjson(operations), edn: writeJepsenEdn(operations) };
-    for (const [name, text] of Object.entries(files)) {
-      const file = join(directory, `history.${name}`);
-      await pipeline(text, createWriteStream(file));
-      const run = [...process.execArgv, fileURLToPath(import.meta.url), 'read', file];
-      spawnSync(process.execPath, run, { stdio: 'inherit' });
-    }
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+/** Wall seconds, processor seconds and megabytes. */
+function measure(command: string, path: string): number[] {
+  const began = performance.now();
+  const { status, stderr } = spawnSync('time', ['-f', '%U %S %M', process.execPath, command, 'check', path], {
+    stdio: ['ignore', 'ignore', 'pipe'],
+    encoding: 'utf8',
+  });
+  if (status !== 0 && status !== 1) throw new Error(`check exited with ${status}: ${stderr}`);
+  const [user = 0, system = 0, kilobytes = 0] = (stderr.trim().split('\n').at(-1) ?? '').split(' ').map(Number);
+  return [(performance.now() - began) / 1000, user + system, kilobytes / 1024];
+}
+
+function compare(name: string, path: string, rounds: number): void {
+  const commands = [COMMAND, ...(values.other === undefined ? [] : [join(values.other, 'bin/ordeal.mjs')])];
+  // The first round compiles, and fills the caches.
+  const runs = Array.from({ length: rounds + 1 }, () => commands.map((command) => measure(command, path))).slice(1);
+  const median = (of: (run: number[][]) => number): number => runs.map(of).sort((a, b) => a - b)[rounds >> 1] ?? 0;
+  const figures = ['s', 's of processor time', 'MB'].map((unit, at) => {
+    const ratio = median(([own, other]) => Number(own?.[at]) / Number(other?.[at]));
+    return `${median(([own]) => Number(own?.[at])).toPrecision(3)} ${unit}${commands.length > 1 ? ` (${ratio.toFixed(2)})` : ''}`;
+  });
+  console.log(`${name}: ${figures.join(', ')}; ${load()}`);
+}
+
+function* withoutOwnFields(pieces: Iterable<string>): Generator<string> {
+  for (const piece of pieces)
+    yield piece
+      .replace(/, :ordeal\/key [^}]*/g, '')
+      .replaceAll('["k', '[')
+      .replaceAll('" ', ' ');
 }
 
 function history(count: number): Operation[] {
@@ -71,3 +76,16 @@ function history(count: number): Operation[] {
   }
   return operations;
 }
+
+const operations = history(Number(values.operations));
+const files = {
+  "Jepsen's EDN": withoutOwnFields(writeJepsenEdn(operations)),
+  'our EDN': writeJepsenEdn(operations),
+  NDJSON: writeNdjson(operations),
+};
+for (const [name, text] of Object.entries(files)) {
+  const file = join(directory, 'operations');
+  await pipeline(text, createWriteStream(file));
+  compare(name, file, Number(values.rounds));
+}
+compare('logs', values.logs, 3 * Number(values.rounds));

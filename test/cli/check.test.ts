@@ -109,3 +109,19 @@ it('reads standard input once', () => {
   expect(historyFiles(['-', pass]).map(({ path }) => path)).toEqual(['-', pass]);
   expect(() => historyFiles(['-', pass, '-'])).toThrow('standard input ("-") is named twice');
 });
+
+it('--explain says how a file was read, also if it is refused, and its flag changes that', async () => {
+  const path = join(directory, 'explained.csv');
+  writeFileSync(path, 'user,op,value,result,start_ms,end_ms\nmia,write,1,,1,2\ntom,read,,1,3,4\ntotal,2,,,,\n');
+  const { out } = await ordeal('check', '--explain', path);
+  expect(out).toMatch(/client +none +--columns process=NAME\n/);
+  expect(out).toMatch(
+    /in milliseconds .*\n(.*\n)* +unused +"user"\n.*\n +read +2 records\n +ignored +rows .* line 4\npass /,
+  );
+  writeFileSync(path, 'user,op,value,result,start,end\nmia,write,1,,1,2\ntom,read,,1,5,3,4\n');
+  const refused = await ordeal('check', '--explain', '--json', '--columns', 'process=user', path);
+  expect(JSON.parse(refused.out)).toMatchObject({
+    outcome: 'broken',
+    reading: { fields: { process: ['user'] }, used: 1 },
+  });
+});
