@@ -37,7 +37,7 @@ const UNITS = new Map(['nanoseconds', 'microseconds', 'milliseconds', 'seconds']
 /** Shown if the file has them. */
 const OTHER_FIELDS = ['type', 'expected', 'result', 'outcome', 'error', 'failed', 'node', 'final'] as const;
 
-export function explanationOf(checked: CheckedFile): string {
+export function explanationOf(checked: CheckedFile, isJoined: boolean): string {
   if (checked.reading === undefined) return '';
   const rows = rowsOf(checked, checked.reading).map(([topic, understood, flag]) => [
     topic,
@@ -48,7 +48,7 @@ export function explanationOf(checked: CheckedFile): string {
   const lines = rows.map(([topic = '', understood = '', flag]) =>
     `  ${topic.padEnd(9)}${understood.padEnd(width)}   ${flag}`.trimEnd(),
   );
-  return `${oneLine(checked.file)} is read as follows:\n${lines.join('\n')}\n`;
+  return `${isJoined && checked.error === null ? 'The first file of ' : ''}${oneLine(checked.file)} is read as follows:\n${lines.join('\n')}\n`;
 }
 
 function rowsOf({ format, model, notation, operations, error }: CheckedFile, reading: Reading): Row[] {

@@ -155,7 +155,7 @@ async function check(flags: CheckFlags): Promise<number> {
       if (!isAlone && checked.operations.length > 0) clientsByFile.push(clientsOf(checked));
       outcomes.push(checked.outcome);
       if (flags.json) printJson({ ...checkedFileJson(checked), ...(flags.explain && { reading: checked.reading }) });
-      else print((flags.explain ? explanationOf(checked) : '') + describe(checked, flags));
+      else print((flags.explain ? explanationOf(checked, flags.join === true) : '') + describe(checked, flags));
       if (flags.report !== undefined && checked.verdict !== null)
         if (!(await writeFileReport(flags.report, checked, flags, written))) outcomes.push('broken');
     }

@@ -12,7 +12,7 @@ import {
   seemsPartOfRun,
 } from '../../history/files/history-files.ts';
 import { joinHistories, type NamedHistory } from '../../history/files/join-histories.ts';
-import { type ReadHistory, readHistory } from '../../history/files/read-history.ts';
+import { READ_BEFORE, type ReadHistory, readHistory } from '../../history/files/read-history.ts';
 import { readStandardInput } from '../../history/files/standard-input.ts';
 import { UnrecognisedError } from '../../history/files/unrecognised.ts';
 import { parseColumns, refuseMissing } from '../../history/formats/dialect/columns.ts';
@@ -52,7 +52,7 @@ export async function* checkFiles(
         // An error in one file must not stop the others from being read.
         isComplete = false;
         const message = error instanceof HistoryError ? error.message : `${path}: the check failed: ${error}`;
-        const reading = error instanceof HistoryError ? error.reading : null;
+        const reading = READ_BEFORE.get(error as object);
         yield { ...unreadable(path, message, performance.now() - started), ...(reading && { reading }) };
       }
     }

@@ -17,7 +17,10 @@ export async function asDescribed(
   // Checking only the levels that we know would be a weaker promise.
   const hasLevels = asked.expect === undefined && expect.length > 0 && expect.length === names.length;
   const checked = await check({ ...asked, model, ...(hasLevels && { expect }) });
-  if (checked.verdict === null) return check(asked);
+  if (checked.verdict === null) {
+    const detected = await check(asked);
+    return { ...detected, notes: [`${source} names the model ${model}, which does not fit`, ...detected.notes] };
+  }
   const note = `${source} says to judge by the model ${model}${hasLevels ? `, at ${expect.join(' and ')}` : ''}; --model overrides that`;
   return { ...checked, notes: [note, ...checked.notes] };
 }

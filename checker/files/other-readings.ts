@@ -49,7 +49,8 @@ export async function withOtherReadings(
   if (alike !== null && (await passes({}, alike.operations))) return noted(verdict, alike.note);
   // Each core is a violation by itself, so ignoring reads of nil helps only if every core has one.
   const nilReaders = new Set(operations.filter((one) => !tellsSomething(one)).map(({ index }) => index));
-  const hasNilRead = nilReaders.size > 0 && verdict.anomalies.every(({ core }) => core.some((at) => nilReaders.has(at)));
+  const hasNilRead =
+    nilReaders.size > 0 && verdict.anomalies.every(({ core }) => core.some((at) => nilReaders.has(at)));
   for (const [models, other, note] of WEAKER)
     if (models.includes(model.name) && (other.nilReads === undefined || hasNilRead) && (await passes(other)))
       return noted(verdict, note);

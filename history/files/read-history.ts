@@ -43,6 +43,9 @@ export function placeOf(index: number, { lineOf, fileOf }: Pick<ReadHistory, 'li
   return line === null ? null : `line ${line}${file === undefined ? '' : ` of ${file}`}`;
 }
 
+/** What the reader had understood of a file when it threw an error. */
+export const READ_BEFORE = new WeakMap<object, Reading>();
+
 /**
  * Reads a whole history. Throws HistoryError if the file is unreadable or its content is invalid. The message starts with the file name, if
  * there is one.
@@ -56,7 +59,7 @@ export async function readHistory(source: string | Readable, options: ReadHistor
     const code = (thrown as NodeJS.ErrnoException).code ?? '';
     if (!(thrown instanceof HistoryError) && !/^(E[A-Z]+|Z_.*|ERR_ENCODING.*)$/.test(code)) throw thrown;
     const error = thrown instanceof HistoryError ? thrown : new HistoryError(systemMessage(code, thrown as Error));
-    error.reading = reader.reading;
+    if (reader.reading !== null) READ_BEFORE.set(error, reader.reading);
     throw typeof source === 'string' ? error.in(source) : error;
   } finally {
     if (typeof source !== 'string') source.destroy();

@@ -2,7 +2,6 @@
 
 import type { Notation } from '../notation.ts';
 import type { Json, Operation } from '../operation.ts';
-import type { Reading } from './account.ts';
 
 /** The error for an invalid file. It gives the file, the line, the problem and what was expected. */
 export class HistoryError extends Error {
@@ -10,8 +9,6 @@ export class HistoryError extends Error {
   readonly line: number | null;
   /** The message without its line. */
   readonly what: string;
-  /** What the reader had understood of the file by then. */
-  reading: Reading | null = null;
 
   constructor(message: string, line: number | null = null) {
     super(line === null ? message : `line ${line}: ${message}`);

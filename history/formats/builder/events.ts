@@ -95,7 +95,7 @@ export class Events extends Builder {
     const key = isBare ? null : this.keyIn(asked);
     if (tuples === 'ruled out' && isRead(name) && isPair(asked) && asked[1] === null)
       throw this.fields.error(
-        `${shortJson(asked)} looks like a tuple, unlike earlier values; if not, pass --no-tuples`,
+        `${shortJson(asked)} is a [key value] tuple, but an earlier value has no key: add it, or pass --no-tuples`,
       );
     if (keyed && key === null)
       throw this.fields.error(`there is no :key, unlike earlier in this file; ${EXPECTED_EVENT}`);
@@ -150,7 +150,8 @@ export class Events extends Builder {
     const given = became === 'absent' ? null : (record[F.result] ?? record[F.value]);
     const result = given === undefined ? null : resultIn(this.dialect.shape, f, asked, given);
     if (given === undefined) this.saysNothing(f);
-    if (result === undefined) throw this.misfit(`:ok of :${f} ${shortJson(given)} was invoked as ${shortJson(asked)}`);
+    if (result === undefined)
+      throw fields.error(`:ok of :${f} ${shortJson(given)} does not fit its invocation, ${shortJson(asked)}`);
     // A completion that only repeats the argument has no result.
     if (isRead(f) || f === 'echo' || !sameJson(result, operation.value)) operation.result = result;
     if (f === 'txn') refuseContradiction(operation, false, fields.line);
@@ -162,7 +163,7 @@ export class Events extends Builder {
     notes.push(...this.#order.settle(operations));
     beginEarly(lone, operations);
     if (excerpt) notes.push('the file seems to be an excerpt, so what the store held at its start is unknown');
-    if (isUnordered) notes.push('operations have no clients and no times: their order is unknown');
+    if (isUnordered) notes.push('completions have no clients and no invocations: their order is unknown');
     return { timeless: isUnordered || this.#order.usesPositions, excerpt };
   }
 }

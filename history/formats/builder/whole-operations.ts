@@ -62,6 +62,8 @@ export class WholeOperations extends Builder {
     const result = shape === PLAIN || told === undefined ? (told ?? null) : resultIn(shape, f, value, told);
     if (result === undefined) throw this.misfit(`the result ${shortJson(told)} has another key`);
     operation.result = result;
+    if (became === 'info' && status === undefined && result !== null && operation.error !== null)
+      this.account.assume('operations with both a result and an error, taken to have an unknown outcome', fields.line);
     if (operation.outcome !== 'ok') return operation;
     if (f === 'txn') refuseContradiction(operation, true, fields.line);
     if (told !== undefined || !findsSomething(f)) return operation;

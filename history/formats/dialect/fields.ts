@@ -40,6 +40,8 @@ const KEPT_AS_TEXT: ReadonlySet<number> = new Set([F.f, F.type, F.time, F.invoke
 /** These are often split by the kind of operation: `value_written` and `new`. */
 const MAY_BE_SPLIT: ReadonlySet<number> = new Set([F.value, F.result, F.expected, F.error, F.failed, F.outcome]);
 const NESTING: ReadonlySet<number> = new Set([F.f, F.value, F.result]);
+/** Names for all that a call was given or returned. */
+const CALL = /^:?(?:args|arguments|input|response|output)$/i;
 const FAR = 10_000;
 
 export class Fields {
@@ -173,14 +175,17 @@ export class Fields {
     plan.nested.set(name, this.plan);
   }
 
-  #holdsFields({ place, at }: Column, mayBeWrapped: boolean): boolean {
+  #holdsFields({ name: outer, place, at }: Column, mayBeWrapped: boolean): boolean {
     const object = this.values[at];
     if (!isRecord(object)) return false;
     const places = Object.keys(object).map((name) => this.#names.placeOf(name));
     if (place === UNKNOWN) return mayBeWrapped && places.includes(F.f);
     // A checker's report also has nested events, but they are not part of the history.
     if (place === F.f && places.includes(F.type)) return false;
-    const hasOwnFunction = place !== F.f && this.columnOf(F.f) !== undefined;
-    return !places.includes(UNKNOWN) || (!hasOwnFunction && place !== F.result && places.includes(F.f));
+    if (!places.includes(UNKNOWN)) return true;
+    // With unknown fields, it may as well be a stored object.
+    if (place === F.result) return CALL.test(outer) && (places.includes(F.result) || places.includes(F.outcome));
+    if (CALL.test(outer) && (places.includes(F.key) || places.includes(F.value))) return true;
+    return places.includes(F.f) && (place === F.f || this.columnOf(F.f) === undefined);
   }
 }

@@ -29,14 +29,18 @@ export function cellValue(cell: string): Json {
   if (/^(?:-|nil|null|none|undefined|\(nil\)|<(?:nil|null|none)>|#?n\/a)$/i.test(cell)) return null;
   if (/^(?:true|false)$/i.test(cell)) return cell.toLowerCase() === 'true';
   if (!/^(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]\d{1,2})?$|[[{"])/.test(cell)) return cell;
+  // Sets, as Python and PostgreSQL print them, are lists.
+  const text = cell.replace(/^\{([^:{}]*)\}$/, '[$1]');
+  return (/^[[{]/.test(text) && !/\{\s*:/.test(text) ? parsed(text, true) : undefined) ?? parsed(text, false) ?? cell;
+}
+
+function parsed(text: string, json: boolean): Json | undefined {
   try {
-    // Sets, as Python and PostgreSQL print them.
-    const reader = ValueReader.of(cell.replace(/^\{([^:{}]*)\}$/, '[$1]'));
-    reader.exactDecimals = true;
+    const reader = Object.assign(ValueReader.of(text), { json, exactDecimals: true });
     const value = reader.value(0);
-    return reader.next() === -1 ? value : cell;
+    return reader.next() === -1 ? value : undefined;
   } catch (error) {
-    if (error instanceof HistoryError) return cell;
+    if (error instanceof HistoryError) return undefined;
     throw error;
   }
 }

@@ -305,7 +305,8 @@ export class ValueReader extends ByteReader {
     const { bytes, position } = this;
     for (let at = position, c = bytes[at] as number; c > BYTE.ZERO && c <= BYTE.NINE; c = bytes[at] as number) {
       let number = 0;
-      for (; c >= BYTE.ZERO && c <= BYTE.NINE && number < 1e8; c = bytes[++at] as number) number = number * 10 + c - BYTE.ZERO;
+      for (; c >= BYTE.ZERO && c <= BYTE.NINE && number < 1e8; c = bytes[++at] as number)
+        number = number * 10 + c - BYTE.ZERO;
       if (c !== BYTE.SPACE && c !== BYTE.COMMA) break;
       items.push(number);
       this.position = ++at;

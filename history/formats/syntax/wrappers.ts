@@ -53,12 +53,12 @@ export class Wrappers {
   }
 
   #entered(passed: readonly number[]): true {
-    for (const line of passed) this.#account.ignore('lists that hold no operations', line);
+    for (const line of passed) this.#account.ignore('objects outside the lists of operations', line);
     this.found = true;
     return true;
   }
 
-  /** Returns the lines of the other lists of objects on the way. */
+  /** Returns the lines of what it passes over that could be records. */
   #toList(): number[] {
     const reader = this.#reader;
     const passed: number[] = [];
@@ -71,11 +71,12 @@ export class Wrappers {
         continue;
       }
       const name = reader.name(1);
-      const opening = this.#fields.isField(name) ? null : reader.next();
+      const opening = reader.next();
       const first = opening === OPEN_BRACKET || opening === OPEN_PAREN ? this.#namesOfFirst() : null;
       if (first !== null && this.#holdsRecords(name, first)) break;
-      if (first !== null) passed.push(reader.line);
-      if (opening === OPEN_BRACE && this.depth < READ_LIMITS.nestingMax) {
+      const isRecord = opening === OPEN_BRACE && this.#fields.describeOperation(this.#namesAhead()) === 'surely';
+      if (first !== null || isRecord) passed.push(reader.line);
+      if (opening === OPEN_BRACE && !isRecord && this.depth < READ_LIMITS.nestingMax) {
         this.depth++;
         reader.position++;
       } else reader.passOver(1);

@@ -214,8 +214,32 @@ test('reads that list all writes are judged as a set', async () => {
 test('every list of a wrapper is read or counted, and so is every wrapper', async () => {
   const call = (start: number) => ({ op: 'write', value: start, start, end: start + 1 });
   const wrapper = (start: number) =>
-    JSON.stringify({ ops: [call(start)], nodes: [{ name: 'n1' }], more: [call(start + 2)] });
+    JSON.stringify({ ops: [call(start)], nodes: [{ name: 'n1' }], final: [call(start + 2)] });
   const { operations, notes } = await read(`${wrapper(0)}\n${wrapper(4)}`);
   expect(operations.map(({ value }) => value)).toEqual([0, 2, 4, 6]);
-  expect(notes).toContain('lists that hold no operations were ignored: 2, the first on line 1');
+  expect(notes).toContain('objects outside the lists of operations were ignored: 2, the first on line 1');
+});
+
+test('a cell may hold JSON or EDN', async () => {
+  const cells = ['{"a":1, "b":[null]}', '[null,2]', '{:a [nil]}'];
+  const rows = cells.map((cell, at) => `put,k,"${cell.replaceAll('"', '""')}",${at},${at}`);
+  const { operations } = await read(`op,key,value,start,end\n${rows.join('\n')}`);
+  expect(operations.map(({ value }) => value)).toEqual([{ a: 1, b: [null] }, [null, 2], { ':a': [null] }]);
+});
+
+test('unknown fields among the arguments and in the response change nothing', async () => {
+  const call = {
+    client: 1,
+    op: 'get',
+    args: { key: 'a', shard: 2 },
+    response: { result: 1, shard: 2 },
+    start: 1,
+    end: 2,
+  };
+  expect((await read(JSON.stringify(call))).operations).toMatchObject([{ key: 'a', value: null, result: 1 }]);
+});
+
+test('a result that an error sets aside is noted', async () => {
+  const { notes } = await read(JSON.stringify({ op: 'read', result: 99, error: {}, start: 1, end: 2 }));
+  expect(notes).toContainEqual(expect.stringMatching(/both a result and an error.* line 1$/));
 });

@@ -205,7 +205,7 @@ test('nil counts as a value, even in a file without times, unless the register p
   expect(await checked(timeless, 'any')).toEqual(['pass', 1]);
   const from0 = `[{:type :invoke :f :read :process 2} {:type :ok :f :read :value 0 :process 2} ${timeless}]`;
   expect(await checked(from0)).toEqual(['pass', 1]);
-  expect(await checked(from0, 'value')).toEqual(['violation', 0]);
+  expect(await checked(from0, 'value')).toEqual(['violation', 1]);
 });
 
 test.each(['(1 2)', '[1 2]', '{:t 1, :u 2}', '#{1}', 'nil', 'true', '\\a', '"a"', '7'])(
