@@ -97,7 +97,8 @@ function judgeReading(
     const { onProgress: _, ...limits } = checkOptions(options, started);
     const { result, parts } = checkParts(model, toCheck(batch, historyModel), { ...limits, stepsMax });
     spend(result);
-    const replays = (part: PartitionResult, at: number): boolean => certificateError(model, parts[at]?.operations ?? [], part) === null;
+    const replays = (part: PartitionResult, at: number): boolean =>
+      certificateError(model, parts[at]?.operations ?? [], part) === null;
     return result.outcome === 'pass' && result.partitions.every(replays);
   };
   const isLong = all.length > LONG_HISTORY && historyModel.byKey && counts.keys > 1 && options.stepsMax === undefined;
