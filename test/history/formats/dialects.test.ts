@@ -176,6 +176,18 @@ test('the packed steps of a large file of transactions are the steps in the file
   await expect(read(text + extraStep, { onlyVerdict: true })).rejects.toThrow('expected the same steps again');
 });
 
+test.each([
+  ['another order', '[[:r 1 nil]]', '[[:r 1 [2 1]]]'],
+  ['an element that nobody appended', '[[:r 1 nil]]', '[[:r 1 [1 9 3]]]'],
+  ['a value beyond 32 bits', '[[:append 1 4294967297]]', '[[:append 1 4294967297]]'],
+  ['a key that is no integer', '[[:r 1.5 nil]]', '[[:r 1.5 [1]]]'],
+])('packing keeps a step with %s', async (_what, asked, answered) => {
+  const text = pair(0, 'txn', '[[:r 1 nil]]', '[[:r 1 [1 2]]]').repeat(2100) + pair(1, 'txn', asked, answered);
+  const [plain, packed] = [await read(text), await read(text, { onlyVerdict: true })];
+  expect(Object.getOwnPropertyDescriptor(packed.operations.at(-2), 'value')).toHaveProperty('get');
+  expect({ ...packed.operations.at(-1) }).toEqual(plain.operations.at(-1));
+});
+
 describe('a promise about sessions', () => {
   const ROWS = ['mia,write,1,,1,2', 'mia,write,2,,3,4', 'tom,read,,1,5,6', 'tom,read,,2,7,8'];
   const checked = async (header: string, rows = ROWS, columns?: string) =>
