@@ -6,7 +6,7 @@
 import { existsSync, readSync, writeSync } from 'node:fs';
 import { endianness } from 'node:os';
 import type { Program } from './child.ts';
-import type { TcpSocket } from './tcp-table.ts';
+import type { Ports, TcpSocket } from './tcp-table.ts';
 
 const PERL = '/usr/bin/perl';
 const DESCRIPTOR = 'ORDEAL_SOCK_DIAG';
@@ -14,11 +14,15 @@ const DESCRIPTOR = 'ORDEAL_SOCK_DIAG';
 const OPEN = `$^F = 255; $ENV{${DESCRIPTOR}} = fileno S if socket S, 16, 2, 4; exec { $ARGV[0] } @ARGV`;
 
 const [AF_INET, AF_INET6, IPPROTO_TCP] = [2, 10, 6];
-const [NLMSG_DONE, SOCK_DIAG_BY_FAMILY, REQUEST_AND_DUMP] = [3, 20, 0x301];
+const [NLMSG_DONE, SOCK_DIAG_BY_FAMILY, REQUEST, DUMP] = [3, 20, 0x1, 0x300];
 const ALL_STATES_BUT_TIME_WAIT = 0xfff & ~(1 << 6);
 const [HEADER_BYTES, REQUEST_BYTES] = [16, 72];
 /** Offsets in `inet_diag_msg`. Ports are in network byte order. */
 const AT = { localPort: 4, remotePort: 6, inode: 68 };
+/** Offsets of `inet_diag_sockid` in a request. */
+const ASKED = { localPort: 24, remotePort: 26, localHost: 28, remoteHost: 44, cookie: 64 };
+const LOOPBACK = [127, 0, 0, 1];
+const ANY_COOKIE = 0xff;
 
 let descriptor = Number(process.env[DESCRIPTOR]);
 const answer = Buffer.alloc(32_768);
@@ -29,25 +33,37 @@ export function withSockDiag(command: readonly string[]): Program {
   return { command: [PERL, '-e', OPEN, '--', ...command], environment: { PERL5OPT: undefined, PERL_BADLANG: '0' } };
 }
 
-/** All open sockets in this process's network. Null if the process has no netlink socket, or the kernel does not answer. */
-export function socketsByNetlink(): TcpSocket[] | null {
+/**
+ * The open sockets in this process's network. Null if the process has no netlink socket, or the kernel does not answer. With `only`, the
+ * list may lack all other sockets: the kernel finds one connection at once, but walks all its hash buckets for a whole list.
+ */
+export function socketsByNetlink(only?: readonly Ports[]): TcpSocket[] | null {
   if (Number.isNaN(descriptor)) return null;
   try {
-    return [...dump(AF_INET), ...dump(AF_INET6)];
+    const found = only?.map(lookUp);
+    const sockets = found?.every((socket) => socket !== null) ? found : [...dump(AF_INET), ...dump(AF_INET6)];
+    return sockets.filter(({ inode }) => inode !== '0');
   } catch {
     descriptor = Number.NaN;
     return null;
   }
 }
 
+/** Null unless this connection exists, with 127.0.0.1 at both ends. */
+function lookUp({ localPort, remotePort }: Ports): TcpSocket | null {
+  const request = requestFor(AF_INET, REQUEST);
+  request.writeUInt16BE(localPort, ASKED.localPort);
+  request.writeUInt16BE(remotePort, ASKED.remotePort);
+  for (const at of [ASKED.localHost, ASKED.remoteHost]) request.set(LOOPBACK, at);
+  writeSync(descriptor, request.fill(ANY_COOKIE, ASKED.cookie));
+  readSync(descriptor, answer);
+  const socket = answer.readUInt16LE(4) === SOCK_DIAG_BY_FAMILY ? socketAt(HEADER_BYTES) : null;
+  // Without the connection, the kernel answers with a socket that listens on its port.
+  return socket?.remotePort === remotePort ? socket : null;
+}
+
 function dump(family: number): TcpSocket[] {
-  const request = Buffer.alloc(REQUEST_BYTES);
-  request.writeUInt32LE(REQUEST_BYTES, 0);
-  request.writeUInt16LE(SOCK_DIAG_BY_FAMILY, 4);
-  request.writeUInt16LE(REQUEST_AND_DUMP, 6);
-  request.set([family, IPPROTO_TCP], HEADER_BYTES);
-  request.writeUInt32LE(ALL_STATES_BUT_TIME_WAIT, HEADER_BYTES + 4);
-  writeSync(descriptor, request);
+  writeSync(descriptor, requestFor(family, REQUEST | DUMP));
   const sockets: TcpSocket[] = [];
   for (;;) {
     const length = readSync(descriptor, answer);
@@ -55,12 +71,23 @@ function dump(family: number): TcpSocket[] {
       const [type, body] = [answer.readUInt16LE(at + 4), at + HEADER_BYTES];
       if (type === NLMSG_DONE && answer.readInt32LE(body) === 0) return sockets;
       if (type !== SOCK_DIAG_BY_FAMILY) throw new Error('the kernel does not list TCP sockets');
-      const inode = answer.readUInt32LE(body + AT.inode);
-      const [localPort, remotePort] = [
-        answer.readUInt16BE(body + AT.localPort),
-        answer.readUInt16BE(body + AT.remotePort),
-      ];
-      if (inode !== 0) sockets.push({ localPort, remotePort, inode: String(inode) });
+      sockets.push(socketAt(body));
     }
   }
 }
+
+function requestFor(family: number, flags: number): Buffer {
+  const request = Buffer.allocUnsafe(REQUEST_BYTES).fill(0);
+  request.writeUInt32LE(REQUEST_BYTES, 0);
+  request.writeUInt16LE(SOCK_DIAG_BY_FAMILY, 4);
+  request.writeUInt16LE(flags, 6);
+  request.set([family, IPPROTO_TCP], HEADER_BYTES);
+  request.writeUInt32LE(ALL_STATES_BUT_TIME_WAIT, HEADER_BYTES + 4);
+  return request;
+}
+
+const socketAt = (body: number): TcpSocket => ({
+  localPort: answer.readUInt16BE(body + AT.localPort),
+  remotePort: answer.readUInt16BE(body + AT.remotePort),
+  inode: String(answer.readUInt32LE(body + AT.inode)),
+});

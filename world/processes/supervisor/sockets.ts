@@ -9,19 +9,21 @@ import type { NodeId } from '../../world.ts';
 import { childFinder, family, hasEnded, unlessGone } from './process-family.ts';
 import { acceptsConnections } from './readiness.ts';
 import { socketsByNetlink } from './sock-diag.ts';
-import { hasListener, openSockets } from './tcp-table.ts';
+import { hasListener, openSockets, type Ports } from './tcp-table.ts';
 
 /** An open socket. `node` is null if it belongs to no node. */
-export interface OwnedSocket {
+export interface OwnedSocket extends Ports {
   readonly node: NodeId | null;
-  readonly localPort: number;
-  readonly remotePort: number;
 }
 
 type Wanted = (localPort: number, remotePort: number) => boolean;
+/** A path in /proc, and the node's process that it belongs to. */
+type Descriptor = readonly [path: string, root: number];
 
 /** A socket may be closed, or handed to a new process, while the nodes' files are being read. */
 const MISSES_MAX = 2;
+const KNOWN_MAX = 10_000;
+const RECENT_MAX = 32;
 
 /** Finds out who owns sockets. It remembers the owners, so that a look which finds no new socket reads no process's files. */
 export class SocketOwners {
@@ -30,6 +32,7 @@ export class SocketOwners {
   /** By inode: the socket's node, or how often no node was found to own it. */
   #known = new Map<string, NodeId | number>();
   #knownFor = '';
+  #recent: Descriptor[] = [];
 
   /** `processes` maps process ids to nodes, and may change. A node includes the descendants of its processes. */
   constructor(processes: ReadonlyMap<number, NodeId>, platform: string = process.platform) {
@@ -37,26 +40,50 @@ export class SocketOwners {
     this.#platform = platform;
   }
 
-  /** The wanted sockets that are open. One that belongs to no node may be left out the first time. */
-  async find(wanted: Wanted): Promise<readonly OwnedSocket[]> {
+  /** The wanted sockets that are open. One that belongs to no node may be left out the first time. It is quicker if `only` lists them. */
+  async find(wanted: Wanted, only?: readonly Ports[]): Promise<readonly OwnedSocket[]> {
     if (this.#platform !== 'linux') return (await listedByLsof(wanted, this.#processes, 'all')) ?? [];
-    const sockets = (socketsByNetlink() ?? openSockets()).filter(({ localPort, remotePort }) =>
+    const sockets = (socketsByNetlink(only) ?? openSockets()).filter(({ localPort, remotePort }) =>
       wanted(localPort, remotePort),
     );
     const pids = [...this.#processes.keys()].join();
     const known = pids === this.#knownFor ? this.#known : new Map<string, number>();
-    [this.#known, this.#knownFor] = [new Map(), pids];
-    let owners: Map<string, NodeId> | undefined;
+    this.#known = only === undefined || known.size > KNOWN_MAX ? new Map() : known;
+    this.#knownFor = pids;
+    const isInDoubt = (owner: NodeId | number = 0): boolean => typeof owner === 'number' && owner < MISSES_MAX;
+    const owners = this.#ownersOf(
+      new Set(sockets.map(({ inode }) => inode).filter((inode) => isInDoubt(known.get(inode)))),
+    );
     return sockets.flatMap(({ inode, ...ports }) => {
-      let owner = known.get(inode) ?? 0;
-      if (typeof owner === 'number' && owner < MISSES_MAX) {
-        owners ??= new Map([...this.#processes].flatMap(([root, node]) => socketsOf(root).map((one) => [one, node])));
-        owner = owners.get(inode) ?? owner + 1;
-      }
+      const before = known.get(inode) ?? 0;
+      const owner = owners.get(inode) ?? (typeof before === 'number' ? before + 1 : before);
       this.#known.set(inode, owner);
-      if (typeof owner === 'string') return [{ node: owner, ...ports } as OwnedSocket];
-      return owner < MISSES_MAX ? [] : [{ node: null, ...ports }];
+      return isInDoubt(owner) ? [] : [{ node: typeof owner === 'string' ? owner : null, ...ports }];
     });
+  }
+
+  #ownersOf(inodes: ReadonlySet<string>): Map<string, NodeId> {
+    const owners = new Map<string, NodeId>();
+    if (inodes.size === 0) return owners;
+    for (const [descriptor, root] of this.#descriptors()) {
+      const [inode = '', node] = [socketAt(descriptor)[0], this.#processes.get(root)];
+      if (node === undefined || !inodes.has(inode)) continue;
+      owners.set(inode, node);
+      // The id of a descendant may pass to another process unnoticed.
+      if (descriptor.startsWith(`/proc/${root}/`))
+        this.#recent = [[descriptor, root] as const, ...this.#recent.filter(([other]) => other !== descriptor)].slice(
+          0,
+          RECENT_MAX,
+        );
+      if (owners.size === inodes.size) break;
+    }
+    return owners;
+  }
+
+  /** All descriptors of the nodes. A node that redials gets the same few again, so those come first. */
+  *#descriptors(): Generator<Descriptor> {
+    yield* this.#recent.filter(([, root]) => this.#processes.has(root));
+    for (const root of this.#processes.keys()) for (const path of descriptorsOf(root)) yield [path, root];
   }
 }
 
@@ -72,7 +99,8 @@ export async function foreignPort(
     if (roots[0] === undefined) return false;
     const wanted: Wanted = (local, remote) => local === port && remote === 0;
     if (platform !== 'linux') return (await listedByLsof(wanted, processes, 'nodes'))?.length !== 0;
-    const isOwn = (inode: string): boolean => roots.some((root) => socketsOf(root).includes(inode));
+    const isOwn = (inode: string): boolean =>
+      roots.flatMap(descriptorsOf).some((path) => socketAt(path).includes(inode));
     return hasListener(port, roots[0], isOwn) || roots.some((pid) => family(pid).some(hidesFiles));
   };
   // Ask twice: the server may have opened the port in between.
@@ -81,13 +109,16 @@ export async function foreignPort(
   return null;
 }
 
-/** The inodes of the sockets that a process and its descendants have open. */
-function socketsOf(root: number): string[] {
+/** The paths in /proc of the files that a process and its descendants have open. */
+function descriptorsOf(root: number): string[] {
   return family(root).flatMap((pid) =>
-    unlessGone(() => readdirSync(`/proc/${pid}/fd`)).flatMap((descriptor) =>
-      unlessGone(() => /^socket:\[(\d+)/.exec(readlinkSync(`/proc/${pid}/fd/${descriptor}`))?.slice(1) ?? []),
-    ),
+    unlessGone(() => readdirSync(`/proc/${pid}/fd`)).map((number) => `/proc/${pid}/fd/${number}`),
   );
+}
+
+/** The inode, if this descriptor is an open socket. */
+function socketAt(descriptor: string): string[] {
+  return unlessGone(() => /^socket:\[(\d+)/.exec(readlinkSync(descriptor))?.slice(1) ?? []);
 }
 
 /** The open files of a process that has changed its user can't be seen. */

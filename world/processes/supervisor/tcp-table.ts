@@ -7,9 +7,12 @@ import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { unlessGone } from './process-family.ts';
 
 /** A listening socket has the remote port 0. */
-export interface TcpSocket {
+export interface Ports {
   readonly localPort: number;
   readonly remotePort: number;
+}
+
+export interface TcpSocket extends Ports {
   readonly inode: string;
 }
 

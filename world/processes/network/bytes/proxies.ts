@@ -12,7 +12,7 @@ import { type Addresses, type NetworkConfig, type NodePorts, type PortsByName, p
 import { ByteLink } from './byte-link.ts';
 import { reservePort } from './ports.ts';
 import { type LinkPair, ProxiedConnection, refuse } from './proxied-connection.ts';
-import { portsOf, SharedCallers, type Trouble } from './shared-callers.ts';
+import { SharedCallers, type Trouble } from './shared-callers.ts';
 
 const HOST = '127.0.0.1';
 /** How often to check for connections that bypass the proxies while a link is cut. */
@@ -163,7 +163,7 @@ export class Proxies {
     const isDown = (): boolean => ![...this.#processes.values()].includes(to);
     // The message that a node has started may arrive in the same turn.
     if (isDown() && (await nextTurn(true)) && isDown()) return refuse(caller);
-    const ports = portsOf(caller.remotePort, caller.localPort);
+    const ports = { localPort: caller.remotePort ?? 0, remotePort: caller.localPort ?? 0 };
     const connection = this.#take(caller, port, () => this.#callers.remove(connection, ports));
     this.#callers.add(connection, ports, to);
     // The counts must show whether peers connect at all, even in a trial without rules.
@@ -175,9 +175,9 @@ export class Proxies {
     if (this.#isNaming) return;
     this.#isNaming = true;
     while (this.#isLookDue || this.#callers.needsLook) {
+      const [began, at] = [performance.now(), this.#isLookDue ? 'all' : 'waiting'] as const;
       this.#isLookDue = false;
-      const began = performance.now();
-      await this.#look();
+      await this.#look(at);
       await sleep(Math.min(PAUSE.maxMs, PAUSE.factor * (performance.now() - began)));
     }
     this.#isNaming = false;
@@ -192,11 +192,13 @@ export class Proxies {
   }
 
   /** One list of sockets serves both to name callers and to find a bypass. */
-  #look(): Promise<void> {
-    return this.#callers.name(async (isUnnamed) => {
+  #look(at: 'all' | 'waiting' = 'all'): Promise<void> {
+    return this.#callers.name(async (isUnnamed, waiting) => {
       const isBlocked = this.#isAnyBlocked();
       const sockets = await this.#owners.find(
-        (local, remote) => (isBlocked && this.#addresses.has(remote)) || isUnnamed(portsOf(local, remote)),
+        (localPort, remotePort) =>
+          (isBlocked && this.#addresses.has(remotePort)) || isUnnamed({ localPort, remotePort }),
+        at === 'waiting' ? waiting : undefined,
       );
       for (const socket of sockets) this.#checkForBypass(socket);
       return sockets;

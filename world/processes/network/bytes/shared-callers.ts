@@ -5,6 +5,7 @@
 
 import type { NodeId } from '../../../world.ts';
 import type { OwnedSocket } from '../../supervisor/sockets.ts';
+import type { Ports } from '../../supervisor/tcp-table.ts';
 import type { LinkPair, ProxiedConnection } from './proxied-connection.ts';
 
 /** The strictest rule on the links from and to a node. */
@@ -12,6 +13,7 @@ export type Trouble = 'none' | 'slow' | 'blocked';
 
 interface Unnamed {
   readonly connection: ProxiedConnection;
+  readonly ports: Ports;
   readonly to: NodeId;
   isWaiting: boolean;
   looks: number;
@@ -37,25 +39,28 @@ export class SharedCallers {
 
   /** Whether a connection waits that another look may name. */
   get needsLook(): boolean {
-    return [...this.#unnamed.values()].some(({ isWaiting, looks }) => isWaiting && looks < LOOKS_NEEDED);
+    return [...this.#unnamed.values()].some(needsLook);
   }
 
   /** `ports` are the caller's and the proxy's. */
-  add(connection: ProxiedConnection, ports: string, to: NodeId): void {
-    const unnamed = { connection, to, isWaiting: true, looks: 0, isClient: false };
-    this.#unnamed.set(ports, unnamed);
+  add(connection: ProxiedConnection, ports: Ports, to: NodeId): void {
+    const unnamed = { connection, ports, to, isWaiting: true, looks: 0, isClient: false };
+    this.#unnamed.set(keyOf(ports), unnamed);
     this.#admit(unnamed);
   }
 
-  remove(connection: ProxiedConnection, ports: string): void {
-    if (this.#unnamed.get(ports)?.connection === connection) this.#unnamed.delete(ports);
+  remove(connection: ProxiedConnection, ports: Ports): void {
+    if (this.#unnamed.get(keyOf(ports))?.connection === connection) this.#unnamed.delete(keyOf(ports));
   }
 
-  /** Names the connections that `find` lists. It is told which ports to look for. */
-  async name(find: (isWanted: (ports: string) => boolean) => Promise<readonly OwnedSocket[]>): Promise<void> {
+  /** Names the connections that `find` lists. It is told which ports to look for, and which of them wait for this look. */
+  async name(
+    find: (isWanted: (ports: Ports) => boolean, waiting: readonly Ports[]) => Promise<readonly OwnedSocket[]>,
+  ): Promise<void> {
     const asked = new Map(this.#unnamed);
-    for (const { node, localPort, remotePort } of await find((ports) => asked.has(ports))) {
-      const ports = portsOf(localPort, remotePort);
+    const waiting = [...asked.values()].filter(needsLook).map(({ ports }) => ports);
+    for (const { node, ...found } of await find((ports) => asked.has(keyOf(ports)), waiting)) {
+      const ports = keyOf(found);
       const unnamed = asked.get(ports);
       if (unnamed === undefined || unnamed !== this.#unnamed.get(ports)) continue;
       if (node === null) unnamed.isClient = true;
@@ -81,4 +86,5 @@ export class SharedCallers {
   }
 }
 
-export const portsOf = (localPort = 0, remotePort = 0): string => `${localPort}>${remotePort}`;
+const needsLook = ({ isWaiting, looks }: Unnamed): boolean => isWaiting && looks < LOOKS_NEEDED;
+const keyOf = ({ localPort, remotePort }: Ports): string => `${localPort}>${remotePort}`;
