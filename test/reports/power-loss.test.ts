@@ -20,6 +20,7 @@ function notesOn(lost: Json, provenance = {}): string[] {
 function store() {
   const contents = {
     read: (_: number, __: number, length: number) => new Uint8Array(length),
+    endOfData: (_: number, at: number) => at,
     write() {},
     resize() {},
     free() {},

@@ -5,6 +5,8 @@ import { type Contents, type Inode, is } from './inode.ts';
 import { DiskModel } from './model.ts';
 
 const OPEN_FILES_MAX = 500;
+const SCAN_BYTES = 128 * 1024;
+const [ZEROS, scanned] = [Buffer.alloc(SCAN_BYTES), Buffer.alloc(SCAN_BYTES)];
 
 export class FilePool implements Contents {
   readonly #directory: string;
@@ -24,6 +26,15 @@ export class FilePool implements Contents {
     const bytes = Buffer.alloc(length);
     fs.readSync(this.#open(id), bytes, 0, length, at);
     return bytes;
+  }
+
+  endOfData(id: number, at: number, end: number): number {
+    let found = at;
+    for (let from = at; from < end; from += SCAN_BYTES) {
+      const length = fs.readSync(this.#open(id), scanned, 0, Math.min(SCAN_BYTES, end - from), from);
+      if (scanned.compare(ZEROS, 0, length, 0, length) !== 0) found = from + length;
+    }
+    return found;
   }
 
   write(id: number, at: number, bytes: Uint8Array): void {

@@ -33,6 +33,8 @@ export const is = (type: keyof typeof TYPE, { mode }: Ownership): boolean => (mo
 /** Holds the current bytes of each file, by inode number. */
 export interface Contents {
   read(id: number, at: number, length: number): Uint8Array;
+  /** An offset between `at` and `end`, from which the range holds only zeros. */
+  endOfData(id: number, at: number, end: number): number;
   write(id: number, at: number, bytes: Uint8Array): void;
   resize(id: number, size: number): void;
   free(id: number): void;

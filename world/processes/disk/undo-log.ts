@@ -64,7 +64,9 @@ export class UndoLog {
 
   /** Without `canUndo` the bytes that are cut off are not remembered, and the caller must make the change durable at once. */
   truncate(file: Inode, size: number, canUndo: boolean): FileChange {
-    const change = this.#remember(file, size, 0, canUndo ? this.read(file, size, file.size) : NO_BYTES);
+    // Stores cut off the unused part of a preallocated log at every start. Restoring the size brings those zeros back.
+    const end = canUndo && size < file.size ? this.#contents.endOfData(file.id, size, file.size) : size;
+    const change = this.#remember(file, size, 0, this.read(file, size, end - size));
     this.#resize(file, size);
     return change;
   }

@@ -17,6 +17,7 @@ function inMemory(undoBytesMax?: number) {
   const bytesOf = (id: number): Buffer => files.get(id) ?? Buffer.alloc(0);
   const contents: Contents = {
     read: (id, at, length) => bytesOf(id).subarray(at, at + length),
+    endOfData: (id, at, end) => at + 1 + bytesOf(id).subarray(at, end).findLastIndex(Boolean),
     write: (id, at, bytes) => files.set(id, written(bytesOf(id), at, bytes)),
     resize: (id, size) => files.set(id, resized(bytesOf(id), size)),
     free: (id) => files.delete(id),

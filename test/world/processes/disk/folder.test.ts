@@ -1,0 +1,18 @@
+import fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { expect, it, onTestFinished } from 'vitest';
+import { FilePool, loadFolder } from '../../../../world/processes/disk/folder.ts';
+
+it.each([10, 131_081, 131_082, 499_999])('a power cut restores a truncated file of zeros with data at %i', (at) => {
+  const home = fs.mkdtempSync(`${tmpdir()}/ordeal-folder-`);
+  onTestFinished(() => fs.rmSync(home, { recursive: true }));
+  const bytes = Buffer.alloc(500_000).fill(7, at, at + 1);
+  fs.mkdirSync(`${home}/data`);
+  fs.writeFileSync(`${home}/data/log`, bytes);
+  const disk = loadFolder(`${home}/data`, new FilePool(`${home}/pool`));
+  const log = disk.find(disk.root, 'log');
+  disk.truncate(log, 10);
+  disk.write(log, 300_000, Buffer.from('not synced'));
+  disk.cut(() => 0);
+  expect(bytes.equals(disk.read(log, 0, log.size))).toBe(true);
+});
