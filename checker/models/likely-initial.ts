@@ -42,6 +42,7 @@ export function likelyInitials(
   const isTimeless = judging?.expect?.every((level) => level !== 'linearizable' && !seesAcknowledged(level)) === true;
   const firsts = [...accessesByKey(operations, model)].map(([key, accesses]) => {
     const reads = readsOf(accesses, isTimeless).filter(({ value }) => value !== null || nilReads !== 'any');
+    if (model.name === 'counter' && !reads.some(({ isEarly }) => isEarly)) return { key, ...firstCount(accesses) };
     return { key, ...(isCollection ? firstElements(reads, model.name) : firstValue(reads, empty)) };
   });
   const failed = new Set([...keys, ...anomalies].map(({ key }) => key));
@@ -89,6 +90,18 @@ function firstValue(reads: readonly Read[], empty: Json): First {
   const needed = unexplained.find(({ value }) => value === empty) ?? unexplained[0];
   const possible = needed ?? early[0] ?? reads.find(({ isExplained }) => !isExplained);
   return { needed: needed?.value, possible: possible?.value };
+}
+
+/** A counter's first read, less the changes that were acknowledged before its answer. */
+function firstCount(accesses: readonly Access[]): First {
+  let sum = 0;
+  for (const { operation, ...access } of accesses) {
+    const rest = 'found' in access ? Number(access.found) - sum : null;
+    // A count that is too low is more likely a lost update.
+    if (rest !== null) return { needed: undefined, possible: rest > 0 ? rest : undefined };
+    if (operation.outcome === 'ok') sum += (operation.f === 'dec' ? -1 : 1) * Number(operation.value ?? 1);
+  }
+  return { needed: undefined, possible: undefined };
 }
 
 function firstElements(reads: readonly Read[], model: string): First {

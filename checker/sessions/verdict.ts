@@ -55,7 +55,7 @@ export function judgeWeaker(
   };
   const verdict = underNilReads(model, operations, options, initial, judged);
   const isKeyByKey = expected.includes('sequential') && !expected.includes('sequential-across-keys');
-  return verdict.outcome === 'pass' && isKeyByKey && verdict.statistics.keys > 1
+  return ['pass', 'vacuous'].includes(verdict.outcome) && isKeyByKey && verdict.statistics.keys > 1
     ? withReason(verdict, KEY_BY_KEY)
     : verdict;
 }

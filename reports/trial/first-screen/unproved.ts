@@ -65,7 +65,7 @@ function pass(data: TrialData): Content {
   ];
   const unanswered = `${plural(info, 'operation')} (${percent(info, operations)}) got no answer`;
   const untested = [
-    ...gaps.map((gap) => `${capital(gap)}.`),
+    ...[...gaps, ...(data.trial.world === null ? data.verdict.reasons : [])].map((gap) => `${capital(gap)}.`),
     'Other timings: a trial tests only one of many possible orders of events.',
     overlappingPairs > 0 ? null : 'Concurrency: no two operations on one key overlapped.',
     info === 0 ? null : `${unanswered}; ${info === 1 ? 'it' : 'they'} may or may not have happened.`,
