@@ -3,7 +3,8 @@
 export type { CheckedFile } from './checker/files/checked-file.ts';
 export type { Finding, Judge, Model } from './checker/models/own-model.ts';
 export type { Verdict } from './checker/verdict.ts';
-export { type ReadHistory, type ReadHistoryOptions, readHistory } from './history/files/read-history.ts';
+export { type ReadHistoryOptions, readHistory } from './history/files/read-history.ts';
+export type { ReadHistory } from './history/formats/file-history.ts';
 export { HistoryError } from './history/formats/format.ts';
 export type { Json, Operation, OperationOutcome } from './history/operation.ts';
 export { type CheckOptions, check, type ListedOperation } from './library/check.ts';

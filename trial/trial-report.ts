@@ -3,7 +3,7 @@
 import { basename, join, relative, resolve } from 'node:path';
 import { isBuiltInModel } from '../checker/models/registry.ts';
 import type { Verdict } from '../checker/verdict.ts';
-import { placeOf } from '../history/files/read-history.ts';
+import { placeOf } from '../history/formats/file-history.ts';
 import { exitCodeOf } from '../history/outcome.ts';
 import { hasReason } from '../history/reasons/reason.ts';
 import { readReproCounts } from '../history/store/repro-counts.ts';

@@ -12,12 +12,13 @@ import {
   seemsPartOfRun,
 } from '../../history/files/history-files.ts';
 import { joinHistories, type NamedHistory } from '../../history/files/join-histories.ts';
-import { READ_BEFORE, type ReadHistory, readHistory } from '../../history/files/read-history.ts';
+import { READ_BEFORE, readRecorded } from '../../history/files/read-history.ts';
 import { readStandardInput } from '../../history/files/standard-input.ts';
 import { UnrecognisedError } from '../../history/files/unrecognised.ts';
 import { parseColumns, refuseMissing } from '../../history/formats/dialect/columns.ts';
+import type { Recorded } from '../../history/formats/file-history.ts';
 import { HistoryError } from '../../history/formats/format.ts';
-import { checkHistory, checkRun } from './check-history.ts';
+import { checkRun } from './check-run.ts';
 import { type CheckedFile, type CheckFilesOptions, unreadable } from './checked-file.ts';
 
 /** Throws HistoryError for a missing path. An unreadable file yields an ordinary result, with outcome `broken`. */
@@ -37,10 +38,11 @@ export async function* checkFiles(
       options.onSkipped?.(path, `${path}: this type of file is not a history`);
       continue;
     }
+    let history: Recorded | undefined;
     try {
-      const history = await read(file, options);
+      history = await read(file, options);
       if (options.join === true) toJoin.push({ ...history, path });
-      else yield await checkRun(path, history, options, started);
+      else yield await checkRun(path, history, options, path, started);
     } catch (error) {
       if (!named && error instanceof UnrecognisedError && !mustBeHistory(path, error.holds)) {
         if (options.join === true) unrecognised.set(path, error.message);
@@ -49,7 +51,7 @@ export async function* checkFiles(
         // An error in one file must not stop the others from being read.
         isComplete = false;
         const message = error instanceof HistoryError ? error.message : `${path}: the check failed: ${error}`;
-        const reading = READ_BEFORE.get(error as object);
+        const reading = history?.reading ?? READ_BEFORE.get(error as object);
         yield { ...unreadable(path, message, performance.now() - started), ...(reading && { reading }) };
       }
     }
@@ -70,7 +72,8 @@ export async function* checkFiles(
       refuseMissing(parseColumns(options.columns), (field) =>
         toJoin.every(({ missingColumns }) => missingColumns?.includes(field)),
       );
-    yield await checkHistory(name, others.length === 0 ? first : joinHistories([first, ...others]), options, began);
+    const run = others.length === 0 ? first : joinHistories([first, ...others]);
+    yield await checkRun(first.path, run, options, name, began);
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
     yield unreadable(name, error.message, performance.now() - began);
@@ -78,13 +81,13 @@ export async function* checkFiles(
 }
 
 /** "-" is standard input. */
-async function read({ path, bytes }: HistoryFile, options: CheckFilesOptions): Promise<ReadHistory> {
-  if (path !== STANDARD_INPUT && bytes === undefined) return readHistory(path, options);
+async function read({ path, bytes }: HistoryFile, options: CheckFilesOptions) {
+  if (path !== STANDARD_INPUT && bytes === undefined) return readRecorded(path, options);
   const [stream, name] =
     bytes === undefined
       ? [Readable.from(await readStandardInput()), 'standard input']
       : [createReadStream(bytes), path];
-  return readHistory(stream, options).catch((error: unknown) => {
+  return readRecorded(stream, options).catch((error: unknown) => {
     throw error instanceof HistoryError ? error.in(name) : error;
   });
 }

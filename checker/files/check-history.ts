@@ -1,25 +1,16 @@
 /** Judges one history that was recorded elsewhere, with all that its file says about it. */
 
-import { placeOf, type ReadHistory } from '../../history/files/read-history.ts';
-import { withWholePolls } from '../../history/files/whole-polls.ts';
+import { placeOf, type ReadHistory } from '../../history/formats/file-history.ts';
 import { reasoned, reasonsOf } from '../../history/reasons/reason.ts';
 import { verdictOrObjection } from '../judge.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import { unlessVacuous } from '../vacuous.ts';
 import { type CheckedFile, type CheckFilesOptions, unreadable } from './checked-file.ts';
-import { asDescribed } from './described-judging.ts';
 import { judgeExcerpt } from './excerpts.ts';
 import { withExportedJudging } from './exported-judging.ts';
 import { limitsOfPass } from './limits-of-pass.ts';
 import { withOtherReadings } from './other-readings.ts';
 import { withoutSessions } from './unnamed-clients.ts';
-
-/** Judges a history with the help of the files that its test left beside it. */
-export async function checkRun(path: string, read: ReadHistory, asked: CheckFilesOptions, began?: number) {
-  const history = await withWholePolls(path, read);
-  const check = (options: CheckFilesOptions) => checkHistory(path, history, options, began);
-  return history.judging ? check(asked) : asDescribed(path, asked, check);
-}
 
 /** `file` is the name to use in the result. */
 export async function checkHistory(
@@ -51,14 +42,8 @@ export async function checkHistory(
   const verdict = withoutSessions(unlessVacuous(doubted, operations, judgedBy), notation);
   const { valid, outcome, model } = verdict;
   const result = { file, valid, outcome, model, ms: Math.round(performance.now() - began), error: null, verdict };
-  return {
-    ...result,
-    ...known,
-    notes,
-    operations,
-    ...(notation && { notation }),
-    placeOf: (at) => placeOf(at, history),
-  };
+  const places = { lineOf: history.lineOf, placeOf: (at: number) => placeOf(at, history) };
+  return { ...result, ...known, ...places, notes, operations, ...(notation && { notation }) };
 }
 
 /** The format's defaults for initial values and nil reads. The caller's options override them. */

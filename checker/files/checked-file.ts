@@ -39,6 +39,8 @@ export interface CheckedFile {
   readonly reading?: Reading;
   /** Where an operation stands in the file: "line 5". */
   readonly placeOf?: (index: number) => string | null;
+  /** The number of that line. */
+  readonly lineOf?: (index: number) => number | null;
 }
 
 export function unreadable(file: string, error: string, ms: number): CheckedFile {

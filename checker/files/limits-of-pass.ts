@@ -1,6 +1,6 @@
 /** What a pass leaves open although a user would take it as checked. */
 
-import type { ReadHistory } from '../../history/files/read-history.ts';
+import type { ReadHistory } from '../../history/formats/file-history.ts';
 import { judge } from '../judge.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import { CONVERGENCE_MODELS } from '../models/whole/convergence.ts';

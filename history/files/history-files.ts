@@ -85,9 +85,9 @@ function isFile(path: Buffer): boolean {
   }
 }
 
-/** File types that are never treated as histories, whatever they contain: a document may include examples. */
+/** File types that are never treated as histories, whatever they contain: a document may include examples. Nor are etcd's watches. */
 export const NO_HISTORY =
-  /\.(?:md|html?|svg|png|jpe?g|gif|webp|css|m?[jt]s|py|go|rs|java|cljc?|sh|toml|lock|pdf|sqlite|db|fressian|jepsen)$/i;
+  /\.(?:md|html?|svg|png|jpe?g|gif|webp|css|m?[jt]s|py|go|rs|java|cljc?|sh|toml|lock|pdf|sqlite|db|fressian|jepsen)$|\bclient-\d+\/watch\.json$/i;
 /** File names that imply a history. A generic extension such as .json is not enough. */
 const HISTORY = /(?:\.(?:ndjson|jsonl)|(?:^|\/)(?:history[^/]*\.(?:edn|txt|log|json|csv)|jepsen\.log))(?:\.gz)?$/i;
 const EDN = /\.edn(?:\.gz)?$/i;

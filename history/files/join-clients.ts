@@ -10,6 +10,7 @@ import type { GrowingOperation } from '../operation.ts';
 export interface FileOfRun {
   readonly path: string;
   readonly notation: Notation | undefined;
+  readonly isOneClient: boolean;
   /** With the run's times and the file's own process numbers. */
   readonly operations: readonly GrowingOperation[];
 }
@@ -51,14 +52,15 @@ export function joinClients(files: readonly FileOfRun[]): { names: string[]; not
 
 function partsByName(files: readonly FileOfRun[]): Map<string, Part[]> {
   const byName = new Map<string, Part[]>();
-  for (const { path, notation, operations } of files) {
+  for (const { path, notation, isOneClient, operations } of files) {
     const parts = new Map<number, Part>();
     for (const operation of operations) {
       const { process } = operation;
       if (!parts.has(process)) {
         const own = notation?.clients?.[process] ?? String(process);
-        const name = notation?.anonymous ? path.replace(/\.(?:[ct]sv|txt|log|edn|\w*jsonl?)(?:\.gz)?$/i, '') : own;
         const part = { fullName: `${own} of ${path}`, path, operations: [] };
+        const ofFile = path.replace(/\.(?:[ct]sv|txt|log|edn|\w*jsonl?)(?:\.gz)?$/i, '');
+        const name = isOneClient ? ofFile : notation?.anonymous ? part.fullName : own;
         parts.set(process, part);
         if (!byName.has(name)) byName.set(name, []);
         byName.get(name)?.push(part);

@@ -1,22 +1,26 @@
 /** Joins the files of one run, such as a file for each client. Their times must come from one clock. */
 
-import { namesAlike } from '../formats/dialect/conventions.ts';
+import { hasKeys } from '../formats/dialect/shapes.ts';
+import type { Recorded } from '../formats/file-history.ts';
 import { HistoryError, READ_LIMITS } from '../formats/format.ts';
 import type { FileClock } from '../notation.ts';
 import { type GrowingOperation, inOrderOfInvocation } from '../operation.ts';
-import { functionsIn } from '../operation-names.ts';
 import { joinClients } from './join-clients.ts';
-import type { ReadHistory } from './read-history.ts';
 
-export interface NamedHistory extends ReadHistory {
+export interface NamedHistory extends Recorded {
   readonly path: string;
 }
 
 const PLAIN: FileClock = { style: 'number', zero: '0', unitNs: null, zoneMinutes: 0 };
+const ONE_CLIENT = 'a file that names no clients counts as one client; if a field names them, pass --columns process=…';
 
-/** Throws HistoryError if times can't be compared. */
-export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): ReadHistory {
+/** A file without clients is taken for one client, unless it has a field that may name several. */
+const isOneClient = ({ notation, reading }: Recorded): boolean => notation?.anonymous === true && !reading?.clientHint;
+
+/** Throws HistoryError if times or keys can't be compared. */
+export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): Recorded {
   const files = all.filter(({ operations }) => operations.length > 0);
+  refuseMixedKeys(files);
   const clock = commonClock(files);
   const folder = commonFolder(all.map(({ path }) => path));
   const sources = new Map<GrowingOperation, readonly [NamedHistory, number]>();
@@ -34,37 +38,36 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
       sources.set(copy, [file, index]);
       return copy;
     });
-    return { path: file.path.slice(folder.length), notation: file.notation, operations };
+    return {
+      path: file.path.slice(folder.length),
+      notation: file.notation,
+      isOneClient: isOneClient(file),
+      operations,
+    };
   });
   const clients = joinClients(parts);
   const operations = [...sources.keys()];
   inOrderOfInvocation(operations);
   const traitsOfFiles = all.map(({ notation }) => notation?.traits ?? {});
   const untoldIn = all.find(({ notation }) => notation?.traits?.untold !== undefined);
-  // A file without clients is taken for one client, unless it has a field that may name several.
-  const unnamedIn = all.find(
-    ({ notation, reading }) => notation?.traits?.unnamed && (!notation.anonymous || reading?.clientHint),
-  );
-  const alike = namesAlike(operations, functionsIn(operations));
-  if (alike !== null) operations.forEach(alike.apply);
+  const unnamedIn = all.find((file) => file.notation?.traits?.unnamed && !isOneClient(file));
   const traits = {
     ...(unnamedIn && { unnamed: `${unnamedIn.path}: ${unnamedIn.notation?.traits?.unnamed}` }),
     excerpt: traitsOfFiles.some(({ excerpt }) => excerpt),
-    drained: traitsOfFiles.some(({ drained }) => drained),
     ...(untoldIn && { untold: `${untoldIn.path}: ${untoldIn.notation?.traits?.untold}` }),
   };
   const sourceOf = (index: number) => sources.get(operations[index] as GrowingOperation);
   return {
     operations,
     format: (files[0] ?? all[0]).format,
-    initialUnknown: false,
+    functions: new Map(all.flatMap(({ functions }) => [...functions])),
     ...(files[0]?.reading && { reading: files[0].reading }),
     judging: all.find(({ judging }) => judging)?.judging ?? null,
     notes: [
       `${all.length} files were judged as one run; their times must come from one clock`,
+      ...(files.some((file) => isOneClient(file) && file.reading?.ignoredFields.length) ? [ONE_CLIENT] : []),
       ...clients.notes,
       ...notesOf(all),
-      ...(alike === null ? [] : [alike.note]),
     ],
     notation: { traits, clients: Object.fromEntries(clients.names.entries()), ...(clock && { clock }) },
     fileOf: (index) => sourceOf(index)?.[0].path.slice(folder.length),
@@ -73,6 +76,16 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
       return file?.lineOf(own) ?? null;
     },
   };
+}
+
+/** The pairs of a client that only writes look like tuples, whatever they are. */
+function refuseMixedKeys(files: readonly NamedHistory[]): void {
+  const keyed = files.find(({ reading }) => reading && hasKeys(reading.shape));
+  const plain = files.find(({ operations }) => operations.some(({ key, outcome }) => key === null && outcome === 'ok'));
+  if (keyed && plain)
+    throw new HistoryError(
+      `the values of ${keyed.path} seem to hold keys, and those of ${plain.path} do not: pass --tuples or --no-tuples`,
+    );
 }
 
 /** Each note once. Unless it is true of all files, it names the first of which it is. */

@@ -1,8 +1,9 @@
 /** Maelstrom's history.edn can lack the answers of a kafka run's final polls, although the history.txt that it wrote with it has them. */
 
+import type { ReadHistory } from '../formats/file-history.ts';
 import { HistoryError } from '../formats/format.ts';
-import { UNRECORDED } from '../formats/workloads/kafka.ts';
-import { type ReadHistory, readHistory } from './read-history.ts';
+import { readHistory } from './read-history.ts';
+import { UNRECORDED } from './workloads/kafka.ts';
 
 const lacksAnswers = ({ operations }: ReadHistory): boolean => operations.some(({ error }) => error === UNRECORDED);
 const sendsOf = ({ operations }: ReadHistory): string =>
@@ -12,7 +13,7 @@ const sendsOf = ({ operations }: ReadHistory): string =>
 
 /** The history.txt beside the file if it is the same run and has the missing answers, or else the history as it is. */
 export async function withWholePolls(path: string, history: ReadHistory): Promise<ReadHistory> {
-  if (!/(?:^|\/)history\.edn$/.test(path) || !lacksAnswers(history)) return history;
+  if (!/(?:^|\/)history\.edn$/.test(path) || history.fileOf || !lacksAnswers(history)) return history;
   try {
     const text = await readHistory(path.replace(/edn$/, 'txt'));
     if (lacksAnswers(text) || sendsOf(text) !== sendsOf(history)) return history;

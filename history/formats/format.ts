@@ -1,7 +1,4 @@
-/** Types that the history readers share: formats, parse results and HistoryError. */
-
-import type { Notation } from '../notation.ts';
-import type { Json, Operation } from '../operation.ts';
+/** Types that the history readers share: formats, options and HistoryError. */
 
 /** The error for an invalid file. It gives the file, the line, the problem and what was expected. */
 export class HistoryError extends Error {
@@ -17,8 +14,8 @@ export class HistoryError extends Error {
   }
 
   /** Puts the file's name before the message. */
-  in(file: string): this {
-    this.message = `${file}: ${this.message}`;
+  in(file: string | undefined): this {
+    if (file !== undefined) this.message = `${file}: ${this.message}`;
     return this;
   }
 }
@@ -32,19 +29,6 @@ export const READ_LIMITS = {
   itemCharsMax: 16 << 20,
   nestingMax: 200,
 } as const;
-
-export interface ParsedHistory {
-  readonly operations: Operation[];
-  /** Notes for the user on how the file was interpreted, e.g. that times were missing. */
-  readonly notes: string[];
-  /** The line on which an operation begins. */
-  readonly lineOf: (index: number) => number | null;
-  readonly notation?: Notation;
-  /** How the history was judged, if an export says so. The checker validates it. */
-  readonly judging?: Json;
-  /** The names in --columns that no line of the file has. */
-  readonly missingColumns?: readonly string[];
-}
 
 export interface ParserOptions {
   /** Whether values are the `[key value]` tuples of Jepsen's independent tests. Detected by default. */

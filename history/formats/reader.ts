@@ -16,12 +16,14 @@ import { isOfEvents, notesOn, Sample } from './dialect/dialect.ts';
 import { type Columns, F, FieldNames } from './dialect/field-names.ts';
 import { Fields } from './dialect/fields.ts';
 import { type Kind, kindOf } from './dialect/kinds.ts';
-import { refuseWritesOfNothing, UnknownFields } from './dialect/unknown-fields.ts';
-import { HistoryError, type ParsedHistory, type ParserOptions } from './format.ts';
+import { UnknownFields } from './dialect/unknown-fields.ts';
+import type { Recorded } from './file-history.ts';
+import { HistoryError, type ParserOptions } from './format.ts';
 import { formatOf } from './registry.ts';
 import { Document } from './syntax/document.ts';
 import type { Layout, RecordSink, Values } from './syntax/record.ts';
 
+export const NOTHING = { operations: [], notes: [], functions: new Map(), lineOf: () => null };
 const NEMESIS = 'events of the nemesis';
 /** Below this many transactions, packing their steps saves nothing worth the time. */
 const PACKED_FROM = 2000;
@@ -96,14 +98,13 @@ export class HistoryReader implements RecordSink {
   }
 
   /** Null if the file has no record. */
-  end(): (ParsedHistory & { readonly format: string }) | null {
+  end(): Recorded | null {
     const { document } = this;
     document.end();
     this.#decide();
     const [builder, account, reading, { missing }] = [this.#builder, this.#account, this.reading, this.#names];
     if (builder === null || reading === null) {
-      if (account.ignored.has(NEMESIS))
-        return { operations: [], notes: account.notes(false), lineOf: () => null, format: 'jepsen-edn' };
+      if (account.ignored.has(NEMESIS)) return { ...NOTHING, notes: account.notes(false), format: 'jepsen-edn' };
       if (document.isTable) throw new HistoryError('the table has a header row but no operations');
       return null;
     }
@@ -114,15 +115,11 @@ export class HistoryReader implements RecordSink {
     if ((account.ignored.get(UNOWNED)?.count ?? 0) > builder.operations.length)
       throw new HistoryError('some invocations have neither a :process nor a completion');
     const parsed = finish(builder, reading);
-    this.#unknown.refuse(builder.operations, this.#columns);
-    if (!reading.records.startsWith('own')) refuseWritesOfNothing(parsed);
+    this.#unknown.refuse(builder.operations, this.#columns, reading.fields.process ? null : reading.clientHint);
     parsed.notes.push(...notesOn(reading, this.#options.tuples), ...missing.map(missingNote));
     parsed.notes.push(...account.notes(document.isTable), ...document.notes);
-    const format = formatOf(
-      reading,
-      parsed.operations,
-      document.hadVector && builder.timeless && !reading.fields.index,
-    );
-    return { ...parsed, format, missingColumns: missing, ...(this.#judging !== null && { judging: this.#judging }) };
+    const format = formatOf(reading, document.hadVector && builder.timeless && !reading.fields.index);
+    const judging = this.#judging;
+    return { ...parsed, format, reading, missingColumns: missing, ...(judging !== null && { judging }) };
   }
 }

@@ -1,6 +1,5 @@
 /** The names of the formats, in the order in which --help lists them. One reader reads them all. */
 
-import type { Operation } from '../operation.ts';
 import { type Dialect, isOfEvents } from './dialect/dialect.ts';
 import type { HistoryFormat } from './format.ts';
 
@@ -23,14 +22,10 @@ export const FORMATS: readonly HistoryFormat[] = [
 ];
 
 /** @param isBare whether the events stand in a vector, without times or indexes */
-export function formatOf(dialect: Dialect, operations: readonly Operation[], isBare: boolean): string {
-  const { syntax, keyed } = dialect;
+export function formatOf(dialect: Dialect, isBare: boolean): string {
+  const { syntax } = dialect;
   if (syntax === 'table' || (syntax === 'name=value' && !isOfEvents(dialect))) return 'table';
   if (syntax === 'JSON') return isOfEvents(dialect) ? 'json-events' : 'ndjson';
   if (syntax !== 'EDN') return syntax.startsWith('log') ? 'jepsen-log' : 'jepsen-txt';
-  // The servers behind Porcupine's files return "" for a key that was never written.
-  const isOfPorcupine = ({ f, outcome, result }: Operation): boolean =>
-    f === 'put' || f === 'append' || (f === 'get' && (outcome !== 'ok' || result !== null));
-  if (keyed && isOfEvents(dialect) && operations.every(isOfPorcupine)) return 'porcupine-kv';
   return isBare ? 'knossos-edn' : 'jepsen-edn';
 }

@@ -9,7 +9,7 @@ import { layOut } from '../../checker/porcupine-ts/src/timeline.ts';
 import { verify } from '../../checker/porcupine-ts/src/verify.ts';
 import { createDice } from '../../checker/porcupine-ts/test/histories.ts';
 import { readHistory } from '../../history/files/read-history.ts';
-import { etcdOperation } from '../../history/formats/workloads/etcd-reports.ts';
+import { etcdOperation } from '../../history/formats/dialect/etcd-reports.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { etcdReport } from './etcd-histories.ts';
 

@@ -8,7 +8,7 @@ import { checkFiles } from '../../checker/files/check-files.ts';
 import { drawsFrom } from '../../checker/isolation/test/random-histories.ts';
 import { judge } from '../../checker/judge.ts';
 import { readHistory } from '../../history/files/read-history.ts';
-import { kafkaAsLog } from '../../history/formats/workloads/kafka.ts';
+import { kafkaAsLog } from '../../history/files/workloads/kafka.ts';
 import { writeJepsenEdn } from '../../history/formats/writers/jepsen-edn.ts';
 import { writeNdjson } from '../../history/formats/writers/ndjson.ts';
 import type { Json, Operation } from '../../history/operation.ts';

@@ -1,7 +1,7 @@
 /** Judges a history from elsewhere as `ordeal check` does, and stores it as a trial that has no system, world or workload. */
 
-import { checkHistory } from '../../checker/files/check-history.ts';
-import { readHistory } from '../../history/files/read-history.ts';
+import { checkRun } from '../../checker/files/check-run.ts';
+import { readRecorded } from '../../history/files/read-history.ts';
 import { HistoryError } from '../../history/formats/format.ts';
 import type { Json } from '../../history/operation.ts';
 import type { Store } from '../../history/store/store.ts';
@@ -25,15 +25,18 @@ export async function keepHistory(
   mark: string,
 ): Promise<TrialRow> {
   const options = optionsOf({ ...asked, definitions });
-  const read = await readHistory(path, asked).catch((error: unknown) => {
+  const refuse = (error: unknown): never => {
     throw error instanceof HistoryError ? new InputError(error.message.replaceAll(path, name)) : error;
-  });
-  const { operations, format, notes, notation } = read;
-  if (operations.length > IMPORTED_OPERATIONS_MAX)
-    throw new InputError(
-      `${name}: ${operations.length} operations are more than the ${IMPORTED_OPERATIONS_MAX} that a store accepts: use \`ordeal check\``,
-    );
-  const { verdict, error } = await checkHistory(name, read, options);
+  };
+  const read = await readRecorded(path, asked).catch(refuse);
+  refuseTooMany(name, read.operations.length);
+  const { verdict, error, operations, format, notes, notation, lineOf } = await checkRun(
+    path,
+    read,
+    options,
+    name,
+  ).catch(refuse);
+  refuseTooMany(name, operations.length);
   if (verdict === null) throw new InputError(error ?? `${name} can't be judged`);
   const nodes = new Set<string>();
   for (const { node } of operations) if (node !== null && nodes.size < NODES_MAX) nodes.add(node);
@@ -55,8 +58,15 @@ export async function keepHistory(
   store.writeOperations(id, operations);
   store.writeSourceLines(
     id,
-    operations.map(({ index }) => read.lineOf(index)),
+    operations.map(({ index }) => lineOf?.(index) ?? null),
   );
   saveJudged(store, id, verdict, operations);
   return store.getTrial(id);
+}
+
+function refuseTooMany(name: string, operations: number): void {
+  if (operations > IMPORTED_OPERATIONS_MAX)
+    throw new InputError(
+      `${name}: ${operations} operations are more than the ${IMPORTED_OPERATIONS_MAX} that a store accepts: use \`ordeal check\``,
+    );
 }

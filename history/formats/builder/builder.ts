@@ -10,7 +10,7 @@ import { F } from '../dialect/field-names.ts';
 import type { Fields } from '../dialect/fields.ts';
 import type { Kind } from '../dialect/kinds.ts';
 import { argumentIn, hasKeys, neededIn } from '../dialect/shapes.ts';
-import { bareName, functionNamed } from '../dialect/words.ts';
+import { bareName, functionNamed, isNo, isYes } from '../dialect/words.ts';
 import { HistoryError, READ_LIMITS, shortJson } from '../format.ts';
 import { Integers } from './integers.ts';
 import { KeyNames } from './key-names.ts';
@@ -73,7 +73,7 @@ export abstract class Builder {
       process: typeof who === 'number' ? who : -1,
       f,
       key,
-      value: record[F.final] === true && isRead(f) ? FINAL_READ : value,
+      value: this.isFinal() && isRead(f) ? FINAL_READ : value,
       outcome: 'info',
       result: null,
       error: null,
@@ -85,6 +85,13 @@ export abstract class Builder {
     this.lines.push(line);
     this.answers.push(line);
     return operation;
+  }
+
+  protected isFinal(): boolean {
+    const mark = this.fields.record[F.final];
+    if (mark === undefined || isNo(mark)) return false;
+    if (isYes(mark)) return true;
+    throw this.fields.wrong(F.final, 'true or false; if it does not mark final reads, pass --columns final=none');
   }
 
   protected functionNamed(f: string | number): string {

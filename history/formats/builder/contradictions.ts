@@ -5,7 +5,6 @@
  */
 
 import type { Json, Operation } from '../../operation.ts';
-import { hasRole, isRead } from '../../operation-names.ts';
 import { sameJson } from '../../same-json.ts';
 import { isOfEvents } from '../dialect/dialect.ts';
 import { isPair } from '../dialect/shapes.ts';
@@ -13,30 +12,23 @@ import { stepsContradict } from '../dialect/steps.ts';
 import { excerpt, HistoryError, shortJson } from '../format.ts';
 import type { Builder } from './builder.ts';
 
-const isCount = hasRole('counts');
-const isUpdate = hasRole('puts', 'counts');
-/** A write's result is compared with its value. An append may return the new text, and a send returns its offset. */
-const isResultIgnored = (f: string): boolean => isUpdate(f) && f !== 'write' && f !== 'append' && f !== 'send';
+export const isWrite = ({ f }: Operation): boolean => f === 'write' || f === 'put';
+/** A write of unknown outcome would lack its value. */
+const isLate = ({ value, result, outcome }: Operation): boolean =>
+  value === null && outcome !== 'info' && (result !== null || outcome === 'fail');
 
-const UNUSED = 'operations that were completed with a different value, taken with the invoked one';
-
-/** Transactions were compared while they were read. */
-export function compareResults({ operations, answers, dialect, account }: Builder): void {
+/** Transactions and our own events were compared while they were read. Returns notes for the user. */
+export function compareResults({ operations, answers, dialect }: Builder): string[] {
+  if (dialect.records === 'own events') return [];
   const hint = dialect.tuples === 'open' ? ', unless values are [key value] tuples: --tuples' : '';
-  for (let at = 0; at < operations.length; at++) {
-    const operation = operations[at] as Operation;
-    const { f } = operation;
-    if (f === 'txn' || operation.result === null || operation.outcome !== 'ok' || isRead(f)) continue;
-    const { value, result } = operation;
-    if (isResultIgnored(f)) {
-      // An add may return its value followed by a flag that says whether it was new. In our own files, an increment returns the total.
-      const told: Json = f === 'add' && Array.isArray(result) ? (result.at(-1) ?? null) : result;
-      const isTotal = dialect.records.startsWith('own') && isCount(f);
-      if (!isTotal && typeof told !== 'boolean' && !sameJson(value, told))
-        account.assume(UNUSED, answers.at(at) as number);
-    } else if (dialect.records !== 'own events')
-      refuseContradiction(operation, !isOfEvents(dialect), answers.at(at) as number, hint);
-  }
+  const areLate = isOfEvents(dialect) && operations.every((one) => !isWrite(one) || isLate(one));
+  const late = areLate ? operations.filter(isWrite) : [];
+  for (const write of late) [write.value, write.result] = [write.result, null];
+  operations.forEach((one, at) => {
+    if ((one.f === 'write' || one.f === 'cas') && one.outcome === 'ok' && one.result !== null)
+      refuseContradiction(one, !isOfEvents(dialect), answers.at(at) as number, hint);
+  });
+  return late.length > 0 ? ['written values appear only in completions'] : [];
 }
 
 /** @param isWhole whether the file has whole operations, and not events */

@@ -88,14 +88,14 @@ export class Events extends Builder {
   }
 
   protected invoke(who: Who, name: string, asked: Json, invokedAt: number): GrowingOperation {
-    const { shape, keyed, tuples } = this.dialect;
+    const { shape, keyed, keylessLine } = this.dialect;
     // A read may lack its key as long as it does not succeed.
     const isBare = asked === null && isRead(name) && hasKeys(shape);
     const argument = isBare ? null : this.argumentIn(name, asked);
     const key = isBare ? null : this.keyIn(asked);
-    if (tuples === 'ruled out' && isRead(name) && isPair(asked) && asked[1] === null)
+    if (keylessLine !== undefined && isRead(name) && isPair(asked) && asked[1] === null)
       throw this.fields.error(
-        `${shortJson(asked)} is a [key value] tuple, but an earlier value has no key: add it, or pass --no-tuples`,
+        `${shortJson(asked)} is a [key value] tuple, but the operation on line ${keylessLine} has no key: add it, or pass --no-tuples`,
       );
     if (keyed && key === null)
       throw this.fields.error(`there is no :key, unlike earlier in this file; ${EXPECTED_EVENT}`);
@@ -122,9 +122,7 @@ export class Events extends Builder {
     const asked = isResult ? null : (record[F.value] ?? null);
     const position = this.operations.length;
     const at = (invokes: boolean): number =>
-      who === undefined
-        ? (record[F.final] === true ? 2 : 0) + Number(!invokes)
-        : this.#order.add(position, time, invokes, line);
+      who === undefined ? (this.isFinal() ? 2 : 0) + Number(!invokes) : this.#order.add(position, time, invokes, line);
     this.invoke(who, f, asked, at(true));
     this.#complete(position, type, asked, at(false));
     if (who === undefined) return position;
@@ -143,7 +141,7 @@ export class Events extends Builder {
     operation.outcome = became !== 'absent' ? became : isRead(f) ? 'ok' : 'fail';
     if (record[F.error] !== undefined)
       operation.error = type !== 'ok' || isOk ? errorText(record[F.error]) : errorIn(fields);
-    if (record[F.final] === true && isRead(f)) operation.value = FINAL_READ;
+    if (this.isFinal() && isRead(f)) operation.value = FINAL_READ;
     if (operation.outcome !== 'ok') return;
     if (asked === null && hasKeys(this.dialect.shape))
       throw this.misfit(`:${f} has the value nil`, this.lines.at(operation.index));

@@ -1,19 +1,18 @@
-/** Turns the operations of a whole file into a history: settles their clients, times, order and conventions. */
+/** Turns the operations of a whole file into a history: settles their clients, times and order. */
 
 import { timeInFile } from '../../notation.ts';
 import type { GrowingOperation, Operation } from '../../operation.ts';
 import type { Reading } from '../account.ts';
-import { conventionsOf, renamingNote } from '../dialect/conventions.ts';
 import { isOfEvents } from '../dialect/dialect.ts';
 import { bareName } from '../dialect/words.ts';
-import { excerpt, HistoryError, type ParsedHistory } from '../format.ts';
+import { excerpt, HistoryError } from '../format.ts';
 import type { Builder } from './builder.ts';
 import { compareResults } from './contradictions.ts';
 import { clientsAtWork } from './one-at-a-time.ts';
 
 const NO_CLIENT = 'operations with no client, taken as clients of their own';
 
-export function finish(builder: Builder, { fields, syntax, records, clientHint }: Reading): ParsedHistory {
+export function finish(builder: Builder, { fields, syntax, records, clientHint }: Reading) {
   const { account } = builder;
   const clients = numberClients(builder);
   const operations = builder.operations.slice();
@@ -36,7 +35,7 @@ export function finish(builder: Builder, { fields, syntax, records, clientHint }
     );
   }
   if (reused > 0) notes.push(`operations that a process invoked after an unknown outcome, which retires it: ${reused}`);
-  notes.push(...followConventions(builder));
+  notes.push(...compareResults(builder));
   if (records !== 'own events' && builder.keyed > 0 && builder.keyed < operations.length) countKeyless(builder);
   const nameless = builder.unnumbered.get(undefined) ?? [];
   const anonymous = nameless.length > 0 && nameless.length === operations.length;
@@ -46,7 +45,8 @@ export function finish(builder: Builder, { fields, syntax, records, clientHint }
   const untold = account.noteOn(builder.untold);
   const traits = { ...order, ...(untold && { untold }), ...(nameless.length > 0 && { unnamed }) };
   const notation = { traits, clients, ...(clock && { clock }), ...(anonymous && { anonymous }) };
-  return { operations, notes, lineOf, notation };
+  const functions = new Map([...builder.functions].map(([spelled, name]) => [bareName(String(spelled)), name]));
+  return { operations, notes, lineOf, notation, functions };
 }
 
 /** Named clients get the numbers above all others, and each operation without a client gets one. Returns the names by number. */
@@ -60,26 +60,8 @@ function numberClients({ operations, unnumbered }: Builder): { [process: string]
   return names;
 }
 
-/** Next to these, poll reads a log and takes nothing out of it. */
-const OF_LOGS = ['send', 'append', 'assign', 'subscribe', 'txn'];
-
-/** Returns notes for the user. */
-function followConventions(builder: Builder): string[] {
-  const { functions, operations, dialect } = builder;
-  const names = new Map([...functions].map(([spelled, name]) => [bareName(String(spelled)), name]));
-  if (OF_LOGS.some((f) => names.has(f)) && names.delete('poll'))
-    for (const operation of operations) if (operation.f === 'dequeue') operation.f = 'poll';
-  const renamed = [...names].filter(([bare, name]) => bare !== name);
-  const conventions = dialect.records.startsWith('own') ? [] : conventionsOf(operations, isOfEvents(dialect));
-  for (const { apply, renames } of conventions) if (!renames) operations.forEach(apply);
-  // What a result may be depends on the file's own name for the function.
-  compareResults(builder);
-  for (const { apply, renames } of conventions) if (renames) operations.forEach(apply);
-  return [...(renamed.length === 0 ? [] : [renamingNote(renamed)]), ...conventions.map(({ note }) => note)];
-}
-
 /** An operation's index need not be its position in the file. */
-function linesByIndex({ operations, lines }: Builder): ParsedHistory['lineOf'] {
+function linesByIndex({ operations, lines }: Builder): (index: number) => number | null {
   let positions: ReadonlyMap<number, number> | undefined;
   return (index) => {
     if (operations[index]?.index === index) return lines.at(index) ?? null;

@@ -5,7 +5,7 @@
 
 import type { Json } from '../../operation.ts';
 import type { Layout, Syntax } from '../syntax/record.ts';
-import { isEtcdRequest } from '../workloads/etcd-reports.ts';
+import { isEtcdRequest } from './etcd-reports.ts';
 import { F } from './field-names.ts';
 import type { Fields } from './fields.ts';
 import type { Kind } from './kinds.ts';
@@ -23,15 +23,19 @@ export interface Dialect {
   readonly shape: Shape;
   /** For plain values: whether the file leaves it open that they are tuples, or rules it out. Null if that is not for the file to say. */
   readonly tuples: 'open' | 'ruled out' | null;
+  /** The line that rules it out. */
+  readonly keylessLine?: number;
 }
 
 export const isOfEvents = ({ records }: Pick<Dialect, 'records'>): boolean => !records.endsWith('operations');
+const isTuple = ({ packing, versions }: Shape): boolean => packing === 'tuple' && !versions;
 
 export class Sample {
   readonly #tuples: boolean | undefined;
   /** What the first record shows. */
   first: Pick<Dialect, 'syntax' | 'records' | 'wrapped'> | null = null;
   #keyed: boolean | null = null;
+  #keylessLine = 0;
   /** The shapes that nothing has ruled out, each with the best evidence for it. */
   readonly #shapes = new Map<Shape, Evidence>();
   readonly #asked = new Map<Json | undefined, Json>();
@@ -54,6 +58,7 @@ export class Sample {
     this.#keyed ??= isKeyed;
     const answered = kind === 'ok' ? (record[F.result] ?? value) : isEvent ? undefined : record[F.result];
     const f = functionNamed(bareName(String(record[F.f] ?? 'txn')));
+    if ([...this.#shapes.keys()].some(isTuple)) this.#keylessLine = fields.line;
     this.#weigh({ f, asked: asked === undefined ? value : asked, answered }, isKeyed);
     // Any value is a plain one, so that shape is settled only as the last that is left.
     return (
@@ -88,7 +93,6 @@ export class Sample {
   get dialect(): Dialect | null {
     if (this.first === null) return null;
     const left = [...this.#shapes];
-    const isTuple = ({ packing, versions }: Shape): boolean => packing === 'tuple' && !versions;
     const isForced = this.#tuples === true && isOfEvents(this.first) && this.first.records !== 'own events';
     const [shape = (isForced && SHAPES.find(isTuple)) || PLAIN] =
       left.find(([one, evidence]) => evidence === 'proves' && one !== PLAIN) ??
@@ -97,7 +101,8 @@ export class Sample {
     const keyed = this.#keyed === true;
     const isAsked = shape === PLAIN && !keyed && this.#tuples === undefined && this.first.records === 'events';
     const isOpen = left.some(([one]) => isTuple(one)) && this.#shapes.get(PLAIN) === 'proves';
-    return { ...this.first, keyed, shape, tuples: !isAsked ? null : isOpen ? 'open' : 'ruled out' };
+    const tuples = !isAsked ? null : isOpen ? 'open' : 'ruled out';
+    return { ...this.first, keyed, shape, tuples, ...(tuples === 'ruled out' && { keylessLine: this.#keylessLine }) };
   }
 }
 

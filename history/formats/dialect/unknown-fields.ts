@@ -2,7 +2,7 @@
 
 import type { Json, Operation } from '../../operation.ts';
 import { findsSomething, isRead, putsValue } from '../../operation-names.ts';
-import { HistoryError, type ParsedHistory } from '../format.ts';
+import { HistoryError } from '../format.ts';
 import { columnsOption } from './columns.ts';
 import { type Columns, normalised } from './field-names.ts';
 import type { Fields } from './fields.ts';
@@ -39,7 +39,7 @@ export class UnknownFields {
   }
 
   /** Throws HistoryError if the operations lack a key, value, result or outcome and an unknown field appears to hold it. */
-  refuse(inFile: readonly Operation[], columns: Columns): void {
+  refuse(inFile: readonly Operation[], columns: Columns, clientHint: string | null): void {
     const fields = [...this.#fields].flatMap(([name, sightings]) => (sightings ? [{ name, ...sightings }] : []));
     if (fields.length === 0) return;
     const isSilent = ({ value, result }: Operation): boolean => value === null && (result === null || isStatus(result));
@@ -71,7 +71,7 @@ export class UnknownFields {
     const names = unread.map(([field, name]) => `:${name} looks like the ${field}`).join(', and ');
     throw new HistoryError(
       `${MISSING[unread[0]?.[0] ?? '']}, and the unknown field ${names}: read it with ${columnsOption(unread)}, ` +
-        `or ignore it with ${columnsOption(unread.map(([field]) => [field, 'none']))}`,
+        `or ignore it with ${columnsOption(unread.map(([field]) => [field, 'none']))}${clientHint ? `; ${clientHint}` : ''}`,
     );
   }
 }
@@ -84,7 +84,7 @@ const MISSING: { readonly [field: string]: string } = {
 };
 
 function looksLikeKey({ asked, answered }: Sightings, operations: readonly Operation[]): boolean {
-  if (!operations.some(({ f }) => isRead(f) || f === 'write')) return false;
+  if (!operations.some(({ f }) => isRead(f) || f === 'write' || f === 'put')) return false;
   const values = new Set<Json>();
   for (let at = 0; at < operations.length; at++) {
     const value = asked[at] ?? null;
@@ -92,15 +92,4 @@ function looksLikeKey({ asked, answered }: Sightings, operations: readonly Opera
     values.add(value);
   }
   return values.size > 1 && values.size < operations.length;
-}
-
-/** A file that lacks the written values would make every read look like the store's invention. */
-export function refuseWritesOfNothing({ operations, lineOf }: ParsedHistory): void {
-  if (operations.some(({ f, value }) => !isRead(f) && value !== null)) return;
-  const first = operations.find(({ f }) => f === 'write' || f === 'put');
-  if (first !== undefined && operations.some(({ f, result }) => isRead(f) && result !== null))
-    throw new HistoryError(
-      `no ${first.f} says what it wrote: add a column or field "value", or name it with --columns value=…`,
-      lineOf(first.index),
-    );
 }

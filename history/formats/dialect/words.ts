@@ -28,13 +28,13 @@ const plain = (word: string): string =>
     .toLowerCase()
     .replace(/^:|[.:]$/g, '');
 
-/** Whether this is a placeholder that means "no error". */
-export const isNoError = (error: Json): boolean =>
-  error === false || /^(?:|-|0|none|nil|null|no|false|ok)$/i.test(String(error));
+export const isYes = (value: Json | undefined): boolean => /^(?:true|t|yes|y|1)$/i.test(String(value));
+export const isNo = (value: Json): boolean => /^(?:|-|0|none|nil|null|no|n|false|f)$/i.test(String(value));
+export const isNoError = (error: Json): boolean => isNo(error) || /^ok$/i.test(String(error));
 
 /** Whether a field such as `timeout` signals a failure. A duration, or any number except 1, may just be the configured limit. */
 export const saysFailed = (value: Json | undefined): boolean =>
-  /^(?:true|t|yes|y|1)$/i.test(String(value)) || (typeof value === 'string' && UNSURE.test(value.toLowerCase()));
+  isYes(value) || (typeof value === 'string' && UNSURE.test(value.toLowerCase()));
 
 /** Whether a result is a generic status word instead of a value. */
 export const isStatus = (result: Json | undefined): boolean =>

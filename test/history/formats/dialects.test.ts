@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkHistory } from '../../../checker/files/check-history.ts';
 import { runLoad } from '../../../checker/isolation/bench/list-append-load.ts';
-import type { ReadHistory } from '../../../history/files/read-history.ts';
+import type { ReadHistory } from '../../../history/formats/file-history.ts';
 import { HistoryError } from '../../../history/formats/format.ts';
 import type { Json } from '../../../history/operation.ts';
 import { type Call, calls, DIALECTS, type Fields, table } from './dialects.ts';

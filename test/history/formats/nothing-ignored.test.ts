@@ -287,7 +287,7 @@ test.each(['fail', 'info'])('a write that is %s may carry any value', async (typ
 test('a put that returned a different value gets a note', async () => {
   for (const written of EVENT_FORMATS)
     expect((await read(written('put', '1', '9'))).notes).toContain(
-      'operations that were completed with a different value, taken with the invoked one: 1, the first on line 2',
+      'operations that were completed with a different value, taken with the invoked one: 1, the first on line 1',
     );
 });
 

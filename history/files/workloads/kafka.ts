@@ -6,9 +6,11 @@
  * have moved the consumer. A poll without an answer stays, without a key, because it may have consumed any message.
  */
 
+import { errorAt, type ParsedHistory, placeOf, placesIn } from '../../formats/file-history.ts';
+import { HistoryError, READ_LIMITS, shortJson } from '../../formats/format.ts';
+import { canonical, keyOfName } from '../../formats/syntax/map-name.ts';
 import { isRecord, type Json, type Operation } from '../../operation.ts';
-import { HistoryError, type ParsedHistory, READ_LIMITS, shortJson } from '../format.ts';
-import { canonical, keyOfName } from '../syntax/map-name.ts';
+import { sameJson } from '../../same-json.ts';
 
 /** The error of a poll that succeeded, but whose answer the file lacks. */
 export const UNRECORDED = 'the file does not record the answer';
@@ -66,33 +68,41 @@ export function kafkaAsLog(parsed: ParsedHistory): ParsedHistory {
         throw new HistoryError(`more than ${READ_LIMITS.operationsMax} operations, counting each key of a poll`);
     }
   }
-  const lineOf = (index: number): number | null => parsed.lineOf(sources[index] ?? -1);
+  const places = placesIn(parsed, (index) => sources[index] ?? -1);
   const notes = [...parsed.notes, 'the kafka workload: each send, and each key that a poll returned, is one operation'];
   if (ignored.size > 0)
     notes.push(`not judged, because they hold no message: ${[...ignored].map(([f, n]) => `${n} ${f}`).join(', ')}`);
   const [blank, ...others] = operations.filter(({ error }) => error === UNRECORDED);
   if (blank !== undefined)
     notes.push(
-      `the file lacks the answer of ${others.length + 1} ok ${others.length === 0 ? 'poll' : 'polls'} (the first on line ${lineOf(blank.index)}); Maelstrom's history.txt has all answers`,
+      `the file lacks the answer of ${others.length + 1} ok ${others.length === 0 ? 'poll' : 'polls'} (the first on ${placeOf(blank.index, places)}); Maelstrom's history.txt has all answers`,
     );
-  return { ...parsed, operations, notes, lineOf, notation: { ...parsed.notation, clients } };
+  return { ...parsed, operations, notes, ...places, notation: { ...parsed.notation, clients } };
 }
 
-function stepsOf(operation: Operation, { lineOf }: ParsedHistory): readonly Step[] {
-  if (!hasSteps(operation)) return [];
+function stepsOf(operation: Operation, parsed: ParsedHistory): readonly Step[] {
   const { index, f, value, result, outcome } = operation;
+  if (!hasSteps(operation)) {
+    if (f !== 'send' && f !== 'poll' && ![value, result].flat().some((step) => isSend(step) || isPoll(step))) return [];
+    throw errorAt(index, parsed, `:${f} has ${shortJson(value)}; expected :send, :poll or :txn with steps and no key`);
+  }
   const steps = outcome === 'ok' ? (result ?? value) : value;
   const isAnswer = (found: Json): boolean =>
     found === null ||
     (isRecord(found) && Object.values(found).every((pairs) => pairs === null || Array.isArray(pairs)));
-  const isStep = (step: Step): boolean =>
-    isSend(step) ? step.length === 3 : isPoll(step) && isAnswer(step[1] ?? null);
+  const isSame = (sent: Step, asked: Step): boolean =>
+    isSend(asked) &&
+    sendOf(sent).key === sendOf(asked).key &&
+    [asked[2] ?? null, sendOf(asked).value].some((message) => sameJson(message, sendOf(sent).value));
+  const isStep = (step: Step, at: number): boolean => {
+    const asked = (value as readonly Step[])[at] as Step;
+    if (isSend(step)) return step.length === 3 && isSame(step, asked);
+    return isPoll(step) && isPoll(asked) && isAnswer(step[1] ?? null);
+  };
   if (Array.isArray(value) && Array.isArray(steps) && steps.length === value.length && steps.every(isStep))
     return steps;
-  throw new HistoryError(
-    `:${f} has ${shortJson(steps)}; expected the invoked steps, like [[:send key [offset message]] [:poll {key [[offset message]]}]]`,
-    lineOf(index),
-  );
+  const example = '[[:send key [offset message]] [:poll {key [[offset message]]}]]';
+  throw errorAt(index, parsed, `:${f} has ${shortJson(steps)}; expected the invoked steps, like ${example}`);
 }
 
 function sendOf([, key, sent = null]: Step): Part {

@@ -64,7 +64,7 @@ const REFUSALS: ReadonlyMap<Json, string> = new Map([
 
 export const isEtcdRequest = (input: Json): boolean =>
   typeof at(input, 'Type') === 'string' &&
-  ['Txn', 'Range', 'LeaseGrant', 'LeaseRevoke', 'Compact'].some((name) => name in (input as object));
+  ['Txn', 'Range', 'LeaseGrant', 'LeaseRevoke', 'Compact', 'Defragment'].some((name) => name in (input as object));
 
 /** An operation of the model `etcd`. With an error, its outcome is unknown: it may still take effect after its recorded return. */
 export function etcdOperation(input: Json, output: Json): { f: string; value: Json; result: Json; error: Json } {

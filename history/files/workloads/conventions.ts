@@ -3,10 +3,14 @@
  * or none has a key. All are decided before any is applied, so their order does not matter.
  */
 
+import { isWrite } from '../../formats/builder/contradictions.ts';
+import { isPair } from '../../formats/dialect/shapes.ts';
+import { errorAt, placeOf, type Recorded } from '../../formats/file-history.ts';
 import { type GrowingOperation, isRecord, type Json, type Operation } from '../../operation.ts';
-import { findsSomething, functionsIn, isRead } from '../../operation-names.ts';
+import { findsSomething, functionsIn, hasRole, isRead } from '../../operation-names.ts';
+import { sameJson } from '../../same-json.ts';
 
-export interface Convention {
+interface Convention {
   /** What the user is told. */
   readonly note: string;
   /** Whether it only gives functions other names. */
@@ -17,25 +21,10 @@ export interface Convention {
 /** Returns a convention if the operations follow it. `used` holds their functions. */
 type Finder = (operations: readonly Operation[], used: ReadonlySet<string>) => Convention | null;
 
-const isWrite = (f: string): boolean => f === 'write' || f === 'put';
 const isCount = (f: string): boolean => f === 'inc' || f === 'dec';
-const stored = ({ f, value, result }: Operation): Json =>
-  f === 'txn' ? null : (value ?? (isWrite(f) ? result : null));
+const stored = (one: Operation): Json => (one.f === 'txn' ? null : (one.value ?? (isWrite(one) ? one.result : null)));
 const EMPTY = /^[<(]?(?:empty|nothing|missing|absent|not[ _]?found)[>)]?$/i;
 const isEmptyWord = (value: Json): boolean => typeof value === 'string' && EMPTY.test(value);
-
-/** Unless some write has an unknown outcome, and so lacks its value. */
-const writtenLate: Finder = (operations, used) => {
-  const isLate = ({ value, result, outcome }: Operation): boolean =>
-    value === null && outcome !== 'info' && (result !== null || outcome === 'fail');
-  if (![...used].some(isWrite) || !operations.every((one) => !isWrite(one.f) || isLate(one))) return null;
-  return {
-    note: 'written values appear only in completions',
-    apply(operation) {
-      if (isWrite(operation.f)) [operation.value, operation.result] = [operation.result, null];
-    },
-  };
-};
 
 /** Unless some operation wrote such a word. */
 const emptyWords: Finder = (operations) => {
@@ -101,11 +90,11 @@ const renaming = (names: { readonly [f: string]: string }, note = renamingNote(O
   },
 });
 
-export const renamingNote = (names: readonly (readonly [f: string, name: string])[]): string =>
+const renamingNote = (names: readonly (readonly [f: string, name: string])[]): string =>
   `functions were mapped to standard names: ${names.map(([f, name]) => `${f} as ${name}`).join(', ')}`;
 
 /** A register has read and write, and a store with keys get and put. */
-export const namesAlike: Finder = (operations, used) => {
+const namesAlike: Finder = (operations, used) => {
   if (['append', 'txn', 'delete'].some((f) => used.has(f)) || !(used.has('get') || used.has('put'))) return null;
   const names = operations.some(({ key }) => key !== null)
     ? { read: 'get', write: 'put' }
@@ -114,10 +103,46 @@ export const namesAlike: Finder = (operations, used) => {
   return needed.length === 0 ? null : renaming(Object.fromEntries(needed));
 };
 
-/** @param ofEvents whether the file has events, which can tell a written value late */
-export function conventionsOf(all: readonly Operation[], ofEvents: boolean): Convention[] {
-  const used = functionsIn(all);
-  if (used.size === 1 && used.has('txn')) return [];
-  const finders = [...(ofEvents ? [writtenLate] : []), emptyWords, totals, envelopes, writtenRows, namesAlike];
-  return finders.flatMap((find) => find(all, used) ?? []);
+/** A write's result was compared with its value. An append may return the new text, and a send returns its offset. */
+function noteOnResults(history: Recorded, used: ReadonlySet<string>, isOwn: boolean): string[] {
+  // In our own files, an increment returns the total.
+  const isUpdate = (f: string): boolean => (hasRole('counts')(f) ? !isOwn : hasRole('puts')(f));
+  const ignored = [...used].filter((f) => isUpdate(f) && !['write', 'append', 'send'].includes(f));
+  const [first, ...others] = (ignored.length === 0 ? [] : history.operations).filter(
+    ({ f, value, result, outcome }) => {
+      // An add may return its value followed by a flag that says whether it was new.
+      const told: Json = f === 'add' && Array.isArray(result) ? (result.at(-1) ?? null) : result;
+      const differs = result !== null && typeof told !== 'boolean' && !sameJson(value, told);
+      return differs && outcome === 'ok' && ignored.includes(f);
+    },
+  );
+  const what = 'operations that were completed with a different value, taken with the invoked one';
+  return first ? [`${what}: ${others.length + 1}, the first on ${placeOf(first.index, history)}`] : [];
+}
+
+/** Next to these, poll reads a log and takes nothing out of it. */
+const OF_LOGS = ['send', 'append', 'assign', 'subscribe', 'txn'];
+const NO_VALUES = 'says what it wrote: add a column or field "value", or name it with --columns value=…';
+
+/** Returns notes for the user. @param mayBeSet false if another model was named */
+export function followConventions(history: Recorded, mayBeSet: boolean): string[] {
+  const [all, names, { reading }] = [history.operations as GrowingOperation[], new Map(history.functions), history];
+  if (OF_LOGS.some((f) => names.has(f)) && names.delete('poll')) all.forEach(renaming({ dequeue: 'poll' }).apply);
+  const renamed = [...names].filter(([bare, name]) => bare !== name);
+  const [used, isOwn] = [functionsIn(all), reading?.records.startsWith('own') === true];
+  const isLiteral = isOwn || (used.size === 1 && used.has('txn'));
+  const finders = isLiteral ? [] : [emptyWords, totals, envelopes, ...(mayBeSet ? [writtenRows] : []), namesAlike];
+  const conventions = finders.flatMap((find) => find(all, used) ?? []);
+  const notes = [...(renamed.length === 0 ? [] : [renamingNote(renamed)]), ...conventions.map(({ note }) => note)];
+  for (const { apply, renames } of conventions) if (!renames) all.forEach(apply);
+  // What a result may be depends on the file's own name for the function.
+  notes.push(...noteOnResults(history, used, isOwn));
+  for (const { apply, renames } of conventions) if (renames) all.forEach(apply);
+  const write = isLiteral ? undefined : all.find(isWrite);
+  // Without the written values, every read would look like the store's invention.
+  if (write && all.every(({ f, value }) => isRead(f) || value === null) && all.some(finds))
+    throw errorAt(write.index, history, `no ${write.f} ${NO_VALUES}`);
+  if (write && reading?.tuples === 'ruled out' && all.every((one) => !isWrite(one) || isPair(one.value)))
+    notes.push(`pairs were not read as [key value] tuples: the operation on line ${reading.keylessLine} has no key`);
+  return notes;
 }

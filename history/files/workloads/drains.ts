@@ -15,10 +15,11 @@
  * - fail: the drain took nothing.
  */
 
+import { type ParsedHistory, placesIn } from '../../formats/file-history.ts';
+import { HistoryError, READ_LIMITS, shortJson } from '../../formats/format.ts';
 import { byKey } from '../../lists.ts';
 import type { Json, Operation } from '../../operation.ts';
 import { PRIORITY_QUEUE } from '../../operation-names.ts';
-import { HistoryError, type ParsedHistory, READ_LIMITS, shortJson } from '../format.ts';
 
 const EXHAUSTED: ReadonlySet<Json> = new Set([':exhausted', 'exhausted']);
 
@@ -72,9 +73,9 @@ export function expandDrains(parsed: ParsedHistory): ParsedHistory {
       `${unknown.length} ${unknown.length === 1 ? 'drain' : 'drains'} of unknown outcome may have taken the remaining elements: ` +
         `read as ${mayHaveTaken} ${mayHaveTaken === 1 ? 'dequeue' : 'dequeues'} of unknown outcome`,
     );
-  const lineOf = (index: number): number | null => parsed.lineOf(drainOf.get(index) ?? index);
+  const places = placesIn(parsed, (index) => drainOf.get(index) ?? index);
   const traits = { ...parsed.notation?.traits, drained: answered > 0 };
-  return { ...parsed, operations, notes, lineOf, notation: { ...parsed.notation, clients, traits } };
+  return { ...parsed, operations, notes, ...places, notation: { ...parsed.notation, clients, traits } };
 }
 
 /** The drained elements, with null for each time the queue was found empty. */
