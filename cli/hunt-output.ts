@@ -10,16 +10,14 @@ import { oneLine } from '../runtime/visible.ts';
 import { type Hunt, type HuntLimits, huntCommandOf, isAlwaysBroken } from '../series/hunt/hunt.ts';
 import { DID_NOT_REPEAT, type KeptFind, type SmallTrial } from '../series/hunt/keep-finds.ts';
 import type { ProcessPlan } from '../series/hunt/processes/plan.ts';
+import { untestedIn } from '../series/hunt/untested.ts';
 import { type HuntParts, notSimulated } from '../series/hunt/worlds.ts';
 import type { KeptTrial } from '../series/keep.ts';
 import type { TrialSize } from '../series/shrink/shrink.ts';
 import type { TrialSummary } from '../series/summary.ts';
 import type { Effort, Tally } from '../series/tally.ts';
-import type { TrialSystem } from '../systems/running-system.ts';
 import type { ProjectFlags } from '../trial/project/project.ts';
 import { offersOf, plantedBugs } from '../trial/spec/choices.ts';
-import { namedSystem } from '../trial/spec/definitions.ts';
-import { aimedNames } from '../trial/spec/system-faults.ts';
 import { describeOracle } from '../trial/verdict/oracle.ts';
 import { type OutputFlags, storeWords } from './flags.ts';
 import { validityOf } from './run-output.ts';
@@ -107,27 +105,6 @@ function describeTotals({ effort: { trials, wallMs, virtualNs }, tally, hunt, on
   return `${plural(trials, 'seed')} in ${duration(wallMs * 1e6)} (${perSecond}/s), ${work}, ${plural(tally.finds.size, 'violation')}`;
 }
 
-/** The faults and workloads that were planned or tried, and are in no trial that passed. */
-function untestedIn({ tally, hunt: { plan, programs, hunted } }: Pick<HuntResult, 'tally' | 'hunt'>): string[] {
-  const planned =
-    plan === undefined
-      ? [...tally.idle, ...(programs?.faults ?? [])]
-      : [...plan.workloads, ...withRoles(plan.faults, namedSystem(hunted ?? {}))];
-  return [...new Set([...tally.untested, ...planned])].filter((name) => !tally.tested.has(name));
-}
-
-/** Adds the roles that faults which stop nodes should each have hit: "kill", and "kill:cache". */
-function withRoles(faults: readonly string[], system: TrialSystem): string[] {
-  const stopping = system.roles === undefined ? [] : faults.filter((name) => name === 'kill' || name === 'pause');
-  return [...faults, ...stopping.flatMap((name) => aimedNames(system, name))];
-}
-
-/** The end of the progress line of a hunt on processes. */
-export function describeUntested(hunt: Hunt, tally: Tally): string {
-  const untested = hunt.plan === undefined ? [] : untestedIn({ hunt, tally });
-  return untested.length === 0 ? '' : `; ${untested.length} untested: ${oneLine(untested.join(', '))}`;
-}
-
 export function asText(result: HuntResult, flags: HuntFlags): string {
   const { tally, hunt, finds, kept } = result;
   const { plan } = hunt;
@@ -178,7 +155,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
     if (tally.silentNodes?.length) lines.push(`  gaps     ${neverAnswered(tally.silentNodes)}`);
     lines.push(...leftOutLines(hunt.programs?.leftOut ?? plan?.leftOut ?? {}));
   }
-  if (tally.outcome !== 'pass' && tally.peersConnected === false) lines.push(`  note     ${NO_PEER_CONNECTED}`);
+  if (tally.peersConnected === false) lines.push(`  note     ${NO_PEER_CONNECTED}`);
   for (const seed of tally.stopped)
     lines.push(`  stopped  seed ${seed} did not end within the budget; to run it: ${huntAgain({ seed }, real, flags)}`);
   if (tally.overloaded > 0)

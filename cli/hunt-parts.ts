@@ -1,11 +1,12 @@
 /** Runs the seeds of a hunt, here or on a queue, and shows its progress. */
 
 import { type Hunt, type HuntLimits, localHunters, runHunt } from '../series/hunt/hunt.ts';
+import { describeUntested } from '../series/hunt/untested.ts';
 import { type HuntParts, PROCESS_SHARE } from '../series/hunt/worlds.ts';
 import type { Sender } from '../series/queue/sender.ts';
 import type { Runner } from '../series/runner.ts';
 import type { Tally } from '../series/tally.ts';
-import { describeProgress, describeRest, describeUntested, type HuntFlags } from './hunt-output.ts';
+import { describeProgress, describeRest, type HuntFlags } from './hunt-output.ts';
 import { complain } from './print.ts';
 import { passingLine } from './progress.ts';
 

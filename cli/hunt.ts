@@ -34,6 +34,7 @@ import { configOption } from './project-flags.ts';
 import { givenFields, networkOption, withFields } from './spec-flags.ts';
 
 const DEFAULT_BUDGET_MS = 60_000;
+const SILENCE_MS_MAX = 5000;
 const BUDGET_LEFT_MIN_MS = 1000;
 /** A hunt stores at most this many violations with a report. For the rest, it prints only the seeds. */
 const STORED_MAX = 5;
@@ -128,7 +129,9 @@ async function huntAll(typed: HuntFlags): Promise<number> {
   if (flags.learn === true) complain('--learn has no effect any more: it did not find violations sooner');
   return interruptible({ max: flags.threads }, async (runner, signal) => {
     const began = performance.now();
-    const { parts, asked } = await huntOf({ ...flags, seed: seeds[0] ?? flags.seed }, hunts[0] ?? [], runner, signal);
+    const waiting = setTimeout(() => flags.quiet || say('starting the system, to plan the hunt\n'), SILENCE_MS_MAX);
+    const planning = huntOf({ ...flags, seed: seeds[0] ?? flags.seed }, hunts[0] ?? [], runner, signal);
+    const { parts, asked } = await planning.finally(() => clearTimeout(waiting));
     const isPlanned = (parts.main.plan ?? parts.main.programs) !== undefined;
     const budget = budgetLeft(flags, isPlanned ? performance.now() - began : 0);
     checkStore(flags.store);

@@ -53,6 +53,8 @@ const OVERLOADED_SHARE = 0.4;
 export class Runner {
   /** Set while other machines may test an existing cluster too. It runs a trial in its turn, or resolves to null. */
   inTurn: InTurn = (signal, run) => run(signal);
+  /** How long the last run with `onlyStart` took. */
+  startMs: number | undefined;
   readonly #threads: Threads;
   readonly #children: Children;
   readonly #admission: Admission;
@@ -136,6 +138,7 @@ export class Runner {
       const trial = await (this.#inProcess && store !== undefined
         ? runStored(spec, { ...options, store }, onEvent)
         : this.#children.run(spec, limitOf(spec, options), { ...options, signal }));
+      if (options.onlyStart) this.startMs = performance.now() - began;
       const isContradiction = trial.outcome === 'violation' && trial.doubt === undefined;
       if ((signal.aborted || this.#isClosed) && store === undefined && !isContradiction) return null;
       const overloaded = this.#overloadedMs - overloadedMs > OVERLOADED_SHARE * (performance.now() - began);

@@ -122,7 +122,9 @@ export class Tally {
   /** The faults and workloads that keep the series from passing. */
   get untested(): string[] {
     // A default fault need not be drawn. But if it was, and never had an effect, it may be unable to reach the system.
-    const idle = DEFAULT_FAULTS.filter((name) => this.idle.has(name) && !this.#effective.has(name));
+    // A short hunt may draw only delays, and these show just as well that the nodes do not use their links.
+    const needed = this.peersConnected === false ? [...DEFAULT_FAULTS, 'slow'] : DEFAULT_FAULTS;
+    const idle = needed.filter((name) => this.idle.has(name) && !this.#effective.has(name));
     return [...new Set([...(this.#options.asked ?? []), ...idle])].filter((name) => !this.tested.has(name));
   }
 

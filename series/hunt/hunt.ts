@@ -47,6 +47,8 @@ export interface Seeds {
 /** Where a hunt's seeds run. */
 export interface Hunters extends Executor<Seeds> {
   readonly seedsPerJob: number;
+  /** How long the system took to start while the hunt was planned. */
+  readonly startMs?: number | undefined;
 }
 
 export function specOfSeed(seed: number, hunt: Hunt): CompleteSpec {
@@ -97,7 +99,12 @@ function* batches(from: number, end: number, size: number): Generator<Seeds> {
 function ordered(hunt: Hunt, hunters: Hunters, end: number, limits: HuntLimits & { readonly tally: Tally }) {
   const { from, tally, budgetMs = null, graceMs = GRACE_MS } = limits;
   const endsAt = performance.now() + (budgetMs ?? Infinity) + PLANNED_GRACE * (graceMs ?? GRACE_MS);
-  const order = new SeedOrder((seed) => specOfSeed(seed, hunt), tally, { from, end, endsAt });
+  const order = new SeedOrder((seed) => specOfSeed(seed, hunt), tally, {
+    from,
+    end,
+    endsAt,
+    startMs: hunters.startMs ?? 0,
+  });
   const over = budgetMs === null || graceMs === null ? new AbortController().signal : abortAfter(budgetMs + graceMs);
   function* jobs(): Generator<Seeds> {
     for (let seed = order.next(); seed !== null; seed = order.next()) yield { from: seed, count: 1 };
@@ -128,6 +135,7 @@ export function isAlwaysBroken({ plan }: Hunt, { trials, outcomes }: Tally): boo
 export function localHunters(hunt: Hunt, runner: Runner, limitMs?: () => number): Hunters {
   return {
     seedsPerJob: 1,
+    startMs: runner.startMs,
     capacity: () => runner.capacity(hunt.plan === undefined ? 'simulator' : 'processes'),
     async run({ from: seed }, signals) {
       const spec = specOfSeed(seed, hunt);

@@ -8,6 +8,7 @@ import { count, plural } from '../../reports/wording.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { type Hunt, huntCommandOf, localHunters, runHunt } from '../hunt/hunt.ts';
 import { DID_NOT_REPEAT, keepFinds, type SmallTrial } from '../hunt/keep-finds.ts';
+import { describeUntested } from '../hunt/untested.ts';
 import { chooseWorlds, NotRepeatable, notSimulated, PROCESS_SHARE } from '../hunt/worlds.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
@@ -53,7 +54,10 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
         onTrial: ({ seed }) => {
           next = Math.max(next, seed + 1);
         },
-        onProgress: () => doing.onProgress(`${plural(tally.trials, 'seed')}, ${plural(finds.length, 'find')}`),
+        onProgress: () =>
+          doing.onProgress(
+            `${plural(tally.trials, 'seed')}, ${plural(finds.length, 'find')}${describeUntested(part, tally)}`,
+          ),
       });
       const find = [...tally.finds.keys()][known];
       if (find === undefined) break;
@@ -82,7 +86,7 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
     (outcomes.vacuous === 0 ? '' : `, ${outcomes.vacuous} inconclusive`) +
     (bad === undefined ? '' : `; seed ${bad.seed} ended ${bad.outcome}: ${bad.summary}`) +
     (untested === undefined ? '' : `; ${tally.untested.join(', ')} took effect in no trial that passed`) +
-    (outcome === 'vacuous' && tally.peersConnected === false ? `; ${NO_PEER_CONNECTED}` : '') +
+    (['pass', 'vacuous'].includes(outcome) && tally.peersConnected === false ? `; ${NO_PEER_CONNECTED}` : '') +
     (outcome === 'pass' && tally.silentNodes?.length ? `; ${neverAnswered(tally.silentNodes)}` : '') +
     (unsimulated === undefined ? '' : `; ${notSimulated(unsimulated)}`) +
     (tally.interrupted ? '; interrupted' : '');

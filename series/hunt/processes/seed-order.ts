@@ -13,6 +13,8 @@ export interface SeedRange {
   readonly end: number;
   /** When every trial should have ended, on the clock of `performance.now`. */
   readonly endsAt: number;
+  /** How long the system takes to start, or 0 if that is not known. */
+  readonly startMs: number;
 }
 
 /** No seed runs further ahead of the lowest one that is waiting. */
@@ -84,7 +86,8 @@ export class SeedOrder {
   }
 
   #usualOverheadMs(): number {
-    return this.#overheadsMs.toSorted((a, b) => a - b)[this.#overheadsMs.length >> 1] ?? GUESSED_OVERHEAD_MS;
+    const guessedMs = Math.max(GUESSED_OVERHEAD_MS, this.#range.startMs);
+    return this.#overheadsMs.toSorted((a, b) => a - b)[this.#overheadsMs.length >> 1] ?? guessedMs;
   }
 }
 

@@ -4,6 +4,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
 import { type Hunt, type Hunters, runHunt, specOfSeed } from '../../../series/hunt/hunt.ts';
 import { withoutVerdict } from '../../../series/summary.ts';
+import { Tally } from '../../../series/tally.ts';
 
 const plan = {
   workloads: ['register', 'set', 'queue', 'counter', 'lock'],
@@ -19,10 +20,16 @@ beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'setInterval', '
 afterEach(() => void vi.useRealTimers());
 
 /** Every trial passes after its own time and `overheadMs`. */
-async function huntFor(budgetMs: number | null, seedsMax: number | null, overheadMs = (_seed: number) => 1000) {
+async function huntFor(
+  budgetMs: number | null,
+  seedsMax: number | null,
+  overheadMs = (_seed: number) => 1000,
+  startMs = 0,
+) {
   const seeds: number[] = [];
   const hunters: Hunters = {
     seedsPerJob: 1,
+    startMs,
     capacity: () => 2,
     run: ({ from: seed }, { signal }) =>
       new Promise((resolve) => {
@@ -75,4 +82,21 @@ it('a trial that is long overdue is stopped, and the hunt does not pass', async 
   expect(ms).toBeLessThan(35_000);
   expect(tally.outcome).toBe('unknown');
   expect(tally.spoiled[0]?.summary).toMatch(/budget ended .* hunt .*--seed 1 --seeds 1/);
+});
+
+it('the first trials allow for a slow start that planning has shown', async () => {
+  const { tally, ms } = await huntFor(22_000, null, () => 20_000, 20_000);
+  expect(tally.outcome).toBe('pass');
+  expect(ms).toBeLessThanOrEqual(25_500);
+});
+
+it.each([
+  [false, 'vacuous'],
+  [true, 'pass'],
+])('with delays that had no effect, and peersConnected %s, a hunt is %s', (peersConnected, outcome) => {
+  const tally = new Tally();
+  const idle = because('fault-without-effect', { name: 'slow', times: 1, why: '' });
+  tally.add({ ...withoutVerdict(1, 'vacuous', idle), peersConnected });
+  tally.add({ ...withoutVerdict(2, 'pass', idle), reasons: [], tested: ['kill'], peersConnected });
+  expect(tally.outcome).toBe(outcome);
 });
