@@ -96,3 +96,8 @@ it.each([
   const table = `client,op,value,final,start,end\na,add,3,,0,5\nb,read,0,${mark},20,25\na,read,3,true,40,45`;
   expect(await said({ 'run.csv': table }, { model: 'pn-counter' })).toMatch(expected);
 });
+
+it.each(['NaN', '#REF!', ''])('does not take a file with the damaged process "%s" for an excerpt', async (process) => {
+  const rows = `${process}\t:invoke\t:write\t1\n0\t:ok\t:write\t1\n`;
+  expect(await said({ 'history.txt': rows })).toMatch(/^broken.*line 2: process 0 completes what .* on line 1/);
+});

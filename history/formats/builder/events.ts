@@ -120,6 +120,14 @@ export class Events extends Builder {
     const isResult =
       f === 'generate' || (findsSomething(f) && !isSteps(record[F.value]) && !hasKeys(this.dialect.shape));
     const asked = isResult ? null : (record[F.value] ?? null);
+    // A damaged process number would leave an invocation open, and make an excerpt of the file.
+    for (const name of typeof who === 'number' ? this.unnumbered.keys() : []) {
+      const open = this.#clients[name as string];
+      if (open?.f === f && open.position !== IDLE && sameJson(open.asked, asked))
+        throw this.fields.error(
+          `process ${who} completes what ${shortJson(name)} invoked on line ${this.lines.at(open.position)}`,
+        );
+    }
     const position = this.operations.length;
     const at = (invokes: boolean): number =>
       who === undefined ? (this.isFinal() ? 2 : 0) + Number(!invokes) : this.#order.add(position, time, invokes, line);
