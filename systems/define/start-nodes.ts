@@ -98,10 +98,12 @@ export function programsOf(given: Command | readonly Program[] | undefined, fold
     throw new Error(`command returned ${JSON.stringify(given)}, not a list like ['./my-store', '--port', port]`);
   const programs = 'command' in given ? [given] : isCommand(given) ? [{ command: given }] : given;
   const placed = (part: string): string => (/^\.\.?\//.test(part) ? path.resolve(folder, part) : part);
-  return programs.map(({ command, environment = {}, ...rest }: Program) => ({
+  return programs.map(({ command, env, environment, ...rest }: Program) => ({
     ...rest,
     command: command.map((part) => placed(String(part))),
-    environment: Object.fromEntries(Object.entries(environment).map(([name, value]) => [name, value?.toString()])),
+    environment: Object.fromEntries(
+      Object.entries({ ...env, ...environment }).map(([name, value]) => [name, value?.toString()]),
+    ),
   }));
 }
 

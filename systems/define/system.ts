@@ -327,6 +327,8 @@ export interface Program {
   readonly command: readonly (string | number)[];
   /** Added to Ordeal's own environment. A value of `undefined` removes the variable. */
   readonly environment?: { readonly [name: string]: string | number | undefined };
+  /** Node's name for `environment`. */
+  readonly env?: { readonly [name: string]: string | number | undefined };
 }
 
 export interface NodeReport {

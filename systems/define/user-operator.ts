@@ -1,12 +1,13 @@
 /** Adapts a user's `status` and `admin` functions to the Operator that faults use. */
 
 import { because } from '../../history/reasons/reason.ts';
-import { messageOf } from '../../runtime/user-answers.ts';
+import { isResponse, messageOf } from '../../runtime/user-answers.ts';
 import type { NodeStatus, Operator, Order } from '../../world/operator.ts';
 import { type NodeId, nodeIn, type World, type WorldObserver } from '../../world/world.ts';
+import { bodyOf } from './call-outcome.ts';
 import { isMistake } from './client-mistakes.ts';
 import { functionOf } from './roles.ts';
-import type { AnySystem, Node } from './system.ts';
+import type { AnySystem, Node, NodeReport } from './system.ts';
 
 const ASK_EVERY_MS = 200;
 /** A node that does not answer within this time is asked again. */
@@ -80,7 +81,7 @@ export class UserOperator implements Operator {
 
   async #askStatus(node: Node): Promise<void> {
     try {
-      const report = await this.#statusOf(node)?.(node);
+      const report = await this.#reportOf(node);
       if (
         report === undefined ||
         report === null ||
@@ -119,6 +120,12 @@ export class UserOperator implements Operator {
     }
   }
 
+  /** In JavaScript, people return a `fetch` response here as they do in a client. */
+  async #reportOf(node: Node): Promise<NodeReport | undefined> {
+    const answer = await this.#statusOf(node)?.(node);
+    return isResponse(answer) ? ((await bodyOf(answer)) as unknown as NodeReport) : answer;
+  }
+
   #statusOf(node: Node): AnySystem['status'] {
     return functionOf(this.#system, node.role, 'status');
   }
@@ -140,7 +147,7 @@ export class UserOperator implements Operator {
         return;
       case 'voters': {
         // Asked afresh: a node that has just restarted has no report yet, and the last report may be older than the last change.
-        const before = (await this.#system.status?.(node))?.members ?? [];
+        const before = (await this.#reportOf(node))?.members ?? [];
         if (before.length === 0) throw new Error(`the status of ${id} names no members`);
         for (const joining of order.voters.filter((voter) => !before.includes(voter))) {
           await admin.add?.(node, this.#node(joining));

@@ -4,7 +4,7 @@ import { UserOperator } from '../../systems/define/user-operator.ts';
 import type { World, WorldObserver } from '../../world/world.ts';
 
 /** Asks n1 for the voters n1 and n2, before any status has been polled. */
-async function change(report: NodeReport): Promise<{ accepted: boolean; message: string; calls: string[] }> {
+async function change(report: NodeReport | Response): Promise<{ accepted: boolean; message: string; calls: string[] }> {
   const calls: string[] = [];
   const system = {
     status: async () => report,
@@ -30,6 +30,10 @@ describe('a membership change', () => {
       accepted: true,
       calls: ['add n2', 'remove n3'],
     });
+  });
+
+  it('reads the status from a fetch response', async () => {
+    expect((await change(Response.json({ role: 'leader', members: ['n1'] }))).calls).toEqual(['add n2']);
   });
 
   it('is refused, and changes nothing, if the node names no members', async () => {
