@@ -8,7 +8,6 @@ import { SEED_MAX } from '../seed/draw.ts';
 import { nextSeed, targetKey } from '../series/hunt/next-seed.ts';
 import type { Tally } from '../series/tally.ts';
 import { DEFAULT_SYSTEM } from '../systems/registry.ts';
-import { InputError } from '../trial/input-error.ts';
 import { specFieldsOf } from '../trial/project/project.ts';
 import type { HuntFlags, NextHunt } from './hunt-output.ts';
 import { complain } from './print.ts';
@@ -27,14 +26,14 @@ export function wordsToRepeat(command: Command): readonly string[] {
   return words;
 }
 
-/** The first seed of each hunt. Of `--bug all`, a bug that an interrupt left untried begins at 1. Throws InputError or StoreError. */
+/** The first seed of each hunt. A target that was never hunted begins at 1, so a script needs only one command. Throws StoreError. */
 export function firstSeeds(flags: HuntFlags, hunts: readonly (readonly string[])[]): number[] {
   if (!flags.continue) return hunts.map(() => flags.seed);
   const seeds = hunts.map((bugs) => readNextSeed(flags.store, targetKey(specFieldsOf(flags), bugs)));
   if (seeds.every((seed) => seed === null))
-    throw new InputError(
+    complain(
       `--continue: the store ${flags.store} has no earlier hunt of ${flags.node ?? flags.system ?? DEFAULT_SYSTEM} with the same ` +
-        '--set, --workload, --model, --expect and --bug; leave out --continue to begin at seed 1',
+        '--set, --workload, --model, --expect and --bug; beginning at seed 1',
     );
   return seeds.map((seed) => seed ?? flags.seed);
 }

@@ -135,6 +135,8 @@ async function huntAll(typed: HuntFlags): Promise<number> {
     const isPlanned = (parts.main.plan ?? parts.main.programs) !== undefined;
     const budget = budgetLeft(flags, isPlanned ? performance.now() - began : 0);
     checkStore(flags.store);
+    if (flags.system === undefined && flags.bug === undefined && !flags.quiet)
+      say('hunting the built-in cluster; name your own store with --system\n');
     if (isPlanned && !flags.quiet) say(describeParts(parts));
     const results: HuntResult[] = [];
     if (flags.continue && !flags.quiet && !isAll(flags.bug)) say(`continuing from seed ${seeds[0]}\n`);

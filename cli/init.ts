@@ -87,7 +87,9 @@ export function initCommand(finished: (exitCode: number) => void): Command {
         (name !== SCHEMA_FILE || readFileSync(join(directory, name), 'utf8') !== text);
       const there = files.filter(differs).map(([name]) => join(directory, name));
       if (there.length > 0 && !force)
-        throw new InputError(`${there.join(' and ')} would be overwritten: nothing was written; --force overwrites`);
+        throw new InputError(
+          `${there.join(' and ')} would be overwritten: nothing was written; --force overwrites, and --out names another folder`,
+        );
       for (const [name, text] of files) {
         const path = join(directory, name);
         writeWhole(path, text, 'give --out another folder');

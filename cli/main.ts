@@ -18,7 +18,9 @@ Examples:
   ordeal check history.edn         judge a history that Jepsen recorded
 
 Exit codes: 0 pass, 1 violation, 2 unknown, 3 vacuous (nothing was put to the test), 4 broken (the trial could not be run),
-64 wrong usage, 130 interrupted. Results go to standard output, progress to standard error.`;
+64 wrong usage, 130 interrupted. Results go to standard output, progress to standard error.
+
+The manual begins at docs/README.md, in the clone or in node_modules/ordeal.`;
 
 /** Runs this process's command line; returns the exit code. */
 export async function start(): Promise<number> {

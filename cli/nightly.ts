@@ -219,7 +219,7 @@ function describePlan(plan: Plan, shard: Shard | null): string {
     const about = estimateMs === 0 ? 'what remains' : `${(estimateMs / 1000).toFixed(0)} s`;
     return `  ${oneLine(id).padEnd(64)} ${about.padStart(12)}  ${oneLine(system)}`;
   });
-  return `plan ${plan.hash} of ${plan.date}${part}: ${plan.items.length} items in ${minutes} min${bugs}\n${lines.join('\n')}\n`;
+  return `plan ${plan.hash} of ${plan.date}${part}: ${plan.items.length} items in at most ${minutes} min${bugs}\n${lines.join('\n')}\n`;
 }
 
 function forget(directory: string, config: Config, nights: Parameters<typeof forgetPasses>[1]): void {

@@ -53,7 +53,7 @@ Faults:
 Workloads:
   ${names(workloads)}
 
-\`ordeal run --system NAME --help\` lists a system's own options, and explains the faults and workloads that it supports.`;
+\`ordeal run --system NAME --help\` lists a system's own options, and explains its faults and the workloads.`;
 }
 
 /** Throws InputError if the system is unknown. */
@@ -72,6 +72,7 @@ function listsFor(name: string, definitions: Definitions): string {
     list(`Faults for ${name}`, faults),
     list('Faults that aim at a role', aimed),
     list(`Workloads for ${name}`, workloads),
+    system.operations === undefined ? '  A trial names the methods that the client lacks for its workload.' : '',
   ]
     .filter((part) => part !== '')
     .join('\n');

@@ -16,6 +16,7 @@ import { plural } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
 import type { RecordedTrial } from '../series/summary.ts';
+import { DEFAULT_SYSTEM } from '../systems/registry.ts';
 import { systemOf } from '../trial/spec/definitions.ts';
 import { defaultFaults, leftOutOfAll } from '../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
@@ -31,9 +32,10 @@ export function announce(spec: CompleteSpec, named: readonly string[] | undefine
   const leftOut = named === undefined ? defaultFaults(spec).leftOut.filter((name) => !spec.faults.includes(name)) : [];
   const notInAll = named?.includes('all') ? [...leftOutOfAll(spec)].filter(([name]) => !named.includes(name)) : [];
   const without = leftOut.length === 0 ? '' : ` (not with ${spec.system}: ${leftOut.join(', ')})`;
+  const tested = spec.system === DEFAULT_SYSTEM ? 'the built-in cluster' : oneLine(spec.system);
   const nodes = systemOf(spec).roles === undefined ? plural(spec.nodes, 'node') : nodesOf(spec).join(', ');
   return (
-    `seed ${spec.seed}: ${nodes} (${spec.world}), ${plural(spec.clients, 'client')} at ${rate} for ${spec.timeMs / 1000} s; ` +
+    `seed ${spec.seed}: ${tested}, ${nodes} (${spec.world}), ${plural(spec.clients, 'client')} at ${rate} for ${spec.timeMs / 1000} s; ` +
     `${faults}${without}${bugs}` +
     notInAll.map(([name, why]) => `\n  left out: ${name} ${oneLine(why)}`).join('')
   );

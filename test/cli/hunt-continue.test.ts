@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -40,7 +40,7 @@ it('a hunt prints the command that goes on after it, and trying an old seed agai
 
 it('a hunt that Ctrl-C ends says where to continue', async () => {
   raiseNextSeed(join(folder, 'cut'), targetKey({}, []), 50);
-  const words = `hunt --continue --budget 1h --store cut --json ${QUICK}`.split(' ');
+  const words = `hunt --system raft --continue --budget 1h --store cut --json ${QUICK}`.split(' ');
   const child = spawn(process.execPath, [COMMAND, ...words], { cwd: folder });
   const [out, exit] = [text(child.stdout), once(child, 'exit')];
   expect(String(await once(child.stderr, 'data'))).toContain('continuing from seed 50');
@@ -52,12 +52,9 @@ it('a hunt that Ctrl-C ends says where to continue', async () => {
   expect(readNextSeed(join(folder, 'cut'), targetKey({}, []))).toBe(next.seed);
 });
 
-it('--continue is refused without an earlier hunt of the target, beside --seed, and after the last seed', async () => {
+it('--continue is refused beside --seed and after the last seed', async () => {
   raiseNextSeed(join(folder, 'other'), targetKey({}, []), SEED_MAX + 1);
   const refusals = {
-    '--store none': 'the store none has no earlier hunt of raft',
-    '--store other --workload kv': 'has no earlier hunt',
-    '--store other --bug all': 'has no earlier hunt',
     '--store other': 'give a lower --seed',
     '--seed 3': 'cannot be used with',
     '--from 3': 'cannot be used with',
@@ -66,7 +63,15 @@ it('--continue is refused without an earlier hunt of the target, beside --seed, 
     const ended = await ordealInProcess(folder, 'hunt', '--continue', ...flags.split(' '));
     expect(ended, flags).toEqual({ code: 64, out: '', err: expect.stringContaining(message) });
   }
-  expect(existsSync(join(folder, 'none'))).toBe(false);
+});
+
+it('--continue begins at seed 1, and says so, if the store has only hunts of other targets', async () => {
+  raiseNextSeed(join(folder, 'first'), targetKey({}, []), 50);
+  const { out, err } = await ordealInProcess(
+    folder,
+    ...'hunt --continue --store first --workload kv --seeds 1 --json'.split(' '),
+  );
+  expect([JSON.parse(out).from, err]).toEqual([1, expect.stringContaining('has no earlier hunt of raft')]);
 });
 
 it('a hunt on processes that took its seeds out of order is continued without repeating one', async () => {

@@ -40,7 +40,7 @@ describe("a user's file", () => {
   });
 
   it.each([
-    ['empty.js', 'export const a = 1;', /the system .*empty\.js: its default export has no valid "name"/],
+    ['empty.js', 'export const a = 1;', /the system .*empty\.js: it has no "export default"/],
     [
       'dumb.js',
       "export default { name: 'a' };",

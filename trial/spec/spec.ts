@@ -152,7 +152,9 @@ function refuseImpossible(spec: Spec, system: TrialSystem, nameOf: NameOf): void
       `the fault "${losing}" loses a node for good: with ${spec.nodes} nodes it needs a spare node as a replacement (--spares 1)`,
     );
   if (spec.bugs.length > 0 && system.selfTest === undefined)
-    throw new InputError(`bugs can be planted in the built-in cluster only, not in the system "${spec.system}"`);
+    throw new InputError(
+      `bugs can be planted in the built-in cluster only, not in the system "${spec.system}": pass --system raft`,
+    );
   try {
     system.selfTest?.bugs.check(spec.bugs);
   } catch (error) {

@@ -119,7 +119,10 @@ describe('work on a queue', async () => {
     await redis.call('ACL', 'SETUSER', 'ann', 'on', `>${PASSWORD}`, '~*', '+@all', '-@dangerous');
     const ends = ['hunt', 'worker'].map((name) => start(folder, name, '--queue', url.replace('//:', '//ann:')).ended);
     for (const { code, err } of await Promise.all(ends))
-      expect({ code, err }).toEqual({ code: 64, err: expect.stringMatching(/^[^\n]*NOPERM.*\+info/) });
+      expect({ code, err }).toEqual({
+        code: 64,
+        err: expect.stringMatching(/^(?:hunting .*\n)?ordeal: .*NOPERM.*\+info/),
+      });
   });
 
   it('names a wrong password without showing it', async () => {
