@@ -2,7 +2,7 @@
 // so it needs network namespaces.
 //   apt-get install mariadb-server galera-4 rsync iproute2 nftables
 //   npm install --save-dev mariadb
-//   npx ordeal run --system ./galera.mjs --faults none
+//   npx ordeal run --system ./galera.mjs --faults none --rate 3000 --clients 30
 import { setTimeout as sleep } from 'node:timers/promises';
 import mariadb from 'mariadb';
 import { defineSystem, NotDone } from 'ordeal';
