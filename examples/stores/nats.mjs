@@ -10,7 +10,7 @@ import { connect } from '@nats-io/transport-node';
 import { defineSystem } from 'ordeal';
 
 const POLLED_MAX = 10;
-const SETUP_TRIES = 30;
+const SETUP_MS = 45_000;
 
 const open = ({ host, port }) => connect({ servers: `${host}:${port}`, reconnect: false, ignoreClusterUpdates: true });
 const monitor = ({ host, ports }, path) => fetch(`http://${host}:${ports.monitor}/${path}`);
@@ -45,12 +45,13 @@ export default defineSystem({
     };
   },
   async prepare({ nodes }) {
-    // Requests fail until the servers have elected a leader.
-    for (let tries = 1; ; tries++) {
+    // Requests fail until the servers have elected a leader, and it has heard from all of them.
+    const deadline = Date.now() + SETUP_MS;
+    for (;;) {
       try {
         return await createStreams(nodes);
       } catch (error) {
-        if (tries === SETUP_TRIES) throw error;
+        if (Date.now() > deadline) throw error;
         await sleep(300);
       }
     }
