@@ -121,6 +121,25 @@ describe.each(Object.entries(ROWS))('%s', (outcome, rows) => {
     });
 });
 
+it('a fault that is due before the end still happens if Ordeal stalls past both', async () => {
+  const stall = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, USUAL.timeMs);
+  const prepare = (): void => {
+    setTimeout(stall, USUAL.timeMs - 100);
+    // Node runs this timer in one batch with the trial's end, because both have the same duration.
+    setTimeout(() => {}, USUAL.timeMs);
+  };
+  const stalling = { ...(await import(file)).default, prepare };
+  const spec = {
+    ...USUAL,
+    system: addSystem('stalling', stalling, path.dirname(file), file),
+    options: { store: 'amnesia' },
+    ratePerSecond: 200,
+    schedule: killAll.map((kill) => ({ ...kill, at: 1.499e9 })),
+  };
+  const { id } = await runTrial(ownSpec(spec), { store });
+  expect(verdictSentence(trialData(store, id))).toMatch(/found nothing/);
+});
+
 it('a store with a leader for each shard does not wait for a single one', async () => {
   const sharded = { ...(await import(file)).default, status: () => ({ role: 'leader' }) };
   const spec = { ...USUAL, system: addSystem('sharded', sharded, path.dirname(file), file), nodes: 2, schedule: [] };

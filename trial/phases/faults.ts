@@ -71,7 +71,9 @@ export class FaultsPhase {
         faultsOf(systemOf(spec), spec.world),
       );
       this.#pacing = new Pacing(spec, world.clock);
-      world.clock.after(spec.timeMs * MS, () => this.#stopAfterOvertime(0));
+      const timeUp = (): void => this.#stopAfterOvertime(0);
+      // After a stall, Node may fire overdue timers out of order. One more turn lets the faults that were due begin first.
+      world.clock.after(spec.timeMs * MS, spec.world === 'simulator' ? timeUp : () => world.clock.after(0, timeUp));
       if (spec.idle) return;
       if (spec.clientsAfterMs === null) for (const client of clients.all) this.#schedule(client);
       else this.#joinLater(spec.clientsAfterMs);
