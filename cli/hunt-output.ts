@@ -129,6 +129,10 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
   }
   lines.push(...spoiledLines(result));
   if (flags.queue !== undefined && tally.trials === 0) lines.push('  no worker finished a trial');
+  if (tally.trials === 0 && !tally.interrupted && flags.budget !== undefined)
+    lines.push(
+      '  note     no trial ended within the budget, which includes starting the system; give a longer --budget, or --seeds alone',
+    );
   const { pass, vacuous, violation, unknown, broken } = tally.outcomes;
   lines.push(
     `  outcomes ${violation} violation, ${broken} broken, ${unknown} unknown, ${vacuous} vacuous, ${pass} pass`,
@@ -156,8 +160,10 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
     lines.push(...leftOutLines(hunt.programs?.leftOut ?? plan?.leftOut ?? {}));
   }
   if (tally.peersConnected === false) lines.push(`  note     ${NO_PEER_CONNECTED}`);
-  for (const seed of tally.stopped)
+  for (const seed of tally.stopped.slice(0, SPOILED_SHOWN_MAX))
     lines.push(`  stopped  seed ${seed} did not end within the budget; to run it: ${huntAgain({ seed }, real, flags)}`);
+  if (tally.stopped.length > SPOILED_SHOWN_MAX)
+    lines.push(`  stopped  also ${tally.stopped.slice(SPOILED_SHOWN_MAX).join(', ')}`);
   if (tally.overloaded > 0)
     lines.push(
       `  note     the machine was overloaded during ${plural(tally.overloaded, 'trial')}; a missed deadline there counts only if it recurs alone`,

@@ -10,10 +10,11 @@ import { describeProgress, describeRest, type HuntFlags } from './hunt-output.ts
 import { complain } from './print.ts';
 import { passingLine } from './progress.ts';
 
-interface Hunting {
+export interface Hunting {
   readonly flags: HuntFlags;
   readonly runner: Runner;
   readonly signal: AbortSignal;
+  readonly cutoff: AbortSignal;
   readonly tally: Tally;
   /** Gets the queues that were used. The caller closes them once the finds are stored. */
   readonly senders: Sender[];
@@ -21,34 +22,40 @@ interface Hunting {
 
 type Share = Pick<HuntLimits, 'from' | 'seedsMax'> & { readonly budgetMs: number | null };
 
+/** If planning has used up the budget, the first trials may still begin. */
+const BUDGET_LEFT_MIN_MS = 1000;
+
 /** Real processes come last, so that a failure that both worlds can show is found where it repeats exactly. */
 export async function runParts({ main, onProcesses }: HuntParts, hunting: Hunting): Promise<void> {
   const { flags, tally, signal } = hunting;
   const { seed: from, seeds = null, budget = null } = flags;
-  if (onProcesses === undefined) return runPart(main, { from, seedsMax: seeds, budgetMs: budget }, hunting);
+  const leftMs = (share = 1): number | null =>
+    budget === null ? null : share * Math.max(budget - tally.effort.wallMs, Math.min(budget, BUDGET_LEFT_MIN_MS));
+  if (onProcesses === undefined) return runPart(main, { from, seedsMax: seeds, budgetMs: leftMs() }, hunting);
   const realSeeds = seeds === null ? null : Math.min(seeds - 1, Math.ceil(seeds * PROCESS_SHARE.ofSeeds));
   const simulated = {
     from,
     seedsMax: seeds === null ? null : seeds - (realSeeds ?? 0),
-    budgetMs: budget === null ? null : budget * (1 - PROCESS_SHARE.ofTime),
+    budgetMs: leftMs(1 - PROCESS_SHARE.ofTime),
   };
   await runPart(main, simulated, hunting);
   // A program that ran away in the simulator must not get the real machine.
   if (signal.aborted || realSeeds === 0 || tally.outcomes.broken > 0 || (tally.finds.size > 0 && !flags.keepGoing))
     return;
-  const budgetMs = budget === null ? null : Math.max(1, budget - tally.effort.wallMs);
   await runPart(
     onProcesses,
-    { from: from + (simulated.seedsMax ?? tally.trials), seedsMax: realSeeds, budgetMs },
+    { from: from + (simulated.seedsMax ?? tally.trials), seedsMax: realSeeds, budgetMs: leftMs() },
     hunting,
   );
 }
 
-async function runPart(hunt: Hunt, share: Share, { flags, runner, signal, tally, senders }: Hunting): Promise<void> {
+async function runPart(hunt: Hunt, share: Share, hunting: Hunting): Promise<void> {
+  const { flags, runner, signal, cutoff, tally, senders } = hunting;
+  // A plan that was cut short is incomplete, and must not reach a queue.
+  if (cutoff.aborted) return;
   const { bugs, plan } = hunt;
   const { queue: url, keepGoing = false, seeds: seedsMax = null, budget: budgetMs = null } = flags;
-  // A job's time on a queue includes its wait for a worker, so it cannot be called overdue.
-  const limits = { ...share, keepGoing, ...(url !== undefined && { graceMs: null }) };
+  const limits = { ...share, keepGoing, cutoff };
   const line = passingLine(process.stderr, flags.quiet === true);
   const tell = (text: string): void => {
     line.clear();

@@ -1,11 +1,13 @@
 /** `ordeal hunt`: many varied trials, until one shows a violation. */
 
+import { setMaxListeners } from 'node:events';
 import { accessSync, constants } from 'node:fs';
 import { Command, Option } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
 import { openStore } from '../history/store/store.ts';
 import { StoreError } from '../history/store/store-error.ts';
 import { SEED_MAX } from '../seed/draw.ts';
+import { cutoffAfter } from '../series/hunt/budget.ts';
 import { askedOf, type Hunt, specOfSeed } from '../series/hunt/hunt.ts';
 import type { Hunted } from '../series/hunt/hunted.ts';
 import { type KeepOptions, type KeptFind, keepFinds } from '../series/hunt/keep-finds.ts';
@@ -23,7 +25,7 @@ import { unwritable } from '../trial/write-file.ts';
 import { threadsFlag, withOutputFlags } from './flags.ts';
 import { firstSeeds, rememberEnd, wordsToRepeat } from './hunt-continue.ts';
 import { asJson, asRow, asText, describeParts, type HuntFlags, type HuntResult, summaryOfAll } from './hunt-output.ts';
-import { runParts } from './hunt-parts.ts';
+import { type Hunting, runParts } from './hunt-parts.ts';
 import { interruptible } from './interruptible.ts';
 import { runInNetwork } from './network.ts';
 import { withRenamed } from './old-spelling.ts';
@@ -35,7 +37,6 @@ import { givenFields, networkOption, withFields } from './spec-flags.ts';
 
 const DEFAULT_BUDGET_MS = 60_000;
 const SILENCE_MS_MAX = 5000;
-const BUDGET_LEFT_MIN_MS = 1000;
 /** A hunt stores at most this many violations with a report. For the rest, it prints only the seeds. */
 const STORED_MAX = 5;
 const SHRINK_BUDGET_MS = { simulator: 30_000, processes: 60_000 };
@@ -120,7 +121,7 @@ export function huntCommand(finished: (exitCode: number) => void): Command {
 
 /** Runs one hunt. With `--bug all`, runs a separate hunt for each bug. */
 async function huntAll(typed: HuntFlags): Promise<number> {
-  const flags = await useProject(typed);
+  const flags = await useProject({ ...(typed.seeds === undefined && { budget: DEFAULT_BUDGET_MS }), ...typed });
   const hunts = bugsToHunt(flags);
   const seeds = firstSeeds(flags, hunts);
   checkLimits(flags, Math.max(...seeds));
@@ -128,12 +129,15 @@ async function huntAll(typed: HuntFlags): Promise<number> {
   if (inNetwork !== null) return inNetwork;
   if (flags.learn === true) complain('--learn has no effect any more: it did not find violations sooner');
   return interruptible({ max: flags.threads }, async (runner, signal) => {
-    const began = performance.now();
+    const startBudget = () => ({ began: performance.now(), cutoff: cutoffAfter(flags.budget) });
+    // Planning may run trials, which count against the budget of the first hunt.
+    const first = startBudget();
+    const stop = AbortSignal.any([signal, first.cutoff]);
+    setMaxListeners(0, stop);
     const waiting = setTimeout(() => flags.quiet || say('starting the system, to plan the hunt\n'), SILENCE_MS_MAX);
-    const planning = huntOf({ ...flags, seed: seeds[0] ?? flags.seed }, hunts[0] ?? [], runner, signal);
+    const planning = huntOf({ ...flags, seed: seeds[0] ?? flags.seed }, hunts[0] ?? [], runner, stop);
     const { parts, asked } = await planning.finally(() => clearTimeout(waiting));
-    const isPlanned = (parts.main.plan ?? parts.main.programs) !== undefined;
-    const budget = budgetLeft(flags, isPlanned ? performance.now() - began : 0);
+    const isPlanned = (parts.main.plan ?? parts.main.programs) !== undefined && !stop.aborted;
     checkStore(flags.store);
     if (flags.system === undefined && flags.bug === undefined && !flags.quiet)
       say('hunting the built-in cluster; name your own store with --system\n');
@@ -142,19 +146,15 @@ async function huntAll(typed: HuntFlags): Promise<number> {
     if (flags.continue && !flags.quiet && !isAll(flags.bug)) say(`continuing from seed ${seeds[0]}\n`);
     for (const [at, bugs] of hunts.entries()) {
       const planted = { ...parts, main: { ...parts.main, bugs } };
-      const own = { ...flags, ...budget, seed: seeds[at] ?? flags.seed };
-      if (!signal.aborted) results.push(await huntOne(planted, new Tally({ asked }), own, runner, signal));
+      const own = { ...flags, seed: seeds[at] ?? flags.seed };
+      const { began, cutoff } = at === 0 ? first : startBudget();
+      const tally = new Tally({ asked, began });
+      if (!signal.aborted) results.push(await huntOne(planted, { flags: own, runner, signal, cutoff, tally }));
     }
     if (isAll(flags.bug) && !flags.json) print(summaryOfAll(results, hunts, flags.system));
     const worst = worstOf(results.map(({ tally }) => tally.outcome));
     return signal.aborted && worst !== 'violation' ? EXIT_INTERRUPTED : exitCodeOf(worst);
   });
-}
-
-/** Finding out which workloads fit a system takes trials, which count against the budget. */
-function budgetLeft({ budget, seeds }: HuntFlags, spentMs: number): Pick<HuntFlags, 'budget'> {
-  const ms = budget ?? (seeds === undefined ? DEFAULT_BUDGET_MS : undefined);
-  return ms === undefined ? {} : { budget: Math.max(ms - spentMs, Math.min(ms, BUDGET_LEFT_MIN_MS)) };
 }
 
 /** Also draws the first trial, so that a wrong flag is refused before anything runs. */
@@ -176,18 +176,13 @@ async function huntOf(flags: HuntFlags, bugs: readonly string[], runner: Runner,
   return { parts, asked: askedOf({ ...hunted, faults: faults?.flatMap((name) => (name === 'all' ? all : name)) }) };
 }
 
-async function huntOne(
-  parts: HuntParts,
-  tally: Tally,
-  flags: HuntFlags,
-  runner: Runner,
-  signal: AbortSignal,
-): Promise<HuntResult> {
+async function huntOne(parts: HuntParts, hunting: Omit<Hunting, 'senders'>): Promise<HuntResult> {
+  const { flags, runner, signal, tally } = hunting;
   const { main: hunt } = parts;
   const senders: Sender[] = [];
   let isFinished = false;
   try {
-    await runParts(parts, { flags, runner, signal, tally, senders });
+    await runParts(parts, { ...hunting, senders });
     const { effort } = tally;
     const finds = [...tally.finds.keys()].sort((a, b) => a.seed - b.seed);
     const spoiled = tally.spoiled.toSorted((a, b) => a.seed - b.seed);

@@ -9,6 +9,8 @@ export interface JobSignals {
   readonly signal: AbortSignal;
   /** Once this is aborted, a job that is still waiting does not begin. */
   readonly closing: AbortSignal;
+  /** A queue calls this when a worker takes the job. */
+  readonly onTaken?: () => void;
 }
 
 /** A job is one trial on this machine, or a batch of seeds on a queue. */

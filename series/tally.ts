@@ -13,6 +13,8 @@ export interface TallyOptions {
   readonly needed?: number;
   /** Set if the trials repeat a failure, to the check that found it. */
   readonly repeats?: Oracle | null;
+  /** When the series began, on the clock of `performance.now`. Default: now. */
+  readonly began?: number;
 }
 
 /** The work that a series had done at some point. */
@@ -63,11 +65,12 @@ export class Tally {
   readonly #effective = new Set<string>();
   readonly #shapes = new Map<string, number>();
   readonly #options: TallyOptions;
-  readonly #began = performance.now();
+  readonly #began: number;
   readonly #usage = process.cpuUsage();
 
   constructor(options: TallyOptions = {}) {
     this.#options = options;
+    this.#began = options.began ?? performance.now();
   }
 
   add(trial: TrialSummary): void {

@@ -159,6 +159,8 @@ export const SENTENCES = {
   'machine-overloaded': ({ why }: Texts<'why'>) => why,
   'budget-ended': ({ seconds, command }: Numbers<'seconds'> & Texts<'command'>) =>
     `the budget ended when the trial had waited ${seconds} s for the store to start or to recover; to run it to its end: ${command}`,
+  'simulation-overdue': ({ seconds, command }: Numbers<'seconds'> & Texts<'command'>) =>
+    `the budget ended when the simulation had run for ${seconds} s, so it may hang; to run it to its end: ${command}`,
   'aid-alone-fails': () => "the bug's aid alone fails in the same way",
   'never-tested': ({ name }: Texts<'name'>) => `${name} took effect in no trial that passed`,
   'canary-missed': ({ name, cause }: Texts<'name' | 'cause'>) => `the canary ${name} was not caught by ${cause}`,

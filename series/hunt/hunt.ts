@@ -1,7 +1,6 @@
 /** A hunt tries seeds until it finds a violation or reaches a limit. */
 
 import { because } from '../../history/reasons/reason.ts';
-import { abortAfter } from '../../runtime/abort-after.ts';
 import { ordealCommand } from '../../runtime/shell-word.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
@@ -13,6 +12,7 @@ import type { Runner } from '../runner.ts';
 import { type Executor, runSeries, type SeriesOptions } from '../series.ts';
 import { type TrialSummary, withoutVerdict } from '../summary.ts';
 import { Tally } from '../tally.ts';
+import { withCutoff } from './budget.ts';
 import type { Hunted } from './hunted.ts';
 import type { ProcessPlan } from './processes/plan.ts';
 import { processSpec } from './processes/scenario.ts';
@@ -33,8 +33,8 @@ export interface HuntLimits
   /** Which violations end the hunt. Default: all. */
   readonly endsAt?: ((find: TrialSummary) => boolean) | undefined;
   readonly keepGoing?: boolean;
-  /** How long after the budget trials on processes are stopped. Null lets them end. */
-  readonly graceMs?: number | null;
+  /** Stops the trials that still run well after the budget. Unlike `signal`, it is no interruption. */
+  readonly cutoff?: AbortSignal | undefined;
   /** Continues an earlier count. */
   readonly tally?: Tally;
 }
@@ -62,9 +62,6 @@ export const askedOf = ({ faults = [], workload }: Hunted = {}): string[] => [
   ...(workload === undefined ? [] : [workload]),
 ];
 
-const GRACE_MS = 11_000;
-/** A trial begins only if it is expected to end within this share of the grace time. */
-const PLANNED_GRACE = 0.3;
 /** Judging a trial while it runs takes a thread, which saves a short trial less time than it costs. */
 const JUDGED_LIVE_FROM_MS = 10_000;
 
@@ -81,7 +78,7 @@ export function runHunt(hunt: Hunt, hunters: Hunters, limits: HuntLimits): Promi
   const { jobs, executor } = isSimulated
     ? { jobs: batches(from, end, hunters.seedsPerJob), executor: hunters }
     : ordered(hunt, hunters, end, { ...limits, tally });
-  return runSeries(jobs, executor, {
+  return runSeries(jobs, limits.cutoff === undefined ? executor : stoppedAt(limits.cutoff, hunt, executor, tally), {
     isHopeless: () => isAlwaysBroken(hunt, tally),
     ...limits,
     tally,
@@ -95,32 +92,35 @@ function* batches(from: number, end: number, size: number): Generator<Seeds> {
   for (let seed = from; seed < end; seed += size) yield { from: seed, count: Math.min(size, end - seed) };
 }
 
-/** Seeds on processes, in the order that tests most, and stopped once the budget is well over. */
+/** Seeds on processes, in the order that tests most. */
 function ordered(hunt: Hunt, hunters: Hunters, end: number, limits: HuntLimits & { readonly tally: Tally }) {
-  const { from, tally, budgetMs = null, graceMs = GRACE_MS } = limits;
-  const endsAt = performance.now() + (budgetMs ?? Infinity) + PLANNED_GRACE * (graceMs ?? GRACE_MS);
-  const order = new SeedOrder((seed) => specOfSeed(seed, hunt), tally, {
-    from,
-    end,
-    endsAt,
-    startMs: hunters.startMs ?? 0,
-  });
-  const over = budgetMs === null || graceMs === null ? new AbortController().signal : abortAfter(budgetMs + graceMs);
+  const { from, tally, budgetMs } = limits;
+  const range = { from, end, endsAt: performance.now() + (budgetMs ?? Infinity), startMs: hunters.startMs ?? 0 };
+  const order = new SeedOrder((seed) => specOfSeed(seed, hunt), tally, range);
   function* jobs(): Generator<Seeds> {
     for (let seed = order.next(); seed !== null; seed = order.next()) yield { from: seed, count: 1 };
   }
-  const run: Hunters['run'] = async (seeds, { signal, closing }) => {
-    const trials = await hunters.run(seeds, { signal: AbortSignal.any([signal, over]), closing });
-    const seed = seeds.from;
-    const seconds = order.ended(seed, trials.length > 0);
-    if (trials.length > 0 || signal.aborted || !over.aborted) return trials;
-    // An overdue trial may have been about to find an outage.
-    const command = huntCommandOf(hunt, seed, 1);
-    if (seconds !== null) return [withoutVerdict(seed, 'unknown', because('budget-ended', { seconds, command }))];
-    tally.stopped.push(seed);
-    return [];
+  const run: Hunters['run'] = async (seeds, signals) => {
+    const trials = await hunters.run(seeds, signals);
+    order.ended(seeds.from, trials.length > 0);
+    return trials;
   };
   return { jobs: jobs(), executor: { capacity: () => hunters.capacity(), run } };
+}
+
+function stoppedAt(cutoff: AbortSignal, hunt: Hunt, executor: Executor<Seeds>, tally: Tally): Executor<Seeds> {
+  const isSimulated = hunt.plan === undefined;
+  const code = isSimulated ? 'simulation-overdue' : 'budget-ended';
+  return withCutoff(executor, {
+    cutoff,
+    plannedMs: ({ from }) => (isSimulated ? 0 : specOfSeed(from, hunt).timeMs),
+    onStopped: ({ from, count }) => tally.stopped.push(...Array.from({ length: count }, (_, at) => from + at)),
+    overdue: ({ from, count }, seconds) => ({
+      ...withoutVerdict(from, 'unknown', because(code, { seconds, command: huntCommandOf(hunt, from, count) })),
+      // The tally takes a trial without a trace for one on processes.
+      traceHash: isSimulated ? '' : null,
+    }),
+  });
 }
 
 /** Simulated seeds are cheap and differ widely, so a few must be broken before the rest are given up. */

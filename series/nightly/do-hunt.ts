@@ -23,16 +23,22 @@ const ENDING_MS = 500;
 /** Trials on processes that are under way at the deadline get this long to finish. */
 const FINISHING_MS = 5000;
 /** A simulated trial normally takes less than a second. It counts as hung if it runs this far past the hunt's deadline. */
-const HANGING_MS = 15_000;
+const HANGING_MS = 14_000;
 
 /** Returns a result for the hunt itself, followed by one for each failure that it found. */
 export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemResult[]> {
   const { runner } = doing;
   const deadline = performance.now() + doing.budgetMs - ENDING_MS;
   const left = (): number => deadline - performance.now();
-  const late = abortAfter(left() + FINISHING_MS, doing.signal);
+  const late = abortAfter(left() + FINISHING_MS);
+  const lateOrInterrupted = abortAfter(left() + FINISHING_MS, doing.signal);
   const world = item.mayUseBothWorlds ? undefined : item.world;
-  const parts = await chooseWorlds(item.hunted, runner, { world, bugs: item.bugs, timeMs: item.timeMs, signal: late });
+  const parts = await chooseWorlds(item.hunted, runner, {
+    world,
+    bugs: item.bugs,
+    timeMs: item.timeMs,
+    signal: lateOrInterrupted,
+  });
   const { main: hunt, onProcesses, unsimulated } = parts;
   const isSimulated = hunt.plan === undefined;
   const tally = new Tally({ asked: item.asked });
@@ -40,7 +46,8 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
   let next = item.seed;
   /** Hunts until only `reservedMs` are left. */
   const run = async (part: Hunt, reservedMs: number): Promise<void> => {
-    const signal = part.plan === undefined && doing.hunters === undefined ? doing.signal : late;
+    const cutoff = part.plan === undefined && doing.hunters === undefined ? undefined : late;
+    const signal = cutoff === undefined ? doing.signal : lateOrInterrupted;
     const hunters = doing.hunters?.(part) ?? localHunters(part, runner, () => Math.max(0, left()) + HANGING_MS);
     while (left() > reservedMs && finds.length < item.finds && !signal.aborted) {
       const known = tally.finds.size;
@@ -48,9 +55,9 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
         from: next,
         seedsMax: null,
         budgetMs: left() - reservedMs,
-        graceMs: doing.hunters === undefined ? FINISHING_MS - ENDING_MS : null,
+        cutoff,
         tally,
-        signal,
+        signal: doing.signal,
         onTrial: ({ seed }) => {
           next = Math.max(next, seed + 1);
         },
@@ -68,7 +75,6 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
   await run(hunt, onProcesses === undefined ? 0 : left() * PROCESS_SHARE.ofTime);
   const mainSeeds = Math.max(1, next - item.seed);
   if (onProcesses !== undefined && tally.outcomes.broken === 0) await run(onProcesses, 0);
-  // Trials that were cut off at the end of the budget are no interruption.
   tally.interrupted = doing.signal.aborted;
   // Each violation is an item of its own, which has the fingerprint.
   const bad = tally.spoiled.find(({ outcome }) => outcome === 'broken') ?? tally.spoiled[0];
@@ -83,6 +89,7 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
       : `${tally.onProcesses} of them on processes and the others simulated`;
   const sentence =
     `${plural(seeds, 'seed')}, ${where}: ${finds.length === 0 ? 'no violation' : `${plural(finds.length, 'violation')}, listed separately`}` +
+    (seeds === 0 && !tally.interrupted ? '; no trial ended within the budget' : '') +
     (outcomes.vacuous === 0 ? '' : `, ${outcomes.vacuous} inconclusive`) +
     (bad === undefined ? '' : `; seed ${bad.seed} ended ${bad.outcome}: ${bad.summary}`) +
     (untested === undefined ? '' : `; ${tally.untested.join(', ')} took effect in no trial that passed`) +

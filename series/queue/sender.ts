@@ -80,6 +80,7 @@ export class Sender {
     this.#queue = new Queue(run, { ...shared, defaultJobOptions: RETRIES }).on('error', () => {});
     this.#events = new QueueEvents(run, { ...shared, blockingTimeout: this.#options.limits.silenceMs / 2 })
       .on('error', () => {})
+      .on('active', ({ jobId }) => this.#pending.get(jobId)?.onTaken?.())
       .on('completed', ({ jobId, returnvalue }) => this.#pending.get(jobId)?.resolve({ result: returnvalue }));
   }
 

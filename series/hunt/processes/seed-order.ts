@@ -24,7 +24,6 @@ const PREFERRED_TIMES_MAX = 4;
 /** The time for starting, recovering and judging, until trials have shown it. */
 const GUESSED_OVERHEAD_MS = 2000;
 const OVERHEADS_KEPT = 9;
-const OVERDUE = { minMs: 8000, factor: 1.5 };
 
 export class SeedOrder {
   readonly #specOf: (seed: number) => CompleteSpec;
@@ -35,7 +34,6 @@ export class SeedOrder {
   readonly #running = new Map<number, { readonly spec: CompleteSpec; readonly began: number }>();
   readonly #preferred = new Map<string, number>();
   #overheadsMs: number[] = [];
-  #longestOverheadMs = 0;
 
   constructor(specOf: (seed: number) => CompleteSpec, tally: Tally, range: SeedRange) {
     this.#specOf = specOf;
@@ -62,17 +60,11 @@ export class SeedOrder {
     return spec.seed;
   }
 
-  /** Returns the seconds for which the trial ran beyond its own time, if that is far more than any other trial needed. Otherwise null. */
-  ended(seed: number, hasResult: boolean): number | null {
+  ended(seed: number, hasResult: boolean): void {
     const { spec, began } = this.#running.get(seed) as { spec: CompleteSpec; began: number };
     this.#running.delete(seed);
     const overheadMs = Math.max(0, performance.now() - began - spec.timeMs);
-    const isOverdue = overheadMs > Math.max(OVERDUE.minMs, OVERDUE.factor * this.#longestOverheadMs);
-    if (hasResult) {
-      this.#overheadsMs = [...this.#overheadsMs, overheadMs].slice(-OVERHEADS_KEPT);
-      this.#longestOverheadMs = Math.max(this.#longestOverheadMs, overheadMs);
-    }
-    return isOverdue ? Math.round(overheadMs / 1000) : null;
+    if (hasResult) this.#overheadsMs = [...this.#overheadsMs, overheadMs].slice(-OVERHEADS_KEPT);
   }
 
   #best(): CompleteSpec | undefined {

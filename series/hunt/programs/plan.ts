@@ -33,7 +33,7 @@ const PROBE_OPERATIONS = 30;
 /** Throws InputError. */
 export async function planProgramHunt(hunted: Hunted, runner: Runner, options: PlanOptions): Promise<Probed> {
   const { signal, startMs, recoveryMs } = options;
-  const usual = await planHunt({ ...hunted, faults: undefined }, runner);
+  const usual = await planHunt({ ...hunted, faults: undefined }, runner, options);
   const [workload = 'register'] = usual.workloads;
   const tested = {
     ...hunted,

@@ -2,6 +2,7 @@
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
+import { cutoffAfter } from '../../../series/hunt/budget.ts';
 import { type Hunt, type Hunters, runHunt, specOfSeed } from '../../../series/hunt/hunt.ts';
 import { withoutVerdict } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
@@ -45,7 +46,12 @@ async function huntFor(
       }),
   };
   const began = performance.now();
-  const ended = runHunt(hunt, hunters, { from: 1, seedsMax, budgetMs }).then((tally) => ({
+  const ended = runHunt(hunt, hunters, {
+    from: 1,
+    seedsMax,
+    budgetMs,
+    cutoff: cutoffAfter(budgetMs ?? undefined),
+  }).then((tally) => ({
     tally,
     seeds,
     ms: performance.now() - began,
@@ -74,12 +80,12 @@ it('every seed of a range runs once', async () => {
 it.each([1, 9000, 25_000, 60_000])('no trial starts that cannot end with a budget of %i ms', async (budgetMs) => {
   const { tally, ms } = await huntFor(budgetMs, null);
   expect([tally.outcome, tally.stopped]).toEqual(['pass', []]);
-  expect(ms).toBeLessThanOrEqual(Math.max(6000, budgetMs + 3500));
+  expect(ms).toBeLessThanOrEqual(Math.max(6000, budgetMs));
 });
 
 it('a trial that is long overdue is stopped, and the hunt does not pass', async () => {
   const { tally, ms } = await huntFor(20_000, null, (seed) => (seed === 1 ? 100_000 : 1000));
-  expect(ms).toBeLessThan(35_000);
+  expect(ms).toBe(27_000);
   expect(tally.outcome).toBe('unknown');
   expect(tally.spoiled[0]?.summary).toMatch(/budget ended .* hunt .*--seed 1 --seeds 1/);
 });
@@ -88,6 +94,39 @@ it('the first trials allow for a slow start that planning has shown', async () =
   const { tally, ms } = await huntFor(22_000, null, () => 20_000, 20_000);
   expect(tally.outcome).toBe('pass');
   expect(ms).toBeLessThanOrEqual(25_500);
+});
+
+/** Seed 1 passes at once. Seed 2 is taken after `takenMs`, and never ends. */
+async function withStuckSeed(stuck: Hunt, takenMs: number, cutoff = cutoffAfter(60_000)): Promise<Tally> {
+  const run: Hunters['run'] = ({ from }, { signal, onTaken }) =>
+    new Promise((resolve) => {
+      if (from === 1) resolve([withoutVerdict(1, 'pass', because('interrupted'))]);
+      setTimeout(() => onTaken?.(), takenMs);
+      signal.addEventListener('abort', () => setTimeout(() => resolve([]), 6000));
+    });
+  const limits = { from: 1, seedsMax: 2, budgetMs: 60_000, cutoff };
+  const ended = runHunt(stuck, { seedsPerJob: 1, capacity: () => 2, run }, limits);
+  await vi.advanceTimersByTimeAsync(75_000);
+  return ended;
+}
+
+it.each([
+  [0, 'unknown', []],
+  [59_500, 'pass', [2]],
+])('a hunt whose stopped trial waited %i ms for a worker is %s', async (takenMs, outcome, stopped) => {
+  const tally = await withStuckSeed(hunt, takenMs);
+  expect([tally.outcome, tally.stopped]).toEqual([outcome, stopped]);
+});
+
+it('a simulation that hangs is stopped, and the hunt does not pass', async () => {
+  const tally = await withStuckSeed({ bugs: [], timeMs: 1000 }, 0);
+  expect(tally.outcome).toBe('unknown');
+  expect(tally.spoiled[0]?.summary).toMatch(/simulation had run for 67 s.*--seed 2 --seeds 1/);
+});
+
+it('no trial begins after the cutoff', async () => {
+  const tally = await withStuckSeed(hunt, 0, AbortSignal.abort());
+  expect([tally.outcome, tally.trials]).toEqual(['vacuous', 0]);
 });
 
 it.each([

@@ -1,0 +1,58 @@
+/** Stops the trials that outlast a hunt's budget, and decides whether the hunt may pass without them. */
+
+import { abortAfter } from '../../runtime/abort-after.ts';
+import type { Executor, JobSignals } from '../series.ts';
+import type { TrialSummary } from '../summary.ts';
+
+/** Stopping takes up to `STOP_MS`, and a queue one more second. Together they stay within 15 s. */
+const GRACE_MS = 7000;
+const OVERDUE = { minMs: GRACE_MS, factor: 1.5 };
+
+/** Aborted when a hunt that begins now must stop whatever it still runs. */
+export const cutoffAfter = (budgetMs: number | undefined): AbortSignal =>
+  budgetMs === undefined ? new AbortController().signal : abortAfter(budgetMs + GRACE_MS);
+
+export interface Cutoff<Job> {
+  readonly cutoff: AbortSignal;
+  /** How long the job runs by design. */
+  plannedMs(job: Job): number;
+  /** The job was no slower than others. */
+  onStopped(job: Job): void;
+  /** The result of a job that ran far longer beyond its planned time than any other. It may have been about to show an outage or a hang. */
+  overdue(job: Job, seconds: number): TrialSummary;
+}
+
+export function withCutoff<Job>(executor: Executor<Job>, options: Cutoff<Job>): Executor<Job> {
+  const { cutoff } = options;
+  let longestExtraMs = 0;
+  const running = new Set<AbortController>();
+  const stopAll = (): void => {
+    for (const stop of running) stop.abort();
+  };
+  cutoff.addEventListener('abort', stopAll);
+
+  async function run(job: Job, { signal, closing }: JobSignals): Promise<readonly TrialSummary[]> {
+    // `AbortSignal.any` would leave a reference in `cutoff` for each of millions of seeds.
+    const stop = new AbortController();
+    signal.addEventListener('abort', () => stop.abort());
+    let began = performance.now();
+    let stoppedAt: number | undefined;
+    stop.signal.addEventListener('abort', () => {
+      stoppedAt = performance.now();
+    });
+    const onTaken = (): void => {
+      began = performance.now();
+    };
+    running.add(stop);
+    const trials = await executor.run(job, { signal: stop.signal, closing, onTaken });
+    running.delete(stop);
+    const extraMs = (stoppedAt ?? performance.now()) - began - options.plannedMs(job);
+    if (trials.length > 0) longestExtraMs = Math.max(longestExtraMs, extraMs);
+    if (trials.length > 0 || signal.aborted || !cutoff.aborted) return trials;
+    if (extraMs > Math.max(OVERDUE.minMs, OVERDUE.factor * longestExtraMs))
+      return [options.overdue(job, Math.round(extraMs / 1000))];
+    options.onStopped(job);
+    return [];
+  }
+  return { capacity: () => (cutoff.aborted ? 0 : executor.capacity()), run };
+}
