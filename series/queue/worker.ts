@@ -1,6 +1,7 @@
 /** A worker serves one run at a time, until it is told to stop. */
 
 import { randomBytes } from 'node:crypto';
+import { setMaxListeners } from 'node:events';
 import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Job, WaitingError, Worker } from 'bullmq';
@@ -55,6 +56,7 @@ class QueueWorker {
   readonly #connection: Connection;
   readonly #board: Board;
   readonly #options: WorkerOptions;
+  readonly #performing = new Set<Promise<unknown>>();
 
   constructor(connection: Connection, options: WorkerOptions) {
     this.#connection = connection;
@@ -85,6 +87,7 @@ class QueueWorker {
   async #serve(run: string, offer: string): Promise<string | null> {
     const { signal, accept, tell } = this.#options;
     const over = new AbortController();
+    setMaxListeners(0, over.signal);
     let assignment: Assignment | undefined;
     const answer = async (): Promise<void> => {
       const capacity = assignment?.capacity() ?? 0;
@@ -107,8 +110,22 @@ class QueueWorker {
     } finally {
       clearInterval(timer);
       signal.removeEventListener('abort', stop);
-      await Promise.all([this.#board.leave(run, this.#name), assignment?.close()]);
+      const closed = Promise.allSettled(this.#performing).then(() => assignment?.close());
+      await Promise.all([this.#board.leave(run, this.#name), closed]);
     }
+  }
+
+  /** Resolves to null as soon as the run is over, so that its sender need not wait for the trial to stop. */
+  #unlessOver(job: Promise<object>, over: AbortSignal): Promise<object | null> {
+    return new Promise((resolve, reject) => {
+      const giveBack = (): void => resolve(null);
+      over.addEventListener('abort', giveBack);
+      this.#performing.add(job);
+      job.then(resolve, reject).finally(() => {
+        over.removeEventListener('abort', giveBack);
+        this.#performing.delete(job);
+      });
+    });
   }
 
   #expectSameCode(identity: Identity): void {
@@ -128,7 +145,9 @@ class QueueWorker {
       const perform = (signal: AbortSignal) => assignment.run(job.data, signal);
       try {
         stop.throwIfAborted();
-        const result = await (isExclusive ? withLease(redis, this.#options, stop, perform) : perform(stop));
+        const result = await (isExclusive
+          ? withLease(redis, this.#options, stop, perform)
+          : this.#unlessOver(perform(stop), over));
         if (result !== null && !stop.aborted) return encode('result', result);
       } catch (error) {
         if (!stop.aborted) throw error;
