@@ -129,7 +129,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
   }
   lines.push(...spoiledLines(result));
   if (flags.queue !== undefined && tally.trials === 0) lines.push('  no worker finished a trial');
-  if (tally.trials === 0 && !tally.interrupted && flags.budget !== undefined)
+  else if (tally.trials === 0 && !tally.interrupted && flags.budget !== undefined)
     lines.push(
       '  note     no trial ended within the budget, which includes starting the system; give a longer --budget, or --seeds alone',
     );

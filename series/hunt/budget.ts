@@ -4,7 +4,7 @@ import { abortAfter } from '../../runtime/abort-after.ts';
 import type { Executor, JobSignals } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
 
-/** Stopping takes up to `STOP_MS`, and a queue one more second. Together they stay within 15 s. */
+/** A trial may need as long again to stop, and a hunt must end within 15 s of its budget. */
 const GRACE_MS = 7000;
 const OVERDUE = { minMs: GRACE_MS, factor: 1.5 };
 

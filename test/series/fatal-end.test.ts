@@ -71,3 +71,13 @@ it('a hunt that is broken at every seed stops, and says why once', async () => {
   const { code, out } = await ordealIn(folder, ...'hunt --system ./solo.mjs --budget 1h --keep-going'.split(' '));
   expect([code, out.match(/Math\.random/g)]).toEqual([4, ['Math.random']]);
 });
+
+it('a hunt stops a start that outlasts its budget, and does not pass', async () => {
+  const folder = scratchDirectory();
+  writeFileSync(
+    join(folder, 'slow.mjs'),
+    "export default { name: 'slow', nodes: 1, command: () => ['sleep', '3600'], client: () => ({ read() {}, write() {} }) };",
+  );
+  const ended = await ordealIn(folder, ...'hunt --system ./slow.mjs --budget 1ms --start-time 1h'.split(' '));
+  expect(ended).toMatchObject({ code: 3, out: expect.stringContaining('no trial ended within the budget') });
+});
