@@ -177,7 +177,7 @@ async function huntOf(flags: HuntFlags, bugs: readonly string[], runner: Runner,
 }
 
 async function huntOne(parts: HuntParts, hunting: Omit<Hunting, 'senders'>): Promise<HuntResult> {
-  const { flags, runner, signal, tally } = hunting;
+  const { flags, runner, signal, cutoff, tally } = hunting;
   const { main: hunt } = parts;
   const senders: Sender[] = [];
   let isFinished = false;
@@ -187,7 +187,7 @@ async function huntOne(parts: HuntParts, hunting: Omit<Hunting, 'senders'>): Pro
     const finds = [...tally.finds.keys()].sort((a, b) => a.seed - b.seed);
     const spoiled = tally.spoiled.toSorted((a, b) => a.seed - b.seed);
     const isResumed = senders.some((sender) => sender.isResumed);
-    const { kept, error } = await keep({ finds, spoiled }, flags, { ...hunt, runner, signal, isResumed });
+    const { kept, error } = await keep({ finds, spoiled }, flags, { ...hunt, runner, signal, cutoff, isResumed });
     const next = rememberEnd(flags, hunt.bugs, tally);
     const result = { ...parts, hunt, tally, effort, finds, spoiled, kept, next };
     if (flags.json) printJson(asJson(result, flags));

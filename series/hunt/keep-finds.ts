@@ -51,6 +51,8 @@ export interface KeepOptions extends ScenarioOptions {
   readonly shrinkMs: number;
   /** Stops shrinking and keeps the smallest trial so far. */
   readonly signal: AbortSignal;
+  /** Once this is aborted, only the first failure may still run again to be recorded. */
+  readonly cutoff?: AbortSignal;
   /** An earlier command may have stored the same failures. */
   readonly isResumed?: boolean;
   /** Called for each stored failure, before it is shrunk. */
@@ -66,6 +68,7 @@ export async function keepFinds(
   const kept: KeptFind[] = [];
   try {
     for (const find of finds.filter(({ traceHash, bundle }) => traceHash !== null || bundle !== undefined)) {
+      if (options.cutoff?.aborted && kept.length > 0 && find.bundle === undefined) continue;
       const trial = await storeFind(find, options);
       const data = trialData(options.store, trial.id);
       const repeats =

@@ -65,6 +65,14 @@ describe('a hunt', () => {
     expect(asText({ ...result, kept }, flags)).toContain(`  seed ${first?.find.seed}: ${first?.sentence}\n`);
   });
 
+  it('records only its first failure once it is well past its budget', async () => {
+    const { finds } = await resultOf(['ack-at-append']);
+    const store = openStore(flags.store, 'write');
+    const { kept, error } = await keepFinds([...finds, ...finds], { ...keeping, store, cutoff: AbortSignal.abort() });
+    store.close();
+    expect([kept.length, error]).toEqual([1, null]);
+  });
+
   it('for all bugs reports an interruption, and lists the bugs not tried', async () => {
     const found = await resultOf(['ack-at-append']);
     const tally = Object.assign(new Tally(), { interrupted: true });
