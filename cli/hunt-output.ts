@@ -131,7 +131,8 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
   if (flags.queue !== undefined && tally.trials === 0) lines.push('  no worker finished a trial');
   else if (tally.trials === 0 && !tally.interrupted && flags.budget !== undefined)
     lines.push(
-      '  note     no trial ended within the budget, which includes starting the system; give a longer --budget, or --seeds alone',
+      '  note     no trial ended within the budget, which includes starting the system; give a longer --budget',
+      '           if the start may hang, `ordeal run` waits for it and says where',
     );
   const { pass, vacuous, violation, unknown, broken } = tally.outcomes;
   lines.push(
