@@ -5,8 +5,10 @@ import type { Executor, JobSignals } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
 
 /** A trial may need as long again to stop, and a hunt must end within 15 s of its budget. */
-const GRACE_MS = 7000;
-const OVERDUE = { minMs: GRACE_MS, factor: 1.5 };
+export const GRACE_MS = 7000;
+/** A trial that tests something new may be planned to end this long after the budget. If it hangs, it is still overdue at the cutoff. */
+export const UNTESTED_EXTRA_MS = 2000;
+const OVERDUE = { minMs: GRACE_MS - UNTESTED_EXTRA_MS, factor: 1.5 };
 
 /** Aborted when a hunt that begins now must stop whatever it still runs. */
 export const cutoffAfter = (budgetMs: number | undefined): AbortSignal =>

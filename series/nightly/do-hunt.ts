@@ -6,6 +6,7 @@ import { duration } from '../../reports/times.ts';
 import { NO_PEER_CONNECTED, neverAnswered } from '../../reports/trial/coverage-words.ts';
 import { count, plural } from '../../reports/wording.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
+import { GRACE_MS } from '../hunt/budget.ts';
 import { type Hunt, huntCommandOf, localHunters, runHunt } from '../hunt/hunt.ts';
 import { DID_NOT_REPEAT, keepFinds, type SmallTrial } from '../hunt/keep-finds.ts';
 import { describeUntested } from '../hunt/untested.ts';
@@ -20,8 +21,6 @@ import { resultOfTrial } from './trial-result.ts';
 const SHRINK_MS = { simulator: 20_000, processes: 120_000 };
 /** Time reserved for closing files after a hunt. */
 const ENDING_MS = 500;
-/** Trials on processes that are under way at the deadline get this long to finish. */
-const FINISHING_MS = 5000;
 /** A simulated trial normally takes less than a second. It counts as hung if it runs this far past the hunt's deadline. */
 const HANGING_MS = 14_000;
 
@@ -30,8 +29,8 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
   const { runner } = doing;
   const deadline = performance.now() + doing.budgetMs - ENDING_MS;
   const left = (): number => deadline - performance.now();
-  const late = abortAfter(left() + FINISHING_MS);
-  const lateOrInterrupted = abortAfter(left() + FINISHING_MS, doing.signal);
+  const late = abortAfter(left() + GRACE_MS);
+  const lateOrInterrupted = abortAfter(left() + GRACE_MS, doing.signal);
   const world = item.mayUseBothWorlds ? undefined : item.world;
   const parts = await chooseWorlds(item.hunted, runner, {
     world,

@@ -6,6 +6,7 @@
 import { aimedName } from '../../../nemesis/schedule.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import type { Tally } from '../../tally.ts';
+import { UNTESTED_EXTRA_MS } from '../budget.ts';
 
 export interface SeedRange {
   readonly from: number;
@@ -46,11 +47,13 @@ export class SeedOrder {
   next(): number | null {
     const { end, endsAt } = this.#range;
     const leftMs = endsAt - performance.now() - this.#usualOverheadMs();
+    const isNew = (spec: CompleteSpec): boolean => namesIn(spec).some((name) => !this.#tally.tested.has(name));
+    const fits = (spec: CompleteSpec): boolean => spec.timeMs <= leftMs + (isNew(spec) ? UNTESTED_EXTRA_MS : 0);
     const [first] = this.#waiting;
-    this.#waiting = this.#waiting.filter(({ timeMs }) => timeMs <= leftMs);
+    this.#waiting = this.#waiting.filter(fits);
     const last = Math.min(end, (this.#waiting[0]?.seed ?? this.#drawn) + WINDOW);
     const drawn = Array.from({ length: last - this.#drawn }, () => this.#specOf(this.#drawn++));
-    this.#waiting.push(...drawn.filter(({ timeMs }) => timeMs <= leftMs));
+    this.#waiting.push(...drawn.filter(fits));
     // A hunt without any trial would be of no use.
     const isFirst = first === undefined && this.#tally.onProcesses === 0 && this.#running.size === 0;
     const spec = this.#best() ?? (isFirst ? drawn.sort((a, b) => a.timeMs - b.timeMs)[0] : undefined);
