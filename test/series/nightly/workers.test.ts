@@ -37,6 +37,10 @@ it('a trial whose process dies, hangs, or takes too long is reported, and the ni
   const directory = scratchDirectory();
   const plan: Plan = planNight(config, { date: '2026-11-20', bugs: [] });
   const [killed, stopped] = plan.items.map(({ id }) => id);
+  const signals = new Map([
+    [killed, 'SIGKILL'],
+    [stopped, 'SIGSTOP'],
+  ]);
   // Endless trials. The first two run long enough to report progress, and are then signalled. The third times out early, leaving little to
   // check.
   const limits = [60_000, 12_000, 300];
@@ -56,8 +60,9 @@ it('a trial whose process dies, hangs, or takes too long is reported, and the ni
       signal: new AbortController().signal,
       onChange: () => {},
       onProgress: ({ id }) => {
-        if (id === killed) process.kill(workerPid(), 'SIGKILL');
-        if (id === stopped) process.kill(workerPid(), 'SIGSTOP');
+        // Only once: progress that a worker has sent can arrive after its death.
+        if (signals.has(id)) process.kill(workerPid(), signals.get(id));
+        signals.delete(id);
       },
     },
   );
