@@ -43,6 +43,8 @@ export default defineConfig({
     execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=32'],
     // Keeps the compiled sources between runs, which halves the time of a single file.
     experimental: { fsModuleCache: true },
+    // The tests fill the machine, which would turn an expected violation into `unknown`. The tests of that rule supply their own load.
+    env: { ORDEAL_IGNORE_OVERLOAD: '1' },
     setupFiles: ['test/setup.ts'],
     sequence: { sequencer: LongFirst },
     projects: [

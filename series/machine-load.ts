@@ -20,6 +20,7 @@ const CROWDED = { busy: 0.95, threadsPerCore: 5 };
 
 /** Samples the load until the returned function is called. */
 export function watchLoad(take: (sample: LoadSample) => void): () => void {
+  const heedsOverload = process.env.ORDEAL_IGNORE_OVERLOAD !== '1';
   let before = processorTimes();
   const timer = setInterval(() => {
     const now = processorTimes();
@@ -28,7 +29,7 @@ export function watchLoad(take: (sample: LoadSample) => void): () => void {
     const busy = (now.busyMs - before.busyMs) / (ms * availableParallelism());
     // Newer kernels count threads that have just gone to sleep as runnable, so the count alone says little.
     const isCrowded = busy > CROWDED.busy && runnableThreads() > CROWDED.threadsPerCore * now.cores;
-    const isOverloaded = ms > SAMPLE_EVERY_MS + LATE_MS || isCrowded;
+    const isOverloaded = heedsOverload && (ms > SAMPLE_EVERY_MS + LATE_MS || isCrowded);
     before = now;
     take({ ms, busy: Math.min(1, busy), freeBytes: freeBytes(), isOverloaded });
   }, SAMPLE_EVERY_MS).unref();

@@ -6,7 +6,7 @@ vi.mock('node:fs', () => ({
   readFileSync: (file: string) => machine.files[file.replace(/\/+/g, '/')] ?? expect.fail('no such file'),
 }));
 vi.mock('node:os', async (real) => ({ ...(await real<object>()), freemem: () => 16e9, totalmem: () => 32e9 }));
-afterEach(() => void vi.useRealTimers().unstubAllGlobals());
+afterEach(() => void vi.restoreAllMocks().useRealTimers().unstubAllGlobals().unstubAllEnvs());
 
 /** Node says that 60 MB are available. */
 function sampleOf(platform: string, files: Record<string, string>): LoadSample {
@@ -24,6 +24,21 @@ function limitAfter(sample: LoadSample): number {
   for (let step = 0; step < 200; step++) admission.take(sample, admission.limit);
   return admission.limit;
 }
+
+it.each([
+  { ms: 260, ignores: undefined, isOverloaded: false },
+  { ms: 900, ignores: undefined, isOverloaded: true },
+  { ms: 900, ignores: '0', isOverloaded: true },
+  { ms: 900, ignores: '1', isOverloaded: false },
+])('a sample after $ms ms, with ORDEAL_IGNORE_OVERLOAD=$ignores, is an overload: $isOverloaded', (given) => {
+  vi.useFakeTimers().stubEnv('ORDEAL_IGNORE_OVERLOAD', given.ignores);
+  vi.spyOn(performance, 'now').mockReturnValueOnce(0).mockReturnValueOnce(given.ms);
+  const take = vi.fn();
+  const stop = watchLoad(take);
+  vi.advanceTimersToNextTimer();
+  stop();
+  expect(take.mock.calls).toMatchObject([[{ ms: given.ms, isOverloaded: given.isOverloaded }]]);
+});
 
 it('quiet moments admit no more trials than the machine carries on average', () => {
   const admission = new Admission(12);

@@ -53,6 +53,7 @@ describe.concurrent('ordeal maelstrom test', () => {
     ['echo', 'garbles', '--node-count 1', /came back as/],
     ['echo', 'stranger', '--node-count 1', /^Protocol error.*to "n7", which does not exist/],
     ['unique-ids', 'none', AVAILABLE, /^Pass/],
+    ['unique-ids', 'refuses', AVAILABLE, /^Too little availability/],
     ['unique-ids', 'request-id', '', /^Id given out twice/],
     ['kafka', 'none', '', /^Pass/],
     ['kafka', 'ignores-conflicts', BUSY, /at offset/],
@@ -82,10 +83,4 @@ describe.concurrent('ordeal maelstrom test', () => {
   ])('refuses %s', async (flags, message) => {
     expect(await maelstrom('echo', flags)).toMatchObject({ code: 64, err: expect.stringContaining(message) });
   });
-});
-
-// Not concurrent: on an overloaded machine, too little availability is not blamed on the store.
-it('finds too little availability in a node that refuses requests', async () => {
-  const { code, out } = await maelstrom('unique-ids', AVAILABLE, 'refuses');
-  expect([JSON.parse(out).sentence, code]).toEqual([expect.stringMatching(/^Too little availability/), 1]);
 });
