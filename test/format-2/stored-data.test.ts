@@ -28,7 +28,14 @@ it('programs that use the types compile', () => {
   const tsc = join(root, 'node_modules/typescript/bin/tsc');
   const clean = { status: 0, stdout: '' };
   expect(
-    node(tsc, '--project', join(root, 'tsconfig.types.json'), '--outDir', join(installed, 'dist/types')),
+    node(
+      tsc,
+      '--singleThreaded',
+      '--project',
+      join(root, 'tsconfig.types.json'),
+      '--outDir',
+      join(installed, 'dist/types'),
+    ),
   ).toMatchObject(clean);
   const flags =
     '--noEmit --strict --module nodenext --target es2022 --types node programs/types.ts programs/workload.ts';

@@ -53,7 +53,7 @@ it('the package contains the regression corpus and the sources in C, but no test
 it('the packed types compile in a project without SQLite types', () => {
   const directory = mkdtempSync(path.join(tmpdir(), 'ordeal-types-'));
   const typescript = (...options: string[]): string =>
-    spawnSync(process.execPath, [path.join(root, 'node_modules/typescript/bin/tsc'), ...options], {
+    spawnSync(process.execPath, [path.join(root, 'node_modules/typescript/bin/tsc'), '--singleThreaded', ...options], {
       cwd: root,
       encoding: 'utf8',
     }).stdout;
