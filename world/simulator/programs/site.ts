@@ -8,7 +8,7 @@ import { Supervisor } from './bridge.ts';
 
 /** Variables that depend on how Ordeal was started. They would move what a program has in memory, and so could change its course. */
 const VOLATILE =
-  /^(_|PWD|OLDPWD|SHLVL|INIT_CWD|COLOR|NO_COLOR|NODE|NODE_(OPTIONS|V8_COVERAGE|CHANNEL_.*)|npm_.*|ORDEAL_.*)$/;
+  /^(_|PWD|OLDPWD|SHLVL|INIT_CWD|COLOR|NO_COLOR|NODE|NODE_(OPTIONS|V8_COVERAGE|COMPILE_CACHE|CHANNEL_.*)|npm_.*|ORDEAL_.*)$/;
 const FIXED = {
   // The first run would differ from the next, which finds the compiled modules.
   PYTHONDONTWRITEBYTECODE: '1',
