@@ -40,10 +40,11 @@ const WEAKER: { readonly [level in Level]: readonly Level[] } = {
   'read-uncommitted': [],
 };
 
+const withWeaker = (level: Level): readonly Level[] => [...new Set([level, ...WEAKER[level].flatMap(withWeaker)])];
+const IMPLIED = Object.fromEntries(LEVELS.map((level) => [level, withWeaker(level)])) as typeof WEAKER;
+
 /** The level and all that it implies. */
-export const impliedBy = (level: Level): readonly Level[] => [
-  ...new Set([level, ...WEAKER[level].flatMap((weaker) => impliedBy(weaker))]),
-];
+export const impliedBy = (level: Level): readonly Level[] => IMPLIED[level];
 
 export const implies = (stronger: Level, weaker: Level): boolean => impliedBy(stronger).includes(weaker);
 

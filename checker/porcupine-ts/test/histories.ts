@@ -67,11 +67,10 @@ export const randomHistory = <S, I, O>(
     const isOpen = answer === undefined || dice.roll(100) < shape.openPercent;
     const happened = answer !== undefined && (!isOpen || dice.roll(2) === 0);
     if (answer !== undefined && happened) state = answer.state;
-    const base = { id: 0, process, input, call };
-    if (!isOpen) operations.push({ ...base, output: answer.output, return: end });
     // A returned operation may have an unknown output, too; it has taken effect.
-    else if (happened && dice.roll(3) === 0) operations.push({ ...base, output: undefined, return: end });
-    else operations.push({ ...base, output: undefined, return: null });
+    const returned = !isOpen || (happened && dice.roll(3) === 0);
+    const output = isOpen ? undefined : answer.output;
+    operations.push({ id: 0, process, input, call, output, return: returned ? end : null });
   }
   operations.sort((a, b) => a.call - b.call);
   const numbered = operations.map((operation, id) => ({ ...operation, id }));

@@ -252,21 +252,23 @@ export function unpackOperations(bytes: Uint8Array): Operation[] {
     lastInvokedAt += invokedAt.signed();
     const after = completedAt.varint();
     const elapsed = after === 0 ? null : after - 1;
-    const head = { index: lastIndex, process: process.signed(), f: text(f.varint()) ?? '', key: text(key.varint()) };
-    const given = argument(head.process, head.key);
-    const became = OUTCOMES[outcome.varint()] ?? 'info';
-    const answer = json(resultKind.varint(), result, memory.recent(head.key));
-    memory.learn({ ...head, value: given });
-    operations.push({
-      ...head,
-      value: given,
-      outcome: became,
-      result: answer,
+    const by = process.signed();
+    const of = text(key.varint());
+    const operation: Operation = {
+      index: lastIndex,
+      process: by,
+      f: text(f.varint()) ?? '',
+      key: of,
+      value: argument(by, of),
+      outcome: OUTCOMES[outcome.varint()] ?? 'info',
+      result: json(resultKind.varint(), result, memory.recent(of)),
       error: text(error.varint()),
       invokedAt: lastInvokedAt,
       completedAt: elapsed === null ? null : lastInvokedAt + unzigzag(elapsed),
       node: text(node.varint()),
-    });
+    };
+    memory.learn(operation);
+    operations.push(operation);
   }
   return operations;
 }
