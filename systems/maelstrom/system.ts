@@ -12,6 +12,7 @@ import { OPERATIONS } from './requests.ts';
 import { IN_SIMULATOR, startSimulated } from './simulator/start.ts';
 
 const SIZE = { usual: 5, max: 100 };
+const givenSchema = optionsSchema.omit({ node: true }).loose();
 
 export const maelstromWith = (programs: NodePrograms): TrialSystem => ({
   name: 'maelstrom',
@@ -24,7 +25,7 @@ export const maelstromWith = (programs: NodePrograms): TrialSystem => ({
       availability,
       'allow-gaps': allowsGaps,
       raft,
-    } = optionsSchema.omit({ node: true }).loose().safeParse(options).data ?? {};
+    } = givenSchema.safeParse(options).data ?? {};
     const promises = { availability, allowsGaps };
     return { ...maelstromWith(programs), size: { ...SIZE, firstNumber }, promises, hasStatus: raft === true };
   },
