@@ -49,6 +49,12 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('simulated programs',
     expect(forgetful.verdict.outcome).toBe('violation');
   });
 
+  it("do not get Node's compile cache, which differs from run to run", async () => {
+    expect(process.env.NODE_COMPILE_CACHE).toBeDefined();
+    const trial = await simulating(idNode('id = os.environ.get("NODE_COMPILE_CACHE", id)'), IDS);
+    expect((await trial()).verdict.outcome).toBe('pass');
+  });
+
   it("hear init first after a restart, however soon it follows a client's request or a service's reply", async () => {
     const ask = '{"src": message["dest"], "dest": "lin-kv", "body": {"type": "read", "key": 1, "msg_id": count}}';
     const strict = readFileSync(idNode(`id = os.urandom(8).hex(); print(json.dumps(${ask}))`), 'utf8').replace(
