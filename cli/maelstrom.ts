@@ -5,12 +5,12 @@ import { Command, Option } from 'commander';
 import { shellWord } from '../runtime/shell-word.ts';
 import { LATENCIES } from '../systems/maelstrom/options.ts';
 import { TOPOLOGIES } from '../systems/maelstrom/topology.ts';
-import { WORLD_KINDS } from '../systems/running-system.ts';
 import { loadTarget } from '../trial/project/project.ts';
 import { integerFlag, listFlag, numberFlag } from '../trial/spec/flag-values.ts';
 import { MAELSTROM_WORKLOADS, type MaelstromTest, maelstromSpec } from '../trial/spec/maelstrom-test.ts';
 import { freshSeed } from '../trial/spec/spec.ts';
 import { nameInProject } from '../trial/spec/user-files.ts';
+import { WORLD_KINDS } from '../world/traits.ts';
 import { type OutputFlags, positiveFlag, withOutputFlags } from './flags.ts';
 import { runAndPrint } from './run.ts';
 

@@ -11,9 +11,9 @@ import type { Shrunk, TrialSize } from '../series/shrink/shrink.ts';
 import type { ShrunkHistory } from '../series/shrink/shrink-history.ts';
 import type { RecordedTrial } from '../series/summary.ts';
 import type { Effort } from '../series/tally.ts';
-import type { WorldKind } from '../systems/running-system.ts';
 import type { ProjectFlags } from '../trial/project/project.ts';
 import { describeOracle, type Oracle } from '../trial/verdict/oracle.ts';
+import type { WorldKind } from '../world/traits.ts';
 import { type OutputFlags, storeWords } from './flags.ts';
 
 export interface ShrinkFlags extends ProjectFlags, OutputFlags {

@@ -6,10 +6,10 @@
 import { availableParallelism } from 'node:os';
 import { because, ReasonError } from '../history/reasons/reason.ts';
 import type { Store } from '../history/store/store.ts';
-import type { WorldKind } from '../systems/running-system.ts';
 import { systemOf } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { limitMs } from '../trial/spec/time-limit.ts';
+import type { WorldKind } from '../world/traits.ts';
 import { type ChildRun, Children } from './executors/children.ts';
 import { runStored } from './executors/stored-run.ts';
 import { Threads } from './executors/threads.ts';

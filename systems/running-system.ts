@@ -12,6 +12,7 @@ import type { Role } from '../world/roles.ts';
 import type { LoopGuard } from '../world/simulator/loop-guard.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
 import type { InvariantViolation } from '../world/simulator/watch.ts';
+import type { WorldKind } from '../world/traits.ts';
 import type { Capability, NodeId, World, WorldObserver } from '../world/world.ts';
 import type { System } from './define/system.ts';
 import type { RaftSettings } from './raft/settings.ts';
@@ -140,9 +141,6 @@ export interface Watching {
   readonly trace?: (event: TraceEvent) => void;
   readonly guard?: LoopGuard;
 }
-
-export const WORLD_KINDS = ['processes', 'simulator'] as const;
-export type WorldKind = (typeof WORLD_KINDS)[number];
 
 /** The system-specific part of a trial's spec. */
 export interface SystemSettings extends RaftSettings {

@@ -1,9 +1,9 @@
 /** Chooses where a hunt runs. Ordinary programs are hunted in both worlds: the simulator cannot show a race between two of their calls. */
 
-import type { WorldKind } from '../../systems/running-system.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import type { WorldKind } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
 import type { Hunt } from './hunt.ts';
 import type { Hunted } from './hunted.ts';

@@ -1,10 +1,10 @@
 /** The items of a night's plan. */
 
 import type { NightItemKind } from '../../history/store/night-records.ts';
-import type { WorldKind } from '../../systems/running-system.ts';
 import type { Canary } from '../../trial/project/config.ts';
 import type { Named } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import type { WorldKind } from '../../world/traits.ts';
 import type { Hunted } from '../hunt/hunted.ts';
 import type { CorpusEntry } from '../repeat/corpus.ts';
 

@@ -2,7 +2,8 @@
 
 import { BUILT_IN_FAULTS } from '../../nemesis/registry.ts';
 import { DEFAULT_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
-import { type PlantedBug, type SelfTest, WORLD_KINDS, type WorldKind } from '../../systems/running-system.ts';
+import type { PlantedBug, SelfTest } from '../../systems/running-system.ts';
+import { WORLD_KINDS, type WorldKind } from '../../world/traits.ts';
 import { BUILT_IN } from './definitions.ts';
 import { faultsFor, workloadsFor } from './fitting.ts';
 import { kindsOf } from './system-faults.ts';

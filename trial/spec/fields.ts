@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { ordealCommand } from '../../runtime/shell-word.ts';
-import { WORLD_KINDS } from '../../systems/running-system.ts';
+import { WORLD_KINDS } from '../../world/traits.ts';
 import { type Settings, withoutUndefined } from '../project/project.ts';
 import {
   appendingFlag,

@@ -1,7 +1,8 @@
 /** Which workloads and faults a system supports. */
 
-import { type TrialSystem, WORLD_KINDS, type WorldKind } from '../../systems/running-system.ts';
+import type { TrialSystem } from '../../systems/running-system.ts';
 import type { KnownWorkload } from '../../workload/registry.ts';
+import { WORLD_KINDS, type WorldKind } from '../../world/traits.ts';
 import { InputError } from '../input-error.ts';
 import { BUILT_IN } from './definitions.ts';
 import { faultsOf, refusalBySystem } from './system-faults.ts';

@@ -1,8 +1,9 @@
 /** Which faults a spec may ask for, on any machine and on this one. */
 
 import type { Fault } from '../../nemesis/fault.ts';
-import type { TrialSystem, WorldKind } from '../../systems/running-system.ts';
+import type { TrialSystem } from '../../systems/running-system.ts';
 import type { Equipment } from '../../world/machines.ts';
+import type { WorldKind } from '../../world/traits.ts';
 import type { Capability } from '../../world/world.ts';
 import { InputError, unknownName } from '../input-error.ts';
 import { type Named, systemOf } from './definitions.ts';

@@ -5,7 +5,7 @@ import { scheduledFaultSchema } from '../../nemesis/schedule.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { raftSettingsSchema } from '../../systems/raft/settings.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
-import { WORLD_KINDS } from '../../systems/running-system.ts';
+import { WORLD_KINDS } from '../../world/traits.ts';
 import type { Defined, Definitions } from './definitions.ts';
 import { DEFAULT_RECOVERY_MS, DEFAULT_TIME_MS, RECOVERY_MAX_MS } from './timing.ts';
 

@@ -11,9 +11,10 @@ import { withAims } from '../../nemesis/roles/aimed-faults.ts';
 import { aimsOf } from '../../nemesis/roles/aims.ts';
 import { wipe } from '../../nemesis/wipe.ts';
 import { hasPrivateNetwork } from '../../runtime/private-network.ts';
-import type { TrialSystem, WorldKind } from '../../systems/running-system.ts';
+import type { TrialSystem } from '../../systems/running-system.ts';
 import { refusalOfEquipment } from '../../world/processes/machine/world.ts';
 import { ONLY_WITH_PROXIES } from '../../world/processes/world.ts';
+import type { WorldKind } from '../../world/traits.ts';
 import type { Capability } from '../../world/world.ts';
 import { BUILT_IN } from './definitions.ts';
 

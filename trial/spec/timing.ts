@@ -3,7 +3,8 @@
 import { MS } from '../../history/time-units.ts';
 import type { Fault } from '../../nemesis/fault.ts';
 import { drawSchedule, paceFor, type ScheduledFault, withFailovers } from '../../nemesis/schedule.ts';
-import type { TrialSystem, WorldKind } from '../../systems/running-system.ts';
+import type { TrialSystem } from '../../systems/running-system.ts';
+import type { WorldKind } from '../../world/traits.ts';
 
 export const DEFAULT_TIME_MS = 20_000;
 export const DEFAULT_RECOVERY_MS = 30_000;

@@ -3,7 +3,6 @@
 import { z } from 'zod';
 import { hasPrivateNetwork } from '../../../runtime/private-network.ts';
 import { DEFAULT_SYSTEM } from '../../../systems/registry.ts';
-import type { WorldKind } from '../../../systems/running-system.ts';
 import { InputError } from '../../../trial/input-error.ts';
 import { BUILT_IN, type Named, systemOf } from '../../../trial/spec/definitions.ts';
 import { workloadsFor } from '../../../trial/spec/fitting.ts';
@@ -13,6 +12,7 @@ import { parseSpec } from '../../../trial/spec/spec.ts';
 import { faultsOf } from '../../../trial/spec/system-faults.ts';
 import { judgingOf } from '../../../trial/verdict/judging.ts';
 import { isBuiltIn, WORKLOADS } from '../../../workload/registry.ts';
+import type { WorldKind } from '../../../world/traits.ts';
 import type { Runner } from '../../runner.ts';
 import type { Hunted } from '../hunted.ts';
 

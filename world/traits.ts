@@ -1,0 +1,25 @@
+/** What each world can do. Code outside `world/` decides by these traits, and uses a world's name only to start it or to print it. */
+
+export const WORLD_KINDS = ['processes', 'simulator'] as const;
+export type WorldKind = (typeof WORLD_KINDS)[number];
+
+export interface WorldTraits {
+  /** The same spec gives the same events, with a trace hash. One run then settles what a seed shows. */
+  readonly repeats: boolean;
+  /** Time passes by itself. Waiting costs real time, and a busy machine can make a store miss a deadline. */
+  readonly hasRealTime: boolean;
+  /** Nothing goes wrong before the nemesis begins. Otherwise the world has faults of its own from its first event on. */
+  readonly startsCalm: boolean;
+  /** A trial needs no ports and leaves nothing behind if it is ended by force, so it may run on a worker thread. */
+  readonly isSelfContained: boolean;
+}
+
+const TRAITS: Readonly<Record<WorldKind, WorldTraits>> = {
+  processes: { repeats: false, hasRealTime: true, startsCalm: true, isSelfContained: false },
+  simulator: { repeats: true, hasRealTime: false, startsCalm: false, isSelfContained: true },
+};
+
+/** For a spec or a stored trial. A history that was imported has the traits of real processes. */
+export function traitsOf({ world }: { readonly world: string }): WorldTraits {
+  return TRAITS[WORLD_KINDS.find((kind) => kind === world) ?? 'processes'];
+}
