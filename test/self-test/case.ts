@@ -1,0 +1,163 @@
+/** A case is a store whose truth is known, the way a user has described it, and a command. Each list begins with its simplest entry. */
+
+import type { WorldKind } from '../../world/traits.ts';
+
+export const WORKLOADS = [
+  'register',
+  'set',
+  'counter',
+  'queue',
+  'log',
+  'kv',
+  'g-set',
+  'unique-ids',
+  'list-append',
+] as const;
+export type Workload = (typeof WORKLOADS)[number];
+
+/** Ways in which a correct store is awkward. */
+export const QUIRKS = ['slow', 'busy', 'drops-replies', 'only-primary-serves', 'starts-late', 'plain-text'] as const;
+export type Quirk = (typeof QUIRKS)[number];
+
+export const FLAWS = [
+  'loses',
+  'duplicates',
+  'stale',
+  'invents',
+  'garbage',
+  'garbage-once',
+  'forgets-on-restart',
+  'refuses-everything',
+] as const;
+export type Flaw = (typeof FLAWS)[number];
+
+/** `hooks` is a system file for a cluster that is already running. */
+export const DESCRIPTIONS = ['defineNode', 'hooks', 'javascript', 'yaml', 'maelstrom'] as const;
+export type Description = (typeof DESCRIPTIONS)[number];
+
+/** What holds the state of the user's own model. */
+export const MODEL_STATES = ['list', 'map', 'set', 'nested-map'] as const;
+
+/** How an invariant says that it is broken. */
+export const INVARIANT_STYLES = ['text', 'and', 'boolean', 'list', 'error'] as const;
+
+const WITH_CLIENT: readonly Description[] = ['hooks', 'javascript', 'yaml'];
+
+/** A user's mistakes, each with the descriptions in which it can be made. */
+export const MISTAKES = {
+  'empty-config': DESCRIPTIONS,
+  'two-configs': DESCRIPTIONS,
+  'misspelt-field': ['defineNode', ...WITH_CLIENT],
+  'missing-program': ['javascript', 'yaml', 'maelstrom'],
+  'wrong-port': ['javascript', 'yaml'],
+  'client-does-not-parse': WITH_CLIENT,
+  'client-returns-nothing': WITH_CLIENT,
+  'client-wraps-result': WITH_CLIENT,
+  'client-throws': WITH_CLIENT,
+  'model-throws': DESCRIPTIONS,
+  'model-is-async': DESCRIPTIONS,
+  'model-returns-boolean': DESCRIPTIONS,
+  'model-changes-its-state': DESCRIPTIONS,
+  'model-hides-its-state': DESCRIPTIONS,
+  'hooks-do-nothing': ['hooks'],
+  'hooks-throw': ['hooks'],
+  'disk-gets-text': ['defineNode'],
+  'disk-gets-object': ['defineNode'],
+  'timer-arguments-swapped': ['defineNode'],
+  'invariant-throws': ['defineNode'],
+} as const satisfies { readonly [name: string]: readonly Description[] };
+export type Mistake = keyof typeof MISTAKES;
+
+/** `jam` is a fault of the system file's own. */
+export const FAULTS = ['kill', 'pause', 'partition', 'jam'] as const;
+export type Fault = (typeof FAULTS)[number];
+
+export const COMMANDS = ['run', 'hunt', 'run-spec', 'repro-spec', 'repro', 'corpus', 'compare', 'nightly'] as const;
+export type Command = (typeof COMMANDS)[number];
+
+/** Each is given to the commands that have it. A hunt without `shrink` gets `--no-shrink`. */
+export const SWITCHES = ['json', 'fail-fast', 'keep-going', 'no-readers', 'shrink'] as const;
+export type Switch = (typeof SWITCHES)[number];
+
+/** The settings that are both a flag and a key of the configuration. */
+export const SETTINGS = ['system', 'set', 'workload', 'model', 'expect'] as const;
+export type Setting = (typeof SETTINGS)[number];
+
+/** One way to write a command down. All spellings of a case mean the same. */
+export interface Spelling {
+  /** The others are flags. */
+  readonly inConfig: readonly Setting[];
+  /** Flags repeat the configuration's system and workload, and state the defaults. */
+  readonly isRedundant: boolean;
+  readonly threads: number;
+  readonly configFile: 'ordeal.yaml' | 'ordeal.yml';
+}
+
+export interface Case {
+  readonly nodes: number;
+  readonly quirks: readonly Quirk[];
+  readonly flaws: readonly Flaw[];
+  /** The store is flawed only in the n-th of the command's trials that use it; null means in all. */
+  readonly flawedTrial: number | null;
+  /** How many more requests it serves correctly after a client has first read something back. */
+  readonly flawedAfter: number;
+
+  readonly description: Description;
+  readonly workload: Workload;
+  /** The user names no workload, and the client has the methods for this one too. Flaws then spare the registers. */
+  readonly alsoOffers: Workload | null;
+  readonly model: (typeof MODEL_STATES)[number] | null;
+  readonly invariant: (typeof INVARIANT_STYLES)[number] | null;
+  /** The nodes reach a state that the invariant forbids. No client can see that. */
+  readonly breaksInvariant: boolean;
+  readonly expect: 'sequential' | 'read-your-writes' | null;
+  readonly mistake: Mistake | null;
+
+  readonly command: Command;
+  /** Null, here and for `faults`, leaves the choice to Ordeal. */
+  readonly world: WorldKind | null;
+  readonly faults: readonly Fault[] | null;
+  readonly seed: number;
+  /** The seeds of a hunt, or the tries of a rerun. */
+  readonly trials: number;
+  readonly switches: readonly Switch[];
+  readonly spelling: Spelling;
+  /** If there is one, the command runs a second time in this spelling. */
+  readonly otherSpelling: Spelling | null;
+}
+
+export const PLAIN_SPELLING: Spelling = { inConfig: [], isRedundant: false, threads: 1, configFile: 'ordeal.yaml' };
+
+/** What failures shrink towards. A case is written down by how it differs from this one. */
+export const PLAIN: Case = {
+  nodes: 1,
+  quirks: [],
+  flaws: [],
+  flawedTrial: null,
+  flawedAfter: 10,
+  description: 'defineNode',
+  workload: 'register',
+  alsoOffers: null,
+  model: null,
+  invariant: null,
+  breaksInvariant: false,
+  expect: null,
+  mistake: null,
+  command: 'run',
+  world: null,
+  faults: [],
+  seed: 1,
+  trials: 1,
+  switches: [],
+  spelling: PLAIN_SPELLING,
+  otherSpelling: null,
+};
+
+export const offeredWorkloads = ({ workload, alsoOffers }: Case): Workload[] =>
+  alsoOffers === null ? [workload] : [workload, alsoOffers];
+
+/** The store's name, which is also the name of the file that describes it. */
+export const STORE = 'tiny-store';
+
+/** The store's only option changes nothing, but shows whether `--set` has arrived. */
+export const LABELS = { usual: 'usual', chosen: 'chosen' } as const;

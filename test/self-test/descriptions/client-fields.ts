@@ -1,0 +1,31 @@
+/** The fields that the two system files in JavaScript share. */
+
+import { type Json, type Node, NotDone, type OwnFault } from 'ordeal';
+import { note } from '../store/journal.ts';
+import { call, methods, Refusal } from './client.ts';
+import { makes } from './mistakes.ts';
+
+let connections = 0;
+
+export function client({ url, options }: Node) {
+  note(`label ${options.label}`);
+  const connection = String(++connections);
+  const methodFor =
+    (f: string) =>
+    (...given: Json[]) =>
+      call(url, connection, f, given).catch((error) => {
+        throw error instanceof Refusal ? new NotDone(error.message) : error;
+      });
+  return Object.fromEntries(methods.map((f) => [f, methodFor(f)]));
+}
+
+export const jam: OwnFault = {
+  async inject({ node }) {
+    if (makes('hooks-throw')) throw new Error('no such container');
+    if (makes('hooks-do-nothing')) return false;
+    const response = await fetch(`${node.url}/jam`).catch(() => null);
+    if (response === null) throw new NotDone('the node is down');
+    return response.ok;
+  },
+  evidence: (_, isJammed) => isJammed === true && 'the node has confirmed it',
+};

@@ -1,0 +1,35 @@
+/** The client of the descriptions that speak HTTP. */
+
+import type { Json } from '../../../history/operation.ts';
+import { offeredWorkloads } from '../case.ts';
+import { METHODS, showsData } from '../store/data-types.ts';
+import { REFUSED } from '../store/http.ts';
+import type { Request } from '../store/journal.ts';
+import { thisCase } from '../store/this-case.ts';
+import { makes } from './mistakes.ts';
+
+export const methods = [...new Set(offeredWorkloads(thisCase).flatMap((workload) => METHODS[workload]))];
+
+export class Refusal extends Error {}
+
+/** Returns the response as it is, unless the client has a mistake. */
+export async function call(url: string, client: string, f: string, given: readonly Json[]): Promise<unknown> {
+  const [key = null, ...values] = typeof given[0] === 'string' ? given : [null, ...given];
+  const request: Request = { client, f, key: key as string | null, value: f === 'cas' ? values : (values[0] ?? null) };
+  const response = await fetch(`${url}/do/${encodeURIComponent(JSON.stringify(request))}`).catch((error) => {
+    throw error.cause?.code === 'ECONNREFUSED' ? new Refusal('the node is down') : error;
+  });
+  if (response.status === REFUSED) throw new Refusal('the store refused');
+  if (!showsData(f)) return response;
+  if (makes('client-throws')) throw new TypeError('response.jsno is not a function');
+  if (makes('client-returns-nothing')) return undefined;
+  if (makes('client-wraps-result')) return { value: await resultIn(response) };
+  if (makes('client-does-not-parse')) return JSON.stringify(await resultIn(response));
+  return response;
+}
+
+/** Each text of the workload `kv` ends with a space, and no JSON here does. */
+export async function resultIn(response: Response): Promise<Json> {
+  const text = await response.text();
+  return text.endsWith(' ') ? text : JSON.parse(text || 'null');
+}

@@ -1,0 +1,164 @@
+/** Draws cases. Each field is drawn by itself, so that fast-check can shrink it; `fitted` then removes what does not go together. */
+
+import fc from 'fast-check';
+import {
+  type Case,
+  COMMANDS,
+  DESCRIPTIONS,
+  type Description,
+  FAULTS,
+  type Fault,
+  FLAWS,
+  INVARIANT_STYLES,
+  MISTAKES,
+  type Mistake,
+  MODEL_STATES,
+  PLAIN,
+  QUIRKS,
+  SETTINGS,
+  type Setting,
+  type Spelling,
+  SWITCHES,
+  WORKLOADS,
+  type Workload,
+} from './case.ts';
+import { FLAGS_OF } from './command-line.ts';
+
+/** Draws from `other` in so many of a hundred cases, and shrinks to `plain`. */
+const sometimes = <T>(percent: number, other: fc.Arbitrary<T>, plain: T): fc.Arbitrary<T> =>
+  fc.oneof(
+    { withCrossShrink: true },
+    { weight: 100 - percent, arbitrary: fc.constant(plain) },
+    { weight: percent, arbitrary: other },
+  );
+const oneOf = <const T>(all: readonly T[]): fc.Arbitrary<T> => fc.constantFrom(...all);
+const oneOrTwoOf = <T>(all: readonly T[]): fc.Arbitrary<T[]> => fc.subarray([...all], { minLength: 1, maxLength: 2 });
+
+const spellings: fc.Arbitrary<Spelling> = fc.record({
+  inConfig: sometimes(70, fc.oneof(fc.subarray([...SETTINGS]), fc.constant([...SETTINGS])), []),
+  isRedundant: fc.boolean(),
+  threads: oneOf([1, 2, 3]),
+  configFile: sometimes<Spelling['configFile']>(10, oneOf(['ordeal.yml']), 'ordeal.yaml'),
+});
+
+/** Shrinking follows the order of the fields, so those that cost most time come first. */
+export const cases: fc.Arbitrary<Case> = fc
+  .record<Case>({
+    otherSpelling: sometimes(30, spellings, null),
+    command: oneOf([...COMMANDS, 'run', 'run', 'hunt', 'hunt', 'hunt', 'hunt']),
+    faults: sometimes<Fault[] | null>(50, fc.option(oneOrTwoOf(FAULTS)), []),
+    trials: oneOf([1, 2, 3]),
+    nodes: oneOf([1, 1, 2, 3]),
+    mistake: sometimes(20, oneOf(Object.keys(MISTAKES) as Mistake[]), null),
+    quirks: sometimes(50, oneOrTwoOf(QUIRKS), []),
+    flaws: sometimes(55, oneOrTwoOf(FLAWS), []),
+    flawedTrial: sometimes(50, oneOf([1, 1, 2, 3]), null),
+    flawedAfter: oneOf([10, 0, 40]),
+    description: oneOf(DESCRIPTIONS),
+    world: oneOf([null, 'simulator', 'simulator', 'processes']),
+    workload: sometimes(60, oneOf(WORKLOADS), 'register'),
+    alsoOffers: sometimes(40, oneOf(['set', 'counter', 'queue', 'log', 'kv', 'unique-ids']), null),
+    model: sometimes(45, oneOf(MODEL_STATES), null),
+    invariant: sometimes(50, oneOf(INVARIANT_STYLES), null),
+    breaksInvariant: fc.boolean(),
+    expect: sometimes(30, oneOf(['sequential', 'read-your-writes']), null),
+    switches: fc.subarray([...SWITCHES]),
+    spelling: spellings,
+    seed: sometimes(99, fc.noShrink(fc.integer({ min: 1, max: 1_000_000 })), 1),
+  })
+  .map(fitted);
+
+function fitted(drawn: Case): Case {
+  return [withRoomForMistake, fitToDescription, fitWorkload, fitFlaws, fitToCommand].reduce(
+    (one, adjust) => adjust(one),
+    drawn,
+  );
+}
+
+/** Makes the store correct, and adds whatever the mistake is made in. */
+function withRoomForMistake(drawn: Case): Case {
+  const { mistake } = drawn;
+  if (mistake === null) return drawn;
+  const possible: readonly Description[] = MISTAKES[mistake];
+  const description = possible[DESCRIPTIONS.indexOf(drawn.description) % possible.length] as Description;
+  const one: Case = { ...drawn, description, flaws: [], breaksInvariant: false, alsoOffers: null, otherSpelling: null };
+  if (mistake.startsWith('model-')) return { ...one, workload: 'register', model: one.model ?? 'list' };
+  // Only a built-in model knows the form of a result, and an ID may have any form.
+  if (mistake.startsWith('client-'))
+    return { ...one, model: null, workload: one.workload === 'unique-ids' ? 'register' : one.workload };
+  if (mistake.startsWith('invariant-')) return { ...one, invariant: 'text' };
+  if (mistake.startsWith('hooks-') && one.faults?.length === 0) return { ...one, faults: ['pause'] };
+  if (mistake.startsWith('disk-') && one.faults?.length === 0) return { ...one, faults: ['kill'] };
+  if (mistake.includes('config'))
+    return { ...one, spelling: { ...one.spelling, inConfig: SETTINGS, isRedundant: false } };
+  return one;
+}
+
+function fitToDescription(drawn: Case): Case {
+  const { description } = drawn;
+  const speaksHttp = description !== 'defineNode' && description !== 'maelstrom';
+  const hasOwnFaults = description === 'javascript' || description === 'hooks';
+  const faults = drawn.faults?.filter((fault) => fault !== 'jam' || hasOwnFaults) ?? null;
+  const invariant = description === 'defineNode' ? drawn.invariant : null;
+  return {
+    ...drawn,
+    faults,
+    nodes: faults?.includes('partition') ? Math.max(2, drawn.nodes) : drawn.nodes,
+    world: speaksHttp ? null : drawn.world,
+    quirks: drawn.quirks.filter((quirk) => quirk !== 'plain-text' || speaksHttp),
+    invariant,
+    breaksInvariant: drawn.breaksInvariant && invariant !== null,
+  };
+}
+
+const OF_MAELSTROM: readonly Workload[] = ['register', 'g-set', 'unique-ids', 'list-append'];
+/** These promise that every node can be read in the end. */
+const READ_AT_EVERY_NODE: readonly Workload[] = ['g-set', 'log'];
+
+function fitWorkload(drawn: Case): Case {
+  const isMaelstrom = drawn.description === 'maelstrom';
+  const alsoOffers = drawn.command === 'hunt' && !isMaelstrom ? drawn.alsoOffers : null;
+  const isPossible = alsoOffers === null && (!isMaelstrom || OF_MAELSTROM.includes(drawn.workload));
+  const workload = isPossible ? drawn.workload : 'register';
+  const hasOnlyRegisters = workload === 'register' && alsoOffers === null;
+  const model = hasOnlyRegisters ? drawn.model : null;
+  // The oracle proves answers wrong only by linearizability.
+  const expect = hasOnlyRegisters && model === null && drawn.flaws.length === 0 ? drawn.expect : null;
+  const needsEveryNode = READ_AT_EVERY_NODE.includes(alsoOffers ?? workload);
+  const quirks = drawn.quirks.filter((quirk) => quirk !== 'only-primary-serves' || !needsEveryNode);
+  return { ...drawn, workload, alsoOffers, model, expect, quirks };
+}
+
+function fitFlaws(drawn: Case): Case {
+  if (drawn.flaws.length === 0) return { ...drawn, flawedTrial: null, flawedAfter: PLAIN.flawedAfter };
+  const needsKills = drawn.flaws.includes('forgets-on-restart') && drawn.faults?.length === 0;
+  return needsKills ? { ...drawn, faults: ['kill'] } : drawn;
+}
+
+function fitToCommand(drawn: Case): Case {
+  // `compare` takes no Maelstrom node, and runs on processes.
+  const command = drawn.command === 'compare' && drawn.description === 'maelstrom' ? 'run' : drawn.command;
+  const world = command === 'compare' ? null : drawn.world;
+  const flags = FLAGS_OF[command];
+  const possible = (spelling: Spelling): Spelling => {
+    const isKey = (setting: Setting): boolean => spelling.inConfig.includes(setting) || !flags.includes(setting);
+    const inConfig = SETTINGS.filter((setting) => [setting, ...(DEPENDENTS[setting] ?? [])].some(isKey));
+    return { ...spelling, inConfig, threads: flags.includes('threads') ? spelling.threads : 1 };
+  };
+  // Shrinking takes a minute wherever a trial starts processes.
+  const shrinksQuickly = drawn.description === 'defineNode' && world !== 'processes';
+  return {
+    ...drawn,
+    command,
+    world,
+    switches: drawn.switches.filter((name) => flags.includes(name) && (name !== 'shrink' || shrinksQuickly)),
+    spelling: possible(drawn.spelling),
+    otherSpelling: drawn.otherSpelling && possible(drawn.otherSpelling),
+  };
+}
+
+/** A configuration's options, model and promise apply to the system and workload that it names. */
+const DEPENDENTS: { readonly [setting in Setting]?: readonly Setting[] } = {
+  system: ['set', 'expect'],
+  workload: ['model', 'expect'],
+};

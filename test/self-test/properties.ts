@@ -1,0 +1,157 @@
+/** What must hold of every command. A property returns what is wrong, or null. None of them knows of a particular bug. */
+
+import { isDeepStrictEqual } from 'node:util';
+import { type Case, FAULTS, LABELS, type Mistake, offeredWorkloads, STORE } from './case.ts';
+import { wasFelt } from './oracle/truth.ts';
+import { EXIT, type Run } from './run-case.ts';
+
+/** Ordeal meets these before any code of the user's runs, so they are in no journal. */
+const ALWAYS_MET: readonly (Mistake | null)[] = ['two-configs', 'misspelt-field', 'missing-program'];
+
+const passed = ({ exitCode }: Run): boolean => exitCode === EXIT.pass;
+const behaved = ({ truth }: Run): boolean => !truth.notes.has('misbehaved') && !truth.notes.has('invariant broken');
+
+/** Ordeal may understand the other styles of invariants, or refuse them. */
+const isSound = ({ mistake, invariant }: Case): boolean =>
+  mistake === null && [null, 'text', 'and'].includes(invariant);
+
+export const shouldPass = (run: Run): boolean => run.attempt.flaws.length === 0 && isSound(run.attempt) && behaved(run);
+
+export const PROPERTIES = {
+  'the command ends with a documented exit code'({ exitCode }) {
+    return Object.values<number | null>(EXIT).includes(exitCode) ? null : 'it hung or crashed';
+  },
+
+  'a provably wrong answer is never passed'(run) {
+    const trial = run.truth.trials.find(({ contradiction, garbage }) => contradiction ?? garbage);
+    if (trial === undefined || !passed(run)) return null;
+    return `in its trial ${trial.number} the store answered ${JSON.stringify(trial.contradiction ?? trial.garbage)}`;
+  },
+
+  'a contradiction among answers is a violation'({ attempt, truth, exitCode }) {
+    // A loss from a g-set shows only in final reads, which another flaw may prevent.
+    const trial = truth.trials.find(({ contradiction, workload }) => contradiction !== null && workload !== 'g-set');
+    if (trial === undefined || !isSound(attempt) || exitCode === EXIT.violation || exitCode === EXIT.pass) return null;
+    return `in its trial ${trial.number} the store answered ${JSON.stringify(trial.contradiction)}`;
+  },
+
+  'a broken invariant is never passed'(run) {
+    return passed(run) && run.truth.notes.has('invariant broken') ? 'the invariant said that it was broken' : null;
+  },
+
+  'a correct store never gets a violation'(run) {
+    const isAccused = run.exitCode === EXIT.violation || run.stored.some(({ outcome }) => outcome === 'violation');
+    return isAccused && behaved(run) ? 'the store did nothing wrong' : null;
+  },
+
+  'a sound description of a correct store passes'(run) {
+    return shouldPass(run) && !passed(run) && run.exitCode !== EXIT.violation ? 'the store did nothing wrong' : null;
+  },
+
+  "a user's mistake is never passed"(run) {
+    const { mistake } = run.attempt;
+    // A hunt may pass without a fault that nobody asked for, if it says so. The next properties see to that.
+    if (mistake === 'hooks-do-nothing' || !passed(run)) return null;
+    return ALWAYS_MET.includes(mistake) || run.truth.notes.has('mistake made') ? `the mistake was ${mistake}` : null;
+  },
+
+  'a pass has tested what the user named'(run) {
+    const { attempt, truth } = run;
+    if (!passed(run)) return null;
+    if (!truth.trials.some(({ answers }) => answers > 0)) return 'the store answered no request';
+    if (attempt.model !== null && !truth.notes.has('model consulted')) return "the user's model judged nothing";
+    if (attempt.description !== 'maelstrom' && !truth.notes.has(`label ${LABELS.chosen}`))
+      return 'the option was not set';
+    const other = run.stored.find(({ spec }) => String(fieldOf(spec, 'expect') ?? null) !== String(attempt.expect));
+    return other === undefined ? null : `the promise was ${fieldOf(other.spec, 'expect')}`;
+  },
+
+  'a fault that took effect was felt'(run) {
+    const { attempt, truth, stored } = run;
+    const unfelt = passed(run) ? attempt.faults?.find((fault) => !wasFelt(truth, fault)) : undefined;
+    if (unfelt !== undefined) return `${unfelt} was asked for, and no node felt it`;
+    // A trial that ends early may not restart or resume its nodes, which then cannot write down what they felt.
+    const claimed = stored
+      .flatMap(({ outcome, faults }) => (outcome === 'pass' ? faults : []))
+      .filter(({ kind, bit }) => bit && FAULTS.some((fault) => fault === kind))
+      .find(({ kind, targets }) => !wasFelt(truth, kind, kind === 'partition' ? undefined : targets));
+    return claimed === undefined ? null : `${claimed.kind} of ${claimed.targets.join(', ')} was not felt`;
+  },
+
+  'what was offered and not tested is named'(run) {
+    const unnamed = passed(run)
+      ? untestedIn(run).filter((name) => !new RegExp(`\\b${name}s?\\b`).test(caveatsIn(run)))
+      : [];
+    return unnamed.length === 0 ? null : `the pass does not mention ${unnamed.join(', ')}`;
+  },
+
+  'the headline names the system'({ attempt, exitCode, out }) {
+    if (attempt.switches.includes('json') || (exitCode !== EXIT.pass && exitCode !== EXIT.violation)) return null;
+    const lines = out.split('\n');
+    const headlines = lines.filter((line) => /^(PASS|VIOLATION)\b/.test(line));
+    return (headlines.length > 0 ? headlines : lines).some((line) => line.includes(STORE))
+      ? null
+      : `it lacks "${STORE}"`;
+  },
+} satisfies { readonly [name: string]: (run: Run) => string | null };
+
+function untestedIn({ attempt, truth }: Run): string[] {
+  const { command, description, faults, invariant, nodes } = attempt;
+  const workloads = offeredWorkloads(attempt).filter((name) => !truth.trials.some(({ workload }) => workload === name));
+  const offeredFaults = [
+    ...['kill', 'pause'],
+    ...(nodes > 1 ? ['partition'] : []),
+    ...(description === 'javascript' || description === 'hooks' ? ['jam'] : []),
+  ];
+  return [
+    ...workloads,
+    ...(command === 'hunt' && faults === null ? offeredFaults.filter((fault) => !wasFelt(truth, fault)) : []),
+    ...(invariant !== null && !truth.notes.has('invariant consulted') ? ['invariant'] : []),
+  ];
+}
+
+/** The output, without the parts that only say what was planned. */
+function caveatsIn({ attempt, out, err }: Run): string {
+  const isJson = attempt.switches.includes('json');
+  if (isJson && attempt.command === 'hunt') {
+    const { plan, marks: _, continue: __, ...rest } = JSON.parse(out);
+    return JSON.stringify([plan?.leftOut, rest]);
+  }
+  return [out.replaceAll(/ordeal (hunt|run) .*/g, ''), ...(isJson ? [] : (err.match(/left out.*/g) ?? []))].join('\n');
+}
+
+export const SAME_IN_EVERY_SPELLING = 'the spelling changes neither what is tested nor how it is judged';
+
+/** Compares two spellings of one case. */
+export function differenceBetween(one: Run, other: Run): string | null {
+  const [first, second] = [factsOf(one), factsOf(other)];
+  const isDifferent = (name: string): boolean =>
+    first[name] !== undefined && second[name] !== undefined && !isDeepStrictEqual(first[name], second[name]);
+  const name = Object.keys(first).find(isDifferent);
+  return name === undefined ? null : `${name}: ${JSON.stringify(first[name])} against ${JSON.stringify(second[name])}`;
+}
+
+/** What must not depend on the spelling. A fact that depends on chance is undefined. */
+function factsOf(run: Run): { readonly [name: string]: unknown } {
+  const { attempt, exitCode, out, stored, truth } = run;
+  const { command, world, flawedTrial, switches } = attempt;
+  // How many seeds a night's hunt tries depends on the machine.
+  const repeats = world === 'simulator' && flawedTrial === null && command !== 'nightly';
+  const trial = command === 'hunt' && !repeats ? undefined : stored[0];
+  const hunt = command === 'hunt' && switches.includes('json') && out !== '' ? JSON.parse(out) : {};
+  return {
+    'refused as wrong usage': exitCode === EXIT.usage,
+    'exit code': repeats ? exitCode : undefined,
+    spec: trial?.spec,
+    model: trial?.outcome === 'pass' ? fieldOf(trial.verdict, 'judging') : undefined,
+    'trace hash': repeats && attempt.description === 'defineNode' ? trial?.traceHash : undefined,
+    workloads:
+      passed(run) && behaved(run) ? new Set(truth.trials.flatMap(({ workload }) => workload ?? [])) : undefined,
+    'planned faults': hunt.plan?.faults,
+    seeds: passed(run) ? hunt.seeds : undefined,
+    outcomes: repeats ? hunt.outcomes : undefined,
+  };
+}
+
+const fieldOf = (value: unknown, name: string): unknown =>
+  (value as { readonly [name: string]: unknown } | null)?.[name];

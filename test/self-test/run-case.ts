@@ -1,0 +1,91 @@
+/** Runs the real `ordeal` command on a case, and collects what Ordeal said and what the store knows. */
+
+import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { openStore } from '../../history/store/store.ts';
+import type { TrialRow } from '../../history/store/stored-trial.ts';
+import type { FaultRecord } from '../../history/trial-records.ts';
+import { PLAIN } from './case.ts';
+import { type Attempt, wordsOf } from './command-line.ts';
+import { readTruth, type Truth } from './oracle/truth.ts';
+import { writeProject } from './project.ts';
+
+export const EXIT = { pass: 0, violation: 1, unknown: 2, vacuous: 3, broken: 4, usage: 64 } as const;
+
+interface Ended {
+  readonly words: readonly string[];
+  /** Null if the command had to be killed. */
+  readonly exitCode: number | null;
+  readonly out: string;
+  readonly err: string;
+}
+
+export interface StoredTrial extends TrialRow {
+  readonly faults: readonly FaultRecord[];
+}
+
+export interface Run extends Ended {
+  readonly attempt: Attempt;
+  readonly folder: string;
+  /** The trials that the command added to Ordeal's results, oldest first. */
+  readonly stored: readonly StoredTrial[];
+  readonly truth: Truth;
+}
+
+const HANG_MS = 300_000;
+
+/** `ordeal` is the path of the command. */
+export async function runCase(ordeal: string, folder: string, attempt: Attempt): Promise<Run> {
+  if (attempt.command === 'repro' || attempt.command === 'corpus') {
+    // These repeat a failure, which an earlier version of the store supplies. If it shows none, that run is what gets judged.
+    const earlier = await runOnce(ordeal, folder, earlierVersionOf(attempt));
+    if (earlier.exitCode !== EXIT.violation) return earlier;
+    if (attempt.command === 'corpus')
+      await execute(ordeal, folder, ['corpus', 'add', 'latest', '--tries', String(attempt.trials)]);
+  }
+  return runOnce(ordeal, folder, attempt);
+}
+
+const earlierVersionOf = (attempt: Attempt): Attempt => ({
+  ...attempt,
+  command: 'run',
+  flaws: [attempt.workload === 'unique-ids' ? 'loses' : 'invents'],
+  flawedTrial: null,
+  flawedAfter: PLAIN.flawedAfter,
+  invariant: null,
+  breaksInvariant: false,
+  mistake: null,
+});
+
+async function runOnce(ordeal: string, folder: string, attempt: Attempt): Promise<Run> {
+  writeProject(folder, attempt);
+  const before = storedIn(folder).map(({ id }) => id);
+  const ended = await execute(ordeal, folder, wordsOf(attempt));
+  const stored = storedIn(folder).filter(({ id }) => !before.includes(id));
+  return { ...ended, attempt, folder, stored, truth: readTruth(folder) };
+}
+
+function execute(ordeal: string, cwd: string, words: readonly string[]): Promise<Ended> {
+  // Overload is handled as it is for users.
+  const { ORDEAL_IGNORE_OVERLOAD: _, ...env } = process.env;
+  return new Promise((resolve) => {
+    const child = execFile(process.execPath, [ordeal, ...words], { cwd, env, timeout: HANG_MS }, (_error, out, err) =>
+      resolve({ words, exitCode: child.killed ? null : child.exitCode, out, err }),
+    );
+  });
+}
+
+function storedIn(folder: string): StoredTrial[] {
+  const directory = join(folder, 'ordeal-data');
+  if (!existsSync(join(directory, 'ordeal.sqlite'))) return [];
+  const store = openStore(directory, 'read');
+  try {
+    return store
+      .listTrials()
+      .map((trial) => ({ ...trial, faults: store.readFaults(trial.id) }))
+      .reverse();
+  } finally {
+    store.close();
+  }
+}

@@ -1,0 +1,121 @@
+/** Tries cases against the properties, and shrinks a failure to a command that can be pasted. */
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { shellWord } from '../../runtime/shell-word.ts';
+import { type Case, PLAIN } from './case.ts';
+import { cases } from './draw-case.ts';
+import { differenceBetween, PROPERTIES, SAME_IN_EVERY_SPELLING, shouldPass } from './properties.ts';
+import { EXIT, type Run, runCase } from './run-case.ts';
+import { JOURNAL } from './store/journal.ts';
+
+export interface Failure {
+  readonly property: string;
+  readonly problem: string;
+  readonly runs: readonly Run[];
+}
+
+export interface Tried {
+  readonly case: Case;
+  readonly runs: readonly Run[];
+  readonly failures: readonly Failure[];
+  /** Holds the projects of its runs. It is deleted unless there are failures. */
+  readonly folder: string;
+}
+
+/** A short trial may rightly be vacuous, and one on a busy machine unknown. Like a user, we then allow more time and seeds. */
+const PATIENCE = [1, 2, 4];
+const SEED_STEP = 101;
+
+const drawing = (seed: number) => ({ seed, numRuns: 1, unbiased: true });
+
+export const caseOfSeed = (seed: number): Case => fc.sample(cases, drawing(seed))[0] as Case;
+
+/** `ordeal` is the path of the command. */
+export async function tryCase(ordeal: string, one: Case): Promise<Tried> {
+  const folder = mkdtempSync(join(tmpdir(), 'ordeal-self-test-'));
+  const runs: Run[] = [];
+  const failures: Failure[] = [];
+  for (const spelling of one.otherSpelling === null ? [one.spelling] : [one.spelling, one.otherSpelling]) {
+    for (const patience of PATIENCE) {
+      const attempt = { ...one, spelling, patience, seed: one.seed + SEED_STEP * (patience - 1) };
+      const run = await runCase(ordeal, join(folder, String(runs.length + 1)), attempt);
+      const triesAgain = needsMoreTime(run) && patience !== PATIENCE.at(-1);
+      if (!triesAgain) failures.push(...failuresOf(run));
+      failures.push(...runs.flatMap((earlier) => disagreement(earlier, run)));
+      runs.push(run);
+      if (!triesAgain) break;
+    }
+  }
+  if (failures.length === 0) rmSync(folder, { recursive: true, force: true });
+  return { case: one, runs, failures, folder };
+}
+
+const needsMoreTime = (run: Run): boolean =>
+  shouldPass(run) && (run.exitCode === EXIT.vacuous || run.exitCode === EXIT.unknown) && failuresOf(run).length === 1;
+
+function failuresOf(run: Run): Failure[] {
+  return Object.entries(PROPERTIES).flatMap(([property, check]) => {
+    const problem = check(run);
+    return problem === null ? [] : [{ property, problem, runs: [run] }];
+  });
+}
+
+function disagreement(one: Run, other: Run): Failure[] {
+  const areTwins = one.attempt.patience === other.attempt.patience && one.attempt.command === other.attempt.command;
+  const problem = areTwins ? differenceBetween(one, other) : null;
+  return problem === null ? [] : [{ property: SAME_IN_EVERY_SPELLING, problem, runs: [one, other] }];
+}
+
+/** The simplest case found within the budget that breaks the same property as `failed`, which is the case of `seed`. */
+export async function shrink(ordeal: string, seed: number, failed: Tried, budgetMs: number): Promise<Tried> {
+  const deadline = performance.now() + budgetMs;
+  // Many draws are fitted to the same case.
+  const holds = new Map([[JSON.stringify(failed.case), false]]);
+  let smallest = failed;
+  const property = fc.asyncProperty(cases, async (one) => {
+    const known = holds.get(JSON.stringify(one));
+    if (known !== undefined || performance.now() > deadline) return known ?? true;
+    const tried = await tryCase(ordeal, one);
+    const isSame = tried.failures.some(({ property }) => property === failed.failures[0]?.property);
+    rmSync((isSame ? smallest : tried).folder, { recursive: true, force: true });
+    if (isSame) smallest = tried;
+    holds.set(JSON.stringify(one), !isSame);
+    return !isSame;
+  });
+  await fc.check(property, drawing(seed));
+  return smallest;
+}
+
+/** The fields in which a case differs from the plain one, as JSON. */
+export function briefly(one: Case): string {
+  const differs = ([name, value]: [string, unknown]) =>
+    JSON.stringify(value) !== JSON.stringify(PLAIN[name as keyof Case]);
+  return JSON.stringify(Object.fromEntries(Object.entries(one).filter(differs)));
+}
+
+const SHOWN = { lines: 12, columns: 400 };
+
+export function describeFailures(ordeal: string, { case: one, failures }: Tried): string {
+  const runs = [...new Set(failures.flatMap((failure) => failure.runs))];
+  return [
+    ...new Set(
+      failures.map(({ property, problem }) => `NOT TRUE: ${property}: ${problem.slice(0, 3 * SHOWN.columns)}`),
+    ),
+    ...runs.map((run) => describeRun(ordeal, run)),
+    '  to repeat the case, on any machine:',
+    `    npx tsx bench/self-test.ts --case ${shellWord(briefly(one))}`,
+  ].join('\n');
+}
+
+export function describeRun(ordeal: string, { folder, words, exitCode, out, err }: Run): string {
+  const command = ['node', ordeal, ...words].map(shellWord).join(' ');
+  const lines = (out || err).split('\n').filter(Boolean).slice(-SHOWN.lines);
+  return [
+    `  exit code ${exitCode} from:`,
+    `    (cd ${shellWord(folder)} && rm -r ${JOURNAL} && mkdir ${JOURNAL} && ${command})`,
+    ...lines.map((line) => `    | ${line.slice(0, SHOWN.columns)}`),
+  ].join('\n');
+}

@@ -1,0 +1,110 @@
+/** The one node that holds data. It also keeps the data that a correct store would have, and so knows which of its answers are wrong. */
+
+import type { Json } from '../../../history/operation.ts';
+import type { Flaw } from '../case.ts';
+import { apply, GARBAGE, showsData, withInvented, workloadOf } from './data-types.ts';
+import { claimTrialNumber, note, type Request, recordAnswer } from './journal.ts';
+import type { Log, Reply } from './machine.ts';
+import { thisCase } from './this-case.ts';
+
+type Data = Map<string | null, Json>;
+
+const GARBAGE_EVERY = 5;
+
+export class Primary {
+  readonly #log: Log;
+  readonly #correct: Data = new Map();
+  readonly #actual: Data = new Map();
+  /** The network may deliver a forwarded request twice. */
+  readonly #executed = new Set<string>();
+  #trial: number | undefined;
+  /** The data at the time when the flaws began; null before that. */
+  #snapshot: Data | null = null;
+  #sinceReadBack = 0;
+  #isSpared = false;
+  #changes = 0;
+  #reads = 0;
+
+  constructor(log: Log) {
+    this.#log = log;
+    for (const entry of log.recovered) {
+      if ('trial' in entry) this.#trial = entry.trial;
+      if (!('change' in entry)) continue;
+      this.#executed.add(entry.id);
+      this.#change(entry.change, entry.times);
+    }
+    if (this.#actual.size > 0 && this.#misbehaves('forgets-on-restart')) this.#actual.clear();
+  }
+
+  execute(id: string, request: Request, reply: (reply: Reply) => void): void {
+    if (this.#executed.has(id)) return;
+    this.#executed.add(id);
+    const trial = this.#trialNumber();
+    if (this.#misbehaves('refuses-everything')) {
+      reply({ refused: true });
+      return;
+    }
+    const [correctBefore, before] = [this.#correct.get(request.key) ?? null, this.#actual.get(request.key) ?? null];
+    const [correctAfter, correct] = apply(correctBefore, request);
+    const [after, actual] = apply(before, request);
+    const isChange = after !== before || correctAfter !== correctBefore;
+    const hasBegun = this.#snapshot !== null;
+    const result = hasBegun && showsData(request.f) ? this.#flawedRead(request, before) : actual;
+    const times = hasBegun && isChange ? this.#flawedTimes() : 1;
+    if (isChange) {
+      this.#log.append({ id, change: request, times });
+      this.#change(request, times);
+    }
+    this.#countDown(request, before);
+    this.#log.sync(() => {
+      const isWrong = JSON.stringify(result) !== JSON.stringify(correct);
+      recordAnswer(trial, { ...request, result, isWrong, isLost: times === 0 });
+      reply({ result });
+    });
+  }
+
+  #trialNumber(): number {
+    if (this.#trial === undefined) {
+      this.#trial = claimTrialNumber();
+      this.#log.append({ trial: this.#trial });
+    }
+    return this.#trial;
+  }
+
+  #change(request: Request, times: number): void {
+    const applyTo = (data: Data) => data.set(request.key, apply(data.get(request.key) ?? null, request)[0]);
+    applyTo(this.#correct);
+    for (let done = 0; done < times; done++) applyTo(this.#actual);
+    this.#isSpared ||= thisCase.alsoOffers !== null && workloadOf(request) === 'register';
+  }
+
+  /** A store that is wrong from its first answer on looks like a mistaken client, so flaws wait for a read that finds something. */
+  #countDown({ f }: Request, state: Json): void {
+    const findsSomething = state !== null && (showsData(f) || f === 'generate');
+    if (this.#sinceReadBack > 0 || findsSomething) this.#sinceReadBack++;
+    if (this.#sinceReadBack > thisCase.flawedAfter) this.#snapshot ??= new Map(this.#actual);
+  }
+
+  #flawedTimes(): number {
+    this.#changes++;
+    if (this.#changes % 2 === 1 && this.#misbehaves('loses')) return 0;
+    return this.#changes % 2 === 0 && this.#misbehaves('duplicates') ? 2 : 1;
+  }
+
+  #flawedRead(request: Request, state: Json): Json {
+    const reads = ++this.#reads;
+    if (reads === GARBAGE_EVERY && this.#misbehaves('garbage-once')) return GARBAGE;
+    if (reads % GARBAGE_EVERY === 0 && this.#misbehaves('garbage')) return GARBAGE;
+    if (reads % 3 === 1 && this.#misbehaves('invents')) return apply(withInvented(state), request)[1];
+    const isStale = reads % 2 === 0 && this.#misbehaves('stale');
+    return apply(isStale ? (this.#snapshot?.get(request.key) ?? null) : state, request)[1];
+  }
+
+  /** Whether the store has this flaw now. The caller acts on it, so it goes into the journal. */
+  #misbehaves(flaw: Flaw): boolean {
+    const { flaws, flawedTrial } = thisCase;
+    const has = flaws.includes(flaw) && (flawedTrial ?? this.#trial) === this.#trial && !this.#isSpared;
+    if (has) note('misbehaved');
+    return has;
+  }
+}

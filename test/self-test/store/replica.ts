@@ -1,0 +1,103 @@
+/** A node of the tiny store. It forwards each request to the primary, and writes down the faults that it feels. */
+
+import type { Fault, Quirk } from '../case.ts';
+import { note, type Request } from './journal.ts';
+import type { Content, Machine, Message, Reply } from './machine.ts';
+import { Primary } from './primary.ts';
+import { thisCase } from './this-case.ts';
+
+const TICK_MS = 25;
+const START_MS = 300;
+const SLOW_MS_MAX = 30;
+/** Primes, so that no kind of operation is hit every time. */
+const EVERY = { refusal: 13, droppedReply: 97 };
+/** Many unknown outcomes can leave a history undecided. */
+const DROPPED_REPLIES_MAX = 2;
+
+const has = (quirk: Quirk): boolean => thisCase.quirks.includes(quirk);
+
+export class Replica {
+  requests = 0;
+  readonly #machine: Machine;
+  readonly #primary: Primary | null;
+  readonly #forwarded = new Map<string, (reply: Reply) => void>();
+  readonly #sent = new Map<string, number>();
+  readonly #heard = new Map<string, { readonly sequence: number; readonly atMs: number }>();
+  readonly #startedMs: number;
+  #isStarting = has('starts-late');
+
+  constructor(machine: Machine) {
+    const { id, nodes, log } = machine;
+    this.#machine = machine;
+    this.#startedMs = machine.nowMs();
+    this.#primary = id === nodes[0] ? new Primary(log) : null;
+    if (log.recovered.length > 0) this.feel('kill');
+    log.append({ started: true });
+    log.sync(() => {});
+    machine.after(START_MS, () => {
+      this.#isStarting = false;
+    });
+    if (thisCase.faults?.length !== 0) this.#tick(machine.nowMs());
+  }
+
+  feel(fault: Fault): void {
+    note(`${this.#machine.id} felt ${fault}`);
+  }
+
+  request(request: Request, reply: (reply: Reply) => void): void {
+    const number = ++this.requests;
+    const isBusy = has('busy') && number % EVERY.refusal === 0;
+    if (this.#isStarting || isBusy || (has('only-primary-serves') && this.#primary === null)) {
+      reply({ refused: true });
+      return;
+    }
+    const isDropped =
+      has('drops-replies') && number % EVERY.droppedReply === 0 && number <= DROPPED_REPLIES_MAX * EVERY.droppedReply;
+    const id = `${this.#machine.id} ${this.#machine.incarnation} ${number}`;
+    const delayed = (answer: Reply): void => this.#dawdle(number * 11, () => reply(answer));
+    this.#dawdle(number * 7, () => this.#execute(id, request, isDropped ? () => {} : delayed));
+  }
+
+  message(message: Message): void {
+    const { from, sequence } = message;
+    const atMs = this.#machine.nowMs();
+    const last = this.#heard.get(from) ?? { sequence: 0, atMs: this.#startedMs };
+    // A cut link drops messages, or holds them back.
+    if (sequence !== last.sequence + 1 || atMs - last.atMs > 2 * TICK_MS) this.feel('partition');
+    this.#heard.set(from, { sequence, atMs });
+    if (message.type === 'forward')
+      this.#execute(message.id, message.request, (reply) => this.#send(from, { type: 'reply', id: message.id, reply }));
+    if (message.type === 'reply') {
+      this.#forwarded.get(message.id)?.(message.reply);
+      this.#forwarded.delete(message.id);
+    }
+  }
+
+  #execute(id: string, request: Request, reply: (reply: Reply) => void): void {
+    if (this.#primary !== null) this.#primary.execute(id, request, reply);
+    else {
+      this.#forwarded.set(id, reply);
+      this.#send(this.#machine.nodes[0] as string, { type: 'forward', id, request });
+    }
+  }
+
+  /** Uneven delays make requests overtake each other. */
+  #dawdle(number: number, then: () => void): void {
+    if (has('slow')) this.#machine.after(number % SLOW_MS_MAX, then);
+    else then();
+  }
+
+  #tick(dueMs: number): void {
+    const { id, nodes, infersPauses } = this.#machine;
+    const nowMs = this.#machine.nowMs();
+    if (infersPauses && nowMs - dueMs > TICK_MS / 5) this.feel('pause');
+    for (const node of nodes) if (node !== id) this.#send(node, { type: 'heartbeat' });
+    this.#machine.after(TICK_MS, () => this.#tick(nowMs + TICK_MS));
+  }
+
+  #send(to: string, content: Content): void {
+    const sequence = (this.#sent.get(to) ?? 0) + 1;
+    this.#sent.set(to, sequence);
+    this.#machine.send(to, { ...content, from: this.#machine.id, sequence });
+  }
+}
