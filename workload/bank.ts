@@ -3,7 +3,7 @@
  * total.
  */
 
-import type { Workload } from './workload.ts';
+import { type BuiltInWorkload, PLAIN } from './traits.ts';
 
 const ACCOUNTS = ['0', '1', '2', '3', '4', '5', '6', '7'];
 const READ_PERCENT = 40;
@@ -14,6 +14,7 @@ export const bank = {
   summary: 'transfers between eight accounts, and reads of all balances: the sum stays the same',
   model: 'bank',
   needs: ['read', 'transfer'],
+  traits: PLAIN,
   next({ draw }) {
     if (draw(100) < READ_PERCENT) return readAll;
     const from = draw(ACCOUNTS.length);
@@ -21,6 +22,6 @@ export const bank = {
     return { f: 'transfer', value: { from: `${from}`, to: `${to}`, amount: 1 + draw(AMOUNT_MAX) } };
   },
   last: () => [readAll],
-} satisfies Workload;
+} satisfies BuiltInWorkload;
 
 const readAll = { f: 'read', value: ACCOUNTS };

@@ -1,11 +1,12 @@
 /** Nodes must echo each request's value. */
 
-import type { Workload } from './workload.ts';
+import { type BuiltInWorkload, PLAIN } from './traits.ts';
 
 export const echo = {
   name: 'echo',
   summary: 'nodes echo each request back',
   needs: ['echo'],
+  traits: PLAIN,
   next: ({ client, count }) => ({ f: 'echo', value: `${client}.${count}` }),
   model: 'echo',
-} satisfies Workload;
+} satisfies BuiltInWorkload;

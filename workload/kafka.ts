@@ -6,7 +6,8 @@
 import type { Json } from '../history/operation.ts';
 import { COMMIT, LIST_COMMITTED } from '../history/operation-names.ts';
 import { highestIn, log } from './log.ts';
-import type { Step, Turn, Workload } from './workload.ts';
+import type { BuiltInWorkload } from './traits.ts';
+import type { Step, Turn } from './workload.ts';
 
 /** How many commits a client makes, on average, for each listing of committed offsets. */
 const LIST_EVERY = 16;
@@ -42,6 +43,7 @@ export const kafka = {
   name: 'kafka',
   summary: 'log as in Maelstrom: clients send messages, and each polls on from its own position and commits it',
   needs: ['send', 'poll'],
+  traits: { ...log.traits, variantOf: log.name },
   next(turn) {
     const { client, draw, key: drawKey, unique, seen } = turn;
     const due = followUp(turn);
@@ -70,4 +72,4 @@ export const kafka = {
     const listing = committed === null ? null : { f: LIST_COMMITTED, key: operation.key as string };
     return log.readOn(operation, result, highest) ?? listing;
   },
-} satisfies Workload;
+} satisfies BuiltInWorkload;

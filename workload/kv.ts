@@ -3,7 +3,7 @@
  * lists, in order, every append since the last put, so a lost or duplicated append shows at once.
  */
 
-import type { Workload } from './workload.ts';
+import { type BuiltInWorkload, PLAIN } from './traits.ts';
 
 const GET_PERCENT = 35;
 /** Kept low, because a put hides all earlier appends. */
@@ -14,6 +14,7 @@ export const kv = {
   summary: 'gets, puts and appends of unique values on short-lived keys',
   model: 'kv',
   needs: ['get', 'append'],
+  traits: PLAIN,
   next({ client, count, draw, key: drawKey }) {
     const key = drawKey();
     const drawn = draw(100);
@@ -21,4 +22,4 @@ export const kv = {
     return { f: drawn < GET_PERCENT + PUT_PERCENT ? 'put' : 'append', key, value: `${client}.${count} ` };
   },
   last: (keys) => keys.map((key) => ({ f: 'get', key })),
-} satisfies Workload;
+} satisfies BuiltInWorkload;

@@ -1,6 +1,7 @@
 /** Clients take leases, each time as a new owner, and give them back if the client can. Only the fencing tokens are judged. */
 
-import type { Workload } from './workload.ts';
+import { lock } from './lock.ts';
+import { type BuiltInWorkload, PLAIN } from './traits.ts';
 
 export const lease = {
   name: 'lease',
@@ -8,6 +9,7 @@ export const lease = {
   model: 'lease',
   needs: ['acquire'],
   mayRefuse: true,
+  traits: { ...PLAIN, impliedBy: lock.name },
   next({ client, count, key, previous, supports }) {
     const { operation, answer } = previous ?? {};
     const mayHold = operation?.f === 'acquire' && answer?.outcome !== 'fail' && answer?.result !== false;
@@ -16,4 +18,4 @@ export const lease = {
   },
   // A token that was forgotten in the last fault shows only in one more grant.
   last: (keys) => keys.map((key) => ({ f: 'acquire', key, value: 'last-owner' })),
-} satisfies Workload;
+} satisfies BuiltInWorkload;

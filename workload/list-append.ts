@@ -3,8 +3,8 @@
  * changed it. No other workload reveals as much.
  */
 
+import { type BuiltInWorkload, PLAIN } from './traits.ts';
 import { readEach, readOf, transaction } from './transactions.ts';
-import type { Workload } from './workload.ts';
 
 const READ_PERCENT = 60;
 /** Reading before appending exposes lost updates: two transactions that build on the same list. */
@@ -18,6 +18,7 @@ export const listAppend = {
   keys: 5,
   // About 50 appends per list, because reads return the whole list.
   operationsPerKey: 130,
+  traits: PLAIN,
   next: (turn) =>
     transaction(turn, (key) => {
       const drawn = turn.draw(100);
@@ -26,4 +27,4 @@ export const listAppend = {
       return drawn < READ_PERCENT + READ_AND_APPEND_PERCENT ? [readOf(key), append] : [append];
     }),
   last: readEach,
-} satisfies Workload;
+} satisfies BuiltInWorkload;

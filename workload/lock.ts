@@ -3,13 +3,14 @@
  * not know whether it got the lock releases it anyway, under the same owner name.
  */
 
-import type { Workload } from './workload.ts';
+import { type BuiltInWorkload, PLAIN } from './traits.ts';
 
 export const lock = {
   name: 'lock',
   summary: 'locks that are acquired and released, each time with a higher fencing token',
   model: 'fenced-lock',
   needs: ['acquire', 'release'],
+  traits: PLAIN,
   next({ client, draw, key: drawKey, previous }) {
     const value = `client ${client}`;
     const key = previous?.operation.key ?? null;
@@ -20,4 +21,4 @@ export const lock = {
     }
     return { f: 'acquire', key: drawKey(), value };
   },
-} satisfies Workload;
+} satisfies BuiltInWorkload;

@@ -3,7 +3,7 @@
 import { AGREE_MS } from '../checker/models/whole/convergence.ts';
 import { isOffset, isPolled } from '../checker/models/whole/log.ts';
 import type { Json } from '../history/operation.ts';
-import type { Workload } from './workload.ts';
+import { type BuiltInWorkload, PLAIN } from './traits.ts';
 
 /** How far before the highest known offset a poll may start. */
 const LOOK_BACK = 8;
@@ -19,6 +19,7 @@ export const log = {
   model: 'log',
   needs: ['append', 'poll'],
   agreesInMs: AGREE_MS,
+  traits: { ...PLAIN, pollsPastEnd: true },
   next({ draw, key: drawKey, unique, seen }) {
     const key = drawKey();
     if (draw(2) === 0) return { f: 'append', key, value: unique(key) };
@@ -31,4 +32,4 @@ export const log = {
     if (highestIn(result) >= from) return { f: 'poll', key: key as string, value: highestIn(result) + 1 };
     return from <= highestIn(seen) ? 'behind' : null;
   },
-} satisfies Workload;
+} satisfies BuiltInWorkload;

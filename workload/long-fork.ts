@@ -3,8 +3,8 @@
  * sees write A without B, and another sees B without A.
  */
 
+import { type BuiltInWorkload, PLAIN } from './traits.ts';
 import { readEach, readOf, txn } from './transactions.ts';
-import type { Workload } from './workload.ts';
 
 const WRITE_PERCENT = 10;
 const READS = 3;
@@ -17,6 +17,7 @@ export const longFork = {
   needs: ['txn'],
   keys: 5,
   operationsPerKey: 60,
+  traits: PLAIN,
   next(turn) {
     const key = turn.key();
     if (turn.draw(100) < WRITE_PERCENT && turn.unique(key) === 1) return txn([['w', key, 1]]);
@@ -24,4 +25,4 @@ export const longFork = {
     return txn([...keys].map(readOf));
   },
   last: readEach,
-} satisfies Workload;
+} satisfies BuiltInWorkload;

@@ -2,8 +2,9 @@
 
 import { listAppend } from './list-append.ts';
 import { rwRegister } from './rw-register.ts';
+import type { BuiltInWorkload } from './traits.ts';
 import { readOf, type TransactionStep, txn } from './transactions.ts';
-import type { Step, Turn, Workload } from './workload.ts';
+import type { Step, Turn } from './workload.ts';
 
 const STEPS_MAX = 4;
 
@@ -17,12 +18,14 @@ export const txnListAppend = {
   ...listAppend,
   name: 'txn-list-append',
   summary: 'list-append as in Maelstrom: keys in any order',
+  traits: { ...listAppend.traits, variantOf: listAppend.name },
   next: (turn) => mixed('append', turn),
-} satisfies Workload;
+} satisfies BuiltInWorkload;
 
 export const txnRwRegister = {
   ...rwRegister,
   name: 'txn-rw-register',
   summary: 'rw-register as in Maelstrom: blind writes, and keys in any order',
+  traits: { ...rwRegister.traits, variantOf: rwRegister.name },
   next: (turn) => mixed('w', turn),
-} satisfies Workload;
+} satisfies BuiltInWorkload;

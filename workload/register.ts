@@ -4,7 +4,7 @@
  */
 
 import type { Json } from '../history/operation.ts';
-import type { Workload } from './workload.ts';
+import { type BuiltInWorkload, PLAIN } from './traits.ts';
 
 const READ_PERCENT = 50;
 const WRITE_PERCENT = 30;
@@ -14,6 +14,7 @@ export const register = {
   summary: 'reads, unique writes and compare-and-set on short-lived registers',
   model: 'cas-register',
   needs: ['read', 'write'],
+  traits: { ...PLAIN, isRegister: true, allowsManyClients: true },
   next(turn) {
     const key = turn.key();
     const drawn = turn.draw(100);
@@ -28,4 +29,4 @@ export const register = {
     return f === 'write' ? value : ((value as readonly Json[])[1] ?? null);
   },
   last: (keys) => keys.map((key) => ({ f: 'read', key })),
-} satisfies Workload;
+} satisfies BuiltInWorkload;

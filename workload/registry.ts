@@ -23,15 +23,17 @@ import { queue } from './queue.ts';
 import { register } from './register.ts';
 import { rwRegister } from './rw-register.ts';
 import { set } from './set.ts';
+import { AS_WRITTEN, type BuiltInWorkload, type WorkloadTraits } from './traits.ts';
 import { uniqueIds } from './unique-ids.ts';
 import type { Workload } from './workload.ts';
 
 export interface KnownWorkload extends Omit<Workload, 'model' | 'judge'> {
   readonly summary: string;
   readonly model: string | OwnModel;
+  readonly traits: WorkloadTraits;
 }
 
-const BUILT_IN: readonly Workload[] = [
+const BUILT_IN: readonly BuiltInWorkload[] = [
   register,
   kv,
   set,
@@ -58,18 +60,20 @@ const BUILT_IN: readonly Workload[] = [
 ];
 
 export const WORKLOADS: ReadonlyMap<string, KnownWorkload> = new Map(
-  BUILT_IN.map((workload) => [workload.name, knownWorkload(workload.name, workload)]),
+  BUILT_IN.map((workload) => [workload.name, workload]),
 );
 
 export const isBuiltIn = (workload: string): boolean => WORKLOADS.has(workload);
 
-/** Settles what judges a workload that specs call `name`. */
+/** Settles what judges a user's workload that specs call `name`. */
 export function knownWorkload(name: string, { model, judge, ...workload }: Workload): KnownWorkload {
   const own = typeof judge === 'function' ? judge : (model ?? judge ?? 'auto');
   const called = typeof own === 'object' ? (own.name ?? `the model of ${name}`) : name;
+  const isRegister = own === register.model;
   return {
     summary: '',
     ...workload,
+    traits: { ...AS_WRITTEN, isRegister, allowsManyClients: isRegister },
     model: typeof own === 'string' ? own : { ...ownModel(called, own), workload: name },
   };
 }

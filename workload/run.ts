@@ -6,10 +6,9 @@ import { findsSomething, hasRole } from '../history/operation-names.ts';
 import { because, ReasonError } from '../history/reasons/reason.ts';
 import { below, draws } from '../seed/draw.ts';
 import { CalmKey } from './calm-key.ts';
-import { linKv } from './lin-kv.ts';
 import { kindOf, onlyReads } from './operation-kinds.ts';
-import { register } from './register.ts';
 import { RotatingKeys, type WorkloadShape } from './rotating-keys.ts';
+import { AS_WRITTEN, type WorkloadTraits } from './traits.ts';
 import type { Step, Turn, Workload } from './workload.ts';
 
 /** How many times to ask the workload for an operation that the client supports. */
@@ -32,6 +31,7 @@ export interface Kinds {
 }
 
 export class WorkloadRun {
+  readonly traits: WorkloadTraits;
   readonly #workload: Omit<Workload, 'model'>;
   /** The operations that clients support; null means all. */
   readonly #operations: ReadonlySet<string> | null;
@@ -50,15 +50,16 @@ export class WorkloadRun {
   #probed: string | null | undefined;
 
   constructor(
-    workload: Omit<Workload, 'model'>,
+    workload: Omit<Workload, 'model'> & { readonly traits?: WorkloadTraits },
     shape: WorkloadShape & { readonly options?: Turn['options'] | undefined },
     operations: ReadonlySet<string> | null = null,
   ) {
+    this.traits = workload.traits ?? AS_WRITTEN;
     this.#options = shape.options ?? {};
     this.#workload = workload;
     this.#operations = operations;
     this.#readPercent = shape.readPercent;
-    const swaps = [register.next, linKv.next].includes(workload.next as never) && (operations?.has('cas') ?? true);
+    const swaps = this.traits.isRegister && this.traits.isAdjustable && (operations?.has('cas') ?? true);
     const hasCalmKey = shape.bursts === true && swaps;
     this.#keys = new RotatingKeys(shape, draws(shape.seed, `${workload.name}.key`), hasCalmKey);
     this.#calm = hasCalmKey ? new CalmKey(this.#keys) : null;

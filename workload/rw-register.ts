@@ -3,8 +3,8 @@
  * reveals the version order.
  */
 
+import { type BuiltInWorkload, PLAIN } from './traits.ts';
 import { readEach, readOf, transaction } from './transactions.ts';
-import type { Workload } from './workload.ts';
 
 const WRITE_PERCENT = 40;
 
@@ -15,9 +15,10 @@ export const rwRegister = {
   needs: ['txn'],
   keys: 5,
   operationsPerKey: 130,
+  traits: PLAIN,
   next: (turn) =>
     transaction(turn, (key) =>
       turn.draw(100) < WRITE_PERCENT ? [readOf(key), ['w', key, turn.unique(key)]] : [readOf(key)],
     ),
   last: readEach,
-} satisfies Workload;
+} satisfies BuiltInWorkload;

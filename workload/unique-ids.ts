@@ -1,11 +1,12 @@
 /** Clients request IDs; no ID may be issued twice. */
 
-import type { Workload } from './workload.ts';
+import { type BuiltInWorkload, PLAIN } from './traits.ts';
 
 export const uniqueIds = {
   name: 'unique-ids',
   summary: 'ids that must be unique',
   model: 'unique-ids',
   needs: ['generate'],
+  traits: { ...PLAIN, allowsManyClients: true },
   next: () => ({ f: 'generate' }),
-} satisfies Workload;
+} satisfies BuiltInWorkload;

@@ -8,7 +8,6 @@ import { MS } from '../../history/time-units.ts';
 import type { DamagedNode } from '../../nemesis/lost-nodes.ts';
 import { currentLeader, votersNow } from '../../nemesis/targets.ts';
 import type { Elections, RunningSystem } from '../../systems/running-system.ts';
-import { isBuiltIn } from '../../workload/registry.ts';
 import { WorkloadRun } from '../../workload/run.ts';
 import type { Workload } from '../../workload/workload.ts';
 import type { NodeId } from '../../world/world.ts';
@@ -225,8 +224,8 @@ export class Driver {
     const converges = workload.agreesInMs !== null;
     // In the simulator, the system's invariants watch each node, so one new connection is proof enough.
     const connects = system.provesService && spec.world === 'simulator';
-    // A user's own workload may have rules against writing a key again.
-    const usedKeys = isBuiltIn(spec.workload) && !workload.mayRefuse ? [...clients.changedKeys] : [];
+    // A workload's own rules may forbid writing a key again.
+    const usedKeys = workload.traits.hasOwnRules || workload.mayRefuse ? [] : [...clients.changedKeys];
     const probeWith = (kinds: readonly string[]) =>
       recover(this.#trial, () => this.#members(), kinds, result.service ?? null, this.#isSharded);
 

@@ -10,7 +10,6 @@ import { AGREE_MS } from '../../checker/models/whole/convergence.ts';
 import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import { keysOf } from '../../workload/operation-kinds.ts';
-import { isBuiltIn } from '../../workload/registry.ts';
 import type { NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { findsAbsences, judgingOf } from '../verdict/judging.ts';
@@ -39,7 +38,7 @@ export function* finalReads(trial: Trial, nodes: readonly NodeId[]): Steps<Final
   const { clock } = system.world;
   const { agreesInMs } = workload;
   const { withRealClock = (work) => work() } = system;
-  const waitedMs = Math.max(spec.recoveryMs, isBuiltIn(spec.workload) ? 0 : (agreesInMs ?? 0));
+  const waitedMs = Math.max(spec.recoveryMs, workload.traits.statesAgreeTime ? (agreesInMs ?? 0) : 0);
   const reader = new Reader(trial, nodes, waitedMs * MS);
   const usual = judgingOf(spec);
   const patient = { ...usual, waitedMs };
@@ -133,8 +132,8 @@ class Reader {
 
   /** Whether this polls beyond every offset that a client has seen. Nothing acknowledged is there, so a store may refuse it. */
   #isPastEnd(invocation: Invocation): boolean {
-    const { spec, workload } = this.#trial;
-    return invocation.f === 'poll' && isBuiltIn(spec.workload) && workload.readOn(invocation, []) !== 'behind';
+    const { workload } = this.#trial;
+    return invocation.f === 'poll' && workload.traits.pollsPastEnd && workload.readOn(invocation, []) !== 'behind';
   }
 }
 

@@ -6,7 +6,6 @@
 import type { Invocation } from '../../history/operation.ts';
 import type { Answer } from '../../systems/running-system.ts';
 import { onlyReads } from '../../workload/operation-kinds.ts';
-import { isBuiltIn } from '../../workload/registry.ts';
 import type { Client, Trial } from './clients.ts';
 
 /** How many reads follow a write of unknown outcome, on a node that has no reader. */
@@ -21,8 +20,8 @@ export class Readers {
   constructor({ spec, workload, clients: { nodes: homes } }: Trial) {
     const { readers, clients } = spec;
     const nodes = homes.length;
-    // Stale reads are no finding where nodes only converge, and a user's workload may give its clients roles of its own.
-    const fits = readers && nodes > 1 && isBuiltIn(spec.workload) && workload.agreesInMs === null;
+    // Stale reads are no finding where nodes only converge.
+    const fits = readers && nodes > 1 && workload.traits.isAdjustable && workload.agreesInMs === null;
     this.#nodes = nodes;
     this.#count = fits && workload.kinds().canOnlyRead ? Math.min(nodes, clients - nodes) : null;
   }

@@ -6,7 +6,6 @@ import { because, type Reason } from '../../history/reasons/reason.ts';
 import { listed } from '../../reports/wording.ts';
 import { oneLine } from '../../runtime/visible.ts';
 import { callOf, kindOf } from '../../workload/operation-kinds.ts';
-import { isBuiltIn } from '../../workload/registry.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import type { Exchange } from '../phases/probe.ts';
 import { systemOf, workloadOf } from '../spec/definitions.ts';
@@ -45,8 +44,8 @@ function lackOfService(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
     return { anomaly: stall(spec, drive, 'no-progress', summary, nodes, null) };
   }
   const { f } = exchange.invocation;
-  // A user's own operation may be refused for good reasons, such as a sale after the last ticket.
-  if (exchange.answer.outcome === 'fail' && !isBuiltIn(spec.workload) && !changesState(f) && !dependsOnState(f))
+  const { hasOwnRules } = workloadOf(spec).traits;
+  if (exchange.answer.outcome === 'fail' && hasOwnRules && !changesState(f) && !dependsOnState(f))
     return {
       doubt: because('recovery-refused', { name: f, failure: failure(exchange) }),
     };

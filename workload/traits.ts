@@ -1,0 +1,44 @@
+/** What trials and hunts may assume about a workload. They decide by these traits, and never by its name. */
+
+import type { Workload } from './workload.ts';
+
+export interface WorkloadTraits {
+  /** Clients have no roles, and keys no meaning. So a trial may let some clients only read, and a hunt vary the load. */
+  readonly isAdjustable: boolean;
+  /** A working store may refuse an operation for a reason of its own, such as a sale after the last ticket. */
+  readonly hasOwnRules: boolean;
+  /** Its `agreesInMs` is the store's promise, so the final reads wait that long even if the recovery time is shorter. */
+  readonly statesAgreeTime: boolean;
+  /** Its final polls go on past the last known offset, where a store may refuse them. */
+  readonly pollsPastEnd: boolean;
+  /** It reads and overwrites single values. A key's history is then quick to check, however long it is. */
+  readonly isRegister: boolean;
+  /** Otherwise, checking can take exponential time in the number of clients on a key. */
+  readonly allowsManyClients: boolean;
+  /** The workload of which this is Maelstrom's variant. A hunt takes a variant only if it is named. */
+  readonly variantOf: string | null;
+  /** A stricter workload: whatever passes that one passes this one. */
+  readonly impliedBy: string | null;
+}
+
+export interface BuiltInWorkload extends Omit<Workload, 'judge'> {
+  readonly summary: string;
+  readonly model: string;
+  readonly needs: readonly string[];
+  readonly traits: WorkloadTraits;
+}
+
+/** All clients draw from the same operations of a built-in model. */
+export const PLAIN: WorkloadTraits = {
+  isAdjustable: true,
+  hasOwnRules: false,
+  statesAgreeTime: false,
+  pollsPastEnd: false,
+  isRegister: false,
+  allowsManyClients: false,
+  variantOf: null,
+  impliedBy: null,
+};
+
+/** A user's workload runs as it was written. */
+export const AS_WRITTEN: WorkloadTraits = { ...PLAIN, isAdjustable: false, hasOwnRules: true, statesAgreeTime: true };
