@@ -232,6 +232,8 @@ export interface TrialSystem {
   /** Its nodes are ordinary programs, also in the simulator. Only a probe can show whether they repeat there. */
   readonly runsPrograms?: boolean;
   readonly promises?: Promises;
+  /** Names of the invariants that its file states. */
+  readonly invariants?: readonly string[];
   readonly selfTest?: SelfTest;
   /** The fault capabilities in each world that the system runs in. */
   readonly worlds: { readonly [kind in WorldKind]?: ReadonlySet<Capability> };

@@ -12,11 +12,13 @@ export interface WorldTraits {
   readonly startsCalm: boolean;
   /** A trial needs no ports and leaves nothing behind if it is ended by force, so it may run on a worker thread. */
   readonly isSelfContained: boolean;
+  /** The state of all nodes can be read between two events, which invariants need. */
+  readonly showsNodeState: boolean;
 }
 
 const TRAITS: Readonly<Record<WorldKind, WorldTraits>> = {
-  processes: { repeats: false, hasRealTime: true, startsCalm: true, isSelfContained: false },
-  simulator: { repeats: true, hasRealTime: false, startsCalm: false, isSelfContained: true },
+  processes: { repeats: false, hasRealTime: true, startsCalm: true, isSelfContained: false, showsNodeState: false },
+  simulator: { repeats: true, hasRealTime: false, startsCalm: false, isSelfContained: true, showsNodeState: true },
 };
 
 /** For a spec or a stored trial. A history that was imported has the traits of real processes. */

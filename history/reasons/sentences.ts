@@ -80,6 +80,8 @@ export const SENTENCES = {
     `client.cas answered ${answer}: it must return true, or false if the value did not match`,
   'answer-not-json': ({ name, answer }: Texts<'name' | 'answer'>) =>
     `${name} answered ${answer}, which is not a JSON value`,
+  'workload-mistaken': ({ name, workload, cause }: Texts<'name' | 'workload' | 'cause'>) =>
+    `${name} of the workload "${workload}" failed: ${cause}`,
   'workload-unsupported': ({ name }: Texts<'name'>) =>
     `the workload "${name}" uses no operation that the system's client supports`,
   'nothing-listens': ({ addresses }: Texts<'addresses'>) => `nothing listens at ${addresses}`,

@@ -27,6 +27,7 @@ export function nodeSystem(definition: NodeDefinition, file: string): TrialSyste
     size: { usual: definition.nodes ?? NODES },
     options: optionsSchema(definition.options ?? {}),
     operations: new Set(definition.operations),
+    invariants: Object.keys(definition.invariants ?? {}),
     worlds: { processes: CAPABILITIES, simulator: CAPABILITIES },
     async start(plan, settings, observer, watching) {
       const past = plan.world === 'simulator' ? importPastHost(file) : null;
