@@ -138,6 +138,7 @@ function judgeReading(
       const recorded = parts.length === 1 ? operations : recordedPart(operations, checkedPart);
       const anomaly = explainAnomaly({
         model,
+        historyModel,
         initial,
         key: name,
         rejection,

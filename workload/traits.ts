@@ -3,11 +3,11 @@
 import type { Workload } from './workload.ts';
 
 export interface WorkloadTraits {
-  /** Clients have no roles, and keys no meaning. So a trial may let some clients only read, and a hunt vary the load. */
+  /** Clients have no roles, and keys no meaning. A trial may let some only read, and a hunt may vary the load. */
   readonly isAdjustable: boolean;
   /** A working store may refuse an operation for a reason of its own, such as a sale after the last ticket. */
   readonly hasOwnRules: boolean;
-  /** Its `agreesInMs` is the store's promise, so the final reads wait that long even if the recovery time is shorter. */
+  /** Its `agreesInMs` is the store's promise, so the final reads wait at least that long. */
   readonly statesAgreeTime: boolean;
   /** Its final polls go on past the last known offset, where a store may refuse them. */
   readonly pollsPastEnd: boolean;

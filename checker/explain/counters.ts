@@ -42,8 +42,8 @@ function boundsOf(calls: readonly Call[], answer: Call, count: number, earlier?:
 const UNRETURNED_MAX = 16;
 
 /** Confirms a count that is out of bounds by summing the adds again, one by one. Its proof is the one or two reads. */
-export function recounted({ model, calls, initial }: Part, timeline: Timeline<unknown, unknown>): Found | null {
-  if (model !== 'counter' || calls.length - timeline.completed <= UNRETURNED_MAX) return null;
+export function recounted({ calls, initial }: Part, timeline: Timeline<unknown, unknown>): Found | null {
+  if (calls.length - timeline.completed <= UNRETURNED_MAX) return null;
   const reads = (outOfBounds(timeline as Timeline<CounterInput, CounterOutput>, Number(initial)) ?? []).flatMap(
     (at) => calls[at] ?? [],
   );

@@ -5,8 +5,8 @@ import type { History } from '../models/etcd/revisions.ts';
 import type { Timeline } from '../porcupine-ts/src/timeline.ts';
 import { type Call, type Found, found, type Part } from './part.ts';
 
-export function revisionAnomaly({ model, isOver }: Part, timeline: Timeline<unknown, unknown>): Found | null {
-  const keys = model === 'etcd' ? followKeys(timeline as History, isOver) : null;
+export function revisionAnomaly({ isOver }: Part, timeline: Timeline<unknown, unknown>): Found | null {
+  const keys = followKeys(timeline as History, isOver);
   if (keys === null || !('culprit' in keys)) return null;
   const { culprit, summary, others } = keys;
   const proof = [...new Set([culprit, ...others])].sort((a, b) => a.call - b.call);

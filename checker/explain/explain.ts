@@ -5,25 +5,18 @@
  */
 
 import type { Json, Operation } from '../../history/operation.ts';
+import type { HistoryModel } from '../models/history-model.ts';
 import type { Rejection } from '../porcupine-ts/src/explain/violation.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import type { Violation } from '../porcupine-ts/src/outcome.ts';
-import type { Timeline } from '../porcupine-ts/src/timeline.ts';
 import type { Anomaly } from '../verdict.ts';
-import { counterAnomaly, recounted } from './counters.ts';
-import { revisionAnomaly } from './etcd.ts';
 import { KINDS } from './kinds.ts';
-import { idAnomaly, lockAnomaly, twoHolders } from './locks.ts';
 import { type Call, type Found, type Part, shown } from './part.ts';
 import { type CheckedModel, searchBriefly, smallCore, tryEveryOrder } from './proof.ts';
-import { queueAnomaly } from './queues.ts';
-import { refusedCas, registerAnomalies } from './registers.ts';
-import { setAnomalies, setAnomaly } from './sets.ts';
-import { textAnomalies } from './texts.ts';
-import { transactionAnomaly } from './transactions.ts';
 
 export interface Rejected {
   readonly model: CheckedModel;
+  readonly historyModel: Pick<HistoryModel, 'explainers' | 'traits'>;
   readonly initial: Json;
   readonly key: string | null;
   /** The operations as the checker saw them, and where its search got stuck. */
@@ -33,32 +26,6 @@ export interface Rejected {
   readonly finalFrom: number;
   readonly timeMs: number;
 }
-
-/** Detectors that scan a whole partition and yield anomalies with proofs. They scale no worse than the check itself. */
-const IN_WHOLE: {
-  readonly [model: string]: readonly ((part: Part, timeline: Timeline<unknown, Value>) => Iterable<Found>)[];
-} = {
-  register: [registerAnomalies],
-  'cas-register': [registerAnomalies],
-  kv: [registerAnomalies, textAnomalies],
-  set: [setAnomalies],
-  'fenced-lock': [twoHolders],
-};
-
-/** Classifiers for a small core that is already confirmed. They return null if no kind fits. */
-const OF_CORE: { readonly [model: string]: (part: Part, core: readonly Call[]) => Found | null } = {
-  'cas-register': refusedCas,
-  kv: (part, core) => refusedCas(part, core) ?? transactionAnomaly(part, core),
-  queue: queueAnomaly,
-  stack: queueAnomaly,
-  'priority-queue': queueAnomaly,
-  set: setAnomaly,
-  counter: counterAnomaly,
-  mutex: lockAnomaly,
-  'fenced-lock': lockAnomaly,
-  'unique-ids': idAnomaly,
-  semaphore: lockAnomaly,
-};
 
 /** The fraction of the time limit spent scanning the whole partition. The rest is spent finding a small core. */
 const WHOLE_SHARE = 0.4;
@@ -70,29 +37,29 @@ const CORE_MS = 5000;
  */
 export function explainAnomaly(rejected: Rejected): Anomaly | readonly number[] | null {
   const { model, initial, timeMs, operations, rejection } = rejected;
+  const { inWhole = [], byRecounting, byRevisions, ofCore } = rejected.historyModel.explainers ?? {};
   const started = performance.now();
   const until = started + WHOLE_SHARE * timeMs;
   const calls = rejection.timeline.operations as readonly Call[];
   const part: Part = {
-    model: model.name,
     initial,
     calls,
     recorded: operations,
     finalFrom: rejected.finalFrom,
     isOver: () => performance.now() > until,
   };
-  for (const find of IN_WHOLE[model.name] ?? [])
+  for (const find of inWhole)
     for (const one of find(part, rejection.timeline)) {
       const violation = tryEveryOrder(model, one.proof ?? []);
       if (violation !== null) return anomalyOf(rejected, violation, one);
       if (part.isOver()) break;
     }
-  const count = recounted(part, rejection.timeline);
+  const count = byRecounting?.(part, rejection.timeline) ?? null;
   if (count !== null) {
     const text = `No choice among the adds ${count.proof?.[1] ? 'between these reads' : 'before this read'} gives this count.`;
     return argued(rejected, count, 'recounting', text);
   }
-  const misfit = revisionAnomaly(part, rejection.timeline);
+  const misfit = byRevisions?.(part, rejection.timeline) ?? null;
   if (misfit !== null) {
     // Any late answer is impossible in an empty store, so a search of the core alone would confirm nothing.
     const { outcome, linearization } = searchBriefly(model, calls);
@@ -103,7 +70,7 @@ export function explainAnomaly(rejected: Rejected): Anomaly | readonly number[] 
   if (core === null) return null;
   if ('order' in core) return core.order;
   const ids = new Set(core.core);
-  const kind = OF_CORE[model.name]?.(
+  const kind = ofCore?.(
     part,
     calls.filter(({ id }) => ids.has(id)),
   );
@@ -127,7 +94,7 @@ function argued(rejected: Rejected, kind: Found, confirmedBy: string | null, tex
   return { ...anomalyOf(rejected, violation, kind), confirmedBy, argument: [{ text, operations: core }] };
 }
 
-function anomalyOf({ key, operations, model }: Rejected, violation: Violation, kind: Found | null): Anomaly {
+function anomalyOf({ key, operations, historyModel }: Rejected, violation: Violation, kind: Found | null): Anomaly {
   const { core, about, startsFrom, confirmedBy, minimal, longest, stuckAt } = violation;
   // Failed and later operations are not part of the proof, but the sentence mentions them.
   const roles = kind === null ? [] : KINDS[kind.kind].roles.map((role) => Number(kind.facts[role]));
@@ -139,6 +106,7 @@ function anomalyOf({ key, operations, model }: Rejected, violation: Violation, k
   const suspect = stuckAt === startsFrom?.operation ? (core.findLast((id) => id !== stuckAt) ?? stuckAt) : stuckAt;
   const culprit = kind?.answer ?? (isOnlyOne ? blocked.id : suspect);
   const answer = operations.find(({ index }) => index === culprit);
+  const isSet = historyModel.traits.holds === 'set';
   return {
     violation: 'linearizability',
     shape: kind?.kind ?? 'no-order',
@@ -147,9 +115,7 @@ function anomalyOf({ key, operations, model }: Rejected, violation: Violation, k
     confirmedBy,
     culprit,
     at: answer?.completedAt ?? answer?.invokedAt ?? 0,
-    argument: stepsOf(violation, model.name === 'set', (id) =>
-      model.name === 'set' ? wholeRead(operations, id, kind) : null,
-    ),
+    argument: stepsOf(violation, isSet, (id) => (isSet ? wholeRead(operations, id, kind) : null)),
     facts: {
       ...kind?.facts,
       ...(kind === null ? { minimal } : {}),

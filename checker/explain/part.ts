@@ -29,8 +29,6 @@ export interface Call {
 
 /** A part of a history that the checker rejected. */
 export interface Part {
-  /** The model's own name. */
-  readonly model: string;
   readonly initial: Json;
   readonly calls: readonly Call[];
   /** The same operations as recorded, including failed ones. */

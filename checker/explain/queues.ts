@@ -4,10 +4,17 @@ import type { Value } from '../porcupine-ts/src/model.ts';
 import { precedes } from '../porcupine-ts/src/models/queues.ts';
 import { type Call, endOf, type Found, found, identity, isBefore, type Part } from './part.ts';
 
+/** Whether the element of one put must come out before that of another. */
+type Order = (put: Call, other: Call) => boolean;
+
+export const oldestFirst: Order = (put, other) => isBefore(put, other);
+export const newestFirst: Order = (put, other) => isBefore(other, put);
+export const smallestFirst: Order = (put, other) => precedes(put.input.value ?? null, other.input.value ?? null);
+
 const putsOf = ({ calls }: Part, value: Value): readonly Call[] =>
   calls.filter(({ input }) => input.f === 'put' && identity(input.value ?? null) === identity(value));
 
-export function queueAnomaly(part: Part, core: readonly Call[]): Found | null {
+export function queueAnomaly(part: Part, core: readonly Call[], comesFirst: Order): Found | null {
   const answers = core.filter(({ input, output }) => input.f !== 'put' && output !== undefined).reverse();
   for (const answer of answers) {
     const value = answer.output ?? null;
@@ -28,16 +35,12 @@ export function queueAnomaly(part: Part, core: readonly Call[]): Found | null {
     if (other !== undefined && takes.length + Number(!takes.includes(answer)) > puts.length)
       return found('taken-twice', { ...roles, other: other.id }, { times: puts.length });
   }
-  return passedOver(part, core, answers);
+  return passedOver(part, core, answers, comesFirst);
 }
 
 /** Finds a result that skipped an element, although that element should have come out first. */
-function passedOver(part: Part, core: readonly Call[], answers: readonly Call[]): Found | null {
+function passedOver(part: Part, core: readonly Call[], answers: readonly Call[], comesFirst: Order): Found | null {
   const puts = core.filter(({ input }) => input.f === 'put');
-  const comesFirst = (put: Call, own: Call): boolean => {
-    if (part.model === 'queue') return isBefore(put, own);
-    return part.model === 'stack' ? isBefore(own, put) : precedes(put.input.value ?? null, own.input.value ?? null);
-  };
   for (const answer of [...answers].reverse())
     for (const put of puts) {
       const value = identity(put.input.value ?? null);

@@ -57,7 +57,7 @@ type Events = Pick<Timeline<unknown, unknown>, 'events' | 'slots'>;
  * @param timeline of `part.calls`, which must be in call order
  */
 export function* registerAnomalies(part: Part, timeline: Events): Generator<Found> {
-  if (part.model === 'kv' && part.calls.some(({ input }) => input.f === 'append' || input.f === 'txn')) return;
+  if (part.calls.some(({ input }) => input.f === 'append' || input.f === 'txn')) return;
   const { values, unwritten, replaced } = scan(part, timeline);
   for (const read of unwritten.sort((a, b) => a.id - b.id)) {
     const seen = seenBy(read) ?? null;

@@ -1,8 +1,9 @@
 /** Finds the simplest `--initial` that explains a history's first reads, and says what the verdict would be with it. */
 
 import type { JudgeOptions } from '../judge-options.ts';
-import { COLLECTIONS } from '../models/first-values.ts';
 import type { Guess } from '../models/likely-initial.ts';
+import { modelTraits } from '../models/registry.ts';
+import { isCollection } from '../models/traits.ts';
 import type { Verdict } from '../verdict.ts';
 
 const SHOWN_MAX = 5;
@@ -26,7 +27,7 @@ function noteOn({ initial, values }: Guess, { valid, model }: Verdict): string {
   const few = (all: readonly string[], joint: string): string =>
     `${all.slice(0, SHOWN_MAX).join(joint)}${all.length > SHOWN_MAX ? ', …' : ''}`;
   const lacks = values.map(([key, value]) => {
-    const held = (COLLECTIONS.has(model) ? [value].flat() : [value]).map((one) => JSON.stringify(one));
+    const held = (isCollection(modelTraits(model)) ? [value].flat() : [value]).map((one) => JSON.stringify(one));
     return `${key ?? `the ${model.replace('cas-', '')}`} did not hold ${few(held, ', ')}`;
   });
   const lacked = `${few(lacks, ' or ')} before the test`;

@@ -8,9 +8,8 @@ import { reasoned, reasonsOf } from '../../history/reasons/reason.ts';
 import { judge } from '../judge.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from '../judge-options.ts';
 import { tellsSomething } from '../linearizability.ts';
-import { COLLECTION_ORDER_NOTE } from '../models/collections.ts';
 import { likelyInitials } from '../models/likely-initial.ts';
-import { OFFERED_MODELS } from '../models/registry.ts';
+import { builtInModel } from '../models/registry.ts';
 import type { Verdict } from '../verdict.ts';
 import { initialHint } from './initial-hint.ts';
 import { withNumbersForTexts } from './numeric-texts.ts';
@@ -25,7 +24,7 @@ export async function withOtherReadings(
   options: JudgeOptions,
   isInitialSettled: boolean,
 ): Promise<Verdict> {
-  const model = OFFERED_MODELS.find(({ name }) => name === verdict.model);
+  const model = builtInModel(verdict.model);
   if (model === undefined) return verdict;
   const until = performance.now() + (options.timeMs ?? DEFAULT_TIME_MS) - verdict.statistics.ms;
   const judgeWith = (other: JudgeOptions, read = operations): Promise<Verdict> => {
@@ -51,9 +50,8 @@ export async function withOtherReadings(
   const nilReaders = new Set(operations.filter((one) => !tellsSomething(one)).map(({ index }) => index));
   const hasNilRead =
     nilReaders.size > 0 && verdict.anomalies.every(({ core }) => core.some((at) => nilReaders.has(at)));
-  for (const [models, other, note] of WEAKER)
-    if (models.includes(model.name) && (other.nilReads === undefined || hasNilRead) && (await passes(other)))
-      return noted(verdict, note);
+  for (const { options: other, note } of model.otherReadings ?? [])
+    if ((other.nilReads === undefined || hasNilRead) && (await passes(other))) return noted(verdict, note);
   if (hint?.verdict.valid !== false) return hint === null ? verdict : noted(verdict, hint.note);
   // A core must be a violation by itself. If it is one only with the initial value, it needs the first read that shows that value.
   const [first, ...others] = hint.verdict.anomalies;
@@ -64,29 +62,3 @@ export async function withOtherReadings(
   const core = [...new Set([...first.core, ...(shown?.core ?? [])])].sort((a, b) => a - b);
   return noted({ ...hint.verdict, anomalies: [{ ...first, core }, ...others] }, hint.note);
 }
-
-const eventually = (model: string): string =>
-  `a violation only if reads must be up to date; as an eventually consistent store it passes: --model ${model}`;
-
-/** Other tools' defaults, and weaker promises that a store may have meant. */
-const WEAKER: readonly (readonly [models: readonly string[], options: JudgeOptions, note: string])[] = [
-  [['queue'], { model: 'unordered-queue' }, COLLECTION_ORDER_NOTE],
-  [
-    ['queue', 'unordered-queue'],
-    { model: 'total-queue' },
-    'no element was lost; if that is the whole promise, it passes: --model total-queue',
-  ],
-  [['set'], { model: 'g-set' }, eventually('g-set')],
-  [['set'], { model: 'set-full' }, eventually('set-full')],
-  [['counter'], { model: 'pn-counter' }, eventually('pn-counter')],
-  [
-    ['bank'],
-    { negativeBalances: true },
-    'the total holds; if accounts may be overdrawn, it passes: --negative-balances',
-  ],
-  [
-    ['register', 'cas-register', 'bank'],
-    { nilReads: 'any' },
-    'a violation only if a read of nil found nothing; if its result is unknown, as in Knossos, it passes: --nil-reads any',
-  ],
-];

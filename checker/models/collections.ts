@@ -3,17 +3,31 @@
 import { countLeading, groupBy } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { type Functions, namesOf, PRIORITY_QUEUE, QUEUE, SET, STACK } from '../../history/operation-names.ts';
+import { newestFirst, oldestFirst, queueAnomaly, smallestFirst } from '../explain/queues.ts';
+import { setAnomalies, setAnomaly } from '../explain/sets.ts';
 import type { Model, Value } from '../porcupine-ts/src/model.ts';
 import { priorityQueue, type QueueInput, queue, stack } from '../porcupine-ts/src/models/queues.ts';
 import { set } from '../porcupine-ts/src/models/set.ts';
 import type { CheckOperation } from '../porcupine-ts/src/operation.ts';
-import { type HistoryModel, type Meaning, perKey, shortJson, wrongOperation } from './history-model.ts';
+import {
+  eventually,
+  type HistoryModel,
+  type Meaning,
+  type OtherReading,
+  perKey,
+  shortJson,
+  wrongOperation,
+} from './history-model.ts';
+import { ORDERED } from './traits.ts';
 
 export const setModel: HistoryModel = {
   name: 'set',
   summary: 'a set: add, remove or look up an element, or read all elements',
   conventions:
     'add v, remove v (result true or false: whether it changed anything, if reported), contains v → true or false, read → list',
+  traits: { ...ORDERED, holds: 'set', readBack: 'list' },
+  otherReadings: [eventually('g-set'), eventually('set-full')],
+  explainers: { inWhole: [setAnomalies], ofCore: setAnomaly },
   functions: SET,
   takes: ['initial', 'nilReads'],
   recognises(operations) {
@@ -44,22 +58,14 @@ export const setModel: HistoryModel = {
   },
 };
 
-const queueLike = (
-  name: string,
-  summary: string,
-  checked: () => Model<unknown, unknown, Value>,
-  functions: Functions,
-): HistoryModel => {
+const queueLike = (functions: Functions): Omit<HistoryModel, 'name' | 'summary' | 'traits' | 'checked'> => {
   const [put, take, peek] = (['puts', 'takes', 'reads'] as const).map((role) => namesOf(functions, role).join(' or '));
   return {
-    name,
-    summary,
     conventions: `${put} v, ${take} → v, ${peek} → v; null if empty${functions !== STACK ? '; drain → [v, …], read as that many dequeues' : ''}`,
     functions,
     takes: ['initial'],
     initial: null,
     byKey: true,
-    checked,
     meaning(operation): Meaning {
       const { f, key, value, result, outcome } = operation;
       if (functions[f] === 'puts') {
@@ -82,19 +88,43 @@ export function answersOf(operations: readonly Operation[]): Json[] {
   return operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok').map(({ result }) => result);
 }
 
-export const queueModel = queueLike('queue', 'a queue: first in, first out', () => perKey(queue()), QUEUE);
+const IN_ANY_ORDER: OtherReading = {
+  options: { model: 'unordered-queue' },
+  note: 'a violation only if the queue promises an order; without one it passes: --model unordered-queue',
+};
 
-export const stackModel = queueLike('stack', 'a stack: last in, first out', () => perKey(stack()), STACK);
+const AT_LEAST_ONCE: OtherReading = {
+  options: { model: 'total-queue' },
+  note: 'no element was lost; if that is the whole promise, it passes: --model total-queue',
+};
 
-export const priorityQueueModel = queueLike(
-  'priority-queue',
-  'a priority queue: the smallest first, by number or else by text',
-  () => perKey(priorityQueue()),
-  PRIORITY_QUEUE,
-);
+export const queueModel: HistoryModel = {
+  ...queueLike(QUEUE),
+  name: 'queue',
+  summary: 'a queue: first in, first out',
+  traits: { ...ORDERED, holds: 'queue', readBack: 'value' },
+  otherReadings: [IN_ANY_ORDER, AT_LEAST_ONCE],
+  explainers: { ofCore: (part, core) => queueAnomaly(part, core, oldestFirst) },
+  checked: () => perKey(queue()),
+};
 
-export const COLLECTION_ORDER_NOTE =
-  'a violation only if the queue promises an order; without one it passes: --model unordered-queue';
+export const stackModel: HistoryModel = {
+  ...queueLike(STACK),
+  name: 'stack',
+  summary: 'a stack: last in, first out',
+  traits: { ...ORDERED, holds: 'stack', readBack: 'value' },
+  explainers: { ofCore: (part, core) => queueAnomaly(part, core, newestFirst) },
+  checked: () => perKey(stack()),
+};
+
+export const priorityQueueModel: HistoryModel = {
+  ...queueLike(PRIORITY_QUEUE),
+  name: 'priority-queue',
+  summary: 'a priority queue: the smallest first, by number or else by text',
+  traits: { ...ORDERED, holds: 'queue', readBack: null },
+  explainers: { ofCore: (part, core) => queueAnomaly(part, core, smallestFirst) },
+  checked: () => perKey(priorityQueue()),
+};
 
 /** The sorted elements, and the number of takes with unknown outcome. Each such take may have removed any element. */
 interface Heap {
@@ -143,9 +173,11 @@ const inAnyOrder: Model<Heap, QueueInput, Value> = {
   },
 };
 
-export const unorderedQueueModel = queueLike(
-  'unordered-queue',
-  'a queue that returns each element once, in any order',
-  () => perKey(inAnyOrder),
-  QUEUE,
-);
+export const unorderedQueueModel: HistoryModel = {
+  ...queueLike(QUEUE),
+  name: 'unordered-queue',
+  summary: 'a queue that returns each element once, in any order',
+  traits: { ...ORDERED, holds: 'queue', readBack: 'value' },
+  otherReadings: [AT_LEAST_ONCE],
+  checked: () => perKey(inAnyOrder),
+};

@@ -3,16 +3,30 @@
 import Big from 'big.js';
 import type { Json, Operation } from '../../history/operation.ts';
 import { COUNTER, LOCK } from '../../history/operation-names.ts';
+import { counterAnomaly, recounted } from '../explain/counters.ts';
+import { lockAnomaly } from '../explain/locks.ts';
 import { counter } from '../porcupine-ts/src/models/counter.ts';
 import { mutex, semaphore } from '../porcupine-ts/src/models/locks.ts';
 import { answersOf } from './collections.ts';
 import { decimalOf, isFine, placesOf, withoutRoundingError } from './decimals.ts';
-import { type HistoryModel, type Meaning, ModelError, perKey, shortJson, wrongOperation } from './history-model.ts';
+import {
+  eventually,
+  type HistoryModel,
+  type Meaning,
+  ModelError,
+  perKey,
+  shortJson,
+  wrongOperation,
+} from './history-model.ts';
+import { ORDERED } from './traits.ts';
 
 export const counterModel: HistoryModel = {
   name: 'counter',
   summary: 'a counter with adds and reads',
   conventions: 'add n, inc n, dec n (n defaults to 1), read → n, add-and-get n → n',
+  traits: { ...ORDERED, holds: 'count', readBack: 'sum' },
+  otherReadings: [eventually('pn-counter')],
+  explainers: { byRecounting: recounted, ofCore: counterAnomaly },
   functions: COUNTER,
   takes: ['initial', 'nilReads'],
   recognises: (operations) =>
@@ -91,6 +105,8 @@ export const mutexModel: HistoryModel = {
   name: 'mutex',
   summary: 'a lock that only its owner can release; not reentrant',
   conventions: 'acquire, release; both return false if refused. The value names the owner (default: the process)',
+  traits: { ...ORDERED, holds: 'other', readBack: null, finalReads: 'none' },
+  explainers: { ofCore: lockAnomaly },
   functions: LOCK,
   initial: null,
   byKey: true,
@@ -103,6 +119,8 @@ export const semaphoreModel: HistoryModel = {
   summary: 'a lock with several permits; --initial sets how many',
   conventions:
     'acquire, release; both return false if refused. Each moves one permit, so the value must be a name, 1 or empty',
+  traits: { ...ORDERED, holds: 'other', readBack: null, finalReads: 'none' },
+  explainers: { ofCore: lockAnomaly },
   takes: ['initial'],
   functions: LOCK,
   initial: null,

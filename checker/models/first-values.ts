@@ -9,11 +9,10 @@ import { namesOf } from '../../history/operation-names.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import type { Anomaly, Verdict } from '../verdict.ts';
 import { type HistoryModel, plainName } from './history-model.ts';
+import { isCollection } from './traits.ts';
 
 /** Initial values by key (null in a history without keys). A collection can have several. */
 type FirstValues = ReadonlyMap<string | null, readonly Json[]>;
-
-export const COLLECTIONS: ReadonlySet<string> = new Set(['set', 'queue', 'stack', 'priority-queue', 'unordered-queue']);
 
 /**
  * Interprets `--initial`: either one value for all keys, or an object that maps the history's keys to their values. Per-key values become
@@ -25,7 +24,7 @@ export function initialFor(
   given: Json | undefined,
 ): { readonly initial: Value; readonly opening: readonly Operation[] } {
   if (given === undefined || given === null) return { initial: model.initial, opening: [] };
-  if (COLLECTIONS.has(model.name)) {
+  if (isCollection(model.traits)) {
     const isByKey = typeof given === 'object' && !Array.isArray(given);
     const held = isByKey ? Object.entries(given) : [...keysOf(operations)].map((key) => [key, given] as const);
     const elements = new Map(held.map(([key, list]) => [key, Array.isArray(list) ? list : [list]]));

@@ -3,7 +3,10 @@
 import { groupBy } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { type Functions, findsSomething } from '../../history/operation-names.ts';
+import type { Explainers } from '../explain/explainers.ts';
+import type { JudgeOptions } from '../judge-options.ts';
 import type { Model, Partition, Value } from '../porcupine-ts/src/model.ts';
+import type { ModelTraits } from './traits.ts';
 
 /** The model cannot interpret an operation. `operation` is its index, or null if no single operation is at fault. */
 export class ModelError extends Error {
@@ -22,12 +25,35 @@ export interface Meaning {
   readonly output: Value | undefined;
 }
 
+/** Another tool's default, or a weaker promise that a store may have meant. */
+export interface OtherReading {
+  readonly options: JudgeOptions;
+  /** What to tell if a file with a violation passes with these options. */
+  readonly note: string;
+}
+
+export const NIL_AS_UNKNOWN: OtherReading = {
+  options: { nilReads: 'any' },
+  note:
+    'a violation only if a read of nil found nothing; ' +
+    'if its result is unknown, as in Knossos, it passes: --nil-reads any',
+};
+
+export const eventually = (model: string): OtherReading => ({
+  options: { model },
+  note: `a violation only if reads must be up to date; as an eventually consistent store it passes: --model ${model}`,
+});
+
 export interface NamedModel {
   /** The name that --model accepts. */
   readonly name: string;
+  /** Maelstrom's name for it, which --model accepts too. */
+  readonly synonym?: string;
   readonly summary: string;
   /** A one-line description of the operation format, shown in --help and the reference. */
   readonly conventions: string;
+  readonly traits: ModelTraits;
+  readonly otherReadings?: readonly OtherReading[];
   /** The options that it uses; others are refused. `isolation`, `sessions` and `jobs` are the families of `expect`. */
   readonly takes?: readonly (
     | 'initial'
@@ -50,6 +76,7 @@ export interface HistoryModel extends NamedModel {
   checked(initial: Value): Model<unknown, unknown, Value>;
   /** Throws ModelError for operations that are valid individually but not in combination. */
   refuse?(operations: readonly Operation[]): void;
+  readonly explainers?: Explainers;
   /** The default initial value. */
   readonly initial: Value;
   /** Whether partitions are named by `keyTag(key)`. Otherwise the model chooses their names. */

@@ -8,8 +8,9 @@ import type { JudgeOptions } from '../judge-options.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import { seesAcknowledged } from '../transactions/lost-appends.ts';
 import type { AnomalyShape, Verdict } from '../verdict.ts';
-import { COLLECTIONS, keyedSteps } from './first-values.ts';
+import { keyedSteps } from './first-values.ts';
 import type { HistoryModel, NamedModel } from './history-model.ts';
+import { isCollection, type ModelTraits } from './traits.ts';
 
 /** The models that judge a whole history list no functions. */
 type AnyModel = NamedModel & Partial<Pick<HistoryModel, 'functions' | 'initial'>>;
@@ -36,17 +37,18 @@ export function likelyInitials(
   { judging, keys, anomalies, isolation }: Verdict,
   { initialOfFormat, nilReads }: JudgeOptions,
 ): Guess[] {
-  if (!model.takes?.includes('initial') || model.name === 'bank') return [];
-  const isCollection = COLLECTIONS.has(model.name);
-  const empty = isCollection ? [] : (model.initial ?? null);
+  const { holds } = model.traits;
+  if (!model.takes?.includes('initial') || holds === 'balances') return [];
+  const hasElements = isCollection(model.traits);
+  const empty = hasElements ? [] : (model.initial ?? null);
   const isTimeless = judging?.expect?.every((level) => level !== 'linearizable' && !seesAcknowledged(level)) === true;
   const firsts = [...accessesByKey(operations, model)].map(([key, accesses]) => {
     const reads = readsOf(accesses, isTimeless).filter(({ value }) => value !== null || nilReads !== 'any');
-    if (model.name === 'counter' && !reads.some(({ isEarly }) => isEarly)) return { key, ...firstCount(accesses) };
-    return { key, ...(isCollection ? firstElements(reads, model.name) : firstValue(reads, empty)) };
+    if (holds === 'count' && !reads.some(({ isEarly }) => isEarly)) return { key, ...firstCount(accesses) };
+    return { key, ...(hasElements ? firstElements(reads, holds) : firstValue(reads, empty)) };
   });
   const failed = new Set([...keys, ...anomalies].map(({ key }) => key));
-  const namesKeys = !isCollection && firsts.some(({ key }) => failed.has(key));
+  const namesKeys = !hasElements && firsts.some(({ key }) => failed.has(key));
   // Judging transactions again is slow, and an initial value can't mend most of their anomalies.
   const mayHelp = isolation === undefined || anomalies.some(({ shape }) => OF_UNWRITTEN_VALUES.includes(shape));
   const guesses = (mayHelp ? [true, false] : [true]).map((isNeeded) => {
@@ -104,15 +106,15 @@ function firstCount(accesses: readonly Access[]): First {
   return { needed: undefined, possible: undefined };
 }
 
-function firstElements(reads: readonly Read[], model: string): First {
+function firstElements(reads: readonly Read[], holds: ModelTraits['holds']): First {
   const elementsOf = (some: readonly Read[]): Json | undefined => {
     const left = some.filter(({ value, isExplained }) => value !== null && !isExplained);
     const elements = [...new Map(left.map(({ value }) => [identity(value), value])).values()];
-    return elements.length > ELEMENTS_MAX ? undefined : model === 'stack' ? elements.reverse() : elements;
+    return elements.length > ELEMENTS_MAX ? undefined : holds === 'stack' ? elements.reverse() : elements;
   };
   // A set's first read shows all its leftovers. A queue's come out before anything else.
   const end = reads.findIndex(({ operation, value, isExplained }) =>
-    model === 'set' ? operation !== reads[0]?.operation : isExplained || value === null,
+    holds === 'set' ? operation !== reads[0]?.operation : isExplained || value === null,
   );
   const first = (end < 0 ? reads : reads.slice(0, end)).filter(({ isOfFailed }) => !isOfFailed);
   return { needed: elementsOf(first), possible: elementsOf(reads) };
@@ -167,7 +169,7 @@ function accessesByKey(operations: readonly Operation[], model: AnyModel): Map<s
       if (!Array.isArray(value) || outcome === 'fail' || result === false) continue;
       found(key, value[0] as Json);
       put(key, value[1] as Json);
-    } else if (model.name === 'set' && role === 'reads' && outcome === 'ok') {
+    } else if (model.traits.holds === 'set' && role === 'reads' && outcome === 'ok') {
       // Every read repeats the whole set, so keep only the new elements. Nil stands for the read itself, which may be empty.
       const seen = inSets.get(key) ?? new Set();
       inSets.set(key, seen);
@@ -176,7 +178,7 @@ function accessesByKey(operations: readonly Operation[], model: AnyModel): Map<s
         seen.add(identity(one));
       }
     } else if (role === 'reads' || role === 'takes') found(key, result);
-    else if (model.name === 'counter' || f === 'append') put(key, ANY);
+    else if (model.traits.holds === 'count' || f === 'append') put(key, ANY);
     else if (role === 'puts' || f === 'delete') put(key, f === 'delete' ? null : value);
   }
   return accesses;

@@ -5,6 +5,7 @@ import type { Model as CheckedModel } from '../porcupine-ts/src/model.ts';
 import { type HistoryModel, ModelError, perKey } from './history-model.ts';
 import { isObservedMismatch } from './mismatch.ts';
 import type { Judge, Model, OwnModel } from './own-model.ts';
+import { UNKNOWN_TRAITS } from './traits.ts';
 import { verdictOfFindings, type WholeModel } from './whole/whole-model.ts';
 
 export function adapted({ name, own }: OwnModel, operations: readonly Operation[]): HistoryModel | WholeModel {
@@ -23,6 +24,7 @@ function ofModel(name: string, given: Model, operations: readonly Operation[]): 
     name,
     summary: '',
     conventions: '',
+    traits: UNKNOWN_TRAITS,
     functions: Object.fromEntries([...new Set(operations.map(({ f }) => f))].map((f) => [f, 'other'])),
     initial: null,
     byKey: true,
@@ -40,6 +42,7 @@ function ofJudge(name: string, judge: Judge): WholeModel {
     name,
     summary: '',
     conventions: '',
+    traits: UNKNOWN_TRAITS,
     judge(operations, options) {
       const began = performance.now();
       try {

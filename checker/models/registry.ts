@@ -12,7 +12,10 @@
  */
 
 import { ABSENT, type Json, type Operation } from '../../history/operation.ts';
-import { CAS_REGISTER, type Functions, functionsIn, KV, observes, REGISTER } from '../../history/operation-names.ts';
+import { CAS_REGISTER, functionsIn, KV, observes, REGISTER } from '../../history/operation-names.ts';
+import { refusedCas, registerAnomalies } from '../explain/registers.ts';
+import { textAnomalies } from '../explain/texts.ts';
+import { transactionAnomaly } from '../explain/transactions.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import { type KvInput, type KvStep, kv } from '../porcupine-ts/src/models/kv.ts';
 import { casRegister, register } from '../porcupine-ts/src/models/register.ts';
@@ -26,6 +29,7 @@ import {
   knows,
   ModelError,
   type NamedModel,
+  NIL_AS_UNKNOWN,
   perKey,
   plainName,
   shortJson,
@@ -35,6 +39,7 @@ import { isObservedMismatch } from './mismatch.ts';
 import { adapted } from './own-adapter.ts';
 import type { OwnModel } from './own-model.ts';
 import { fencedLockModel, uniqueIdsModel } from './services.ts';
+import { type ModelTraits, ORDERED, UNKNOWN_TRAITS } from './traits.ts';
 import { bankModel } from './whole/bank.ts';
 import { CONVERGENCE_MODELS } from './whole/convergence.ts';
 import { echoModel } from './whole/echo.ts';
@@ -45,15 +50,18 @@ import { setFullModel } from './whole/set-full.ts';
 import { totalQueueModel } from './whole/total-queue.ts';
 import type { WholeModel } from './whole/whole-model.ts';
 
-const registerLike = (name: string, summary: string, conventions: string, functions: Functions): HistoryModel => ({
-  name,
-  summary,
-  conventions,
-  functions,
+const registerModel: HistoryModel = {
+  name: 'register',
+  summary: 'registers without compare-and-set',
+  conventions: 'read → v, write v',
+  traits: { ...ORDERED, holds: 'value', readBack: 'value' },
+  otherReadings: [NIL_AS_UNKNOWN],
+  explainers: { inWhole: [registerAnomalies] },
+  functions: REGISTER,
   takes: ['initial', 'nilReads', 'sessions'],
   initial: null,
   byKey: true,
-  checked: (initial) => perKey(name === 'register' ? register({ initial }) : casRegister({ initial })),
+  checked: (initial) => perKey(register({ initial })),
   meaning(operation) {
     const { f, key, result, outcome } = operation;
     // A read or write is its own input, which saves an object per operation.
@@ -62,13 +70,29 @@ const registerLike = (name: string, summary: string, conventions: string, functi
     const [expected, value] = pairOf(operation);
     return { input: { f, key, expected, value }, output: casOutput(operation) };
   },
-});
+};
+
+const casRegisterModel: HistoryModel = {
+  ...registerModel,
+  name: 'cas-register',
+  synonym: 'lin-kv',
+  summary: 'registers, one per key, with compare-and-set',
+  conventions: 'read → v, write v, cas [expected, new]; a cas that did not match fails, or returns false',
+  explainers: { inWhole: [registerAnomalies], ofCore: refusedCas },
+  functions: CAS_REGISTER,
+  checked: (initial) => perKey(casRegister({ initial })),
+};
 
 const kvModel: HistoryModel = {
   name: 'kv',
   summary: 'a key-value store: get, put, append, cas, delete and txn; keys of one transaction are judged together',
   conventions:
     'with a key: get → v, put v, append text, cas [expected, new] → true or false, delete; txn [["put", key, v], …] → list',
+  traits: { ...ORDERED, holds: 'value', readBack: 'text' },
+  explainers: {
+    inWhole: [registerAnomalies, textAnomalies],
+    ofCore: (part, core) => refusedCas(part, core) ?? transactionAnomaly(part, core),
+  },
   functions: KV,
   takes: ['initial', 'nilReads', 'sessions'],
   initial: null,
@@ -112,13 +136,8 @@ function machineOf(input: KvInput): string | null {
 
 /** The models of linearizable objects, in the order in which --help lists them. */
 export const MODELS: readonly HistoryModel[] = [
-  registerLike(
-    'cas-register',
-    'registers, one per key, with compare-and-set',
-    'read → v, write v, cas [expected, new]; a cas that did not match fails, or returns false',
-    CAS_REGISTER,
-  ),
-  registerLike('register', 'registers without compare-and-set', 'read → v, write v', REGISTER),
+  casRegisterModel,
+  registerModel,
   kvModel,
   setModel,
   counterModel,
@@ -149,15 +168,19 @@ const WHOLE_MODELS: readonly WholeModel[] = [
 /** The models that users can choose from, with their descriptions. */
 export const OFFERED_MODELS: readonly NamedModel[] = [...MODELS, ...WHOLE_MODELS];
 
-/** Maelstrom's names for the same models. */
-const SYNONYMS: ReadonlyMap<string, string> = new Map([
-  ['lin-kv', 'cas-register'],
-  ['g-counter', 'pn-counter'],
-  ['txn-list-append', 'list-append'],
-  ['txn-rw-register', 'rw-register'],
+const BY_NAME: ReadonlyMap<string, NamedModel> = new Map([
+  ...OFFERED_MODELS.map((model) => [model.name, model] as const),
+  ...OFFERED_MODELS.flatMap((model) => (model.synonym === undefined ? [] : [[model.synonym, model] as const])),
 ]);
 
-export const MODEL_NAMES: readonly string[] = [...OFFERED_MODELS.map(({ name }) => name), ...SYNONYMS.keys()];
+export const MODEL_NAMES: readonly string[] = [...BY_NAME.keys()];
+
+/** Undefined for a user's model, and for "auto". */
+export const builtInModel = (model: string | OwnModel): NamedModel | undefined =>
+  typeof model === 'string' ? BY_NAME.get(model) : undefined;
+
+/** For the model that a spec or a verdict names. */
+export const modelTraits = (model: string | OwnModel): ModelTraits => builtInModel(model)?.traits ?? UNKNOWN_TRAITS;
 
 export const isBuiltInModel = (name: string): boolean => name === 'auto' || MODEL_NAMES.includes(name);
 
@@ -172,7 +195,7 @@ export function anyModelFor(
   operations: readonly Operation[] = [],
 ): HistoryModel | WholeModel {
   if (typeof given !== 'string') return adapted(given, operations);
-  const name = SYNONYMS.get(given) ?? given;
+  const name = BY_NAME.get(given)?.name ?? given;
   const fits = (model: WholeModel): boolean =>
     name === 'auto' ? model.recognises?.(operations) === true : model.name === name;
   return WHOLE_MODELS.find(fits) ?? modelFor(name, operations);

@@ -3,8 +3,10 @@
 import { push } from '../../history/lists.ts';
 import type { Json } from '../../history/operation.ts';
 import { IDS, LOCK } from '../../history/operation-names.ts';
+import { idAnomaly, lockAnomaly, twoHolders } from '../explain/locks.ts';
 import type { Model } from '../porcupine-ts/src/model.ts';
 import { type HistoryModel, perKey, shortJson, wrongOperation } from './history-model.ts';
+import { ORDERED } from './traits.ts';
 
 interface LockInput {
   readonly f: string;
@@ -49,6 +51,8 @@ export const fencedLockModel: HistoryModel = {
   summary: 'a lock that gives each new owner a higher fencing token',
   conventions:
     'acquire → the token, release; both return false if refused. The value names the owner (default: the process)',
+  traits: { ...ORDERED, holds: 'other', readBack: null, finalReads: 'none' },
+  explainers: { inWhole: [twoHolders], ofCore: lockAnomaly },
   functions: LOCK,
   // Some histories echo the argument as the result; that is not a token.
   recognises: (operations) =>
@@ -87,6 +91,8 @@ export const uniqueIdsModel: HistoryModel = {
   name: 'unique-ids',
   summary: 'unique ids: none is given out twice',
   conventions: 'generate → the id',
+  traits: { ...ORDERED, holds: 'other', readBack: null, finalReads: 'none', needsLeader: false },
+  explainers: { ofCore: idAnomaly },
   functions: IDS,
   initial: null,
   byKey: false,

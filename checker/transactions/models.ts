@@ -1,5 +1,6 @@
 /** Models that judge a history of transactions as a whole, not state by state. */
 
+import { ORDERED } from '../models/traits.ts';
 import { eachKey, type WholeModel } from '../models/whole/whole-model.ts';
 import { findLongFork } from './long-fork.ts';
 import { judgeTransactions, transactionKind } from './transactions.ts';
@@ -7,17 +8,21 @@ import { judgeTransactions, transactionKind } from './transactions.ts';
 export const TRANSACTION_MODELS: readonly WholeModel[] = [
   {
     name: 'list-append',
+    synonym: 'txn-list-append',
     summary: 'transactions that append to lists and read them; reports which isolation levels hold',
     conventions: 'txn [["append", x, 1], ["r", x, null]] → the same list with the values read in place of null',
+    traits: { ...ORDERED, holds: 'other', readBack: 'list' },
     takes: ['isolation'],
     recognises: (operations) => transactionKind(operations) === 'list-append',
     judge: judgeTransactions,
   },
   {
     name: 'rw-register',
+    synonym: 'txn-rw-register',
     summary:
       'transactions that read and write registers, with unique values per register; reports which isolation levels hold',
     conventions: 'txn [["w", x, 1], ["r", x, null]] → the same list with the values read in place of null',
+    traits: { ...ORDERED, holds: 'value', readBack: 'value' },
     takes: ['isolation', 'initial'],
     recognises: (operations) => transactionKind(operations) === 'rw-register',
     judge: judgeTransactions,
@@ -26,6 +31,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
     name: 'multi-register',
     summary: 'transactions on registers, expected to be strictly serializable; values need not be unique',
     conventions: 'txn [["r", x, null], ["w", y, 2]] → the same list with the values read in place of null',
+    traits: { ...ORDERED, holds: 'value', readBack: null },
     takes: ['isolation', 'initial'],
     judge: judgeTransactions,
   },
@@ -34,6 +40,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
     summary:
       'registers that are written once: no two readers see two writes in opposite orders; with --expect, the same as rw-register',
     conventions: 'txn [["w", x, 1]], txn [["r", x, null], ["r", y, null]] → the same list with the values read',
+    traits: { ...ORDERED, holds: 'value', readBack: null },
     takes: ['isolation'],
     judge: (operations, options) =>
       (options.expect === undefined ? eachKey(['txn'], findLongFork) : judgeTransactions)(operations, options),

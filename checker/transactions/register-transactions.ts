@@ -13,7 +13,6 @@ import { isRead, type Step, stepKey } from './steps.ts';
 export const namedAnomaly = (anomaly: Anomaly, operations: readonly Operation[], initial: Json): Anomaly => {
   const calls = operations.filter(({ outcome }) => outcome !== 'fail').map(callOf);
   const part: Part = {
-    model: 'multi-register',
     initial,
     calls,
     recorded: operations,

@@ -25,7 +25,7 @@ function partOf(operations: readonly Operation[], name: string): Part {
       return: end,
     };
   });
-  return { model: name, initial: null, calls, recorded: operations, finalFrom: 0, isOver: () => false };
+  return { initial: null, calls, recorded: operations, finalFrom: 0, isOver: () => false };
 }
 
 test('a correct register never yields an anomaly', () => {

@@ -5,12 +5,7 @@
 
 import { Worker } from 'node:worker_threads';
 import { nameOfModel } from '../../checker/models/own-model.ts';
-import { anyModelFor, MODELS } from '../../checker/models/registry.ts';
-import { bankModel } from '../../checker/models/whole/bank.ts';
-import { echoModel } from '../../checker/models/whole/echo.ts';
-import { leaseModel } from '../../checker/models/whole/lease.ts';
-import { logModel } from '../../checker/models/whole/log.ts';
-import { TRANSACTION_MODELS } from '../../checker/transactions/models.ts';
+import { modelTraits } from '../../checker/models/registry.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import { compiled } from '../../runtime/compiled.ts';
@@ -21,14 +16,6 @@ import { judgingOf } from '../verdict/judging.ts';
 import type { LiveSettings } from './thread.ts';
 
 const SEND_EVERY_MS = 1000;
-
-/**
- * The models whose violations no later operation can excuse, but for those that GrowingHistory passes over. The others need the final
- * reads: without them they would miss the violation, or take elements that are only late for lost.
- */
-const JUDGED_EARLY = [...MODELS, ...TRANSACTION_MODELS, bankModel, logModel, echoModel, leaseModel].map(
-  ({ name }) => name,
-);
 
 /** Why a trial can't be ended at its first violation, as a sentence for the user. Null if it can. */
 export function whyNoFailFast(spec: CompleteSpec): string | null {
@@ -43,9 +30,7 @@ function whyNotLive(spec: CompleteSpec): string | null {
   const model = modelOf(spec);
   if (model === 'auto') return 'unless the workload or --model names the model';
   if (typeof model === 'string')
-    return JUDGED_EARLY.includes(anyModelFor(model).name)
-      ? null
-      : `with the model ${model}, which needs the final reads`;
+    return modelTraits(model).isJudgedEarly ? null : `with the model ${model}, which needs the final reads`;
   if (typeof model.own === 'function') return 'with a judge function, which needs the whole history';
   // A thread gets a user's model from its file.
   return judgingFiles(spec).length > 0 ? null : 'with a model that is given as an object: give the name of its file';

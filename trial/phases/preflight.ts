@@ -6,7 +6,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { shortJson } from '../../checker/models/history-model.ts';
-import { nameOfModel } from '../../checker/models/own-model.ts';
+import { modelTraits } from '../../checker/models/registry.ts';
 import type { Misunderstanding } from '../../checker/verdict.ts';
 import type { Json } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
@@ -113,7 +113,7 @@ class Attempts {
 
   constructor(trial: Trial) {
     this.#trial = trial;
-    this.readBack = new ReadBack(nameOfModel(modelOf(trial.spec)));
+    this.readBack = new ReadBack(modelTraits(modelOf(trial.spec)));
   }
 
   take(exchange: Exchange): void {

@@ -5,6 +5,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { shortJson } from '../../checker/models/history-model.ts';
+import type { ModelTraits } from '../../checker/models/traits.ts';
 import { isToken } from '../../checker/models/whole/lease.ts';
 import { isOffset, isPolled } from '../../checker/models/whole/log.ts';
 import { push } from '../../history/lists.ts';
@@ -55,47 +56,36 @@ const sum: Form = {
   shows: (found) => found !== 0,
 };
 
-/** By model. For any other, the preflight checks only that operations succeed. */
-const FORMS = new Map<string, Form>([
-  ...['register', 'cas-register', 'rw-register', 'queue', 'unordered-queue', 'stack'].map(
-    (name) => [name, value] as const,
-  ),
-  ...['set', 'g-set', 'broadcast', 'list-append', 'jobs'].map((name) => [name, list] as const),
-  ['counter', sum],
-  ['pn-counter', sum],
-  ['kv', text],
-  ['log', log],
-]);
-
 export const UNWRITTEN = 'null for a key that was never written';
 
 export class ReadBack {
   /** The latest read that missed a write. Null again, for good, once any read has shown one. */
   missed: (Exchange & { readonly expected: string }) | null = null;
-  readonly #model: string;
-  readonly #form: Form | undefined;
+  readonly #kind: ModelTraits['readBack'];
+  readonly #form: Form | null;
   /** The values that may have been written to each key. */
   readonly #written = new Map<string | null, Json[]>();
   #wasShown = false;
 
-  constructor(model: string) {
-    this.#model = model;
-    this.#form = FORMS.get(model);
+  constructor({ readBack }: ModelTraits) {
+    this.#kind = readBack;
+    // Balances and tokens show no written value.
+    this.#form = readBack && { value, list, text, sum, log, balances: null, token: null }[readBack];
   }
 
   get knowsForm(): boolean {
-    return this.#form !== undefined;
+    return this.#form !== null;
   }
 
   /** Takes the exchanges in order. Returns what was expected if the answer has the wrong form, and null otherwise. */
   take(exchange: Exchange): string | null {
     const { f, key, value: argument } = exchange.invocation;
     const { outcome, result } = exchange.answer;
-    if (this.#model === 'bank' && f === 'read' && outcome === 'ok' && !isBalances(result))
+    if (this.#kind === 'balances' && f === 'read' && outcome === 'ok' && !isBalances(result))
       return 'an object with the balance of each account, as numbers';
-    if (this.#model === 'lease' && f === 'acquire' && outcome === 'ok' && !isToken(result))
+    if (this.#kind === 'token' && f === 'acquire' && outcome === 'ok' && !isToken(result))
       return 'the fencing token as a number, or false';
-    if (this.#form === undefined || f === COMMIT || f === LIST_COMMITTED) return null;
+    if (this.#form === null || f === COMMIT || f === LIST_COMMITTED) return null;
     if (f === 'txn') return this.#transaction(exchange);
     if (findsSomething(f) || f === 'poll') return outcome === 'ok' ? this.#read(key, result, exchange) : null;
     const [expected, written = null] = f === 'cas' && Array.isArray(argument) ? argument : [undefined, argument];
@@ -111,7 +101,8 @@ export class ReadBack {
   #transaction(exchange: Exchange): string | null {
     const { outcome, result } = exchange.answer;
     const steps = stepsOf(exchange.invocation);
-    const isChecked = outcome === 'ok' && this.#model !== 'kv';
+    // A transaction on texts answers with a list of results, not with its steps.
+    const isChecked = outcome === 'ok' && this.#form !== text;
     const answered = Array.isArray(result) && result.every(Array.isArray) ? (result as Json[][]) : [];
     if (isChecked && answered.length !== steps.length)
       return "the same steps, with each read's result in place of null";

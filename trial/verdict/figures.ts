@@ -1,5 +1,6 @@
 /** Maelstrom's figures: availability, messages per operation and stable latency. Ordeal's own probes are left out. */
 
+import { modelTraits } from '../../checker/models/registry.ts';
 import type { Anomaly, Figures, StableLatency } from '../../checker/verdict.ts';
 import { commonError } from '../../history/common-error.ts';
 import type { Json, Operation } from '../../history/operation.ts';
@@ -25,12 +26,14 @@ export function figuresOf(operations: readonly Operation[], drive: DriveResult, 
   const all = traffic.withFinalReads ? [...main, ...operations.slice(finalReads?.from)] : main;
   // Maelstrom counts a poll and its commit as one operation.
   const counted = all.filter(({ f }) => f !== COMMIT);
+  const traits = modelTraits(model);
+  const spreadsElements = traits.holds === 'set' && traits.finalReads === 'converging';
   return {
     availability: main.filter(({ outcome }) => outcome === 'ok').length / main.length,
     operations: counted.length,
     messages: traffic.sent,
     messagesPerOperation: traffic.sent / counted.length,
-    ...(['broadcast', 'g-set'].includes(model) && { stableLatency: stableLatency(counted) }),
+    ...(spreadsElements && { stableLatency: stableLatency(counted) }),
   };
 }
 

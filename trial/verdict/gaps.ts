@@ -1,7 +1,6 @@
 /** Decides which of the things that a trial left untested make it vacuous. */
 
-import { nameOfModel } from '../../checker/models/own-model.ts';
-import { CONVERGENCE_MODELS } from '../../checker/models/whole/convergence.ts';
+import { modelTraits } from '../../checker/models/registry.ts';
 import type { Coverage } from '../../checker/verdict.ts';
 import type { Reason } from '../../history/reasons/reason.ts';
 import { werePeersSilent } from '../../history/reasons/stored-sentences.ts';
@@ -9,8 +8,6 @@ import type { DriveResult } from '../phases/driver.ts';
 import { modelOf, systemOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 
-/** These models judge no order among concurrent operations, so they need none. */
-const ORDERLESS = ['echo', 'jobs', 'lease', ...CONVERGENCE_MODELS.map(({ name }) => name)];
 const LINK_FAULTS = ['partition', 'slow', 'lossy'];
 const SILENT = 'the nodes sent each other nothing, so network faults had nothing to act on';
 
@@ -28,7 +25,7 @@ export function sortOutGaps(
   for (const reason of untested) {
     const isSequential = reason.code === 'few-overlapped';
     const idleFault = reason.code === 'fault-without-effect' ? String(reason.data.name) : '';
-    if (isSequential && ORDERLESS.includes(nameOfModel(modelOf(spec)))) continue;
+    if (isSequential && !modelTraits(modelOf(spec)).needsOverlap) continue;
     if (isSilent && LINK_FAULTS.includes(idleFault)) allowed.add(SILENT);
     else if (allowsGaps && idleFault === 'partition') allowed.add('no partition dropped a message');
     else if (allowsGaps && isSequential) allowed.add('hardly any operations overlapped');

@@ -16,7 +16,7 @@
  */
 
 import type { JudgeOptions } from '../../checker/judge-options.ts';
-import { anyModelFor, MODEL_NAMES } from '../../checker/models/registry.ts';
+import { builtInModel, modelTraits } from '../../checker/models/registry.ts';
 import { modelOf, type Named, systemOf, workloadOf } from '../spec/definitions.ts';
 import { expectationsIn } from '../spec/expect.ts';
 import type { Spec } from '../spec/schema.ts';
@@ -24,8 +24,7 @@ import type { Spec } from '../spec/schema.ts';
 export function judgingOf(spec: Named & Pick<Spec, 'expect' | 'check'>): JudgeOptions {
   const model = modelOf(spec);
   const { isolation } = systemOf(spec).promises ?? {};
-  const hasLevels =
-    typeof model === 'string' && MODEL_NAMES.includes(model) && anyModelFor(model).takes?.includes('isolation');
+  const hasLevels = builtInModel(model)?.takes?.includes('isolation');
   return {
     model,
     ...(isolation === undefined || !hasLevels ? {} : { expect: [isolation] }),
@@ -39,8 +38,8 @@ export function judgingOf(spec: Named & Pick<Spec, 'expect' | 'check'>): JudgeOp
 export function findsAbsences(spec: Named): boolean {
   const model = modelOf(spec);
   if (typeof model !== 'string') return typeof model.own === 'function' && workloadOf(spec).agreesInMs !== undefined;
-  const known = model === 'auto' ? undefined : anyModelFor(model);
-  return known === undefined ? workloadOf(spec).agreesInMs !== undefined : 'judge' in known && !!known.findsAbsences;
+  if (model === 'auto') return workloadOf(spec).agreesInMs !== undefined;
+  return ['repeated', 'converging'].includes(modelTraits(model).finalReads);
 }
 
 /** How to judge a history whose final reads are not over. */

@@ -3,10 +3,12 @@
  * come before the general search: one looks for a contradiction, the other builds an order. Neither has to succeed.
  */
 
+import { revisionAnomaly } from '../../explain/etcd.ts';
 import type { Model } from '../../porcupine-ts/src/model.ts';
 import { type Decision, decideFirst } from '../../porcupine-ts/src/search/decide.ts';
 import { generalSearch } from '../../porcupine-ts/src/search/general.ts';
 import { type HistoryModel, perKey, shortJson, wrongOperation } from '../history-model.ts';
+import { ORDERED } from '../traits.ts';
 import { followKeys } from './follow.ts';
 import { orderOf } from './order.ts';
 import type { History } from './revisions.ts';
@@ -59,6 +61,8 @@ export const etcdModel: HistoryModel = {
   summary:
     'an etcd that starts empty, with its revisions, range reads, conditional transactions, leases and compaction',
   conventions: "the files client-N/operations.json of etcd's robustness tests, with --join",
+  traits: { ...ORDERED, holds: 'other', readBack: null },
+  explainers: { byRevisions: revisionAnomaly },
   functions: {
     range: 'asks',
     transaction: 'tries',

@@ -7,8 +7,9 @@ import { push } from '../../../history/lists.ts';
 import { isRecord, type Json, type Operation } from '../../../history/operation.ts';
 import { found } from '../../explain/part.ts';
 import { decimalOf, sumOf } from '../decimals.ts';
-import { ModelError, shortJson, wrongOperation } from '../history-model.ts';
+import { ModelError, NIL_AS_UNKNOWN, shortJson, wrongOperation } from '../history-model.ts';
 import type { Finding } from '../own-model.ts';
+import { ORDERED } from '../traits.ts';
 import { eachKey, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
 
 export const bankModel: WholeModel = {
@@ -16,6 +17,14 @@ export const bankModel: WholeModel = {
   summary:
     'transfers between accounts, and reads of all balances: the sum stays the same, and no balance is below zero',
   conventions: 'read → {"0": 10, "1": 5} or [10, 5], transfer {"from": 0, "to": 1, "amount": 3}',
+  traits: { ...ORDERED, holds: 'balances', readBack: 'balances' },
+  otherReadings: [
+    {
+      options: { negativeBalances: true },
+      note: 'the total holds; if accounts may be overdrawn, it passes: --negative-balances',
+    },
+    NIL_AS_UNKNOWN,
+  ],
   takes: ['initial', 'nilReads', 'total', 'negativeBalances'],
   recognises: (operations) =>
     operations.every(({ f }) => f === 'transfer' || f === 'read') &&

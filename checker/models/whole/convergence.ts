@@ -120,28 +120,31 @@ function amountOf(change: Operation, isExact = false): Big {
   return change.f === 'dec' ? amount.neg() : amount;
 }
 
+const CONVERGING = { finalReads: 'converging', isJudgedEarly: false, needsOverlap: false, needsLeader: false } as const;
+
 export const CONVERGENCE_MODELS: readonly WholeModel[] = [
   {
     name: 'g-set',
     summary: 'an eventually consistent set: the final read of each node (or client) has every element',
     conventions: 'add v, read → list',
-    findsAbsences: true,
+    traits: { ...CONVERGING, holds: 'set', readBack: 'list' },
     judge: converging(['add', 'read'], allElements),
   },
   {
     name: 'broadcast',
     summary: 'the final read of each node (or client) has every message',
     conventions: 'broadcast v, read → list',
+    traits: { ...CONVERGING, holds: 'set', readBack: 'list' },
     recognises: (operations) => operations.some(({ f }) => f === 'broadcast'),
-    findsAbsences: true,
     judge: converging(['broadcast', 'read'], allElements),
   },
   {
     name: 'pn-counter',
+    synonym: 'g-counter',
     summary: 'an eventually consistent counter: the final read of each node (or client) has the sum',
     conventions: 'add n, inc n, dec n, read → n',
+    traits: { ...CONVERGING, holds: 'count', readBack: 'sum' },
     takes: ['initial'],
-    findsAbsences: true,
     judge: converging(Object.keys(COUNTER), wholeSum),
   },
 ];

@@ -9,6 +9,14 @@ export const echoModel: WholeModel = {
   name: 'echo',
   summary: 'each answer repeats its request',
   conventions: 'echo v → v, or {"echo": v}',
+  traits: {
+    holds: 'nothing',
+    readBack: null,
+    finalReads: 'none',
+    isJudgedEarly: true,
+    needsOverlap: false,
+    needsLeader: false,
+  },
   recognises: (operations) => operations[0]?.f === 'echo',
   judge: eachKey(['echo'], (operations) => {
     const answered = operations.filter(({ outcome }) => outcome === 'ok');

@@ -12,8 +12,15 @@ export const jobsModel: WholeModel = {
   name: 'jobs',
   summary: 'each accepted job is done in the end: at least once, or with --expect exactly-once',
   conventions: 'submit job, read → the jobs that were done, each as often as it was done',
+  traits: {
+    holds: 'other',
+    readBack: 'list',
+    finalReads: 'repeated',
+    isJudgedEarly: false,
+    needsOverlap: false,
+    needsLeader: false,
+  },
   takes: ['jobs'],
-  findsAbsences: true,
   judge: eachKey(['submit', 'read'], findInJobs),
 };
 

@@ -14,6 +14,14 @@ export const leaseModel: WholeModel = {
   summary: 'a lock whose holds may expire and whose refusals prove nothing; each new owner gets a higher fencing token',
   conventions:
     'acquire → the token, or false; release. The value names the owner; the same owner may renew with the same token',
+  traits: {
+    holds: 'other',
+    readBack: 'token',
+    finalReads: 'once',
+    isJudgedEarly: true,
+    needsOverlap: false,
+    needsLeader: true,
+  },
   judge: eachKey(['acquire', 'release'], findInLease),
 };
 

@@ -13,6 +13,7 @@ import { found, identity, shown } from '../../explain/part.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
 import { shortJson, wrongOperation } from '../history-model.ts';
 import type { Finding } from '../own-model.ts';
+import { ORDERED } from '../traits.ts';
 import { findInCommits } from './committed-offsets.ts';
 import { eachKey, type Findings, type WholeModel } from './whole-model.ts';
 
@@ -28,10 +29,10 @@ export const logModel: WholeModel = {
   summary: 'append-only logs: no message is lost, duplicated, reordered or skipped, and no offset holds two',
   conventions:
     'append (or send) message → offset, poll offset → [[offset, message], …]; messages are unique per key; optionally commit_offsets offset, list_committed_offsets → offset',
+  traits: { ...ORDERED, holds: 'other', readBack: 'log', finalReads: 'repeated' },
   recognises: (operations) =>
     (operations.some(({ f }) => f === 'poll') && operations.some(isAppend)) ||
     (operations.length > 0 && operations.every(({ f }) => f === 'poll' || f === 'send')),
-  findsAbsences: true,
   judge(operations, options) {
     const quiet = quietFrom(operations.filter(isAppend));
     const isAllAnswered = operations.every(({ f, outcome }) => f !== 'poll' || outcome === 'ok');

@@ -9,7 +9,14 @@ export const setFullModel: WholeModel = {
   name: 'set-full',
   summary: 'a set whose reads may be stale, but which loses no element that was acknowledged or seen',
   conventions: 'add v, read → list',
-  findsAbsences: true,
+  traits: {
+    holds: 'set',
+    readBack: null,
+    finalReads: 'repeated',
+    isJudgedEarly: false,
+    needsOverlap: true,
+    needsLeader: true,
+  },
   judge: eachKey(['add', 'read'], findInSet),
 };
 

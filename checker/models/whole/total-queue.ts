@@ -12,7 +12,14 @@ export const totalQueueModel: WholeModel = {
   name: 'total-queue',
   summary: 'a queue that is drained at the end: every acknowledged element comes out, in any order, at least once',
   conventions: 'enqueue v, dequeue → v; null if empty; drain → [v, …]',
-  findsAbsences: true,
+  traits: {
+    holds: 'queue',
+    readBack: null,
+    finalReads: 'repeated',
+    isJudgedEarly: false,
+    needsOverlap: true,
+    needsLeader: true,
+  },
   judge: eachKey(['enqueue', 'dequeue'], findInQueue),
 };
 

@@ -12,8 +12,6 @@ import { type Finding, nameOfModel } from '../own-model.ts';
 export interface WholeModel extends NamedModel {
   /** Whether "auto" should choose this model. Without it, the model must be asked for by name. */
   recognises?(operations: readonly Operation[]): boolean;
-  /** Whether a store that is only late can fail it. A trial then repeats its final reads. */
-  readonly findsAbsences?: boolean;
   /** Throws ModelError if the history makes no sense under this model. */
   judge(operations: readonly Operation[], options: JudgeOptions): Verdict;
 }
