@@ -16,6 +16,7 @@ import { renderReport } from '../reports/trial/report.ts';
 import { anomalyTitle } from '../reports/trial/sentence/anomaly-sentence.ts';
 import { asRead, type RepeatCommand, type TrialData } from '../reports/trial/trial-data.ts';
 import { ordealCommand, WITHOUT_NPX } from '../runtime/shell-word.ts';
+import { traitsOf } from '../world/traits.ts';
 import { checkCommandLine } from './imported/check-command-line.ts';
 import { historySourceOf } from './imported/history-source.ts';
 import { InputError } from './input-error.ts';
@@ -132,12 +133,12 @@ function repeatCommands(store: Store, id: string, bundle: string | null): Repeat
   const inStore = storeFlag(store);
   const what = bundle === null ? [trial.id, ...inStore] : [bundle];
   if (trial.workload === null) return checkAgain(trial, inStore);
-  const simulated = trial.world === 'simulator';
-  const [rate, earlier] = simulated ? [] : ratesOf(readReproCounts(store.directory, id));
+  const { repeats } = traitsOf(trial);
+  const [rate, earlier] = repeats ? [] : ratesOf(readReproCounts(store.directory, id));
   const repro: RepeatCommand = {
     name: 'repro',
     command: ordealCommand('repro', ...what),
-    expect: simulated
+    expect: repeats
       ? trial.outcome === 'violation' && hasReason(storedVerdict(trial), 'program-unrepeatable')
         ? 'a similar trial: a second run differed, because the program reads something that the simulator does not control'
         : 'exactly the same trial, event by event'
@@ -151,7 +152,7 @@ function repeatCommands(store: Store, id: string, bundle: string | null): Repeat
   const shrink: RepeatCommand = {
     name: 'shrink',
     command: ordealCommand('shrink', ...what),
-    expect: simulated ? 'a smaller trial with the same failure' : PROCESSES_SHRINK,
+    expect: repeats ? 'a smaller trial with the same failure' : PROCESSES_SHRINK,
   };
   return [repro, shrink, ...check];
 }

@@ -9,6 +9,7 @@ import { modelTraits } from '../../checker/models/registry.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import { compiled } from '../../runtime/compiled.ts';
+import { traitsOf } from '../../world/traits.ts';
 import type { DriverRecorder } from '../phases/clients.ts';
 import { filesOf, modelOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
@@ -26,7 +27,7 @@ export function whyNoFailFast(spec: CompleteSpec): string | null {
 export const canJudgeLive = (spec: CompleteSpec): boolean => whyNotLive(spec) === null;
 
 function whyNotLive(spec: CompleteSpec): string | null {
-  if (spec.world === 'simulator') return 'in the simulator, where a seed always gives the same whole trial';
+  if (traitsOf(spec).repeats) return 'in the simulator, where a seed always gives the same whole trial';
   const model = modelOf(spec);
   if (model === 'auto') return 'unless the workload or --model names the model';
   if (typeof model === 'string')

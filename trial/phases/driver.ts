@@ -10,6 +10,7 @@ import { currentLeader, votersNow } from '../../nemesis/targets.ts';
 import type { Elections, RunningSystem } from '../../systems/running-system.ts';
 import { WorkloadRun } from '../../workload/run.ts';
 import type { Workload } from '../../workload/workload.ts';
+import { traitsOf } from '../../world/traits.ts';
 import type { NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
@@ -166,17 +167,18 @@ export class Driver {
     const { spec, system, clients } = this.#trial;
     const { clock } = system.world;
     const result = this.#result;
+    const { startsCalm } = traitsOf(spec);
     if (spec.clientsAfterMs === null && !spec.idle) {
       // Unless connecting proves service, a node that refuses clients may just be a follower. The preflight decides.
       result.neverServed = !(yield* connectClients(this.#trial)) && system.provesService;
-      if (spec.world === 'processes' && result.neverServed) return;
-      if (spec.world === 'processes') yield* this.#preflight();
+      if (startsCalm && result.neverServed) return;
+      if (startsCalm) yield* this.#preflight();
     }
     if (result.misunderstanding !== undefined) return;
     const { traffic } = system;
     if (traffic !== undefined) yield* until((done) => traffic.settle(done));
     this.#sentBefore = traffic?.sent ?? 0;
-    if (spec.world === 'processes') this.#countLeadersBeforeFaults();
+    if (startsCalm) this.#countLeadersBeforeFaults();
 
     this.#phase = 'ordeal';
     result.mainFrom = clients.invoked;
@@ -222,8 +224,8 @@ export class Driver {
     const { spec, system, workload, clients } = this.#trial;
     const result = this.#result;
     const converges = workload.agreesInMs !== null;
-    // In the simulator, the system's invariants watch each node, so one new connection is proof enough.
-    const connects = system.provesService && spec.world === 'simulator';
+    // Where the system's invariants watch each node, one new connection is proof enough.
+    const connects = system.provesService && traitsOf(spec).showsNodeState;
     // A workload's own rules may forbid writing a key again.
     const usedKeys = workload.traits.hasOwnRules || workload.mayRefuse ? [] : [...clients.changedKeys];
     const probeWith = (kinds: readonly string[]) =>

@@ -1,6 +1,7 @@
 /** Recovery: after healing, the store takes reads and writes again, through as many nodes as in the preflight. */
 
 import { MS } from '../../history/time-units.ts';
+import { traitsOf } from '../../world/traits.ts';
 import type { NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
 import type { Client, Trial } from './clients.ts';
@@ -124,7 +125,7 @@ function* agreement({ spec, system }: Trial, deadline: number): Steps {
     const isBehind = (node: NodeId): boolean =>
       world.view(node).state === 'running' && (operator.status(node)?.commitIndex ?? 0) < committed;
     const areRivals = hasRivalLeaders(system);
-    if (!areRivals && !(spec.world === 'simulator' && leaders[0]?.voters.some(isBehind))) return;
+    if (!areRivals && !(traitsOf(spec).showsNodeState && leaders[0]?.voters.some(isBehind))) return;
     yield* sleep(world.clock, areRivals ? PROBE_PAUSE_NS : CATCH_UP_PAUSE_NS);
   }
 }

@@ -14,6 +14,7 @@ import { listed, percent, shortened } from '../../reports/wording.ts';
 import { oneLine } from '../../runtime/visible.ts';
 import { kindOf } from '../../workload/operation-kinds.ts';
 import type { InvariantViolation } from '../../world/simulator/watch.ts';
+import { traitsOf } from '../../world/traits.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import { systemOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
@@ -70,7 +71,7 @@ export function conclude(evidence: Evidence): Verdict {
   // A node exit is a finding, because the world reports only exits that no fault explains. Any other failure is a harness bug.
   found.push(...failures.filter((failure) => has(failure, 'node')).map(crash));
   // A cluster that never served is a finding only in the simulator. With real processes, the machine may be to blame.
-  const started = drive !== null && (!drive.neverServed || spec.world === 'simulator');
+  const started = drive !== null && (!drive.neverServed || !traitsOf(spec).hasRealTime);
   const { anomaly, doubt } = started && !drive.abandoned && !spec.idle ? phaseFindings(spec, drive) : {};
   if (anomaly !== undefined) found.push(anomaly);
   const { availability } = systemOf(spec).promises ?? {};
@@ -87,7 +88,7 @@ export function conclude(evidence: Evidence): Verdict {
   else if (failures.length > 0) {
     outcome = 'broken';
     reasons.push(...failures.map((failure) => failure.reason));
-  } else if (drive?.neverServed && spec.world === 'simulator') {
+  } else if (drive?.neverServed && !traitsOf(spec).startsCalm) {
     // The cluster served only after the random background faults stopped, so they were too harsh for startup.
     outcome = 'vacuous';
     reasons.push(because('start-too-harsh'));
