@@ -4,6 +4,7 @@ import { modelTraits } from '../../checker/models/registry.ts';
 import type { Coverage } from '../../checker/verdict.ts';
 import type { Reason } from '../../history/reasons/reason.ts';
 import { werePeersSilent } from '../../history/reasons/stored-sentences.ts';
+import { traitsOf } from '../../world/traits.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import { modelOf, systemOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
@@ -31,5 +32,13 @@ export function sortOutGaps(
     else if (allowsGaps && isSequential) allowed.add('hardly any operations overlapped');
     else vacuous.push(reason);
   }
-  return { vacuous, allowed: [...allowed] };
+  return { vacuous, allowed: [...allowed, ...uncheckedInvariants(spec)] };
+}
+
+function uncheckedInvariants(spec: CompleteSpec): string[] {
+  const names = (systemOf(spec).invariants ?? []).map((name) => `"${name}"`);
+  if (names.length === 0) return [];
+  const gap = `the node's invariants (${names.join(', ')}) were not checked`;
+  if (!traitsOf(spec).showsNodeState) return [`${gap}: that needs --world simulator`];
+  return spec.check.invariants ? [] : [`${gap}: they were turned off`];
 }
