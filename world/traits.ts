@@ -22,6 +22,6 @@ const TRAITS: Readonly<Record<WorldKind, WorldTraits>> = {
 };
 
 /** For a spec or a stored trial. A history that was imported has the traits of real processes. */
-export function traitsOf({ world }: { readonly world: string }): WorldTraits {
+export function traitsOf({ world }: { readonly world: string | null }): WorldTraits {
   return TRAITS[WORLD_KINDS.find((kind) => kind === world) ?? 'processes'];
 }
