@@ -108,6 +108,8 @@ export const SENTENCES = {
   'start-too-harsh': () => 'simulated faults kept some clients from connecting within 20 s; without them all connected',
   'preflight-failed': ({ call, node, got }: Texts<'name' | 'call' | 'node' | 'got'>) =>
     `without any fault, ${call} through ${node} ${got}`,
+  'contradiction-untrusted': () =>
+    'the recorded answers also contradict each other, but the test itself may have caused that: run it again',
   interrupted: () => 'the trial was interrupted before its end',
   'ended-early': () => 'the trial was ended before its time',
   'recovery-refused': ({ failure }: Texts<'name' | 'failure'>) =>
@@ -141,6 +143,8 @@ export const SENTENCES = {
   'model-untested': ({ why }: Texts<'name' | 'why'>) => why,
 
   // The checker
+  'answer-malformed': ({ first, count }: Texts<'name' | 'first'> & Numbers<'count'>) =>
+    count === 1 ? first : `${first} (${count} answers had the wrong form)`,
   'search-undecided': ({ part, why }: Texts<'part' | 'why'>) => `${part} is undecided: ${why}`,
   'levels-undecided': ({ why }: Texts<'why'>) => why,
   'nodes-unread': ({ nodes }: Texts<'nodes'>) =>
