@@ -7,11 +7,14 @@
 import type { Bug } from '../cluster/bugs/bug.ts';
 import { BUGS } from '../cluster/bugs/catalogue.ts';
 import { plural } from '../reports/wording.ts';
-import { localHunters, runHunt } from '../series/hunt/hunt.ts';
+import { runHunt } from '../series/hunt/driver.ts';
+import { hostedHunt } from '../series/hunt/hunt.ts';
+import { localHunters } from '../series/hunt/hunters.ts';
 import { scenarioSpec } from '../series/hunt/scenario-spec.ts';
 import { Runner } from '../series/runner.ts';
 import { shrinkSpec } from '../series/shrink/shrink.ts';
 import type { TrialSummary } from '../series/summary.ts';
+import { Tally } from '../series/tally.ts';
 import { provenance } from '../trial/provenance.ts';
 
 const TIME_MS = 5000;
@@ -29,10 +32,11 @@ const runner = new Runner();
 
 /** The first seed that shows the bug itself, or null if none of `seeds` does. */
 async function firstFind(bug: Bug, invariants: boolean): Promise<(Found & { readonly find: TrialSummary }) | null> {
-  const hunt = { hunted: { check: { invariants } }, bugs: [bug.name], timeMs: TIME_MS };
+  const hunt = hostedHunt({ check: { invariants } }, [bug.name], TIME_MS);
   const endsAt = ({ oracle }: TrialSummary): boolean => invariants || oracle?.violation === 'linearizability';
-  const { finds } = await runHunt(hunt, localHunters(hunt, runner), { from: 1, seedsMax: seeds, endsAt });
-  const [find, effort] = [...finds].find(([trial]) => endsAt(trial)) ?? [];
+  const tally = new Tally();
+  await runHunt({ main: hunt }, { from: 1, seedsMax: seeds, tally, endsAt, hunters: () => localHunters(hunt, runner) });
+  const [find, effort] = [...tally.finds].find(([trial]) => endsAt(trial)) ?? [];
   return find === undefined || effort === undefined ? null : { bug, seed: find.seed, cpuMs: effort.cpuMs, find };
 }
 

@@ -13,6 +13,7 @@ import { parseArgs } from 'node:util';
 import { specOfSeed } from '../series/hunt/hunt.ts';
 import { chooseWorlds } from '../series/hunt/worlds.ts';
 import { withRunner } from '../series/runner.ts';
+import { Tally } from '../series/tally.ts';
 import { LANGUAGES } from '../test/systems/simulated-programs/languages.ts';
 import { MISTAKES, writeRaft } from '../test/systems/simulated-programs/mistakes.ts';
 import { BUILT_IN } from '../trial/spec/definitions.ts';
@@ -64,12 +65,13 @@ async function repeat(): Promise<void> {
     // The second series has other threads and supervisors, and takes the seeds in another order.
     const series = (order: readonly number[]) =>
       withRunner({}, async (runner) => {
-        const { main } = await chooseWorlds(hunted, runner, { world: 'simulator', bugs: [] });
+        const tally = new Tally();
+        const { main } = await chooseWorlds(hunted, runner, { world: 'simulator', bugs: [], tally });
         const trials = new Map<number, Awaited<ReturnType<typeof runner.run>>>();
         const waiting = [...order];
         const work = async (): Promise<void> => {
           for (let seed = waiting.pop(); seed !== undefined; seed = waiting.pop())
-            trials.set(seed, await runner.run(specOfSeed(seed, main)));
+            trials.set(seed, await runner.run(specOfSeed(seed, main), { purpose: 'seed', tally }));
         };
         await Promise.all(Array.from({ length: availableParallelism() }, work));
         return trials;

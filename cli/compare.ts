@@ -128,7 +128,8 @@ async function runAll(
     }
   };
   const onEvent = (event: TrialEvent): void => void ('progress' in event && !quiet && line.update(event.progress));
-  await runSeries(announced(), runner.executor('processes', { store, onEvent }), { tally, signal, onTrial });
+  const executor = runner.executor('processes', { purpose: 'single', store, onEvent });
+  await runSeries(announced(), executor, { tally, signal, onTrial });
   return { tally, trials };
 }
 

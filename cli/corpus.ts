@@ -15,6 +15,7 @@ import { loadTarget, openProject, respelled, type Target } from '../trial/projec
 import { loadTrial } from '../trial/project/recorded.ts';
 import { CONFIG_FILE } from '../trial/project/root.ts';
 import { settingFlag } from '../trial/spec/flag-values.ts';
+import { traitsOf } from '../world/traits.ts';
 import { type AllowFlags, allowedByRole, allowFlagOf, allowOption } from './allow-flags.ts';
 import { DEFAULT_STORE, positiveFlag } from './flags.ts';
 import { interruptible } from './interruptible.ts';
@@ -94,7 +95,7 @@ async function add(reference: string, flags: AddFlags): Promise<number> {
     const rate = knownRate(store, trial);
     const entry = entryOf(trial, rate, flags);
     print(`${oneLine(addToCorpus(flags.corpus ?? corpusOf(openProject(flags.config)), entry))}\n`);
-    if (trial.world === 'processes') say(`${describeCertainty(rate, entry.tries ?? 1)}\n`);
+    if (!traitsOf(trial).repeats) say(`${describeCertainty(rate, entry.tries ?? 1)}\n`);
     return 0;
   } finally {
     store.close();

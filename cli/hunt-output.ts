@@ -7,18 +7,21 @@ import { NO_PEER_CONNECTED, neverAnswered } from '../reports/trial/coverage-word
 import { plural, shortened } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
-import { type Hunt, type HuntLimits, huntCommandOf, isAlwaysBroken } from '../series/hunt/hunt.ts';
+import { type Hunt, huntCommandOf, plannedWorkloads } from '../series/hunt/hunt.ts';
 import { DID_NOT_REPEAT, type KeptFind, type SmallTrial } from '../series/hunt/keep-finds.ts';
 import type { ProcessPlan } from '../series/hunt/processes/plan.ts';
+import { type HuntLimits, isAlwaysBroken } from '../series/hunt/seeds.ts';
 import { untestedIn } from '../series/hunt/untested.ts';
-import { type HuntParts, notSimulated } from '../series/hunt/worlds.ts';
+import { type HuntParts, notSimulated, partOf } from '../series/hunt/worlds.ts';
 import type { KeptTrial } from '../series/keep.ts';
+import { nameOf, purposeOf } from '../series/purposes.ts';
 import type { TrialSize } from '../series/shrink/shrink.ts';
 import type { TrialSummary } from '../series/summary.ts';
 import type { Effort, Tally } from '../series/tally.ts';
 import type { ProjectFlags } from '../trial/project/project.ts';
 import { offersOf, plantedBugs } from '../trial/spec/choices.ts';
 import { describeOracle } from '../trial/verdict/oracle.ts';
+import { traitsOf } from '../world/traits.ts';
 import { type OutputFlags, storeWords } from './flags.ts';
 import { validityOf } from './run-output.ts';
 
@@ -39,12 +42,11 @@ export interface HuntFlags extends ProjectFlags, OutputFlags {
   readonly threads?: number;
 }
 
-export interface HuntResult extends Pick<HuntParts, 'onProcesses' | 'unsimulated'> {
-  readonly hunt: Hunt;
+export interface HuntResult extends HuntParts {
   readonly tally: Tally;
   /** The hunt's work, without storing and shrinking. */
   readonly effort: Effort;
-  /** Both in the order of their seeds. */
+  /** Both in the order of their seeds, and then the trials that ran for another purpose. */
   readonly finds: readonly TrialSummary[];
   readonly spoiled: readonly TrialSummary[];
   readonly kept: readonly KeptFind[];
@@ -61,13 +63,17 @@ export interface NextHunt {
 const ROW_INDENT = 30;
 const SPOILED_SHOWN_MAX = 5;
 
-export function describeParts({ main: { plan, programs }, onProcesses, unsimulated }: HuntParts): string {
-  const { sizes = [], faults = [], leftOut = {} } = plan ?? programs ?? {};
-  const where = plan ? 'on processes' : `in the simulator${onProcesses ? ', then on processes' : ''}`;
-  const pace = programs?.electionMs ? `; a Raft that campaigns after ${programs.electionMs} ms` : '';
+/** Tells what planning has decided. Hosted nodes need no planning. */
+export function describeParts({ main, onProcesses, unsimulated }: HuntParts): string {
+  if (main.kind === 'hosted') return '';
+  const { sizes, faults, leftOut } = main.plan;
+  const where =
+    main.kind === 'processes' ? 'on processes' : `in the simulator${onProcesses ? ', then on processes' : ''}`;
+  const electionMs = main.kind === 'programs' ? main.plan.electionMs : null;
+  const pace = electionMs === null ? '' : `; a Raft that campaigns after ${electionMs} ms`;
   const nodes = `${sizes.length > 2 ? `${sizes[0]} to ${sizes.at(-1)}` : sizes.join(' or ')} node${sizes.join() === '1' ? '' : 's'}`;
   const lines = [
-    `hunting ${where}: ${nodes}; ${plan?.workloads.join(', ') ?? programs?.workload}; ${faults.join(', ') || 'no faults'}${pace}`,
+    `hunting ${where}: ${nodes}; ${plannedWorkloads(main).join(', ')}; ${faults.join(', ') || 'no faults'}${pace}`,
     ...(unsimulated === undefined ? [] : [`  ${notSimulated(unsimulated)}`]),
     ...leftOutLines(leftOut),
   ];
@@ -96,19 +102,17 @@ export function describeRest({ effort: { trials, wallMs } }: Tally, { seedsMax, 
   return `${((1000 * trials) / wallMs).toFixed(1)} trials/s, ${left.join(' or ')} left`;
 }
 
-function describeTotals({ effort: { trials, wallMs, virtualNs }, tally, hunt, onProcesses }: HuntResult): string {
+function describeTotals({ effort: { trials, wallMs, virtualNs }, tally, main, onProcesses }: HuntResult): string {
   const perSecond = (trials / Math.max(0.001, wallMs / 1000)).toFixed(1);
-  const work =
-    (hunt.plan ?? onProcesses) === undefined
-      ? `${duration(virtualNs)} of virtual time`
-      : plural(tally.operations, 'operation');
+  const work = traitsOf(onProcesses ?? main).hasRealTime
+    ? plural(tally.operations, 'operation')
+    : `${duration(virtualNs)} of virtual time`;
   return `${plural(trials, 'seed')} in ${duration(wallMs * 1e6)} (${perSecond}/s), ${work}, ${plural(tally.finds.size, 'violation')}`;
 }
 
 export function asText(result: HuntResult, flags: HuntFlags): string {
-  const { tally, hunt, finds, kept } = result;
-  const { plan } = hunt;
-  const real = result.onProcesses ?? hunt;
+  const { tally, main, finds, kept } = result;
+  const real = result.onProcesses ?? main;
   const lines = [
     `${tally.outcome.toUpperCase()}  ${describeTotals(result)}${tally.interrupted ? ', interrupted' : ''}`,
   ];
@@ -118,10 +122,10 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
     );
   for (const find of finds) {
     const stored = kept.find((candidate) => candidate.find === find);
-    lines.push(`  seed ${find.seed}: ${stored?.sentence ?? describeFinding(find)}`);
+    lines.push(`  ${nameOf(find)}: ${stored?.sentence ?? describeFinding(find)}`);
     lines.push(
       ...(stored === undefined
-        ? [`    again    ${huntAgain(find, find.traceHash === null ? real : hunt, flags)}`]
+        ? [`    again    ${huntAgain(find, partOf(result, find), flags)}`]
         : trialLines(stored.trial, flags)),
     );
     if (stored?.repeats === false) lines.push(`    note     ${DID_NOT_REPEAT}`);
@@ -147,18 +151,18 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
     ? [...tally.vacuous.values()].sort((a, b) => b.trials - a.trials).slice(0, 3)
     : [])
     lines.push(`  vacuous  ${plural(trials, 'seed')}${trials > 1 ? ', such as' : ''}: ${oneLine(text)}`);
-  const known = plan === undefined && isWhole ? (offersOf(flags.system).marks ?? []) : [];
+  const known = main.kind === 'hosted' && isWhole ? (offersOf(flags.system).marks ?? []) : [];
   const missing = known.filter((name) => !tally.marks.has(name));
   if (known.length > 0)
     lines.push(
       `  reached  ${known.length - missing.length} of ${known.length} rare states of the cluster${missing.length > 0 ? `; not ${missing.join(', ')}` : ''}`,
     );
   if (tally.outcome === 'pass') {
-    const untested = untestedIn(result);
+    const untested = untestedIn(main, tally);
     if (untested.length > 0)
       lines.push(`  untested ${untested.join(', ')}: in no trial that passed; a longer hunt may reach them`);
     if (tally.silentNodes?.length) lines.push(`  gaps     ${neverAnswered(tally.silentNodes)}`);
-    lines.push(...leftOutLines(hunt.programs?.leftOut ?? plan?.leftOut ?? {}));
+    lines.push(...leftOutLines(main.kind === 'hosted' ? {} : main.plan.leftOut));
   }
   if (tally.peersConnected === false) lines.push(`  note     ${NO_PEER_CONNECTED}`);
   for (const seed of tally.stopped.slice(0, SPOILED_SHOWN_MAX))
@@ -174,7 +178,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
 }
 
 /** Tells each cause of broken and undecided trials once. */
-function spoiledLines({ hunt, tally, spoiled, kept: [stored] }: HuntResult): string[] {
+function spoiledLines({ main, tally, spoiled, kept: [stored] }: HuntResult): string[] {
   const causes = groupBy(spoiled, ({ outcome, reasons: [reason] }) => `${outcome} ${reason && identityOf(reason)}`);
   const lines = [...causes.values()].flatMap((alike, at) => {
     const shown = alike.find((one) => one === stored?.find);
@@ -183,11 +187,11 @@ function spoiledLines({ hunt, tally, spoiled, kept: [stored] }: HuntResult): str
     const more = alike.length === 1 ? '' : ` and ${plural(alike.length - 1, 'other')}`;
     const report = shown && stored?.trial.reportPath;
     return [
-      `  seed ${one.seed}${more} ended ${one.outcome}: ${oneLine(one.summary)}`,
+      `  ${nameOf(one)}${more} ended ${one.outcome}: ${oneLine(one.summary)}`,
       ...(report ? [`    report   ${report}`] : []),
     ];
   });
-  return isAlwaysBroken(hunt, tally) ? [...lines, '  stopped  every seed so far was broken'] : lines;
+  return isAlwaysBroken(main, tally) ? [...lines, '  stopped  every seed so far was broken'] : lines;
 }
 
 function smallLines({ trial, before, after, minimal, scenario, change }: SmallTrial, flags: HuntFlags): string[] {
@@ -228,16 +232,16 @@ function describeFinding(find: TrialSummary): string {
 }
 
 /** One row of the output of `--bug all`. */
-export function asRow({ hunt, tally, finds: [find], kept: [stored] }: HuntResult, flags: HuntFlags): string {
+export function asRow({ main, tally, finds: [find], kept: [stored] }: HuntResult, flags: HuntFlags): string {
   const missed = tally.interrupted ? 'interrupted before anything was found' : 'not found';
   const found = find === undefined ? missed : `seed ${find.seed}, ${shortened(describeFinding(find), 100)}`;
   const [first] = tally.finds.values();
   const after = first === undefined ? '' : `after ${duration(first.wallMs * 1e6)}: `;
-  const row = `${hunt.bugs.join(',').padEnd(ROW_INDENT)} ${after}${found} (${tally.finds.size} of ${plural(tally.trials, 'seed')})\n`;
+  const row = `${main.bugs.join(',').padEnd(ROW_INDENT)} ${after}${found} (${tally.finds.size} of ${plural(tally.trials, 'seed')})\n`;
   if (find === undefined) return row;
   const small = stored?.small ?? null;
   const size = small === null ? '' : `, ${describeSize(small.after)}${small.minimal ? '' : ' (shrinking ended early)'}`;
-  const again = stored === undefined ? huntAgain(find, hunt, flags) : reproCommand((small ?? stored).trial.id, flags);
+  const again = stored === undefined ? huntAgain(find, main, flags) : reproCommand((small ?? stored).trial.id, flags);
   return `${row}${' '.repeat(ROW_INDENT)} again: ${again}${size}\n`;
 }
 
@@ -250,9 +254,9 @@ export function summaryOfAll(
   asked: readonly (readonly string[])[],
   system?: string,
 ): string {
-  const names = (some: typeof hunted): string => some.map(({ hunt }) => hunt.bugs.join()).join(', ');
+  const names = (some: typeof hunted): string => some.map(({ main }) => main.bugs.join()).join(', ');
   const isFound = ({ finds }: HuntResult): boolean => finds.length > 0;
-  const isControl = ({ hunt: { bugs } }: HuntResult): boolean =>
+  const isControl = ({ main: { bugs } }: HuntResult): boolean =>
     plantedBugs(system).every(({ name, breaks }) => !bugs.includes(name) || breaks.length === 0);
   const cut = hunted.filter((one) => one.tally.interrupted && !isFound(one));
   const told = hunted.filter((one) => !cut.includes(one));
@@ -279,21 +283,23 @@ export function summaryOfAll(
 }
 
 export function asJson(result: HuntResult, flags: HuntFlags): object {
-  const { hunt, tally, effort, finds, spoiled, kept } = result;
-  const { bugs, plan } = result.onProcesses ?? hunt;
+  const { main, tally, effort, finds, spoiled, kept } = result;
+  const last = result.onProcesses ?? main;
   const { outcome } = tally;
   // On processes, the marks are the workloads and faults of passes.
   const reached = [...tally.tested, ['machine overloaded', tally.overloaded] as const].filter(([, seeds]) => seeds > 0);
   const marks =
-    plan === undefined ? [...tally.marks] : reached.map(([name, seeds]) => [name, { times: seeds, seeds }] as const);
+    last.kind !== 'processes'
+      ? [...tally.marks]
+      : reached.map(([name, seeds]) => [name, { times: seeds, seeds }] as const);
   return {
     outcome,
     valid: validityOf(outcome),
-    bugs,
-    world: hunt.plan === undefined ? 'simulator' : 'processes',
+    bugs: last.bugs,
+    world: main.world,
     ...(result.unsimulated !== undefined && { unsimulated: result.unsimulated }),
-    seedsOnProcesses: hunt.plan === undefined && plan === undefined ? 0 : tally.onProcesses,
-    plan: plan ?? null,
+    seedsOnProcesses: tally.onProcesses,
+    plan: last.kind === 'processes' ? last.plan : null,
     from: flags.seed,
     seeds: tally.trials,
     continue: result.next,
@@ -304,8 +310,9 @@ export function asJson(result: HuntResult, flags: HuntFlags): object {
     ok: tally.ok,
     stopped: tally.stopped,
     outcomes: tally.outcomes,
+    purposes: Object.fromEntries(tally.purposes),
     vacuous: Object.fromEntries([...tally.vacuous.values()].map(({ text, trials }) => [text, trials])),
-    untested: untestedIn(result),
+    untested: untestedIn(main, tally),
     silentNodes: tally.silentNodes ?? [],
     peersConnected: tally.peersConnected ?? null,
     interrupted: tally.interrupted,
@@ -332,7 +339,7 @@ export function asJson(result: HuntResult, flags: HuntFlags): object {
 function seedJson(trial: TrialSummary): object {
   const { seed, outcome, oracle, shape, summary, reasons, operations, virtualNs, traceHash } = trial;
   const told = { seed, outcome, oracle, shape, summary, reason: reasons[0], operations, virtualNs, traceHash };
-  return { ...told, batchSeeds: 1, batchVirtualNs: virtualNs };
+  return { ...told, purpose: purposeOf(trial), batchSeeds: 1, batchVirtualNs: virtualNs };
 }
 
 function smallJson(small: SmallTrial | null): object | null {

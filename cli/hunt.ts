@@ -8,24 +8,24 @@ import { openStore } from '../history/store/store.ts';
 import { StoreError } from '../history/store/store-error.ts';
 import { SEED_MAX } from '../seed/draw.ts';
 import { cutoffAfter } from '../series/hunt/budget.ts';
-import { askedOf, type Hunt, specOfSeed } from '../series/hunt/hunt.ts';
+import { askedOf, plannedFaults, specOfSeed } from '../series/hunt/hunt.ts';
 import type { Hunted } from '../series/hunt/hunted.ts';
-import { type KeepOptions, type KeptFind, keepFinds } from '../series/hunt/keep-finds.ts';
+import { canBeKept, type KeepOptions, type KeptFind, keepFinds } from '../series/hunt/keep-finds.ts';
 import { chooseWorlds, type HuntParts, NotRepeatable } from '../series/hunt/worlds.ts';
+import { isCounted, nameOf } from '../series/purposes.ts';
 import type { Sender } from '../series/queue/sender.ts';
-import type { Runner } from '../series/runner.ts';
+import type { TrialSummary } from '../series/summary.ts';
 import { Tally } from '../series/tally.ts';
 import { InputError } from '../trial/input-error.ts';
 import { useProject } from '../trial/project/project.ts';
 import { offersOf, plantedBugs } from '../trial/spec/choices.ts';
-import { systemOf } from '../trial/spec/definitions.ts';
 import { durationFlag, integerFlag } from '../trial/spec/flag-values.ts';
-import { possibleFaults } from '../trial/spec/possible-faults.ts';
 import { unwritable } from '../trial/write-file.ts';
+import { traitsOf } from '../world/traits.ts';
 import { threadsFlag, withOutputFlags } from './flags.ts';
 import { firstSeeds, rememberEnd, wordsToRepeat } from './hunt-continue.ts';
 import { asJson, asRow, asText, describeParts, type HuntFlags, type HuntResult, summaryOfAll } from './hunt-output.ts';
-import { type Hunting, runParts } from './hunt-parts.ts';
+import { type Hunting, huntWithProgress } from './hunt-progress.ts';
 import { interruptible } from './interruptible.ts';
 import { runInNetwork } from './network.ts';
 import { withRenamed } from './old-spelling.ts';
@@ -129,26 +129,29 @@ async function huntAll(typed: HuntFlags): Promise<number> {
   if (inNetwork !== null) return inNetwork;
   if (flags.learn === true) complain('--learn has no effect any more: it did not find violations sooner');
   return interruptible({ max: flags.threads }, async (runner, signal) => {
-    const startBudget = () => ({ began: performance.now(), cutoff: cutoffAfter(flags.budget) });
+    const startBudget = () => ({ tally: new Tally(), cutoff: cutoffAfter(flags.budget) });
     // Planning may run trials, which count against the budget of the first hunt.
     const first = startBudget();
     const stop = AbortSignal.any([signal, first.cutoff]);
     setMaxListeners(0, stop);
     const waiting = setTimeout(() => flags.quiet || say('starting the system, to plan the hunt\n'), SILENCE_MS_MAX);
-    const planning = huntOf({ ...flags, seed: seeds[0] ?? flags.seed }, hunts[0] ?? [], runner, stop);
+    const planning = huntOf({ ...flags, seed: seeds[0] ?? flags.seed }, hunts[0] ?? [], {
+      runner,
+      tally: first.tally,
+      signal: stop,
+    });
     const { parts, asked } = await planning.finally(() => clearTimeout(waiting));
-    const isPlanned = (parts.main.plan ?? parts.main.programs) !== undefined && !stop.aborted;
     checkStore(flags.store);
     if (flags.system === undefined && flags.bug === undefined && !flags.quiet)
       say('hunting the built-in cluster; name your own store with --system\n');
-    if (isPlanned && !flags.quiet) say(describeParts(parts));
+    if (!stop.aborted && !flags.quiet) say(describeParts(parts));
     const results: HuntResult[] = [];
     if (flags.continue && !flags.quiet && !isAll(flags.bug)) say(`continuing from seed ${seeds[0]}\n`);
     for (const [at, bugs] of hunts.entries()) {
       const planted = { ...parts, main: { ...parts.main, bugs } };
       const own = { ...flags, seed: seeds[at] ?? flags.seed };
-      const { began, cutoff } = at === 0 ? first : startBudget();
-      const tally = new Tally({ asked, began });
+      const { tally, cutoff } = at === 0 ? first : startBudget();
+      tally.asked = asked;
       if (!signal.aborted) results.push(await huntOne(planted, { flags: own, runner, signal, cutoff, tally }));
     }
     if (isAll(flags.bug) && !flags.json) print(summaryOfAll(results, hunts, flags.system));
@@ -158,7 +161,11 @@ async function huntAll(typed: HuntFlags): Promise<number> {
 }
 
 /** Also draws the first trial, so that a wrong flag is refused before anything runs. */
-async function huntOf(flags: HuntFlags, bugs: readonly string[], runner: Runner, signal: AbortSignal) {
+async function huntOf(
+  flags: HuntFlags,
+  bugs: readonly string[],
+  { runner, tally, signal }: Pick<Hunting, 'runner' | 'tally' | 'signal'>,
+) {
   const { world, timeMs, startMs, recoveryMs, bugs: _, seed: __, faults, ...fields } = givenFields(flags);
   const hunted: Hunted = { ...fields, ...(faults !== undefined && !isAll(faults) && { faults }) };
   const parts = await chooseWorlds(hunted, runner, {
@@ -167,29 +174,27 @@ async function huntOf(flags: HuntFlags, bugs: readonly string[], runner: Runner,
     startMs,
     recoveryMs,
     timeMs: timeMs ?? null,
+    tally,
     signal,
   });
-  const { plan, programs } = parts.main;
-  const first = specOfSeed(flags.seed, parts.main);
-  const all =
-    (plan ?? programs)?.faults ?? possibleFaults({ ...first, nodes: hunted.nodes ?? systemOf(first).size.usual });
+  specOfSeed(flags.seed, parts.main);
+  const all = plannedFaults(parts.main);
   return { parts, asked: askedOf({ ...hunted, faults: faults?.flatMap((name) => (name === 'all' ? all : name)) }) };
 }
 
 async function huntOne(parts: HuntParts, hunting: Omit<Hunting, 'senders'>): Promise<HuntResult> {
   const { flags, runner, signal, cutoff, tally } = hunting;
-  const { main: hunt } = parts;
   const senders: Sender[] = [];
   let isFinished = false;
   try {
-    await runParts(parts, { ...hunting, senders });
+    await huntWithProgress(parts, { ...hunting, senders });
     const { effort } = tally;
-    const finds = [...tally.finds.keys()].sort((a, b) => a.seed - b.seed);
-    const spoiled = tally.spoiled.toSorted((a, b) => a.seed - b.seed);
+    const finds = [...tally.finds.keys()].sort(seedsFirst);
+    const spoiled = tally.spoiled.toSorted(seedsFirst);
     const isResumed = senders.some((sender) => sender.isResumed);
-    const { kept, error } = await keep({ finds, spoiled }, flags, { ...hunt, runner, signal, cutoff, isResumed });
-    const next = rememberEnd(flags, hunt.bugs, tally);
-    const result = { ...parts, hunt, tally, effort, finds, spoiled, kept, next };
+    const { kept, error } = await keep({ finds, spoiled }, flags, { parts, tally, runner, signal, cutoff, isResumed });
+    const next = rememberEnd(flags, parts.main.bugs, tally);
+    const result = { ...parts, tally, effort, finds, spoiled, kept, next };
     if (flags.json) printJson(asJson(result, flags));
     else print(isAll(flags.bug) ? asRow(result, flags) : asText(result, flags));
     if (error instanceof NotRepeatable) throw error;
@@ -207,21 +212,20 @@ async function huntOne(parts: HuntParts, hunting: Omit<Hunting, 'senders'>): Pro
 async function keep(
   { finds, spoiled }: Pick<HuntResult, 'finds' | 'spoiled'>,
   flags: HuntFlags,
-  options: Hunt & Omit<KeepOptions, 'store' | 'shrinkMs'>,
+  options: Omit<KeepOptions, 'store' | 'shrinkMs'>,
 ) {
   const all = isAll(flags.bug);
-  const isSimulated = options.plan === undefined && (finds[0]?.traceHash ?? null) !== null;
-  const world = isSimulated ? 'simulator' : 'processes';
-  const recorded = (some: typeof finds) => some.filter(({ bundle }) => bundle !== undefined);
-  const violations = (world === 'simulator' ? finds : recorded(finds)).slice(0, all ? 1 : STORED_MAX);
-  const wanted = violations.length > 0 ? violations : recorded(spoiled).slice(0, 1);
-  if (wanted.length === 0) return { kept: [], error: null };
-  const shrinkMs = flags.shrink ? (all ? SHRINK_BUDGET_ALL_MS : SHRINK_BUDGET_MS[world]) : 0;
+  const seeds = finds.filter(isCounted).filter(canBeKept);
+  const violations = [...seeds.slice(0, all ? 1 : STORED_MAX), ...finds.filter((find) => !isCounted(find))];
+  const wanted = violations.length > 0 ? violations : spoiled.filter(canBeKept).slice(0, 1);
+  const [first] = wanted;
+  if (first === undefined) return { kept: [], error: null };
+  const shrinkMs = flags.shrink ? (all ? SHRINK_BUDGET_ALL_MS : SHRINK_BUDGET_MS[first.world]) : 0;
   const line = passingLine(process.stderr, flags.quiet === true);
   const onProgress = (text: string): void => line.show(() => `shrinking: ${text}`);
   const onStored = ({ find, sentence }: KeptFind): void => {
-    if (world === 'processes' && shrinkMs > 0 && find === violations[0] && !flags.quiet)
-      say(`seed ${find.seed}: ${sentence}\nshrinking for up to ${shrinkMs / 1000} s; Ctrl-C keeps what was found\n`);
+    if (traitsOf(find).hasRealTime && shrinkMs > 0 && find === violations[0] && !flags.quiet)
+      say(`${nameOf(find)}: ${sentence}\nshrinking for up to ${shrinkMs / 1000} s; Ctrl-C keeps what was found\n`);
   };
   try {
     const store = openStore(flags.store, 'write');
@@ -232,6 +236,9 @@ async function keep(
     line.clear();
   }
 }
+
+const seedsFirst = (a: TrialSummary, b: TrialSummary): number =>
+  Number(isCounted(b)) - Number(isCounted(a)) || a.seed - b.seed;
 
 const isAll = (names: readonly string[] | undefined): boolean => names?.join() === 'all';
 

@@ -5,6 +5,7 @@ import { oneLine } from '../runtime/visible.ts';
 import { chanceToShow, describeCertainty, type KnownRate } from '../series/repeat/certainty.ts';
 import type { Repetition } from '../series/repeat/repeat.ts';
 import { describeRate, wilsonInterval } from '../trial/repro-rate.ts';
+import { traitsOf } from '../world/traits.ts';
 
 /** The expected result for a trial that had no violation. */
 export const NO_FAILURE = 'no failure';
@@ -24,9 +25,7 @@ export interface Repeated {
 
 /** How many runs on processes were free of the failure, if all were. */
 function cleanRuns({ trial, wanted, rows: [first] }: Repeated): number {
-  return trial.world === 'processes' && wanted !== NO_FAILURE && first?.same === 0 && first.other === 0
-    ? first.tries
-    : 0;
+  return !traitsOf(trial).repeats && wanted !== NO_FAILURE && first?.same === 0 && first.other === 0 ? first.tries : 0;
 }
 
 /** Summarises the reruns in which no faults were left out. */
@@ -67,7 +66,7 @@ export function asText(repeated: Repeated): string {
     const withAll = row.nearby === null ? 'rerun' : `seed ${row.nearby.seed}`;
     const what = row.without.length === 0 ? withAll : `without ${row.without.join(', ')}`;
     const other = row.other === 0 ? '' : ` (${row.other} failed differently)`;
-    const exact = trial.world === 'simulator' && row.trials.length === 1;
+    const exact = traitsOf(trial).repeats && row.trials.length === 1;
     if (exact && row === asRecorded) continue;
     const result = exact ? (row.same === 1 ? 'again' : 'not again') : describeRate(row.same, row.tries);
     const broken = row.broken === 0 ? '' : ` (${row.broken} more were broken and are not counted)`;

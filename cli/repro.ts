@@ -11,6 +11,7 @@ import { bundlesOfNight, rateInNight } from '../series/repeat/downloaded-night.t
 import { keepRate, otherVersion, type Repetition, repeat } from '../series/repeat/repeat.ts';
 import { subjectOf } from '../series/repeat/resolve-input.ts';
 import { checkFile } from '../series/shrink/shrink-history.ts';
+import { Tally } from '../series/tally.ts';
 import { isImportedHistory } from '../trial/imported/history-source.ts';
 import { InputError, unknownName } from '../trial/input-error.ts';
 import { networkFor } from '../trial/project/network.ts';
@@ -23,6 +24,7 @@ import { writeReport } from '../trial/trial-report.ts';
 import { describeOracle, type Oracle, oracleOf, sameOracle } from '../trial/verdict/oracle.ts';
 import { differingOperation, rejudge } from '../trial/verdict/rejudge.ts';
 import { judgeAsStored } from '../trial/verdict/stored-judging.ts';
+import { traitsOf } from '../world/traits.ts';
 import { checkedFileJson } from './check-json.ts';
 import { type OutputFlags, threadsFlag, withOutputFlags } from './flags.ts';
 import { interruptible } from './interruptible.ts';
@@ -92,6 +94,7 @@ async function reproAll(reference: string, flags: ReproFlags): Promise<number> {
 async function reproSubject(reference: string, flags: ReproFlags): Promise<number> {
   const subject = await subjectOf(reference, flags);
   if (subject.kind === 'history') return rejudgeFile(subject.file, flags);
+  const tally = new Tally();
   const store = openStoreFor(flags.store, subject);
   try {
     if (subject.kind !== 'spec') {
@@ -100,21 +103,27 @@ async function reproSubject(reference: string, flags: ReproFlags): Promise<numbe
       if (exitCode !== null) return exitCode;
       for (const { text } of changes) complain(text);
       const rate = knownRate(store, trial) ?? (subject.kind === 'bundle' ? rateInNight(subject.file) : null);
-      return await repro(store, { trial, changes, rate, oracle: oracleOf(storedVerdict(trial)) }, flags);
+      return await repro(store, { trial, changes, rate, tally, oracle: oracleOf(storedVerdict(trial)) }, flags);
     }
     const exitCode = await runInNetwork(networkFor([subject.spec]));
     if (exitCode !== null) return exitCode;
     // A spec has no recorded run, so run it once to get a baseline for the reruns.
     if (!flags.quiet) say('a spec has no record: running it once as the baseline\n');
     const baseline = await interruptible({ showsOutput: true }, (runner, signal) =>
-      runner.record(subject.spec, { store, signal }),
+      runner.record(subject.spec, { purpose: 'baseline', tally, store, signal }),
     );
     const { id, interrupted } = baseline.stored;
     if (interrupted) return EXIT_INTERRUPTED;
     const oracle = subject.oracle ?? baseline.oracle;
     return await repro(
       store,
-      { trial: { ...store.getTrial(id), definitions: subject.spec.definitions }, changes: [], rate: null, oracle },
+      {
+        trial: { ...store.getTrial(id), definitions: subject.spec.definitions },
+        changes: [],
+        rate: null,
+        tally,
+        oracle,
+      },
       flags,
     );
   } finally {
@@ -141,9 +150,15 @@ interface Recorded extends LoadedTrial {
   /** The check that the trial failed, or null. */
   readonly oracle: Oracle | null;
   readonly rate: KnownRate | null;
+  /** Gets every run of the command. */
+  readonly tally: Tally;
 }
 
-async function repro(store: Store, { trial, changes, oracle, rate }: Recorded, flags: ReproFlags): Promise<number> {
+async function repro(
+  store: Store,
+  { trial, changes, oracle, rate, tally }: Recorded,
+  flags: ReproFlags,
+): Promise<number> {
   const change = changeOf(store, trial);
   if (change !== null) {
     say(`ordeal: THE RECORD WAS CHANGED: ${change}.\n        Nothing was run.\n`);
@@ -167,7 +182,7 @@ async function repro(store: Store, { trial, changes, oracle, rate }: Recorded, f
   const spec = storedSpec(trial);
   const warning = otherVersion(trial);
   if (warning !== null) complain(warning);
-  const exact = spec.world === 'simulator';
+  const exact = traitsOf(spec).repeats;
   const tries = flags.tries ?? (exact ? 1 : triesFor(oracle && rate));
   if (tries < 1 || tries > 10_000) throw new InputError('--tries: give 1 to 10000');
   const kinds = [...new Set(spec.schedule.map(({ kind }) => kind))];
@@ -187,6 +202,7 @@ async function repro(store: Store, { trial, changes, oracle, rate }: Recorded, f
       const { traceHash, id: of } = trial;
       const options = {
         runner,
+        parent: tally,
         signal,
         tries,
         traceHash,
@@ -206,7 +222,10 @@ async function repro(store: Store, { trial, changes, oracle, rate }: Recorded, f
       }
       const [{ sameTrace = null, nearby = null, trials = [] } = {}] = rows;
       // If the rerun repeats in its turn, it differs from the record because the user's code has changed.
-      const again = sameTrace === false && mayDiffer && nearby === null ? await runner.run(spec, { signal }) : null;
+      const again =
+        sameTrace === false && mayDiffer && nearby === null
+          ? await runner.run(spec, { purpose: 'probe', tally, signal })
+          : null;
       const differs = mayDiffer ? again !== null && again.traceHash !== trials[0]?.traceHash : warning === null;
       // A nearby seed that had failed passed when it was recorded, or the record itself says that its program does not repeat.
       const isErratic =

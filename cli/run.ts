@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { Command } from 'commander';
 import { openStore, type Store } from '../history/store/store.ts';
-import type { Runner } from '../series/runner.ts';
+import { type Runner, singleTrial } from '../series/runner.ts';
 import { runSeries } from '../series/series.ts';
 import type { RecordedTrial } from '../series/summary.ts';
 import { Tally } from '../series/tally.ts';
@@ -114,6 +114,7 @@ async function runOne(
     printTrial(trial, spec, trialData(options.store, trial.stored.id), { ...flags, ms });
   };
   const trial = await runner.record(spec, {
+    ...singleTrial(),
     ...options,
     failFast,
     warnsEarly: !quiet,

@@ -24,7 +24,7 @@ import { durationFlag } from '../trial/spec/flag-values.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { storedSpec, storedVerdict } from '../trial/stored.ts';
 import { describeOracle, type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
-import { WORLD_KINDS } from '../world/traits.ts';
+import { traitsOf, WORLD_KINDS } from '../world/traits.ts';
 import { threadsFlag, withOutputFlags } from './flags.ts';
 import { interruptible } from './interruptible.ts';
 import { expectOption, judgingFor } from './judge-flags.ts';
@@ -79,14 +79,16 @@ export function shrinkCommand(finished: (exitCode: number) => void): Command {
 async function shrink(reference: string, flags: ShrinkFlags): Promise<number> {
   const subject = await subjectOf(reference, flags);
   if (subject.kind === 'history') return shrinkFile(subject.file, flags);
-  if (subject.kind === 'spec' && subject.spec.world !== 'simulator')
+  if (subject.kind === 'spec' && !traitsOf(subject.spec).repeats)
     throw new InputError(
       `${reference} is a spec of a trial on processes, which does not repeat exactly: ` +
         `run it (${ordealCommand('run', '--spec', reference)}), then shrink that trial`,
     );
   const store = openStoreFor(flags.store, subject);
   const shrinking = (act: (context: Context) => Promise<number>): Promise<number> =>
-    interruptible({ max: flags.threads }, (runner, signal) => act({ store, flags, runner, signal }));
+    interruptible({ max: flags.threads }, (runner, signal) =>
+      act({ store, flags, runner, signal, tally: new Tally() }),
+    );
   try {
     if (subject.kind === 'spec')
       return await shrinking((context) => shrinkSimulated(subject.spec, subject.oracle, reference, context));
@@ -98,7 +100,7 @@ async function shrink(reference: string, flags: ShrinkFlags): Promise<number> {
     const oracle = oracleOf(storedVerdict(trial));
     if (oracle === null) throw new InputError(`trial ${trial.id} shows no violation: there is nothing to shrink`);
     return await shrinking((context) =>
-      trial.world === 'simulator'
+      traitsOf(trial).repeats
         ? shrinkSimulated(storedSpec(trial), oracle, `trial ${trial.id}`, context, trial.id)
         : shrinkOnProcesses(trial, oracle, context),
     );
@@ -111,6 +113,7 @@ interface Context {
   readonly store: Store;
   readonly flags: ShrinkFlags;
   readonly runner: Runner;
+  readonly tally: Tally;
   /** Ends the search, and keeps the smallest trial so far. */
   readonly signal: AbortSignal;
 }
@@ -142,9 +145,9 @@ async function shrinkSimulated(
   context: Context,
   original: string | null = null,
 ): Promise<number> {
-  const { flags, runner, signal } = context;
+  const { flags, runner, tally, signal } = context;
   if (flags.world === 'processes') throw new InputError(`--world processes: ${name} is simulated`);
-  const oracle = known ?? (await runner.run(spec, { signal }))?.oracle ?? null;
+  const oracle = known ?? (await runner.run(spec, { purpose: 'baseline', tally, signal }))?.oracle ?? null;
   const small = oracle === null ? null : await shrinkAndKeep(spec, oracle, original, context);
   if (small === null && signal.aborted) return EXIT_INTERRUPTED;
   if (oracle === null) throw new InputError(`${name} shows no violation: there is nothing to shrink`);
@@ -162,13 +165,14 @@ async function shrinkAndKeep(
   spec: CompleteSpec,
   oracle: Oracle,
   original: string | null,
-  { store, flags, runner, signal }: Context,
+  { store, flags, runner, tally, signal }: Context,
 ): Promise<Small | null> {
   const line = passingLine(process.stderr, flags.quiet === true);
   const onProgress = ({ tried, size, trying }: ShrinkProgress): void =>
     line.show(() => `${tried} tried: ${describeSize(size)}; trying ${trying}`);
   const shrunk = await shrinkSpec(spec, {
     runner,
+    tally,
     signal,
     oracle,
     budgetMs: flags.budget ?? BUDGET_MS.simulator,
@@ -176,7 +180,7 @@ async function shrinkAndKeep(
   });
   line.clear();
   if (shrunk === null) return null;
-  const kept = await keepShrunk(shrunk, original, { store, runner });
+  const kept = await keepShrunk(shrunk, original, { store, runner, tally });
   if (kept.traceHash !== shrunk.traceHash)
     throw new Error(`the shrunk trial did not repeat: trace ${kept.traceHash} instead of ${shrunk.traceHash}`);
   return { shrunk, kept, change: changeOfAnomaly(store, kept.stored.id) };

@@ -9,7 +9,7 @@ import { powerLossNotes } from '../reports/trial/sentence/power-loss.ts';
 import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
 import { sayIfKilled } from '../runtime/last-message.ts';
 import { hasPrivateNetwork } from '../runtime/private-network.ts';
-import { withRunner } from '../series/runner.ts';
+import { singleTrial, withRunner } from '../series/runner.ts';
 import type { TrialEvent } from '../series/summary.ts';
 import type { AnySystem } from '../systems/define/system.ts';
 import { InputError } from '../trial/input-error.ts';
@@ -115,7 +115,7 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
       // The caller's process is ending, so nobody could catch an error.
       if (inProcess && 'fatal' in event) writeSync(2, `ordeal: broken: ${event.fatal.summary}\n`);
     };
-    const settings = { store, failFast, onEvent };
+    const settings = { ...singleTrial(), store, failFast, onEvent };
     const { stored } = await withRunner({ inProcess, showsOutput: true }, (runner) => runner.record(spec, settings));
     const { id, reportPath } = stored;
     const data = trialData(store, id);

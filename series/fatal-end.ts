@@ -14,6 +14,7 @@ import { BUILT_IN } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { saveJudged, storedVerdict } from '../trial/stored.ts';
 import { writeReport } from '../trial/trial-report.ts';
+import { traitsOf } from '../world/traits.ts';
 import { type RecordedTrial, summaryOf } from './summary.ts';
 
 /** Loading a large library may keep a busy machine in one call for seconds. */
@@ -31,7 +32,7 @@ export interface FatalWatch {
 export function watchUserCode(spec: CompleteSpec, tell: (reason: Reason) => void): FatalWatch {
   const ignoreExit = onForeignExit((code, place) => tell(because('code-exited', { code, place })));
   const mayLoop =
-    spec.world === 'processes' && !(BUILT_IN.systems.has(spec.system) && BUILT_IN.workloads.has(spec.workload));
+    traitsOf(spec).hasRealTime && !(BUILT_IN.systems.has(spec.system) && BUILT_IN.workloads.has(spec.workload));
   const limitMs = Math.max(LOOP_MS_MIN, spec.recoveryMs);
   const looped = (place: string): void => {
     ignoreExit();

@@ -40,9 +40,9 @@ export function settled(first: TrialSummary, alone: TrialSummary | null, store?:
 
 /** Takes back the accusation, in the store too. */
 function undecided(trial: TrialSummary, why: string, store: Store | undefined): TrialSummary {
-  const { seed, operations, ok, virtualNs, overloaded, stored } = trial;
+  const { operations, ok, virtualNs, overloaded, stored } = trial;
   const reason = because('machine-overloaded', { why: `${why}: ${trial.summary}` });
-  const summary = { ...withoutVerdict(seed, 'unknown', reason), operations, ok, virtualNs, overloaded };
+  const summary = { ...withoutVerdict(trial, 'unknown', reason), operations, ok, virtualNs, overloaded };
   if (stored === undefined || store === undefined) return summary;
   const verdict = { ...storedVerdict(store.getTrial(stored.id)), ...reasoned([reason]), anomalies: [], keys: [] };
   store.saveVerdict(stored.id, 'unknown', { ...verdict, outcome: 'unknown', valid: 'unknown' });

@@ -1,6 +1,6 @@
 /**
- * Runs trials on this machine for every command. It decides where a trial runs and when it may begin, ends one that hangs, and runs one
- * again that an overloaded machine may have spoiled.
+ * Runs trials on this machine for every command. It decides where a trial runs and when it may begin, ends one that
+ * hangs, and runs one again that an overloaded machine may have spoiled. Each trial goes to a tally, with its purpose.
  */
 
 import { availableParallelism } from 'node:os';
@@ -9,14 +9,16 @@ import type { Store } from '../history/store/store.ts';
 import { systemOf } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { limitMs } from '../trial/spec/time-limit.ts';
-import type { WorldKind } from '../world/traits.ts';
+import { traitsOf, type WorldKind } from '../world/traits.ts';
 import { type ChildRun, Children } from './executors/children.ts';
 import { runStored } from './executors/stored-run.ts';
 import { Threads } from './executors/threads.ts';
 import { Admission, watchLoad } from './machine-load.ts';
 import { isDoubtful, settled } from './overload.ts';
+import type { Purpose } from './purposes.ts';
 import type { Executor } from './series.ts';
 import type { RecordedTrial, TrialSummary } from './summary.ts';
+import { Tally } from './tally.ts';
 
 export interface RunnerOptions {
   /** The most trials at once. Default: all that the machine carries. */
@@ -28,6 +30,9 @@ export interface RunnerOptions {
 }
 
 export interface TrialOptions extends ChildRun {
+  readonly purpose: Purpose;
+  /** Gets the trial, and its rerun if there is one. */
+  readonly tally: Pick<Tally, 'add'>;
   /** Once this is aborted, the trial does not begin any more. */
   readonly closing?: AbortSignal | undefined;
   /** Waiting trials begin in the order of their rank, lowest first. Default: 0. */
@@ -38,6 +43,9 @@ export interface TrialOptions extends ChildRun {
   /** Called before the trial runs a second time. */
   readonly onRerun?: () => void;
 }
+
+/** For a trial whose outcome is the caller's whole result. */
+export const singleTrial = () => ({ purpose: 'single', tally: new Tally() }) as const;
 
 export type InTurn = <T>(signal: AbortSignal, run: (signal: AbortSignal) => Promise<T>) => Promise<T | null>;
 
@@ -76,19 +84,31 @@ export class Runner {
 
   /** How many trials should be under way at present. Each thread has its next trial waiting. */
   capacity(world: WorldKind): number {
-    return world === 'simulator' ? 2 * this.#threads.count : this.#admission.limit;
+    return traitsOf({ world }).isSelfContained ? 2 * this.#threads.count : this.#admission.limit;
   }
 
   /** Resolves to null if the trial never began, or was stopped without a record or a contradiction. */
-  async run(spec: CompleteSpec, options: TrialOptions = {}): Promise<TrialSummary | null> {
-    if (spec.world === 'simulator' && options.store === undefined)
+  async run(spec: CompleteSpec, options: TrialOptions): Promise<TrialSummary | null> {
+    const { purpose, tally } = options;
+    const ended = await this.#runUntilSettled(spec, options);
+    if (ended === null) return null;
+    const trial = { ...ended, purpose, ...(ended.outcome === 'violation' && purpose !== 'seed' && { spec }) };
+    tally.add(trial);
+    return trial;
+  }
+
+  async #runUntilSettled(spec: CompleteSpec, options: TrialOptions): Promise<TrialSummary | null> {
+    const { isSelfContained, hasRealTime } = traitsOf(spec);
+    if (isSelfContained && options.store === undefined)
       return this.#threads.run(spec, limitOf(spec, options), options.signal, options.withCourse);
     // Trials on an existing cluster would suffer each other's faults.
     const first = await this.#runOnce(spec, options, systemOf(spec).existingCluster !== undefined);
-    const isFinal = first === null || spec.world === 'simulator' || first.trial.stored?.interrupted;
-    if (isFinal || !isDoubtful(first.trial, first.hadCompany)) return first?.trial ?? null;
+    if (first === null) return null;
+    if (!hasRealTime || first.trial.stored?.interrupted) return first.trial;
+    if (!isDoubtful(first.trial, first.hadCompany)) return first.trial;
     options.onRerun?.();
     const alone = await this.#runOnce(spec, { ...options, closing: undefined, rank: -1 }, true);
+    if (alone !== null) options.tally.add({ ...alone.trial, purpose: 'rerun' });
     return settled(first.trial, alone?.trial ?? null, options.store);
   }
 
@@ -105,12 +125,17 @@ export class Runner {
   /** For `runSeries`. Recorded trials run one at a time, unless `atOnce` allows more. */
   executor(
     world: WorldKind,
-    options: TrialOptions = {},
+    options: Omit<TrialOptions, 'tally'>,
     atOnce = (): number => (options.store ? 1 : Infinity),
   ): Executor<CompleteSpec> {
     return {
       capacity: () => Math.min(atOnce(), this.capacity(world)),
-      run: async (spec, signals) => [(await this.run(spec, { ...options, ...signals })) ?? []].flat(),
+      run: async (spec, signals) => {
+        // The series adds these to its tally when the job's turn has come.
+        const trials: TrialSummary[] = [];
+        await this.run(spec, { ...options, ...signals, tally: { add: (trial) => void trials.push(trial) } });
+        return trials;
+      },
     };
   }
 

@@ -1,6 +1,7 @@
 /** Hands out the jobs of a series, as many at once as its executor takes, and counts their trials in a tally. */
 
 import { setMaxListeners } from 'node:events';
+import { isCounted } from './purposes.ts';
 import type { TrialSummary } from './summary.ts';
 import type { Tally } from './tally.ts';
 
@@ -17,7 +18,7 @@ export interface JobSignals {
 export interface Executor<Job> {
   /** How many jobs should be under way at present. */
   capacity(): number;
-  /** Resolves to the trials that came to an end. */
+  /** Resolves to the trials that came to an end, whatever they ran for. */
   run(job: Job, signals: JobSignals): Promise<readonly TrialSummary[]>;
 }
 
@@ -62,7 +63,7 @@ export async function runSeries<Job>(
   const count = (trials: readonly TrialSummary[]): void => {
     for (const trial of trials) {
       tally.add(trial);
-      options.onTrial?.(trial);
+      if (isCounted(trial)) options.onTrial?.(trial);
     }
     if (options.isHopeless?.(tally)) endAfter(-1);
   };
@@ -70,7 +71,7 @@ export async function runSeries<Job>(
     running.delete(number);
     if (inOrder) early.set(number, trials);
     else count(trials);
-    const end = trials.findIndex(endsAt);
+    const end = trials.findIndex((trial) => isCounted(trial) && endsAt(trial));
     if (end >= 0 && inOrder) early.set(number, trials.slice(0, end + 1));
     if (end >= 0) endAfter(inOrder ? number : -1);
     for (; early.has(due) && due <= last; early.delete(due++)) count(early.get(due) ?? []);

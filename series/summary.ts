@@ -12,9 +12,16 @@ import { systemOf } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { isMissedDeadline } from '../trial/verdict/missed-deadline.ts';
 import { type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
+import { traitsOf, type WorldKind } from '../world/traits.ts';
+import type { Purpose } from './purposes.ts';
 
 export interface TrialSummary {
   readonly seed: number;
+  readonly world: WorldKind;
+  /** The runner sets this. A trial that comes from a queue has none, and is a seed. */
+  readonly purpose?: Purpose;
+  /** The runner adds this to a violation, unless the trial is a seed, which stands for its spec. */
+  readonly spec?: CompleteSpec;
   readonly outcome: TrialOutcome;
   /** The check and the kind of the first anomaly. Null unless the outcome is a violation. */
   readonly oracle: Oracle | null;
@@ -74,13 +81,14 @@ interface Ran extends Pick<TrialSummary, 'virtualNs' | 'traceHash' | 'marks'> {
 export function summaryOf(spec: CompleteSpec, { verdict, faults, virtualNs, traceHash, marks }: Ran): TrialSummary {
   const { outcome, anomalies, statistics } = verdict;
   // A hunt of simulated programs makes its chases from the faults that were asked for.
-  const isMadeOfOthers = spec.world === 'simulator' && systemOf(spec).runsPrograms;
+  const isMadeOfOthers = traitsOf(spec).repeats && systemOf(spec).runsPrograms;
   const namesOf = (fault: FaultRecord): string[] => [
     ...namesOfFault(fault),
     ...(isMadeOfOthers ? faultsOfChase(fault) : []),
   ];
   return {
     seed: spec.seed,
+    world: spec.world,
     outcome,
     oracle: oracleOf(verdict),
     shape: anomalies[0]?.shape ?? null,
@@ -93,8 +101,8 @@ export function summaryOf(spec: CompleteSpec, { verdict, faults, virtualNs, trac
     marks,
     tested: [spec.workload, ...new Set(faults.filter(({ bit }) => bit).flatMap(namesOf))],
     peersConnected: verdict.coverage?.peersConnected ?? undefined,
-    silentNodes: spec.world === 'processes' ? verdict.coverage?.silentNodes : undefined,
-    doubt: spec.world === 'processes' ? doubtOf(verdict) : undefined,
+    silentNodes: traitsOf(spec).startsCalm ? verdict.coverage?.silentNodes : undefined,
+    doubt: traitsOf(spec).hasRealTime ? doubtOf(verdict) : undefined,
   };
 }
 
@@ -108,7 +116,11 @@ function doubtOf(verdict: Verdict): TrialSummary['doubt'] {
 }
 
 /** For a trial that came to no verdict, or whose verdict does not count. */
-export function withoutVerdict(seed: number, outcome: TrialOutcome, reason: Reason): TrialSummary {
+export function withoutVerdict(
+  { seed, world }: Pick<TrialSummary, 'seed' | 'world'>,
+  outcome: TrialOutcome,
+  reason: Reason,
+): TrialSummary {
   const nothing = {
     oracle: null,
     shape: null,
@@ -119,5 +131,5 @@ export function withoutVerdict(seed: number, outcome: TrialOutcome, reason: Reas
     marks: {},
     tested: [],
   };
-  return { ...nothing, seed, outcome, summary: oneLine(reason.text), reasons: [reason] };
+  return { ...nothing, seed, world, outcome, summary: oneLine(reason.text), reasons: [reason] };
 }

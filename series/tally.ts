@@ -1,9 +1,11 @@
-/** Adds up the trials of a series. This is the one place that decides which of them are evidence, and what the series proves. */
+/** Adds up the trials of a series, whatever they ran for, and decides what the series proves. */
 
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
 import { DEFAULT_FAULTS } from '../trial/spec/schema.ts';
 import { type Oracle, sameOracle } from '../trial/verdict/oracle.ts';
+import { traitsOf } from '../world/traits.ts';
+import { effectOf, purposeOf } from './purposes.ts';
 import type { TrialSummary } from './summary.ts';
 
 export interface TallyOptions {
@@ -13,8 +15,8 @@ export interface TallyOptions {
   readonly needed?: number;
   /** Set if the trials repeat a failure, to the check that found it. */
   readonly repeats?: Oracle | null;
-  /** When the series began, on the clock of `performance.now`. Default: now. */
-  readonly began?: number;
+  /** Gets every trial too. It is the tally of a command that runs several series. */
+  readonly parent?: Tally | undefined;
 }
 
 /** The work that a series had done at some point. */
@@ -32,7 +34,12 @@ const IDLE_FAULT = ['fault-without-effect', 'fault-never-happened'];
 
 export class Tally {
   readonly outcomes = { pass: 0, violation: 0, unknown: 0, vacuous: 0, broken: 0 };
+  /** The trials that the series consists of. The other numbers are sums over these. */
   trials = 0;
+  /** How many trials ran for each purpose. */
+  readonly purposes = new Map<string, number>();
+  /** As in the options. A hunt knows what "all faults" means only after its planning. */
+  asked: readonly string[];
   /** The highest seed among the trials; -1 if there is none. */
   highestSeed = -1;
   /** The trials that ran on real processes. */
@@ -65,19 +72,43 @@ export class Tally {
   readonly #effective = new Set<string>();
   readonly #shapes = new Map<string, number>();
   readonly #options: TallyOptions;
-  readonly #began: number;
+  readonly #began = performance.now();
   readonly #usage = process.cpuUsage();
 
   constructor(options: TallyOptions = {}) {
     this.#options = options;
-    this.#began = options.began ?? performance.now();
+    this.asked = options.asked ?? [];
   }
 
   add(trial: TrialSummary): void {
+    this.#options.parent?.add(trial);
+    countUp(this.purposes, purposeOf(trial));
+    switch (effectOf(trial)) {
+      case 'counts':
+        this.#count(trial);
+        break;
+      case 'find':
+        if (!this.#hasTraceOf(trial)) this.finds.set(trial, this.effort);
+        break;
+      case 'echo':
+        if (this.finds.size === 0) this.finds.set(trial, this.effort);
+        break;
+      case 'spoils':
+        this.spoiled.push(trial);
+        break;
+      case 'none':
+    }
+  }
+
+  #hasTraceOf(trial: TrialSummary): boolean {
+    return traitsOf(trial).repeats && [...this.finds.keys()].some(({ traceHash }) => traceHash === trial.traceHash);
+  }
+
+  #count(trial: TrialSummary): void {
     const { outcome, reasons } = trial;
     this.trials++;
     this.highestSeed = Math.max(this.highestSeed, trial.seed);
-    if (trial.traceHash === null) this.onProcesses++;
+    if (traitsOf(trial).hasRealTime) this.onProcesses++;
     this.outcomes[outcome]++;
     this.operations += trial.operations;
     this.ok += trial.ok;
@@ -128,7 +159,7 @@ export class Tally {
     // A short hunt may draw only delays, and these show just as well that the nodes do not use their links.
     const needed = this.peersConnected === false ? [...DEFAULT_FAULTS, 'slow'] : DEFAULT_FAULTS;
     const idle = needed.filter((name) => this.idle.has(name) && !this.#effective.has(name));
-    return [...new Set([...(this.#options.asked ?? []), ...idle])].filter((name) => !this.tested.has(name));
+    return [...new Set([...this.asked, ...idle])].filter((name) => !this.tested.has(name));
   }
 
   get outcome(): TrialOutcome {
@@ -148,13 +179,10 @@ export class Tally {
  * failure is gone. Its faults must have taken effect. On processes, most of its operations must have worked, too; a simulated trial may
  * have been shrunk to none.
  */
-export function isEvidence(
-  { outcome, reasons, ok, operations, traceHash }: TrialSummary,
-  repeats: Oracle | null,
-): boolean {
+export function isEvidence({ outcome, reasons, ok, operations, world }: TrialSummary, repeats: Oracle | null): boolean {
   if (outcome !== 'vacuous') return outcome === 'pass' || outcome === 'violation';
   const allowed = ['few-overlapped'];
-  if (traceHash !== null) allowed.push('few-succeeded', 'no-operations', 'kind-never-succeeded');
+  if (traitsOf({ world }).repeats) allowed.push('few-succeeded', 'no-operations', 'kind-never-succeeded');
   else if (ok > operations / 2) allowed.push('few-succeeded');
   return repeats !== null && reasons.every(({ code }) => allowed.includes(code));
 }

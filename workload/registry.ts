@@ -63,8 +63,6 @@ export const WORKLOADS: ReadonlyMap<string, KnownWorkload> = new Map(
   BUILT_IN.map((workload) => [workload.name, workload]),
 );
 
-export const isBuiltIn = (workload: string): boolean => WORKLOADS.has(workload);
-
 /** Settles what judges a user's workload that specs call `name`. */
 export function knownWorkload(name: string, { model, judge, ...workload }: Workload): KnownWorkload {
   const own = typeof judge === 'function' ? judge : (model ?? judge ?? 'auto');

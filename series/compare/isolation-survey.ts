@@ -55,7 +55,7 @@ export async function surveySystem(specs: readonly CompleteSpec[], options: Surv
     }
     const ran: TrialSummary[] = [];
     const tally = new Tally({ needed: options.trials });
-    await runSeries(seeds(), runner.executor('processes', { store }), {
+    await runSeries(seeds(), runner.executor(spec.world, { purpose: 'single', store }), {
       tally,
       signal,
       onTrial: (trial) => ran.push(trial),

@@ -62,7 +62,7 @@ async function listMethods(spec: CompleteSpec, directory: string): Promise<Trial
     const started = await startSystem(spec, directory, new TrialRun(spec, new MemoryRecorder()).observer);
     await started.stop();
     return {
-      ...withoutVerdict(spec.seed, 'vacuous', because('no-operations')),
+      ...withoutVerdict(spec, 'vacuous', because('no-operations')),
       methods: [...started.system.operations],
     };
   } finally {
@@ -79,7 +79,7 @@ serveTasks<ChildTask, TrialEvent, ChildResult>(
       return await (task.onlyStart ? listMethods(spec, directory) : run(spec, task, signal, tell));
     } catch (error) {
       if (error instanceof InputError && !isScratch) return { refusal: error.message };
-      return withoutVerdict(task.spec.seed, 'broken', reasonFor(error));
+      return withoutVerdict(task.spec, 'broken', reasonFor(error));
     } finally {
       if (isScratch) rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
     }

@@ -16,6 +16,7 @@ import { InputError } from '../../trial/input-error.ts';
 import { projectRoot } from '../../trial/project/root.ts';
 import { filesOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { traitsOf } from '../../world/traits.ts';
 import { endAsBroken, reasonForDeath } from '../fatal-end.ts';
 import { type TrialEvent, type TrialSummary, withoutVerdict } from '../summary.ts';
 import type { ChildResult, ChildTask } from './child-main.ts';
@@ -66,7 +67,7 @@ export class Children {
     const trials = (this.#trials.get(child) ?? 0) + 1;
     this.#trials.set(child, trials);
     // A recorded trial on processes leaves nothing to the next one, as if it had been run by hand.
-    const isFresh = spec.world === 'simulator' || (store === undefined && !hasPrivateNetwork());
+    const isFresh = traitsOf(spec).isSelfContained || (store === undefined && !hasPrivateNetwork());
     const isSound = end.result !== undefined && 'outcome' in end.result && end.result.outcome !== 'broken';
     if (isFresh && isSound && trials < TRIALS_MAX) this.#idle.push(child);
     else await child.close().then(() => this.#trials.delete(child));
@@ -80,8 +81,8 @@ export class Children {
     const reason = end.wasKilled ? because('item-hung', { why }) : reasonForDeath(end.how, end.words.slice(-1500));
     try {
       // A simulated trial records nothing before its end, and an interrupted one is left for `ordeal report` to judge.
-      if (id === undefined || signal?.aborted || spec.world === 'simulator')
-        return withoutVerdict(spec.seed, 'broken', reason);
+      if (id === undefined || signal?.aborted || traitsOf(spec).isSelfContained)
+        return withoutVerdict(spec, 'broken', reason);
       return store === undefined ? bundledAsBroken(directory, id, reason) : endAsBroken(store, id, reason);
     } finally {
       if (store === undefined) await rm(directory, { recursive: true, force: true, maxRetries: 5 }).catch(() => {});

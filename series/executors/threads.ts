@@ -48,7 +48,7 @@ export class Threads {
     } catch (error) {
       if (signal?.aborted) return null;
       const hung = because('item-hung', { why: `its time of ${Math.round(limitMs / 1000)} s was over` });
-      return withoutVerdict(spec.seed, 'broken', end.signal.aborted ? hung : reasonFor(error));
+      return withoutVerdict(spec, 'broken', end.signal.aborted ? hung : reasonFor(error));
     } finally {
       signal?.removeEventListener('abort', stop);
       for (const timer of timers) clearTimeout(timer);

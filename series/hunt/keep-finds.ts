@@ -5,17 +5,22 @@ import type { Store } from '../../history/store/store.ts';
 import { discardTrials } from '../../history/store/store-files.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { changeOfAnomaly } from '../../trial/shrunk.ts';
+import { systemOf } from '../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialData, writeReport } from '../../trial/trial-report.ts';
 import { sameOracle } from '../../trial/verdict/oracle.ts';
+import { traitsOf } from '../../world/traits.ts';
 import { type KeptTrial, keepBundle } from '../keep.ts';
 import type { Runner } from '../runner.ts';
 import { keepShrunk } from '../shrink/keep-shrunk.ts';
 import { shrinkByRerunning } from '../shrink/processes/shrink.ts';
 import { shrinkSpec, type TrialSize } from '../shrink/shrink.ts';
 import type { TrialSummary } from '../summary.ts';
-import { type ScenarioOptions, scenarioSpec } from './scenario-spec.ts';
-import { NotRepeatable } from './worlds.ts';
+import type { Tally } from '../tally.ts';
+import { specOfSeed } from './hunt.ts';
+import { type HuntParts, NotRepeatable, partOf } from './worlds.ts';
 
 export const DID_NOT_REPEAT =
   'it did not repeat exactly: the program reads something that the simulator does not control';
@@ -43,8 +48,9 @@ export interface SmallTrial {
   readonly change: string | null;
 }
 
-/** `hunted`, `bugs` and `timeMs` are those of the hunt. */
-export interface KeepOptions extends ScenarioOptions {
+export interface KeepOptions {
+  readonly parts: HuntParts;
+  readonly tally: Tally;
   readonly store: Store;
   readonly runner: Runner;
   /** Wall time for shrinking each failure; 0 disables shrinking. */
@@ -60,14 +66,21 @@ export interface KeepOptions extends ScenarioOptions {
   readonly onProgress?: (text: string) => void;
 }
 
-/** On an error, returns it along with the failures stored so far. Skips failures on processes that came without their trial. */
+/** A trial that does not repeat can be stored only if it came with its record. */
+export const canBeKept = (trial: TrialSummary): boolean =>
+  trial.bundle !== undefined || (traitsOf(trial).repeats && trial.outcome === 'violation');
+
+const specOf = (find: TrialSummary, parts: HuntParts): CompleteSpec =>
+  find.spec ?? specOfSeed(find.seed, partOf(parts, find));
+
+/** On an error, returns it along with the failures stored so far. Skips those that cannot be kept. */
 export async function keepFinds(
   finds: readonly TrialSummary[],
   options: KeepOptions,
 ): Promise<{ readonly kept: readonly KeptFind[]; readonly error: Error | null }> {
   const kept: KeptFind[] = [];
   try {
-    for (const find of finds.filter(({ traceHash, bundle }) => traceHash !== null || bundle !== undefined)) {
+    for (const find of finds.filter(canBeKept)) {
       if (options.cutoff?.aborted && kept.length > 0 && find.bundle === undefined) continue;
       const trial = await storeFind(find, options);
       const data = trialData(options.store, trial.id);
@@ -88,17 +101,19 @@ export async function keepFinds(
 }
 
 /** A simulated seed runs again with full recording, unless a hunt that was killed has stored it already. */
-async function storeFind({ seed, bundle, traceHash }: TrialSummary, options: KeepOptions): Promise<KeptTrial> {
-  const { store, hunted } = options;
-  if (bundle !== undefined) return keepBundle(store, bundle, hunted ?? {});
-  const spec = scenarioSpec(seed, options);
+async function storeFind(find: TrialSummary, options: KeepOptions): Promise<KeptTrial> {
+  const { seed, bundle, traceHash } = find;
+  const { store, parts, tally } = options;
+  const { hunted } = parts.main;
+  if (bundle !== undefined) return keepBundle(store, bundle, hunted);
+  const spec = specOf(find, parts);
   const isSame = (row: TrialRow) => row.traceHash === traceHash && JSON.stringify(row.spec) === JSON.stringify(spec);
   const known = options.isResumed ? store.listTrials().find(isSame) : undefined;
   if (known !== undefined) return { id: known.id, ...writeReport(store, known.id) };
-  const trial = await options.runner.record(spec, { store });
+  const trial = await options.runner.record(spec, { purpose: 'recording', tally, store });
   if (trial.traceHash === traceHash) return trial.stored;
   const differs = `seed ${seed} did not repeat: trace ${trial.traceHash} instead of ${traceHash}`;
-  if (options.programs !== undefined) {
+  if (systemOf(spec).runsPrograms) {
     if (trial.outcome === 'violation') return trial.stored;
     // What the clients saw stands without its record. A trial that passed must not take its place.
     discardTrials(store, [trial.stored.id]);
@@ -106,7 +121,7 @@ async function storeFind({ seed, bundle, traceHash }: TrialSummary, options: Kee
   }
   throw new NotRepeatable(
     `${differs}; ` +
-      (hunted?.system === undefined
+      (spec.system === DEFAULT_SYSTEM
         ? 'the simulator is not deterministic here, which is a bug in Ordeal'
         : `perhaps ${hunted.system} keeps state outside "start", where all nodes and trials share it`),
   );
@@ -114,13 +129,13 @@ async function storeFind({ seed, bundle, traceHash }: TrialSummary, options: Kee
 
 /** Null if the failure does not recur. */
 async function shrinkFind({ find, trial, repeats }: KeptFind, options: KeepOptions): Promise<SmallTrial | null> {
-  const { store, runner, shrinkMs: budgetMs, signal } = options;
+  const { store, runner, parts, tally, shrinkMs: budgetMs, signal } = options;
   const { oracle } = find;
   if (budgetMs <= 0 || oracle === null || !repeats) return null;
-  if (find.traceHash === null) {
+  if (!traitsOf(find).repeats) {
     const { found, minimal } = await shrinkByRerunning(
       store,
-      { ...store.getTrial(trial.id), definitions: options.hunted?.definitions },
+      { ...store.getTrial(trial.id), definitions: parts.main.hunted.definitions },
       {
         ...options,
         oracle,
@@ -129,7 +144,7 @@ async function shrinkFind({ find, trial, repeats }: KeptFind, options: KeepOptio
     );
     return found && { ...found, minimal, change: changeOfAnomaly(store, found.trial.id) };
   }
-  const shrunk = await shrinkSpec(scenarioSpec(find.seed, options), { runner, oracle, budgetMs, signal });
+  const shrunk = await shrinkSpec(specOf(find, parts), { runner, tally, oracle, budgetMs, signal });
   if (shrunk === null) return null;
   const { stored, traceHash } = await keepShrunk(shrunk, trial.id, options);
   if (traceHash === shrunk.traceHash) return { ...shrunk, trial: stored, change: changeOfAnomaly(store, stored.id) };

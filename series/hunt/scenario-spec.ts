@@ -1,12 +1,10 @@
-/** Turns a seed into a trial spec, by drawing its scenario. */
+/** Turns a seed into a simulated trial of hosted nodes, by drawing its scenario. */
 
 import { namedSystem } from '../../trial/spec/definitions.ts';
 import { possibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import type { Hunted } from './hunted.ts';
-import type { ProgramPlan } from './programs/plan.ts';
-import { programSpec } from './programs/scenario.ts';
 import { drawScenario, drawSmallLimits } from './scenarios/draw-scenario.ts';
 import { effective, forUserNode } from './scenarios/fitting.ts';
 import { scheduleOf } from './scenarios/schedule.ts';
@@ -16,13 +14,10 @@ export interface ScenarioOptions {
   readonly bugs: readonly string[];
   /** How long clients and faults run, in virtual milliseconds. */
   readonly timeMs: number;
-  /** Present if the simulated nodes are ordinary programs. */
-  readonly programs?: ProgramPlan | undefined;
 }
 
 export function scenarioSpec(seed: number, options: ScenarioOptions): CompleteSpec {
-  const { hunted = {}, programs } = options;
-  if (programs !== undefined) return programSpec(seed, hunted, programs, options.timeMs);
+  const { hunted = {} } = options;
   const system = namedSystem(hunted);
   const possible = possibleFaults({ ...hunted, world: 'simulator', nodes: hunted.nodes ?? system.size.usual });
   const general = drawScenario(seed, hunted.faults ?? possible);

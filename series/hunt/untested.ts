@@ -8,17 +8,11 @@ import type { Tally } from '../tally.ts';
 import type { Hunt } from './hunt.ts';
 
 /** The faults and workloads that were planned or tried, and are in no trial that passed. */
-export function untestedIn({
-  tally,
-  hunt: { plan, programs, hunted },
-}: {
-  readonly tally: Tally;
-  readonly hunt: Hunt;
-}): string[] {
+export function untestedIn(hunt: Hunt, tally: Tally): string[] {
   const planned =
-    plan === undefined
-      ? [...tally.idle, ...(programs?.faults ?? [])]
-      : [...plan.workloads, ...withRoles(plan.faults, namedSystem(hunted ?? {}))];
+    hunt.kind === 'processes'
+      ? [...hunt.plan.workloads, ...withRoles(hunt.plan.faults, namedSystem(hunt.hunted))]
+      : [...tally.idle, ...(hunt.kind === 'programs' ? hunt.plan.faults : [])];
   return [...new Set([...tally.untested, ...planned])].filter((name) => !tally.tested.has(name));
 }
 
@@ -30,6 +24,6 @@ function withRoles(faults: readonly string[], system: TrialSystem): string[] {
 
 /** The end of the progress line of a hunt on processes. */
 export function describeUntested(hunt: Hunt, tally: Tally): string {
-  const untested = hunt.plan === undefined ? [] : untestedIn({ hunt, tally });
+  const untested = hunt.kind === 'processes' ? untestedIn(hunt, tally) : [];
   return untested.length === 0 ? '' : `; ${untested.length} untested: ${oneLine(untested.join(', '))}`;
 }

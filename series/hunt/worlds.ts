@@ -5,7 +5,7 @@ import { namedSystem } from '../../trial/spec/definitions.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
-import type { Hunt } from './hunt.ts';
+import { type Hunt, hostedHunt } from './hunt.ts';
 import type { Hunted } from './hunted.ts';
 import { type PlanOptions, planHunt, usualWorld } from './processes/plan.ts';
 import { planProgramHunt } from './programs/plan.ts';
@@ -31,14 +31,14 @@ export class NotRepeatable extends Error {
 }
 
 export const SIMULATED_MS = 5000;
-/** What real processes get of a hunt in both worlds. */
-export const PROCESS_SHARE = { ofTime: 0.2, ofSeeds: 0.01 };
 
 /** May run a few trials. Throws InputError. */
 export async function chooseWorlds(hunted: Hunted, runner: Runner, options: WorldOptions): Promise<HuntParts> {
   const { world, bugs, timeMs = null } = options;
-  const simulated: Hunt = { hunted, bugs, timeMs: timeMs ?? SIMULATED_MS };
-  const onProcesses = async (): Promise<Hunt> => ({ ...simulated, plan: await planHunt(hunted, runner, options) });
+  const onProcesses = async (): Promise<Hunt> => {
+    const plan = await planHunt(hunted, runner, options);
+    return { kind: 'processes', world: 'processes', hunted, bugs, plan };
+  };
   const { runsPrograms = false } = namedSystem(hunted);
   const mayBeBoth = runsPrograms && world === undefined;
   if (!mayBeBoth && (world ?? usualWorld(hunted)) === 'processes') return { main: await onProcesses() };
@@ -47,14 +47,18 @@ export async function chooseWorlds(hunted: Hunted, runner: Runner, options: Worl
     if (!runsPrograms && (options.startMs ?? options.recoveryMs) !== undefined)
       throw new InputError('--start-time and --recovery-time need --world processes');
   }
-  if (!runsPrograms) return { main: simulated };
+  if (!runsPrograms) return { main: hostedHunt(hunted, bugs, timeMs ?? SIMULATED_MS) };
 
   const real = mayBeBoth ? await onProcesses() : undefined;
-  const { plan: programs, refusal } = await planProgramHunt(hunted, runner, options);
+  const { plan, refusal } = await planProgramHunt(hunted, runner, options);
   if (refusal !== null && real === undefined) throw new NotRepeatable(`--world simulator: ${refusal}`);
   if (refusal !== null && real !== undefined) return { main: real, unsimulated: refusal };
-  const main = { ...simulated, programs, timeMs: timeMs ?? usualTimeMs(programs) };
+  const main: Hunt = { kind: 'programs', world: 'simulator', hunted, bugs, plan, timeMs: timeMs ?? usualTimeMs(plan) };
   return real === undefined ? { main } : { main, onProcesses: real };
 }
+
+/** The part of a hunt that a trial belongs to. */
+export const partOf = ({ main, onProcesses }: HuntParts, { world }: { readonly world: WorldKind }): Hunt =>
+  onProcesses?.world === world ? onProcesses : main;
 
 export const notSimulated = (why: string): string => `not simulated, so a failure may not repeat: ${why}`;

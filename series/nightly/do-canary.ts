@@ -12,9 +12,12 @@ import { runCommandOf } from '../../trial/spec/fields.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { storedVerdict } from '../../trial/stored.ts';
 import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
-import { type Hunt, huntCommandOf, localHunters, runHunt } from '../hunt/hunt.ts';
-import type { Hunted } from '../hunt/hunted.ts';
+import { traitsOf } from '../../world/traits.ts';
+import { runHunt } from '../hunt/driver.ts';
+import { type Hunt, hostedHunt, huntCommandOf } from '../hunt/hunt.ts';
+import { localHunters } from '../hunt/hunters.ts';
 import { chooseWorlds, SIMULATED_MS } from '../hunt/worlds.ts';
+import { nameOf } from '../purposes.ts';
 import { runSeries } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
@@ -26,34 +29,35 @@ import { resultOfTrial } from './trial-result.ts';
 
 export function doCanary(item: CanaryItem, doing: ItemContext): Promise<ItemResult> {
   const { world, faults } = item.canary;
-  return world === 'simulator' && faults === undefined ? byHunting(item, doing) : byTrials(item, doing);
+  return traitsOf({ world }).repeats && faults === undefined ? byHunting(item, doing) : byTrials(item, doing);
 }
 
 /** Hunts for the canary. If it is meant to test the history checker, invariant checks are turned off. */
 async function byHunting(item: CanaryItem, { runner, signal, onProgress }: ItemContext): Promise<ItemResult> {
   const { by } = item.canary;
   const { hunted, bugs } = huntOf(item);
-  const options = { world: 'simulator', bugs, timeMs: item.canary.time ?? null, signal } as const;
-  const { main: hunt } = await chooseWorlds(hunted, runner, options);
   const tally = new Tally();
+  const options = { world: item.canary.world, bugs, timeMs: item.canary.time ?? null, tally, signal };
+  const parts = await chooseWorlds(hunted, runner, options);
   const endsAt = ({ oracle }: TrialSummary): boolean => oracle?.violation === by;
   const limits = { from: item.seed, seedsMax: item.tries, tally, endsAt, signal };
-  await runHunt(hunt, localHunters(hunt, runner), {
+  await runHunt(parts, {
     ...limits,
+    hunters: (hunt) => localHunters(hunt, runner),
     onProgress: () => onProgress(plural(tally.trials, 'seed')),
   });
   const { trials: seeds, operations, virtualNs, finds } = tally;
   const find = [...finds.keys()].find(endsAt);
   const measures = { seeds, operations, virtualNs, detectedMs: find === undefined ? null : tally.effort.wallMs };
-  if (find !== undefined) return caught(item, measures, `${describeOracle(find.oracle as Oracle)}, seed ${find.seed}`);
+  if (find !== undefined) return caught(item, measures, `${describeOracle(find.oracle as Oracle)}, ${nameOf(find)}`);
   if (signal.aborted) return stopped(item, measures, `it was looked for in ${seeds} seeds`);
   const note = finds.size > 0 ? `it was caught only by other checks, ${finds.size} times` : tally.spoiled[0]?.summary;
   return missed(item, measures, `${seeds} seeds`, note ?? null);
 }
 
-function huntOf({ canary: { bug, by, time = SIMULATED_MS }, hunted }: CanaryItem): Hunt & { readonly hunted: Hunted } {
+function huntOf({ canary: { bug, by, time = SIMULATED_MS }, hunted }: CanaryItem): Hunt {
   const check = { invariants: by !== 'linearizability' };
-  return { hunted: { ...hunted, check }, bugs: bug === undefined ? [] : [bug], timeMs: time };
+  return hostedHunt({ ...hunted, check }, bug === undefined ? [] : [bug], time);
 }
 
 async function byTrials(item: CanaryItem, doing: ItemContext): Promise<ItemResult> {
@@ -70,7 +74,7 @@ async function byTrials(item: CanaryItem, doing: ItemContext): Promise<ItemResul
   const endsAt = ({ stored }: TrialSummary): boolean =>
     stored !== undefined &&
     storedVerdict(store.getTrial(stored.id)).anomalies.some(({ violation }) => violation === by);
-  const executor = runner.executor(world, { store, failFast: by === 'linearizability' });
+  const executor = runner.executor(world, { purpose: 'single', store, failFast: by === 'linearizability' });
   await runSeries(specs(), executor, { tally, signal, endsAt, onTrial: (run) => runs.push(run) });
   const measures = { seeds: 0, operations: tally.operations, virtualNs: null, detectedMs: null };
   // Prefer an earlier complete attempt to an interrupted one.

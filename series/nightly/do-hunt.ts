@@ -6,11 +6,15 @@ import { duration } from '../../reports/times.ts';
 import { NO_PEER_CONNECTED, neverAnswered } from '../../reports/trial/coverage-words.ts';
 import { count, plural } from '../../reports/wording.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
-import { GRACE_MS } from '../hunt/budget.ts';
-import { type Hunt, huntCommandOf, localHunters, runHunt } from '../hunt/hunt.ts';
-import { DID_NOT_REPEAT, keepFinds, type SmallTrial } from '../hunt/keep-finds.ts';
+import { traitsOf } from '../../world/traits.ts';
+import { cutoffAfter, GRACE_MS } from '../hunt/budget.ts';
+import { runHunt } from '../hunt/driver.ts';
+import { huntCommandOf } from '../hunt/hunt.ts';
+import { localHunters } from '../hunt/hunters.ts';
+import { DID_NOT_REPEAT, type KeepOptions, keepFinds, type SmallTrial } from '../hunt/keep-finds.ts';
 import { describeUntested } from '../hunt/untested.ts';
-import { chooseWorlds, NotRepeatable, notSimulated, PROCESS_SHARE } from '../hunt/worlds.ts';
+import { chooseWorlds, type HuntParts, NotRepeatable, notSimulated, partOf } from '../hunt/worlds.ts';
+import { isCounted, nameOf, purposeOf } from '../purposes.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
 import { fingerprintOfReason } from './fingerprint.ts';
@@ -26,99 +30,102 @@ const HANGING_MS = 14_000;
 
 /** Returns a result for the hunt itself, followed by one for each failure that it found. */
 export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemResult[]> {
-  const { runner } = doing;
-  const deadline = performance.now() + doing.budgetMs - ENDING_MS;
-  const left = (): number => deadline - performance.now();
-  const late = abortAfter(left() + GRACE_MS);
-  const lateOrInterrupted = abortAfter(left() + GRACE_MS, doing.signal);
-  const world = item.mayUseBothWorlds ? undefined : item.world;
+  const { runner, signal } = doing;
+  const tally = new Tally({ asked: item.asked });
+  const budgetMs = doing.budgetMs - ENDING_MS;
+  const leftMs = (): number => Math.max(0, budgetMs - tally.effort.wallMs);
+  const cutoff = cutoffAfter(budgetMs);
+  const lateOrInterrupted = abortAfter(budgetMs + GRACE_MS, signal);
   const parts = await chooseWorlds(item.hunted, runner, {
-    world,
+    world: item.mayUseBothWorlds ? undefined : item.world,
     bugs: item.bugs,
     timeMs: item.timeMs,
+    tally,
     signal: lateOrInterrupted,
   });
-  const { main: hunt, onProcesses, unsimulated } = parts;
-  const isSimulated = hunt.plan === undefined;
-  const tally = new Tally({ asked: item.asked });
-  const finds: ItemResult[] = [];
-  let next = item.seed;
-  /** Hunts until only `reservedMs` are left. */
-  const run = async (part: Hunt, reservedMs: number): Promise<void> => {
-    const cutoff = part.plan === undefined && doing.hunters === undefined ? undefined : late;
-    const signal = cutoff === undefined ? doing.signal : lateOrInterrupted;
-    const hunters = doing.hunters?.(part) ?? localHunters(part, runner, () => Math.max(0, left()) + HANGING_MS);
-    while (left() > reservedMs && finds.length < item.finds && !signal.aborted) {
-      const known = tally.finds.size;
-      await runHunt(part, hunters, {
-        from: next,
-        seedsMax: null,
-        budgetMs: left() - reservedMs,
-        cutoff,
-        tally,
-        signal: doing.signal,
-        onTrial: ({ seed }) => {
-          next = Math.max(next, seed + 1);
-        },
-        onProgress: () =>
-          doing.onProgress(
-            `${plural(tally.trials, 'seed')}, ${plural(finds.length, 'find')}${describeUntested(part, tally)}`,
-          ),
-      });
-      const find = [...tally.finds.keys()][known];
-      if (find === undefined) break;
-      const shrinkMs = Math.min(SHRINK_MS[part.plan === undefined ? 'simulator' : 'processes'], left());
-      finds.push(await keep(find, part, item, { ...doing, signal }, shrinkMs));
-    }
+  const keeping = { ...doing, parts, tally, signal: lateOrInterrupted };
+  const kept = new Map<TrialSummary, ItemResult>();
+  const keepOne = async (find: TrialSummary): Promise<void> => {
+    kept.set(find, await keep(find, item, { ...keeping, shrinkMs: Math.min(SHRINK_MS[find.world], leftMs()) }));
   };
-  await run(hunt, onProcesses === undefined ? 0 : left() * PROCESS_SHARE.ofTime);
-  const mainSeeds = Math.max(1, next - item.seed);
-  if (onProcesses !== undefined && tally.outcomes.broken === 0) await run(onProcesses, 0);
+  let mainSeeds = 1;
+  await runHunt(parts, {
+    from: item.seed,
+    seedsMax: null,
+    budgetMs,
+    cutoff,
+    tally,
+    signal,
+    hunters: doing.hunters ?? ((part) => localHunters(part, runner, () => leftMs() + HANGING_MS)),
+    async afterFind() {
+      for (const find of [...tally.finds.keys()].filter(isCounted))
+        if (!kept.has(find) && kept.size < item.finds) await keepOne(find);
+      return kept.size < item.finds;
+    },
+    onTrial({ seed, world }) {
+      if (world === parts.main.world) mainSeeds = Math.max(mainSeeds, seed + 1 - item.seed);
+    },
+    onProgress: (part) =>
+      doing.onProgress(`${plural(tally.trials, 'seed')}, ${plural(kept.size, 'find')}${describeUntested(part, tally)}`),
+  });
+  for (const find of tally.finds.keys()) if (!isCounted(find)) await keepOne(find);
+  const finds = [...kept.values()];
   tally.interrupted = doing.signal.aborted;
   // Each violation is an item of its own, which has the fingerprint.
   const bad = tally.spoiled.find(({ outcome }) => outcome === 'broken') ?? tally.spoiled[0];
-  const outcome = bad?.outcome ?? (finds.length > 0 ? 'violation' : tally.outcome);
-  const shown = bad?.bundle === undefined ? null : await keep(bad, onProcesses ?? hunt, item, doing, 0);
+  const outcome = bad?.outcome ?? tally.outcome;
+  const shown = bad?.bundle === undefined ? null : await keep(bad, item, { ...keeping, shrinkMs: 0 });
   const [untested] = outcome === 'vacuous' ? tally.untested : [];
   const reason = bad?.reasons[0] ?? (untested === undefined ? undefined : because('never-tested', { name: untested }));
-  const { trials: seeds, operations, virtualNs, outcomes } = tally;
-  const where =
-    onProcesses === undefined
-      ? `${duration(virtualNs)} ${isSimulated ? 'of virtual time' : 'on processes'}`
-      : `${tally.onProcesses} of them on processes and the others simulated`;
-  const sentence =
-    `${plural(seeds, 'seed')}, ${where}: ${finds.length === 0 ? 'no violation' : `${plural(finds.length, 'violation')}, listed separately`}` +
-    (seeds === 0 && !tally.interrupted ? '; no trial ended within the budget' : '') +
-    (outcomes.vacuous === 0 ? '' : `, ${outcomes.vacuous} inconclusive`) +
-    (bad === undefined ? '' : `; seed ${bad.seed} ended ${bad.outcome}: ${bad.summary}`) +
-    (untested === undefined ? '' : `; ${tally.untested.join(', ')} took effect in no trial that passed`) +
-    (['pass', 'vacuous'].includes(outcome) && tally.peersConnected === false ? `; ${NO_PEER_CONNECTED}` : '') +
-    (outcome === 'pass' && tally.silentNodes?.length ? `; ${neverAnswered(tally.silentNodes)}` : '') +
-    (unsimulated === undefined ? '' : `; ${notSimulated(unsimulated)}`) +
-    (tally.interrupted ? '; interrupted' : '');
+  const { trials: seeds, operations, virtualNs } = tally;
   const own = {
-    ...bareResult(item, outcome, sentence),
+    ...bareResult(item, outcome, describeHunt(parts, tally, finds.length, bad)),
     fingerprint: reason === undefined ? null : fingerprintOfReason(outcome, reason, item.system),
     trial: shown?.trial ?? null,
     report: shown?.report ?? null,
-    again: huntCommandOf(hunt, item.seed, mainSeeds),
-    measures: { ...NOTHING_MEASURED, seeds, operations, virtualNs: isSimulated ? virtualNs : null },
+    again: huntCommandOf(parts.main, item.seed, mainSeeds),
+    measures: {
+      ...NOTHING_MEASURED,
+      seeds,
+      operations,
+      virtualNs: traitsOf(parts.main).hasRealTime ? null : virtualNs,
+    },
   };
   return [own, ...finds];
 }
 
-async function keep(
-  find: TrialSummary,
-  hunt: Hunt,
-  item: HuntItem,
-  doing: ItemContext,
-  shrinkMs: number,
-): Promise<ItemResult> {
+function describeHunt(parts: HuntParts, tally: Tally, finds: number, bad: TrialSummary | undefined): string {
+  const { trials, outcome, outcomes, untested } = tally;
+  const where =
+    parts.onProcesses === undefined
+      ? `${duration(tally.virtualNs)} ${traitsOf(parts.main).hasRealTime ? 'on processes' : 'of virtual time'}`
+      : `${tally.onProcesses} of them on processes and the others simulated`;
+  const found = finds === 0 ? 'no violation' : `${plural(finds, 'violation')}, listed separately`;
+  const vacuous = outcomes.vacuous === 0 ? '' : `, ${outcomes.vacuous} inconclusive`;
+  const clauses = [`${plural(trials, 'seed')}, ${where}: ${found}${vacuous}`];
+  if (trials === 0 && !tally.interrupted) clauses.push('no trial ended within the budget');
+  if (bad !== undefined) clauses.push(`${nameOf(bad)} ended ${bad.outcome}: ${bad.summary}`);
+  if (outcome === 'vacuous' && untested.length > 0)
+    clauses.push(`${untested.join(', ')} took effect in no trial that passed`);
+  if (['pass', 'vacuous'].includes(outcome) && tally.peersConnected === false) clauses.push(NO_PEER_CONNECTED);
+  if (outcome === 'pass' && tally.silentNodes?.length) clauses.push(neverAnswered(tally.silentNodes));
+  if (parts.unsimulated !== undefined) clauses.push(notSimulated(parts.unsimulated));
+  if (tally.interrupted) clauses.push('interrupted');
+  return clauses.join('; ');
+}
+
+async function keep(find: TrialSummary, item: HuntItem, doing: ItemContext & KeepOptions): Promise<ItemResult> {
   const { seed, outcome, summary } = find;
-  doing.onProgress(`shrinking seed ${seed}`);
-  const { kept, error } = await keepFinds([find], { ...hunt, ...doing, shrinkMs });
+  doing.onProgress(`shrinking ${nameOf(find)}`);
+  const { kept, error } = await keepFinds([find], doing);
   const [whole] = kept;
-  const names = { id: `hunt/s${seed}`, title: `found by hunting, seed ${seed}`, again: huntCommandOf(hunt, seed, 1) };
+  // The trials of planning all have the same seed, on every shard too.
+  const number = [...doing.tally.finds.keys()].indexOf(find) + 1;
+  const names = {
+    id: isCounted(find) ? `hunt/s${seed}` : `hunt/s${item.seed}-${purposeOf(find)}-${number}`,
+    title: `found by hunting, ${nameOf(find)}`,
+    again: huntCommandOf(partOf(doing.parts, find), seed, 1),
+  };
   if (whole === undefined) {
     if (error instanceof NotRepeatable) throw error;
     // The finding stands without its record.

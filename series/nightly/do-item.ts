@@ -5,6 +5,7 @@ import { openStore, type Store } from '../../history/store/store.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { runCommandOf } from '../../trial/spec/fields.ts';
 import { checkEntry } from '../repeat/check-entry.ts';
+import { singleTrial } from '../runner.ts';
 import type { TrialEvent } from '../summary.ts';
 import { doCanary } from './do-canary.ts';
 import { doHunt } from './do-hunt.ts';
@@ -57,6 +58,6 @@ async function doTrial(item: TrialItem, doing: ItemContext): Promise<ItemResult>
   const onEvent = (event: TrialEvent): void => {
     if ('progress' in event) onProgress(`${(event.progress.elapsedNs / 1e9).toFixed(0)} s, ${event.progress.ok} ok`);
   };
-  const { stored } = await runner.record(item.spec, { store, signal, onEvent });
+  const { stored } = await runner.record(item.spec, { ...singleTrial(), store, signal, onEvent });
   return resultOfTrial({ ...item, again: runCommandOf(item.spec) }, stored, doing);
 }

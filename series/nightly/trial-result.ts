@@ -14,6 +14,7 @@ import { openProject, targetsOf } from '../../trial/project/project.ts';
 import { type Defined, filesOf } from '../../trial/spec/definitions.ts';
 import { storedVerdict } from '../../trial/stored.ts';
 import { titleOf, trialData } from '../../trial/trial-report.ts';
+import { traitsOf } from '../../world/traits.ts';
 import type { Hunted } from '../hunt/hunted.ts';
 import type { KeptTrial } from '../keep.ts';
 import { fingerprintOf } from './fingerprint.ts';
@@ -116,7 +117,7 @@ function measuresOf(data: TrialData): Measures {
   const { trial, verdict, operations, faults } = data;
   const { overall, recoveries } = seriesOf(operations, faults, data.nodeEvents, trial.durationNs);
   const recovered = recoveries.flatMap(({ recoveredAfterNs }) => recoveredAfterNs ?? []);
-  const simulated = trial.world === 'simulator';
+  const simulated = !traitsOf(trial).hasRealTime;
   return {
     operations: verdict.statistics.operations,
     seeds: simulated ? 1 : 0,

@@ -14,18 +14,20 @@ import { requireEquipment } from '../../trial/spec/possible-faults.ts';
 import { specSchema } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { oracleSchema } from '../../trial/verdict/oracle.ts';
-import { type Hunt, type Hunters, type HuntLimits, localHunters, runHunt, type Seeds } from '../hunt/hunt.ts';
-import { planSchema } from '../hunt/processes/plan.ts';
-import { programPlanSchema } from '../hunt/programs/plan.ts';
+import { WORLD_KINDS } from '../../world/traits.ts';
+import { runHunt, type Share } from '../hunt/driver.ts';
+import { type Hunt, scenariosSchema } from '../hunt/hunt.ts';
+import { type Hunters, localHunters, type Seeds } from '../hunt/hunters.ts';
 import { Runner } from '../runner.ts';
 import { type TrialSummary, withoutVerdict } from '../summary.ts';
+import { Tally } from '../tally.ts';
 import { decode, ifSendable } from './payload.ts';
 import { Sender, type SenderOptions } from './sender.ts';
 import type { Assignment } from './worker.ts';
 
 /** About a second of work, against a round trip to Redis. */
 export const SEEDS_PER_BATCH = 32;
-const PROGRAM_SEEDS_PER_BATCH = 4;
+const SEEDS_PER_JOB = { hosted: SEEDS_PER_BATCH, programs: 4, processes: 1 };
 /** Jobs wait in Redis, so that a worker that joins or finishes has its next one at once. */
 const AHEAD = { times: 2, least: 16 };
 
@@ -46,10 +48,8 @@ export const huntWorkSchema = z.object({
       check: z.strictObject({ invariants: z.boolean() }),
     })
     .partial(),
-  plan: planSchema.optional(),
-  programs: programPlanSchema.optional(),
+  scenarios: scenariosSchema,
   bugs: z.array(name),
-  timeMs: specSchema.shape.timeMs,
   stopAtFind: z.boolean(),
 });
 
@@ -57,6 +57,7 @@ export const batchJobSchema = z.strictObject({ from: count.max(SEED_MAX), count:
 
 const summarySchema = z.object({
   seed: count,
+  world: z.enum(WORLD_KINDS),
   outcome: z.enum(OUTCOMES),
   oracle: oracleSchema.nullable(),
   shape: name.nullable(),
@@ -74,16 +75,19 @@ const summarySchema = z.object({
   bundle: z.string().optional(),
 });
 
+/** A hunt without its target, which a worker takes only from its own project. */
+export const scenariosOf = ({ hunted: _, bugs: __, ...scenarios }: Hunt) => scenarios;
+
 /** Offers a hunt to the workers. */
 export async function queueHunt(
   hunt: Hunt,
-  { from, seedsMax, keepGoing }: HuntLimits,
+  { from, seedsMax, keepGoing }: Share & { readonly keepGoing: boolean },
   options: Omit<SenderOptions, 'files'>,
 ): Promise<Hunters & { readonly sender: Sender }> {
-  const { hunted = {} } = hunt;
-  const work = { kind: 'hunt', ...hunt, hunted, stopAtFind: !keepGoing, from, seedsMax };
+  const { hunted, bugs } = hunt;
+  const work = { kind: 'hunt', scenarios: scenariosOf(hunt), hunted, bugs, stopAtFind: !keepGoing, from, seedsMax };
   const sender = await Sender.open(work, { ...options, files: filesOf(hunted) }, sharesFaults(hunted));
-  return { ...huntersOn(sender, hunt), sender };
+  return { ...huntersOn(sender, hunt), sender, release: () => sender.withdraw() };
 }
 
 /** Trials on an existing cluster would suffer each other's faults, so they run one at a time. */
@@ -93,20 +97,23 @@ export function sharesFaults(hunted: Named): boolean {
 }
 
 /** `more` is what a job needs besides its seeds and the offer. */
-export function huntersOn(sender: Sender, { plan, programs }: Hunt, more: object = {}): Hunters {
+export function huntersOn(sender: Sender, { kind, world }: Hunt, more: object = {}): Hunters {
   return {
-    seedsPerJob: plan === undefined ? (programs === undefined ? SEEDS_PER_BATCH : PROGRAM_SEEDS_PER_BATCH) : 1,
+    seedsPerJob: SEEDS_PER_JOB[kind],
     capacity: () => Math.max(AHEAD.least, AHEAD.times * sender.capacity),
     async run(seeds, signals) {
       const end = await sender.run(`seed-${seeds.from}`, { ...seeds, ...more }, signals);
       if (end === null) return [];
-      return 'problem' in end ? brokenSeeds(seeds, end.problem) : trialsOf(seeds, end.result);
+      const batch = { ...seeds, world };
+      return 'problem' in end ? brokenSeeds(batch, end.problem) : trialsOf(batch, end.result);
     },
   };
 }
 
+type Batch = Seeds & Pick<Hunt, 'world'>;
+
 /** A result that does not account for each of its seeds makes them broken. Only a violation may end a batch early. */
-export function trialsOf(seeds: Seeds, result: unknown): readonly TrialSummary[] {
+export function trialsOf(seeds: Batch, result: unknown): readonly TrialSummary[] {
   try {
     const trials = decode('result', result, z.array(summarySchema).max(seeds.count));
     const isWhole = trials.length === seeds.count || trials.at(-1)?.outcome === 'violation';
@@ -117,11 +124,11 @@ export function trialsOf(seeds: Seeds, result: unknown): readonly TrialSummary[]
   }
 }
 
-function brokenSeeds({ from, count: length }: Seeds, problem: string): TrialSummary[] {
+function brokenSeeds({ from, count: length, world }: Batch, problem: string): TrialSummary[] {
   const reason = because('other', {
     cause: `no worker finished the seeds ${from} to ${from + length - 1}: ${problem}`,
   });
-  return Array.from({ length }, (_, at) => withoutVerdict(from + at, 'broken', reason));
+  return Array.from({ length }, (_, at) => withoutVerdict({ seed: from + at, world }, 'broken', reason));
 }
 
 /** Throws if this project or this machine cannot run the hunt. */
@@ -130,9 +137,13 @@ export function acceptHunt(
   project: { readonly targets: readonly Target[] } & Defined,
   threads?: number,
 ): Assignment {
-  const { plan, bugs } = work;
+  const { scenarios, bugs } = work;
+  const { world } = scenarios;
   const hunted = { ...work.hunted, definitions: project.definitions };
-  const world = plan === undefined ? { world: 'simulator' } : { faults: plan.faults, workload: plan.workloads[0] };
+  const planned = scenarios.kind === 'processes' && {
+    faults: scenarios.plan.faults,
+    workload: scenarios.plan.workloads[0],
+  };
   const [foreign] = foreignTexts(
     hunted,
     project.targets.map((target) => specFieldsOf(target).options),
@@ -141,13 +152,13 @@ export function acceptHunt(
     throw new Error(
       `the option ${foreign} has a text that the worker's project does not use: give it to the worker with --allow-set`,
     );
-  requireEquipment(parseSpec({ ...hunted, ...world, bugs, seed: 0 }));
+  requireEquipment(parseSpec({ ...hunted, ...planned, world, bugs, seed: 0 }));
   const runner = new Runner({ max: threads });
   return {
     title: `a hunt of ${hunted.system ?? DEFAULT_SYSTEM}`,
-    capacity: () => runner.capacity(plan === undefined ? 'simulator' : 'processes'),
+    capacity: () => runner.capacity(world),
     run: (job, signal) =>
-      runBatch({ ...work, hunted }, decode('job', job, batchJobSchema), runner, signal, work.stopAtFind),
+      runBatch({ ...scenarios, hunted, bugs }, decode('job', job, batchJobSchema), runner, signal, work.stopAtFind),
     close: () => runner.close(),
   };
 }
@@ -162,11 +173,9 @@ export async function runBatch(
 ): Promise<TrialSummary[]> {
   const trials: TrialSummary[] = [];
   const onTrial = (trial: TrialSummary): void => void trials.push({ ...trial, bundle: ifSendable(trial.bundle) });
-  await runHunt(
-    hunt,
-    { ...localHunters(hunt, runner), capacity: () => 1 },
-    // Only the sender sees all seeds, so only it may give up.
-    { from, seedsMax, signal, onTrial, keepGoing: !stopAtFind, isHopeless: undefined },
-  );
+  const hunters = (): Hunters => ({ ...localHunters(hunt, runner), capacity: () => 1 });
+  // Only the sender sees all seeds, so only it may give up.
+  const limits = { from, seedsMax, signal, keepGoing: !stopAtFind, isHopeless: undefined };
+  await runHunt({ main: hunt }, { ...limits, tally: new Tally(), hunters, onTrial });
   return trials;
 }

@@ -7,7 +7,8 @@ import { openStore } from '../../history/store/store.ts';
 import { plural } from '../../reports/wording.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import type { Defined, Definitions } from '../../trial/spec/definitions.ts';
-import type { Hunt, Hunters } from '../hunt/hunt.ts';
+import type { Hunt } from '../hunt/hunt.ts';
+import type { Hunters } from '../hunt/hunters.ts';
 import { keepBundle } from '../keep.ts';
 import { doItem } from '../nightly/do-item.ts';
 import { failedResult, type ItemOptions, type ItemResult, type Places } from '../nightly/item.ts';
@@ -16,7 +17,7 @@ import type { Plan } from '../nightly/plan.ts';
 import { type HuntItem, type PlanItem, testedBy } from '../nightly/plan-item.ts';
 import { resultOfTrial } from '../nightly/trial-result.ts';
 import { withRunner } from '../runner.ts';
-import { huntersOn, sharesFaults } from './hunt.ts';
+import { huntersOn, scenariosOf, sharesFaults } from './hunt.ts';
 import { decode } from './payload.ts';
 import { Sender, type SenderOptions } from './sender.ts';
 
@@ -96,8 +97,7 @@ function broughtHome(item: PlanItem, sent: unknown, places: Places, definitions:
 /** The workers run the batches. This machine stores and shrinks what they find. */
 function hunt(sender: Sender, item: HuntItem, options: ItemOptions & Defined, counts: { trials: number }) {
   const hunters = (planned: Hunt): Hunters => {
-    const { plan, programs, timeMs } = planned;
-    const remote = huntersOn(sender, planned, { plan, programs, timeMs });
+    const remote = huntersOn(sender, planned, { scenarios: scenariosOf(planned) });
     const run: Hunters['run'] = async (seeds, signals) => {
       const trials = await remote.run(seeds, signals);
       counts.trials += trials.length;

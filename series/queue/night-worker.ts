@@ -11,10 +11,8 @@ import type { ProjectFlags } from '../../trial/project/project.ts';
 import { CONFIG_FILE } from '../../trial/project/root.ts';
 import type { Definitions } from '../../trial/spec/definitions.ts';
 import { requireEquipment } from '../../trial/spec/possible-faults.ts';
-import { specSchema } from '../../trial/spec/schema.ts';
 import type { WorldKind } from '../../world/traits.ts';
-import { planSchema } from '../hunt/processes/plan.ts';
-import { programPlanSchema } from '../hunt/programs/plan.ts';
+import { scenariosSchema } from '../hunt/hunt.ts';
 import { doItem } from '../nightly/do-item.ts';
 import type { ItemResult } from '../nightly/item.ts';
 import { loadNight } from '../nightly/load-night.ts';
@@ -35,11 +33,7 @@ export const nightWorkSchema = z.object({
 
 const jobSchema = z.union([
   z.strictObject({ item: z.string() }),
-  batchJobSchema.extend({
-    plan: planSchema.optional(),
-    programs: programPlanSchema.optional(),
-    timeMs: specSchema.shape.timeMs,
-  }),
+  batchJobSchema.extend({ scenarios: scenariosSchema }),
 ]);
 
 /** Throws if this worker plans another night, or misses a canary. */
@@ -76,9 +70,9 @@ export async function acceptNight(
     capacity: () => (huntedIn === null ? 1 : runner.capacity(huntedIn)),
     async run(data, stop) {
       const job = decode('job', data, jobSchema);
-      huntedIn = 'from' in job ? (job.plan === undefined ? 'simulator' : 'processes') : null;
+      huntedIn = 'from' in job ? job.scenarios.world : null;
       if ('from' in job && hunt !== undefined)
-        return runBatch({ ...job, hunted: hunt.hunted, bugs }, job, runner, stop);
+        return runBatch({ ...job.scenarios, hunted: hunt.hunted, bugs }, job, runner, stop);
       const item = items.find(({ id, kind }) => 'item' in job && id === job.item && kind !== 'hunt');
       if (item === undefined) throw new Error('the job is not in the plan of this night');
       return canaries.get(item.id) ?? runItem(item, definitions, stop);

@@ -6,6 +6,7 @@ import type { TrialOutcome } from '../../history/trial-records.ts';
 import { plural } from '../../reports/wording.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
+import { traitsOf } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
 import { runSeries } from '../series.ts';
 import type { StoredTrial, TrialSummary } from '../summary.ts';
@@ -32,6 +33,7 @@ export interface CheckOptions {
 
 export async function checkEntry(entry: CorpusEntry, options: CheckOptions): Promise<CheckedEntry> {
   const { spec, name, oracle } = entry;
+  const { repeats } = traitsOf(spec);
   const isPlanted = spec.bugs.length > 0;
   const told = (outcome: TrialOutcome, sentence: string): CheckedEntry => ({ outcome, sentence, trial: null });
   const missed = (how: string): CheckedEntry => ({
@@ -39,19 +41,19 @@ export async function checkEntry(entry: CorpusEntry, options: CheckOptions): Pro
     isMissed: true,
   });
   const [caught, interrupted] = [told('pass', 'it is still caught'), told('unknown', `${name} was interrupted`)];
-  if (isPlanted && spec.world === 'simulator') {
+  if (isPlanted && repeats) {
     const { isAlike, tally } = await nearbyFailure(spec, oracle, options.runner, { signal: options.signal });
     if (isAlike || tally.interrupted) return isAlike ? caught : interrupted;
     return missed(
       `: no seed from ${spec.seed} to ${spec.seed + NEARBY_SEEDS - 1} fails by ${describeOracle(oracle)} or an invariant`,
     );
   }
-  const { tally, bad } = await (spec.world === 'simulator' ? simulated : onProcesses)(entry, options);
+  const { tally, bad } = await (repeats ? simulated : onProcesses)(entry, options);
   const { outcome } = tally;
   const trial = bad?.stored ?? null;
   if (bad?.oracle == null) {
     if (tally.interrupted) return interrupted;
-    const runs = plural(tally.counted, spec.world === 'simulator' ? 'seed' : 'run');
+    const runs = plural(tally.counted, repeats ? 'seed' : 'run');
     if (outcome === 'pass') return isPlanted ? missed(` in ${runs}`) : told('pass', `not seen in ${runs}`);
     const few = outcome === 'vacuous' ? `${tally.counted} of ${plural(tally.trials, 'run')} proved something: ` : '';
     return { outcome, sentence: `${name} could not be checked: ${few}${bad?.summary ?? outcome}`, trial };
@@ -73,17 +75,21 @@ async function simulated({ spec, oracle, tries = 1 }: CorpusEntry, { runner, sto
   const variant = (seed: number): CompleteSpec => (seed === spec.seed ? spec : { ...spec, seed, operations: null });
   const variants = Array.from({ length: tries }, (_, at) => variant(spec.seed + at));
   const tally = new Tally({ repeats: oracle });
-  await runSeries(variants, runner.executor('simulator'), { tally, signal, endsAt: isBad, inOrder: true });
+  const executor = runner.executor(spec.world, { purpose: 'repeat' });
+  await runSeries(variants, executor, { tally, signal, endsAt: isBad, inOrder: true });
   const [find] = tally.finds.keys();
   if (find === undefined && tally.outcome !== 'vacuous') return { tally, bad: tally.spoiled[0] };
-  return { tally, bad: await runner.record(variant(find?.seed ?? spec.seed), { store: store() }) };
+  return {
+    tally,
+    bad: await runner.record(variant(find?.seed ?? spec.seed), { purpose: 'recording', tally, store: store() }),
+  };
 }
 
 /** Keeps only the run that explains the outcome. */
 async function onProcesses({ spec, oracle, tries = 1 }: CorpusEntry, { runner, store, signal }: CheckOptions) {
   const tally = new Tally({ needed: tries, repeats: oracle });
   const runs: TrialSummary[] = [];
-  const executor = runner.executor('processes', { store: store(), failFast: true });
+  const executor = runner.executor(spec.world, { purpose: 'repeat', store: store(), failFast: true });
   await runSeries(untilCounted(spec, tally, tries), executor, {
     tally,
     signal,

@@ -16,6 +16,7 @@ import { parseSpec } from '../../trial/spec/spec.ts';
 import { storedSpec, storedVerdict } from '../../trial/stored.ts';
 import { oracleOf, oracleSchema } from '../../trial/verdict/oracle.ts';
 import { writeWhole } from '../../trial/write-file.ts';
+import { traitsOf } from '../../world/traits.ts';
 import { type KnownRate, triesFor } from './certainty.ts';
 import { NEARBY_SEEDS } from './nearby-failure.ts';
 
@@ -131,7 +132,7 @@ export function entryOf(
       .slice(0, 60),
     note,
   } = given;
-  const { tries = spec.world === 'simulator' ? NEARBY_SEEDS : triesFor(rate) } = given;
+  const { tries = traitsOf(spec).repeats ? NEARBY_SEEDS : triesFor(rate) } = given;
   if (tries > TRIES_MAX) throw new InputError(`--tries: give 1 to ${TRIES_MAX}`);
   return { name, oracle, commit: testedCommit(trial.provenance), note, tries, spec };
 }

@@ -5,7 +5,7 @@ import { type Oracle, sameOracle } from '../../trial/verdict/oracle.ts';
 import type { Runner } from '../runner.ts';
 import { runSeries, type SeriesOptions } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
-import { Tally } from '../tally.ts';
+import { Tally, type TallyOptions } from '../tally.ts';
 
 /** How many seeds to try, starting with the spec's own. */
 export const NEARBY_SEEDS = 30;
@@ -22,7 +22,7 @@ export async function nearbyFailure(
   spec: CompleteSpec,
   oracle: Oracle,
   runner: Runner,
-  limits: Pick<SeriesOptions, 'budgetMs' | 'signal'> = {},
+  { parent, ...limits }: Pick<SeriesOptions, 'budgetMs' | 'signal'> & Pick<TallyOptions, 'parent'> = {},
 ): Promise<Nearby> {
   // A different order of events may need some of the operations that shrinking removed.
   const variants = [...new Set([spec.operations, null])].flatMap((operations) =>
@@ -30,8 +30,13 @@ export async function nearbyFailure(
   );
   const endsAt = (trial: TrialSummary): boolean =>
     sameOracle(trial.oracle, oracle) || trial.oracle?.violation === 'invariant';
-  const tally = new Tally({ repeats: oracle });
-  await runSeries(variants, runner.executor('simulator'), { ...limits, tally, endsAt, inOrder: true });
+  const tally = new Tally({ repeats: oracle, parent });
+  await runSeries(variants, runner.executor(spec.world, { purpose: 'repeat' }), {
+    ...limits,
+    tally,
+    endsAt,
+    inOrder: true,
+  });
   const finds = [...tally.finds];
   const [find, effort] = finds.find(([trial]) => endsAt(trial)) ?? finds[0] ?? [];
   return { tally, spec: variants[(effort?.trials ?? 0) - 1] ?? null, isAlike: find !== undefined && endsAt(find) };

@@ -7,6 +7,7 @@ import { aimedName } from '../../nemesis/schedule.ts';
 import { isThisCode, provenance, testedCommit } from '../../trial/provenance.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
+import { traitsOf } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
 import { runSeries } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
@@ -44,6 +45,8 @@ export interface Repetition {
 
 export interface RepeatOptions {
   readonly runner: Runner;
+  /** The command's tally, which gets every run. */
+  readonly parent?: Tally;
   /** How many runs at once. Default: one. */
   readonly atOnce?: number | undefined;
   readonly tries: number;
@@ -70,7 +73,7 @@ export function* untilCounted(
   enough = tries,
 ): Generator<CompleteSpec> {
   // A simulated run would prove nothing again.
-  const runsMax = spec.world === 'simulator' ? tries : 2 * tries;
+  const runsMax = traitsOf(spec).repeats ? tries : 2 * tries;
   for (let run = 0; run < runsMax && tally.missing > 0; run++) {
     if (tally.finds.size + tally.spoiled.length > 0 && run >= enough) return;
     yield spec;
@@ -84,15 +87,16 @@ export async function repeat(
   oracle: Oracle | null,
   options: RepeatOptions,
 ): Promise<Repetition> {
-  const { runner, without, signal, atOnce = 1 } = options;
+  const { runner, parent, without, signal, atOnce = 1 } = options;
+  const purpose = without.length === 0 ? 'repeat' : 'variant';
   const isKept = (name: string): boolean => !without.includes(name) && !without.includes(name.replace(/:.*/, ''));
   const schedule = spec.schedule.filter((fault) => isKept(aimedName(fault)));
   const faults = spec.faults.filter(isKept);
   const rerun = async (one: CompleteSpec) => {
-    const tally = new Tally({ needed: options.tries, repeats: oracle });
+    const tally = new Tally({ needed: options.tries, repeats: oracle, parent });
     const trials: TrialSummary[] = [];
     const sameAsBefore = (): number => (oracle === null ? tally.outcomes.pass : tally.same);
-    const executor = runner.executor(spec.world, { store, origin: { repeatOf: options.of } }, () =>
+    const executor = runner.executor(spec.world, { purpose, store, origin: { repeatOf: options.of } }, () =>
       Math.min(atOnce, tally.missing),
     );
     await runSeries(untilCounted(one, tally, options.tries, options.enough), executor, {
@@ -104,7 +108,7 @@ export async function repeat(
       },
     });
     const { counted: tries, outcomes } = tally;
-    const isExact = spec.world === 'simulator' && without.length === 0 && outcomes.broken === 0 && !tally.interrupted;
+    const isExact = traitsOf(spec).repeats && without.length === 0 && outcomes.broken === 0 && !tally.interrupted;
     return {
       without,
       tries,
@@ -120,7 +124,7 @@ export async function repeat(
   };
   const again = await rerun({ ...spec, schedule, faults });
   if (again.sameTrace !== false || oracle === null || !['pass', 'vacuous'].includes(again.tally.outcome)) return again;
-  const { spec: variant, tally } = await nearbyFailure(spec, oracle, runner, { budgetMs: NEARBY_MS, signal });
+  const { spec: variant, tally } = await nearbyFailure(spec, oracle, runner, { budgetMs: NEARBY_MS, signal, parent });
   if (variant === null) return { ...again, tally: tally.trials === 0 && !tally.interrupted ? again.tally : tally };
   const nearby = { seed: variant.seed, operationsRestored: variant.operations !== spec.operations };
   return { ...(await rerun(variant)), sameTrace: false, nearby };
@@ -137,7 +141,7 @@ export function keepRate(
   { without, tries, same, other, trials }: Omit<Repetition, 'nearby' | 'inconclusive' | 'tally'>,
 ): ReproCount | null {
   const first = trials.find(({ stored }) => stored !== undefined)?.stored;
-  if (trial.world === 'simulator' || without.length > 0 || first === undefined || tries === 0) return null;
+  if (traitsOf(trial).repeats || without.length > 0 || first === undefined || tries === 0) return null;
   const count: ReproCount = {
     at: Date.now(),
     commit: testedCommit(store.getTrial(first.id).provenance),

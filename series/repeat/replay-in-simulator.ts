@@ -148,7 +148,7 @@ export async function searchReplay(
     }
   }
   const endsAt = ({ oracle }: TrialSummary): boolean => sameOracle(oracle, plan.oracle);
-  const { finds, effort } = await runSeries(specs(), runner.executor('simulator'), {
+  const { finds, effort } = await runSeries(specs(), runner.executor('simulator', { purpose: 'variant' }), {
     ...options,
     endsAt,
     // The simulator may be unable to run a program.

@@ -9,10 +9,13 @@ import { parseSpec } from '../../trial/spec/spec.ts';
 import { type Oracle, sameOracle } from '../../trial/verdict/oracle.ts';
 import type { Runner } from '../runner.ts';
 import type { Course, TrialSummary } from '../summary.ts';
+import { Tally } from '../tally.ts';
 import { simplerSpecs } from './simpler-specs.ts';
 
 export interface ShrinkOptions {
   readonly runner: Runner;
+  /** The tally of the command that found the failure, if there is one. */
+  readonly tally?: Tally;
   readonly oracle: Oracle;
   /** Wall time after which the smallest spec so far is returned. */
   readonly budgetMs: number;
@@ -67,9 +70,10 @@ export function sizeOf(
 
 /** Shrinks the spec of a simulated trial. Returns null if the original spec does not fail with the given oracle, or was stopped. */
 export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Promise<Shrunk | null> {
+  const { runner, signal, tally = new Tally() } = options;
   const deadline = performance.now() + options.budgetMs;
   const fails = async (candidate: CompleteSpec): Promise<TrialSummary | null> => {
-    const trial = await options.runner.run(candidate, { signal: options.signal, withCourse: true });
+    const trial = await runner.run(candidate, { purpose: 'shrinking', tally, signal, withCourse: true });
     return sameOracle(trial?.oracle ?? null, options.oracle) ? trial : null;
   };
   const first = await fails(spec);

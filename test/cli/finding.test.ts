@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { asRow, asText, type HuntFlags, type HuntResult, summaryOfAll } from '../../cli/hunt-output.ts';
 import { openStore } from '../../history/store/store.ts';
+import { hostedHunt } from '../../series/hunt/hunt.ts';
 import { keepFinds } from '../../series/hunt/keep-finds.ts';
 import { readCorpus } from '../../series/repeat/corpus.ts';
 import { Tally } from '../../series/tally.ts';
@@ -22,12 +23,20 @@ const flags: HuntFlags = { seed: 1, words: [], time: TIME_MS, shrink: false, sto
 async function resultOf(bugs: readonly string[]): Promise<HuntResult> {
   const hunt = { bugs, timeMs: TIME_MS };
   const tally = await hunted(hunt, { seedsMax: 30 });
-  return { hunt, tally, effort: tally.effort, finds: [...tally.finds.keys()], spoiled: [], kept: [], next: null };
+  return {
+    main: hostedHunt({}, bugs, TIME_MS),
+    tally,
+    effort: tally.effort,
+    finds: [...tally.finds.keys()],
+    spoiled: [],
+    kept: [],
+    next: null,
+  };
 }
 
 const keeping = {
-  bugs: ['ack-at-append'],
-  timeMs: TIME_MS,
+  parts: { main: hostedHunt({}, ['ack-at-append'], TIME_MS) },
+  tally: new Tally(),
   runner,
   shrinkMs: 0,
   signal: new AbortController().signal,
@@ -76,7 +85,7 @@ describe('a hunt', () => {
   it('for all bugs reports an interruption, and lists the bugs not tried', async () => {
     const found = await resultOf(['ack-at-append']);
     const tally = Object.assign(new Tally(), { interrupted: true });
-    const none = { ...found, hunt: { ...found.hunt, bugs: ['no-dedupe'] }, tally, finds: [] };
+    const none = { ...found, main: { ...found.main, bugs: ['no-dedupe'] }, tally, finds: [] };
     const results = [found, none];
     const asked = [['ack-at-append'], ['no-dedupe'], ['direct-swap'], ['follower-read']];
     expect(summaryOfAll(results, asked).trim().split('\n')).toEqual([

@@ -11,9 +11,10 @@ import { wordsToRepeat } from '../../cli/hunt-continue.ts';
 import { because } from '../../history/reasons/reason.ts';
 import { raiseNextSeed, readNextSeed } from '../../history/store/hunts.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
-import { type Hunters, runHunt } from '../../series/hunt/hunt.ts';
+import type { Hunters } from '../../series/hunt/hunters.ts';
 import { nextSeed, targetKey } from '../../series/hunt/next-seed.ts';
 import { planHunt } from '../../series/hunt/processes/plan.ts';
+import { runSeeds } from '../../series/hunt/seeds.ts';
 import { withoutVerdict } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
 import { sharedRunner } from '../series/shared-runner.ts';
@@ -75,7 +76,7 @@ it('--continue begins at seed 1, and says so, if the store has only hunts of oth
 });
 
 it('a hunt on processes that took its seeds out of order is continued without repeating one', async () => {
-  const plan = await planHunt({ workload: 'register' }, runner);
+  const plan = await planHunt({ workload: 'register' }, runner, { tally: new Tally() });
   const tried: number[] = [];
   const part = async (from: number): Promise<number> => {
     const interrupt = new AbortController();
@@ -84,11 +85,14 @@ it('a hunt on processes that took its seeds out of order is continued without re
       capacity: () => 3,
       async run({ from: seed }) {
         if (tried.push(seed) % 6 === 0) interrupt.abort();
-        return [withoutVerdict(seed, 'vacuous', because('interrupted'))];
+        return [withoutVerdict({ seed, world: 'processes' }, 'vacuous', because('interrupted'))];
       },
     };
-    const limits = { from, seedsMax: null, signal: interrupt.signal };
-    return nextSeed(from, await runHunt({ bugs: [], timeMs: 1000, plan }, hunters, limits));
+    const limits = { from, seedsMax: null, signal: interrupt.signal, tally: new Tally() };
+    return nextSeed(
+      from,
+      await runSeeds({ kind: 'processes', world: 'processes', hunted: {}, bugs: [], plan }, hunters, limits),
+    );
   };
   const next = await part(1);
   expect(next).toBeGreaterThan(1 + tried.length);

@@ -11,6 +11,7 @@ import { because } from '../../history/reasons/reason.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import { ordealCommand, shellWord } from '../../runtime/shell-word.ts';
 import { oneLine, visible } from '../../runtime/visible.ts';
+import { hostedHunt } from '../../series/hunt/hunt.ts';
 import { withoutVerdict } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
 import { InputError } from '../../trial/input-error.ts';
@@ -69,8 +70,8 @@ describe('a command that is printed to be pasted', () => {
   it("quotes a hunt's store, so that nothing in its name is executed", () => {
     const store = "my store $(touch X) `touch X` it's";
     const tally = new Tally();
-    const finds = [withoutVerdict(5, 'violation', because('interrupted'))];
-    const result = { hunt: { bugs: [], timeMs: 5000 }, tally, effort: tally.effort, finds, spoiled: [], kept: [] };
+    const finds = [withoutVerdict({ seed: 5, world: 'simulator' }, 'violation', because('interrupted'))];
+    const result = { main: hostedHunt({}, [], 5000), tally, effort: tally.effort, finds, spoiled: [], kept: [] };
     const text = asText({ ...result, next: null }, { store, seed: 1, words: [], shrink: false });
     const command = /again {4}(.*)/.exec(text)?.[1] ?? '';
     expect(wordsOf(command).slice(-6)).toEqual(['--seed', '5', '--seeds', '1', '--store', store]);

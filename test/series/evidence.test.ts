@@ -8,14 +8,22 @@ import { parseSpec } from '../../trial/spec/spec.ts';
 
 const oracle = { violation: 'linearizability', invariant: null } as const;
 const pass = (...tested: string[]): TrialSummary => ({
-  ...withoutVerdict(1, 'pass', because('interrupted')),
+  ...withoutVerdict({ seed: 1, world: 'processes' }, 'pass', because('interrupted')),
   reasons: [],
   tested,
 });
-const idle = withoutVerdict(1, 'vacuous', because('fault-without-effect', { name: 'partition', times: 1, why: '' }));
-const small = withoutVerdict(1, 'vacuous', because('few-overlapped', { pairs: 0, needed: 10 }));
-const empty = withoutVerdict(1, 'vacuous', because('no-operations'));
-const simulated = (trial: TrialSummary): TrialSummary => ({ ...trial, traceHash: 'abc' });
+const idle = withoutVerdict(
+  { seed: 1, world: 'processes' },
+  'vacuous',
+  because('fault-without-effect', { name: 'partition', times: 1, why: '' }),
+);
+const small = withoutVerdict(
+  { seed: 1, world: 'processes' },
+  'vacuous',
+  because('few-overlapped', { pairs: 0, needed: 10 }),
+);
+const empty = withoutVerdict({ seed: 1, world: 'processes' }, 'vacuous', because('no-operations'));
+const simulated = (trial: TrialSummary): TrialSummary => ({ ...trial, world: 'simulator' });
 
 describe('a series', () => {
   it.each<[string, TallyOptions, TrialSummary[], string]>([

@@ -1,14 +1,22 @@
 /** One runner for a test file. */
 
 import { afterAll } from 'vitest';
-import { type Hunt, type HuntLimits, localHunters, runHunt } from '../../series/hunt/hunt.ts';
+import { runHunt } from '../../series/hunt/driver.ts';
+import { askedOf, hostedHunt } from '../../series/hunt/hunt.ts';
+import { localHunters } from '../../series/hunt/hunters.ts';
+import type { ScenarioOptions } from '../../series/hunt/scenario-spec.ts';
+import type { HuntLimits } from '../../series/hunt/seeds.ts';
 import { Runner } from '../../series/runner.ts';
-import type { Tally } from '../../series/tally.ts';
+import { Tally } from '../../series/tally.ts';
 
 export function sharedRunner() {
   const runner = new Runner({ max: 2 });
   afterAll(() => runner.close());
-  const hunted = (hunt: Hunt, limits: Omit<HuntLimits, 'from'>): Promise<Tally> =>
-    runHunt(hunt, localHunters(hunt, runner), { from: 1, ...limits });
+  async function hunted(options: ScenarioOptions, limits: Omit<HuntLimits, 'from' | 'tally'>): Promise<Tally> {
+    const main = hostedHunt(options.hunted ?? {}, options.bugs, options.timeMs);
+    const tally = new Tally({ asked: askedOf(main.hunted) });
+    await runHunt({ main }, { from: 1, ...limits, tally, hunters: () => localHunters(main, runner) });
+    return tally;
+  }
   return { runner, hunted };
 }

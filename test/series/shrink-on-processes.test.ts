@@ -21,7 +21,7 @@ function shrink(seed: number, failsPercent: (spec: CompleteSpec) => number, othe
   const run = async (spec: CompleteSpec) => {
     const fails = chance(draws(seed, 'fails')(runs++), failsPercent(spec) * 10_000);
     return {
-      ...withoutVerdict(spec.seed, fails ? 'violation' : otherwise, because('other', { cause: 'why' })),
+      ...withoutVerdict(spec, fails ? 'violation' : otherwise, because('other', { cause: 'why' })),
       oracle: fails ? oracle : null,
       overloaded: false,
     };

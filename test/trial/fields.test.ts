@@ -3,8 +3,9 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { programFor } from '../../cli/main.ts';
 import { givenFields } from '../../cli/spec-flags.ts';
-import { type Hunt, huntCommandOf, specOfSeed } from '../../series/hunt/hunt.ts';
+import { type Hunt, hostedHunt, huntCommandOf, specOfSeed } from '../../series/hunt/hunt.ts';
 import { planHunt } from '../../series/hunt/processes/plan.ts';
+import { Tally } from '../../series/tally.ts';
 import { withoutUndefined } from '../../trial/project/project.ts';
 import { BUILT_IN, withProgram, withSystem } from '../../trial/spec/definitions.ts';
 import { type FieldName, type Fields, runCommandOf } from '../../trial/spec/fields.ts';
@@ -105,15 +106,11 @@ it('a spec without readers is printed with --no-readers, also one that was store
 it('the command that is printed for a seed of a hunt draws the same trial', async () => {
   const { workload, model, expect: promise, nodes, faults, check, startMs, recoveryMs, timeMs, seed } = general;
   const pinned = fc.record({ workload, model, expect: promise, nodes, faults, check, startMs, recoveryMs, timeMs });
-  const huntOf = async ({ world, timeMs, startMs, recoveryMs, bugs = [], ...hunted }: Fields): Promise<Hunt> => ({
-    hunted,
-    bugs,
-    timeMs: timeMs ?? 5000,
-    plan:
-      world === 'processes'
-        ? await planHunt(hunted, runner, { timeMs: timeMs ?? null, startMs, recoveryMs })
-        : undefined,
-  });
+  const huntOf = async ({ world, timeMs, startMs, recoveryMs, bugs = [], ...hunted }: Fields): Promise<Hunt> => {
+    if (world !== 'processes') return hostedHunt(hunted, bugs, timeMs ?? 5000);
+    const plan = await planHunt(hunted, runner, { timeMs: timeMs ?? null, startMs, recoveryMs, tally: new Tally() });
+    return { kind: 'processes', world, hunted, bugs, plan };
+  };
   await fc.assert(
     fc.asyncProperty(pinned, fc.constantFrom('simulator', 'processes'), seed, async (fields, world, from) => {
       const hunt = await huntOf({ ...withoutUndefined(fields), world, bugs: ['no-dedupe'] });

@@ -11,9 +11,10 @@ import { type CompleteSpec, specSchema } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { faultsOf } from '../../../trial/spec/system-faults.ts';
 import { judgingOf } from '../../../trial/verdict/judging.ts';
-import { isBuiltIn, WORKLOADS } from '../../../workload/registry.ts';
+import { WORKLOADS } from '../../../workload/registry.ts';
 import type { WorldKind } from '../../../world/traits.ts';
 import type { Runner } from '../../runner.ts';
+import type { Tally } from '../../tally.ts';
 import type { Hunted } from '../hunted.ts';
 
 const names = z.array(z.string().max(1000)).max(100);
@@ -34,14 +35,14 @@ export const planSchema = z.strictObject({
 export type ProcessPlan = z.output<typeof planSchema>;
 
 export interface PlanOptions extends Partial<Pick<ProcessPlan, 'timeMs' | 'startMs' | 'recoveryMs'>> {
+  /** The hunt's tally, which gets the trials of planning too. */
+  readonly tally: Tally;
   readonly signal?: AbortSignal;
 }
 
 export const ONLY_BY_NAME = 'this kind of system gets it only if --faults names it';
 /** Faults that only change timing, which no store may rely on. */
 const TIMING_FAULTS = ['slow', 'pause'];
-/** Workloads that are Maelstrom's variants of others. */
-const ALIASES = ['lin-kv', 'g-counter', 'kafka', 'txn-list-append', 'txn-rw-register'];
 
 /** The simulator, if the system is sure to run there. */
 export function usualWorld({ system = DEFAULT_SYSTEM, definitions = BUILT_IN }: Named): WorldKind {
@@ -50,7 +51,7 @@ export function usualWorld({ system = DEFAULT_SYSTEM, definitions = BUILT_IN }: 
 }
 
 /** May start the system, to see which operations its client has. Throws InputError. */
-export async function planHunt(hunted: Hunted, runner: Runner, options: PlanOptions = {}): Promise<ProcessPlan> {
+export async function planHunt(hunted: Hunted, runner: Runner, options: PlanOptions): Promise<ProcessPlan> {
   const { timeMs = null, startMs, recoveryMs } = options;
   const { system = DEFAULT_SYSTEM, definitions = BUILT_IN } = hunted;
   const named = definitions.systems.get(system);
@@ -60,7 +61,7 @@ export async function planHunt(hunted: Hunted, runner: Runner, options: PlanOpti
   const leftOut: Record<string, string> = {};
   // A Maelstrom node is written for one workload, and cannot be asked for which.
   const isPinned = (hunted.workload ?? usual.model ?? usual.expect) !== undefined || system === 'maelstrom';
-  const workloads = isPinned ? [usual.workload] : await workloadsOf(usual, runner, options.signal, leftOut);
+  const workloads = isPinned ? [usual.workload] : await workloadsOf(usual, runner, options, leftOut);
   const faults = hunted.faults === undefined ? faultsToTake(usual, leftOut) : usual.faults;
   const varies = hunted.nodes === undefined && usual.nodes >= 3 && !systemOf(usual).size.isFixed;
   return { workloads, sizes: varies ? [3, 5] : [usual.nodes], faults, timeMs, startMs, recoveryMs, leftOut };
@@ -85,7 +86,7 @@ function faultsToTake(spec: CompleteSpec, leftOut: Record<string, string>): stri
 async function workloadsOf(
   usual: CompleteSpec,
   runner: Runner,
-  signal: AbortSignal | undefined,
+  { tally, signal }: PlanOptions,
   leftOut: Record<string, string>,
 ): Promise<string[]> {
   const { operations } = systemOf(usual);
@@ -93,7 +94,7 @@ async function workloadsOf(
   const tryOut = (workload: string, onlyStart: boolean) => {
     const { keys: _, operationsPerKey: __, ...rest } = usual;
     const spec = parseSpec({ ...rest, workload, timeMs: 100, faults: [], schedule: [] });
-    return runner.run(spec, { onlyStart, signal });
+    return runner.run(spec, { purpose: 'planning', tally, onlyStart, signal });
   };
   const methods = (await tryOut(usual.workload, true))?.methods;
   // The hunt's first trial will show, with a report, why the system does not start.
@@ -111,9 +112,8 @@ async function workloadsOf(
 /** The built-in workloads that fit the client and ask no more than the system promises. */
 export function promisedWorkloads(usual: CompleteSpec, operations: ReadonlySet<string>): string[] {
   const system = systemOf(usual);
-  const all = workloadsFor({ ...system, operations }).filter((name) => isBuiltIn(name) && !ALIASES.includes(name));
-  // Whatever passes as a lock passes as a lease.
-  const fitting = all.filter((name) => name !== 'lease' || !all.includes('lock'));
+  const all = workloadsFor({ ...system, operations }).filter((name) => WORKLOADS.get(name)?.traits.variantOf === null);
+  const fitting = all.filter((name) => !all.some((other) => other === WORKLOADS.get(name)?.traits.impliedBy));
   const withLevels = fitting.filter((workload) => judgingOf({ ...usual, workload }).expect !== undefined);
   if (withLevels.length > 0) return withLevels;
   const strict = fitting.filter((name) => WORKLOADS.get(name)?.agreesInMs === undefined);

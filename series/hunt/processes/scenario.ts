@@ -7,7 +7,6 @@ import { systemOf, workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
 import { faultsOf } from '../../../trial/spec/system-faults.ts';
-import { isBuiltIn } from '../../../workload/registry.ts';
 import type { Hunted } from '../hunted.ts';
 import { KINDS, type Kind, mixed, race, type Timing } from './kinds.ts';
 import type { ProcessPlan } from './plan.ts';
@@ -87,13 +86,12 @@ function timingOf({ failoverMs, hasStatus = false }: TrialSystem, seed: number):
 
 /** A hot key makes operations race. Many keys, or short-lived ones, keep a lost write from being overwritten before it is read. */
 function loadOf(seed: number, kind: Kind, spec: CompleteSpec) {
-  const { workload, nodes } = spec;
+  const { nodes } = spec;
   const draw = draws(seed, 'hunt.load');
   const own = workloadOf(spec);
-  const keys = pick(draw(0), own.keys === undefined ? kind.keys : isBuiltIn(workload) ? [3, own.keys] : [own.keys]);
-  // Checking is quick for registers and IDs. For other types it can take exponential time in the number of clients on a key.
-  const isRegister = own.model === 'cas-register';
-  const clientsMax = isRegister || workload === 'unique-ids' ? Infinity : 6 * keys;
+  const { isAdjustable, isRegister, allowsManyClients } = own.traits;
+  const keys = pick(draw(0), own.keys === undefined ? kind.keys : isAdjustable ? [3, own.keys] : [own.keys]);
+  const clientsMax = allowsManyClients ? Infinity : 6 * keys;
   const load = {
     keys,
     bursts: true,
@@ -101,7 +99,7 @@ function loadOf(seed: number, kind: Kind, spec: CompleteSpec) {
     operationsPerKey: own.operationsPerKey ?? pick(draw(2), isRegister ? [30, 150, 500] : [30, 100]),
     ratePerSecond: Math.min(pick(draw(3), kind.rates), own.ratePerSecond ?? Infinity),
     readPercent: pick(draw(4), kind.readPercents),
-    ...(isRegister && isBuiltIn(workload) && pick(draw(5), kind.registerLoads)),
+    ...(isRegister && isAdjustable && pick(draw(5), kind.registerLoads)),
   };
   return { ...load, clients: Math.max(nodes, load.clients ?? Math.min(pick(draw(1), kind.clients), clientsMax)) };
 }

@@ -5,6 +5,7 @@ import type { Reason } from '../../../history/reasons/reason.ts';
 import { MS } from '../../../history/time-units.ts';
 import { possibleFaults } from '../../../trial/spec/possible-faults.ts';
 import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
+import { SIMULATOR_REFUSALS } from '../../purposes.ts';
 import type { Runner } from '../../runner.ts';
 import type { Hunted } from '../hunted.ts';
 import { ONLY_BY_NAME, type PlanOptions, planHunt, planSchema } from '../processes/plan.ts';
@@ -24,15 +25,13 @@ export interface Probed {
   readonly refusal: string | null;
 }
 
-/** Reasons that say nothing against the programs on real processes. */
-const REFUSALS = ['simulator-unavailable', 'program-unfit', 'program-unrepeatable'];
 /** A short trial is enough for most. Maelstrom's own Raft waits 2 to 4 s for its leader. */
 const PROBES_MS = [1500, 15_000];
 const PROBE_OPERATIONS = 30;
 
 /** Throws InputError. */
 export async function planProgramHunt(hunted: Hunted, runner: Runner, options: PlanOptions): Promise<Probed> {
-  const { signal, startMs, recoveryMs } = options;
+  const { tally, signal, startMs, recoveryMs } = options;
   const usual = await planHunt({ ...hunted, faults: undefined }, runner, options);
   const [workload = 'register'] = usual.workloads;
   const tested = {
@@ -64,9 +63,12 @@ export async function planProgramHunt(hunted: Hunted, runner: Runner, options: P
 
   for (const timeMs of PROBES_MS) {
     const spec = probeSpec(tested, timeMs);
-    const trials = await Promise.all([0, 1].map(() => runner.run(spec, { signal, withCourse: true })));
+    const probe = () => runner.run(spec, { purpose: 'probe', tally, signal, withCourse: true });
+    const trials = await Promise.all([probe(), probe()]);
     const [first, second] = trials;
-    const refusal = trials.flatMap((trial) => trial?.reasons ?? []).find(({ code }) => REFUSALS.includes(code));
+    const refusal = trials
+      .flatMap((trial) => trial?.reasons ?? [])
+      .find(({ code }) => SIMULATOR_REFUSALS.includes(code));
     if (refusal !== undefined) return { plan, refusal: withoutAdvice(refusal) };
     if (first && second && first.traceHash !== second.traceHash)
       return { plan, refusal: `two runs of one seed differed (traces ${first.traceHash} and ${second.traceHash})` };

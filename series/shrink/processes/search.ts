@@ -9,11 +9,13 @@ import type { ScheduledFault } from '../../../nemesis/schedule.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { type Oracle, sameOracle } from '../../../trial/verdict/oracle.ts';
 import type { Runner } from '../../runner.ts';
-import { isEvidence } from '../../tally.ts';
+import { isEvidence, Tally } from '../../tally.ts';
 import { earlierEnd, fewerClients, fewerFaults, firstGuesses, shorterFaults, withSchedule } from './candidates.ts';
 
 export interface SearchOptions {
   readonly runner: Pick<Runner, 'run' | 'capacity'>;
+  /** The tally of the command that found the failure, if there is one. */
+  readonly tally?: Tally;
   readonly oracle: Oracle;
   readonly budgetMs: number;
   readonly signal?: AbortSignal | undefined;
@@ -165,8 +167,8 @@ class Reruns {
   }
 
   async #run(runs: Runs, rank: number, signal: AbortSignal): Promise<void> {
-    const { runner, oracle, onProgress } = this.#options;
-    const trial = await runner.run(runs.spec, { signal, rank });
+    const { runner, oracle, onProgress, tally = new Tally() } = this.#options;
+    const trial = await runner.run(runs.spec, { purpose: 'shrinking', tally, signal, rank });
     if (trial === null || signal.aborted) return;
     if (!isEvidence(trial, oracle)) {
       this.problem = trial.summary;

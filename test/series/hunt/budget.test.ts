@@ -3,7 +3,9 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
 import { cutoffAfter } from '../../../series/hunt/budget.ts';
-import { type Hunt, type Hunters, runHunt, specOfSeed } from '../../../series/hunt/hunt.ts';
+import { type Hunt, hostedHunt, specOfSeed } from '../../../series/hunt/hunt.ts';
+import type { Hunters } from '../../../series/hunt/hunters.ts';
+import { runSeeds } from '../../../series/hunt/seeds.ts';
 import { withoutVerdict } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
 
@@ -15,7 +17,7 @@ const plan = {
   startMs: undefined,
   leftOut: {},
 };
-const hunt: Hunt = { hunted: { system: 'raft' }, bugs: [], timeMs: 0, plan };
+const hunt: Hunt = { kind: 'processes', world: 'processes', hunted: { system: 'raft' }, bugs: [], plan };
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'setInterval', 'clearInterval', 'performance'] }));
 afterEach(() => void vi.useRealTimers());
@@ -36,7 +38,7 @@ async function huntFor(
       new Promise((resolve) => {
         const { timeMs, workload, faults } = specOfSeed(seed, hunt);
         const passed = {
-          ...withoutVerdict(seed, 'pass', because('interrupted')),
+          ...withoutVerdict({ seed, world: 'processes' }, 'pass', because('interrupted')),
           tested: [workload, ...faults],
           silentNodes: ['n3', `n${1 + (seed % 2)}`],
         };
@@ -46,8 +48,9 @@ async function huntFor(
       }),
   };
   const began = performance.now();
-  const ended = runHunt(hunt, hunters, {
+  const ended = runSeeds(hunt, hunters, {
     from: 1,
+    tally: new Tally(),
     seedsMax,
     budgetMs,
     cutoff: cutoffAfter(budgetMs ?? undefined),
@@ -100,12 +103,12 @@ it('the first trials allow for a slow start that planning has shown', async () =
 async function withStuckSeed(stuck: Hunt, takenMs: number, cutoff = cutoffAfter(60_000)): Promise<Tally> {
   const run: Hunters['run'] = ({ from }, { signal, onTaken }) =>
     new Promise((resolve) => {
-      if (from === 1) resolve([withoutVerdict(1, 'pass', because('interrupted'))]);
+      if (from === 1) resolve([withoutVerdict({ seed: 1, world: 'processes' }, 'pass', because('interrupted'))]);
       setTimeout(() => onTaken?.(), takenMs);
       signal.addEventListener('abort', () => setTimeout(() => resolve([]), 6000));
     });
-  const limits = { from: 1, seedsMax: 2, budgetMs: 60_000, cutoff };
-  const ended = runHunt(stuck, { seedsPerJob: 1, capacity: () => 2, run }, limits);
+  const limits = { from: 1, seedsMax: 2, budgetMs: 60_000, cutoff, tally: new Tally() };
+  const ended = runSeeds(stuck, { seedsPerJob: 1, capacity: () => 2, run }, limits);
   await vi.advanceTimersByTimeAsync(75_000);
   return ended;
 }
@@ -119,7 +122,7 @@ it.each([
 });
 
 it('a simulation that hangs is stopped, and the hunt does not pass', async () => {
-  const tally = await withStuckSeed({ bugs: [], timeMs: 1000 }, 0);
+  const tally = await withStuckSeed(hostedHunt({}, [], 1000), 0);
   expect(tally.outcome).toBe('unknown');
   expect(tally.spoiled[0]?.summary).toMatch(/simulation had run for 67 s.*--seed 2 --seeds 1/);
 });
@@ -135,7 +138,12 @@ it.each([
 ])('with delays that had no effect, and peersConnected %s, a hunt is %s', (peersConnected, outcome) => {
   const tally = new Tally();
   const idle = because('fault-without-effect', { name: 'slow', times: 1, why: '' });
-  tally.add({ ...withoutVerdict(1, 'vacuous', idle), peersConnected });
-  tally.add({ ...withoutVerdict(2, 'pass', idle), reasons: [], tested: ['kill'], peersConnected });
+  tally.add({ ...withoutVerdict({ seed: 1, world: 'processes' }, 'vacuous', idle), peersConnected });
+  tally.add({
+    ...withoutVerdict({ seed: 2, world: 'processes' }, 'pass', idle),
+    reasons: [],
+    tested: ['kill'],
+    peersConnected,
+  });
   expect(tally.outcome).toBe(outcome);
 });

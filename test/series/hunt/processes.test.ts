@@ -6,6 +6,7 @@ import type { Hunted } from '../../../series/hunt/hunted.ts';
 import { planHunt, promisedWorkloads } from '../../../series/hunt/processes/plan.ts';
 import { processSpec } from '../../../series/hunt/processes/scenario.ts';
 import { scenarioSpec } from '../../../series/hunt/scenario-spec.ts';
+import { Tally } from '../../../series/tally.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { register } from '../../../workload/register.ts';
 import { WorkloadRun } from '../../../workload/run.ts';
@@ -18,7 +19,7 @@ afterAll(() => rmSync(store, { recursive: true, force: true }));
 const seeds = Array.from({ length: 200 }, (_, at) => at);
 
 async function specsOf(hunted: Hunted, timeMs: number | null = null) {
-  const plan = await planHunt(hunted, runner, { timeMs });
+  const plan = await planHunt(hunted, runner, { timeMs, tally: new Tally() });
   return { plan, specs: seeds.map((seed) => processSpec(seed, hunted, plan)) };
 }
 

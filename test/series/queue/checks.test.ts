@@ -11,9 +11,10 @@ it('a result that is damaged or leaves seeds out makes its seeds broken', () => 
   const passes = (...seeds: number[]) =>
     encode(
       'result',
-      seeds.map((seed) => withoutVerdict(seed, 'pass', because('interrupted'))),
+      seeds.map((seed) => withoutVerdict({ seed, world: 'simulator' }, 'pass', because('interrupted'))),
     );
-  const outcomes = (result: unknown) => trialsOf({ from: 1, count: 3 }, result).map(({ outcome }) => outcome);
+  const outcomes = (result: unknown) =>
+    trialsOf({ from: 1, count: 3, world: 'simulator' }, result).map(({ outcome }) => outcome);
   expect(outcomes(passes(1, 2, 3))).toEqual(['pass', 'pass', 'pass']);
   for (const result of [passes(1, 2), passes(1, 2, 3, 4), passes(1, 2, 2), encode('result', {}), 'text', null])
     expect(outcomes(result)).toEqual(['broken', 'broken', 'broken']);
@@ -38,7 +39,16 @@ it('a worker says how it differs from the sender', () => {
 it('an offer cannot make a worker load a file or run a program', () => {
   const project = { targets: [] };
   const accept = (hunted: object) => () =>
-    acceptHunt({ kind: 'hunt', hunted, bugs: [], timeMs: 100, stopAtFind: true }, project);
+    acceptHunt(
+      {
+        kind: 'hunt',
+        hunted,
+        bugs: [],
+        scenarios: { kind: 'hosted', world: 'simulator', timeMs: 100 },
+        stopAtFind: true,
+      },
+      project,
+    );
   expect(accept({ system: './examples/my-node.js' })).toThrow('may not run code');
   expect(accept({ system: 'maelstrom', options: { node: './node.py' } })).toThrow("the worker's project does not use");
 });
