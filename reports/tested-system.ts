@@ -1,7 +1,6 @@
 /** How a headline names the system that was tested. */
 
 import { oneLine } from '../runtime/visible.ts';
-import { DEFAULT_SYSTEM } from '../systems/registry.ts';
 import { shortened } from './wording.ts';
 
 interface Tested {
@@ -10,8 +9,8 @@ interface Tested {
 }
 
 /** For a spec or the target of a hunt. A Maelstrom node goes by its program. */
-export function testedSystem({ system = DEFAULT_SYSTEM, options }: Tested): string {
-  if (system === DEFAULT_SYSTEM) return 'the built-in cluster';
+export function testedSystem({ system = 'raft', options }: Tested): string {
+  if (system === 'raft') return 'the built-in cluster';
   const name = system === 'maelstrom' && typeof options?.node === 'string' ? options.node : system;
   return shortened(oneLine(name), 200);
 }
