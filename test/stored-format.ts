@@ -7,6 +7,7 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync, symlin
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { commandsIn, programFor } from '../cli/main.ts';
 import type { Operation } from '../history/operation.ts';
 import { compiled, ordealDirectory } from '../runtime/compiled.ts';
 import { COMMAND, ordealIn } from './cli/command.ts';
@@ -19,14 +20,20 @@ export interface Asked {
   readonly keep: (out: string, folder: string) => unknown;
   /** The command mostly waits for its nodes, and no other needs its output. Such commands run together, after the rest. */
   readonly waits?: true;
+  /** The command runs none of the data's programs, although others of its name may. */
+  readonly onlyData?: true;
+  /** This machine lacks something in test/needs.ts that the command needs. */
+  readonly lacksProgram?: boolean;
+  /** Writes a file that the command reads. */
+  readonly prepare?: (folder: string) => Promise<void>;
 }
 
 /** A request to a service over the store. The status is always compared; with `keep`, part of the body is too. */
 export type Route = readonly [path: string, keep?: (body: string) => unknown];
 
 interface Answer {
-  /** A command's exit code, or a route's HTTP status. */
-  readonly exit: number;
+  /** A command's exit code, or a route's HTTP status. A hunt has none, as a seed may come to mean another trial. */
+  readonly exit?: number | undefined;
   readonly answer: unknown;
 }
 
@@ -51,14 +58,18 @@ export function testStoredData(
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  const run = async ({ name, args, keep }: Asked): Promise<void> => {
-    const { code, out, err } = await (ONLY_DATA.includes(args[0] ?? '') ? ordealInProcess : ordealIn)(folder, ...args);
-    expect({ exit: code, answer: keep(out, folder) ?? null }, err).toEqual(pick(expected[name]));
+  const run = async ({ name, args, keep, onlyData, prepare }: Asked): Promise<void> => {
+    await prepare?.(folder);
+    const ordeal = onlyData || ONLY_DATA.includes(args[0] ?? '') ? ordealInProcess : ordealIn;
+    const { code, out, err } = await ordeal(folder, ...args);
+    const exit = expected[name]?.exit === undefined ? undefined : code;
+    expect({ exit, answer: keep(out, folder) ?? null }, err).toEqual(pick(expected[name]));
   };
-  it.each(commands.filter(({ waits }) => !waits))('$name', run);
-  it.concurrent.each(commands.filter(({ waits }) => waits))('$name', run);
+  const possible = commands.filter(({ lacksProgram }) => !lacksProgram);
+  it.each(possible.filter(({ waits }) => !waits))('$name', run);
+  it.concurrent.each(possible.filter(({ waits }) => waits))('$name', run);
 
-  it('is served: every page and route responds as before', async () => {
+  const serve = async (): Promise<void> => {
     const service = spawn(process.execPath, [COMMAND, 'serve', '--store', 'served', '--port', '0', ...serveFlags], {
       cwd: folder,
     });
@@ -75,17 +86,39 @@ export function testStoredData(
       service.kill('SIGTERM');
     }
     expect(await ended).toEqual([0, null]);
-  });
+  };
+  if (routes.length > 0) it('is served: every page and route responds as before', serve);
 
   it('has every recorded expectation checked', () => {
     const asked = [
       ...commands.map(({ name }) => name),
       ...routes.map(([path]) => `serve: GET ${path}`),
-      'serve: SIGTERM',
+      ...(routes.length > 0 ? ['serve: SIGTERM'] : []),
     ];
     expect(asked.sort()).toEqual(Object.keys(expected).sort());
   });
   return folder;
+}
+
+/** Reads lines of the form "name: word word". */
+export function listsIn(data: string, file: string): [name: string, words: string[]][] {
+  return lines(readFileSync(join(data, file), 'utf8')).map((line) => {
+    const [name = '', words = ''] = line.split(':');
+    return [name, words.split(' ').filter((word) => word !== '')];
+  });
+}
+
+/** Defines a test for each command in the data's `flags.txt`. */
+export function testFlags(data: string): void {
+  it.each(listsIn(data, 'flags.txt').filter(([, flags]) => flags.length > 0))(
+    '%s has lost no flag',
+    async (name, flags) => {
+      const commands = new Map(commandsIn(await programFor(name.split(' '), () => {}), 'ordeal'));
+      // A flag may be hidden from the help, or be a second spelling of another.
+      const accepted = commands.get(`ordeal ${name}`)?.options.flatMap(({ long, short }) => [long, short]);
+      expect(flags.filter((flag) => !accepted?.includes(flag))).toEqual([]);
+    },
+  );
 }
 
 /** Lets the programs in a folder import Ordeal as an installed package. */
@@ -144,14 +177,14 @@ interface Shown {
 }
 
 /** Lists the trials in `store/`, and shows, exports and reports each. */
-export const opening = (trials: readonly string[]): Asked[] => [
+export const opening = (trials: readonly string[], keep = shown): Asked[] => [
   ask('show --json --store store', (out) =>
     records<Shown>(out)
       .map((trial) => `${trial.id} ${trial.outcome}`)
       .sort(),
   ),
   ...trials.flatMap((id) => [
-    ask(`show ${id} --json --store store`, shown),
+    ask(`show ${id} --json --store store`, keep),
     ask(`export ${id} --store store`, digest),
     ask(`report ${id} --store store`, (_, folder) => written(folder, `store/reports/${id}.html`)),
   ]),
