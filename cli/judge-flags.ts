@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import { type Command, Option } from 'commander';
 import { anyModelFor, isBuiltInModel, MODEL_NAMES } from '../checker/models/registry.ts';
 import { unusedSetting } from '../checker/models/settings.ts';
-import { askedFor, type HistoryReading, type JudgeNames, optionsOf } from '../trial/imported/history-reading.ts';
+import { type HistoryReading, type JudgeNames, optionsOf, readingOf } from '../trial/imported/history-reading.ts';
 import { InputError, unknownName } from '../trial/input-error.ts';
 import { CONFIG_FILE, projectRoot } from '../trial/project/root.ts';
+import type { Defined } from '../trial/spec/definitions.ts';
 import { isFileName } from '../trial/spec/file-name.ts';
 import { appendingFlag } from '../trial/spec/flag-values.ts';
 import { configOption } from './project-flags.ts';
@@ -21,7 +22,7 @@ export const expectOption = (): Option =>
     '--expect <level>',
     'promise required to pass. For transactions, an isolation level such as read-committed; ' +
       'for registers, sequential-across-keys, sequential (per key), read-your-writes or monotonic-reads ' +
-      `(default: as in ${CONFIG_FILE} unless a flag names the model or workload; else strict-serializable or linearizable)`,
+      `(default: as in ${CONFIG_FILE} unless --model names a built-in model; else strict-serializable or linearizable)`,
   ).argParser(appendingFlag);
 
 export function withJudgeFlags(command: Command): Command {
@@ -51,23 +52,15 @@ export async function judgingFor(flags: JudgeFlags, settings: Omit<HistoryReadin
   return { asked, options };
 }
 
-const isConfigured = ({ config, model, workload }: JudgeFlags): boolean =>
-  config !== undefined || ((model ?? workload) === undefined && existsSync(join(projectRoot(), CONFIG_FILE)));
+const isConfigured = ({ config }: JudgeFlags): boolean =>
+  config !== undefined || existsSync(join(projectRoot(), CONFIG_FILE));
 
 export const needsProject = (flags: JudgeFlags): boolean =>
   isConfigured(flags) || flags.workload !== undefined || isFileName(flags.model ?? '');
 
 /** The project's code is imported only when needed: that loads every system and schema, which takes longer than most checks. */
-async function loaded(given: JudgeFlags) {
-  const { config, ...flags } = given;
-  const { model, workload } = flags;
-  if (!needsProject(given)) return askedFor(flags, {});
-  const { loadTarget, openProject, respelled } = await import('../trial/project/project.ts');
-  const { workloadOf } = await import('../trial/spec/definitions.ts');
-  const project = isConfigured(given) ? openProject(config).config : {};
-  const asked = askedFor({ ...flags, ...respelled({ model, workload }, '.') }, project);
-  const definitions = await loadTarget({ model: asked.model, workload: asked.workload });
-  // This refuses an unknown name.
-  workloadOf({ workload: asked.workload, definitions });
-  return { ...asked, definitions };
+async function loaded(flags: JudgeFlags): Promise<HistoryReading & Defined> {
+  if (!needsProject(flags)) return readingOf(flags);
+  const { loadJudge } = await import('../trial/project/judges.ts');
+  return loadJudge(flags);
 }

@@ -105,7 +105,7 @@ async function reproSubject(reference: string, flags: ReproFlags): Promise<numbe
       const rate = knownRate(store, trial) ?? (subject.kind === 'bundle' ? rateInNight(subject.file) : null);
       return await repro(store, { trial, changes, rate, tally, oracle: oracleOf(storedVerdict(trial)) }, flags);
     }
-    const exitCode = await runInNetwork(networkFor([subject.spec]));
+    const exitCode = await runInNetwork(networkFor([subject.spec], subject.network));
     if (exitCode !== null) return exitCode;
     // A spec has no recorded run, so run it once to get a baseline for the reruns.
     if (!flags.quiet) say('a spec has no record: running it once as the baseline\n');

@@ -1,21 +1,16 @@
 /** `ordeal run`: one trial. */
 
-import { readFileSync } from 'node:fs';
 import { Command } from 'commander';
 import { openStore, type Store } from '../history/store/store.ts';
 import { type Runner, singleTrial } from '../series/runner.ts';
 import { runSeries } from '../series/series.ts';
 import type { RecordedTrial } from '../series/summary.ts';
 import { Tally } from '../series/tally.ts';
-import { InputError } from '../trial/input-error.ts';
 import { whyNoFailFast } from '../trial/live/live-judge.ts';
 import { networkFor, refuseUnfitNetwork } from '../trial/project/network.ts';
-import { openProject, type ProjectFlags, respelled, useProject } from '../trial/project/project.ts';
-import { loadSpec, loadTrial } from '../trial/project/recorded.ts';
-import { FIELD_NAMES, type FieldName, flagOf } from '../trial/spec/fields.ts';
+import { FIELD_NAMES } from '../trial/spec/fields.ts';
 import { requireEquipment } from '../trial/spec/possible-faults.ts';
-import type { CompleteSpec, SpecInput } from '../trial/spec/schema.ts';
-import { freshSeed, parseSpec } from '../trial/spec/spec.ts';
+import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { trialData } from '../trial/trial-report.ts';
 import { type OutputFlags, withOutputFlags } from './flags.ts';
 import { interruptible } from './interruptible.ts';
@@ -25,14 +20,13 @@ import { progressLine } from './progress.ts';
 import { configOption } from './project-flags.ts';
 import { withRunHelp } from './run-help.ts';
 import { announce, earlyWarning, printTrial } from './run-output.ts';
-import { givenFields, networkOption, withFields } from './spec-flags.ts';
+import { type SpecFlags, specToRun } from './run-spec.ts';
+import { networkOption, withFields } from './spec-flags.ts';
 import { noteTrial } from './supervisor.ts';
 
-interface RunFlags extends ProjectFlags, OutputFlags {
+interface RunFlags extends SpecFlags {
   readonly faults?: string[];
   readonly failFast?: boolean;
-  readonly spec?: string;
-  readonly specOf?: string;
 }
 
 const BUGS_HELP = 'switch planted bugs on; `ordeal bugs` lists them';
@@ -67,13 +61,12 @@ export async function runCommand(finished: (exitCode: number) => void, argv: rea
   return command.addHelpText('after', EXAMPLES).action(async (flags: RunFlags) => finished(await run(flags)));
 }
 
-async function run(typed: RunFlags): Promise<number> {
-  const { flags, base } = await startingPoint(typed);
-  const spec = specFromFlags(flags, base);
+async function run(flags: RunFlags): Promise<number> {
+  const { spec, network } = await specToRun(flags);
   const withoutEffect = flags.failFast ? whyNoFailFast(spec) : null;
   if (withoutEffect !== null) complain(withoutEffect);
-  refuseUnfitNetwork(spec, flags.network);
-  const exitCode = await runInNetwork(networkFor([spec], flags.network));
+  refuseUnfitNetwork(spec, network);
+  const exitCode = await runInNetwork(networkFor([spec], network));
   if (exitCode !== null) return exitCode;
   return runAndPrint([spec], flags);
 }
@@ -128,82 +121,4 @@ async function runOne(
   });
   show(trial);
   return trial;
-}
-
-/** Builds the spec. Flags take priority, then a spec file or an earlier trial's spec, then the defaults. */
-function specFromFlags(flags: RunFlags, base: Record<string, unknown>): CompleteSpec {
-  const set = givenFields(flags);
-  if (set.check !== undefined) set.check = { ...(base.check as object), ...set.check };
-  if ('timeMs' in set) delete base.overtimeMs;
-  // Regenerate the schedule if a flag overrides one of its inputs. A handwritten spec may leave some of them to the flags.
-  const overridden = ['timeMs', 'seed', 'nodes', 'spares'].filter((field) => field in base);
-  const isOtherSystem = flags.specOf !== undefined && base.system !== flags.system;
-  const inputs = ['faults', 'faultTimeMs', ...overridden, ...(isOtherSystem ? ['system'] : [])];
-  const changed = inputs.filter((field) => field in set);
-  const redrawn = changed.length > 0 ? { schedule: null } : {};
-  if (changed.length > 0 && (base.schedule ?? null) !== null && !flags.quiet)
-    complain(
-      `${changed.map((field) => flagOf(field as FieldName)).join(', ')} replaces the schedule of --spec with a new one`,
-    );
-  const spec: Partial<SpecInput> = { seed: freshSeed(), ...base, ...set, ...redrawn };
-  const nameOf = (field: string): string => (field in set ? flagOf(field as FieldName) : field);
-  return parseSpec(spec, nameOf);
-}
-
-function readSpecFile(path: string): Record<string, unknown> {
-  let text: string;
-  try {
-    text = readFileSync(path, 'utf8');
-  } catch (error) {
-    const missing = error instanceof Error && 'code' in error && error.code === 'ENOENT';
-    const why = missing ? 'there is no such file' : error instanceof Error ? error.message : String(error);
-    throw new InputError(`cannot read the spec ${path}: ${why}`);
-  }
-  try {
-    const parsed: unknown = JSON.parse(text);
-    if (typeof parsed === 'object' && parsed !== null && !Array.isArray(parsed)) return { ...parsed };
-  } catch (error) {
-    throw new InputError(`the spec ${path} is not JSON: ${error instanceof Error ? error.message : String(error)}`);
-  }
-  throw new InputError(`the spec ${path} must be one JSON object`);
-}
-
-/** The spec that flags override, from `--spec` and `--spec-of`; without them, the configuration completes the flags. Loads the files. */
-async function startingPoint(typed: RunFlags): Promise<{ flags: RunFlags; base: Record<string, unknown> }> {
-  if (typed.spec === undefined && typed.specOf === undefined) return { flags: await useProject(typed), base: {} };
-  const { config } = openProject(typed.config);
-  const written = typed.spec === undefined ? {} : readSpecFile(typed.spec);
-  const named = respelled(typed, '.');
-  if (typed.specOf === undefined) {
-    const base = (await loadSpec(written, typed)) as Record<string, unknown>;
-    return startingFrom(base, named, base.system === config.system ? config.network : undefined);
-  }
-  const store = openStore(typed.store, 'read');
-  try {
-    const recorded = store.getTrial(typed.specOf);
-    const { trial, changes } = await loadTrial(store, recorded, typed);
-    for (const { text } of changes) complain(text);
-    const isSame = trial.system === recorded.system;
-    const spec = (isSame ? trial : recorded).spec as object;
-    return startingFrom(
-      { ...written, ...spec, definitions: trial.definitions },
-      named,
-      isSame ? trial.provenance.network : undefined,
-    );
-  } finally {
-    store.close();
-  }
-}
-
-/** Keeps the spec's network and its other options, unless flags name another system. */
-function startingFrom(base: Record<string, unknown>, flags: RunFlags, network: unknown) {
-  const set = (flags.system ?? base.system) === base.system ? (base.options as RunFlags['set']) : undefined;
-  return {
-    flags: {
-      ...(network === 'namespaces' && { network: 'namespaces' as const }),
-      ...flags,
-      ...(flags.set && set && { set }),
-    },
-    base,
-  };
 }

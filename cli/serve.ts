@@ -7,14 +7,15 @@ import type { Offer } from '../service/offers.ts';
 import { DEFAULT_SERVICE_LIMITS } from '../service/options.ts';
 import { DEFAULT_SYSTEM } from '../systems/registry.ts';
 import { InputError } from '../trial/input-error.ts';
+import { judgeNamesOf } from '../trial/project/judges.ts';
 import { needsNamespaces } from '../trial/project/network.ts';
 import {
   loadTarget,
   openProject,
+  resolveEntry,
   respelled,
   specFieldsOf,
   type Target,
-  targetIn,
   targetsOf,
 } from '../trial/project/project.ts';
 import { integerFlag, listFlag } from '../trial/spec/flag-values.ts';
@@ -118,21 +119,19 @@ function pruneRuleOf({ pruneOlderThan, pruneOutcome, pruneLastExamples }: ServeF
 async function loadOffers(flags: ServeFlags) {
   const { config } = openProject(flags.config);
   const { node, ...files } = allowedByRole(flags);
-  const configured = targetsOf(config).map((entry) => targetIn(config, entry));
+  const configured = targetsOf(config).map((entry) => resolveEntry(config, entry).target);
   const targets: Target[] = [...configured, ...(node === undefined ? [] : [respelled({ node }, '.')])];
-  const project = { model: config.model, workload: config.workload, expect: config.expect };
+  const project = judgeNamesOf(config);
   let definitions = await loadTarget(...targets, project);
   for (const role of ['system', 'workload', 'model'] as const)
     for (const name of files[role] ?? []) definitions = await withFile(definitions, role, name);
   const isOutOfReach = (target: Target): boolean =>
     (config.network === 'namespaces' && configured.includes(target)) ||
     needsNamespaces(specFieldsOf({ ...target, definitions }));
-  const leftOut = targets.find(isOutOfReach);
-  if (leftOut !== undefined)
-    complain(`${leftOut.system} needs namespaces, in which the service cannot start trials: use \`ordeal run\``);
-  const offers = targets
-    .filter((target) => !isOutOfReach(target))
-    .map((target): Offer => ({ system: DEFAULT_SYSTEM, ...specFieldsOf(target) }));
+  const unfit = targets.find(isOutOfReach);
+  if (unfit !== undefined)
+    complain(`${unfit.system} needs namespaces, in which the service cannot start trials: use \`ordeal run\``);
+  const offers = targets.map((target): Offer => ({ system: DEFAULT_SYSTEM, ...specFieldsOf(target) }));
   return { offers, definitions, project };
 }
 

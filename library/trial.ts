@@ -148,7 +148,7 @@ async function testedBy({ system, node, workload, model, options: set, expect }:
     workload: named('workload', workload, (name, value) => withWorkload(definitions, name, value)),
     model: named('model', model, (name, value) => withModel(definitions, name, value)),
   };
-  const target = await useProject<ProjectFlags>({ ...names, node, set, expect, definitions });
+  const target = await useProject<ProjectFlags>({ ...names, node, set, expect, definitions }, 'trial()');
   if (target.network === 'namespaces' && !hasPrivateNetwork())
     throw new InputError(`${target.system} runs in network namespaces, which trial() cannot enter: use \`ordeal run\``);
   return specFieldsOf(target);

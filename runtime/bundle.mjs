@@ -34,7 +34,7 @@ const NODE_PROGRAMS = {
   network: 'world/processes/network/main.ts',
 };
 /** `check` imports these on demand, for the command lines that cli/check-alone.ts leaves to the whole program. */
-const NOT_FOR_CHECK_ALONE = ['*/report.ts', '*/provenance.ts', '*/project.ts', '*/definitions.ts'];
+const NOT_FOR_CHECK_ALONE = ['*/report.ts', '*/provenance.ts', '*/project/judges.ts'];
 const BROWSER = {
   'report-page': 'reports/browser/main.ts',
   page: 'reports/page.css',

@@ -5,7 +5,8 @@
 
 import { z } from 'zod';
 import { InputError } from '../trial/input-error.ts';
-import { completed, specFieldsOf } from '../trial/project/project.ts';
+import { keeps, resolveLayers } from '../trial/project/layers.ts';
+import { specFieldsOf } from '../trial/project/project.ts';
 import { BUILT_IN, systemOf } from '../trial/spec/definitions.ts';
 import { optionChoices } from '../trial/spec/option-choices.ts';
 import { type CompleteSpec, specSchema } from '../trial/spec/schema.ts';
@@ -41,14 +42,12 @@ export const requestedSpecSchema = z
 /** Matches names of nodes, faults, workloads and bugs, and fault parameters. Excludes path separators. */
 const PLAIN_TEXT = /^[\w .,:;+()→-]{0,200}$/;
 
-/** Validates and completes a spec. Throws Problem 400 with the name of the invalid field. */
+/** Validates a spec and fills in Ordeal's defaults. Throws Problem 400 with the name of the invalid field. */
 export function acceptSpec(input: unknown, offers: readonly Offer[] = [], definitions = BUILT_IN): CompleteSpec {
   let spec: CompleteSpec;
   try {
     spec = parseSpec(
-      typeof input === 'object' && input !== null
-        ? { seed: freshSeed(), definitions, ...input, ...offered(input, offers) }
-        : input,
+      typeof input === 'object' && input !== null ? { seed: freshSeed(), definitions, ...input } : input,
     );
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
@@ -85,12 +84,21 @@ const targetSchema = z.object({
   options: specSchema.shape.options,
 });
 
-/** Completes what a request tests from the project's configuration. */
-function offered(input: object, offers: readonly Offer[]): object {
+/** Completes what a request tests from the project's configuration. The spec of a `record` is complete already. */
+export function resolveRequest(input: unknown, offers: readonly Offer[], definitions = BUILT_IN, kind?: 'record') {
   const asked = targetSchema.safeParse(input).data;
-  const offer = offers.find(({ system }) => system === (asked?.system ?? system));
-  if (asked === undefined || offer === undefined) return {};
-  return specFieldsOf(completed({ ...asked, set: asked.options }, { ...offer, set: offer.options }));
+  const offer = offers.find((one) => keeps('system', one, asked ?? {})) ?? offers[0];
+  if (asked === undefined || offer === undefined) return { spec: input, notes: [] };
+  const isOffered = keeps('system', offer, asked);
+  const { target, notes } = resolveLayers(
+    { source: 'the project', target: { ...offer, set: offer.options, definitions } },
+    {
+      source: 'the request',
+      target: { ...asked, set: asked.options },
+      kind: kind ?? (isOffered ? undefined : 'entry'),
+    },
+  );
+  return { spec: { ...(input as object), ...specFieldsOf({ ...target, definitions: undefined }) }, notes };
 }
 
 /** Looks for a string that could refer to something outside the spec. Returns the path of its field, or null. */

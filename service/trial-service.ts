@@ -10,7 +10,7 @@ import type { HeadedSentence } from '../reports/trial/sentence/sentence.ts';
 import type { JudgeNames } from '../trial/imported/history-reading.ts';
 import { isImportedHistory } from '../trial/imported/history-source.ts';
 import type { Definitions } from '../trial/spec/definitions.ts';
-import { acceptSpec } from './accept-spec.ts';
+import { acceptSpec, resolveRequest } from './accept-spec.ts';
 import type { EventLog } from './events/event-log.ts';
 import type { Failures } from './failures.ts';
 import type { NightMemory } from './nights.ts';
@@ -100,11 +100,13 @@ export class TrialService {
   }
 
   /** `failFast` ends a trial on processes at its first violation. */
-  start(spec: unknown, failFast = false): Job {
+  start(requested: unknown, failFast = false, kind?: 'record'): Job {
+    const { spec, notes } = resolveRequest(requested, this.parts.offers, this.parts.definitions, kind);
     return this.parts.jobRunner.add({
       kind: 'trial',
       spec: acceptSpec(spec, this.parts.offers, this.parts.definitions),
       ...(failFast && { failFast }),
+      ...(notes.length > 0 && { notes }),
     });
   }
 
@@ -113,7 +115,7 @@ export class TrialService {
     const trial = this.trial(id);
     if (isImportedHistory(trial) || trial.spec === null)
       throw new Problem(409, 'not-ours', `trial ${id} is an imported history: it can be judged, but not rerun`);
-    return this.start(trial.spec);
+    return this.start(trial.spec, false, 'record');
   }
 
   /** Judges or rejudges a trial's record and writes its report. */
@@ -145,7 +147,7 @@ export class TrialService {
       throw new Problem(409, 'not-ended', `job ${number} has not ended: it is ${state}`);
     if ('upload' in task)
       throw new Problem(409, 'upload-gone', 'the uploaded file is not kept: upload it again, or judge its trial again');
-    return task.kind === 'judge' ? this.judge(task.trial) : this.start(task.spec, task.failFast);
+    return task.kind === 'judge' ? this.judge(task.trial) : this.start(task.spec, task.failFast, 'record');
   }
 
   async delete(id: string): Promise<void> {

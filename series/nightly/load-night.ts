@@ -4,15 +4,17 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { InputError } from '../../trial/input-error.ts';
 import type { Config } from '../../trial/project/config.ts';
+import { keeps } from '../../trial/project/layers.ts';
 import { networkFor } from '../../trial/project/network.ts';
 import {
-  completed,
+  flagLayer,
   loadTarget,
   networkOf,
   openProject,
   type ProjectFlags,
-  respelled,
+  type Target,
   targetsOf,
+  testedIn,
 } from '../../trial/project/project.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';
 import { corpusOf, loadCorpus } from '../repeat/corpus.ts';
@@ -31,9 +33,10 @@ export interface LoadedNight {
 export async function loadNight(flags: ProjectFlags & { readonly budget?: number | undefined }): Promise<LoadedNight> {
   const project = openProject(flags.config);
   const { config: written, file } = project;
-  const given = respelled(flags, '.');
-  const target = completed(given, written);
-  const follows = ({ system = target.system }: { system?: string | undefined }): boolean => system === target.system;
+  const layer = await flagLayer(flags);
+  const given = layer.target;
+  const target = testedIn(project, layer);
+  const follows = (matrix: Target): boolean => keeps('system', target, matrix);
   const flag = (['system', 'workload'] as const).find((name) => given[name] !== undefined);
   if (flag !== undefined && written.matrices.length > 0 && !written.matrices.some(follows))
     throw new InputError(`--${flag} ${given[flag]} would not be tested: every matrix in ${file} names another system`);
@@ -42,7 +45,6 @@ export async function loadNight(flags: ProjectFlags & { readonly budget?: number
     ...written,
     ...target,
     budget: flags.budget ?? written.budget,
-    network: target.system === written.system ? written.network : undefined,
     matrices: written.matrices.map((one) => (replaced.includes(one) ? { ...one, workloads: undefined } : one)),
   };
   const loaded = await loadTarget(...targetsOf(config));
@@ -50,11 +52,12 @@ export async function loadNight(flags: ProjectFlags & { readonly budget?: number
 
   const directory = path.resolve(corpusOf(project));
   const hasCorpus = config.corpus === 'default' ? existsSync(directory) : config.corpus !== null;
+  const only = keeps('system', written, given) ? undefined : target.system;
   const {
     entries = [],
     notes = [],
     definitions = loaded,
-  } = hasCorpus ? await loadCorpus(directory, { ...flags, definitions: loaded }) : {};
+  } = hasCorpus ? await loadCorpus(directory, { config: flags.config, system: only, definitions: loaded }) : {};
   const network = networkFor(
     entries.map(({ spec }) => spec),
     networkOf({ ...config, definitions }),

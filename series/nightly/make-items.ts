@@ -9,7 +9,9 @@ import { below, draws, shuffled } from '../../seed/draw.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { type Canary, type Config, canarySchema } from '../../trial/project/config.ts';
-import { specFieldsOf, type Target, targetIn, withoutUndefined } from '../../trial/project/project.ts';
+import { keeps } from '../../trial/project/layers.ts';
+import { tellNotes } from '../../trial/project/notes.ts';
+import { resolveEntry, specFieldsOf, type Target, withoutUndefined } from '../../trial/project/project.ts';
 import { usualWorkloads } from '../../trial/project/usual-trials.ts';
 import { offersOf } from '../../trial/spec/choices.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
@@ -38,10 +40,14 @@ export const hashOf = (value: unknown): string =>
 function mainTarget(config: Config): Target {
   const { matrices } = config;
   const matrix =
-    matrices.find(({ system = config.system }) => system === config.system) ??
-    (config.system === undefined ? matrices[0] : undefined);
-  const target = targetIn(config, matrix ?? {});
-  return { ...target, workload: target.workload ?? matrix?.workloads?.[0] };
+    matrices.find((one) => keeps('system', config, one)) ?? (config.system === undefined ? matrices[0] : undefined);
+  const { target } = resolveEntry(config, matrix ?? {});
+  if (matrix?.workloads === undefined) return target;
+  const workload = target.workload ?? matrix.workloads[0];
+  // The model and the promise of a matrix are those of its own workloads.
+  const isOfMatrix = matrix.workloads.some((name) => keeps('workload', { workload }, { workload: name }));
+  return resolveEntry(config, { ...matrix, workload, ...(!isOfMatrix && { model: undefined, expect: undefined }) })
+    .target;
 }
 
 export function corpusItems(config: Config, own: readonly Regression[]): CorpusItem[] {
@@ -74,7 +80,9 @@ export function canaryItems(config: Config, day: number): CanaryItem[] {
   const usual = offersOf(mainTarget(config).system).canaries ?? [];
   const items = (config.canaries ?? usual.map((one) => canarySchema.parse(one))).map((given): CanaryItem => {
     // Planted bugs test Ordeal's checkers, whatever the project's system is.
-    const target = targetIn(given.bug === undefined ? config : { definitions: config.definitions }, given);
+    const project = given.bug === undefined ? config : { definitions: config.definitions };
+    const { target, notes } = resolveEntry(project, given, 'a canary');
+    tellNotes(notes);
     const hunted = specFieldsOf({ ...target, workload: usualWorkloads(target)[0] });
     const { system = DEFAULT_SYSTEM } = hunted;
     const name = canaryName({ ...given, system });
@@ -180,9 +188,10 @@ export function huntItems(config: Config, day: number, bugs: readonly string[]):
   const target = mainTarget(config);
   const { time = null, share, finds, world = usualWorld(target) } = config.hunt;
   // A user's matrices say which faults and sizes the store is meant to survive.
-  const own = config.matrices.filter(
-    (one) => target.system !== undefined && targetIn(config, one).system === target.system,
-  );
+  const isBuiltIn = (target.system ?? DEFAULT_SYSTEM) === DEFAULT_SYSTEM;
+  const own = isBuiltIn
+    ? []
+    : config.matrices.filter((one) => resolveEntry(config, one).target.system === target.system);
   const written =
     own.length > 0 && own.every((one) => one.faults) ? own.flatMap(({ faults = [] }) => faults.flat()) : null;
   const sizes = [...new Set(own.flatMap(({ nodes }) => nodes))];

@@ -2,7 +2,8 @@
 
 import { InputError } from '../../trial/input-error.ts';
 import type { Matrix } from '../../trial/project/config.ts';
-import { specFieldsOf, type Target, targetIn, withoutUndefined } from '../../trial/project/project.ts';
+import { tellNotes } from '../../trial/project/notes.ts';
+import { resolveEntry, specFieldsOf, type Target, withoutUndefined } from '../../trial/project/project.ts';
 import { usualFaults, usualWorkloads } from '../../trial/project/usual-trials.ts';
 import { systemOf, workloadOf } from '../../trial/spec/definitions.ts';
 import { fileStem } from '../../trial/spec/file-name.ts';
@@ -25,9 +26,11 @@ export interface Cell {
 export function cellsOf(project: Target, matrix: Matrix, bugs: readonly string[]): Cell[] {
   const where = `the matrix "${matrix.name}"`;
   const cells: Cell[] = [];
-  for (const workload of matrix.workloads ?? usualWorkloads(targetIn(project, matrix))) {
+  for (const workload of matrix.workloads ?? usualWorkloads(resolveEntry(project, matrix).target)) {
+    const { target, notes } = resolveEntry(project, { ...matrix, workload }, where);
+    tellNotes(notes);
     const common = {
-      ...specFieldsOf(targetIn({ workload: 'register', ...project }, { ...matrix, workload })),
+      ...specFieldsOf(target),
       ...withoutUndefined({ timeMs: matrix.time, operationTimeoutMs: matrix.opTimeout }),
       world: matrix.world,
       clients: matrix.clients,

@@ -3,8 +3,9 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { isBundle } from '../../history/bundle/bundle.ts';
 import { InputError } from '../../trial/input-error.ts';
+import type { Network } from '../../trial/project/network.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
-import { loadSpec } from '../../trial/project/recorded.ts';
+import { resolveSpec } from '../../trial/project/recorded.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import type { Oracle } from '../../trial/verdict/oracle.ts';
@@ -14,7 +15,12 @@ export type Subject =
   | { readonly kind: 'trial'; readonly reference: string }
   | { readonly kind: 'bundle'; readonly file: string }
   /** A trial that has not been run here. `oracle`: the check that it fails, if known. */
-  | { readonly kind: 'spec'; readonly spec: CompleteSpec; readonly oracle: Oracle | null }
+  | {
+      readonly kind: 'spec';
+      readonly spec: CompleteSpec;
+      readonly oracle: Oracle | null;
+      readonly network: Network | undefined;
+    }
   | { readonly kind: 'history'; readonly file: string };
 
 /** A larger file is assumed to be a history, not a spec. */
@@ -39,7 +45,7 @@ async function specIn(file: string, flags: ProjectFlags): Promise<Subject | null
   if (statSync(file).size > SPEC_BYTES_MAX) return null;
   let parsed: unknown;
   try {
-    parsed = JSON.parse(readFileSync(file, 'utf8'));
+    parsed = JSON.parse(readFileSync(file, 'utf8').trim());
   } catch {
     return null;
   }
@@ -47,9 +53,9 @@ async function specIn(file: string, flags: ProjectFlags): Promise<Subject | null
   // An NDJSON history with a single operation is also valid JSON.
   if ('f' in parsed && 'process' in parsed) return null;
   try {
-    if ('spec' in parsed && 'oracle' in parsed)
-      return { kind: 'spec', spec: parseSpec(await loadSpec(parsed.spec, flags)), oracle: parsed.oracle as Oracle };
-    return { kind: 'spec', spec: parseSpec(await loadSpec(parsed, flags)), oracle: null };
+    const entry = 'spec' in parsed && 'oracle' in parsed ? parsed : { spec: parsed, oracle: null };
+    const { spec, network } = await resolveSpec(entry.spec, flags);
+    return { kind: 'spec', spec: parseSpec(spec), oracle: entry.oracle as Oracle | null, network };
   } catch (error) {
     if (error instanceof InputError) throw new InputError(`${file}: ${error.message}`);
     throw error;

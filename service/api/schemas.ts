@@ -7,6 +7,7 @@ import type { FaultRecord } from '../../history/trial-records.ts';
 import { faultWords } from '../../reports/trial/faults/words.ts';
 import { PHASES } from '../../trial/phases/driver.ts';
 import { JOB_STATES, type Job } from '../queue/jobs.ts';
+import { notesOf } from '../queue/tasks.ts';
 
 export const moment = z.iso.datetime();
 const length = z.number().min(0);
@@ -124,6 +125,8 @@ export const jobSchema = z
     kind: z.enum(['trial', 'judge', 'check', 'import']),
     /** The system that a trial job tests. */
     system: z.string().nullable(),
+    /** Which of the project's settings the request displaced. */
+    notes: z.array(z.string()),
     state: z.enum(JOB_STATES),
     /** Its trial, once that is known. */
     trial: z.string().nullable(),
@@ -142,6 +145,7 @@ export function jobJson(job: Job): z.output<typeof jobSchema> {
     job: number,
     kind: task.kind,
     system: task.kind === 'trial' ? task.spec.system : null,
+    notes: notesOf(task),
     state,
     trial,
     outcome,

@@ -8,11 +8,12 @@ import { parseColumns } from '../../history/formats/dialect/columns.ts';
 import { FORMATS } from '../../history/formats/registry.ts';
 import type { Json } from '../../history/operation.ts';
 import { givenJson } from '../../trial/imported/given-json.ts';
-import { askedFor, type HistoryReading, type JudgeNames } from '../../trial/imported/history-reading.ts';
+import type { HistoryReading, JudgeNames } from '../../trial/imported/history-reading.ts';
 import { InputError, unknownName } from '../../trial/input-error.ts';
+import { resolveJudge } from '../../trial/project/judges.ts';
 import { Problem } from '../problem.ts';
 import type { Job } from '../queue/jobs.ts';
-import type { Task } from '../queue/tasks.ts';
+import type { Noted, Task } from '../queue/tasks.ts';
 import type { TrialService, TrialServiceParts } from '../trial-service.ts';
 import { receiveUpload, removeUpload } from '../work/uploads.ts';
 import { type AnyRoute, route } from './route.ts';
@@ -104,7 +105,7 @@ function refuseInitial(name: string, initial: Json | undefined): void {
 }
 
 /** A request may name only what the service has loaded, so it never chooses code to run. Throws Problem 400. */
-function acceptNames(names: JudgeNames, { definitions, project }: TrialServiceParts): HistoryReading {
+function acceptNames(names: JudgeNames, { definitions, project }: TrialServiceParts): HistoryReading & Noted {
   if (names.model !== undefined && names.workload !== undefined)
     throw invalid('workload', 'name either a model or a workload, not both');
   const known = { model: ['auto', ...definitions.models.keys()], workload: [...definitions.workloads.keys()] };
@@ -113,7 +114,11 @@ function acceptNames(names: JudgeNames, { definitions, project }: TrialServicePa
     if (name !== undefined && !known[role].includes(name)) throw invalid(role, unknownName(role, name, known[role]));
   }
   try {
-    return askedFor(names, project);
+    const { reading, notes } = resolveJudge(
+      { source: 'the project', target: project },
+      { source: 'the request', target: { ...names, definitions } },
+    );
+    return { ...reading, ...(notes.length > 0 && { notes }) };
   } catch (error) {
     throw error instanceof InputError ? invalid('expect', error.message) : error;
   }

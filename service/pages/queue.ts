@@ -5,6 +5,7 @@ import { paragraph, section, table } from '../../reports/parts.ts';
 import { shortened } from '../../reports/wording.ts';
 import type { HistoryReading } from '../../trial/imported/history-reading.ts';
 import type { Job } from '../queue/jobs.ts';
+import { notesOf } from '../queue/tasks.ts';
 import type { TrialService } from '../trial-service.ts';
 import { action, outcome, type Page, trialLink, when } from './layout.ts';
 import { livePanel } from './trial.ts';
@@ -45,13 +46,18 @@ export function jobTable(jobs: readonly Job[]): Markup {
         outcome(job.outcome, job.state),
         job.state === 'done' || job.outcome === null ? null : html` <small>${job.state}</small>`,
       ],
-      html`${whatOf(job)}${job.error === null ? null : html`<br><small>${shortened(job.error, 120)}</small>`}`,
+      [whatOf(job), remarksOn(job).map((text) => html`<br><small>${text}</small>`)],
       job.trial === null ? '–' : trialLink(job.trial),
       when(job.queuedAt),
       buttonOf(job),
     ]),
   );
 }
+
+const remarksOn = ({ task, error }: Job): string[] => [
+  ...notesOf(task),
+  ...(error === null ? [] : [shortened(error, 120)]),
+];
 
 function whatOf({ task }: Job): string {
   switch (task.kind) {

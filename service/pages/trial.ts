@@ -8,6 +8,7 @@ import { shortened } from '../../reports/wording.ts';
 import { historySourceOf, isImportedHistory } from '../../trial/imported/history-source.ts';
 import { progressJson } from '../api/schemas.ts';
 import type { Job } from '../queue/jobs.ts';
+import { notesOf } from '../queue/tasks.ts';
 import type { TrialService } from '../trial-service.ts';
 import { action, navigation, nightLink, outcome, type Page, trialLink, when } from './layout.ts';
 
@@ -40,6 +41,7 @@ export async function trialPage(trialService: TrialService, id: string): Promise
   const sentence = (await trialService.sentence(row))?.body ?? null;
   const bugs = trialService.parts.listing.line(id)?.bugs ?? [];
   const body = html`${head(row, bugs, sentence, busy === null ? (job?.error ?? null) : null)}
+${job === null ? null : list(notesOf(job.task), 'reading')}
 ${busy === null ? null : livePanel(trialService, busy)}
 ${actions(row, busy, trialService.hasReport(row))}
 ${spec(row)}`;

@@ -67,7 +67,7 @@ async function resultOf(
       return reported(trial.id, verdict.outcome);
     }
     case 'check': {
-      const { kind: _kind, upload, ...asked } = task;
+      const { kind: _kind, notes: _notes, upload, ...asked } = task;
       const trial = await keepHistory(store, join(store.directory, UPLOADS, upload), { ...asked, definitions }, mark);
       began(trial.id);
       return reported(trial.id, trial.outcome);

@@ -7,13 +7,20 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 
 export type Task =
   /** Run a trial. */
-  | { readonly kind: 'trial'; readonly spec: CompleteSpec; readonly failFast?: boolean }
+  | ({ readonly kind: 'trial'; readonly spec: CompleteSpec; readonly failFast?: boolean } & Noted)
   /** Judge a trial's record and write its report. */
   | { readonly kind: 'judge'; readonly trial: string }
   /** Judge an uploaded history and keep it as a trial. */
-  | ({ readonly kind: 'check' } & HistoryReading & UploadedFile)
+  | ({ readonly kind: 'check' } & HistoryReading & UploadedFile & Noted)
   /** Import an uploaded bundle into the store. */
   | ({ readonly kind: 'import' } & UploadedFile);
+
+export interface Noted {
+  /** Which of the project's settings the request displaced. */
+  readonly notes?: readonly string[];
+}
+
+export const notesOf = (task: Task): string[] => [...(('notes' in task && task.notes) || [])];
 
 interface UploadedFile {
   /** A random name chosen by the service. The file's path is derived from it, never from a request. */

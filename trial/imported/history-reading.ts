@@ -23,20 +23,14 @@ export interface HistoryReading extends Judging {
 /** What judges a history, as flags, a request or the configuration name it. */
 export type JudgeNames = { readonly [name in 'model' | 'workload' | 'expect']?: string | undefined };
 
-/**
- * Completes what was asked for from the project. The project's model, workload and promise belong together, so naming a model or a workload
- * sets all three aside. That is why a printed command means the same in every project. Throws InputError for an unknown promise.
- */
-export function askedFor(given: JudgeNames, project: JudgeNames): HistoryReading {
-  const isNamed = (given.model ?? given.workload) !== undefined;
-  const { model, workload } = isNamed ? given : project;
-  // A built-in workload of the project says what its trials do, not what a history from elsewhere holds.
-  const byWorkload = model === undefined && workload !== undefined && (isNamed || isFileName(workload));
+export const namesBuiltInModel = ({ model = 'auto' }: JudgeNames): boolean => model !== 'auto' && !isFileName(model);
+
+/** Throws InputError for an unknown promise. */
+export function readingOf({ model = 'auto', workload, expect }: JudgeNames): HistoryReading {
   return {
-    model: model ?? 'auto',
-    ...(byWorkload && { workload }),
-    ...(given.expect !== undefined && { expect: [...new Set(expectationsIn(given.expect))] }),
-    ...(!isNamed && project.expect !== undefined && { usualExpect: expectationsIn(project.expect) }),
+    model,
+    ...(workload !== undefined && { workload }),
+    ...(expect !== undefined && { expect: [...new Set(expectationsIn(expect))] }),
   };
 }
 

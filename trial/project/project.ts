@@ -3,25 +3,19 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { InputError } from '../input-error.ts';
-import { BUILT_IN, type Defined, type Definitions, FILE_ROLES, type FileRole } from '../spec/definitions.ts';
+import { BUILT_IN, type Definitions, FILE_ROLES, type FileRole } from '../spec/definitions.ts';
 import { isPresent, isUserFile, locate, nameInProject, withFile } from '../spec/user-files.ts';
 import type { Config } from './config.ts';
 import { parseConfig, readConfig } from './config-file.ts';
+import { DEFAULT_WORKLOAD, type Layer, type Resolved, resolveLayers, type Settings, type Target } from './layers.ts';
 import { type Network, networkFor } from './network.ts';
+import { tellNotes } from './notes.ts';
 import { CONFIG_FILE, chooseRoot, projectRoot } from './root.ts';
 
-export type Settings = { readonly [name: string]: string | number | boolean };
-type Names = { readonly [role in FileRole]?: string | undefined };
-
-/** What is tested, as flags or the configuration name it. */
-export interface Target extends Names, Defined {
-  readonly set?: Settings | undefined;
-  readonly expect?: string | undefined;
-}
+export type { Settings, Target };
 
 export interface ProjectFlags extends Target {
   readonly config?: string | undefined;
-  readonly network?: Network | undefined;
 }
 
 export interface Project {
@@ -62,28 +56,27 @@ function baseOf(role: FileRole, name: string, folder: string): string {
   return !isIn(folder) && isIn(projectRoot()) ? projectRoot() : folder;
 }
 
-/** Fills in what `given` leaves open. Options belong to their system, and a model and a promise to their workload. */
-export function completed(given: Target, usual: Target): Target {
-  const keeps = (role: FileRole): boolean => given[role] === undefined || given[role] === usual[role];
-  const { set, node }: Target = keeps('system') ? usual : {};
-  return {
-    system: given.system ?? usual.system,
-    node: given.node ?? node,
-    set: (given.set ?? set) && { ...set, ...given.set },
-    workload: given.workload ?? usual.workload,
-    model: given.model ?? (keeps('workload') ? usual.model : undefined),
-    expect: given.expect ?? (keeps('workload') && keeps('system') ? usual.expect : undefined),
-    definitions: given.definitions ?? usual.definitions,
-  };
+export const projectLayer = ({ file, config }: Project): Layer => ({ source: file ?? CONFIG_FILE, target: config });
+
+/** Loads the workload and the model already, because it depends on them whether the project's promise applies. */
+export async function flagLayer(flags: Target, source = 'the command line'): Promise<Layer> {
+  const target = respelled(flags, '.');
+  const { workload, model, definitions } = target;
+  return { source, target: { ...target, definitions: await loadTarget({ workload, model, definitions }) } };
+}
+
+/** What a command tests in this project. Tells the user which of the project's settings the layers displace. */
+export function testedIn(project: Project, ...layers: readonly Layer[]): Target {
+  const { target, notes } = resolveLayers(projectLayer(project), ...layers);
+  tellNotes(notes);
+  return target;
 }
 
 /** Completes a command's flags from the configuration and loads the files that they name. Throws InputError. */
-export async function useProject<Flags extends ProjectFlags>(flags: Flags): Promise<Flags> {
-  const { config } = openProject(flags.config);
-  const target = completed(respelled(flags, '.'), config);
+export async function useProject<Flags extends ProjectFlags>(flags: Flags, source?: string): Promise<Flags> {
+  const target = testedIn(openProject(flags.config), await flagLayer(flags, source));
   const definitions = await loadTarget(target);
-  const chosen = flags.network ?? (target.system === config.system ? config.network : undefined);
-  const network = networkFor([specFieldsOf({ ...target, definitions })], chosen);
+  const network = networkFor([specFieldsOf({ ...target, definitions })], target.network);
   return { ...flags, ...withoutUndefined({ ...target, definitions, network }) };
 }
 
@@ -102,12 +95,9 @@ export async function loadTarget(...targets: readonly Target[]): Promise<Definit
   return definitions;
 }
 
-/** The target of a matrix or a canary. One that names another system takes nothing from the project's. */
-export function targetIn(config: Target, entry: Target): Target {
-  return completed(
-    entry,
-    (entry.system ?? config.system) === config.system ? config : { definitions: config.definitions },
-  );
+/** Resolves a matrix or a canary. */
+export function resolveEntry(config: Target, entry: Target, source = 'an entry'): Resolved {
+  return resolveLayers({ source: 'the project', target: config }, { source, target: entry, kind: 'entry' });
 }
 
 /** Everything that a configuration names for testing. */
@@ -118,7 +108,7 @@ export function targetsOf(config: Config): Target[] {
 
 /** The network of a night with this configuration, whose files are loaded. Throws InputError. */
 export function networkOf(config: Config): Network | undefined {
-  const tested = targetsOf(config).map((entry) => specFieldsOf(targetIn(config, entry)));
+  const tested = targetsOf(config).map((entry) => specFieldsOf(resolveEntry(config, entry).target));
   return networkFor(tested, config.network);
 }
 
@@ -134,8 +124,12 @@ export function withoutUndefined<T extends object>(fields: T): { [name in keyof 
 
 /** Like `useProject`, for a command that tests several targets. They need namespaces if one of them does. */
 export async function useProjectFor(targets: readonly Target[], flags: ProjectFlags) {
+  const { config } = openProject(flags.config);
+  // The project's model and promise are those of its workload, whatever the command would take by default.
+  const hasJudge = (config.model ?? config.expect) !== undefined;
+  const workload = flags.workload ?? (hasJudge && config.workload === undefined ? DEFAULT_WORKLOAD : undefined);
   const tested: ProjectFlags[] = [];
   for (const target of targets)
-    tested.push(await useProject({ ...flags, ...target, definitions: tested.at(-1)?.definitions }));
+    tested.push(await useProject({ ...flags, workload, ...target, definitions: tested.at(-1)?.definitions }));
   return { tested, network: tested.find(({ network }) => network === 'namespaces')?.network };
 }

@@ -13,17 +13,21 @@ import { InputError } from '../input-error.ts';
 import { type Defined, FILE_ROLES, type FileRole, filesOf, modelOf } from '../spec/definitions.ts';
 import { expectationsIn } from '../spec/expect.ts';
 import { foreignTexts } from '../spec/option-choices.ts';
-import { isPresent, isUserFile, locate, nameInProject, withFile } from '../spec/user-files.ts';
+import { isPresent, isUserFile, locate, withFile } from '../spec/user-files.ts';
 import type { TrialToJudge } from '../verdict/stored-judging.ts';
+import type { Layer } from './layers.ts';
+import { isSameName } from './names.ts';
+import type { Network } from './network.ts';
 import {
+  flagLayer,
   loadTarget,
   openProject,
   type Project,
   type ProjectFlags,
-  respelled,
   specFieldsOf,
   type Target,
   targetsOf,
+  testedIn,
 } from './project.ts';
 import { CONFIG_FILE, rootAbove } from './root.ts';
 
@@ -63,14 +67,20 @@ export async function loadTrial(
   const files = filesSchema.safeParse(trial.provenance.files).data ?? [];
   // Inside a configured project, never fall back to the code of another copy.
   const roots = [project.root, ...(project.file === null ? [rootAbove(path.dirname(store.directory))] : [])];
-  const named = await connected(recorded, project, flags, (role) => {
-    const { name = '', path: stored } = files.find((file) => file.role === role) ?? {};
-    if (stored === undefined) return undefined;
-    // Earlier versions stored absolute paths, which lead out of a copy of the project.
-    const names = stored.startsWith('./') ? [stored] : [name, stored];
-    const places = names.flatMap((one) => roots.map((root) => locate(role, one, root)));
-    return places.find((place) => isPresent(role, place));
-  });
+  const { spec: named } = await connected(
+    recorded,
+    { source: 'the recorded trial', kind: 'record' },
+    project,
+    flags,
+    (role) => {
+      const { name = '', path: stored } = files.find((file) => file.role === role) ?? {};
+      if (stored === undefined) return undefined;
+      // Earlier versions stored absolute paths, which lead out of a copy of the project.
+      const names = stored.startsWith('./') ? [stored] : [name, stored];
+      const places = names.flatMap((one) => roots.map((root) => locate(role, one, root)));
+      return places.find((place) => isPresent(role, place));
+    },
+  );
   const { definitions, ...spec } = named;
   if (files.some((file) => file.role === 'system' && file.path === undefined)) refuseFreeText(named, project, flags);
   const changes = [
@@ -78,7 +88,7 @@ export async function loadTrial(
       .filter(({ role, sha256 }) => sha256 !== files.find((file) => file.role === role)?.sha256)
       .map(({ role, name }) => ({ of: role, text: `the ${role} ${name} has changed since the trial was recorded` })),
     ...(['system', 'workload', 'model'] as const)
-      .filter((role) => spec[role] !== recorded[role])
+      .filter((role) => spec[role] !== recorded[role] && !isSameName(role, spec[role], recorded[role]))
       .map((role) => ({ of: role, text: `the ${role} ${spec[role]} replaces the recorded one` })),
     ...Object.entries(flags.set ?? {})
       .filter(([name, value]) => String(value) !== String(recorded.options?.[name]))
@@ -96,31 +106,56 @@ export async function loadTrial(
   return { trial: { ...trial, ...renamed, definitions, replaced }, changes };
 }
 
-/** Like `loadTrial`, for an unparsed spec from a file. A spec without a system tests the project's. */
-export async function loadSpec(input: unknown, flags: ProjectFlags = {}, flagOf?: FlagOf): Promise<unknown> {
+/** Every spec that Ordeal wrote has these fields. It leaves nothing open: without a model, it means the workload's. */
+const STORED_FIELDS = ['version', 'system', 'workload', 'operationsPerKey', 'operations', 'check'];
+
+/** Like `loadTrial`, for an unparsed spec from a file. The project supplies what a handwritten spec leaves open. */
+export async function resolveSpec(
+  input: unknown,
+  flags: ProjectFlags = {},
+  flagOf?: FlagOf,
+): Promise<{ spec: unknown; network: Network | undefined }> {
   const written = namesSchema.safeParse(input).data;
-  if (written === undefined) return input;
-  const project = openProject(flags.config);
-  const usual = (written.system ?? flags.system) === undefined ? specFieldsOf(project.config) : {};
-  const options = usual.options && { options: { ...usual.options, ...written.options } };
-  return connected({ ...usual, ...written, ...options }, project, flags, () => undefined, flagOf);
+  if (written === undefined) return { spec: input, network: flags.network };
+  const layer: Omit<Layer, 'target'> = STORED_FIELDS.every((name) => name in written)
+    ? { source: 'the recorded spec', kind: 'record' }
+    : { source: 'the spec' };
+  return connected(written, layer, openProject(flags.config), flags, () => undefined, flagOf);
 }
 
+export async function loadSpec(input: unknown, flags?: ProjectFlags, flagOf?: FlagOf): Promise<unknown> {
+  return (await resolveSpec(input, flags, flagOf)).spec;
+}
+
+function targetOf({ system, options, workload, model, expect }: NamedSpec, isMaelstrom: boolean): Target {
+  const { node, ...others } = options ?? {};
+  const program = isMaelstrom && typeof node === 'string' ? { system: 'maelstrom', node, set: others } : {};
+  return { system, set: options, workload, model, ...(typeof expect === 'string' && { expect }), ...program };
+}
+
+/** Resolves the project, the spec and the flags, and loads the files of the result as far as they may run. */
 async function connected(
-  spec: NamedSpec,
-  { root, config }: Project,
+  written: NamedSpec,
+  layer: Omit<Layer, 'target'>,
+  project: Project,
   flags: Target,
   recordedFile: (role: FileRole) => string | undefined,
   flagOf: FlagOf = (role) => `--${role}`,
-): Promise<NamedSpec> {
-  const given = respelled(flags, '.');
-  let definitions = await loadTarget(given);
-  const node = spec.system === 'maelstrom' ? spec.options?.node : undefined;
+): Promise<{ spec: NamedSpec; network: Network | undefined }> {
+  const given = await flagLayer(flags);
+  const isMaelstrom = (written.system ?? given.target.system ?? project.config.system) === 'maelstrom';
+  const target = testedIn(
+    project,
+    { ...layer, target: targetOf(written, isMaelstrom) },
+    { ...given, kind: 'amendment' },
+  );
+  const spec = { ...written, ...specFieldsOf(target) };
+  let definitions = await loadTarget(given.target);
   for (const role of FILE_ROLES) {
-    const name = role === 'node' ? node : spec[role];
-    if (given[role] !== undefined || typeof name !== 'string' || !isUserFile(role, name)) continue;
+    const name = target[role];
+    if (name === undefined || !isUserFile(role, name)) continue;
     if (filesOf({ ...spec, definitions }).some((loaded) => loaded.role === role)) continue;
-    const listed = targetsOf(config).find((target) => target[role] === nameInProject(role, name, root))?.[role];
+    const listed = targetsOf(project.config).find((one) => isSameName(role, one[role], name))?.[role];
     const file = recordedFile(role) ?? (listed && locate(role, listed));
     if (file === undefined)
       throw new InputError(
@@ -129,8 +164,7 @@ async function connected(
       );
     definitions = await withFile(definitions, role, name, file);
   }
-  const { options, ...names } = specFieldsOf(given);
-  return { ...spec, ...names, definitions, ...(options && { options: { ...spec.options, ...options } }) };
+  return { spec: { ...spec, definitions }, network: target.network };
 }
 
 /** An option that takes any text may name a program, so a bundle cannot set it on its own. */
