@@ -4,6 +4,7 @@
  * if a later layer replaces it or names another owner, and each loss gets a note.
  */
 
+import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { InputError } from '../input-error.ts';
 import { type Defined, type FileRole, modelOf } from '../spec/definitions.ts';
 import { refuseUndecidable } from '../spec/expect.ts';
@@ -53,9 +54,11 @@ export function resolveLayers(base: Layer, ...layers: readonly Layer[]): Resolve
   return { target, notes };
 }
 
+const DEFAULTS: Target = { system: DEFAULT_SYSTEM, workload: DEFAULT_WORKLOAD };
+
 /** Whether `above` leaves this name open, or states what holds anyway. */
 export function keeps(role: FileRole, below: Target, above: Target): boolean {
-  return above[role] === undefined || isSameName(role, above[role], below[role]);
+  return above[role] === undefined || isSameName(role, above[role], below[role] ?? DEFAULTS[role]);
 }
 
 function amended(layers: readonly Layer[]): Layer[] {
