@@ -192,8 +192,8 @@ try {
   const follower = nodes.find((node) => node !== leader) as NodeId;
   const restartsMs: number[] = [];
   for (let round = 0; round < RESTARTS; round++) {
-    await new Promise((resolve) => world.kill(follower, resolve));
-    const evidence = await new Promise<Evidence>((resolve) => world.restart(follower, resolve));
+    await new Promise((resolve) => world.crashes.kill(follower, resolve));
+    const evidence = await new Promise<Evidence>((resolve) => world.crashes.restart(follower, resolve));
     restartsMs.push((evidence.servingAfterNs as number) / 1e6);
   }
   restartsMs.sort((a, b) => a - b);

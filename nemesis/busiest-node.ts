@@ -3,7 +3,7 @@
  * faults. No report calls that node the leader.
  */
 
-import type { LinkCounts, NodeId, World } from '../world/world.ts';
+import { type LinkCounts, type NodeId, partOf, type World } from '../world/world.ts';
 
 const LOOK_EVERY_NS = 200_000_000;
 /** Among three equal nodes, each takes part in two thirds of the traffic. */
@@ -13,7 +13,7 @@ const SHARE_MIN = 0.85;
 export function watchBusiestNode(world: World, isOver: () => boolean): () => NodeId | null {
   let busiest: NodeId | null = null;
   const look = (before: readonly LinkCounts[]): void =>
-    world.linkCounts((counts) => {
+    partOf(world, 'links').counts((counts) => {
       busiest = busiestNode(world.nodes, before, counts);
       if (!isOver()) world.clock.after(LOOK_EVERY_NS, () => look(counts));
     });

@@ -14,7 +14,7 @@ import { MS } from '../history/time-units.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import { type Draw, pick, shuffled } from '../seed/draw.ts';
 import type { NodeStatus, Order } from '../world/operator.ts';
-import { allLinks, type NodeId } from '../world/world.ts';
+import { allLinks, type NodeId, partOf } from '../world/world.ts';
 import { askNode } from './admin.ts';
 import { drawHops, type Hop, hopSchema } from './chase-hops.ts';
 import type { Fault, NemesisContext } from './fault.ts';
@@ -92,11 +92,9 @@ export function faultsOfChase(fault: FaultRecord): string[] {
   );
 }
 
-function takesOrder({ world, operator }: NemesisContext, order: Hop['order']): boolean {
+function takesOrder({ operator }: NemesisContext, order: Hop['order']): boolean {
   if (order === 'none') return true;
-  return (
-    !operator.refusesOrders && world.capabilities.has(order === 'add' || order === 'remove' ? 'membership' : order)
-  );
+  return operator.abilities.includes(order === 'add' || order === 'remove' ? 'membership' : order);
 }
 
 /** How to heal a leader that was struck. */
@@ -332,7 +330,8 @@ class Chase {
         if (adding) this.#newcomer = node;
         const wanted = adding ? [...voters, node] : voters.filter((voter) => voter !== node);
         const asked = (): void => ask({ order: 'voters', voters: wanted });
-        if (adding && ['killed', 'exited'].includes(world.view(node).state)) world.restart(node, asked);
+        if (adding && ['killed', 'exited'].includes(world.view(node).state))
+          partOf(world, 'crashes').restart(node, asked);
         else asked();
       }
     }
@@ -363,12 +362,14 @@ class Chase {
         done(null);
         return;
       case 'kill':
-        world.kill(leader, (evidence) =>
+        partOf(world, 'crashes').kill(leader, (evidence) =>
           done(noted((then) => lostNodes.restart(world, [leader], then), provesKill(evidence))),
         );
         return;
       case 'pause':
-        world.pause(leader, (evidence) => done(noted((then) => world.resume(leader, then), provesPause(evidence))));
+        partOf(world, 'pauses').pause(leader, (evidence) =>
+          done(noted((then) => partOf(world, 'pauses').resume(leader, then), provesPause(evidence))),
+        );
         return;
       default: {
         const side = strike === 'deafen' || strike === 'mute' ? [leader] : this.#sideOf(leader, hop);
@@ -394,11 +395,11 @@ class Chase {
     const followers = lostNodes
       .sound(among)
       .filter((node) => world.view(node).state === 'running' && operator.status(node)?.role === 'follower');
-    forEachOf(followers, world.kill.bind(world), () => {
+    forEachOf(followers, partOf(world, 'crashes').kill, () => {
       const down = lostNodes.sound(followers).filter((node) => world.view(node).state === 'killed');
       // The chase continues without waiting for the restarts.
       this.#underWay++;
-      forEachOf(down, world.restart.bind(world), this.#stepDone);
+      forEachOf(down, partOf(world, 'crashes').restart, this.#stepDone);
       done();
     });
   }

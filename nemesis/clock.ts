@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import type { Json } from '../history/operation.ts';
 import { between, type Draw, pick } from '../seed/draw.ts';
-import type { Evidence, NodeId, World } from '../world/world.ts';
+import { type Evidence, type NodeId, partOf, type World } from '../world/world.ts';
 import type { Fault } from './fault.ts';
 import { drawTarget, forEachOf, resolveTargets, targetSchema } from './targets.ts';
 
@@ -41,7 +41,7 @@ export const clock: Fault = {
     }
     forEachOf(
       nodes,
-      (node, set: (evidence: Evidence) => void) => world.setClock(node, { offsetNs, ratePpm }, set),
+      (node, set: (evidence: Evidence) => void) => partOf(world, 'timerClocks').set(node, { offsetNs, ratePpm }, set),
       (evidence) =>
         done({
           targets: nodes,
@@ -49,7 +49,7 @@ export const clock: Fault = {
           evidence,
           heal: (healed) => {
             // Reset a clock only if it jumped: leases rely on clocks that never jump.
-            const right = offsetNs === 0 ? setSteady(world) : world.resetClock.bind(world);
+            const right = offsetNs === 0 ? setSteady(world) : partOf(world, 'timerClocks').reset;
             forEachOf(nodes, right, (after) =>
               healed({
                 evidence: { reset: after },
@@ -64,7 +64,7 @@ export const clock: Fault = {
 
 /** Restores a clock's normal speed but keeps the offset it has accumulated. */
 export function setSteady(world: World): (node: NodeId, done: (evidence: Evidence) => void) => void {
-  return (node, done) => world.setClock(node, { offsetNs: 0, ratePpm: 0 }, done);
+  return (node, done) => partOf(world, 'timerClocks').set(node, { offsetNs: 0, ratePpm: 0 }, done);
 }
 
 function describe(offsetNs: number, ratePpm: number): string {

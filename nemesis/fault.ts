@@ -7,8 +7,9 @@
 import type { z } from 'zod';
 import type { Json } from '../history/operation.ts';
 import type { Draw } from '../seed/draw.ts';
-import type { ClientLinks, Equipment, OwnFaults } from '../world/machines.ts';
-import type { Capability, NodeId } from '../world/world.ts';
+import type { Capability, Equipment } from '../world/capabilities.ts';
+import type { ClientLinks, OwnFaults } from '../world/system-parts.ts';
+import type { Effect, NodeId } from '../world/world.ts';
 import type { LinkTable } from './links.ts';
 import type { LostNodes } from './lost-nodes.ts';
 import type { Sight } from './targets.ts';
@@ -40,9 +41,14 @@ export interface ActiveFault {
   watch?(changed: (soFar: FaultEffect) => void): void;
 }
 
-interface FaultEffect {
+export interface FaultEffect {
   readonly evidence: Json;
   readonly tookEffect: boolean;
+}
+
+/** The reason why a fault had no effect is stored with its evidence. */
+export function faultEffect({ noEffect, ...evidence }: Effect): FaultEffect {
+  return { evidence: noEffect === null ? evidence : { ...evidence, noEffect }, tookEffect: noEffect === null };
 }
 
 export interface Fault {

@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { MS } from '../history/time-units.ts';
 import { between, chance, type Draw } from '../seed/draw.ts';
-import type { Evidence, NodeId, World } from '../world/world.ts';
+import { type DiskFault, type Evidence, type NodeId, partOf, type World } from '../world/world.ts';
 import type { Fault } from './fault.ts';
 import { drawTarget, forEachOf, resolveTargets, targetHit, targetSchema } from './targets.ts';
 
@@ -39,7 +39,7 @@ export const kill: Fault = {
     }
     const hit = targetHit(context, target, nodes);
     holdSyncs(world, nodes, holdNs, (letGo) =>
-      forEachOf(nodes, world.kill.bind(world), (evidence) =>
+      forEachOf(nodes, partOf(world, 'crashes').kill, (evidence) =>
         letGo(() =>
           done({
             targets: nodes,
@@ -57,7 +57,7 @@ export const kill: Fault = {
   },
 };
 
-export const killLosesUnsynced = (world: World): boolean => world.capabilities.has('disk');
+export const killLosesUnsynced = (world: World): boolean => world.hostDisks !== undefined;
 
 /** Stalls all syncs for `holdNs`, then calls `held` with a function that restores the disks. */
 function holdSyncs(
@@ -70,8 +70,12 @@ function holdSyncs(
     held((then) => then());
     return;
   }
-  const setAll = (fault: Parameters<World['setDisk']>[1], then: () => void): void =>
-    forEachOf(nodes, (node, set: (evidence: Evidence) => void) => world.setDisk(node, fault, set), then);
+  const setAll = (fault: DiskFault, then: () => void): void =>
+    forEachOf(
+      nodes,
+      (node, set: (evidence: Evidence) => void) => partOf(world, 'hostDisks').set(node, fault, set),
+      then,
+    );
   setAll({ disk: 'slow', delayNs: HELD_NS }, () => {});
   world.clock.after(holdNs, () => held((then) => setAll({ disk: 'healthy' }, then)));
 }

@@ -3,7 +3,8 @@
 import { z } from 'zod';
 import type { Json } from '../history/operation.ts';
 import type { Draw } from '../seed/draw.ts';
-import { allLinks, type Capability, type DirectedLink, type LinkRule, type NodeId } from '../world/world.ts';
+import type { Capability } from '../world/capabilities.ts';
+import { allLinks, type DirectedLink, type LinkRule, type NodeId } from '../world/world.ts';
 import type { Fault } from './fault.ts';
 import type { LinkSums } from './links.ts';
 import { drawTarget, resolveTargets, targetSchema } from './targets.ts';

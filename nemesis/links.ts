@@ -6,6 +6,7 @@ import {
   type LinkCounts,
   type LinkRule,
   type NodeId,
+  partOf,
   type World,
 } from '../world/world.ts';
 
@@ -38,7 +39,7 @@ export class LinkTable {
   /** Message counters, summed over the given links. */
   counts(links: readonly DirectedLink[], done: (sum: LinkSums) => void): void {
     const wanted = new Set(links.map(linkName));
-    this.#world.linkCounts((counts) => done(sumOf(counts.filter((link) => wanted.has(linkName(link))))));
+    partOf(this.#world, 'links').counts((counts) => done(sumOf(counts.filter((link) => wanted.has(linkName(link))))));
   }
 
   /** Adds one rule to all of `links`. `lift` removes it again, and reports the traffic that met it. */
@@ -57,7 +58,7 @@ export class LinkTable {
       return;
     }
     const rules = changed.map(({ from, to }) => ({ from, to, rule: this.#ruleOf(from, to) }));
-    this.#world.setLinks(rules, done);
+    partOf(this.#world, 'links').set(rules, done);
   }
 
   #ruleOf(from: NodeId, to: NodeId): LinkRule {

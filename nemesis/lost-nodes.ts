@@ -7,7 +7,7 @@
  * could leave a joint configuration that can never commit, which would be the operator's fault, not the cluster's.
  */
 
-import type { Evidence, NodeId, World } from '../world/world.ts';
+import { type Evidence, type NodeId, partOf, type World } from '../world/world.ts';
 import { forEachOf, type Sight, votersNow } from './targets.ts';
 
 export interface DamagedNode {
@@ -48,7 +48,7 @@ export class LostNodes {
   /** Restarts those of `nodes` that are down and not lost. Another fault may have restarted some already. */
   restart(world: World, nodes: readonly NodeId[], done: (evidence: Evidence[]) => void): void {
     const down = this.sound(nodes).filter((node) => ['killed', 'exited'].includes(world.view(node).state));
-    forEachOf(down, world.restart.bind(world), done);
+    forEachOf(down, partOf(world, 'crashes').restart, done);
   }
 
   /** The initial members, with each lost one replaced by a spare node while spares last. */

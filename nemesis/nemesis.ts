@@ -1,8 +1,6 @@
-/** Carries out a schedule of faults on a world, records each with its evidence, and heals everything at the end. */
-
 import type { Json } from '../history/operation.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
-import { allLinks, type Capability, CLEAR_LINK, type Evidence, type NodeId } from '../world/world.ts';
+import { allLinks, CLEAR_LINK, type NodeId, type NodeState } from '../world/world.ts';
 import { setSteady } from './clock.ts';
 import { afterFailover, type ChangedAt } from './failover.ts';
 import type { ActiveFault, NemesisContext } from './fault.ts';
@@ -173,37 +171,18 @@ export function startNemesis(
 
 /** Cleans up after the faults: clears all links, resumes and restarts nodes (except lost ones), and restores clock rates and disks. */
 function putRight({ world, lostNodes }: NemesisContext, done: () => void): void {
-  type Step = (next: () => void) => void;
-  const links: Step = (next) =>
-    world.setLinks(
-      allLinks(world.nodes).map((link) => ({ ...link, rule: CLEAR_LINK })),
-      next,
-    );
-  const resume: Step = (next) => {
-    const paused = world.nodes.filter((node) => world.view(node).state === 'paused');
-    forEachOf(paused, world.resume.bind(world), next);
-  };
-  const healDisks: Step = (next) =>
-    forEachOf(
-      world.nodes,
-      (node, set: (evidence: Evidence) => void) => world.setDisk(node, { disk: 'healthy' }, set),
-      next,
-    );
-  const restart: Step = (next) => lostNodes.restart(world, world.nodes, next);
-  const steadyClocks: Step = (next) => {
-    const running = world.nodes.filter((node) => world.view(node).state === 'running');
-    forEachOf(running, setSteady(world), next);
-  };
-  const steps: readonly (readonly [Capability, Step])[] = [
-    ['links', links],
-    ['pause', resume],
-    ['disk', healDisks],
-    ['kill', restart],
-    ['clock', steadyClocks],
-  ];
-  const possible = steps.filter(([needed]) => world.capabilities.has(needed)).map(([, step]) => step);
+  const { nodes, links, pauses, hostDisks, crashes, timerClocks } = world;
+  const inState = (state: NodeState): NodeId[] => nodes.filter((node) => world.view(node).state === state);
+  const clear = allLinks(nodes).map((link) => ({ ...link, rule: CLEAR_LINK }));
+  const steps: ((next: () => void) => void)[] = [];
+  if (links) steps.push((next) => links.set(clear, next));
+  if (pauses) steps.push((next) => forEachOf(inState('paused'), pauses.resume, next));
+  if (hostDisks)
+    steps.push((next) => forEachOf(nodes, (node, set) => hostDisks.set(node, { disk: 'healthy' }, set), next));
+  if (crashes) steps.push((next) => lostNodes.restart(world, nodes, next));
+  if (timerClocks) steps.push((next) => forEachOf(inState('running'), setSteady(world), next));
   const go = (at: number): void => {
-    const step = possible[at];
+    const step = steps[at];
     if (step === undefined) done();
     else step(() => go(at + 1));
   };

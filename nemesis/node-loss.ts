@@ -8,7 +8,8 @@
 import type { z } from 'zod';
 import type { Json } from '../history/operation.ts';
 import type { Draw } from '../seed/draw.ts';
-import type { Capability, Evidence, NodeId, World } from '../world/world.ts';
+import type { Capability } from '../world/capabilities.ts';
+import { type Evidence, type NodeId, partOf, type World } from '../world/world.ts';
 import type { Fault, NemesisContext } from './fault.ts';
 import { drawTarget, resolveTargets, targetSchema, votersNow } from './targets.ts';
 import { changeVoters, group } from './voters.ts';
@@ -49,9 +50,9 @@ export function nodeLoss<Harm extends { readonly [name: string]: Json }>(loss: N
         done(null);
         return;
       }
-      world.kill(node, (killed) =>
+      partOf(world, 'crashes').kill(node, (killed) =>
         loss.harm(world, node, rest as unknown as Harm, (harmed) =>
-          world.restart(node, (restarted) => {
+          partOf(world, 'crashes').restart(node, (restarted) => {
             const serves = restarted.served === true || restarted.serving === true;
             if (!serves) lostNodes.lost.add(node);
             done({

@@ -63,7 +63,7 @@ export function block(
   { targets, summary }: Pick<ActiveFault, 'targets' | 'summary'>,
   done: (active: ActiveFault) => void,
 ): void {
-  const closes = mode === 'cut' && world.capabilities.has('close');
+  const closes = mode === 'cut' && world.links?.abilities.includes('close');
   links.impose(blocked, closes ? { cut: true } : { drop: true }, (lift) =>
     done({
       targets,

@@ -11,7 +11,7 @@ import { lossy } from './lossy-links.ts';
 import { badDisk } from './machine/bad-disk.ts';
 import { lateRequest, lostReply } from './machine/client-links.ts';
 import { damagedFile } from './machine/damaged-file.ts';
-import { power } from './machine/power.ts';
+import { hostedPower, power } from './machine/power.ts';
 import { wallClock } from './machine/wall-clock.ts';
 import { membership } from './membership.ts';
 import { partition } from './partition.ts';
@@ -28,8 +28,8 @@ export const FAULTS: ReadonlyMap<string, Fault> = new Map(
   ]),
 );
 
-/** For nodes that are ordinary programs, these take the place of the faults with the same names. */
-export const PROGRAM_FAULTS: readonly Fault[] = [wallClock, badDisk, damagedFile];
+/** Each takes the place of the fault with the same name, in a world that has what it needs. */
+export const VARIANTS: readonly Fault[] = [wallClock, badDisk, damagedFile, hostedPower];
 
 export const BUILT_IN_FAULTS: ReadonlyMap<string, Fault> = new Map(
   [...FAULTS.values(), power, lateRequest, lostReply].map((fault) => [fault.name, fault]),

@@ -21,7 +21,8 @@ export function changeVoters(
   let over = false;
   const wake = (then: () => void): void => {
     const asleep = voters.filter((node) => world.view(node).state === 'exited');
-    forEachOf(asleep, world.restart.bind(world), then);
+    if (world.crashes === undefined) then();
+    else forEachOf(asleep, world.crashes.restart, then);
   };
   const keepAwake = (): void => {
     if (!over) wake(() => void world.clock.after(WAKE_EVERY_NS, keepAwake));

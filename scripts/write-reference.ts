@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { nameOfModel } from '../checker/models/own-model.ts';
 import { OFFERED_MODELS } from '../checker/models/registry.ts';
 import { BUGS } from '../cluster/bugs/catalogue.ts';
-import { BUILT_IN_FAULTS, PROGRAM_FAULTS } from '../nemesis/registry.ts';
+import { BUILT_IN_FAULTS, VARIANTS } from '../nemesis/registry.ts';
 import { SYSTEMS } from '../systems/registry.ts';
 import type { TrialSystem } from '../systems/running-system.ts';
 import { faultsFor, workloadsFor } from '../trial/spec/fitting.ts';
@@ -36,9 +36,10 @@ export function reference(): string {
   ]);
   const faults = [...BUILT_IN_FAULTS.values()].map(({ name, summary }) => [
     code(name),
-    [summary, ...PROGRAM_FAULTS.flatMap((other) => (other.name === name ? other.summary : []))].join(
-      '. Other programs: ',
-    ),
+    [
+      summary,
+      ...VARIANTS.flatMap((other) => (other.name === name && other.summary !== summary ? other.summary : [])),
+    ].join('. Other programs: '),
     systemsFor(name, (system) => faultsFor(system)),
   ]);
   const workloads = [...WORKLOADS.values()].map(({ name, summary, model }) => [

@@ -6,14 +6,15 @@
 import type { z } from 'zod';
 import type { LevelName } from '../checker/isolation/src/index.ts';
 import type { Completion, Invocation } from '../history/operation.ts';
-import type { ClientLinks, Equipment, OwnFaults } from '../world/machines.ts';
+import type { Capability, Equipment } from '../world/capabilities.ts';
 import type { Operator } from '../world/operator.ts';
 import type { Role } from '../world/roles.ts';
 import type { LoopGuard } from '../world/simulator/loop-guard.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
 import type { InvariantViolation } from '../world/simulator/watch.ts';
+import type { ClientLinks, OwnFaults } from '../world/system-parts.ts';
 import type { WorldKind } from '../world/traits.ts';
-import type { Capability, NodeId, World, WorldObserver } from '../world/world.ts';
+import type { NodeId, World, WorldObserver } from '../world/world.ts';
 import type { System } from './define/system.ts';
 import type { RaftSettings } from './raft/settings.ts';
 

@@ -1,9 +1,10 @@
 /** Starts the system that a spec names. */
 
 import type { SystemObserver, SystemRun, Watching } from '../systems/running-system.ts';
+import { capabilityMismatches } from '../world/capabilities.ts';
 import { systemOf } from './spec/definitions.ts';
 import { allowsStaleReads } from './spec/expect.ts';
-import { requireEquipment } from './spec/possible-faults.ts';
+import { capabilitiesOf, requireEquipment } from './spec/possible-faults.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { nodesOf } from './spec/spec.ts';
 
@@ -19,10 +20,15 @@ export async function startSystem(
   const { seed, world, workload, startMs } = spec;
   const nodes = nodesOf(spec);
   const founders = nodes.slice(0, spec.nodes);
-  return systemOf(spec).start(
+  const system = systemOf(spec);
+  const run = await system.start(
     { seed, world, workload, founders, nodes, directory, startMs, equipment: requireEquipment(spec) },
     { ...spec, options: spec.options ?? {} },
     observer,
     { ...watching, staleReads: allowsStaleReads(spec.expect) },
   );
+  const mismatches = capabilityMismatches(capabilitiesOf(system, world), run.system);
+  if (mismatches.length === 0) return run;
+  await run.stop();
+  throw new Error(`Ordeal is wrong about the faults that "${system.name}" supports: ${mismatches.join(', ')}`);
 }

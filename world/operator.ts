@@ -32,8 +32,14 @@ export interface OrderAnswer {
   readonly leader: NodeId | null;
 }
 
+export const ORDER_ABILITIES = ['membership', 'transfer', 'compact'] as const;
+export type OrderAbility = (typeof ORDER_ABILITIES)[number];
+
 export interface Operator {
-  readonly refusesOrders?: boolean;
+  /** The orders that the nodes take. */
+  readonly abilities: readonly OrderAbility[];
+  /** The nodes may change the membership without an order. */
+  readonly managesOwnMembers?: boolean;
   /** Null before a node's first report. Always null if the system reports no status, in which case no fault can target its leader. */
   status(node: NodeId): NodeStatus | null;
   /** Names the nodes that share a leader: those of one role, or of one shard. Without it, all do. */
@@ -48,7 +54,7 @@ export interface Operator {
 export function withoutOrders(clock: Clock, status: Operator['status']): Operator {
   const refused = { accepted: false, message: 'these nodes do not support admin requests', leader: null };
   return {
-    refusesOrders: true,
+    abilities: [],
     status,
     ask: (_node, _order, _timeoutNs, done) => void clock.after(0, () => done(refused)),
   };

@@ -7,6 +7,7 @@
 import type { Json } from '../history/operation.ts';
 import type { Reason } from '../history/reasons/reason.ts';
 import type { LogLine, MessageRecord, NodeEvent } from '../history/trial-records.ts';
+import type { WorldKind } from './traits.ts';
 
 /** A node's name, such as "n1". It is stable across restarts. */
 export type NodeId = string;
@@ -17,32 +18,6 @@ export interface Clock {
   /** Calls `fire` once, `delayNs` from now; the returned function cancels it. */
   after(delayNs: number, fire: () => void): () => void;
 }
-
-/** The faults that a world can support. A fault that needs a missing capability is rejected, by name, before the trial starts. */
-export const CAPABILITIES = [
-  'links',
-  /** Cutting a link closes its connections. Without this capability, a cut only drops traffic. */
-  'close',
-  /** Links can add latency or limit bandwidth. */
-  'delay',
-  /** Links can lose, duplicate and reorder individual messages; impossible on opaque byte streams. */
-  'messages',
-  'kill',
-  'pause',
-  'clock',
-  'disk',
-  'membership',
-  'transfer',
-  'compact',
-  'wipe',
-  'flip',
-] as const;
-export type Capability =
-  | (typeof CAPABILITIES)[number]
-  /** Nodes are ordinary programs that Ordeal starts, so it controls their machines (machines.ts). */
-  | 'machine'
-  /** Clients reach the nodes over TCP, at addresses that Ordeal chooses. */
-  | 'clients';
 
 /** How one direction of one link treats messages. Integers only; probabilities in parts per million. */
 export interface LinkRule {
@@ -117,6 +92,9 @@ export interface NodeView {
 /** The evidence an action produced: facts observed after it, as plain data. */
 export type Evidence = { readonly [name: string]: Json };
 
+/** What a fault did. `noEffect` says why it does not count, and is null if it does. */
+export type Effect = Evidence & { readonly noEffect: string | null };
+
 export type DiskFault =
   /** Every sync takes this much longer. */
   | { readonly disk: 'slow'; readonly delayNs: number }
@@ -132,41 +110,118 @@ export interface BitChoice {
   readonly bit: number;
 }
 
-/**
- * How the faults of a schedule reach the nodes. Each `done` is called once, asynchronously, with evidence observed after the action. A
- * method is called only if `capabilities` includes it; unsupported methods may throw.
- */
-export interface World {
-  readonly kind: 'processes' | 'simulator';
+export type DiskTrouble =
+  | { readonly kind: 'none' | 'full' | 'write-error' | 'sync-error' }
+  | { readonly kind: 'slow'; readonly delayMs: number };
+
+export type DiskCounts = Readonly<Record<'writes' | 'syncs' | 'slowed' | 'refused', number>>;
+
+/** `block` and `bit` are random 32-bit numbers that select a place in the node's files. */
+export interface Damage {
+  /** Cut the file off at that place, instead of flipping a bit. */
+  readonly truncate: boolean;
+  readonly block: number;
+  readonly bit: number;
+}
+
+/** Called once, and never before the action has returned. If Ordeal fails to act, it also tells the observer. */
+export type Done<Result = Evidence> = (result: Result) => void;
+
+export type NodeAction = (node: NodeId, done: Done) => void;
+
+/** What links can do besides dropping traffic. */
+export type LinkAbility =
+  /** A cut can close connections. */
+  | 'close'
+  /** They can add latency and limit bandwidth. */
+  | 'delay'
+  /** They can lose, duplicate and reorder single messages, which is impossible on byte streams. */
+  | 'messages';
+
+export interface Links {
+  readonly abilities: readonly LinkAbility[];
+  /** Replaces the rules of the given directed links; other links keep theirs. */
+  readonly set: (rules: readonly RuledLink[], done: () => void) => void;
+  readonly counts: (done: Done<readonly LinkCounts[]>) => void;
+}
+
+export interface Crashes {
+  readonly kill: NodeAction;
+  /** Starts a node that is down, with its disk. It is done when the node serves, has exited, or is late. */
+  readonly restart: NodeAction;
+}
+
+export interface Pauses {
+  readonly pause: NodeAction;
+  readonly resume: NodeAction;
+}
+
+/** The clocks that drive the nodes' timers. The evidence is what the clock then reads. */
+export interface TimerClocks {
+  readonly set: (node: NodeId, setting: ClockSetting, done: Done) => void;
+  /** Brings the clock back to the trial's. */
+  readonly reset: NodeAction;
+}
+
+/** The time of day that programs read. Their timers do not follow it. */
+export interface WallClocks {
+  /** Sets the clock's distance from the true time. */
+  readonly shift: (node: NodeId, offsetMs: number) => void;
+  /** Finds out whether the node has seen the latest shift (`seen`), and how that is known (`note`). */
+  readonly observe: NodeAction;
+}
+
+/** The disks that nodes use through `Host`. They lose unsynced data in any kill. */
+export interface HostDisks {
+  readonly set: (node: NodeId, fault: DiskFault, done: Done) => void;
+  /** For a node that is down. The evidence has `flipped`, and either the bit's place or the reason why not. */
+  readonly flipBit: (node: NodeId, choice: BitChoice, done: Done) => void;
+}
+
+/** The file systems under programs. They keep unsynced data through a kill. */
+export interface FileSystems {
+  /** `done` gets the counts since the trial began. A node that meets disk errors may exit. */
+  readonly trouble: (node: NodeId, trouble: DiskTrouble, done: Done<DiskCounts>) => void;
+  /** Kills the node and damages one of its files. From then on it may exit or refuse to start. */
+  readonly damage: (node: NodeId, damage: Damage, done: Done) => void;
+}
+
+export interface Power {
+  /** Holds back syncs until the next cut, so that even a careful store has writes to lose. */
+  readonly stallSyncs: (node: NodeId, done: Done<void>) => void;
+  /** Kills the node and drops what it had not synced: all of it, or with a seed a random part. */
+  readonly cut: (node: NodeId, tearSeed: number | null, done: Done) => void;
+}
+
+/** What faults can do. A world has only the parts that work in it, and its capabilities follow from them. */
+export interface Parts {
+  readonly links?: Links | undefined;
+  readonly crashes?: Crashes | undefined;
+  readonly pauses?: Pauses | undefined;
+  readonly timerClocks?: TimerClocks | undefined;
+  readonly wallClocks?: WallClocks | undefined;
+  readonly hostDisks?: HostDisks | undefined;
+  readonly fileSystems?: FileSystems | undefined;
+  readonly power?: Power | undefined;
+  /** Deletes everything that a killed node has on disk. */
+  readonly wipe?: NodeAction | undefined;
+}
+
+/** A part that the caller's fault has among its `needs`. */
+export function partOf<Name extends keyof Parts>(world: Parts, name: Name): NonNullable<Parts[Name]> {
+  const part = world[name];
+  if (part === undefined) throw new Error(`a fault used the part "${name}", which this world does not have`);
+  return part;
+}
+
+export interface World extends Parts {
+  readonly kind: WorldKind;
   readonly clock: Clock;
-  readonly capabilities: ReadonlySet<Capability>;
   /** All nodes, in a fixed order, including those that do not belong to the cluster yet. */
   readonly nodes: readonly NodeId[];
   view(node: NodeId): NodeView;
   /** Calls `fire` once, after the next event in which a node becomes leader. Not every world can detect this. */
   whenElected?(fire: () => void): void;
-
-  /** Replaces the rules of the given directed links; other links keep theirs. */
-  setLinks(rules: readonly RuledLink[], done: () => void): void;
-  linkCounts(done: (counts: readonly LinkCounts[]) => void): void;
-  /** Kills a node immediately; its unsynced data is lost. */
-  kill(node: NodeId, done: (evidence: Evidence) => void): void;
-  /** Restarts a killed or exited node with its existing disk. Calls `done` when it serves again, has exited, or is not ready in time. */
-  restart(node: NodeId, done: (evidence: Evidence) => void): void;
-  pause(node: NodeId, done: (evidence: Evidence) => void): void;
-  resume(node: NodeId, done: (evidence: Evidence) => void): void;
-  /** Jumps the clock by `offsetNs` relative to now, and sets its rate. The evidence is what the node's clock then reads. */
-  setClock(node: NodeId, setting: ClockSetting, done: (evidence: Evidence) => void): void;
-  /** Brings a node's clock back to the trial's. */
-  resetClock(node: NodeId, done: (evidence: Evidence) => void): void;
-  setDisk(node: NodeId, fault: DiskFault, done: (evidence: Evidence) => void): void;
-  /** Deletes everything a killed node has on disk. */
-  wipe(node: NodeId, done: (evidence: Evidence) => void): void;
-  /**
-   * Flips one bit in a stopped node's files. On success, the evidence has `flipped: true`, the bit's location, and the byte before and
-   * after. Otherwise it has `flipped: false` and the reason.
-   */
-  flipBit(node: NodeId, choice: BitChoice, done: (evidence: Evidence) => void): void;
   /** Sets whether a node may exit on its own, as some do after removal. Worlds without this method go by the node's exit code. */
   mayEnd?(node: NodeId, may: boolean): void;
 }

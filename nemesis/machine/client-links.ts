@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { between } from '../../seed/draw.ts';
-import type { ClientTrouble } from '../../world/machines.ts';
+import type { ClientTrouble } from '../../world/system-parts.ts';
 import type { NodeId } from '../../world/world.ts';
 import type { ActiveFault, Fault, NemesisContext } from '../fault.ts';
 import { drawTarget, resolveTargets, type Target, targetSchema } from '../targets.ts';

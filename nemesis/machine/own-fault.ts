@@ -1,21 +1,31 @@
 /** Schedules a fault that a system file defines. Its targets and its seed are in the schedule, so it repeats and shrinks like any other. */
 
 import { z } from 'zod';
-import type { Fault } from '../fault.ts';
+import { type Fault, faultEffect } from '../fault.ts';
 import { drawTarget, resolveTargets, type Target, targetSchema } from '../targets.ts';
-import { asyncFault } from './async-fault.ts';
+
+const schema = targetSchema.extend({ seed: z.uint32().default(0) });
 
 export function ownFault(name: string, summary = name, targets: readonly Target['target'][] = ['one']): Fault {
-  return asyncFault({
+  return {
     name,
     summary,
     needs: [],
-    asked: targetSchema.extend({ seed: z.uint32().default(0) }),
+    asked: schema,
     draw: (draw, which, nodes) => ({ ...drawTarget(draw, which, nodes, targets), seed: draw(which, 2) }),
-    async begin(context, { seed, ...target }) {
+    begin(context, asked, done) {
+      const { seed, ...target } = schema.parse(asked);
       const nodes = resolveTargets(context, target);
-      const heal = nodes.length > 0 && (await context.ownFaults?.inject(name, nodes, seed));
-      return heal ? { targets: nodes, summary: `${name} on ${nodes.join(', ')}`, evidence: {}, heal } : null;
+      if (nodes.length === 0 || context.ownFaults === undefined) return done(null);
+      context.ownFaults.inject(name, nodes, seed, (heal) => {
+        if (heal === null) return done(null);
+        done({
+          targets: nodes,
+          summary: `${name} on ${nodes.join(', ')}`,
+          evidence: {},
+          heal: (healed) => heal((effect) => healed(faultEffect(effect))),
+        });
+      });
     },
-  });
+  };
 }

@@ -3,29 +3,33 @@
 import { z } from 'zod';
 import { MS } from '../../history/time-units.ts';
 import { between, chance } from '../../seed/draw.ts';
-import type { Fault } from '../fault.ts';
+import { type Done, type Evidence, type NodeId, partOf } from '../../world/world.ts';
+import { type Fault, faultEffect } from '../fault.ts';
 import { kill } from '../kill.ts';
-import { drawTarget, resolveTargets, TARGETS, targetHit, targetSchema } from '../targets.ts';
-import { asyncFault, machineOf, restartAll } from './async-fault.ts';
+import { drawTarget, forEachOf, resolveTargets, TARGETS, targetHit, targetSchema } from '../targets.ts';
 
 const ALL_NODES_EVERY = 3;
+const NOTHING_WRITTEN =
+  'the nodes wrote nothing to their directories while they served, so their data may be elsewhere';
 
-export const power = asyncFault({
+const schema = targetSchema.extend({
+  /** How long syncs hang before the cut. */
+  holdNs: z
+    .number()
+    .int()
+    .min(0)
+    .max(1000 * MS)
+    .default(0),
+  /** Selects a part of the unsynced data that survives. With null, none does. */
+  tearSeed: z.uint32().nullable().default(null),
+});
+
+export const power: Fault = {
   name: 'power',
   summary: 'one, several or all nodes lose power, and with it whatever they had not synced',
-  needs: ['machine'],
+  needs: ['power'],
   uses: 'mount',
-  asked: targetSchema.extend({
-    /** How long syncs hang before the cut. */
-    holdNs: z
-      .number()
-      .int()
-      .min(0)
-      .max(1000 * MS)
-      .default(0),
-    /** Selects a part of the unsynced data that survives. With null, none does. */
-    tearSeed: z.uint32().nullable().default(null),
-  }),
+  asked: schema,
   draw(draw, which, nodes) {
     const isTotal = which % ALL_NODES_EVERY === 0;
     return {
@@ -34,31 +38,30 @@ export const power = asyncFault({
       tearSeed: !isTotal && chance(draw(which, 3), 500_000) ? draw(which, 4) : null,
     };
   },
-  async begin(context, { holdNs, tearSeed, ...target }) {
+  begin(context, asked, done) {
+    const { holdNs, tearSeed, ...target } = schema.parse(asked);
     const { world } = context;
     const running = resolveTargets(context, target, ['running', 'paused']);
-    if (running.length === 0) return null;
+    if (running.length === 0) return done(null);
     const hit = targetHit(context, target, running);
     // A killed node's unsynced data is still in its machine's memory.
     const nodes = target.target === 'all' ? (context.scope ?? world.nodes) : running;
-    const machines = nodes.map((node) => machineOf(context, node));
-    await Promise.all(machines.map((machine) => machine.stallSyncs()));
-    await new Promise<void>((resolve) => world.clock.after(holdNs, resolve));
-    const cuts = await Promise.all(machines.map((one, at) => one.cutPower(tearSeed === null ? null : tearSeed + at)));
-    const hasWritten = cuts.some(({ writes }) => Number(writes) > 0);
-    return {
-      targets: nodes,
-      summary: `${nodes.join(', ')} lost power (${hit})`,
-      evidence: cuts,
-      heal: async () => ({
-        restarted: await restartAll(context, nodes),
-        noEffect: hasWritten
-          ? null
-          : 'the nodes wrote nothing to their directories while they served, so their data may be elsewhere',
-      }),
+    const { stallSyncs, cut } = partOf(world, 'power');
+    const cutOne = (node: NodeId, then: Done): void =>
+      cut(node, tearSeed === null ? null : tearSeed + nodes.indexOf(node), then);
+    const began = (cuts: Evidence[]): void => {
+      const noEffect = cuts.some(({ writes }) => Number(writes) > 0) ? null : NOTHING_WRITTEN;
+      done({
+        targets: nodes,
+        summary: `${nodes.join(', ')} lost power (${hit})`,
+        evidence: cuts,
+        heal: (healed) =>
+          context.lostNodes.restart(world, nodes, (restarted) => healed(faultEffect({ restarted, noEffect }))),
+      });
     };
+    forEachOf(nodes, stallSyncs, () => world.clock.after(holdNs, () => forEachOf(nodes, cutOne, began)));
   },
-});
+};
 
 /** A node that writes through Ordeal's own disk interface loses its unsynced data in any kill. */
 export const hostedPower: Fault = {

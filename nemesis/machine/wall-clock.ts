@@ -2,8 +2,9 @@
 
 import { z } from 'zod';
 import { between, pick } from '../../seed/draw.ts';
-import { drawTarget, resolveTargets, targetSchema } from '../targets.ts';
-import { asyncFault, machineOf } from './async-fault.ts';
+import { partOf } from '../../world/world.ts';
+import { type Fault, faultEffect } from '../fault.ts';
+import { drawTarget, forEachOf, resolveTargets, targetSchema } from '../targets.ts';
 
 const STEP_MS = 50;
 const OFFSET_MS_MAX = 365 * 86_400_000;
@@ -19,15 +20,17 @@ const PATTERNS = {
 };
 const patternSchema = z.enum(['jump', 'strobe', 'drift']);
 
-export const wallClock = asyncFault({
+const schema = targetSchema.extend({
+  pattern: patternSchema,
+  offsetMs: z.number().int().min(-OFFSET_MS_MAX).max(OFFSET_MS_MAX),
+});
+
+export const wallClock: Fault = {
   name: 'clock',
   summary: 'wall clocks jump, strobe or drift by up to 5 minutes either way',
-  needs: ['machine'],
+  needs: ['wall-clock'],
   uses: 'faketime',
-  asked: targetSchema.extend({
-    pattern: patternSchema,
-    offsetMs: z.number().int().min(-OFFSET_MS_MAX).max(OFFSET_MS_MAX),
-  }),
+  asked: schema,
   draw(draw, which, nodes) {
     // Two in three go far forward, which ends any usual lease early. A strobe comes first, because it does so many times.
     const isLarge = which % 3 < 2;
@@ -38,12 +41,13 @@ export const wallClock = asyncFault({
       offsetMs: between(draw(which, 4), limitMs / 2, limitMs) * (isLarge ? 1 : pick(draw(which, 5), [1, -1])),
     };
   },
-  async begin(context, { pattern, offsetMs, ...target }) {
+  begin(context, asked, done) {
+    const { pattern, offsetMs, ...target } = schema.parse(asked);
     const nodes = resolveTargets(context, target);
-    if (nodes.length === 0) return null;
-    const machines = nodes.map((node) => machineOf(context, node));
+    if (nodes.length === 0) return done(null);
+    const clocks = partOf(context.world, 'wallClocks');
     const shift = (ms: number): void => {
-      for (const machine of machines) machine.shiftClock(ms);
+      for (const node of nodes) clocks.shift(node, ms);
     };
     let stop = (): void => {};
     const step = (count: number): void => {
@@ -51,17 +55,19 @@ export const wallClock = asyncFault({
       if (pattern !== 'jump') stop = context.world.clock.after(STEP_MS * 1e6, () => step(count + 1));
     };
     step(1);
-    return {
+    done({
       targets: nodes,
       summary: `clock of ${nodes.join(', ')} ${PATTERNS[pattern].words} ${offsetMs > 0 ? '+' : ''}${offsetMs / 1000} s`,
       evidence: { offsetMs },
-      async heal() {
+      heal(healed) {
         stop();
         if (pattern === 'strobe') shift(offsetMs);
-        const observed = await Promise.all(machines.map((machine) => machine.observeClock()));
-        shift(0);
-        return { observed, noEffect: observed.some(({ seen }) => seen) ? null : String(observed[0]?.note) };
+        forEachOf(nodes, clocks.observe, (observed) => {
+          shift(0);
+          const noEffect = observed.some(({ seen }) => seen) ? null : String(observed[0]?.note);
+          healed(faultEffect({ observed, noEffect }));
+        });
       },
-    };
+    });
   },
-});
+};

@@ -1,11 +1,11 @@
 /** Turns a user-defined node into a system that runs on processes and in the simulator. */
 
 import { because } from '../../history/reasons/reason.ts';
+import { HOSTED_CAPABILITIES } from '../../world/capabilities.ts';
 import type { HostedWorld } from '../../world/hosted-node.ts';
 import { type Operator, withoutOrders } from '../../world/operator.ts';
 import type { Core } from '../../world/simulator/core.ts';
 import type { Watch } from '../../world/simulator/watch.ts';
-import type { Capability } from '../../world/world.ts';
 import { type HostedSystem, startHosted } from '../hosted-system.ts';
 import { checkingLeaders } from '../one-leader.ts';
 import type { Answer, Connection, RunningSystem, SystemObserver, TrialSystem } from '../running-system.ts';
@@ -17,7 +17,7 @@ import { RaftWatch } from './raft/watch.ts';
 
 const NODES = 3;
 /** The nodes manage their own membership, so the nemesis cannot add a node or replace one that lost its disk. */
-const CAPABILITIES: ReadonlySet<Capability> = new Set(['links', 'delay', 'messages', 'kill', 'pause', 'clock', 'disk']);
+const CAPABILITIES = new Set(HOSTED_CAPABILITIES);
 
 /** `file` is where the node is defined: each process imports it. */
 export function nodeSystem(definition: NodeDefinition, file: string): TrialSystem {
@@ -98,10 +98,11 @@ class NodeCluster implements RunningSystem {
     this.world = world;
     this.withRealClock = world.kind === 'simulator' ? (work) => onlyHost.outside(work) : undefined;
     this.operations = new Set(operations);
-    this.operator = withoutOrders(world.clock, (node) => {
+    const operator = withoutOrders(world.clock, (node) => {
       const status = world.status(node);
       return status && { firstIndex: 0, lastIndex: 0, commitIndex: 0, ...status };
     });
+    this.operator = { ...operator, managesOwnMembers: true };
   }
 
   connect({ home }: { readonly home: string }): Connection {

@@ -7,8 +7,8 @@ import { inTime } from '../../runtime/in-time.ts';
 import { isResponse, messageOf } from '../../runtime/user-answers.ts';
 import { placeIn } from '../../runtime/user-file.ts';
 import { below, draws } from '../../seed/draw.ts';
-import type { Effect, OwnFaults } from '../../world/machines.ts';
-import type { Evidence, World, WorldObserver } from '../../world/world.ts';
+import type { OwnFaults } from '../../world/system-parts.ts';
+import type { Effect, Evidence, NodeId, World, WorldObserver } from '../../world/world.ts';
 import { bodyOf, isNotDone } from './call-outcome.ts';
 import { isMistake } from './client-mistakes.ts';
 import type { AnySystem, Cluster, FaultAccess, Node, OwnFault } from './system.ts';
@@ -27,43 +27,46 @@ export function ownFaults(
   folder: string,
 ): OwnFaults {
   const control = (action: 'kill' | 'restart') => async (node: Node) => {
-    if (!world.capabilities.has('kill')) throw new Error('the system has no "kill" and "restart"');
-    const { served, reason } = await new Promise<Evidence>((done) => world[action](node.id, done));
+    const { crashes } = world;
+    if (crashes === undefined) throw new Error('the system has no "kill" and "restart"');
+    const { served, reason } = await new Promise<Evidence>((done) => crashes[action](node.id, done));
     if (served === false && reason !== undefined) throw new Error(`${node.id} ${reason}`);
   };
+  const inject = async (name: string, ids: readonly NodeId[], seed: number) => {
+    const fault = system.faults?.[name] as OwnFault;
+    const targets = cluster.nodes.filter(({ id }) => ids.includes(id));
+    let drawn = 0;
+    const access: FaultAccess = {
+      ...cluster,
+      targets,
+      node: targets[0] as Node,
+      draw: (limit) => below(draws(seed, 'own-fault')(drawn++), limit),
+      kill: control('kill'),
+      restart: control('restart'),
+    };
+    const checked = (result: Attempt): Attempt => {
+      if (!isMistake(result.error)) return result;
+      const place = placeIn(result.error, folder) ?? 'the system file';
+      observer.failure(because('fault-mistaken', { name, place, cause: messageOf(result.error) }), null);
+      return result;
+    };
+    const injected = checked(await attempt(() => fault.inject(access)));
+    if (isNotDone(injected.error)) return null;
+    return async () => {
+      const effect =
+        'error' in injected
+          ? { noEffect: `inject() failed: ${messageOf(injected.error)}` }
+          : effectOf(checked(await attempt(() => fault.evidence(access, injected.value))));
+      // A failed injection may have done half its work, so it is healed too.
+      const healed = checked(await persist(() => fault.heal?.(access, injected.value)));
+      if ('error' in healed && !isMistake(healed.error))
+        observer.failure(because('heal-failed', { name, cause: messageOf(healed.error) }), null);
+      return effect;
+    };
+  };
   return {
-    async inject(name, ids, seed) {
-      const fault = system.faults?.[name] as OwnFault;
-      const targets = cluster.nodes.filter(({ id }) => ids.includes(id));
-      let drawn = 0;
-      const access: FaultAccess = {
-        ...cluster,
-        targets,
-        node: targets[0] as Node,
-        draw: (limit) => below(draws(seed, 'own-fault')(drawn++), limit),
-        kill: control('kill'),
-        restart: control('restart'),
-      };
-      const checked = (result: Attempt): Attempt => {
-        if (!isMistake(result.error)) return result;
-        const place = placeIn(result.error, folder) ?? 'the system file';
-        observer.failure(because('fault-mistaken', { name, place, cause: messageOf(result.error) }), null);
-        return result;
-      };
-      const injected = checked(await attempt(() => fault.inject(access)));
-      if (isNotDone(injected.error)) return null;
-      return async () => {
-        const effect =
-          'error' in injected
-            ? { noEffect: `inject() failed: ${messageOf(injected.error)}` }
-            : effectOf(checked(await attempt(() => fault.evidence(access, injected.value))));
-        // A failed injection may have done half its work, so it is healed too.
-        const healed = checked(await persist(() => fault.heal?.(access, injected.value)));
-        if ('error' in healed && !isMistake(healed.error))
-          observer.failure(because('heal-failed', { name, cause: messageOf(healed.error) }), null);
-        return effect;
-      };
-    },
+    inject: (name, ids, seed, done) =>
+      void inject(name, ids, seed).then((heal) => done(heal && ((healed) => void heal().then(healed)))),
   };
 }
 

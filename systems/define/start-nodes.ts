@@ -3,9 +3,10 @@
 import path from 'node:path';
 import { hasPrivateNetwork } from '../../runtime/private-network.ts';
 import { withPlace } from '../../runtime/user-file.ts';
+import type { Capability } from '../../world/capabilities.ts';
 import { startMachineWorld } from '../../world/processes/machine/world.ts';
 import type { NodeCommand, NodePlace } from '../../world/processes/node-commands.ts';
-import type { Capability, NodeId } from '../../world/world.ts';
+import type { NodeId } from '../../world/world.ts';
 import type { StartPlan, SystemObserver } from '../running-system.ts';
 import type { Common, StartedNodes } from './existing-cluster.ts';
 import { functionOf, layoutOf, startInOrder } from './roles.ts';
@@ -87,7 +88,7 @@ export async function startNodes(
       },
     },
     observer,
-    capabilities,
+    capabilities.has('links'),
   );
   return { world, nodes: nodes.map((id) => nodeAt(world.place(id))), stop: () => world.stop() };
 }

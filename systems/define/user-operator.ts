@@ -2,7 +2,7 @@
 
 import { because } from '../../history/reasons/reason.ts';
 import { isResponse, messageOf } from '../../runtime/user-answers.ts';
-import type { NodeStatus, Operator, Order } from '../../world/operator.ts';
+import type { NodeStatus, Operator, Order, OrderAbility } from '../../world/operator.ts';
 import { type NodeId, nodeIn, type World, type WorldObserver } from '../../world/world.ts';
 import { bodyOf } from './call-outcome.ts';
 import { isMistake } from './client-mistakes.ts';
@@ -13,7 +13,17 @@ const ASK_EVERY_MS = 200;
 /** A node that does not answer within this time is asked again. */
 const ANSWER_MS = 2000;
 
+export function orderAbilitiesOf({ admin, status }: AnySystem): OrderAbility[] {
+  const can: OrderAbility[] = [];
+  // Choosing a node to add or remove requires the leader's member list, which comes from `status`.
+  if (admin?.add !== undefined && admin.remove !== undefined && status !== undefined) can.push('membership');
+  if (admin?.transfer !== undefined && status !== undefined) can.push('transfer');
+  if (admin?.compact !== undefined) can.push('compact');
+  return can;
+}
+
 export class UserOperator implements Operator {
+  readonly abilities: readonly OrderAbility[];
   readonly #system: AnySystem;
   readonly #world: World;
   readonly #nodes: ReadonlyMap<NodeId, Node>;
@@ -26,7 +36,14 @@ export class UserOperator implements Operator {
   readonly #observer: WorldObserver;
   #timer: NodeJS.Timeout | null;
 
-  constructor(system: AnySystem, world: World, nodes: readonly Node[], observer: WorldObserver) {
+  constructor(
+    system: AnySystem,
+    world: World,
+    nodes: readonly Node[],
+    observer: WorldObserver,
+    abilities = orderAbilitiesOf(system),
+  ) {
+    this.abilities = abilities;
     this.#observer = observer;
     this.#system = system;
     this.#world = world;

@@ -6,11 +6,12 @@ import { because, type Reason, reasonFor } from '../../history/reasons/reason.ts
 import { withoutSecrets } from '../../runtime/secrets.ts';
 import { messageOf } from '../../runtime/user-answers.ts';
 import { placeIn } from '../../runtime/user-file.ts';
+import type { Capability } from '../../world/capabilities.ts';
 import { ClientProxies } from '../../world/processes/machine/client-proxies.ts';
-import { MachineWorld } from '../../world/processes/machine/world.ts';
-import { COMMAND_CAPABILITIES } from '../../world/processes/world.ts';
+import { MACHINE_CAPABILITIES, MachineWorld } from '../../world/processes/machine/world.ts';
+import { BYTE_LINK_ABILITIES } from '../../world/processes/world.ts';
 import { elsewhereCapabilities } from '../../world/remote/world.ts';
-import type { Capability, Clock } from '../../world/world.ts';
+import type { Clock } from '../../world/world.ts';
 import { checkingLeaders } from '../one-leader.ts';
 import {
   type Connection,
@@ -33,7 +34,7 @@ import { startNodes } from './start-nodes.ts';
 import { step } from './step.ts';
 import type { AnySystem, Client, ClientAccess, Cluster, Node, System } from './system.ts';
 import { operationsOf, UserConnection } from './user-client.ts';
-import { UserOperator } from './user-operator.ts';
+import { orderAbilitiesOf, UserOperator } from './user-operator.ts';
 
 const NODES = 3;
 
@@ -86,17 +87,11 @@ export function userSystem(system: AnySystem, folder: string, file?: string): Tr
 }
 
 function capabilitiesOf(system: AnySystem): ReadonlySet<Capability> {
-  const { admin, status } = system;
-  const can = new Set<Capability>(
-    system.urls === undefined ? [...COMMAND_CAPABILITIES, 'machine', 'clients'] : elsewhereCapabilities(system),
-  );
-  // Choosing a node to add or remove requires the leader's member list, which comes from `status`.
-  if (admin?.add !== undefined && admin.remove !== undefined && status !== undefined) can.add('membership');
-  if (admin?.transfer !== undefined && status !== undefined) can.add('transfer');
-  if (admin?.compact !== undefined) can.add('compact');
+  const orders = orderAbilitiesOf(system);
+  if (system.urls !== undefined) return new Set([...elsewhereCapabilities(system), ...orders]);
   // One server has no links to others.
-  if (system.nodes === 1) for (const name of ['links', 'close', 'delay'] as const) can.delete(name);
-  return can;
+  const links: Capability[] = system.nodes === 1 ? [] : ['links', ...BYTE_LINK_ABILITIES];
+  return new Set([...links, ...MACHINE_CAPABILITIES, 'clients', ...orders]);
 }
 
 async function start(
@@ -111,7 +106,13 @@ async function start(
   const common = { trial, options, workload: plan.workload };
   const { system, program, world, nodes, stop } = await startParts(written, folder, plan, common, observer);
   const cluster: Cluster = { nodes, urls: nodes.map(({ url }) => url), options };
-  const operator = new UserOperator(system, world, nodes, checkingLeaders(observer, system.raft === true));
+  const operator = new UserOperator(
+    system,
+    world,
+    nodes,
+    checkingLeaders(observer, system.raft === true),
+    orderAbilitiesOf(written),
+  );
   const connections = new Map<number, Connection>();
   const clientLinks = new ClientProxies(plan.seed);
   const ignoreStrayErrors = onStrayError((what, error) => {
@@ -168,7 +169,7 @@ async function start(
       world,
       operator,
       operations,
-      clientLinks,
+      ...(system.urls === undefined && { clientLinks }),
       ownFaults: ownFaults(system, cluster, world, observer, folder),
       provesService: false,
       version: version === undefined ? undefined : withoutSecrets(String(version).trim()),

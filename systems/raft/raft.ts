@@ -13,9 +13,9 @@ import { DEFAULT_LIMITS, DEFAULT_TIMING } from '../../cluster/replica/options.ts
 import type { ReplicaWorld } from '../../cluster/replica-world.ts';
 import { MS } from '../../history/time-units.ts';
 import { draws } from '../../seed/draw.ts';
-import type { Operator, Order } from '../../world/operator.ts';
+import { HOSTED_CAPABILITIES } from '../../world/capabilities.ts';
+import { type Operator, ORDER_ABILITIES, type Order } from '../../world/operator.ts';
 import { WORLD_MARKS } from '../../world/simulator/marks.ts';
-import { CAPABILITIES } from '../../world/world.ts';
 import { type HostedSystem, startHosted } from '../hosted-system.ts';
 import { checkingLeaders } from '../one-leader.ts';
 import type { Answer, Canary, ClientIdentity, Connection, RunningSystem, TrialSystem } from '../running-system.ts';
@@ -40,7 +40,7 @@ const CANARIES: readonly Canary[] = [
   { bug: 'follower-read', world: 'processes' },
 ];
 
-const everything = new Set(CAPABILITIES);
+const everything = new Set([...HOSTED_CAPABILITIES, ...ORDER_ABILITIES]);
 
 export const raft: TrialSystem = {
   name: 'raft',
@@ -108,6 +108,7 @@ export class RaftCluster implements RunningSystem {
     this.#attemptTimeoutNs = attemptTimeoutMs * MS;
     this.#jitter = draws(seed, 'client.jitter');
     this.operator = {
+      abilities: ORDER_ABILITIES,
       status: (node) => world.status(node),
       ask: (node, order, timeoutNs, done) => {
         const id = ++this.#requestId;

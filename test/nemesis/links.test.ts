@@ -5,7 +5,7 @@ import { CLEAR_LINK, type LinkRule, type World } from '../../world/world.ts';
 /** A link table whose links record their latest rule. */
 function table(): { links: LinkTable; ruleOf: (from: string, to: string) => LinkRule } {
   const rules = new Map<string, LinkRule>();
-  const world: Pick<World, 'setLinks' | 'clock'> = {
+  const world: Pick<World, 'links' | 'clock'> = {
     clock: {
       now: () => 0,
       after: (_, fire) => {
@@ -13,9 +13,13 @@ function table(): { links: LinkTable; ruleOf: (from: string, to: string) => Link
         return () => {};
       },
     },
-    setLinks: (changes, done) => {
-      for (const { from, to, rule } of changes) rules.set(`${from}>${to}`, rule);
-      done();
+    links: {
+      abilities: [],
+      counts: (done) => done([]),
+      set: (changes, done) => {
+        for (const { from, to, rule } of changes) rules.set(`${from}>${to}`, rule);
+        done();
+      },
     },
   };
   return { links: new LinkTable(world as World), ruleOf: (from, to) => rules.get(`${from}>${to}`) ?? CLEAR_LINK };

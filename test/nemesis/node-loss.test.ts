@@ -5,7 +5,7 @@ import { FAULTS } from '../../nemesis/registry.ts';
 import { type Simulated, simulateTrial } from '../../trial/simulate.ts';
 import { refuseImpossibleFaults } from '../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import type { Capability } from '../../world/world.ts';
+import type { Capability } from '../../world/capabilities.ts';
 
 /** A short trial with node losses and concurrent membership changes. */
 function trialWith(seed: number, change: { readonly [field: string]: Json } = {}): Promise<Simulated> {

@@ -1,28 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../history/operation.ts';
-import type { NemesisContext } from '../../nemesis/fault.ts';
+import type { Fault, NemesisContext } from '../../nemesis/fault.ts';
 import { LinkTable } from '../../nemesis/links.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
-import { FAULTS } from '../../nemesis/registry.ts';
+import { power } from '../../nemesis/machine/power.ts';
+import { FAULTS, VARIANTS } from '../../nemesis/registry.ts';
 import { draws } from '../../seed/draw.ts';
-import type { NodeStatus, Operator } from '../../world/operator.ts';
-import { allLinks, CAPABILITIES, type Evidence, type LinkCounts, type World } from '../../world/world.ts';
+import { type NodeStatus, type Operator, ORDER_ABILITIES } from '../../world/operator.ts';
+import { allLinks, type Done, type Evidence, type LinkCounts, type World } from '../../world/world.ts';
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const SECOND = 1_000_000_000;
 
-/** The evidence that a world returns for an action that had no effect. */
-const DEAF: { readonly [what: string]: Evidence } = {
-  kill: { pid: 7, gone: false },
-  restart: { served: true },
-  pause: { processState: 'R', state: 'running' },
-  resume: { state: 'running' },
-  setClock: { acknowledged: false },
-  resetClock: { acknowledged: false },
-  setDisk: { acknowledged: false },
-  wipe: { wiped: false },
-  flipBit: { flipped: false },
-};
 /** A cluster that ignores every action, with its own clock. */
 function deafWorld(counted: Partial<LinkCounts> = {}) {
   let now = 0;
@@ -33,27 +22,38 @@ function deafWorld(counted: Partial<LinkCounts> = {}) {
     waiting.push(event);
     return () => void waiting.splice(waiting.indexOf(event), 1);
   };
-  const acts = Object.entries(DEAF).map(([name, evidence]) => [
-    name,
-    (...given: unknown[]) => after(0, () => (given.at(-1) as (evidence: Evidence) => void)(evidence)),
-  ]);
+  const says =
+    (evidence: Evidence) =>
+    (...given: unknown[]) =>
+      after(0, () => (given.at(-1) as Done)(evidence));
   const status = { term: 1, voters: NODES, firstIndex: 1, lastIndex: 9, commitIndex: 9 };
-  const world = {
-    ...Object.fromEntries(acts),
+  const world: World = {
+    kind: 'simulator',
+    crashes: { kill: says({ pid: 7, gone: false }), restart: says({ served: true }) },
+    pauses: { pause: says({ processState: 'R', state: 'running' }), resume: says({ state: 'running' }) },
+    timerClocks: { set: says({ acknowledged: false }), reset: says({ acknowledged: false }) },
+    wallClocks: { shift() {}, observe: says({ seen: false }) },
+    hostDisks: { set: says({ acknowledged: false }), flipBit: says({ flipped: false }) },
+    fileSystems: { trouble: says({ slowed: 0, refused: 0 }), damage: says({ damaged: false }) },
+    power: { stallSyncs: says({}), cut: says({ writes: 0 }) },
+    wipe: says({ wiped: false }),
     clock: { now: () => now, after },
     nodes: NODES,
-    capabilities: new Set(CAPABILITIES),
     view: (id: string) => ({ id, state: 'running' }),
-    setLinks: (...[, done]: Parameters<World['setLinks']>) => after(0, done),
-    linkCounts: (done: (counts: readonly LinkCounts[]) => void) => {
-      const none = { sent: 0, delivered: 0, dropped: 0, delayed: 0, duplicated: 0, reordered: 0 };
-      // The counters grow with each read.
-      const times = counts++;
-      const grown = Object.fromEntries(Object.entries(counted).map(([name, by]) => [name, (by as number) * times]));
-      after(0, () => done(allLinks(NODES).map((link) => ({ ...link, ...none, ...grown }))));
+    links: {
+      abilities: ['close', 'delay', 'messages'],
+      set: says({}),
+      counts: (done: (counts: readonly LinkCounts[]) => void) => {
+        const none = { sent: 0, delivered: 0, dropped: 0, delayed: 0, duplicated: 0, reordered: 0 };
+        // The counters grow with each read.
+        const times = counts++;
+        const grown = Object.fromEntries(Object.entries(counted).map(([name, by]) => [name, (by as number) * times]));
+        after(0, () => done(allLinks(NODES).map((link) => ({ ...link, ...none, ...grown }))));
+      },
     },
-  } as unknown as World;
+  };
   const operator: Operator = {
+    abilities: ORDER_ABILITIES,
     status: (id): NodeStatus => ({ ...status, role: id === 'n1' ? 'leader' : 'follower' }),
     ask: (_node, _order, _timeoutNs, done) =>
       void after(0, () => done({ accepted: false, message: 'no', leader: null })),
@@ -72,9 +72,8 @@ function deafWorld(counted: Partial<LinkCounts> = {}) {
 }
 
 /** Runs a fault for one second and heals it. Returns whether it claims an effect, or null if it never started. */
-function claims(name: string, which: number, counted?: Partial<LinkCounts>): boolean | null {
-  const fault = FAULTS.get(name);
-  if (fault === undefined) throw new Error(`there is no fault ${name}`);
+function claims(fault: Fault, which: number, counted?: Partial<LinkCounts>): boolean | null {
+  const { name } = fault;
   const { world, operator, run } = deafWorld(counted);
   const lostNodes = new LostNodes();
   const field: NemesisContext = { world, operator, founders: NODES, links: new LinkTable(world), lostNodes };
@@ -95,9 +94,13 @@ function claims(name: string, which: number, counted?: Partial<LinkCounts>): boo
 }
 
 describe('what a fault claims', () => {
-  it.each([...FAULTS.keys()])('"%s" claims no effect if all its actions are ignored', (name) => {
-    for (let which = 0; which < 8; which++) expect([which, claims(name, which)]).not.toEqual([which, true]);
-  });
+  // Nothing is awaited, so this also shows that each fault runs on the trial's clock alone.
+  it.each([...FAULTS.values(), ...VARIANTS, power])(
+    '$name claims no effect if all its actions are ignored',
+    (fault) => {
+      for (let which = 0; which < 8; which++) expect([which, claims(fault, which)]).not.toEqual([which, true]);
+    },
+  );
 
   it.each([
     ['lossy', { dropped: 1 }, true],
@@ -108,6 +111,6 @@ describe('what a fault claims', () => {
     ['partition', { dropped: 1 }, true],
     ['partition', { delivered: 5 }, false],
   ] as const)('"%s" bases its claim on message counts: %j, so %s', (name, counted, bit) => {
-    expect(claims(name, 1, counted)).toBe(bit);
+    expect(claims(FAULTS.get(name)!, 1, counted)).toBe(bit);
   });
 });

@@ -38,9 +38,8 @@ function begun(faults: readonly string[], seed: number, changes: object = {}) {
     const context = {
       world: {
         nodes: nodesOf(spec),
-        capabilities: new Set(),
         view: () => ({ state: 'running' }),
-        kill: (_: string, done: (evidence: object) => void) => done({}),
+        crashes: { kill: (_: string, done: (evidence: object) => void) => done({}) },
       },
       operator: {
         status: (node: string) => ({ role: node in TERMS ? 'leader' : 'follower', term: TERMS[node] ?? 0, voters: [] }),

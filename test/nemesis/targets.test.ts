@@ -11,7 +11,7 @@ function clusterOf(nodes: number, voters: number, states: { readonly [node: stri
   const view: World['view'] = (id) => ({ id, state: states[id] ?? 'running' });
   const status = (id: string) =>
     ({ role: id === 'n1' ? 'leader' : 'follower', term: 1, voters: members }) as unknown as NodeStatus;
-  return { world: { nodes: names, view } as unknown as World, operator: { status, ask: () => {} } };
+  return { world: { nodes: names, view } as unknown as World, operator: { abilities: [], status, ask: () => {} } };
 }
 
 const order = ['n5', 'n4', 'n3', 'n2', 'n1', 'n6'];

@@ -123,7 +123,7 @@ describe.skipIf(lacks('etcd'))('etcd', () => {
     ]);
     const setLinks = (drop: boolean): Promise<void> =>
       new Promise((resolve) =>
-        world.setLinks(
+        world.links!.set(
           links.map((link) => ({ ...link, rule: { ...CLEAR_LINK, drop } })),
           resolve,
         ),
@@ -143,12 +143,12 @@ describe.skipIf(lacks('etcd'))('etcd', () => {
 
   it('fails over to another member if one is not listening, and reports which', async () => {
     const { world } = run.system;
-    await new Promise((resolve) => world.kill('n1', resolve));
+    await new Promise((resolve) => world.crashes!.kill('n1', resolve));
     let answer: Answer;
     do answer = await ask('n1', 'read', null);
     while (answer.outcome !== 'ok');
     expect(answer.node).not.toBe('n1');
-    await new Promise((resolve) => world.restart('n1', resolve));
+    await new Promise((resolve) => world.crashes!.restart('n1', resolve));
   });
 
   it('removes a member and adds it back', async () => {

@@ -89,7 +89,7 @@ describe.skipIf(lacks('redis-server'))('Redis with Sentinel', () => {
         { from: node, to: other },
         { from: other, to: node },
       ]);
-      run.system.world.setLinks(
+      run.system.world.links!.set(
         links.map((link) => ({ ...link, rule: { ...CLEAR_LINK, drop: !whole } })),
         resolve,
       );

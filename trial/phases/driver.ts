@@ -267,7 +267,8 @@ export class Driver {
   /** The initial members that take clients, and that no fault has removed or destroyed. */
   #members(): readonly NodeId[] {
     const { clients, system } = this.#trial;
-    const voters = system.world.capabilities.has('membership') ? votersNow(system) : [];
+    const { abilities, managesOwnMembers } = system.operator;
+    const voters = abilities.includes('membership') || managesOwnMembers ? votersNow(system) : [];
     const founders = this.#faults.lostNodes.sound(clients.nodes);
     const kept = founders.filter((node) => voters.includes(node));
     return [kept, voters, founders].find((nodes) => nodes.length > 0) ?? system.world.nodes;

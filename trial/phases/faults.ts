@@ -98,7 +98,7 @@ export class FaultsPhase {
   /** Only links that can delay traffic count it cheaply. */
   #guessesLeader(): boolean {
     const { spec, system } = this.#trial;
-    const isWatched = spec.world === 'processes' && system.world.capabilities.has('delay');
+    const isWatched = spec.world === 'processes' && system.world.links?.abilities.includes('delay') === true;
     const { hasStatus, roles } = systemOf(spec);
     const isTold = hasStatus && system.world.nodes.some((node) => system.operator.mayLead?.(node) ?? true);
     return isWatched && spec.nodes > 2 && spec.schedule.length > 0 && !isTold && roles === undefined;

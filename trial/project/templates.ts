@@ -76,7 +76,7 @@ function inNamespaces(spec: CompleteSpec): string[][] {
 /** Lines for the faults of a program's machine and the system's own, with a comment for each that is not possible. */
 function machineFaults(spec: CompleteSpec): string[] {
   const { worlds, ownFaults = {}, faults } = systemOf(spec);
-  const ofMachine = worlds.processes?.has('machine') && faults === undefined ? ['power', 'disk', 'clock'] : [];
+  const ofMachine = worlds.processes?.has('power') && faults === undefined ? ['power', 'disk', 'clock'] : [];
   const [leftOut, usual] = [leftOutOfAll(spec), usualFaults(spec).flat()];
   return [...ofMachine, ...Object.keys(ownFaults)]
     .filter((name) => !usual.includes(name))

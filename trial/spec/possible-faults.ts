@@ -2,9 +2,8 @@
 
 import type { Fault } from '../../nemesis/fault.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
-import type { Equipment } from '../../world/machines.ts';
+import type { Capability, Equipment } from '../../world/capabilities.ts';
 import type { WorldKind } from '../../world/traits.ts';
-import type { Capability } from '../../world/world.ts';
 import { InputError, unknownName } from '../input-error.ts';
 import { type Named, systemOf } from './definitions.ts';
 import { type CompleteSpec, DEFAULT_FAULTS, type Spec } from './schema.ts';

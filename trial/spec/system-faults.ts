@@ -6,22 +6,22 @@ import { damagedFile } from '../../nemesis/machine/damaged-file.ts';
 import { ownFault } from '../../nemesis/machine/own-fault.ts';
 import { hostedPower } from '../../nemesis/machine/power.ts';
 import { wallClock } from '../../nemesis/machine/wall-clock.ts';
-import { BUILT_IN_FAULTS, PROGRAM_FAULTS } from '../../nemesis/registry.ts';
+import { BUILT_IN_FAULTS, VARIANTS } from '../../nemesis/registry.ts';
 import { withAims } from '../../nemesis/roles/aimed-faults.ts';
 import { aimsOf } from '../../nemesis/roles/aims.ts';
 import { wipe } from '../../nemesis/wipe.ts';
 import { hasPrivateNetwork } from '../../runtime/private-network.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
+import type { Capability } from '../../world/capabilities.ts';
 import { refusalOfEquipment } from '../../world/processes/machine/world.ts';
 import { ONLY_WITH_PROXIES } from '../../world/processes/world.ts';
 import type { WorldKind } from '../../world/traits.ts';
-import type { Capability } from '../../world/world.ts';
 import { BUILT_IN } from './definitions.ts';
 
 export { mountIn } from '../../world/processes/disk/mount.ts';
 
 const NEED_WORDS: { readonly [need in Capability]?: string } = {
-  machine: 'nodes that Ordeal starts from a "command"',
+  power: 'nodes that Ordeal starts from a "command"',
   clients: 'TCP clients of nodes that Ordeal starts from a "command"',
 };
 
@@ -33,7 +33,7 @@ export function faultNames({ systems } = BUILT_IN): string[] {
 
 /** What each name means for this system, including faults that it does not support, and those that aim at its roles. */
 export function faultsOf({ worlds, ownFaults = {}, roles }: TrialSystem, world: WorldKind): ReadonlyMap<string, Fault> {
-  const variants = worlds[world]?.has('machine') ? PROGRAM_FAULTS : worlds[world]?.has('disk') ? [hostedPower] : [];
+  const variants = VARIANTS.filter(({ needs }) => needs.every((need) => worlds[world]?.has(need)));
   const own = Object.entries(ownFaults).map(([name, one]) => ({
     ...ownFault(name, one.summary, one.targets),
     role: one.role,
@@ -62,7 +62,7 @@ export function refusalBySystem(
   const missing = fault.needs.filter((need) => !capabilities?.has(need));
   if (hasPrivateNetwork() && missing.length > 0 && missing.every((need) => ONLY_WITH_PROXIES.includes(need)))
     return `is not possible with --network namespaces, which can only drop packets: ${system.needsNamespaces ? 'leave it out' : 'use --network proxies'}`;
-  if (missing.includes('machine') && world === 'simulator' && system.runsPrograms) return 'needs --world processes';
+  if (missing.includes('power') && system.worlds.processes?.has('power')) return 'needs --world processes';
   if (nodes === 1 && missing.includes('links')) return 'needs at least 2 nodes';
   if (missing.length > 0)
     return `needs ${missing.map((need) => NEED_WORDS[need] ?? need).join(', ')}, which the system "${system.name}" (${world}) does not support`;
@@ -86,7 +86,7 @@ export function onlyByName(fault: Fault, system: TrialSystem, nodes = system.siz
     return 'must be named, because Go and statically linked programs do not see the shift; "all" takes it once the system has time()';
   if ((fault === flip || fault === wipe) && nodes < 3) return 'needs at least 3 nodes';
   // Several nodes may share one database. Only a system that can replace any member says that it can do without that member's files.
-  if (fault.name === damagedFile.name && fault.needs.includes('machine') && !system.worlds.processes?.has('membership'))
+  if (fault.name === damagedFile.name && fault.needs.includes('files') && !system.worlds.processes?.has('membership'))
     return 'must be named, because it may destroy the only copy of the data';
   return null;
 }

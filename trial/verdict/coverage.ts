@@ -43,11 +43,12 @@ export class CoverageCounter {
   /** Call this at the end of a trial, before the world stops. */
   async inspect(world: World): Promise<void> {
     this.#killLosesUnsynced = killLosesUnsynced(world);
+    const { links } = world;
     // Only proxies, which can close connections, see all traffic between nodes.
-    if (world.kind === 'simulator' || world.nodes.length === 1 || !world.capabilities.has('close')) return;
+    if (world.kind === 'simulator' || world.nodes.length === 1 || !links?.abilities.includes('close')) return;
     this.#peersConnected = await new Promise((resolve) => {
       const cancel = world.clock.after(COUNTS_TIMEOUT_NS, () => resolve(null));
-      world.linkCounts((counts) => {
+      links.counts((counts) => {
         cancel();
         this.unconnected = world.nodes.filter(
           (node) => !counts.some(({ from, to, sent }) => sent > 0 && [from, to].includes(node)),

@@ -5,7 +5,19 @@
 
 import { ReasonError, reasonFor } from '../../history/reasons/reason.ts';
 import { hasPrivateNetwork } from '../../runtime/private-network.ts';
-import { type Capability, type Clock, type Evidence, type NodeId, nodeIn, type World } from '../world.ts';
+import type { Capability } from '../capabilities.ts';
+import {
+  type Clock,
+  type Crashes,
+  type Evidence,
+  type LinkAbility,
+  type Links,
+  type NodeAction,
+  type NodeId,
+  nodeIn,
+  type Pauses,
+  type World,
+} from '../world.ts';
 import type { NodeCommands, NodePlace } from './node-commands.ts';
 import type { Site } from './site.ts';
 import { killStrays } from './supervisor/process-family.ts';
@@ -14,27 +26,26 @@ import { Supervisor } from './supervisor/supervisor.ts';
 /** The firewall between namespaces can neither close connections nor delay packets. */
 export const ONLY_WITH_PROXIES: readonly Capability[] = ['close', 'delay'];
 
-/** The faults available for arbitrary programs. */
-export const COMMAND_CAPABILITIES: ReadonlySet<Capability> = new Set([
-  'links',
-  ...(hasPrivateNetwork() ? [] : ONLY_WITH_PROXIES),
-  'kill',
-  'pause',
-  'wipe',
-]);
+/** What the links between arbitrary programs can do. */
+export const BYTE_LINK_ABILITIES: readonly LinkAbility[] = hasPrivateNetwork() ? [] : ['close', 'delay'];
+
+/** The links that run through a site's network process. */
+export function linksOfSite({ network }: Site, abilities = BYTE_LINK_ABILITIES): Links {
+  return { abilities, set: (rules, done) => network.setLinks(rules, done), counts: (done) => network.counts(done) };
+}
 
 export class ProcessesWorld implements World {
   readonly kind = 'processes';
   readonly clock: Clock;
-  readonly capabilities: ReadonlySet<Capability>;
+  readonly links: Links | undefined;
   readonly nodes: readonly NodeId[];
   readonly #site: Site;
   readonly #system: NodeCommands;
   readonly #supervisors: ReadonlyMap<NodeId, Supervisor>;
 
-  constructor(site: Site, system: NodeCommands, capabilities: ReadonlySet<Capability>) {
+  constructor(site: Site, system: NodeCommands, links: Links | undefined) {
     this.clock = site.clock;
-    this.capabilities = capabilities;
+    this.links = links;
     this.nodes = site.nodes;
     this.#site = site;
     this.#system = system;
@@ -44,7 +55,7 @@ export class ProcessesWorld implements World {
   /** Resolves when every node is ready. On failure, stops all processes, keeps the files for inspection and rejects with the cause. */
   async start(): Promise<this> {
     const start = async (node: NodeId): Promise<NodePlace> => {
-      const { served, reason } = await new Promise<Evidence>((resolve) => this.restart(node, resolve));
+      const { served, reason } = await new Promise<Evidence>((resolve) => this.crashes.restart(node, resolve));
       if (served !== true)
         throw new ReasonError(this.supervisor(node).lastFailure ?? reasonFor(`node ${node} ${reason}`));
       return this.place(node);
@@ -59,18 +70,15 @@ export class ProcessesWorld implements World {
   }
 
   readonly view: World['view'] = (id) => ({ id, state: this.supervisor(id).state });
-  readonly setLinks: World['setLinks'] = (rules, done) => this.#site.network.setLinks(rules, done);
-  readonly linkCounts: World['linkCounts'] = (done) => this.#site.network.counts(done);
-  readonly kill: World['kill'] = (node, done) => void this.supervisor(node).kill().then(done);
-  readonly restart: World['restart'] = (node, done) => void this.supervisor(node).start().then(done);
-  readonly pause: World['pause'] = (node, done) => void this.supervisor(node).signal('SIGSTOP').then(done);
-  readonly resume: World['resume'] = (node, done) => void this.supervisor(node).signal('SIGCONT').then(done);
-  readonly wipe: World['wipe'] = (node, done) => setImmediate(done, this.supervisor(node).wipe());
-  readonly flipBit: World['flipBit'] = (node, choice, done) =>
-    setImmediate(done, this.supervisor(node).flipBit(choice));
-  readonly setClock: World['setClock'] = () => refuse('clock');
-  readonly resetClock: World['resetClock'] = () => refuse('clock');
-  readonly setDisk: World['setDisk'] = () => refuse('disk');
+  readonly crashes: Crashes = {
+    kill: (node, done) => void this.supervisor(node).kill().then(done),
+    restart: (node, done) => void this.supervisor(node).start().then(done),
+  };
+  readonly pauses: Pauses = {
+    pause: (node, done) => void this.supervisor(node).signal('SIGSTOP').then(done),
+    resume: (node, done) => void this.supervisor(node).signal('SIGCONT').then(done),
+  };
+  readonly wipe: NodeAction = (node, done) => setImmediate(done, this.supervisor(node).wipe());
 
   mayEnd(node: NodeId, may: boolean): void {
     this.supervisor(node).mayEnd = may;
@@ -95,8 +103,4 @@ export class ProcessesWorld implements World {
   protected supervisor(id: NodeId): Supervisor {
     return nodeIn(this.#supervisors, id);
   }
-}
-
-function refuse(capability: Capability): never {
-  throw new Error(`"${capability}" is not possible with nodes that run as external programs`);
 }

@@ -7,18 +7,22 @@ import { because } from '../../history/reasons/reason.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { inTime } from '../../runtime/in-time.ts';
 import { isResponse, messageOf } from '../../runtime/user-answers.ts';
+import type { Capability } from '../capabilities.ts';
 import { nodeEvent } from '../node-event.ts';
 import { acceptsConnections, waitUntilReady } from '../processes/supervisor/readiness.ts';
 import { trialClock } from '../processes/trial-clock.ts';
 import {
   allLinks,
-  type Capability,
+  type Crashes,
   type DirectedLink,
+  type Done,
   type Evidence,
   type LinkCounts,
+  type Links,
   type NodeId,
   type NodeState,
   nodeIn,
+  type Pauses,
   type RuledLink,
   type World,
   type WorldObserver,
@@ -42,14 +46,13 @@ interface RemoteNode {
 /** The functions through which a system reaches its nodes. */
 export interface RemoteControls<Node> extends Partial<Record<'ready' | NodeHook, (node: Node) => unknown>> {
   readonly name: string;
+  readonly nodes?: number;
   cut?(links: readonly { readonly from: Node; readonly to: Node }[]): unknown;
 }
 
-type Done = (evidence: Evidence) => void;
-
 export function elsewhereCapabilities<Node>(system: RemoteControls<Node>): ReadonlySet<Capability> {
   const can: Capability[] = [];
-  if (system.cut !== undefined) can.push('links');
+  if (system.cut !== undefined && system.nodes !== 1) can.push('links');
   if (system.kill !== undefined && system.restart !== undefined) can.push('kill');
   if (system.pause !== undefined && system.resume !== undefined) can.push('pause');
   return new Set(can);
@@ -58,7 +61,9 @@ export function elsewhereCapabilities<Node>(system: RemoteControls<Node>): Reado
 export class ElsewhereWorld<Node extends RemoteNode> implements World {
   readonly kind = 'processes';
   readonly clock = trialClock(process.hrtime());
-  readonly capabilities: ReadonlySet<Capability>;
+  readonly links?: Links;
+  readonly crashes?: Crashes;
+  readonly pauses?: Pauses;
   readonly nodes: readonly NodeId[];
   readonly #system: RemoteControls<Node>;
   readonly #observer: WorldObserver;
@@ -76,7 +81,15 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
 
   constructor(system: RemoteControls<Node>, nodes: readonly Node[], observer: WorldObserver, startMs = START_MS) {
     this.#startMs = startMs;
-    this.capabilities = elsewhereCapabilities(system);
+    const can = elsewhereCapabilities(system);
+    if (can.has('links'))
+      this.links = { abilities: [], set: this.#setLinks.bind(this), counts: this.#linkCounts.bind(this) };
+    if (can.has('kill')) this.crashes = { kill: this.#kill.bind(this), restart: this.#restart.bind(this) };
+    if (can.has('pause'))
+      this.pauses = {
+        pause: (id, done) => void this.#signal('pause', id, ['running', 'paused']).then(done),
+        resume: (id, done) => void this.#signal('resume', id, ['paused', 'running']).then(done),
+      };
     this.nodes = nodes.map(({ id }) => id);
     this.#system = system;
     this.#observer = observer;
@@ -85,7 +98,7 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
 
   readonly view: World['view'] = (id) => ({ id, state: this.#states.get(id) ?? 'running' });
 
-  setLinks(rules: readonly RuledLink[], done: () => void): void {
+  #setLinks(rules: readonly RuledLink[], done: () => void): void {
     const before = [...this.#cut.keys()].join();
     for (const { from, to, rule } of rules) {
       const name = `${from}>${to}`;
@@ -100,14 +113,14 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
     }).then(done);
   }
 
-  linkCounts(done: (counts: readonly LinkCounts[]) => void): void {
+  #linkCounts(done: (counts: readonly LinkCounts[]) => void): void {
     const none = { sent: 0, delivered: 0, delayed: 0, duplicated: 0, reordered: 0 };
     const links = allLinks(this.nodes);
     const counts = links.map(({ from, to }) => ({ from, to, ...none, dropped: this.#cuts.get(`${from}>${to}`) ?? 0 }));
     this.clock.after(0, () => done(counts));
   }
 
-  kill(id: NodeId, done: Done): void {
+  #kill(id: NodeId, done: Done): void {
     const { host, port } = this.#node(id);
     this.#become(id, 'killed');
     this.#inTurn(id, async () => {
@@ -117,7 +130,7 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
     }).then(done);
   }
 
-  restart(id: NodeId, done: Done): void {
+  #restart(id: NodeId, done: Done): void {
     this.#become(id, 'starting');
     new Promise<Evidence>((started) => {
       let stopWaiting: (() => void) | undefined;
@@ -144,25 +157,11 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
     }).then(done);
   }
 
-  pause(id: NodeId, done: Done): void {
-    this.#signal('pause', id, ['running', 'paused']).then(done);
-  }
-
-  resume(id: NodeId, done: Done): void {
-    this.#signal('resume', id, ['paused', 'running']).then(done);
-  }
-
   /** Stops asking restarted nodes whether they are ready. */
   stop(): void {
     this.#isStopped = true;
     for (const end of this.#endStart.values()) end();
   }
-
-  readonly setClock = refuse;
-  readonly resetClock = refuse;
-  readonly setDisk = refuse;
-  readonly wipe = refuse;
-  readonly flipBit = refuse;
 
   async #signal(hook: 'pause' | 'resume', id: NodeId, [from, to]: readonly [NodeState, NodeState]): Promise<Evidence> {
     const { state } = this.view(id);
@@ -217,8 +216,4 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
   #node(id: NodeId): Node {
     return nodeIn(this.#nodes, id);
   }
-}
-
-function refuse(): never {
-  throw new Error('this can not be done to a cluster that runs elsewhere');
 }

@@ -5,7 +5,7 @@ import type { NodeEvent } from '../../history/trial-records.ts';
 import type { Host } from '../host.ts';
 import type { HostedNode, NodeStart, Protocol } from '../hosted-node.ts';
 import { nodeEvent } from '../node-event.ts';
-import type { Capability, NodeId, WorldObserver } from '../world.ts';
+import type { LinkAbility, NodeId, WorldObserver } from '../world.ts';
 import { Conditions } from './conditions.ts';
 import { EventHeap } from './heap.ts';
 import type { WorldMark } from './marks.ts';
@@ -23,8 +23,10 @@ export interface SimulatedObserver extends WorldObserver {
 /** The code that a system brings to the simulator. */
 export interface SimulatorParts<P extends Protocol = Protocol> {
   createNode(host: Host<P>, settings: P['settings'] & NodeStart): HostedNode<P>;
-  /** What faults may do to the nodes. Default: everything. */
-  readonly capabilities?: ReadonlySet<Capability>;
+  /** Default: all. */
+  readonly linkAbilities?: readonly LinkAbility[];
+  /** False if the nodes keep their files elsewhere than on their host's disk. */
+  readonly usesHostDisks?: boolean;
   /** Called for every event of the trace, after it was absorbed into the hash. */
   readonly trace?: (event: TraceEvent) => void;
   /** Checks invariants after every event. */

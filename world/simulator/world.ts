@@ -5,25 +5,25 @@
 
 import type { Json } from '../../history/operation.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
-import { below, draws } from '../../seed/draw.ts';
+import { draws } from '../../seed/draw.ts';
 import type { HostedWorld, Protocol, RequestResult } from '../hosted-node.ts';
 import {
-  type BitChoice,
-  CAPABILITIES,
-  type Capability,
   CLEAR_LINK,
   type Clock,
-  type ClockSetting,
-  type DiskFault,
-  type Evidence,
-  type LinkCounts,
+  type Crashes,
+  type HostDisks,
+  type LinkAbility,
+  type Links,
+  type NodeAction,
   type NodeId,
   type NodeView,
-  type RuledLink,
+  type Pauses,
+  type TimerClocks,
 } from '../world.ts';
 import { Carrier, type Message } from './carrier.ts';
 import { ClientLines } from './client-lines.ts';
 import { Core, type SimulatedObserver, type SimulatorParts, type TrialTimer } from './core.ts';
+import { simulatedDisks, simulatedWipe } from './disk-faults.ts';
 import { within } from './network.ts';
 import type { DiskDone, NodeTimer, OpenRequest, SimulatedNode } from './node.ts';
 import { NodeLifecycle } from './node-lifecycle.ts';
@@ -34,7 +34,9 @@ import type { InvariantViolation } from './watch.ts';
 export class SimulatedWorld<P extends Protocol = Protocol> implements HostedWorld<P> {
   readonly kind = 'simulator';
   readonly clock: Clock;
-  readonly capabilities: ReadonlySet<Capability>;
+  readonly links: Links;
+  readonly hostDisks: HostDisks | undefined;
+  readonly wipe: NodeAction | undefined;
   readonly nodes: readonly NodeId[];
   readonly members: readonly SimulatedNode[];
 
@@ -49,7 +51,10 @@ export class SimulatedWorld<P extends Protocol = Protocol> implements HostedWorl
     checkOptions(options);
     const core = new Core(options, observer, parts);
     this.core = core;
-    this.capabilities = parts.capabilities ?? new Set(CAPABILITIES);
+    const { linkAbilities = ['close', 'delay', 'messages'], usesHostDisks = true } = parts;
+    this.links = this.linksWith(linkAbilities);
+    this.hostDisks = usesHostDisks ? simulatedDisks(core) : undefined;
+    this.wipe = usesHostDisks ? simulatedWipe(core) : undefined;
     this.nodes = options.nodes;
     this.members = core.nodes;
     this.carrier = new Carrier(core);
@@ -151,121 +156,77 @@ export class SimulatedWorld<P extends Protocol = Protocol> implements HostedWorl
     this.clients.request(this.node(id), request, timeoutNs, done);
   }
 
-  setLinks(rules: readonly RuledLink[], done: () => void): void {
-    for (const { from, to, rule } of rules) {
-      this.carrier.link(this.node(from), this.node(to)).setRule(rule);
-      this.core.conditions.linkTouched(this.node(from).index, this.node(to).index, rule, this.now);
-      this.core.traced(
-        EVENT.links,
-        this.node(from).index,
-        digestOfName(to) ^ (rule === CLEAR_LINK ? 0 : digestOfData(rule)),
-        to,
-      );
-    }
-    this.core.after(0, done);
-  }
+  readonly crashes: Crashes = {
+    kill: (id, done) => {
+      const node = this.node(id);
+      const was = node.state;
+      // Cancel any automatic restart: the caller decides when the node comes back.
+      node.selfCrashed = false;
+      const damage = this.lives.end(node, 'killed');
+      this.core.report(node, 'exited', { code: 'SIGKILL', was, ...damage });
+      this.core.after(0, () => done({ was, state: 'killed', ...damage }));
+    },
+    restart: (id, done) => {
+      const node = this.node(id);
+      if (node.up) {
+        this.core.after(0, () => done({ was: node.state, serving: true }));
+        return;
+      }
+      node.selfCrashed = false;
+      node.startWaiters.push(done);
+      if (node.state !== 'starting') this.lives.scheduleStart(node);
+    },
+  };
 
-  linkCounts(done: (counts: readonly LinkCounts[]) => void): void {
-    const counts = this.carrier.counts();
-    this.core.after(0, () => done(counts));
-  }
+  readonly pauses: Pauses = {
+    pause: (id, done) => {
+      const node = this.node(id);
+      const was = node.state;
+      if (was === 'running') {
+        node.state = 'paused';
+        this.core.conditions.nodeTouched(node.index, this.now);
+        this.core.traced(EVENT.paused, node.index, 0, '');
+        this.report(node, 'paused', null);
+      }
+      this.core.after(0, () => done({ was, state: node.state }));
+    },
+    resume: (id, done) => {
+      const node = this.node(id);
+      const waited = node.queue.length;
+      if (node.state === 'paused') {
+        node.state = 'running';
+        this.core.conditions.nodeTouched(node.index, this.now);
+        this.core.conditions.resumedAt = this.now;
+        this.core.traced(EVENT.resumed, node.index, waited, `${waited} events waited`);
+        // A real process is stopped while polling for I/O, so on resuming it handles queued input before its timers.
+        const isTimer = ({ kind }: { readonly kind: number }): boolean => kind === EVENT.nodeTimer;
+        const queue = node.queue.splice(0);
+        for (const { kind, subject } of [...queue.filter((event) => !isTimer(event)), ...queue.filter(isTimer)])
+          this.core.heap.push(this.now, kind, node.index, subject);
+        this.report(node, 'resumed', { waited });
+      }
+      this.core.after(0, () => done({ state: node.state, waited }));
+    },
+  };
 
-  kill(id: NodeId, done: (evidence: Evidence) => void): void {
-    const node = this.node(id);
-    const was = node.state;
-    // Cancel any automatic restart: the caller decides when the node comes back.
-    node.selfCrashed = false;
-    const damage = this.lives.end(node, 'killed');
-    this.core.report(node, 'exited', { code: 'SIGKILL', was, ...damage });
-    this.core.after(0, () => done({ was, state: 'killed', ...damage }));
-  }
-
-  restart(id: NodeId, done: (evidence: Evidence) => void): void {
-    const node = this.node(id);
-    if (node.up) {
-      this.core.after(0, () => done({ was: node.state, serving: true }));
-      return;
-    }
-    node.selfCrashed = false;
-    node.startWaiters.push(done);
-    if (node.state !== 'starting') this.lives.scheduleStart(node);
-  }
-
-  pause(id: NodeId, done: (evidence: Evidence) => void): void {
-    const node = this.node(id);
-    const was = node.state;
-    if (was === 'running') {
-      node.state = 'paused';
+  readonly timerClocks: TimerClocks = {
+    set: (id, setting, done) => {
+      const node = this.node(id);
+      for (const timer of node.life?.timers.slice() ?? []) this.lives.deliver(node, EVENT.nodeTimer, timer);
+      node.clock.set(this.now, setting.offsetNs, setting.ratePpm);
+      node.life?.clockSet();
       this.core.conditions.nodeTouched(node.index, this.now);
-      this.core.traced(EVENT.paused, node.index, 0, '');
-      this.report(node, 'paused', null);
-    }
-    this.core.after(0, () => done({ was, state: node.state }));
-  }
-
-  resume(id: NodeId, done: (evidence: Evidence) => void): void {
-    const node = this.node(id);
-    const waited = node.queue.length;
-    if (node.state === 'paused') {
-      node.state = 'running';
-      this.core.conditions.nodeTouched(node.index, this.now);
-      this.core.conditions.resumedAt = this.now;
-      this.core.traced(EVENT.resumed, node.index, waited, `${waited} events waited`);
-      // A real process is stopped while polling for I/O, so on resuming it handles queued input before its timers.
-      const isTimer = ({ kind }: { readonly kind: number }): boolean => kind === EVENT.nodeTimer;
-      const queue = node.queue.splice(0);
-      for (const { kind, subject } of [...queue.filter((event) => !isTimer(event)), ...queue.filter(isTimer)])
-        this.core.heap.push(this.now, kind, node.index, subject);
-      this.report(node, 'resumed', { waited });
-    }
-    this.core.after(0, () => done({ state: node.state, waited }));
-  }
-
-  setClock(id: NodeId, setting: ClockSetting, done: (evidence: Evidence) => void): void {
-    const node = this.node(id);
-    for (const timer of node.life?.timers.slice() ?? []) this.lives.deliver(node, EVENT.nodeTimer, timer);
-    node.clock.set(this.now, setting.offsetNs, setting.ratePpm);
-    node.life?.clockSet();
-    this.core.conditions.nodeTouched(node.index, this.now);
-    const offsetNs = node.clock.read(this.now) - this.now;
-    this.core.traced(EVENT.clock, node.index, digestOfData(setting), `offset ${offsetNs} rate ${setting.ratePpm}`);
-    const evidence = { readsNs: node.clock.read(this.now), offsetNs, ratePpm: setting.ratePpm };
-    this.report(node, 'clock', evidence);
-    this.core.after(0, () => done(evidence));
-  }
-
-  resetClock(id: NodeId, done: (evidence: Evidence) => void): void {
-    const node = this.node(id);
-    this.setClock(id, { offsetNs: this.now - node.clock.read(this.now), ratePpm: 0 }, done);
-  }
-
-  setDisk(id: NodeId, fault: DiskFault, done: (evidence: Evidence) => void): void {
-    const node = this.node(id);
-    node.diskFault = fault;
-    // Operations started on a slow disk still finish late, and later ones queue behind them.
-    this.core.conditions.nodeTouched(node.index, Math.max(this.now, node.life?.diskFreeAt ?? 0));
-    this.core.traced(EVENT.disk, node.index, digestOfData(fault), fault.disk);
-    this.core.after(0, () => done({ disk: node.diskFault.disk, bytes: node.files.totalBytes }));
-  }
-
-  wipe(id: NodeId, done: (evidence: Evidence) => void): void {
-    const node = this.node(id);
-    const bytes = node.files.totalBytes;
-    const allowed = !node.up;
-    if (allowed) {
-      node.files.wipe();
-      node.excused = 'its disk was wiped';
-      this.core.traced(EVENT.wiped, node.index, bytes, '');
-    }
-    this.core.after(0, () => done(allowed ? { wiped: true, bytes } : { wiped: false, state: node.state }));
-  }
-
-  /** Afterwards, the node may halt with `corrupt` without failing the trial. */
-  flipBit(id: NodeId, choice: BitChoice, done: (evidence: Evidence) => void): void {
-    const node = this.node(id);
-    const evidence = node.up ? { flipped: false, state: node.state } : this.flip(node, choice);
-    this.core.after(0, () => done(evidence));
-  }
+      const offsetNs = node.clock.read(this.now) - this.now;
+      this.core.traced(EVENT.clock, node.index, digestOfData(setting), `offset ${offsetNs} rate ${setting.ratePpm}`);
+      const evidence = { readsNs: node.clock.read(this.now), offsetNs, ratePpm: setting.ratePpm };
+      this.report(node, 'clock', evidence);
+      this.core.after(0, () => done(evidence));
+    },
+    reset: (id, done) => {
+      const node = this.node(id);
+      this.timerClocks.set(id, { offsetNs: this.now - node.clock.read(this.now), ratePpm: 0 }, done);
+    },
+  };
 
   /**
    * Schedules a crash just before the node's k-th disk operation. The count starts at the beginning of its current or next
@@ -291,24 +252,33 @@ export class SimulatedWorld<P extends Protocol = Protocol> implements HostedWorl
     return this.core.node(id);
   }
 
+  private linksWith(abilities: readonly LinkAbility[]): Links {
+    return {
+      abilities,
+      set: (rules, done) => {
+        for (const { from, to, rule } of rules) {
+          this.carrier.link(this.node(from), this.node(to)).setRule(rule);
+          this.core.conditions.linkTouched(this.node(from).index, this.node(to).index, rule, this.now);
+          this.core.traced(
+            EVENT.links,
+            this.node(from).index,
+            digestOfName(to) ^ (rule === CLEAR_LINK ? 0 : digestOfData(rule)),
+            to,
+          );
+        }
+        this.core.after(0, done);
+      },
+      counts: (done) => {
+        const counts = this.carrier.counts();
+        this.core.after(0, () => done(counts));
+      },
+    };
+  }
+
   /** Records a nemesis action together with the node's current status. */
   private report(node: SimulatedNode, kind: NodeEvent['kind'], detail: Json): void {
     this.status(node.id);
     this.core.report(node, kind, detail);
-  }
-
-  private flip(node: SimulatedNode, choice: BitChoice): Evidence {
-    const { files } = node;
-    const names = files.list().filter((name) => files.lengths(name).length > 0);
-    if (names.length === 0) return { flipped: false, state: 'its disk is empty' };
-    const file = names[below(choice.file, names.length)] as string;
-    const at = below(choice.bit, files.lengths(file).length * 8);
-    const offset = Math.floor(at / 8);
-    const before = files.bytesOf(file)[offset] as number;
-    files.flipBit(file, at);
-    node.excused = 'bits on its disk were flipped';
-    this.core.traced(EVENT.disk, node.index, at, `flipped bit ${at} of ${file}`);
-    return { flipped: true, file, offset, bit: at & 7, before, after: files.bytesOf(file)[offset] as number };
   }
 
   private step(): void {

@@ -5,7 +5,7 @@ import { encodeFrame, HEADER_BYTES } from '../../../world/processes/network/mess
 import { Journal } from '../../../world/processes/network/messages/journal.ts';
 import { Link } from '../../../world/processes/network/messages/link.ts';
 import type { Site } from '../../../world/processes/site.ts';
-import { allLinks, type World } from '../../../world/world.ts';
+import { allLinks, type Links } from '../../../world/world.ts';
 import type { Parcel, Transport } from '../router.ts';
 
 /** Limits the memory that latency takes when nodes answer every message with several. */
@@ -42,12 +42,14 @@ export class ProcessLinks implements Transport {
     return this.#delayedBytes > DELAYED_BYTES_MAX;
   }
 
-  readonly setLinks: World['setLinks'] = (rules, done) => {
+  readonly abilities = ['delay', 'messages'] as const;
+
+  readonly set: Links['set'] = (rules, done) => {
     for (const { from, to, rule } of rules) this.#link(from, to).setRule(rule, this.#site.clock.now());
     setImmediate(done);
   };
 
-  readonly linkCounts: World['linkCounts'] = (done) => {
+  readonly counts: Links['counts'] = (done) => {
     const counts = allLinks(this.#site.nodes).map(({ from, to }) => this.#link(from, to).counts());
     setImmediate(done, counts);
   };

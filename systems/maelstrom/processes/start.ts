@@ -1,10 +1,10 @@
 /** Starts Maelstrom nodes as real processes. */
 
+import type { Capability } from '../../../world/capabilities.ts';
 import { nodeEvent } from '../../../world/node-event.ts';
-import { MachineWorld } from '../../../world/processes/machine/world.ts';
+import { MACHINE_CAPABILITIES, MachineWorld } from '../../../world/processes/machine/world.ts';
 import type { NodeCommands } from '../../../world/processes/node-commands.ts';
 import { openSite } from '../../../world/processes/site.ts';
-import type { Capability } from '../../../world/world.ts';
 import { inRealTime, type StartPlan, type SystemObserver, type SystemRun } from '../../running-system.ts';
 import { MaelstromCluster } from '../cluster.ts';
 import { type Message, parseMessage } from '../message.ts';
@@ -12,15 +12,7 @@ import type { MaelstromOptions } from '../options.ts';
 import { RaftMessages } from '../raft/messages.ts';
 import { ProcessLinks } from './links.ts';
 
-export const ON_PROCESSES: ReadonlySet<Capability> = new Set([
-  'links',
-  'delay',
-  'messages',
-  'kill',
-  'pause',
-  'wipe',
-  'machine',
-]);
+export const ON_PROCESSES: ReadonlySet<Capability> = new Set(['links', 'delay', 'messages', ...MACHINE_CAPABILITIES]);
 
 export async function startProcesses(
   plan: StartPlan,
@@ -56,14 +48,7 @@ export async function startProcesses(
     ready: ({ id }) => cluster.isSpoiled || cluster.isReady(id),
     status: (node) => raft.statusOf(node),
   };
-  const { setLinks, linkCounts } = links;
-  const world: MachineWorld = Object.assign(
-    new MachineWorld(site, { ...plan, system: programs, equipment }, ON_PROCESSES),
-    {
-      setLinks,
-      linkCounts,
-    },
-  );
+  const world: MachineWorld = new MachineWorld(site, { ...plan, system: programs, equipment }, links);
   const close = (): void => {
     cluster.router.close();
     links.close();

@@ -2,13 +2,13 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { because } from '../../../history/reasons/reason.ts';
+import type { Capability } from '../../../world/capabilities.ts';
 import type { Core } from '../../../world/simulator/core.ts';
 import type { Life } from '../../../world/simulator/node.ts';
 import { withoutShim } from '../../../world/simulator/programs/interpreter.ts';
 import { ProgramSite } from '../../../world/simulator/programs/site.ts';
 import type { Watch } from '../../../world/simulator/watch.ts';
 import { SimulatedWorld } from '../../../world/simulator/world.ts';
-import type { Capability } from '../../../world/world.ts';
 import { RaftWatch } from '../../define/raft/watch.ts';
 import { CALM, simulatedRun } from '../../hosted-system.ts';
 import type { StartPlan, SystemObserver, SystemRun, SystemSettings, Watching } from '../../running-system.ts';
@@ -40,7 +40,8 @@ export async function startSimulated(
     { ...observer, invariantBroken: (violation) => observer.invariantBroken(violation, null) },
     {
       createNode: (host) => new ProgramNode(parts, host as Life),
-      capabilities: IN_SIMULATOR,
+      linkAbilities: ['delay', 'messages'],
+      usesHostDisks: false,
       ...(trace && { trace }),
       ...(asksForState && invariants && { createWatch: (core: Core) => watchOfStates(core, observer) }),
     },

@@ -54,8 +54,8 @@ describe('the invariants', () => {
     c.term = 2;
     c.entries.push(...b.entries.slice(2));
     later();
-    world.kill('n3', () => {});
-    world.restart('n3', () => {});
+    world.crashes.kill('n3', () => {});
+    world.crashes.restart('n3', () => {});
     world.run(world.now + SECOND);
     node('n3').commit = 2;
     later();
@@ -203,8 +203,8 @@ describe('the invariants', () => {
     expect(inFrames.broken()).toContain('one vote per term');
 
     const overRestart = healthy();
-    overRestart.world.kill('n2', () => {});
-    overRestart.world.restart('n2', () => {});
+    overRestart.world.crashes.kill('n2', () => {});
+    overRestart.world.crashes.restart('n2', () => {});
     overRestart.world.run(overRestart.world.now + SECOND);
     expect(overRestart.broken()).toEqual([]);
     overRestart.node('n2').host.send('n3', frame('vote', 1));
@@ -214,9 +214,9 @@ describe('the invariants', () => {
     onlyInMemory.b.term = 2;
     onlyInMemory.b.vote = 'n2';
     onlyInMemory.later();
-    onlyInMemory.world.kill('n2', () => {});
+    onlyInMemory.world.crashes.kill('n2', () => {});
     onlyInMemory.b.vote = null;
-    onlyInMemory.world.restart('n2', () => {});
+    onlyInMemory.world.crashes.restart('n2', () => {});
     onlyInMemory.world.run(onlyInMemory.world.now + SECOND);
     onlyInMemory.node('n2').vote = 'n3';
     onlyInMemory.later();
@@ -302,9 +302,9 @@ describe('the invariants', () => {
       (replica: Doctored) => void Object.assign(replica, { entries: replica.entries.slice(0, 1) }),
     ]) {
       const { world, node, broken } = healthy();
-      world.kill('n2', () => {});
+      world.crashes.kill('n2', () => {});
       forget(node('n2'));
-      world.restart('n2', () => {});
+      world.crashes.restart('n2', () => {});
       world.run(world.now + SECOND);
       expect(broken()).toContain('durable before visible');
     }
@@ -312,10 +312,10 @@ describe('the invariants', () => {
 
   it('durable before visible: no complaint about a node whose disk was wiped on purpose', () => {
     const { world, node, broken } = healthy();
-    world.kill('n2', () => {});
-    world.wipe('n2', () => {});
+    world.crashes.kill('n2', () => {});
+    world.wipe!('n2', () => {});
     Object.assign(node('n2'), { term: 1, vote: null, entries: [] });
-    world.restart('n2', () => {});
+    world.crashes.restart('n2', () => {});
     world.run(world.now + SECOND);
     expect(broken()).toEqual([]);
   });

@@ -310,13 +310,13 @@ export class LabCluster {
     const alone = [...this.#cutOff].map((id) => [id]);
     const together = this.#groups.map((group) => group.filter((id) => !this.#cutOff.has(id)));
     const rules = groupRules(this.nodes, [...alone, ...together]);
-    this.world.setLinks(rules, () => {});
+    this.world.links!.set(rules, () => {});
   }
 
   // ── processes ──
 
   kill(...ids: readonly NodeId[]): void {
-    for (const id of ids) this.world.kill(id, () => {});
+    for (const id of ids) this.world.crashes.kill(id, () => {});
   }
 
   /** Starts nodes that are down; returns when they serve. */
@@ -327,7 +327,7 @@ export class LabCluster {
 
   /** Starts nodes without waiting for them. */
   startSoon(...ids: readonly NodeId[]): void {
-    for (const id of ids) this.world.restart(id, () => {});
+    for (const id of ids) this.world.crashes.restart(id, () => {});
   }
 
   restart(...ids: readonly NodeId[]): void {

@@ -224,7 +224,7 @@ export class ProcessCluster {
 
   split(...groups: readonly (readonly NodeId[])[]): Promise<void> {
     const rules = groupRules(this.nodes, groups);
-    return new Promise((resolve) => this.world.setLinks(rules, resolve));
+    return new Promise((resolve) => this.world.links!.set(rules, resolve));
   }
 
   heal(): Promise<void> {
@@ -233,7 +233,7 @@ export class ProcessCluster {
 
   async kill(...ids: readonly NodeId[]): Promise<void> {
     for (const id of ids) this.#down.add(id);
-    await Promise.all(ids.map((id) => new Promise<Evidence>((resolve) => this.world.kill(id, resolve))));
+    await Promise.all(ids.map((id) => new Promise<Evidence>((resolve) => this.world.crashes.kill(id, resolve))));
   }
 
   /** Starts all nodes and heals all links. */
@@ -243,7 +243,7 @@ export class ProcessCluster {
   }
 
   async start(...ids: readonly NodeId[]): Promise<void> {
-    const started = ids.map((id) => new Promise<Evidence>((resolve) => this.world.restart(id, resolve)));
+    const started = ids.map((id) => new Promise<Evidence>((resolve) => this.world.crashes.restart(id, resolve)));
     for (const evidence of await Promise.all(started)) expect(evidence).toMatchObject({ served: true });
     for (const id of ids) this.#down.delete(id);
   }

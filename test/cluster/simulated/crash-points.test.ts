@@ -52,7 +52,7 @@ function busyCluster(seed: number, changes: Partial<SimulatorOptions<RaftProtoco
 
 function restartAll(world: SimulatedWorld<RaftProtocol>): void {
   for (const id of world.nodes)
-    if (!['running', 'starting'].includes(world.view(id).state)) world.restart(id, () => {});
+    if (!['running', 'starting'].includes(world.view(id).state)) world.crashes.restart(id, () => {});
 }
 
 describe('crashes between any two writes', () => {
@@ -75,7 +75,7 @@ describe('crashes between any two writes', () => {
       const { world, seen, acknowledged, value } = busyCluster(seed);
       for (let round = 1; round <= 5; round++) {
         world.run(round * SECOND - (seed * 7 + round) * MS);
-        for (const id of world.nodes) world.kill(id, () => {});
+        for (const id of world.nodes) world.crashes.kill(id, () => {});
         restartAll(world);
       }
       world.run(8 * SECOND);
@@ -93,10 +93,10 @@ describe('flipped bits', () => {
     for (let which = 0; which < 30; which++) {
       const { world, seen, acknowledged, value } = busyCluster(which);
       world.run(1000 * MS);
-      world.kill('n2', () => {});
+      world.crashes.kill('n2', () => {});
       const choice = { file: draw(which, 0), bit: draw(which, 1) };
-      world.flipBit('n2', choice, (evidence) => expect(evidence).toMatchObject({ flipped: true }));
-      world.restart('n2', () => {});
+      world.hostDisks!.flipBit('n2', choice, (evidence) => expect(evidence).toMatchObject({ flipped: true }));
+      world.crashes.restart('n2', () => {});
       world.run(2000 * MS);
       expect(`flip ${which}: ${JSON.stringify([seen.broken, seen.failures])}`).toBe(`flip ${which}: [[],[]]`);
       expect(value()).toBe(acknowledged());

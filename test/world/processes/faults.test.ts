@@ -33,7 +33,7 @@ it('partitions, kills and pauses of external programs leave evidence and are hea
         changed = resolve;
       });
   };
-  const operator = { status: () => null, ask: () => {} };
+  const operator = { abilities: [], status: () => null, ask: () => {} };
   const field = { world, operator, founders: THREE, links: new LinkTable(world), lostNodes: new LostNodes() };
   const lasting = { at: 0, durationNs: 3_600_000_000_000 };
   const nemesis = startNemesis(

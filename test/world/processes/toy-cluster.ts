@@ -5,7 +5,7 @@
 import { fileURLToPath } from 'node:url';
 import type { NodeCommands, NodePlace } from '../../../world/processes/node-commands.ts';
 import { openSite } from '../../../world/processes/site.ts';
-import { COMMAND_CAPABILITIES, ProcessesWorld } from '../../../world/processes/world.ts';
+import { linksOfSite, ProcessesWorld } from '../../../world/processes/world.ts';
 import type { WorldObserver } from '../../../world/world.ts';
 
 export const THREE = ['n1', 'n2', 'n3'];
@@ -31,5 +31,5 @@ export async function startToys(
   startMs?: number,
 ): Promise<ProcessesWorld> {
   const site = await openSite({ nodes: THREE, seed: 1, directory, startMs }, system.ports ?? ['main'], observer);
-  return new ProcessesWorld(site, system, COMMAND_CAPABILITIES).start();
+  return new ProcessesWorld(site, system, linksOfSite(site)).start();
 }

@@ -55,9 +55,9 @@ function ordeal(seed: number, trace?: (event: TraceEvent) => void): string {
     world.request(`n${1 + (id % 3)}`, put(id), 200 * MS, () => world.clock.after(MS, client));
   };
   client();
-  world.clock.after(300 * MS, () => world.pause('n1', () => {}));
-  world.clock.after(600 * MS, () => world.resume('n1', () => {}));
-  world.clock.after(700 * MS, () => world.kill('n2', () => world.restart('n2', () => {})));
+  world.clock.after(300 * MS, () => world.pauses.pause('n1', () => {}));
+  world.clock.after(600 * MS, () => world.pauses.resume('n1', () => {}));
+  world.clock.after(700 * MS, () => world.crashes.kill('n2', () => world.crashes.restart('n2', () => {})));
   world.run(2 * SECOND);
   return world.traceHash();
 }
@@ -91,7 +91,7 @@ describe('repeatability', () => {
     const trace = (disturbed: boolean): TraceEvent[] => {
       const events: TraceEvent[] = [];
       const { world } = standInWorld(calmOptions(3, 5), { trace: (event) => events.push(event) });
-      if (disturbed) world.clock.after(500 * MS, () => world.kill('n3', () => {}));
+      if (disturbed) world.clock.after(500 * MS, () => world.crashes.kill('n3', () => {}));
       world.run(SECOND);
       return events;
     };
@@ -112,7 +112,7 @@ describe('repeatability', () => {
 describe('the simulated network', () => {
   const countsOf = (world: ReturnType<typeof standInWorld>['world'], from: string, to: string): LinkCounts => {
     let counts: readonly LinkCounts[] = [];
-    world.linkCounts((given) => {
+    world.links.counts((given) => {
       counts = given;
     });
     world.run(world.now + 1);
@@ -123,7 +123,7 @@ describe('the simulated network', () => {
   it('drops in one direction only, with counts as evidence, and heals', () => {
     const { world, replica } = standInWorld(calmOptions(3, 1));
     world.run(SECOND);
-    world.setLinks(link({ drop: true }), () => {});
+    world.links.set(link({ drop: true }), () => {});
     const before = replica('n2').heard.filter((heard) => heard.from === 'n1').length;
     const back = replica('n1').heard.filter((heard) => heard.from === 'n2').length;
     world.run(2 * SECOND);
@@ -132,7 +132,7 @@ describe('the simulated network', () => {
     const counts = countsOf(world, 'n1', 'n2');
     expect(counts.dropped).toBeGreaterThan(90);
     expect(counts.sent).toBe(counts.delivered + counts.dropped);
-    world.setLinks(link({}), () => {});
+    world.links.set(link({}), () => {});
     world.run(3 * SECOND);
     expect(replica('n2').heard.filter((heard) => heard.from === 'n1').length).toBeGreaterThan(before + 90);
   });
@@ -147,7 +147,7 @@ describe('the simulated network', () => {
     ordered.world.run(3 * SECOND);
     expect(inversions(ordered.replica('n2'))).toBe(0);
     expect(countsOf(ordered.world, 'n1', 'n2').reordered).toBe(0);
-    ordered.world.setLinks(link({ reorderPpm: 500_000, delayNs: 50 * MS, jitterNs: 50 * MS }), () => {});
+    ordered.world.links.set(link({ reorderPpm: 500_000, delayNs: 50 * MS, jitterNs: 50 * MS }), () => {});
     ordered.world.run(6 * SECOND);
     expect(inversions(ordered.replica('n2'))).toBeGreaterThan(10);
     expect(countsOf(ordered.world, 'n1', 'n2').reordered).toBeGreaterThan(10);
@@ -156,17 +156,17 @@ describe('the simulated network', () => {
   it('loses, duplicates and delays as the rule of a link says', () => {
     const { world, replica } = standInWorld(calmOptions(2, 4));
     world.run(SECOND);
-    world.setLinks(link({ lossPpm: 500_000 }), () => {});
+    world.links.set(link({ lossPpm: 500_000 }), () => {});
     world.run(3 * SECOND);
     const lost = countsOf(world, 'n1', 'n2').dropped;
     expect(lost).toBeGreaterThan(60);
     expect(lost).toBeLessThan(140);
-    world.setLinks(link({ duplicatePpm: 1_000_000 }), () => {});
+    world.links.set(link({ duplicatePpm: 1_000_000 }), () => {});
     const heard = replica('n2').heard.length;
     world.run(4 * SECOND);
     expect(replica('n2').heard.length - heard).toBeGreaterThan(190);
     expect(countsOf(world, 'n1', 'n2').duplicated).toBeGreaterThan(95);
-    world.setLinks(link({ delayNs: 2 * SECOND }), () => {});
+    world.links.set(link({ delayNs: 2 * SECOND }), () => {});
     world.run(5 * SECOND);
     const silent = replica('n2').heard.length;
     world.run(5.9 * SECOND);
@@ -179,7 +179,7 @@ describe('the simulated network', () => {
     const { world, replica } = standInWorld(calmOptions(2, 6));
     world.run(SECOND);
     const before = replica('n2').heard.length;
-    world.setLinks(link({ bytesPerSecond: 400 }), () => {});
+    world.links.set(link({ bytesPerSecond: 400 }), () => {});
     world.run(6 * SECOND);
     // A gossip message is about 40 bytes, so about 10 of the 100 sent per second get through.
     expect(replica('n2').heard.length - before).toBeGreaterThan(30);
@@ -190,8 +190,8 @@ describe('the simulated network', () => {
     const network = { ...CALM_NETWORK, veryLatePpm: 1_000_000, veryLateNs: { min: SECOND, max: SECOND } };
     const { world, replica } = standInWorld(calmOptions(2, 7, { network }));
     world.run(900 * MS);
-    world.kill('n2', () => {});
-    world.restart('n2', () => {});
+    world.crashes.kill('n2', () => {});
+    world.crashes.restart('n2', () => {});
     world.run(1050 * MS);
     expect(replica('n2').heard.length).toBe(0);
     world.run(1600 * MS);
@@ -216,9 +216,9 @@ describe('the simulated network', () => {
     const { world, replica } = standInWorld(calmOptions(2, 9, { network }));
     world.run(SECOND);
     const before = replica('n2').heard.length;
-    world.setLinks(link({ cut: true }), () => {});
+    world.links.set(link({ cut: true }), () => {});
     world.run(SECOND + MS);
-    world.setLinks(link({}), () => {});
+    world.links.set(link({}), () => {});
     world.run(SECOND + 190 * MS);
     expect(replica('n2').heard.length).toBe(before);
     world.run(2 * SECOND);
@@ -267,9 +267,9 @@ describe('simulated processes', () => {
     const results = answer(world, 'n1', 1);
     world.run(2 * SECOND);
     expect(results).toEqual([{ kind: 'response', response: { id: 1, ok: true, result: 1 } }]);
-    const evidence = done(world, (then) => world.kill('n1', then));
+    const evidence = done(world, (then) => world.crashes.kill('n1', then));
     expect(evidence).toMatchObject({ was: 'running', state: 'killed' });
-    expect(done(world, (then) => world.restart('n1', then))).toMatchObject({ serving: true });
+    expect(done(world, (then) => world.crashes.restart('n1', then))).toMatchObject({ serving: true });
     expect(replica('n1').lines).toHaveLength(1);
     expect(replica('n1').options.firstStart).toBe(false);
     expect(seen.failures).toEqual([]);
@@ -300,9 +300,9 @@ describe('simulated processes', () => {
       const results = kill === 0 ? unsynced : answer(world, 'n1', 10 + kill, 5 * SECOND);
       world.run(world.now + 100 * MS);
       const had = replica('n1').lines.length;
-      done(world, (then) => world.kill('n1', then));
+      done(world, (then) => world.crashes.kill('n1', then));
       expect(results[0]).toMatchObject({ kind: 'no-answer' });
-      done(world, (then) => world.restart('n1', then));
+      done(world, (then) => world.crashes.restart('n1', then));
       lost += had - replica('n1').lines.length;
     }
     expect(lost).toBeGreaterThan(2);
@@ -312,7 +312,7 @@ describe('simulated processes', () => {
   it('refuse requests while down: definitely not sent', () => {
     const { world } = standInWorld(calmOptions(1, 3));
     world.run(SECOND);
-    done(world, (then) => world.kill('n1', then));
+    done(world, (then) => world.crashes.kill('n1', then));
     const results = answer(world, 'n1', 1);
     world.run(world.now + SECOND);
     expect(results).toMatchObject([{ kind: 'not-sent' }]);
@@ -321,7 +321,7 @@ describe('simulated processes', () => {
   it('queue all input while paused, while time continues for clients', () => {
     const { world, replica } = standInWorld(calmOptions(2, 4));
     world.run(SECOND);
-    done(world, (then) => world.pause('n1', then));
+    done(world, (then) => world.pauses.pause('n1', then));
     const ticks = replica('n1').ticks.length;
     const heard = replica('n1').heard.length;
     const results = answer(world, 'n1', 1, 500 * MS);
@@ -329,7 +329,7 @@ describe('simulated processes', () => {
     expect(results).toMatchObject([{ kind: 'no-answer' }]);
     expect(replica('n1').ticks.length).toBe(ticks);
     expect(world.view('n1').state).toBe('paused');
-    const evidence = done(world, (then) => world.resume('n1', then));
+    const evidence = done(world, (then) => world.pauses.resume('n1', then));
     expect(evidence.waited).toBeGreaterThan(100);
     expect(replica('n1').heard.length).toBeGreaterThan(heard + 200);
     // The request had been received: it takes effect although nobody waits for it any more.
@@ -385,13 +385,13 @@ describe('simulated processes', () => {
   it('have a disk that can fill up, slow down, flip a bit or be wiped', () => {
     const { world, seen, replica } = standInWorld(calmOptions(2, 8));
     world.run(SECOND);
-    done(world, (then) => world.setDisk('n1', { disk: 'slow', delayNs: 300 * MS }, then));
+    done(world, (then) => world.hostDisks!.set('n1', { disk: 'slow', delayNs: 300 * MS }, then));
     const slow = answer(world, 'n1', 1);
     world.run(world.now + 290 * MS);
     expect(slow).toHaveLength(0);
     world.run(world.now + 50 * MS);
     expect(slow).toHaveLength(1);
-    done(world, (then) => world.setDisk('n1', { disk: 'full' }, then));
+    done(world, (then) => world.hostDisks!.set('n1', { disk: 'full' }, then));
     answer(world, 'n1', 2);
     world.run(world.now + SECOND);
     expect(world.view('n1').state).toBe('exited');
@@ -399,15 +399,18 @@ describe('simulated processes', () => {
     expect(seen.failures).toEqual([]);
     const before = world.node('n1').files.read('log') as Uint8Array;
     const choice = { file: 0, bit: 2_000_000_000 };
-    const flipped = done(world, (then) => world.flipBit('n1', choice, then)) as { offset: number; bit: number };
+    const flipped = done(world, (then) => world.hostDisks!.flipBit('n1', choice, then)) as {
+      offset: number;
+      bit: number;
+    };
     const after = world.node('n1').files.read('log') as Uint8Array;
     const changed = [...before].flatMap((byte, at) => (byte === after[at] ? [] : [[at, byte ^ (after[at] as number)]]));
     expect(changed).toEqual([[flipped.offset, 1 << flipped.bit]]);
-    expect(done(world, (then) => world.wipe('n1', then))).toMatchObject({ wiped: true });
-    done(world, (then) => world.setDisk('n1', { disk: 'healthy' }, then));
-    done(world, (then) => world.restart('n1', then));
+    expect(done(world, (then) => world.wipe!('n1', then))).toMatchObject({ wiped: true });
+    done(world, (then) => world.hostDisks!.set('n1', { disk: 'healthy' }, then));
+    done(world, (then) => world.crashes.restart('n1', then));
     expect(replica('n1').lines).toEqual([]);
-    expect(done(world, (then) => world.wipe('n2', then))).toMatchObject({ wiped: false });
+    expect(done(world, (then) => world.wipe!('n2', then))).toMatchObject({ wiped: false });
   });
 
   it('report a halt as a failure, unless its cause was injected', () => {
@@ -423,7 +426,7 @@ describe('simulated processes', () => {
     const { world, replica } = standInWorld(calmOptions(2, 10));
     world.run(SECOND);
     const before = replica('n1').ticks.length;
-    const evidence = done(world, (then) => world.setClock('n1', { offsetNs: 0, ratePpm: 1_000_000 }, then));
+    const evidence = done(world, (then) => world.timerClocks.set('n1', { offsetNs: 0, ratePpm: 1_000_000 }, then));
     expect(evidence).toMatchObject({ ratePpm: 1_000_000 });
     const ticked = replica('n1').ticks.length - before;
     expect(ticked).toBeGreaterThan(195);
@@ -432,7 +435,7 @@ describe('simulated processes', () => {
     for (const offsetNs of [-500 * MS, 5 * SECOND]) {
       const reads = replica('n1').host.now();
       const ticks = replica('n1').ticks.length;
-      world.setClock('n1', { offsetNs, ratePpm: 0 }, () => {});
+      world.timerClocks.set('n1', { offsetNs, ratePpm: 0 }, () => {});
       expect(replica('n1').host.now()).toBe(reads + offsetNs);
       world.run(world.now);
       expect(replica('n1').ticks.at(-1)).toBe(reads + offsetNs);
@@ -440,7 +443,7 @@ describe('simulated processes', () => {
       expect(replica('n1').ticks.length - ticks).toBeGreaterThan(48);
       expect(replica('n1').ticks.length - ticks).toBeLessThan(54);
     }
-    done(world, (then) => world.resetClock('n1', then));
+    done(world, (then) => world.timerClocks.reset('n1', then));
     expect(replica('n1').host.now()).toBe(world.now);
   });
 });

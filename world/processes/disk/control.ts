@@ -1,6 +1,6 @@
 /** What the trial and a disk process say to each other. The process replies once when it serves, and once to each order. */
 
-import type { DiskCounts, DiskTrouble } from '../../machines.ts';
+import type { DiskCounts, DiskTrouble } from '../../world.ts';
 import type { Loss } from './loss.ts';
 
 export type DiskOrder =

@@ -3,8 +3,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { below, pick } from '../../../seed/draw.ts';
-import type { Damage } from '../../machines.ts';
-import type { Evidence } from '../../world.ts';
+import type { Damage, Evidence } from '../../world.ts';
 
 const BLOCK_BYTES = 4096;
 const ZEROS = Buffer.alloc(BLOCK_BYTES);

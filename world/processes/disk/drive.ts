@@ -1,6 +1,6 @@
 /** Decides whether and when a write or a sync succeeds, and counts them as evidence. */
 
-import type { DiskCounts, DiskTrouble } from '../../machines.ts';
+import type { DiskCounts, DiskTrouble } from '../../world.ts';
 import { Errno } from './inode.ts';
 
 export class Drive {

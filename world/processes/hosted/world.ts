@@ -1,10 +1,10 @@
 /** The world of processes for hosted nodes. Their Host is ours, so their clocks and disks can be set, and their links carry messages. */
 
 import type { HostedWorld, Protocol } from '../../hosted-node.ts';
-import { CAPABILITIES, type NodeId, nodeIn, type World, type WorldObserver } from '../../world.ts';
+import { type HostDisks, type NodeId, nodeIn, type TimerClocks, type WorldObserver } from '../../world.ts';
 import type { NodeCommands } from '../node-commands.ts';
 import { openSite, type Site, type SitePlan } from '../site.ts';
-import { ProcessesWorld } from '../world.ts';
+import { linksOfSite, ProcessesWorld } from '../world.ts';
 import { NodeChannel } from './node-channel.ts';
 
 export interface HostedPlan<P extends Protocol> extends SitePlan {
@@ -38,16 +38,18 @@ export class HostedProcesses<P extends Protocol> extends ProcessesWorld implemen
       ready: ({ id }) => channel(id).client.connected(),
       status: (id) => channel(id).status,
     };
-    super(site, system, new Set(CAPABILITIES));
+    super(site, system, linksOfSite(site, ['close', 'delay', 'messages']));
     this.#channel = channel;
   }
 
   readonly status: HostedWorld<P>['status'] = (node) => this.#channel(node).status;
   readonly request: HostedWorld<P>['request'] = (node, ...asked) => this.#channel(node).client.request(...asked);
-  override readonly setClock: World['setClock'] = (node, setting, done) =>
-    this.#channel(node).setClock(setting, this.view(node).state, done);
-  override readonly resetClock: World['resetClock'] = (node, done) =>
-    this.#channel(node).setClock(null, this.view(node).state, done);
-  override readonly setDisk: World['setDisk'] = (node, fault, done) =>
-    this.#channel(node).setDisk(fault, this.view(node).state, done);
+  readonly timerClocks: TimerClocks = {
+    set: (node, setting, done) => this.#channel(node).setClock(setting, this.view(node).state, done),
+    reset: (node, done) => this.#channel(node).setClock(null, this.view(node).state, done),
+  };
+  readonly hostDisks: HostDisks = {
+    set: (node, fault, done) => this.#channel(node).setDisk(fault, this.view(node).state, done),
+    flipBit: (node, choice, done) => setImmediate(done, this.supervisor(node).flipBit(choice)),
+  };
 }

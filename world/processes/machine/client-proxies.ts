@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import net from 'node:net';
 import { Transform } from 'node:stream';
 import { chance, type Draw, draws } from '../../../seed/draw.ts';
-import type { ClientLinks, ClientTrouble } from '../../machines.ts';
+import type { ClientLinks, ClientTrouble } from '../../system-parts.ts';
 import type { NodeId } from '../../world.ts';
 
 export const PROXY_HOST = '127.0.0.1';

@@ -2,8 +2,8 @@
 
 import { because } from '../../../history/reasons/reason.ts';
 import { inTime } from '../../../runtime/in-time.ts';
-import type { Damage, DiskCounts, DiskTrouble, Equipment, Machine } from '../../machines.ts';
-import type { Evidence } from '../../world.ts';
+import type { Equipment } from '../../capabilities.ts';
+import type { Damage, DiskCounts, DiskTrouble, Evidence } from '../../world.ts';
 import type { DiskOrder, DiskReply } from '../disk/control.ts';
 import { damageFiles } from '../disk/damage.ts';
 import { MountedDisk } from '../disk/mounted-disk.ts';
@@ -17,7 +17,8 @@ const STALL_MS_MAX = 3000;
 const TIME_TIMEOUT_MS = 1000;
 const NOT_REACHED = 'the shift does not reach Go or statically linked programs';
 
-export class NodeMachine implements Machine {
+/** Its promises never reject: a failure is reported to the world's observer. */
+export class NodeMachine {
   readonly #node: Supervisor;
   readonly #site: Site;
   readonly #mounts: boolean;

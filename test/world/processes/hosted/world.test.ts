@@ -117,7 +117,7 @@ describe('a world of five processes', () => {
   it('elects a leader and commits', async () => {
     await put('a', 1);
     expect(await get('a')).toBe(1);
-    const counts = await new Promise<readonly { delivered: number }[]>((resolve) => world.linkCounts(resolve));
+    const counts = await new Promise<readonly { delivered: number }[]>((resolve) => world.links!.counts(resolve));
     expect(counts).toHaveLength(20);
     expect(counts.filter(({ delivered }) => delivered > 0).length).toBeGreaterThanOrEqual(6);
     for (const node of FIVE) {
@@ -129,35 +129,35 @@ describe('a world of five processes', () => {
   it('keeps what was written when its leader is killed, and serves from the restarted node', async () => {
     const victim = await leader();
     await put('b', 2);
-    const killed = await act((done) => world.kill(victim, done));
+    const killed = await act((done) => world.crashes.kill(victim, done));
     expect(killed).toMatchObject({ signal: 'SIGKILL', gone: true, before: 'running' });
     expect(world.view(victim).state).toBe('killed');
     expect(await ask(victim, { kind: 'status' })).toMatchObject({ kind: 'not-sent' });
-    const restarted = await act((done) => world.restart(victim, done));
+    const restarted = await act((done) => world.crashes.restart(victim, done));
     expect(restarted).toMatchObject({ served: true, starts: 2 });
     expect(await ask(victim, { kind: 'status' })).toMatchObject({ kind: 'response', response: { ok: true } });
     expect(await get('b')).toBe(2);
   });
 
   it('shows a paused node as stopped, gets no answer from it, and an answer after it is resumed', async () => {
-    const evidence = await act((done) => world.pause('n2', done));
+    const evidence = await act((done) => world.pauses.pause('n2', done));
     expect(evidence).toMatchObject({ signal: 'SIGSTOP', processState: 'T' });
     expect(world.view('n2').state).toBe('paused');
     expect(await ask('n2', { kind: 'status' }, SECOND / 20)).toMatchObject({ kind: 'no-answer' });
-    const resumed = await act((done) => world.resume('n2', done));
+    const resumed = await act((done) => world.pauses.resume('n2', done));
     expect(resumed.processState).not.toBe('T');
     expect(await ask('n2', { kind: 'status' })).toMatchObject({ kind: 'response' });
   });
 
   it('sets a clock, shows what the node then reads, and keeps it across a kill', async () => {
-    const jumped = await act((done) => world.setClock('n3', { offsetNs: 5 * SECOND, ratePpm: 500_000 }, done));
+    const jumped = await act((done) => world.timerClocks.set('n3', { offsetNs: 5 * SECOND, ratePpm: 500_000 }, done));
     expect(jumped.ratePpm).toBe(500_000);
     expect(jumped.aheadNs).toBeGreaterThanOrEqual(5 * SECOND);
-    await act((done) => world.kill('n3', done));
-    await act((done) => world.restart('n3', done));
-    const later = await act((done) => world.setClock('n3', { offsetNs: 0, ratePpm: 0 }, done));
+    await act((done) => world.crashes.kill('n3', done));
+    await act((done) => world.crashes.restart('n3', done));
+    const later = await act((done) => world.timerClocks.set('n3', { offsetNs: 0, ratePpm: 0 }, done));
     expect(later.aheadNs).toBeGreaterThan(jumped.aheadNs as number);
-    const reset = await act((done) => world.resetClock('n3', done));
+    const reset = await act((done) => world.timerClocks.reset('n3', done));
     expect(reset).toMatchObject({ aheadNs: 0, ratePpm: 0 });
   });
 
@@ -176,7 +176,10 @@ describe('a world of five processes', () => {
     expect(pids.filter((pid) => processState(pid) !== null)).toEqual([]);
     // A pending fault may try to restart the node, which would leak the process.
     const [late] = other.nodes as [string];
-    expect(await act((done) => other.restart(late, done))).toMatchObject({ served: false, note: 'the trial is over' });
+    expect(await act((done) => other.crashes.restart(late, done))).toMatchObject({
+      served: false,
+      note: 'the trial is over',
+    });
     expect(other.pids().filter((pid) => processState(pid) !== null)).toEqual([]);
     expect(world.pids()).toHaveLength(6);
     expect(await get('a')).toBe(1);
@@ -206,7 +209,7 @@ describe('a world of five processes', () => {
     ]);
     const set = (rule: typeof CLEAR_LINK): Promise<void> =>
       new Promise((resolve) =>
-        world.setLinks(
+        world.links!.set(
           links.map((link) => ({ ...link, rule })),
           resolve,
         ),
@@ -214,7 +217,7 @@ describe('a world of five processes', () => {
     await set({ ...CLEAR_LINK, cut: true });
     await put('c', 3);
     const counts = await new Promise<readonly { from: string; dropped: number }[]>((resolve) =>
-      world.linkCounts(resolve),
+      world.links!.counts(resolve),
     );
     expect(counts.some(({ from, dropped }) => from === alone && dropped > 0)).toBe(true);
     await set(CLEAR_LINK);
@@ -226,37 +229,37 @@ describe('a world of five processes', () => {
   });
 
   it('slows a disk and fills it: the node then halts, which is not a harness failure', async () => {
-    const slow = await act((done) => world.setDisk('n4', { disk: 'slow', delayNs: 20_000_000 }, done));
+    const slow = await act((done) => world.hostDisks.set('n4', { disk: 'slow', delayNs: 20_000_000 }, done));
     expect((slow.probe as { syncNs: number }).syncNs).toBeGreaterThanOrEqual(19_000_000);
-    const full = await act((done) => world.setDisk('n4', { disk: 'full' }, done));
+    const full = await act((done) => world.hostDisks.set('n4', { disk: 'full' }, done));
     expect(full.probe).toEqual({ error: 'ENOSPC' });
     while (world.view('n4').state !== 'exited') await put('d', ++ids);
     const exited = (): NodeEvent | undefined => events.findLast(({ node, kind }) => node === 'n4' && kind === 'exited');
     while (exited() === undefined) await new Promise((resolve) => setTimeout(resolve, 5));
     expect(exited()?.detail).toMatchObject({ asked: false, code: 21, expected: true, halt: { code: 'disk-full' } });
-    await act((done) => world.setDisk('n4', { disk: 'healthy' }, done));
-    expect(await act((done) => world.restart('n4', done))).toMatchObject({ served: true });
+    await act((done) => world.hostDisks.set('n4', { disk: 'healthy' }, done));
+    expect(await act((done) => world.crashes.restart('n4', done))).toMatchObject({ served: true });
   });
 
   it('does not let a node come back under its name when its disk was wiped', async () => {
     expect(await act((done) => world.wipe('n5', done))).toMatchObject({ wiped: false });
-    await act((done) => world.kill('n5', done));
+    await act((done) => world.crashes.kill('n5', done));
     expect(await act((done) => world.wipe('n5', done))).toMatchObject({ wiped: true });
-    const answer = await act((done) => world.restart('n5', done));
+    const answer = await act((done) => world.crashes.restart('n5', done));
     expect(answer).toMatchObject({ served: false, halt: { code: 'unsupported' } });
     expect(failures).toEqual([]);
   });
 
   it('reports a node that exits unexpectedly, with its exit code and last output', async () => {
     const pid = pidOf('n3');
-    await act((done) => world.kill('n3', done));
+    await act((done) => world.crashes.kill('n3', done));
     const nodeFiles = path.join(directory, 'nodes', 'n3');
     for (const file of fs.readdirSync(nodeFiles)) {
       const bytes = fs.readFileSync(path.join(nodeFiles, file));
       bytes.fill(0xff, 0, Math.floor(bytes.length / 2));
       fs.writeFileSync(path.join(nodeFiles, file), bytes);
     }
-    expect(await act((done) => world.restart('n3', done))).toMatchObject({ served: false });
+    expect(await act((done) => world.crashes.restart('n3', done))).toMatchObject({ served: false });
     expect(failures).toHaveLength(1);
     expect(failures[0]?.reason).toContain('node n3 exited unexpectedly (exit code 20)');
     expect(failures[0]?.detail).toMatchObject({ node: 'n3', code: 20, halt: { code: 'corrupt' } });

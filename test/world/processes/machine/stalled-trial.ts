@@ -16,7 +16,8 @@ const world = await startMachineWorld(
   },
   { nodeEvent() {}, logLine() {}, message() {}, failure: console.error },
 );
-const stall = () => world.machine('n1').troubleDisk({ kind: 'slow', delayMs: 600_000 });
+const stall = () =>
+  new Promise<{ slowed: number }>((done) => world.fileSystems.trouble('n1', { kind: 'slow', delayMs: 600_000 }, done));
 await stall();
 void fetch(`http://127.0.0.1:${world.place('n1').port}/append/k/7`);
 while ((await stall()).slowed === 0) await sleep(10);

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { enterPrivateNetwork } from '../../../../runtime/private-network.ts';
 import type { NodeCommands } from '../../../../world/processes/node-commands.ts';
 import { openSite } from '../../../../world/processes/site.ts';
-import { COMMAND_CAPABILITIES, ProcessesWorld } from '../../../../world/processes/world.ts';
+import { linksOfSite, ProcessesWorld } from '../../../../world/processes/world.ts';
 import { CLEAR_LINK, type LinkCounts } from '../../../../world/world.ts';
 import { QUIET } from '../toy-cluster.ts';
 
@@ -20,14 +20,16 @@ async function trial([directory = '', ...nodes]: string[]): Promise<number> {
   // A trial that is run again comes second in its private network.
   await (await open()).network.end();
   const site = await open();
-  const world = await new ProcessesWorld(site, system, COMMAND_CAPABILITIES).start();
+  const world = await new ProcessesWorld(site, system, linksOfSite(site)).start();
   const ask = async (node: string, method = 'GET', text = '') => {
     const { host, port } = world.place(node);
     return (await (await fetch(`http://${host}:${port}/${text}`, { method })).json()) as { heard: string[] };
   };
   const cut = (drop: boolean) =>
-    new Promise<void>((resolve) => world.setLinks([{ from: 'n1', to: 'n2', rule: { ...CLEAR_LINK, drop } }], resolve));
-  const counts = () => new Promise<readonly LinkCounts[]>((resolve) => world.linkCounts(resolve));
+    new Promise<void>((resolve) =>
+      world.links!.set([{ from: 'n1', to: 'n2', rule: { ...CLEAR_LINK, drop } }], resolve),
+    );
+  const counts = () => new Promise<readonly LinkCounts[]>((resolve) => world.links!.counts(resolve));
   const sendAndWait = async (text: string, receivers: string[]): Promise<void> => {
     await ask('n1', 'PUT', text);
     for (const node of receivers) while ((await ask(node)).heard.filter((one) => one.startsWith(text)).length < ROUTES);

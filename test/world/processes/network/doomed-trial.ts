@@ -9,7 +9,7 @@ async function main(): Promise<void> {
     message: () => {},
     failure: () => {},
   });
-  world.pause(FIVE[1] as string, () => process.stdout.write(`${JSON.stringify(world.pids())}\n`));
+  world.pauses.pause(FIVE[1] as string, () => process.stdout.write(`${JSON.stringify(world.pids())}\n`));
 }
 
 void main();

@@ -39,7 +39,7 @@ async function until(look: () => Promise<string>, wanted: string): Promise<void>
 
 const setLinks = (links: readonly string[], rule: Partial<LinkRule>): Promise<void> =>
   new Promise((resolve) =>
-    world.setLinks(
+    world.links!.set(
       links.map((link) => {
         const [from = '', to = ''] = link.split('>');
         return { from, to, rule: { ...CLEAR_LINK, ...rule } };
@@ -49,7 +49,7 @@ const setLinks = (links: readonly string[], rule: Partial<LinkRule>): Promise<vo
   );
 
 async function counts(link: string): Promise<LinkCounts> {
-  const all = await new Promise<readonly LinkCounts[]>((resolve) => world.linkCounts(resolve));
+  const all = await new Promise<readonly LinkCounts[]>((resolve) => world.links!.counts(resolve));
   return all.find(({ from, to }) => `${from}>${to}` === link) as LinkCounts;
 }
 

@@ -21,7 +21,7 @@ async function main(): Promise<void> {
   const write = async (text: string): Promise<string> => (await fetch(at('n1'), { method: 'PUT', body: text })).text();
   const cut = (drop: boolean): Promise<void> =>
     new Promise((resolve) =>
-      world.setLinks(
+      world.links!.set(
         ['n2', 'n3'].map((to) => ({ from: 'n1', to, rule: { ...CLEAR_LINK, drop } })),
         resolve,
       ),
@@ -31,7 +31,7 @@ async function main(): Promise<void> {
   await cut(true);
   const answer = await write('alone');
   const seen = await Promise.all(['n1', 'n2', 'n3'].map(async (node) => (await fetch(at(node))).text()));
-  const counts = await new Promise<readonly LinkCounts[]>((resolve) => world.linkCounts(resolve));
+  const counts = await new Promise<readonly LinkCounts[]>((resolve) => world.links!.counts(resolve));
   await cut(false);
   while ((await write('healed')) !== 'everywhere');
   await world.stop();

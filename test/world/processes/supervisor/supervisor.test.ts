@@ -51,7 +51,11 @@ const instead = (...command: string[]): NodeCommands => ({
 
 describe('a node that runs as an external program', () => {
   it('finds its files again after it was killed, unless they were wiped', async () => {
-    const { kill, restart, wipe, view } = await start();
+    const {
+      crashes: { kill, restart },
+      wipe,
+      view,
+    } = await start();
     await ask('n1', '/', 'kept');
     expect(await act((done) => wipe('n1', done))).toMatchObject({ wiped: false });
     expect(await act((done) => kill('n1', done))).toMatchObject({ signal: 'SIGKILL', gone: true, before: 'running' });
@@ -66,7 +70,11 @@ describe('a node that runs as an external program', () => {
   });
 
   it('is paused and killed together with the processes it started', async () => {
-    const { kill, pause, resume, view } = await start();
+    const {
+      crashes: { kill },
+      pauses: { pause, resume },
+      view,
+    } = await start();
     const forked = Number(await ask('n1', '/fork'));
     expect(await act((done) => pause('n1', done))).toMatchObject({ processState: 'T', processes: 2 });
     expect([view('n1').state, processState(forked)]).toEqual(['paused', 'T']);
@@ -90,7 +98,10 @@ describe('a node that runs as an external program', () => {
     expect(detail).toMatchObject({ node: 'n2', code: 3 });
     const log = path.join(directory, String(trials), 'nodes', 'n2.log');
     await expect.poll(() => fs.readFileSync(log, 'utf8'), { timeout: 10_000 }).toContain('on fire');
-    const { restart, view } = world as ProcessesWorld;
+    const {
+      crashes: { restart },
+      view,
+    } = world as ProcessesWorld;
     expect(view('n2').state).toBe('exited');
     expect(await act((done) => restart('n2', done))).toMatchObject({ served: true });
   });
@@ -103,7 +114,10 @@ describe('a node that runs as an external program', () => {
       startMs: 300,
       ready: () => new Response('', { status }),
     };
-    const { kill, restart, view } = await start({ failure: (reason) => failures.push(reason.text) }, system);
+    const {
+      crashes: { kill, restart },
+      view,
+    } = await start({ failure: (reason) => failures.push(reason.text) }, system);
     status = 503;
     await act((done) => kill('n1', done));
     await act((done) => kill('n3', done));
@@ -176,7 +190,10 @@ describe('a server that leaves its command', () => {
     const file = (name: string): string => path.join(running.place('n2').directory, name);
     fs.writeFileSync(file('leave'), '');
     await expect.poll(() => fs.existsSync(file('left')), { timeout: 10_000 }).toBe(true);
-    if (fault !== null) expect(await act((done) => running[fault]('n2', done))).toMatchObject(evidence);
+    if (fault !== null)
+      expect(await act((done) => ({ ...running.crashes, ...running.pauses })[fault]('n2', done))).toMatchObject(
+        evidence,
+      );
     await expect
       .poll(() => failures, { timeout: 10_000 })
       .toEqual([[expect.stringMatching(`${told}.*${FOREGROUND}`), null]]);
@@ -195,7 +212,10 @@ describe('a server that leaves its command', () => {
 describe('a start', () => {
   it('waits for the node before it if asked to, and is a first start only on an empty disk', async () => {
     const steps: string[] = [];
-    const { kill, wipe, restart } = await start(
+    const {
+      crashes: { kill, restart },
+      wipe,
+    } = await start(
       { nodeEvent: ({ kind }) => kind === 'serving' && steps.push('ready') },
       {
         async startAll(startOne) {
