@@ -16,6 +16,7 @@ import { draws } from '../../seed/draw.ts';
 import { HOSTED_CAPABILITIES } from '../../world/capabilities.ts';
 import { type Operator, ORDER_ABILITIES, type Order } from '../../world/operator.ts';
 import { WORLD_MARKS } from '../../world/simulator/marks.ts';
+import { traitsOf } from '../../world/traits.ts';
 import { type HostedSystem, startHosted } from '../hosted-system.ts';
 import { checkingLeaders } from '../one-leader.ts';
 import type { Answer, Canary, ClientIdentity, Connection, RunningSystem, TrialSystem } from '../running-system.ts';
@@ -70,7 +71,7 @@ export const raft: TrialSystem = {
       connect: (world) => new RaftCluster(world, plan.seed, settings.attemptTimeoutMs),
     };
     // In the simulator, the invariant checker does this.
-    const checking = checkingLeaders(observer, watching.invariants && plan.world === 'processes');
+    const checking = checkingLeaders(observer, watching.invariants && !traitsOf(plan).showsNodeState);
     return startHosted(hosted, plan, settings, checking, watching);
   },
 };

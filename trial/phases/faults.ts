@@ -7,6 +7,7 @@ import { LinkTable } from '../../nemesis/links.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
 import { type Nemesis, startNemesis } from '../../nemesis/nemesis.ts';
 import { currentLeader } from '../../nemesis/targets.ts';
+import { traitsOf } from '../../world/traits.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { faultsOf } from '../spec/system-faults.ts';
 import type { Client, Trial } from './clients.ts';
@@ -73,7 +74,7 @@ export class FaultsPhase {
       this.#pacing = new Pacing(spec, world.clock);
       const timeUp = (): void => this.#stopAfterOvertime(0);
       // After a stall, Node may fire overdue timers out of order. One more turn lets the faults that were due begin first.
-      world.clock.after(spec.timeMs * MS, spec.world === 'simulator' ? timeUp : () => world.clock.after(0, timeUp));
+      world.clock.after(spec.timeMs * MS, traitsOf(spec).hasRealTime ? () => world.clock.after(0, timeUp) : timeUp);
       if (spec.idle) return;
       if (spec.clientsAfterMs === null) for (const client of clients.all) this.#schedule(client);
       else this.#joinLater(spec.clientsAfterMs);
@@ -98,7 +99,7 @@ export class FaultsPhase {
   /** Only links that can delay traffic count it cheaply. */
   #guessesLeader(): boolean {
     const { spec, system } = this.#trial;
-    const isWatched = spec.world === 'processes' && system.world.links?.abilities.includes('delay') === true;
+    const isWatched = traitsOf(spec).hasRealTime && system.world.links?.abilities.includes('delay') === true;
     const { hasStatus, roles } = systemOf(spec);
     const isTold = hasStatus && system.world.nodes.some((node) => system.operator.mayLead?.(node) ?? true);
     return isWatched && spec.nodes > 2 && spec.schedule.length > 0 && !isTold && roles === undefined;
@@ -147,7 +148,7 @@ export class FaultsPhase {
         const { nodes } = clients;
         if (spec.clientsMoveOn && answer.outcome === 'fail')
           clients.moveTo(client, nodes[(nodes.indexOf(client.home) + 1) % nodes.length]);
-        if (spec.world === 'processes' && client.count % OPERATIONS_PER_TURN_MAX === 0)
+        if (client.count % OPERATIONS_PER_TURN_MAX === 0 && traitsOf(spec).hasRealTime)
           clock.after(0, () => this.#schedule(client));
         else this.#schedule(client);
       });

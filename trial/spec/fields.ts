@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { ordealCommand } from '../../runtime/shell-word.ts';
-import { WORLD_KINDS } from '../../world/traits.ts';
+import { traitsOf, WORLD_KINDS } from '../../world/traits.ts';
 import { type Settings, withoutUndefined } from '../project/project.ts';
 import {
   appendingFlag,
@@ -168,7 +168,7 @@ const ALWAYS: readonly string[] = [
 export function runCommandOf(given: CompleteSpec): string {
   // Specs from before readers and bursts were the default have none.
   const older = { ...(given.faults.length > 0 && { readers: false }), bursts: false };
-  const spec = given.world === 'processes' ? { ...older, ...given } : given;
+  const spec = traitsOf(given).hasRealTime ? { ...older, ...given } : given;
   const named = Object.entries(spec).filter(([name]) => name in FIELDS);
   let fields: Fields = Object.fromEntries(named);
   // A given time would take away the overtime, and change the schedule.

@@ -7,6 +7,7 @@ import type { ScheduledFault } from '../../nemesis/schedule.ts';
 import { messageOf } from '../../runtime/user-answers.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { SystemSettings, TrialSystem } from '../../systems/running-system.ts';
+import { traitsOf } from '../../world/traits.ts';
 import { InputError, nearest, unknownName } from '../input-error.ts';
 import { BUILT_IN, type Definitions, modelOf, type Named, systemOf, undefinedName, workloadOf } from './definitions.ts';
 import { refuseUndecidable } from './expect.ts';
@@ -123,8 +124,8 @@ function defaultsOf(spec: Written, given: SpecInput, system: TrialSystem) {
     operationsPerKey: given.operationsPerKey ?? operationsPerKey,
     faults,
     // A spec with a schedule is complete, and keeps the clients that it had.
-    ...(spec.schedule === null && spec.world === 'processes' && faults.length > 0 && { readers: spec.readers ?? true }),
-    ...(spec.schedule === null && spec.world === 'processes' && { bursts: spec.bursts ?? true }),
+    ...(spec.schedule === null && traitsOf(spec).hasRealTime && faults.length > 0 && { readers: spec.readers ?? true }),
+    ...(spec.schedule === null && traitsOf(spec).hasRealTime && { bursts: spec.bursts ?? true }),
     spares: spec.spares ?? (losingFault({ ...spec, faults }, system) === undefined ? 0 : 1),
   };
 }

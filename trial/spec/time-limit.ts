@@ -1,3 +1,4 @@
+import { traitsOf } from '../../world/traits.ts';
 import type { CompleteSpec } from './schema.ts';
 
 /** The preflight, the recovery and the final reads may each take `recoveryMs`. */
@@ -14,7 +15,7 @@ const SIMULATED = { slackMs: 30_000, slowdown: 10, programStartMs: 10_000 };
 
 /** A trial that takes longer than this hangs. */
 export function limitMs(spec: CompleteSpec): number {
-  if (spec.world === 'processes') return longestMs(spec) + SLACK_MS;
+  if (traitsOf(spec).hasRealTime) return longestMs(spec) + SLACK_MS;
   const startMs = spec.definitions.systems.get(spec.system)?.runsPrograms ? spec.nodes * SIMULATED.programStartMs : 0;
   return startMs + SIMULATED.slowdown * spec.timeMs + spec.check.timeMs + SIMULATED.slackMs;
 }

@@ -4,7 +4,7 @@ import { MS } from '../../history/time-units.ts';
 import type { Fault } from '../../nemesis/fault.ts';
 import { drawSchedule, paceFor, type ScheduledFault, withFailovers } from '../../nemesis/schedule.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
-import type { WorldKind } from '../../world/traits.ts';
+import { traitsOf, type WorldKind } from '../../world/traits.ts';
 
 export const DEFAULT_TIME_MS = 20_000;
 export const DEFAULT_RECOVERY_MS = 30_000;
@@ -56,7 +56,7 @@ export function scheduleFor(
 }
 
 /** Simulated nodes elect within a short fault. */
-const canFailOver = ({ world, nodes }: Timed): boolean => world === 'processes' && nodes > 1;
+const canFailOver = (spec: Timed): boolean => traitsOf(spec).hasRealTime && spec.nodes > 1;
 
 function waitsForFailovers(spec: Timed, { hasStatus = false, failoverMs }: TrialSystem): boolean {
   return canFailOver(spec) && hasStatus && failoverMs !== 0 && spec.faultTimeMs === undefined;

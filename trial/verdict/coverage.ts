@@ -4,6 +4,7 @@ import type { Coverage } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type FaultRecord, groupOfEvent, type NodeEvent } from '../../history/trial-records.ts';
 import { killLosesUnsynced } from '../../nemesis/kill.ts';
+import { traitsOf } from '../../world/traits.ts';
 import type { NodeId, World } from '../../world/world.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import { systemOf } from '../spec/definitions.ts';
@@ -45,7 +46,8 @@ export class CoverageCounter {
     this.#killLosesUnsynced = killLosesUnsynced(world);
     const { links } = world;
     // Only proxies, which can close connections, see all traffic between nodes.
-    if (world.kind === 'simulator' || world.nodes.length === 1 || !links?.abilities.includes('close')) return;
+    if (!traitsOf({ world: world.kind }).hasRealTime || world.nodes.length === 1 || !links?.abilities.includes('close'))
+      return;
     this.#peersConnected = await new Promise((resolve) => {
       const cancel = world.clock.after(COUNTS_TIMEOUT_NS, () => resolve(null));
       links.counts((counts) => {

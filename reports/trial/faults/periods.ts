@@ -6,6 +6,7 @@
 import { groupBy } from '../../../history/lists.ts';
 import { cutsLink, type Strike, strikesOf } from '../../../history/strikes.ts';
 import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
+import { traitsOf } from '../../../world/traits.ts';
 import { field, numberField } from '../../json-field.ts';
 import { listed } from '../../wording.ts';
 import { inOrder } from '../nodes/timeline.ts';
@@ -48,7 +49,7 @@ function findPeriods({ faults, nodeEvents, trial }: Recorded): FaultPeriod[] {
     changes.toSorted((a, b) => a.at - b.at),
     ({ node }) => node,
   );
-  const togetherNs = trial.world === 'simulator' ? 0 : TOGETHER_NS;
+  const togetherNs = traitsOf(trial).hasRealTime ? TOGETHER_NS : 0;
   const periods = faults.flatMap((fault): FaultPeriod[] => {
     const strikes = strikesOf(fault);
     // Earlier versions did not record when a strike ended.

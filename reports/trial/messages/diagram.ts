@@ -4,6 +4,7 @@
  */
 
 import type { MessageRecord } from '../../../history/trial-records.ts';
+import { traitsOf } from '../../../world/traits.ts';
 import { html, type Markup } from '../../escape.ts';
 import { folded, paragraph, section } from '../../parts.ts';
 import { moment } from '../../times.ts';
@@ -38,7 +39,8 @@ export function messageDiagram(context: Context): Markup | null {
   const [few = [], more = []] = [FEW, MORE].map((max) =>
     chooseMessages(data.messages, data.nodeEvents, focus, max, [...decisive.keys()]),
   );
-  if (few.length === 0) return data.trial.world === 'processes' ? paragraph(NONE_KEPT, 'sequence-key') : null;
+  if (few.length === 0)
+    return data.trial.world !== null && !traitsOf(data.trial).repeats ? paragraph(NONE_KEPT, 'sequence-key') : null;
   const key = [
     `${count(few.length)} of ${plural(data.messageTotal ?? data.messages.length, 'recorded message')}, each at its arrival.`,
     'Time runs down, not to scale.',
