@@ -5,6 +5,7 @@ import { pageScript, pageStyle } from '../browser-bundle.ts';
 import { html, type Markup, trusted } from '../escape.ts';
 import { section } from '../parts.ts';
 import { staticPage } from '../static-page.ts';
+import { systemOfTrial } from '../tested-system.ts';
 import { scaleOf } from '../times.ts';
 import { shortened } from '../wording.ts';
 import { coreOf } from './core/selection.ts';
@@ -63,7 +64,8 @@ export function renderReport(data: TrialData): string {
     coverage(data, series),
     otherAnomalies(context),
   ];
-  const title = html`${shortened(verdictSentence(data), 90)} · ${shortened(data.trial.id, 40)}`;
+  const titleParts = [shortened(verdictSentence(data), 90), systemOfTrial(data.trial), shortened(data.trial.id, 40)];
+  const title = html`${titleParts.filter((part) => part !== null).join(' · ')}`;
   const body = html`${hasRecord ? html`<a class="skip" href="#timeline">Skip to the timeline</a>` : null}
 <main>
 ${head(data)}
