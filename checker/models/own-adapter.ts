@@ -5,6 +5,7 @@ import type { Model as CheckedModel } from '../porcupine-ts/src/model.ts';
 import { type HistoryModel, ModelError, perKey } from './history-model.ts';
 import { isObservedMismatch } from './mismatch.ts';
 import type { Judge, Model, OwnModel } from './own-model.ts';
+import { defaultKey } from './own-states.ts';
 import { UNKNOWN_TRAITS } from './traits.ts';
 import { verdictOfFindings, type WholeModel } from './whole/whole-model.ts';
 
@@ -14,11 +15,12 @@ export function adapted({ name, own }: OwnModel, operations: readonly Operation[
 
 /** It accepts every operation name in the history. */
 function ofModel(name: string, given: Model, operations: readonly Operation[]): HistoryModel {
+  const keyOf = defaultKey(name, () => given.init());
   const model: CheckedModel<unknown, Invocation, Json> = {
     name,
     init: () => given.init(),
     step: (state, input, output) => given.step(state, input, output),
-    key: (state) => given.key?.(state) ?? JSON.stringify(state),
+    key: (state) => given.key?.(state) ?? keyOf(state),
   };
   return {
     name,

@@ -183,7 +183,7 @@ export const partitionByConnected =
 export const describeOperation = <S, I, O>(model: Model<S, I, O>, input: I, output: O | undefined): string =>
   model.describe?.(input, output) ?? `${text(input)} → ${output === undefined ? '?' : text(output)}`;
 
-export const describeState = <S, I, O>(model: Model<S, I, O>, state: S): string =>
+export const describeState = <S, I, O>(model: GivenModel<S, I, O>, state: S): string =>
   model.describeState?.(state) ?? text(state);
 
 const text = (value: unknown): string => {

@@ -4,7 +4,10 @@
  * invalid return values.
  */
 
-import { type GivenModel, type Model, type ModelByEquality, type Partition, VETTED } from './model.ts';
+import { inspect } from 'node:util';
+import { describeState, type GivenModel, type Model, type ModelByEquality, type Partition, VETTED } from './model.ts';
+import { StateTexts } from './state-text.ts';
+import { nonJsonIn } from './value.ts';
 
 /**
  * @returns the model, with `key` added if missing and with functions that throw on invalid return values
@@ -25,9 +28,14 @@ export const usableModel = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O>
     init: () => initialOf(model),
     step: watchedStep(model),
     key: model.key === undefined ? keyByEquality(model) : watchedKey(model),
+    describeState: (state) =>
+      model.describeState === undefined && nonJsonIn(state) !== null ? shown(state) : describeState(model, state),
     ...(partition === undefined ? {} : { partition: watchedPartition(model, partition) }),
   };
 };
+
+const shown = (value: unknown): string =>
+  inspect(value, { compact: true, breakLength: Number.POSITIVE_INFINITY }).slice(0, 200);
 
 const isPromise = (value: unknown): boolean =>
   typeof value === 'object' && value !== null && typeof (value as { then?: unknown }).then === 'function';
@@ -72,13 +80,26 @@ const watchedStep = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O>['step'
   };
 };
 
-const watchedKey =
-  <S, I, O>(model: Model<S, I, O>): Model<S, I, O>['key'] =>
-  (state) => {
+const watchedKey = <S, I, O>(model: Model<S, I, O>): Model<S, I, O>['key'] => {
+  const texts = new StateTexts();
+  return (state) => {
     const key: unknown = model.key(state);
-    if (typeof key === 'string' || (typeof key === 'number' && !Number.isNaN(key))) return key;
+    if (typeof key === 'string') return omitsContents(key, state) ? `${key} ${texts.of(state)}` : key;
+    if (typeof key === 'number' && !Number.isNaN(key)) return key;
     throw new TypeError(`key of the model ${model.name} answers ${key}: expected a string or a number`);
   };
+};
+
+/** Whether a key seems to come from `String` or `JSON.stringify`, applied to something that these cannot show. */
+const omitsContents = (key: string, state: unknown): boolean => {
+  if (key.includes('[object ')) return true;
+  if (!/^(?:[[{]|null$)/.test(key) || nonJsonIn(state) === null) return false;
+  try {
+    return key.includes('{}') || key === JSON.stringify(state);
+  } catch {
+    return false;
+  }
+};
 
 /** Numbers the states in order of first appearance. */
 const keyByEquality = <S, I, O>(model: ModelByEquality<S, I, O>): Model<S, I, O>['key'] => {
