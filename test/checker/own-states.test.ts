@@ -132,3 +132,19 @@ describe("a user's model whose state holds", () => {
     agrees(async (operations) => inPackage(operations, { ...model, key: JSON.stringify })),
   );
 });
+
+describe('a step that changes its state', () => {
+  const changing: Model<{ held: Open }> = {
+    init: () => ({ held: new Open(0) }),
+    step(state, { f, value }, result) {
+      if (f === 'write') state.held.value = value as number;
+      return f === 'write' || result === state.held.value ? { ...state } : undefined;
+    },
+  };
+
+  it.each([{ key: JSON.stringify }, { key: String }, { equal: Object.is }])('is refused, with %o', (compared) =>
+    expect(() => inPackage(TWO_WRITES, { ...changing, ...compared })).toThrow(
+      'step of the model mine changed its state',
+    ),
+  );
+});

@@ -22,12 +22,16 @@ export const usableModel = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O>
   if (typeof model.key !== 'function' && typeof (model as ModelByEquality<S, I, O>).equal !== 'function')
     throw new TypeError(`the model ${model.name} has neither a function key nor a function equal: one is needed`);
   const { partition } = model;
+  const key = model.key === undefined ? keyByEquality(model) : watchedKey(model);
+  const texts = new StateTexts();
+  // A state that was changed in place still equals itself.
+  const snapshot = model.key === undefined ? (state: S) => texts.of(state) : key;
   return {
     ...model,
     [VETTED]: true,
     init: () => initialOf(model),
-    step: watchedStep(model),
-    key: model.key === undefined ? keyByEquality(model) : watchedKey(model),
+    step: refusingChanges(model.name, watchedStep(model), snapshot),
+    key,
     describeState: (state) =>
       model.describeState === undefined && nonJsonIn(state) !== null ? shown(state) : describeState(model, state),
     ...(partition === undefined ? {} : { partition: watchedPartition(model, partition) }),
@@ -77,6 +81,26 @@ const watchedStep = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O>['step'
       if (isPair(next) && !Array.isArray(initialOf(model))) complain('a pair that begins with a boolean');
     }
     return next;
+  };
+};
+
+/** A search returns to earlier states, so a step that changes one could give either verdict. */
+const refusingChanges = <S, I, O>(
+  name: string,
+  step: Model<S, I, O>['step'],
+  snapshot: (state: S) => string | number,
+): typeof step => {
+  let latest: S | undefined;
+  let before: string | number;
+  return (state, input, output) => {
+    if (Object(state) !== state) return step(state, input, output);
+    if (state !== latest) before = snapshot(state);
+    latest = state;
+    const next = step(state, input, output);
+    if (snapshot(state) === before) return next;
+    throw new TypeError(
+      `step of the model ${name} changed its state to ${shown(state)} on ${shown(input)}; return a changed copy instead`,
+    );
   };
 };
 
