@@ -1,11 +1,10 @@
 /** Gives a user's model or judge the form of the built-in ones. */
 
-import { type Invocation, isFinalRead, type Json, type Operation } from '../../history/operation.ts';
-import type { Model as CheckedModel } from '../porcupine-ts/src/model.ts';
-import { type HistoryModel, ModelError, perKey } from './history-model.ts';
+import { isFinalRead, type Operation } from '../../history/operation.ts';
+import { type HistoryModel, perKey } from './history-model.ts';
 import { isObservedMismatch } from './mismatch.ts';
+import { checkedModel, findingsOf } from './own-calls.ts';
 import type { Judge, Model, OwnModel } from './own-model.ts';
-import { defaultKey } from './own-states.ts';
 import { UNKNOWN_TRAITS } from './traits.ts';
 import { verdictOfFindings, type WholeModel } from './whole/whole-model.ts';
 
@@ -15,13 +14,7 @@ export function adapted({ name, own }: OwnModel, operations: readonly Operation[
 
 /** It accepts every operation name in the history. */
 function ofModel(name: string, given: Model, operations: readonly Operation[]): HistoryModel {
-  const keyOf = defaultKey(name, () => given.init());
-  const model: CheckedModel<unknown, Invocation, Json> = {
-    name,
-    init: () => given.init(),
-    step: (state, input, output) => given.step(state, input, output),
-    key: (state) => given.key?.(state) ?? keyOf(state),
-  };
+  const model = checkedModel(name, given);
   return {
     name,
     summary: '',
@@ -47,19 +40,11 @@ function ofJudge(name: string, judge: Judge): WholeModel {
     traits: UNKNOWN_TRAITS,
     judge(operations, options) {
       const began = performance.now();
-      try {
-        const findings = judge(operations);
-        if (typeof findings !== 'string' && !Array.isArray(findings))
-          throw new TypeError('it must return a list of findings, or a sentence');
-        // Nothing tells which findings of a user's judge are absences. A trial says when they may be.
-        const isAbsence = (options.cutShort ?? options.waitedMs) !== undefined;
-        const marked = typeof findings === 'string' ? findings : findings.map((one) => ({ isAbsence, ...one }));
-        return verdictOfFindings(name, operations, [marked], began, options);
-      } catch (error) {
-        throw new ModelError(
-          `the judge of the workload "${name}" threw: ${error instanceof Error ? error.message : error}`,
-        );
-      }
+      const findings = findingsOf(name, judge, operations);
+      // Nothing tells which findings of a user's judge are absences. A trial says when they may be.
+      const isAbsence = (options.cutShort ?? options.waitedMs) !== undefined;
+      const marked = typeof findings === 'string' ? findings : findings.map((one) => ({ isAbsence, ...one }));
+      return verdictOfFindings(name, operations, [marked], began, options);
     },
   };
 }

@@ -1,7 +1,7 @@
 /** Tells the states of a user's model apart, if the model has no `key`. */
 
-import { inspect } from 'node:util';
 import { StateTexts } from '../porcupine-ts/src/state-text.ts';
+import { shown } from '../porcupine-ts/src/usable-model.ts';
 import { ModelError } from './history-model.ts';
 
 /**
@@ -13,9 +13,8 @@ export function defaultKey(name: string, init: () => unknown): (state: unknown) 
   new StateTexts((part) => initialParts.add(part)).of(init());
   const texts = new StateTexts((part) => {
     if (typeof part === 'function' && initialParts.has(part)) return;
-    const shown = inspect(part, { depth: 0, breakLength: Number.POSITIVE_INFINITY });
     throw new ModelError(
-      `a state of the model ${name} holds ${shown}, whose contents cannot be compared: ` +
+      `a state of the model ${name} holds ${shown(part)}, whose contents cannot be compared: ` +
         'add key(state), which returns a string that is equal exactly when states are',
     );
   });

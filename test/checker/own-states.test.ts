@@ -148,3 +148,25 @@ describe('a step that changes its state', () => {
     ),
   );
 });
+
+it.each<[string, unknown]>([
+  [
+    'step of the model mine changed its state to [ 1 ]',
+    { init: () => [], step: (all: number[]) => all.push(1) && all },
+  ],
+  ['step of the model mine answers the error "no"', { init: () => 0, step: () => new Error('no') }],
+  ['step of the model mine answers true', { init: () => [], step: () => true }],
+  [
+    'step of the model mine answers a promise',
+    { init: () => 0, step: (at: number) => (at === 0 ? 1 : Promise.reject()) },
+  ],
+  ['init of the model mine answers undefined', { ...PLAIN, init() {} }],
+  ['"mine" returned false', () => false],
+  ["returned the finding 'lost'", () => ['lost']],
+  ["returned the finding { text: 'lost', operations: [ 1 ] }", () => [{ text: 'lost', operations: [1] }]],
+])('a mistake in a model or a judge is broken: %s', async (reason, own) =>
+  expect(await judged(TWO_WRITES, own as Model)).toMatchObject({
+    outcome: 'broken',
+    reasons: [expect.stringContaining(reason)],
+  }),
+);

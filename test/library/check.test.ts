@@ -101,11 +101,14 @@ describe("a user's own", () => {
     expect((await failureOf(inTurn(...writes, ['read', null, 1]), largest)).outcome).toBe('violation');
   });
 
-  it('model that throws is never a verdict', async () => {
+  it('model that throws is broken, and names the function', async () => {
     const step = (): never => {
       throw new Error('a typo');
     };
-    await expect(check(FINE, { ...largest, step })).rejects.toThrow(new Error('a typo'));
+    expect((await failureOf(FINE, { ...largest, step })).verdict).toMatchObject({
+      outcome: 'broken',
+      reasons: ['step of the model your model threw: a typo'],
+    });
   });
 
   it('judge passes, accuses in its own words, or says why it cannot decide', async () => {

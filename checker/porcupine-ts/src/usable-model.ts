@@ -38,7 +38,7 @@ export const usableModel = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O>
   };
 };
 
-const shown = (value: unknown): string =>
+export const shown = (value: unknown): string =>
   inspect(value, { compact: true, breakLength: Number.POSITIVE_INFINITY }).slice(0, 200);
 
 const isPromise = (value: unknown): boolean =>
@@ -53,14 +53,12 @@ const initialOf = <S, I, O>(model: GivenModel<S, I, O>): S => {
   return initial;
 };
 
-/**
- * Checks every result for null and false. Checks only the first result for promises and pairs, since a step returns those either always or
- * never.
- */
+/** Checks only the first result for a pair, since a step returns pairs either always or never. */
 const watchedStep = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O>['step'] => {
   let isFirst = true;
   let mayBeNull: boolean | null = null;
   let mayBeFalse: boolean | null = null;
+  let mayBeTrue: boolean | null = null;
   const complain = (answer: string): never => {
     throw new TypeError(
       `step of the model ${model.name} answers ${answer}; expected the next state, or undefined if the step is impossible`,
@@ -74,10 +72,15 @@ const watchedStep = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O>['step'
     } else if (next === false) {
       mayBeFalse ??= typeof initialOf(model) === 'boolean';
       if (!mayBeFalse) complain('false');
-    }
+    } else if (next === true) {
+      mayBeTrue ??= !(initialOf(model) instanceof Object);
+      if (!mayBeTrue) complain('true');
+    } else if (isPromise(next)) {
+      Promise.resolve(next).catch(() => {});
+      complain('a promise');
+    } else if (next instanceof Error) complain(`the error "${next.message}"`);
     if (isFirst && next !== undefined) {
       isFirst = false;
-      if (isPromise(next)) complain('a promise');
       if (isPair(next) && !Array.isArray(initialOf(model))) complain('a pair that begins with a boolean');
     }
     return next;
