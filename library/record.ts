@@ -2,9 +2,11 @@
 
 import { recordedAs } from '../checker/models/mismatch.ts';
 import type { Operation } from '../history/operation.ts';
+import { functionsIn } from '../history/operation-names.ts';
 import { inTime } from '../runtime/in-time.ts';
 import { isResponse } from '../runtime/user-answers.ts';
 import { type CallOutcome, failedCall, NonsenseError, outcomeOfCall } from '../systems/define/call-outcome.ts';
+import { type Body, TextValues } from '../systems/define/text-values.ts';
 import { type Argument, copied, keyOf, refuseKey, valueOfCall } from './recorded-arguments.ts';
 
 export interface RecordOptions {
@@ -23,6 +25,7 @@ interface Call extends Omit<Operation, 'index' | 'key' | 'value' | 'node'> {
   /** Undefined if the key cannot be recorded. */
   readonly key: string | null | undefined;
   readonly values: readonly Argument[];
+  readonly body?: Body | undefined;
 }
 
 interface Recording {
@@ -94,7 +97,7 @@ function recordCall(
   const end = (at: number, answer: CallOutcome): void => {
     if (answer.thrown instanceof NonsenseError) recording.nonsense ??= answer.thrown;
     const completedAt = Math.max(at, call.invokedAt);
-    Object.assign(call, recordedAs(f, answer), { completedAt });
+    Object.assign(call, recordedAs(f, answer), { completedAt, body: answer.body });
     // Never reuse a process whose operation may still take effect.
     if (call.outcome !== 'info') recording.idle.push({ process, since: completedAt });
   };
@@ -132,7 +135,7 @@ export async function recordedOperations(clients: readonly object[], isOwnModel:
   await inTime(Promise.all(joined.flatMap(({ pending }) => [...pending])), SETTLE_MS, 'no answer').catch(() => {});
   for (const { nonsense } of joined) if (nonsense !== null) throw nonsense;
   const start = Math.min(...joined.map(({ began }) => began));
-  return joined
+  const calls = joined
     .flatMap(({ calls }, at) => calls.map((call) => ({ ...call, process: call.process * joined.length + at })))
     .sort((a, b) => a.invokedAt - b.invokedAt)
     .map(({ key, values, invokedAt, completedAt, ...call }, index) => ({
@@ -144,4 +147,7 @@ export async function recordedOperations(clients: readonly object[], isOwnModel:
       completedAt: completedAt === null ? null : completedAt - start,
       node: null,
     }));
+  const texts = new TextValues(functionsIn(calls));
+  for (const call of calls) texts.invoked(call);
+  return calls.map(({ body, ...call }) => ({ ...call, result: texts.resultOf(call, call.result, body) }));
 }

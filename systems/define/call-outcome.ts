@@ -5,6 +5,7 @@ import { findsSomething } from '../../history/operation-names.ts';
 import { because, ReasonError } from '../../history/reasons/reason.ts';
 import { isResponse, messageOf } from '../../runtime/user-answers.ts';
 import type { Answer } from '../running-system.ts';
+import type { Body } from './text-values.ts';
 
 /** A client returned an invalid result: a mistake in the user's code, not in the system. */
 export class NonsenseError extends ReasonError {
@@ -13,6 +14,8 @@ export class NonsenseError extends ReasonError {
 
 export interface CallOutcome extends Completion, Pick<Answer, 'nullFor'> {
   readonly thrown?: unknown;
+  /** What the result was parsed from, if it may be meant as text. */
+  readonly body?: Body;
 }
 
 /** Never throws. Only the body of an HTTP response is awaited; any other answer is copied at once, before its owner can change it. */
@@ -26,9 +29,15 @@ export function failedCall(thrown: unknown): CallOutcome {
 }
 
 async function responded(f: string, response: Response): Promise<CallOutcome> {
-  if (response.status !== 404 || !findsSomething(f)) return returned(f, await bodyOf(response));
-  await response.text();
-  return { outcome: 'ok', result: null, error: null, nullFor: 'HTTP 404' };
+  if (response.status === 404 && findsSomething(f)) {
+    await response.text();
+    return { outcome: 'ok', result: null, error: null, nullFor: 'HTTP 404' };
+  }
+  const text = await textOf(response);
+  const type = response.headers.get('content-type') ?? '';
+  const outcome = returned(f, parsed(text));
+  if (outcome.outcome !== 'ok' || type.includes('json')) return outcome;
+  return { ...outcome, body: { text, claimsText: type.startsWith('text/') } };
 }
 
 function returned(f: string, value: unknown): CallOutcome {
@@ -48,11 +57,21 @@ function returned(f: string, value: unknown): CallOutcome {
 }
 
 export async function bodyOf(response: Response): Promise<Json> {
+  return parsed(await textOf(response));
+}
+
+async function textOf(response: Response): Promise<string> {
   const text = await response.text();
   if (!response.ok) throw new Error(`HTTP ${response.status}: ${text.slice(0, 200)}`);
+  return text;
+}
+
+function parsed(text: string): Json {
   if (text === '') return null;
   try {
-    return JSON.parse(text) as Json;
+    const value: Json = JSON.parse(text);
+    // A hexadecimal id such as 12e4567 is no number.
+    return typeof value === 'number' && !Number.isFinite(value) ? text : value;
   } catch {
     return text;
   }

@@ -10,6 +10,7 @@ import type { Answer, Connection } from '../running-system.ts';
 import { type CallOutcome, failedCall, jsonOf, NonsenseError, outcomeOfCall } from './call-outcome.ts';
 import { isMistake, watchingFetch } from './client-mistakes.ts';
 import type { Client, TransactionStep } from './system.ts';
+import type { TextValues } from './text-values.ts';
 
 type Outcome = Omit<Answer, 'node'>;
 
@@ -41,6 +42,7 @@ export interface ConnectionSettings {
   readonly folder?: string;
   readonly place?: string | undefined;
   readonly watcher?: ClientWatcher;
+  readonly texts?: TextValues;
 }
 
 export class UserConnection implements Connection {
@@ -75,7 +77,7 @@ export class UserConnection implements Connection {
   }
 
   invoke(operation: Invocation, timeoutNs: number, done: (answer: Answer) => void): void {
-    const { prefix = '', folder = '.', place: clientPlace, watcher } = this.#settings;
+    const { prefix = '', folder = '.', place: clientPlace, watcher, texts } = this.#settings;
     const tell = (outcome: Outcome): void => {
       this.#refusals = outcome.outcome === 'fail' ? this.#refusals + 1 : 0;
       if (this.#refusals > 0 && this.#refusals % REFUSALS_MAX === 0) this.close();
@@ -94,12 +96,14 @@ export class UserConnection implements Connection {
         const place = placeIn(error, folder) ?? clientPlace;
         return tell({ ...unsent, error: messageOf(error), noClient: 'threw', place, isMistake: isMistake(error) });
       }
+      texts?.invoked(operation);
       const answered = answerOf(connected.value, operation, prefix);
       this.#withinTime(answered, deadline - this.#clock.now(), (settled) => {
         if (settled === null) return tell({ outcome: 'info', result: null, error: 'timeout: no answer' });
-        const { thrown, ...outcome } = 'value' in settled ? settled.value : failedCall(settled.error);
+        const { thrown, body, ...outcome } = 'value' in settled ? settled.value : failedCall(settled.error);
         if (thrown instanceof NonsenseError) this.#onNonsense(thrown.reason);
-        if (outcome.outcome !== 'info') return tell(outcome);
+        const result = texts?.resultOf(operation, outcome.result, body) ?? outcome.result;
+        if (outcome.outcome !== 'info') return tell({ ...outcome, result });
         const place = placeIn(thrown, folder) ?? undefined;
         tell({ ...outcome, place, ...(isMistake(thrown) && { isMistake: true }) });
       });

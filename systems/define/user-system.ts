@@ -33,6 +33,7 @@ import { layoutOf, NODES_OF_ROLES_MAX } from './roles.ts';
 import { startNodes } from './start-nodes.ts';
 import { step } from './step.ts';
 import type { AnySystem, Client, ClientAccess, Cluster, Node, System } from './system.ts';
+import { TextValues } from './text-values.ts';
 import { operationsOf, UserConnection } from './user-client.ts';
 import { orderAbilitiesOf, UserOperator } from './user-operator.ts';
 
@@ -164,7 +165,7 @@ async function start(
       hadStatus: (id) => operator.answered.has(id),
       placeOf: (name) => placeOf(name, name === 'close' ? first : system) ?? `the system "${system.name}"`,
     });
-    const settings = { prefix, folder, place: placeOf('client'), watcher: outages };
+    const settings = { prefix, folder, place: placeOf('client'), watcher: outages, texts: new TextValues(operations) };
     const running: RunningSystem = {
       world,
       operator,
