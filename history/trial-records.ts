@@ -34,8 +34,15 @@ export interface NodeEvent {
   readonly appliedIndex: number | null;
   /** Depends on `kind`: exit code and last lines of output, clock offset and rate, … */
   readonly detail: Json;
-  /** Why the node's own status could not be used. Such an event breaks the trial, and is not recorded. */
-  readonly mistake?: string;
+  /** An event with a mistake breaks the trial, and is not recorded. */
+  readonly mistake?: NodeMistake;
+}
+
+/** A mistake in the file of a node. `name` is the function concerned. */
+export interface NodeMistake {
+  readonly name: string;
+  readonly cause: string;
+  readonly place?: string;
 }
 
 /** A part of a Raft node's log when a rule was broken. Of a node that was down, it is the last state in its memory. */

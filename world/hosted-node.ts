@@ -4,6 +4,7 @@
  */
 
 import type { Json } from '../history/operation.ts';
+import type { NodeMistake } from '../history/trial-records.ts';
 import type { NodeStatus } from './operator.ts';
 import type { NodeId, World } from './world.ts';
 
@@ -35,8 +36,8 @@ export interface HostedStatus extends Partial<NodeStatus> {
   readonly leader?: NodeId | null;
   readonly learners?: readonly NodeId[];
   readonly appliedIndex?: number;
-  /** Why the node's own status could not be used. */
-  readonly mistake?: string;
+  /** A mistake in the node's file: the function concerned, and what is wrong. */
+  readonly mistake?: NodeMistake;
 }
 
 /** The types in which a system's nodes differ from another's. */

@@ -1,6 +1,7 @@
 /** Runs the handlers of a user-defined node (node.ts) as a hosted node. */
 
 import type { Invocation, Json } from '../../history/operation.ts';
+import type { NodeMistake } from '../../history/trial-records.ts';
 import { messageOf } from '../../runtime/user-answers.ts';
 import type { Host } from '../../world/host.ts';
 import type { HostedNode, HostedStatus, NodeRequest, PeerFrame, Protocol } from '../../world/hosted-node.ts';
@@ -41,8 +42,7 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
   readonly #isRaft: boolean | undefined;
   /** The status after the last complete event. */
   #report: RaftReport = { role: 'running' };
-  /** What is wrong with the node's `status` function. */
-  #mistake: string | undefined;
+  #mistake: NodeMistake | undefined;
   #told: { readonly role: string; readonly term: number | undefined; readonly members: string | undefined } | undefined;
 
   constructor(
@@ -173,7 +173,7 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
   }
 
   #mistaken(mistake: string): RaftReport {
-    this.#mistake = mistake;
+    this.#mistake = { name: 'status', cause: mistake };
     return { role: `mistaken status: ${mistake}` };
   }
 

@@ -1,11 +1,13 @@
 /** Turns a user-defined node into a system that runs on processes and in the simulator. */
 
 import { because } from '../../history/reasons/reason.ts';
+import type { NodeMistake } from '../../history/trial-records.ts';
 import { HOSTED_CAPABILITIES } from '../../world/capabilities.ts';
 import type { HostedWorld } from '../../world/hosted-node.ts';
 import { type Operator, withoutOrders } from '../../world/operator.ts';
 import type { Core } from '../../world/simulator/core.ts';
 import type { Watch } from '../../world/simulator/watch.ts';
+import { traitsOf } from '../../world/traits.ts';
 import { type HostedSystem, startHosted } from '../hosted-system.ts';
 import { checkingLeaders } from '../one-leader.ts';
 import type { Answer, Connection, RunningSystem, SystemObserver, TrialSystem } from '../running-system.ts';
@@ -30,14 +32,13 @@ export function nodeSystem(definition: NodeDefinition, file: string): TrialSyste
     invariants: Object.keys(definition.invariants ?? {}),
     worlds: { processes: CAPABILITIES, simulator: CAPABILITIES },
     async start(plan, settings, observer, watching) {
-      const past = plan.world === 'simulator' ? importPastHost(file) : null;
+      const past = traitsOf(plan).repeats ? importPastHost(file) : null;
       if (past !== null) throw new Error(past);
       // This is misuse of the API, not a bug in the node's protocol, so the trial ends as broken.
       const onlyHost = new OnlyHost(file, (problem) => observer.failure(problem, null));
       let mistaken = false;
-      const onMistake = (cause: string): void => {
-        if (!mistaken)
-          observer.failure(because('function-failed', { name: 'status', system: definition.name, cause }), null);
+      const onMistake = (mistake: NodeMistake): void => {
+        if (!mistaken) observer.failure(because('function-failed', { ...mistake, system: definition.name }), null);
         mistaken = true;
       };
       const nodeEvent: SystemObserver['nodeEvent'] = (event) =>
@@ -63,8 +64,8 @@ export function nodeSystem(definition: NodeDefinition, file: string): TrialSyste
   };
 }
 
-function watchOf({ invariants }: NodeDefinition, core: Core, onMistake: (cause: string) => void): Watch {
-  const raft = new RaftWatch(core, onMistake);
+function watchOf({ invariants }: NodeDefinition, core: Core, onMistake: (mistake: NodeMistake) => void): Watch {
+  const raft = new RaftWatch(core, (cause) => onMistake({ name: 'status', cause }));
   return {
     onStart: (node) => raft.onStart(node),
     afterEvent(node) {
@@ -96,7 +97,7 @@ class NodeCluster implements RunningSystem {
 
   constructor(world: HostedWorld<DefinedProtocol>, { operations }: NodeDefinition, onlyHost: OnlyHost) {
     this.world = world;
-    this.withRealClock = world.kind === 'simulator' ? (work) => onlyHost.outside(work) : undefined;
+    this.withRealClock = traitsOf({ world: world.kind }).repeats ? (work) => onlyHost.outside(work) : undefined;
     this.operations = new Set(operations);
     const operator = withoutOrders(world.clock, (node) => {
       const status = world.status(node);
