@@ -12,6 +12,7 @@ import { type HostedSystem, startHosted } from '../hosted-system.ts';
 import { checkingLeaders } from '../one-leader.ts';
 import type { Answer, Connection, RunningSystem, SystemObserver, TrialSystem } from '../running-system.ts';
 import { DefinedNode, type DefinedProtocol } from './defined-node.ts';
+import { invariantCheck } from './invariants.ts';
 import type { NodeDefinition } from './node.ts';
 import { importPastHost, OnlyHost } from './only-host.ts';
 import { optionsSchema } from './options.ts';
@@ -66,25 +67,14 @@ export function nodeSystem(definition: NodeDefinition, file: string): TrialSyste
 
 function watchOf({ invariants }: NodeDefinition, core: Core, onMistake: (mistake: NodeMistake) => void): Watch {
   const raft = new RaftWatch(core, (cause) => onMistake({ name: 'status', cause }));
+  const checkInvariants = invariants && invariantCheck(invariants, core, onMistake);
   return {
     onStart: (node) => raft.onStart(node),
     afterEvent(node) {
       raft.afterEvent(node);
-      if (invariants !== undefined) checkInvariants(invariants, core);
+      checkInvariants?.();
     },
   };
-}
-
-function checkInvariants(invariants: NonNullable<NodeDefinition['invariants']>, core: Core): void {
-  const states = core.nodes.flatMap(({ id, life }) =>
-    life?.hosted instanceof DefinedNode ? [{ id, state: life.hosted.state() }] : [],
-  );
-  for (const [invariant, holds] of Object.entries(invariants)) {
-    const summary = holds(states);
-    if (typeof summary !== 'string') continue;
-    const nodes = states.map(({ id }) => id);
-    core.violated({ invariant, kind: 'safety', summary, nodes, event: core.events, at: core.now, facts: {} });
-  }
 }
 
 class NodeCluster implements RunningSystem {

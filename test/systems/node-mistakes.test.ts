@@ -1,0 +1,69 @@
+/** A mistake in a node's file makes the trial broken, and is named. It is never a pass, and never a crash of the store. */
+
+import { writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { simulateTrial } from '../../trial/simulate.ts';
+import { scratchDirectory } from '../history/scratch.ts';
+import { addFile, ownSpec } from '../own-definitions.ts';
+
+/** A correct register. `line` runs in the 50th request, which is after the preflight. */
+function nodeFile({ line = '', atStart = '', invariant = '() => {}', handlers = '' }): string {
+  const file = path.join(scratchDirectory(), 'node.mjs');
+  const text = `export default {
+    name: 'one', nodes: 1, operations: ['read', 'write'],
+    start(host) {
+      let [values, count, bytes] = [new Map(), 0, Uint8Array.of(1)]; ${atStart}
+      return {
+        request({ f, key, value }, reply) {
+          if (++count === 50) try { ${line} } catch {}
+          reply.ok(f === 'read' ? values.get(key) : void values.set(key, value));
+        },
+        state: () => count, ${handlers}
+      };
+    },
+    invariants: { mine: ${invariant} },
+  };`;
+  writeFileSync(file, text);
+  return file;
+}
+
+async function verdictOf(parts: Parameters<typeof nodeFile>[0]) {
+  const system = nodeFile(parts);
+  await addFile('system', system);
+  return (await simulateTrial(ownSpec({ seed: 1, world: 'simulator', system, faults: [], timeMs: 1000 }))).verdict;
+}
+
+async function expectBroken(parts: Parameters<typeof nodeFile>[0], ...words: string[]): Promise<void> {
+  const { outcome, reasons } = await verdictOf(parts);
+  expect(outcome).toBe('broken');
+  for (const word of words) expect(reasons[0]).toContain(word);
+}
+
+describe('an invariant', () => {
+  it('holds while it returns false, undefined, null, 0 or an empty text', async () => {
+    const invariant = "([{ state }]) => [false, undefined, null, 0, ''][state % 5]";
+    expect((await verdictOf({ invariant })).outcome).toBe('pass');
+  });
+
+  it('is broken by a text', async () =>
+    expect((await verdictOf({ invariant: "([{ state }]) => state > 9 && 'many'" })).outcome).toBe('violation'));
+
+  it.each([
+    ['true', 'returned true'],
+    ['[]', 'returned []'],
+    ["['a']", "returned [ 'a' ]"],
+    ["new Error('a')", 'returned the error "a"'],
+    ['Promise.reject()', 'returned a promise'],
+    ['NaN', 'returned NaN'],
+    ['typo', 'typo is not defined'],
+  ])('may not return %s', (result, words) =>
+    expectBroken({ invariant: `([{ state }]) => state > 9 && ${result}` }, 'the invariant "mine"', words),
+  );
+
+  it('that is written with every() is refused, even if it never holds', () =>
+    expectBroken({ invariant: '(nodes) => nodes.every(({ state }) => state < 0)' }, 'returned true'));
+
+  it('does not get a promise as a state', () =>
+    expectBroken({ handlers: 'async state() {}' }, 'state of', 'a promise'));
+});
