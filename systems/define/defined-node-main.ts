@@ -10,7 +10,7 @@ import { DefinedNode, type DefinedProtocol } from './defined-node.ts';
 import type { NodeDefinition } from './node.ts';
 
 const config = JSON.parse(process.argv[2] ?? '') as NodeConfig<DefinedProtocol>;
-const { file, options, id } = config.settings;
+const { file, id } = config.settings;
 const { default: definition } = await importUserModule(file);
 watchForStuck({ afterMs: STUCK_MS.again, folders: [path.dirname(file)], isFatal: true });
-runNode(config, (host) => new DefinedNode(definition as NodeDefinition, host, id, config.nodes, options));
+runNode(config, (host) => new DefinedNode(definition as NodeDefinition, host, id, config.nodes, config.settings));

@@ -1,10 +1,14 @@
 /** Runs the handlers of a user-defined node (node.ts) as a hosted node. */
 
+import path from 'node:path';
 import type { Invocation, Json } from '../../history/operation.ts';
 import type { NodeMistake } from '../../history/trial-records.ts';
-import { messageOf } from '../../runtime/user-answers.ts';
+import { throughJson } from '../../runtime/plain-data.ts';
+import { messageOf, shown } from '../../runtime/user-answers.ts';
+import { placeIn } from '../../runtime/user-file.ts';
 import type { Host } from '../../world/host.ts';
 import type { HostedNode, HostedStatus, NodeRequest, PeerFrame, Protocol } from '../../world/hosted-node.ts';
+import { checkedHost, checkedReply, type Refuse } from './checked-host.ts';
 import type { DefinedHost, Handlers, NodeDefinition, RaftReport, Reply } from './node.ts';
 import { type ShownLog, showsLog } from './raft/shown-state.ts';
 import { mistakeInStatus } from './raft/status-mistakes.ts';
@@ -36,12 +40,14 @@ const UNGUARDED: Guard = { handle: (call) => call(), mayUse: () => true };
 export class DefinedNode implements HostedNode<DefinedProtocol> {
   readonly #host: Host<DefinedProtocol>;
   readonly #id: string;
+  readonly #folder: string;
   readonly #nodes: readonly string[];
   readonly #guard: Guard;
   readonly #handlers: Handlers | undefined;
   readonly #isRaft: boolean | undefined;
   /** The status after the last complete event. */
   #report: RaftReport = { role: 'running' };
+  /** From its first mistake on, the node does nothing, so that clients see no effect of the mistake. */
   #mistake: NodeMistake | undefined;
   #told: { readonly role: string; readonly term: number | undefined; readonly members: string | undefined } | undefined;
 
@@ -50,7 +56,7 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
     host: Host<DefinedProtocol>,
     id: string,
     nodes: readonly string[],
-    options: DefinedHost['options'],
+    { file, options }: DefinedProtocol['settings'],
     guard = UNGUARDED,
   ) {
     this.#host = host;
@@ -58,7 +64,14 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
     this.#nodes = nodes;
     this.#guard = guard;
     this.#isRaft = definition.raft;
-    this.#handlers = guard.handle(() => definition.start(this.#hostOf(options)), definition.start);
+    this.#folder = path.dirname(file);
+    const start = (): Handlers => {
+      const handlers = definition.start(checkedHost(this.#hostOf(options), this.#refuse));
+      const mistake = mistakeInHandlers(handlers);
+      if (mistake !== null) this.#refuse('start', mistake);
+      return handlers;
+    };
+    this.#handlers = this.#run(start, definition.start);
     this.#tellStatus();
   }
 
@@ -68,7 +81,7 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
 
   onRequest(connection: number, { id, f, key, value }: DefinedProtocol['request']): void {
     const respond = (response: DefinedProtocol['response']): void => {
-      if (this.#guard.mayUse()) this.#host.respond(connection, response);
+      if (this.#mayAct()) this.#host.respond(connection, response);
     };
     const refused = (definite: boolean) => (message: string) =>
       respond({ id, ok: false, error: 'unavailable', definite, message });
@@ -79,15 +92,20 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
       notDone: refused(true),
       unknown: refused(false),
     };
-    this.#handle(() => this.#handlers?.request({ f, key, value }, reply), this.#handlers?.request);
+    // A node may fill its results into the value, which in the simulator belongs to the history.
+    const operation = { f, key, value: throughJson(value) };
+    this.#handle(
+      () => this.#handlers?.request(operation, checkedReply(reply, f, this.#refuse)),
+      this.#handlers?.request,
+    );
   }
 
   status(): HostedStatus {
     const { role, term = 0, members: voters = this.#nodes } = this.#report;
     if (this.#mistake !== undefined) return { role, term, voters, mistake: this.#mistake };
-    const shown = this.shownLog();
-    if (shown === undefined) return { role, term, voters };
-    const { log, commitIndex, firstIndex = 1 } = shown;
+    const state = this.shownLog();
+    if (state === undefined) return { role, term, voters };
+    const { log, commitIndex, firstIndex = 1 } = state;
     return { role, term, voters, firstIndex, lastIndex: firstIndex + log.length - 1, commitIndex };
   }
 
@@ -107,7 +125,7 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
     const id = this.#id;
     const called = <Given extends readonly unknown[]>(method: (...given: Given) => void) => {
       return (...given: Given): void => {
-        if (this.#guard.mayUse()) method(...given);
+        if (this.#mayAct()) method(...given);
       };
     };
     const callback = (done: () => void) => () => this.#handle(done, done);
@@ -154,17 +172,38 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
   }
 
   #handle(call: () => unknown, source: unknown): void {
-    this.#guard.handle(call, source);
+    this.#run(call, source);
     this.#tellStatus();
   }
 
+  #run<T>(call: () => T, source: unknown): T | undefined {
+    if (this.#mistake !== undefined) return undefined;
+    try {
+      return this.#guard.handle(call, source);
+    } catch (error) {
+      if (this.#mistake === undefined) throw error;
+      return undefined;
+    }
+  }
+
+  #mayAct(): boolean {
+    return this.#mistake === undefined && this.#guard.mayUse();
+  }
+
+  readonly #refuse: Refuse = (name, cause) => {
+    if (this.#mistake !== undefined) return;
+    const place = placeIn(new Error(), this.#folder);
+    this.#mistake = { name, cause, ...(place !== null && { place }) };
+    this.#report = { role: `mistaken ${name}: ${cause}` };
+    this.#tellStatus();
+  };
+
   #readStatus(): RaftReport {
-    if (this.#handlers === undefined) return this.#report;
+    if (this.#handlers === undefined || this.#mistake !== undefined) return this.#report;
     try {
       const report = this.#handlers.status === undefined ? { role: 'running' } : this.#handlers.status();
       const mistake = mistakeInStatus(report, this.#isRaft, this.#nodes);
       if (mistake !== null) return this.#mistaken(mistake);
-      this.#mistake = undefined;
       const role = report.role.toLowerCase();
       return role === report.role ? report : { ...report, role };
     } catch (error) {
@@ -173,8 +212,8 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
   }
 
   #mistaken(mistake: string): RaftReport {
-    this.#mistake = { name: 'status', cause: mistake };
-    return { role: `mistaken status: ${mistake}` };
+    this.#refuse('status', mistake);
+    return this.#report;
   }
 
   /** Reports a change of status immediately, for the display and for faults. */
@@ -187,6 +226,19 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
     this.#told = { role, term, members };
     this.#host.statusChanged(this.status());
   }
+}
+
+function mistakeInHandlers(handlers: Handlers | undefined): string | null {
+  if (typeof handlers?.request !== 'function')
+    return `it returned ${shown(handlers)}, not an object with the function "request"`;
+  for (const name of ['message', 'status'] as const) {
+    const handler: unknown = handlers[name] ?? null;
+    if (typeof handler === 'function') continue;
+    if (handler !== null) return `the handler "${name}" must be a function, not ${shown(handler)}`;
+    const misspelt = Object.keys(handlers).find((one) => one.toLowerCase() === `on${name}`);
+    if (misspelt !== undefined) return `the handler "${misspelt}" must be called "${name}"`;
+  }
+  return null;
 }
 
 /** Messages are counted and shown by their type, if they have one. */

@@ -2,6 +2,7 @@
 
 import { because } from '../../history/reasons/reason.ts';
 import type { NodeMistake } from '../../history/trial-records.ts';
+import { throughJson } from '../../runtime/plain-data.ts';
 import { HOSTED_CAPABILITIES } from '../../world/capabilities.ts';
 import type { HostedWorld } from '../../world/hosted-node.ts';
 import { type Operator, withoutOrders } from '../../world/operator.ts';
@@ -49,8 +50,8 @@ export function nodeSystem(definition: NodeDefinition, file: string): TrialSyste
         settings: { file, options: settings.options },
         // A node may change what it was sent.
         frames: 'copy',
-        createNode: (host, { id, options }) => new DefinedNode(definition, host, id, plan.nodes, options, onlyHost),
-        createWatch: (core) => watchOf(definition, core, onMistake),
+        createNode: (host, own) => new DefinedNode(definition, host, own.id, plan.nodes, own, onlyHost),
+        createWatch: (core) => watchOf(definition, core, onMistake, () => mistaken),
         connect: (world) => new NodeCluster(world, definition, onlyHost),
         around: (simulate) => onlyHost.during(simulate),
       };
@@ -65,12 +66,21 @@ export function nodeSystem(definition: NodeDefinition, file: string): TrialSyste
   };
 }
 
-function watchOf({ invariants }: NodeDefinition, core: Core, onMistake: (mistake: NodeMistake) => void): Watch {
+function watchOf(
+  { invariants }: NodeDefinition,
+  core: Core,
+  onMistake: (mistake: NodeMistake) => void,
+  isMistaken: () => boolean,
+): Watch {
   const raft = new RaftWatch(core, (cause) => onMistake({ name: 'status', cause }));
   const checkInvariants = invariants && invariantCheck(invariants, core, onMistake);
   return {
-    onStart: (node) => raft.onStart(node),
+    onStart(node) {
+      if (!isMistaken()) raft.onStart(node);
+    },
     afterEvent(node) {
+      // A call that was not carried out may have left the node in any state.
+      if (isMistaken()) return;
       raft.afterEvent(node);
       checkInvariants?.();
     },
@@ -109,7 +119,7 @@ class NodeCluster implements RunningSystem {
           const { response } = result;
           if (!response.ok)
             return tell({ outcome: response.definite ? 'fail' : 'info', result: null, error: response.message });
-          tell({ outcome: 'ok', result: response.result, error: null });
+          tell({ outcome: 'ok', result: throughJson(response.result), error: null });
         });
       },
       close: () => {},

@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { simulateTrial } from '../../trial/simulate.ts';
+import { ordealIn } from '../cli/command.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 import { addFile, ownSpec } from '../own-definitions.ts';
 
@@ -67,3 +68,48 @@ describe('an invariant', () => {
   it('does not get a promise as a state', () =>
     expectBroken({ handlers: 'async state() {}' }, 'state of', 'a promise'));
 });
+
+describe('a wrong call of the host', () => {
+  it.each([
+    ["host.disk.append('log', 'text')", 'disk.append', "'text'"],
+    ["host.disk.append('a/b', bytes)", 'disk.append', "'a/b'"],
+    ["host.disk.replace('log', [1], () => {})", 'disk.replace', '[ 1 ]'],
+    ["host.disk.sync('log')", 'disk.sync', 'undefined'],
+    ["host.disk.truncate('log', -1)", 'disk.truncate', '-1'],
+    ["host.disk.replace('log', bytes, () => {}); host.disk.append('log', bytes)", 'disk.append', 'being replaced'],
+    ["host.disk.append('log', bytes); host.disk.read('log')", 'disk.read', 'unsynced'],
+    ["host.send('n7', 1)", 'host.send', "'n7'"],
+    ["host.send('n1', { values })", 'host.send', 'Map('],
+    ["const a = []; a.push(a); host.send('n1', a)", 'host.send', 'contains itself'],
+    ['host.after(() => {}, 5)', 'host.after', 'Function'],
+    ["host.random('timer', 'n1')", 'host.random', "'n1'"],
+    ['reply.ok([NaN])', 'reply.ok', 'NaN'],
+  ])('is named with its line, although the node would catch an error: %s', (line, name, value) =>
+    expectBroken({ line }, `${name} of the system`, value, 'node.mjs:7'),
+  );
+
+  it.each([{ line: 'reply.ok(1n)' }, { atStart: 'host.disk.read(1n).length;' }])(
+    'is named on processes too: %o',
+    async (parts) => {
+      const file = nodeFile(parts);
+      const { code, out } = await ordealIn(path.dirname(file), 'run', '--system', file, '--faults', 'none', '--json');
+      expect([code, out]).toEqual([4, expect.stringMatching(/1n \(see node\.mjs:\d/)]);
+    },
+  );
+
+  it('is told from calls that are only unusual', async () => {
+    const line = `host.log(values); host.nodes.pop(); host.random('once'); host.after(-1, () => {});
+      host.send('n1', { bytes: Buffer.of(1), reply, none: undefined });
+      host.disk.replace('log', bytes, () => {
+        host.disk.append('log', bytes);
+        host.disk.sync('log', () => host.disk.read('log'));
+      });
+      return reply.notDone(new Error('busy'));`;
+    expect((await verdictOf({ line })).outcome).toBe('pass');
+  });
+});
+
+it.each([
+  [{ atStart: 'return;' }, 'it returned undefined'],
+  [{ handlers: 'onMessage() {}' }, 'must be called "message"'],
+])('start must return handlers: %o', (parts, words) => expectBroken(parts, 'start of the system', words));

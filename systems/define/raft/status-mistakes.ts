@@ -16,6 +16,7 @@ export function mistakeInStatus(
     return 'it must return an object with a "role", at once';
   if (typeof report.role !== 'string') return `"role" must be a string such as 'leader'; ${fieldsOf(report)}`;
   if (report.members !== undefined && !Array.isArray(report.members)) return '"members" must be an array of names';
+  if (typeof report.term === 'bigint') return `"term" must be a number, not ${report.term}n`;
   if (isRaft === false) return null;
   const hasVote = voteOf(report) !== undefined;
   const showsState =
