@@ -7,13 +7,13 @@ import type { Judge, Model } from '../checker/models/own-model.ts';
 import { ownModel } from '../checker/models/registry.ts';
 import { unlessVacuous } from '../checker/vacuous.ts';
 import type { Verdict } from '../checker/verdict.ts';
-import type { Operation } from '../history/operation.ts';
 import { renderReport } from '../reports/trial/report.ts';
 import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
 import { trialOfHistory } from '../reports/trial/trial-data.ts';
 import { provenance } from '../trial/provenance.ts';
 import { expectationsIn } from '../trial/spec/expect.ts';
 import { OrdealError } from './failure.ts';
+import { type ListedOperation, listedOperations } from './listed-operations.ts';
 import { isRecorded, recordedOperations } from './record.ts';
 
 export interface CheckOptions {
@@ -30,18 +30,7 @@ export interface CheckOptions {
   readonly reports?: string;
 }
 
-/** An operation with the fields of an NDJSON line. `index` defaults to its position, `outcome` to 'info', and the rest to null. */
-export type ListedOperation = Pick<Operation, 'process' | 'f' | 'invokedAt'> & Partial<Operation>;
-
-const LEFT_OUT = {
-  key: null,
-  value: null,
-  outcome: 'info',
-  result: null,
-  error: null,
-  completedAt: null,
-  node: null,
-} as const;
+export type { ListedOperation };
 
 /**
  * Checks one recorded client, a list of them, or a list of operations, and rejects with OrdealError unless it passes. The model is detected by
@@ -56,7 +45,7 @@ export async function check(
     throw new TypeError('the second argument of check() is a model, by name or with init and step; options come third');
   const operations =
     Array.isArray(history) && !history.some(isRecorded)
-      ? (history as readonly ListedOperation[]).map(completed)
+      ? await listedOperations(history, typeof model !== 'string')
       : await recordedOperations([history].flat(), typeof model !== 'string');
   const chosen = typeof model === 'string' ? model : ownModel(model.name || 'your model', model);
   const options = {
@@ -78,11 +67,4 @@ export async function check(
     throw new OrdealError(`${sentence}\nNo report: ${(error as Error).message}`, verdict, verdict.outcome, null);
   }
   throw new OrdealError(sentence, verdict, verdict.outcome, page);
-}
-
-function completed(listed: ListedOperation, index: number): Operation {
-  const missing = (['f', 'invokedAt'] as const).find((field) => (listed?.[field] ?? null) === null);
-  if (missing !== undefined) throw new TypeError(`check: the operation at position ${index} has no "${missing}"`);
-  const given = Object.entries(listed).filter(([, value]) => value !== undefined);
-  return { ...LEFT_OUT, index, ...(Object.fromEntries(given) as ListedOperation) };
 }

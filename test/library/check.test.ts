@@ -1,7 +1,16 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { check, type Json, type Judge, type ListedOperation, type Model, OrdealError } from '../../index.ts';
+import {
+  check,
+  checkFiles,
+  type Json,
+  type Judge,
+  type ListedOperation,
+  type Model,
+  OrdealError,
+} from '../../index.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
 /** One call after another, by two clients in turn. */
@@ -70,6 +79,45 @@ it('a weaker promise accepts what only linearizability forbids', async () => {
 });
 
 describe('a list of operations', () => {
+  it('is judged or refused as the same lines in a file are', () => {
+    const reports = scratchDirectory();
+    const file = join(reports, 'history.ndjson');
+    const changes = fc.constantFrom<object>(
+      ...['success', 'OK', 'done?', true, null, undefined].map((outcome) => ({ outcome })),
+      ...[null, 0, 999, 'late'].map((completedAt) => ({ completedAt })),
+      ...[{ process: undefined }, { process: 'a' }, { index: 0 }, { key: 1 }, { result: false }, { reslt: 1 }],
+    );
+    return fc.assert(
+      fc.asyncProperty(fc.constantFrom(FINE, STALE), fc.nat(2), changes, async (history, position, change) => {
+        const list = history.map((one, at) => (at === position ? { ...one, ...change } : one));
+        writeFileSync(file, list.map((one) => `${JSON.stringify(one)}\n`).join(''));
+        const { outcome = 'broken' } = await check(list, 'auto', { reports }).catch((error) => error);
+        expect(outcome).toBe((await checkFiles(file).next()).value.outcome);
+      }),
+      {
+        numRuns: 50,
+        examples: [
+          [STALE, 2, { outcome: 'success' }],
+          [STALE, 2, { outcome: undefined }],
+        ],
+      },
+    );
+  });
+
+  it("reaches a user's judge with its own names, values and times", async () => {
+    const list = inTurn(['set', ':a', 7], ['poll', null, 2 ** 60]).map((one) => ({
+      ...one,
+      invokedAt: one.invokedAt + 0.5,
+    }));
+    await check(list, (history) => {
+      expect(history).toMatchObject(list);
+      return [];
+    });
+  });
+
+  it("may have a driver's OK as the result of a write", async () =>
+    expect((await check(inTurn(['write', 1, 'OK'], ['read', null, 1]))).outcome).toBe('pass'));
+
   it('may be in any order', async () => {
     expect((await check([...FINE].reverse())).outcome).toBe('pass');
     expect((await failureOf([...STALE].reverse())).outcome).toBe('violation');
@@ -128,6 +176,7 @@ it.each<[string, unknown[]]>([
   ['the operation at position 0 has no "invokedAt"', [[{ process: 0, f: 'read' }]]],
   ['options come third', [FINE, { timeMs: 5 }]],
   ['options come third', [FINE, null]],
+  ['position 0 holds NaN', [inTurn(['read', null, Number.NaN])]],
   ['did you mean "sequential"', [FINE, 'auto', { expect: 'sequental' }]],
 ])('wrong use is no verdict, and says: %s', async (message, given) => {
   const error = await check(...(given as Parameters<typeof check>)).catch((thrown) => thrown);
