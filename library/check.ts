@@ -2,7 +2,7 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { judge } from '../checker/judge.ts';
+import type { JudgeOptions } from '../checker/judge-options.ts';
 import type { Judge, Model } from '../checker/models/own-model.ts';
 import { ownModel } from '../checker/models/registry.ts';
 import { unlessVacuous } from '../checker/vacuous.ts';
@@ -15,6 +15,7 @@ import { expectationsIn } from '../trial/spec/expect.ts';
 import { OrdealError } from './failure.ts';
 import { type ListedOperation, listedOperations } from './listed-operations.ts';
 import { isRecorded, recordedOperations } from './record.ts';
+import { inSessions, judgeSessions, type Sessions } from './sessions.ts';
 
 export interface CheckOptions {
   /**
@@ -43,10 +44,6 @@ export async function check(
 ): Promise<Verdict> {
   if (typeof model !== 'string' && typeof model !== 'function' && typeof model?.step !== 'function')
     throw new TypeError('the second argument of check() is a model, by name or with init and step; options come third');
-  const operations =
-    Array.isArray(history) && !history.some(isRecorded)
-      ? await listedOperations(history, typeof model !== 'string')
-      : await recordedOperations([history].flat(), typeof model !== 'string');
   const chosen = typeof model === 'string' ? model : ownModel(model.name || 'your model', model);
   const options = {
     model: chosen,
@@ -54,7 +51,9 @@ export async function check(
     ...(cutShort && { cutShort }),
     ...(expect !== undefined && { expect: expectationsIn(expect) }),
   };
-  const verdict = unlessVacuous(await judge(operations, options), operations, chosen);
+  const sessions = await sessionsOf(history, options);
+  const { operations } = sessions;
+  const verdict = unlessVacuous(await judgeSessions(sessions, options), operations, chosen);
   if (verdict.outcome === 'pass') return verdict;
   const name = `history-${new Date().toISOString().replace(/\D/g, '').slice(0, 17)}`;
   const data = trialOfHistory(name, operations, verdict, { ...provenance() }, []);
@@ -67,4 +66,12 @@ export async function check(
     throw new OrdealError(`${sentence}\nNo report: ${(error as Error).message}`, verdict, verdict.outcome, null);
   }
   throw new OrdealError(sentence, verdict, verdict.outcome, page);
+}
+
+async function sessionsOf(history: object, options: JudgeOptions): Promise<Sessions> {
+  const isOwnModel = typeof options.model !== 'string';
+  if (Array.isArray(history) && !history.some(isRecorded))
+    return { operations: await listedOperations(history, isOwnModel), areSplit: false };
+  const clients = [...new Set([history].flat())];
+  return inSessions(await recordedOperations(clients, isOwnModel), ({ process }) => process % clients.length, options);
 }

@@ -125,9 +125,12 @@ function recordCall(
 
 export const isRecorded = (client: object): boolean => recordings.has(client);
 
-/** The operations of these clients so far, as one history. Rejects if an argument or an answer cannot be recorded. */
+/**
+ * The operations of these clients so far, as one history. A process, modulo the number of clients, is the position of
+ * its client. Rejects if an argument or an answer cannot be recorded.
+ */
 export async function recordedOperations(clients: readonly object[], isOwnModel: boolean): Promise<Operation[]> {
-  const joined = [...new Set(clients)].map((client) => {
+  const joined = clients.map((client) => {
     const recording = recordings.get(client);
     if (recording !== undefined) return recording;
     throw new TypeError('check expects the result of record(), a list of such results, or a list of operations');

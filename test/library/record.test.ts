@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { check, type Model, NotDone, type OrdealError, record } from '../../index.ts';
 
@@ -204,4 +205,47 @@ describe('recorded keys', () => {
   it.each([new Map([[1, 2]]), Symbol('a'), () => {}])('%o is refused, because it looks like others', async (key) =>
     expect(await readsFirstValue(key, 'b')).toContain('a key that cannot be recorded'),
   );
+});
+
+describe('the session of a recorded client', () => {
+  type Write = { readonly key: string; readonly times: 'out' | 'in' };
+  /** The writes of a batch overlap. Then both keys are read. */
+  async function outcomeAfter(batches: Write[][], losesA: boolean, promise: string): Promise<string> {
+    const data = new Map<string, number>();
+    let count = 0;
+    const store = record({
+      async write(key: string, value: number, { times }: Write) {
+        if (times === 'out') throw new Error('timeout');
+        data.set(key, value);
+      },
+      read: async (key: string) => (losesA && key === 'a' ? null : data.get(key)),
+    });
+    for (const batch of batches) await Promise.allSettled(batch.map((one) => store.write(one.key, ++count, one)));
+    await store.write('b', ++count, b);
+    for (const key of ['a', 'b']) await store.read(key);
+    return (await check(store, 'register', { reports, expect: promise }).catch((error) => error)).outcome;
+  }
+  const [a, b, timeout] = [
+    { key: 'a', times: 'in' },
+    { key: 'b', times: 'in' },
+    { key: 'a', times: 'out' },
+  ] as const;
+
+  it('outlasts overlapping calls on other keys, and a timeout', async () => {
+    expect(await outcomeAfter([[a, b]], true, 'read-your-writes')).toBe('violation');
+    expect(await outcomeAfter([[a], [timeout]], true, 'read-your-writes')).toBe('violation');
+  });
+
+  it('never hides a lost write, and never fails a correct store', () => {
+    const batches = fc.array(fc.array(fc.constantFrom<Write>(a, b, timeout), { maxLength: 3 }), { maxLength: 3 });
+    const promises = fc.constantFrom('read-your-writes', 'sequential', 'sequential-across-keys');
+    return fc.assert(
+      fc.asyncProperty(batches, promises, async ([first = [], ...rest], promise) => {
+        const all = [[...first, a], ...rest];
+        expect(await outcomeAfter(all, false, promise)).toBe('pass');
+        expect(await outcomeAfter(all, true, promise)).toMatch(/violation|unknown/);
+      }),
+      { numRuns: 30 },
+    );
+  });
 });
