@@ -19,6 +19,7 @@ import { dirname, join, resolve } from 'node:path';
 import { Command } from 'commander';
 import { exitCodeOf } from '../history/outcome.ts';
 import { openSqlite } from '../history/store/sqlite.ts';
+import { testedSystem } from '../reports/tested-system.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { refusalOfEquipment } from '../world/processes/machine/world.ts';
 import { refusalOfSimulator } from '../world/simulator/programs/site.ts';
@@ -27,7 +28,7 @@ import { print, printJson } from './print.ts';
 
 interface Finding {
   readonly ok: boolean;
-  /** Some faults are not available. */
+  /** Worth a note, but the machine can run trials. */
   readonly limited?: true;
   readonly name: string;
   readonly found: string;
@@ -53,6 +54,7 @@ export function doctorCommand(finished: (exitCode: number) => void): Command {
         optional('faketime', 'faketime', 'a shifted clock works', '"clock"'),
         await simulator(),
         machine(),
+        await configuration(),
       ];
       const ok = findings.every((finding) => finding.ok);
       if (options.json) printJson({ ok, findings });
@@ -164,6 +166,17 @@ async function simulator(): Promise<Finding> {
   const [name, refusal] = ['simulator', await refusalOfSimulator()];
   if (refusal === null) return { ok: true, name, found: 'cc and ptrace work: Maelstrom programs can be simulated' };
   return { ok: true, limited: true, name, found: `Maelstrom programs run on real processes only: ${refusal}` };
+}
+
+/** The exit code is about the machine, so a mistake in the configuration is only a note. */
+async function configuration(): Promise<Finding> {
+  const { openProject, specFieldsOf, testedIn } = await import('../trial/project/project.ts');
+  const finding = attempt('project', () => {
+    const project = openProject();
+    const system = testedSystem(specFieldsOf(testedIn(project)));
+    return `${project.file ?? 'no configuration'}: commands test ${system}`;
+  });
+  return finding.ok ? finding : { ...finding, ok: true, limited: true };
 }
 
 function machine(): Finding {

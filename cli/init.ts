@@ -78,7 +78,7 @@ export function initCommand(finished: (exitCode: number) => void): Command {
         example !== undefined
           ? exampleFiles(example)
           : client !== undefined
-            ? clientFiles(client)
+            ? clientFiles(client, directory)
             : starter || system === true
               ? starterFiles(directory)
               : await projectFiles(directory, { ...target, system }, network);

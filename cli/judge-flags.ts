@@ -1,13 +1,9 @@
-/** The flags that say what judges a history file. `check`, `import`, `repro` and `shrink` share them. */
-
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { type Command, Option } from 'commander';
 import { anyModelFor, isBuiltInModel, MODEL_NAMES } from '../checker/models/registry.ts';
 import { unusedSetting } from '../checker/models/settings.ts';
 import { type HistoryReading, type JudgeNames, optionsOf, readingOf } from '../trial/imported/history-reading.ts';
 import { InputError, unknownName } from '../trial/input-error.ts';
-import { CONFIG_FILE, projectRoot } from '../trial/project/root.ts';
+import { CONFIG_FILE, configsIn, projectRoot } from '../trial/project/root.ts';
 import type { Defined } from '../trial/spec/definitions.ts';
 import { isFileName } from '../trial/spec/file-name.ts';
 import { appendingFlag } from '../trial/spec/flag-values.ts';
@@ -52,8 +48,7 @@ export async function judgingFor(flags: JudgeFlags, settings: Omit<HistoryReadin
   return { asked, options };
 }
 
-const isConfigured = ({ config }: JudgeFlags): boolean =>
-  config !== undefined || existsSync(join(projectRoot(), CONFIG_FILE));
+const isConfigured = ({ config }: JudgeFlags): boolean => config !== undefined || configsIn(projectRoot()).length > 0;
 
 export const needsProject = (flags: JudgeFlags): boolean =>
   isConfigured(flags) || flags.workload !== undefined || isFileName(flags.model ?? '');

@@ -1,11 +1,11 @@
 /** Flags that say which of the project's files a command uses. */
 
 import { type Command, Option } from 'commander';
-import { CONFIG_FILE } from '../trial/project/root.ts';
+import { CONFIG_FILE, CONFIG_FILES } from '../trial/project/root.ts';
 import { settingFlag } from '../trial/spec/flag-values.ts';
 
 export const configOption = (): Option =>
-  new Option('--config <file>', `the project's configuration (default: the nearest ${CONFIG_FILE})`);
+  new Option('--config <file>', `the project's configuration (default: the nearest ${CONFIG_FILES.join(' or ')})`);
 
 /** For commands that run a recorded trial again. */
 export function withRerunFlags(command: Command): Command {

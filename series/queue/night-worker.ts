@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { ProjectFlags } from '../../trial/project/project.ts';
-import { CONFIG_FILE } from '../../trial/project/root.ts';
+import { configName } from '../../trial/project/root.ts';
 import type { Definitions } from '../../trial/spec/definitions.ts';
 import { requireEquipment } from '../../trial/spec/possible-faults.ts';
 import type { WorldKind } from '../../world/traits.ts';
@@ -51,7 +51,7 @@ export async function acceptNight(
   const { items, definitions, ...own } = usual?.hash === hash ? usual : await planFor({ system, node, workload });
   if (own.hash !== hash)
     throw new Error(
-      `the worker plans another night (${own.hash}) than the sender (${hash}): its ${CONFIG_FILE}, its corpus, its flags or the faults that its machine allows differ`,
+      `the worker plans another night (${own.hash}) than the sender (${hash}): its ${configName()}, its corpus, its flags or the faults that its machine allows differ`,
     );
   for (const item of items) if (item.kind === 'trial') requireEquipment(item.spec);
   const canaries = new Map<string, SentResult>();

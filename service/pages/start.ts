@@ -23,7 +23,7 @@ export function startPage(given: unknown, own: readonly Offer[] = [], definition
     throw new Problem(
       404,
       'no-such-system',
-      'this service has no such system: name it in ordeal.yaml, or with `ordeal serve --allow`',
+      'this service has no such system: name it in the configuration, or with `ordeal serve --allow`',
     );
   const links = offers.map(
     ({ system }) =>

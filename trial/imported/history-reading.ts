@@ -5,6 +5,7 @@ import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { isBuiltInModel } from '../../checker/models/registry.ts';
 import type { Judging } from '../../checker/verdict.ts';
 import { InputError } from '../input-error.ts';
+import { configName } from '../project/root.ts';
 import type { Defined } from '../spec/definitions.ts';
 import { expectationsIn } from '../spec/expect.ts';
 import { isFileName } from '../spec/file-name.ts';
@@ -41,6 +42,6 @@ export function optionsOf<T extends Judging>({ model, workload, definitions, ...
   if (found !== undefined && (typeof found !== 'string' || isBuiltInModel(model))) return { ...rest, model: found };
   const [role, name] = workload === undefined ? ['model', model] : ['workload', workload];
   throw new InputError(
-    `only the ${role} ${name} can judge this history, and it is not loaded: name its file with --${role} or in ordeal.yaml`,
+    `only the ${role} ${name} can judge this history, and it is not loaded: name its file with --${role} or in ${configName()}`,
   );
 }

@@ -9,7 +9,7 @@ import { findSystemFiles } from './find-system.ts';
 import { installCommands, manifestOf, pnpmFolder } from './install-steps.ts';
 import { type Network, networkFor } from './network.ts';
 import { loadTarget, networkOf, openProject, respelled, specFieldsOf, type Target, targetsOf } from './project.ts';
-import { CONFIG_FILE, chooseRoot, foldersUp } from './root.ts';
+import { chooseRoot, configName, foldersUp } from './root.ts';
 import { configTemplate, SCHEMA_FILE, WORKFLOW_FILE, workflowTemplate } from './templates.ts';
 
 export interface NewFiles {
@@ -23,6 +23,7 @@ export interface NewFiles {
 export async function projectFiles(directory: string, given: Target, network?: Network): Promise<NewFiles> {
   const root = path.resolve(directory);
   chooseRoot(root);
+  const file = configName(root);
   const { system, node, set, workload, model } = respelled(given, root);
   const isGiven = (system ?? set ?? workload ?? model ?? network) !== undefined;
   const existing = isGiven ? null : openProject().config;
@@ -44,14 +45,14 @@ export async function projectFiles(directory: string, given: Target, network?: N
   const approval = pnpm === undefined ? null : sqliteApproval(pnpm);
   return {
     files: [
-      ...(kept === null ? [[CONFIG_FILE, configTemplate({ ...target, definitions }, network)] as const] : []),
+      ...(kept === null ? [[file, configTemplate({ ...target, definitions }, network)] as const] : []),
       [SCHEMA_FILE, configJsonSchema()],
       [path.relative(root, path.join(top, WORKFLOW_FILE)), workflow],
     ],
     notes: [
       tested.length === 0
         ? "No system file was found, so this tests Ordeal's built-in cluster. To test your store: init --force --system FILE"
-        : `${CONFIG_FILE} tests ${tested.map((name) => (name === `./${CONFIG_FILE}` ? 'the system that it describes' : name)).join(', ')}. Check the workflow's install steps, and try: npx ordeal run`,
+        : `${file} tests ${tested.map((name) => (name === `./${file}` ? 'the system that it describes' : name)).join(', ')}. Check the workflow's install steps, and try: npx ordeal run`,
       ...((devDependencies?.ordeal ?? dependencies?.ordeal) === undefined
         ? ['The workflow needs Ordeal among the devDependencies in package.json.']
         : []),

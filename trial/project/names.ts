@@ -5,7 +5,7 @@ import path from 'node:path';
 import { wordsOf } from '../../systems/maelstrom/node-programs.ts';
 import type { FileRole } from '../spec/definitions.ts';
 import { isFileName } from '../spec/file-name.ts';
-import { projectRoot } from './root.ts';
+import { CONFIG_FILES, configsIn, projectRoot } from './root.ts';
 
 /** Names of files are relative to the project. */
 export function isSameName(role: FileRole, one: string | undefined, other: string | undefined): boolean {
@@ -19,7 +19,10 @@ function identityOf(role: FileRole, name: string): string {
 }
 
 function realPathOf(name: string): string {
-  const file = path.resolve(projectRoot(), name);
+  const root = projectRoot();
+  // A system that the configuration describes stays the same when that file gets its other name.
+  const [renamed = name] = CONFIG_FILES.includes(path.normalize(name)) ? configsIn(root) : [];
+  const file = path.resolve(root, renamed);
   try {
     return realpathSync.native(file);
   } catch {

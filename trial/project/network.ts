@@ -2,6 +2,7 @@
 
 import { InputError } from '../input-error.ts';
 import { BUILT_IN, type Named, systemOf } from '../spec/definitions.ts';
+import { configName } from './root.ts';
 
 export type Network = 'proxies' | 'namespaces';
 
@@ -19,7 +20,7 @@ export function networkFor(tested: readonly Named[], chosen?: Network): Network 
   if (needing === undefined) return chosen;
   if (chosen === 'proxies')
     throw new InputError(
-      `the system ${needing.system} needs namespaces: leave out --network proxies, and "network: proxies" in ordeal.yaml`,
+      `the system ${needing.system} needs namespaces: leave out --network proxies, and "network: proxies" in ${configName()}`,
     );
   return 'namespaces';
 }

@@ -1,6 +1,5 @@
 /** The project's configuration, and how flags combine with it. Every command that runs trials starts here. */
 
-import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { InputError } from '../input-error.ts';
 import { BUILT_IN, type Definitions, FILE_ROLES, type FileRole } from '../spec/definitions.ts';
@@ -10,7 +9,7 @@ import { parseConfig, readConfig } from './config-file.ts';
 import { DEFAULT_WORKLOAD, type Layer, type Resolved, resolveLayers, type Settings, type Target } from './layers.ts';
 import { type Network, networkFor } from './network.ts';
 import { tellNotes } from './notes.ts';
-import { CONFIG_FILE, chooseRoot, projectRoot } from './root.ts';
+import { CONFIG_FILE, chooseRoot, configName, configsIn, projectRoot } from './root.ts';
 
 export type { Settings, Target };
 
@@ -30,8 +29,8 @@ export interface Project {
 export function openProject(given?: string): Project {
   if (given !== undefined) chooseRoot(path.dirname(given));
   const root = projectRoot();
-  const usual = path.relative('.', path.join(root, CONFIG_FILE));
-  const file = given ?? (existsSync(usual) ? usual : null);
+  const usual = path.relative('.', path.join(root, configName(root)));
+  const file = given ?? (configsIn(root).length > 0 ? usual : null);
   const config = file === null ? parseConfig('', 'the defaults') : readConfig(file);
   const matrices = config.matrices.map((matrix) => ({
     ...respelled(matrix, root),

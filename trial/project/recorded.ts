@@ -29,7 +29,7 @@ import {
   targetsOf,
   testedIn,
 } from './project.ts';
-import { CONFIG_FILE, rootAbove } from './root.ts';
+import { configName, rootAbove } from './root.ts';
 
 const namesSchema = z.looseObject({
   system: z.string().optional(),
@@ -160,7 +160,7 @@ async function connected(
     if (file === undefined)
       throw new InputError(
         `the ${role} ${name} is a file, and a bundle or a spec alone may not run code: run this in the project whose ` +
-          `${CONFIG_FILE} names it, or give its place with ${flagOf(role)} ${shellWord(name)}`,
+          `${configName()} names it, or give its place with ${flagOf(role)} ${shellWord(name)}`,
       );
     definitions = await withFile(definitions, role, name, file);
   }

@@ -1,9 +1,37 @@
 /** Finds the user's project, and spells paths relative to it so that they hold in every copy. */
 
-import { existsSync } from 'node:fs';
+import { existsSync, lstatSync } from 'node:fs';
 import path from 'node:path';
+import { InputError } from '../input-error.ts';
 
 export const CONFIG_FILE = 'ordeal.yaml';
+export const CONFIG_FILES = [CONFIG_FILE, 'ordeal.yml'];
+
+/** The names of a folder's configurations. A broken link counts, so that it is reported and not passed over. */
+export function configsIn(folder: string): string[] {
+  // The workflow that `init` writes is called ordeal.yml too.
+  if (path.resolve(folder).endsWith(path.join('.github', 'workflows'))) return [];
+  return CONFIG_FILES.filter((name) => isListed(path.join(folder, name)));
+}
+
+function isListed(file: string): boolean {
+  try {
+    return lstatSync(file, { throwIfNoEntry: false }) !== undefined;
+  } catch {
+    // The folder is unreadable, or is a file.
+    return false;
+  }
+}
+
+/** The name that a folder's configuration has, or would have. Throws InputError if it has two. */
+export function configName(folder = projectRoot()): string {
+  const [name = CONFIG_FILE, second] = configsIn(folder);
+  if (second !== undefined)
+    throw new InputError(
+      `${path.resolve(folder)} has both ${name} and ${second}: keep one, and remove or rename the other`,
+    );
+  return name;
+}
 
 /** The root of the project that this process works on. */
 export const projectRoot = (): string => process.env.ORDEAL_PROJECT ?? rootAbove(process.cwd());
@@ -22,7 +50,7 @@ export function rootAbove(folder: string): string {
   const holding = (name: string) => (one: string) => existsSync(path.join(one, name));
   const top = all.find(holding('.git')) ?? all.find(holding('package.json')) ?? path.resolve(folder);
   const inside = all.slice(0, all.indexOf(top) + 1);
-  return inside.find(holding(CONFIG_FILE)) ?? inside.find(holding('package.json')) ?? top;
+  return inside.find((one) => configsIn(one).length > 0) ?? inside.find(holding('package.json')) ?? top;
 }
 
 /** A folder and all folders above it, nearest first. */

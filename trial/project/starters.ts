@@ -6,7 +6,7 @@ import { ordealDirectory } from '../../runtime/compiled.ts';
 import { ordealCommand } from '../../runtime/shell-word.ts';
 import { configJsonSchema } from './config.ts';
 import type { NewFiles } from './init.ts';
-import { CONFIG_FILE } from './root.ts';
+import { CONFIG_FILE, configName } from './root.ts';
 import { SCHEMA_FILE } from './templates.ts';
 
 const TOY_STORE = 'store.mjs';
@@ -27,20 +27,22 @@ export const LANGUAGES = Object.keys(CLIENTS);
 const example = (...parts: string[]): string => readFileSync(join(ordealDirectory(), 'examples', ...parts), 'utf8');
 
 export function starterFiles(directory: string): NewFiles {
-  const next = existsSync(join(directory, CONFIG_FILE))
-    ? `${CONFIG_FILE} was not changed. To replace it with one that tests this system: npx ordeal init --force --system ./my-store.js`
+  const config = configName(directory);
+  const next = existsSync(join(directory, config))
+    ? `${config} was not changed. To replace it with one that tests this system: npx ordeal init --force --system ./my-store.js`
     : 'To make it the system of every command and of a nightly job: npx ordeal init';
   return { files: ['my-store.js', TOY_STORE].map((name) => [name, example(name)]), notes: [next] };
 }
 
-export function clientFiles(language: Language): NewFiles {
+export function clientFiles(language: Language, directory = '.'): NewFiles {
+  const config = configName(directory);
   const [name, words] = CLIENTS[language];
   return {
     files: [
       [name, example('clients', name)],
       [TOY_STORE, example(TOY_STORE)],
       [
-        CONFIG_FILE,
+        config,
         example('clients', CONFIG_FILE)
           .replace('python3, ./client.py', `${words}, ./${name}`)
           .replace('../store', './store'),
@@ -50,7 +52,7 @@ export function clientFiles(language: Language): NewFiles {
     notes: [
       'To try it: npx ordeal run',
       "With the toy store's bug: npx ordeal run --set reads=copy",
-      `Then put your store into ${CONFIG_FILE} and ${name}. To add a nightly job: npx ordeal init`,
+      `Then put your store into ${config} and ${name}. To add a nightly job: npx ordeal init`,
     ],
   };
 }

@@ -1,0 +1,50 @@
+/** Which file is the configuration, and what it means if that file says nothing. */
+
+import { existsSync, renameSync, symlinkSync } from 'node:fs';
+import path from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { rootAbove } from '../../trial/project/root.ts';
+import { ordealInProcess } from '../cli/in-process.ts';
+import { CHECKOUT, projectWith, read } from './projects.ts';
+
+const ordeal = (folder: string, line: string) => ordealInProcess(folder, ...line.split(' '));
+const refusal = (text: string) => ({ code: 64, err: expect.stringContaining(text) });
+const PLAN = 'nightly --dry-run --budget 5m';
+
+describe('ordeal.yml', () => {
+  it('is found from a folder below, and the workflow of the same name is not', async () => {
+    const root = projectWith({ 'store/ordeal.yml': 'system: etcd', 'store/.github/workflows/ordeal.yml': 'on: push' });
+    const below = path.join(root, 'store/.github/workflows');
+    expect(rootAbove(below)).toBe(path.join(root, 'store'));
+    expect((await ordeal(below, PLAN)).out).toContain('etcd');
+  });
+
+  it.each(['run', 'hunt', 'check h.edn', PLAN, 'init --force'])('beside ordeal.yaml is refused by %s', async (line) => {
+    const root = projectWith({ 'ordeal.yml': '{}', 'ordeal.yaml': '{}', 'h.edn': '' });
+    expect(await ordeal(root, line)).toMatchObject(refusal('both ordeal.yaml and ordeal.yml'));
+  });
+
+  it.each(['init', 'init --force --system raft', 'init --force --client python'])(
+    'gets no twin from %s',
+    async (line) => {
+      const root = projectWith({ 'ordeal.yml': 'system: etcd' });
+      expect(await ordeal(root, line)).toMatchObject({ code: 0, err: expect.stringContaining('ordeal.yml') });
+      expect(existsSync(path.join(root, 'ordeal.yaml'))).toBe(false);
+    },
+  );
+
+  it('still has the regressions of the system that it described as ordeal.yaml', async () => {
+    const names = ['ordeal.yaml', 'corpus/drops-writes.json'];
+    const root = projectWith(
+      Object.fromEntries(names.map((name) => [name, read(CHECKOUT, 'test/format-4/data', name)])),
+    );
+    renameSync(path.join(root, 'ordeal.yaml'), path.join(root, 'ordeal.yml'));
+    expect(await ordeal(root, PLAN)).toMatchObject({ code: 0, out: expect.stringContaining('corpus/drops-writes') });
+  });
+
+  it('is not passed over if it is a broken link', async () => {
+    const root = projectWith({});
+    symlinkSync('gone.yml', path.join(root, 'ordeal.yml'));
+    expect(await ordeal(root, PLAN)).toMatchObject(refusal('cannot read ordeal.yml'));
+  });
+});
