@@ -48,3 +48,29 @@ describe('ordeal.yml', () => {
     expect(await ordeal(root, PLAN)).toMatchObject(refusal('cannot read ordeal.yml'));
   });
 });
+
+describe('an empty file', () => {
+  const EMPTY = ['', ' \r\n\n', '# system: ./store.js\n', '\uFEFF', '---\n', '---\n...\n', 'null', '~'];
+
+  it.each(EMPTY)('never means the built-in cluster: %j', async (text) => {
+    const root = projectWith({ 'ordeal.yaml': text, 'other.yaml': text, 'spec.json': '{"seed": 1}' });
+    for (const line of ['run', 'hunt', PLAN, 'run --spec spec.json', 'repro spec.json', 'run --config other.yaml'])
+      expect(await ordeal(root, line), line).toMatchObject(refusal('name the system to test'));
+    expect(await ordeal(projectWith({ 'spec.json': text }), 'run --spec spec.json')).toMatchObject(refusal('the spec'));
+  });
+
+  it.each(['system', 'node', 'model', 'expect', 'set'])('or "%s:" without a value is refused', async (key) => {
+    const root = projectWith({ 'ordeal.yaml': `${key}:\n` });
+    expect(await ordeal(root, PLAN)).toMatchObject(refusal(`ordeal.yaml:1: ${key}: has no value`));
+  });
+
+  it('only gets a note if a flag names the system', async () => {
+    const { code, err } = await ordeal(projectWith({ 'ordeal.yaml': '' }), `${PLAN} --system raft`);
+    expect([code, err]).toEqual([0, expect.stringContaining('ordeal.yaml is empty')]);
+  });
+
+  it.each(['ordeal.yaml', '/dev/null'])('is accepted if it is empty on purpose: %s', async (file) => {
+    const root = projectWith({ 'ordeal.yaml': '{}' });
+    expect(await ordeal(root, `${PLAN} --config ${file}`)).toMatchObject({ code: 0, err: '' });
+  });
+});

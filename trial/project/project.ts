@@ -23,6 +23,8 @@ export interface Project {
   readonly file: string | null;
   /** Its file names are spelled as `nameInProject` does. */
   readonly config: Config;
+  /** The file holds nothing, probably by accident. */
+  readonly isEmpty: boolean;
 }
 
 /** Reads the configuration without running any of its files. Throws InputError. */
@@ -31,13 +33,15 @@ export function openProject(given?: string): Project {
   const root = projectRoot();
   const usual = path.relative('.', path.join(root, configName(root)));
   const file = given ?? (configsIn(root).length > 0 ? usual : null);
-  const config = file === null ? parseConfig('', 'the defaults') : readConfig(file);
+  const { config, isEmpty } =
+    file === null ? { config: parseConfig('', 'the defaults'), isEmpty: false } : readConfig(file);
+  if (isEmpty) tellNotes([`${file} is empty, so it sets no system, model or promise`]);
   const matrices = config.matrices.map((matrix) => ({
     ...respelled(matrix, root),
     workloads: matrix.workloads?.map((name) => nameInProject('workload', name, root)),
   }));
   const canaries = config.canaries?.map((canary) => respelled(canary, root));
-  return { root, file, config: { ...respelled(config, root), matrices, canaries } };
+  return { root, file, isEmpty, config: { ...respelled(config, root), matrices, canaries } };
 }
 
 /** Respells file names that are relative to `folder`. A node program implies its system. */
@@ -67,6 +71,11 @@ export async function flagLayer(flags: Target, source = 'the command line'): Pro
 /** What a command tests in this project. Tells the user which of the project's settings the layers displace. */
 export function testedIn(project: Project, ...layers: readonly Layer[]): Target {
   const { target, notes } = resolveLayers(projectLayer(project), ...layers);
+  const isDefaultSystem = target.system === undefined && !layers.some(({ kind }) => kind === 'record');
+  if (project.isEmpty && isDefaultSystem)
+    throw new InputError(
+      `name the system to test in ${project.file}: "system: ./my-store.js", or "system: raft" for the built-in cluster`,
+    );
   tellNotes(notes);
   return target;
 }

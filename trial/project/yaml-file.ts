@@ -22,6 +22,9 @@ export function yamlTextOf(file: string): string {
   }
 }
 
+/** Whether valid YAML holds no value: only space, comments, `---` or null. */
+export const isEmptyYaml = (text: string): boolean => parseDocument(text).toJS() === null;
+
 /** Throws an InputError with one line per problem, giving the file, line, field and fix. `file` is used only there. */
 export function parseYaml<T>(text: string, file: string, schema: z.ZodType<T>): T {
   const lines = new LineCounter();
@@ -61,6 +64,7 @@ export function parseYaml<T>(text: string, file: string, schema: z.ZodType<T>): 
     if (issue.code === 'unrecognized_keys')
       return issue.keys.map((key) => at(lineOf(issue.path, key), unknownName('key', key, keysAt(schema, issue.path))));
     const line = lineOf(issue.path);
+    if (valueAt(input, issue.path) === null) return [at(line, 'has no value: give it one, or remove it')];
     if (issue.code === 'invalid_value')
       return [at(line, unknownName('value', String(valueAt(input, issue.path)), issue.values.map(String)))];
     return [at(line, issue.message)];
