@@ -9,6 +9,7 @@ import { annotationsOf } from '../reports/nightly/annotations.ts';
 import type { NightPage } from '../reports/nightly/night-page.ts';
 import { againFrom, exitCodeOfNight, outcomeOfNight, sentenceOfNight } from '../reports/nightly/outcome.ts';
 import { renderSummary } from '../reports/nightly/summary.ts';
+import { headlineOfNight, systemsOf } from '../reports/nightly/systems.ts';
 import { describeMemory } from '../reports/nightly/trends.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { loadNight } from '../series/nightly/load-night.ts';
@@ -179,7 +180,18 @@ export function report(page: NightPage, flags: { readonly out: string; readonly 
     const failures = page.failures.map(({ fingerprint, memory }) => ({ ...fingerprint, new: memory.seenOn === 0 }));
     const exitCode = exitCodeOfNight(night);
     const sentence = sentenceOfNight(night);
-    printJson({ night: id, date, plan, commit, outcome, exitCode, sentence, failures, out: flags.out });
+    printJson({
+      night: id,
+      date,
+      plan,
+      commit,
+      systems: systemsOf(night),
+      outcome,
+      exitCode,
+      sentence,
+      failures,
+      out: flags.out,
+    });
   } else print(asText(page, flags.out));
   if (process.env.GITHUB_ACTIONS === 'true')
     for (const line of annotationsOf(page)) (flags.json ? sayAloud : print)(`${line}\n`);
@@ -193,7 +205,7 @@ export function report(page: NightPage, flags: { readonly out: string; readonly 
 }
 
 function asText({ night, failures, gone, untested }: NightPage, out: string): string {
-  const lines = [`${outcomeOfNight(night).toUpperCase()}  ${sentenceOfNight(night)}`];
+  const lines = [`${outcomeOfNight(night).toUpperCase()}  ${headlineOfNight(night)}`];
   for (const { fingerprint, items, memory } of failures) {
     lines.push(`  ${oneLine(fingerprint.title)} [${fingerprint.id}], ${describeMemory(memory)}`);
     const [first] = items;

@@ -1,10 +1,12 @@
 /** What `ordeal run` prints. */
 
 import { kindOf } from '../checker/explain/kinds.ts';
+import { nameOfModel } from '../checker/models/own-model.ts';
 import type { Anomaly, Verdict } from '../checker/verdict.ts';
 import { commonError } from '../history/common-error.ts';
 import { hasReason, reasonsOf } from '../history/reasons/reason.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
+import { testedSystem, withTested } from '../reports/tested-system.ts';
 import { moment } from '../reports/times.ts';
 import { covered, NO_PEER_CONNECTED, notCovered } from '../reports/trial/coverage-words.ts';
 import { figureRows } from '../reports/trial/figure-words.ts';
@@ -16,8 +18,7 @@ import { plural } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
 import type { RecordedTrial } from '../series/summary.ts';
-import { DEFAULT_SYSTEM } from '../systems/registry.ts';
-import { systemOf } from '../trial/spec/definitions.ts';
+import { modelOf, systemOf } from '../trial/spec/definitions.ts';
 import { defaultFaults, leftOutOfAll } from '../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { nodesOf } from '../trial/spec/spec.ts';
@@ -32,11 +33,13 @@ export function announce(spec: CompleteSpec, named: readonly string[] | undefine
   const leftOut = named === undefined ? defaultFaults(spec).leftOut.filter((name) => !spec.faults.includes(name)) : [];
   const notInAll = named?.includes('all') ? [...leftOutOfAll(spec)].filter(([name]) => !named.includes(name)) : [];
   const without = leftOut.length === 0 ? '' : ` (not with ${spec.system}: ${leftOut.join(', ')})`;
-  const tested = spec.system === DEFAULT_SYSTEM ? 'the built-in cluster' : oneLine(spec.system);
+  const promise = spec.expect === undefined ? '' : `, promise ${spec.expect}`;
+  const judged = oneLine(`workload ${spec.workload}, model ${nameOfModel(modelOf(spec))}${promise}`);
   const nodes = systemOf(spec).roles === undefined ? plural(spec.nodes, 'node') : nodesOf(spec).join(', ');
   return (
-    `seed ${spec.seed}: ${tested}, ${nodes} (${spec.world}), ${plural(spec.clients, 'client')} at ${rate} for ${spec.timeMs / 1000} s; ` +
-    `${faults}${without}${bugs}` +
+    `seed ${spec.seed}: ${testedSystem(spec)}, ${nodes} (${spec.world}), ` +
+    `${plural(spec.clients, 'client')} at ${rate} for ${spec.timeMs / 1000} s; ` +
+    `${faults}${without}${bugs}; ${judged}` +
     notInAll.map(([name, why]) => `\n  left out: ${name} ${oneLine(why)}`).join('')
   );
 }
@@ -93,7 +96,7 @@ function asText(
   const { ok, fail, info, keys, ms } = statistics;
   const on = isolation === undefined ? ` on ${plural(keys, 'key')}` : '';
   const lines = [
-    `${result.verdict.outcome.toUpperCase()}  ${sentence}`,
+    withTested(`${result.verdict.outcome.toUpperCase()}  ${sentence}`, testedSystem(spec)),
     ...(levels === null ? [] : [`  levels  ${levels}`]),
     ...powerLoss.map((line) => `  disk    ${oneLine(line)}`),
     ...figureRows(result.verdict.figures).map(
@@ -149,7 +152,9 @@ function asJson(result: Result, spec: CompleteSpec, ms: number, sentence: string
     misunderstanding: verdict.misunderstanding ?? null,
     seed: spec.seed,
     world: spec.world,
+    system: spec.system,
     workload: spec.workload,
+    model: nameOfModel(modelOf(spec)),
     bugs: spec.bugs,
     ops: verdict.statistics.operations,
     ok,

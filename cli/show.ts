@@ -4,6 +4,7 @@ import { Command } from 'commander';
 import { changeOf } from '../history/store/changed-history.ts';
 import { openStore, type Store } from '../history/store/store.ts';
 import { originalOf, type TrialRow } from '../history/store/stored-trial.ts';
+import { systemOfTrial, withTested } from '../reports/tested-system.ts';
 import { duration } from '../reports/times.ts';
 import { periodsOf } from '../reports/trial/faults/periods.ts';
 import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
@@ -93,7 +94,7 @@ function showOne(store: Store, trial: TrialRow, flags: ShowFlags): void {
     print(
       `  not judged yet; \`${ordealCommand('report', trial.id, ...storeWords(flags.store))}\` judges what was recorded\n`,
     );
-  else print(`  ${oneLine(verdictSentence(trialData(store, trial.id)))}\n`);
+  else print(`  ${oneLine(withTested(verdictSentence(trialData(store, trial.id)), systemOfTrial(trial)))}\n`);
   for (const { text } of shrinkLinks(store, trial)) print(`  ${oneLine(text)}\n`);
   print(`  operations ${store.countOperations(trial.id)}\n`);
   for (const fault of periodsOf({

@@ -5,6 +5,7 @@ import { url as debuggerUrl } from 'node:inspector';
 import type { Model } from '../checker/models/own-model.ts';
 import type { Verdict } from '../checker/verdict.ts';
 import { openStore } from '../history/store/store.ts';
+import { testedSystem, withTested } from '../reports/tested-system.ts';
 import { powerLossNotes } from '../reports/trial/sentence/power-loss.ts';
 import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
 import { sayIfKilled } from '../runtime/last-message.ts';
@@ -121,7 +122,8 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
     const data = trialData(store, id);
     const { verdict } = data;
     const sentence = [verdictSentence(data), ...powerLossNotes(data)].join(' ');
-    if (verdict.outcome !== 'pass') throw new OrdealError(sentence, verdict, verdict.outcome, reportPath);
+    if (verdict.outcome !== 'pass')
+      throw new OrdealError(withTested(sentence, testedSystem(spec)), verdict, verdict.outcome, reportPath);
     return { trial: id, seed: spec.seed, sentence, report: reportPath, verdict };
   } finally {
     cancelMessage();

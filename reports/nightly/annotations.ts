@@ -1,7 +1,8 @@
 /** A night's failures as GitHub annotations: one workflow command per line. */
 
 import type { NightPage } from './night-page.ts';
-import { outcomeOfItem, outcomeOfNight, sentenceOfNight } from './outcome.ts';
+import { outcomeOfItem, outcomeOfNight } from './outcome.ts';
+import { headlineOfNight } from './systems.ts';
 import { describeMemory } from './trends.ts';
 
 /** GitHub shows at most ten errors and ten warnings per step. */
@@ -16,7 +17,7 @@ export function annotationsOf(page: NightPage): string[] {
   const { night, failures } = page;
   const outcome = outcomeOfNight(night);
   if (outcome === 'pass' && !night.interrupted) return [];
-  const errors = [command('error', `Ordeal: ${outcome}`, sentenceOfNight(night))];
+  const errors = [command('error', `Ordeal: ${outcome}`, headlineOfNight(night))];
   const warnings: string[] = [];
   for (const { fingerprint, items, memory } of failures) {
     const [first] = items;

@@ -5,7 +5,7 @@ import { html, type Markup } from '../escape.ts';
 import { paragraph } from '../parts.ts';
 
 export const NO_CANARY =
-  'No canary ran, so nothing shows that the checker works. To run one, add this line to ordeal.yaml:';
+  'No canary ran, so nothing shows that the checker works. To run one, add this line to the configuration:';
 export const CANARY_SETTING = 'canaries: [{ bug: follower-read }]';
 
 export function canaryWarning({ items }: Night): Markup | null {

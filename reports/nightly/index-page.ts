@@ -4,10 +4,12 @@ import { nightScript, pageStyle } from '../browser-bundle.ts';
 import { html } from '../escape.ts';
 import { command } from '../parts.ts';
 import { staticPage } from '../static-page.ts';
+import { withTested } from '../tested-system.ts';
 import { shortened } from '../wording.ts';
 import { type NightLinks, nightBody } from './night-body.ts';
 import type { NightPage } from './night-page.ts';
 import { sentenceOfNight } from './outcome.ts';
+import { testedInNight } from './systems.ts';
 
 const IN_FOLDER: NightLinks = {
   report: ({ report }) => report && encodeURI(report),
@@ -18,7 +20,7 @@ const IN_FOLDER: NightLinks = {
 };
 
 export function renderIndex(page: NightPage): string {
-  const title = html`${shortened(sentenceOfNight(page.night), 90)} · Ordeal`;
+  const title = html`${withTested(shortened(sentenceOfNight(page.night), 90), testedInNight(page.night))} · Ordeal`;
   const body = html`<a class="skip" href="#trials">Skip to the trials</a>
 <main>${nightBody(page, IN_FOLDER)}</main>`;
   return staticPage(title, pageStyle('night'), body, nightScript());

@@ -6,7 +6,7 @@
 
 import type { Night, NightItem, NightItemKind } from '../../history/store/night-records.ts';
 import { escapeText } from '../escape.ts';
-import { sentenceOfNight } from './outcome.ts';
+import { headlineOfNight, testedInNight } from './systems.ts';
 
 const SUITES: { readonly [kind in NightItemKind]: string } = {
   corpus: 'regression corpus',
@@ -19,9 +19,11 @@ export function renderJUnit(night: Night): string {
   const suites = (Object.keys(SUITES) as NightItemKind[])
     .map((kind) => ({ kind, items: night.items.filter((item) => item.kind === kind) }))
     .filter(({ items }) => items.length > 0);
+  const tested = testedInNight(night);
+  const name = `ordeal nightly ${night.id}${tested === null ? '' : `: ${tested}`}`;
   const lines = [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites${attributes({ name: `ordeal nightly ${night.id}`, ...countsOf(night.items) })}>`,
+    `<testsuites${attributes({ name, ...countsOf(night.items) })}>`,
     ...suites.flatMap(({ kind, items }) => suite(night, kind, items)),
     '</testsuites>',
   ];
@@ -38,7 +40,7 @@ function suite(night: Night, kind: NightItemKind, items: readonly NightItem[]): 
       plan: night.plan,
       version: night.version,
       commit: night.commit ?? 'unknown',
-      sentence: sentenceOfNight(night),
+      sentence: headlineOfNight(night),
     }).map(([name, value]) => `<property${attributes({ name, value })}/>`),
     '</properties>',
     ...items.flatMap((item) => testcase(item)),

@@ -5,6 +5,7 @@ import type { Night, NightItem } from '../../history/store/night-records.ts';
 import { type Content, html, type Markup } from '../escape.ts';
 import { outcomeBadge } from '../outcome-badge.ts';
 import { command, facts, folded, list, paragraph, section, table } from '../parts.ts';
+import { withTested } from '../tested-system.ts';
 import { duration } from '../times.ts';
 import { capital, count, plural, shortened } from '../wording.ts';
 import { canaryWarning } from './canary-warning.ts';
@@ -18,7 +19,7 @@ import {
   WHERE_TO_REPEAT,
 } from './outcome.ts';
 import { nightStrip } from './strip.ts';
-import { systemsOf } from './systems.ts';
+import { systemsOf, testedInNight } from './systems.ts';
 import { trendPicture } from './trend-picture.ts';
 import { describeMemory, failureTitle, type GoneFailure, type NightFailure } from './trends.ts';
 
@@ -79,7 +80,8 @@ function head(night: Night): Markup {
   const [result, ...extent] = sentencesOfNight(night);
   return html`<header class="verdict ${outcome}">
 <div class="verdict-line">${outcomeBadge(outcome)}${state && html`<span class="shape">${state}</span>`}<span class="brand">Ordeal nightly</span></div>
-<h1>${result}</h1>${paragraph(extent, 'circumstances')}${canaryWarning(night)}${tested}
+<h1>${withTested(result, testedInNight(night))}</h1>
+${paragraph(extent, 'circumstances')}${canaryWarning(night)}${tested}
 </header>`;
 }
 

@@ -17,7 +17,7 @@ import {
   tallyOf,
   WHERE_TO_REPEAT,
 } from './outcome.ts';
-import { systemsOf } from './systems.ts';
+import { systemsOf, testedInNight } from './systems.ts';
 import { describeMemory, type Trend, trendValue } from './trends.ts';
 
 /** GitHub allows summaries of up to 1 MiB, but nobody reads that much. */
@@ -30,8 +30,10 @@ const TREND_POINTS = 8;
 export function renderSummary(page: NightPage): string {
   const { night } = page;
   const outcome = outcomeOfNight(night);
+  const state = night.interrupted ? ' (interrupted)' : night.endedAt === null ? ' so far' : '';
+  const tested = testedInNight(night);
   const parts = [
-    `## Ordeal: ${outcome.toUpperCase()}${night.interrupted ? ' (interrupted)' : night.endedAt === null ? ' so far' : ''}`,
+    `## Ordeal: ${outcome.toUpperCase()}${state}${tested === null ? '' : ` · ${escapeMarkdown(tested)}`}`,
     escapeMarkdown(sentenceOfNight(night)),
     tallyTable(page),
     failures(page),

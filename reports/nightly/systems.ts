@@ -3,7 +3,9 @@
 import { worstOf } from '../../history/outcome.ts';
 import type { Night, NightItem } from '../../history/store/night-records.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import { outcomeOfItem, outcomeOfNight } from './outcome.ts';
+import { testedSystem, withTested } from '../tested-system.ts';
+import { listed, shortened } from '../wording.ts';
+import { outcomeOfItem, outcomeOfNight, sentenceOfNight } from './outcome.ts';
 
 /** Records of earlier versions name an item's system only in its fingerprint or command, and not at all for the default system. */
 export function systemOfItem(night: Night, { id, system, fingerprint, again }: NightItem): string | null {
@@ -17,6 +19,14 @@ export function systemsOf(night: Night): string[] {
   const tests = night.items.filter(({ kind }) => kind === 'trial' || kind === 'hunt');
   return [...new Set(tests.flatMap((item) => systemOfItem(night, item) ?? []))];
 }
+
+/** The systems of a night as a headline names them; null if it tested none. */
+export function testedInNight(night: Night): string | null {
+  const names = systemsOf(night).map((system) => testedSystem({ system, options: { node: night.node } }));
+  return names.length === 0 ? null : shortened(listed(names), 200);
+}
+
+export const headlineOfNight = (night: Night): string => withTested(sentenceOfNight(night), testedInNight(night));
 
 /** A night's outcome without the items of its other systems. A missed canary or a missing shard counts for all of them. */
 export function outcomeOfSystem(night: Night, system: string | null): TrialOutcome {

@@ -5,9 +5,9 @@ import type { TrialListing } from '../../history/store/trial-listing.ts';
 import { type Content, html, type Markup, scriptJson } from '../../reports/escape.ts';
 import { canaryWarning } from '../../reports/nightly/canary-warning.ts';
 import { earlierFailures, notRun } from '../../reports/nightly/night-body.ts';
-import { countedItems, sentenceOfNight } from '../../reports/nightly/outcome.ts';
+import { countedItems } from '../../reports/nightly/outcome.ts';
 import { nightStrip } from '../../reports/nightly/strip.ts';
-import { nightsLike, systemsOf } from '../../reports/nightly/systems.ts';
+import { headlineOfNight, nightsLike, systemsOf } from '../../reports/nightly/systems.ts';
 import {
   describeMemory,
   failuresOf,
@@ -19,6 +19,7 @@ import {
   untestedSince,
 } from '../../reports/nightly/trends.ts';
 import { folded, paragraph, section, table } from '../../reports/parts.ts';
+import { testedSystem, withTested } from '../../reports/tested-system.ts';
 import { capital, count, plural, shortened } from '../../reports/wording.ts';
 import { ageOf } from '../badge.ts';
 import { type Standing, standingOf, standingsOf } from '../standing.ts';
@@ -69,13 +70,13 @@ function standing(
       anomaly === null ? 'Latest' : `${anomaly} in the latest`,
       ' trial without a planted bug: ',
       trialLink(name),
-      `, ${ago}`,
+      withTested(`, ${ago}.`, system && testedSystem({ system })),
     ];
-    return verdict(title, paragraph(`System ${system}`, 'note'));
+    return verdict(title);
   }
   const commit = night.commit === null ? null : html`, commit <code>${night.commit}</code>`;
   const note = [nightLink(night.id), ` ended ${ago}`, system === null ? null : `, system ${system}`, commit];
-  return verdict(sentenceOfNight(night), [canaryWarning(night), paragraph(note, 'note')]);
+  return verdict(headlineOfNight(night), [canaryWarning(night), paragraph(note, 'note')]);
 }
 
 function systemTable(standings: readonly Standing[], listing: TrialListing): Markup | null {
@@ -133,7 +134,7 @@ function now({ parts: { jobs } }: TrialService, latest: Night | undefined): Mark
   const [running, waiting] = [jobs.in('running'), jobs.count('waiting')];
   return section('Now', [
     latest?.endedAt === null && !latest.interrupted
-      ? paragraph(html`<a href="${nightAddress(latest.id)}">${sentenceOfNight(latest)}</a>`)
+      ? paragraph(html`<a href="${nightAddress(latest.id)}">${headlineOfNight(latest)}</a>`)
       : null,
     running.length === 0 ? paragraph(html`Nothing is running. <a href="/start">Start a trial</a>`) : jobTable(running),
     waiting === 0 ? null : paragraph(html`<a href="/queue">${plural(waiting, 'job')} waiting</a>`),

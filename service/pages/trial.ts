@@ -3,6 +3,7 @@
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { html, type Markup } from '../../reports/escape.ts';
 import { facts, folded, list, paragraph } from '../../reports/parts.ts';
+import { systemOfTrial, withTested } from '../../reports/tested-system.ts';
 import { duration } from '../../reports/times.ts';
 import { shortened } from '../../reports/wording.ts';
 import { historySourceOf, isImportedHistory } from '../../trial/imported/history-source.ts';
@@ -30,7 +31,9 @@ export function reportBar(trialService: TrialService, id: string, readOnly: bool
 /** Actions for a trial that has a report. */
 export function managePage(trialService: TrialService, id: string): Page {
   const row = trialService.trial(id);
-  const body = html`<h1>${trialLink(id)}</h1><p>${outcome(row.outcome, row.state)}</p>${actions(row, null, trialService.hasReport(row))}`;
+  const body = html`<h1>${trialLink(id)}</h1>
+<p>${outcome(row.outcome, row.state)}${withTested('', systemOfTrial(row))}</p>
+${actions(row, null, trialService.hasReport(row))}`;
   return { title: id, under: '/trials', body };
 }
 
@@ -76,7 +79,7 @@ function head(row: TrialRow, bugs: readonly string[], sentence: string | null, f
     'facts',
   );
   return html`<header class="verdict ${row.outcome ?? 'none'}"><div class="verdict-line">${outcome(row.outcome, row.state)}</div>
-<h1>${told}</h1>${list(notes, 'reading')}${about}</header>`;
+<h1>${withTested(told, systemOfTrial(row))}</h1>${list(notes, 'reading')}${about}</header>`;
 }
 
 /** Renders the job's current state. The browser script then replays its events from the start. */
