@@ -24,6 +24,7 @@ import { freshSeed, parseSpec } from '../trial/spec/spec.ts';
 import { mountIn } from '../trial/spec/system-faults.ts';
 import { trialData } from '../trial/trial-report.ts';
 import type { Workload } from '../workload/workload.ts';
+import { traitsOf } from '../world/traits.ts';
 import { OrdealError } from './failure.ts';
 
 /** As for `ordeal run`, ordeal.yaml supplies the system, its options, the workload, the model and the promise that are left open. */
@@ -108,9 +109,9 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
   const store = openStore(directory, 'write');
   // Objects cannot leave this process, and a debugger would not follow files into another.
   const hasObjects = [options.system, options.workload, options.model].some((one) => typeof one === 'object');
-  const inProcess =
-    hasObjects || filesOf(spec).length === 0 || spec.world === 'simulator' || debuggerUrl() !== undefined;
-  const cancelMessage = hasObjects && spec.world === 'processes' ? sayIfKilled(KILLED) : () => {};
+  const { isSelfContained } = traitsOf(spec);
+  const inProcess = hasObjects || filesOf(spec).length === 0 || isSelfContained || debuggerUrl() !== undefined;
+  const cancelMessage = hasObjects && !isSelfContained ? sayIfKilled(KILLED) : () => {};
   try {
     const onEvent = (event: TrialEvent): void => {
       // The caller's process is ending, so nobody could catch an error.

@@ -19,6 +19,7 @@ import { possibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { longestMs } from '../../trial/spec/time-limit.ts';
+import { traitsOf } from '../../world/traits.ts';
 import { usualWorld } from '../hunt/processes/plan.ts';
 import { CORPUS_DIRECTORY, readCorpus } from '../repeat/corpus.ts';
 import { type Cell, cellsOf, configuredSpec, estimateOf } from './matrix.ts';
@@ -29,7 +30,7 @@ const SIMULATED_CANARY_ESTIMATE_MS = 5000;
 const CANARY_TRIAL_MS = 8000;
 /** How far a trial may exceed its estimate before it counts as hung. */
 const SLACK_MS = 120_000;
-const CANARY_TRIES = { simulator: 200, processes: 3, system: 10 } as const;
+const CANARY_TRIES = { inVirtualTime: 200, plantedBug: 3, system: 10 } as const;
 /** Keeps seeds short enough to type, like those of `ordeal run`. */
 const SEEDS = 1_000_000_000;
 
@@ -58,7 +59,7 @@ export function corpusItems(config: Config, own: readonly Regression[]): CorpusI
     .map((entry) => ({ directory: shipped, entry }));
   const items = [...own, ...applicable].map(({ directory, entry }): CorpusItem => {
     const { name, spec, tries = 1 } = entry;
-    const isSimulated = spec.world === 'simulator';
+    const { hasRealTime } = traitsOf(spec);
     return {
       id: `corpus/${name}`,
       kind: 'corpus',
@@ -69,8 +70,8 @@ export function corpusItems(config: Config, own: readonly Regression[]): CorpusI
       directory,
       entry: name,
       regression: entry,
-      estimateMs: isSimulated ? CORPUS_ESTIMATE_MS : tries * estimateOf(spec),
-      limitMs: SLACK_MS + tries * (isSimulated ? estimateOf(spec) : longestMs(spec)),
+      estimateMs: hasRealTime ? tries * estimateOf(spec) : CORPUS_ESTIMATE_MS,
+      limitMs: SLACK_MS + tries * (hasRealTime ? longestMs(spec) : estimateOf(spec)),
     };
   });
   return withoutTwins(items, 'regression');
@@ -88,7 +89,9 @@ export function canaryItems(config: Config, day: number): CanaryItem[] {
     const name = canaryName({ ...given, system });
     const { by, world = usualWorld(configuredSpec(`the canary ${name}`, { ...hunted, seed: 0 })) } = given;
     const canary = { ...given, system, world };
-    const tries = canary.tries ?? CANARY_TRIES[world === 'processes' && given.bug === undefined ? 'system' : world];
+    const { hasRealTime } = traitsOf(canary);
+    const inRealTime = given.bug === undefined ? CANARY_TRIES.system : CANARY_TRIES.plantedBug;
+    const tries = canary.tries ?? (hasRealTime ? inRealTime : CANARY_TRIES.inVirtualTime);
     const seed = below(draws(day, `nightly.canary.${name}`)(), SEEDS);
     const spec = canarySpec({ canary, hunted, seed }, 0);
     const id = `canary/${world}/${name.slice(0, 200)}/${by}`;
@@ -102,8 +105,8 @@ export function canaryItems(config: Config, day: number): CanaryItem[] {
       hunted,
       seed,
       tries,
-      estimateMs: world === 'simulator' ? SIMULATED_CANARY_ESTIMATE_MS : estimateOf(spec),
-      limitMs: world === 'simulator' ? SLACK_MS : tries * estimateOf(spec) + longestMs(spec) + SLACK_MS,
+      estimateMs: hasRealTime ? estimateOf(spec) : SIMULATED_CANARY_ESTIMATE_MS,
+      limitMs: SLACK_MS + (hasRealTime ? tries * estimateOf(spec) + longestMs(spec) : 0),
     };
   });
   return withoutTwins(items, 'canary');
@@ -209,13 +212,15 @@ export function huntItems(config: Config, day: number, bugs: readonly string[]):
     bugs: [...bugs],
   });
   const mayUseBothWorlds = config.hunt.world === undefined && systemOf(spec).runsPrograms === true;
-  const leastMs = mayUseBothWorlds ? PROGRAM_HUNT_MIN_MS : world === 'processes' ? estimateOf(spec) : 0;
+  const { hasRealTime } = traitsOf(spec);
+  const leastMs = mayUseBothWorlds ? PROGRAM_HUNT_MIN_MS : hasRealTime ? estimateOf(spec) : 0;
   if (config.matrices.length > 0 && share * config.budget < leastMs) return [];
   const hunted = {
     ...(written !== null && {
       faults: possibleFaults(spec, written).filter((name) => written.includes(name) || written.includes('all')),
     }),
-    ...(world === 'simulator' && { workload: spec.workload }),
+    // Only a hunt in real time chooses among workloads itself.
+    ...(!hasRealTime && { workload: spec.workload }),
     ...fields,
   };
   const item: HuntItem = {

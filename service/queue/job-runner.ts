@@ -17,6 +17,7 @@ import { endAsBroken, reasonForDeath } from '../../series/fatal-end.ts';
 import type { TrialEvent } from '../../series/summary.ts';
 import type { Definitions } from '../../trial/spec/definitions.ts';
 import { limitMs } from '../../trial/spec/time-limit.ts';
+import { traitsOf } from '../../world/traits.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { ServiceLimits } from '../options.ts';
 import { Problem } from '../problem.ts';
@@ -184,7 +185,7 @@ export class JobRunner {
   #storeDeath(number: number, { how, words, wasKilled }: Death): void {
     const { jobs, store } = this.#parts;
     const { task, trial = null } = jobs.get(number) ?? {};
-    if (trial === null || task?.kind !== 'trial' || task.spec.world === 'simulator') return;
+    if (trial === null || task?.kind !== 'trial' || traitsOf(task.spec).repeats) return;
     const hung = because('item-hung', { why: 'its time was over' });
     try {
       // The service's own connection only reads.
@@ -242,7 +243,7 @@ function markOf({ number, queuedAt }: Job): string {
  * judging and rendering a long one would take as long as running it.
  */
 function graceOf(task: Task): number {
-  return task.kind === 'trial' && task.spec.world === 'simulator' ? SIMULATED_GRACE_MS : Number.POSITIVE_INFINITY;
+  return task.kind === 'trial' && traitsOf(task.spec).repeats ? SIMULATED_GRACE_MS : Number.POSITIVE_INFINITY;
 }
 
 /** Milliseconds of wall time after which a task's process is ended. */
