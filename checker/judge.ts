@@ -6,6 +6,7 @@ import { reasoned } from '../history/reasons/reason.ts';
 import { isWeakerPromise } from './expectations.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions, judgingIn, OVERTIME_MS } from './judge-options.ts';
 import { judgeLinearizable, NIL_IS_ANY, tellsSomething, withReason } from './linearizability.ts';
+import { MalformedAnswer, type SortedAnswers, sortAnswers, withMalformed } from './malformed.ts';
 import { type HistoryModel, ModelError } from './models/history-model.ts';
 import { anyModelFor } from './models/registry.ts';
 import { unusedSetting, withUsualExpect } from './models/settings.ts';
@@ -21,7 +22,8 @@ export async function judge(operations: readonly Operation[], asked: JudgeOption
   if (!(found instanceof Error)) return found;
   const judging = judgingIn(asked);
   const statistics = { ...countHistory(operations), concurrencyMax: 0, steps: 0, ms: 0 };
-  const nothing = { anomalies: [], keys: [], statistics, ...reasoned([found.message]) };
+  const reason = found instanceof MalformedAnswer ? found.reason : found.message;
+  const nothing = { anomalies: [], keys: [], statistics, ...reasoned([reason]) };
   return { outcome: 'broken', valid: 'unknown', model: judging.model, judging, ...nothing };
 }
 
@@ -30,18 +32,28 @@ export function verdictOrObjection(
   operations: readonly Operation[],
   asked: JudgeOptions = {},
 ): Verdict | ModelError | HistoryError {
+  const judged = judgeWellFormed(operations, asked);
+  return judged instanceof Error ? judged : withMalformed(judged.verdict, judged.malformed, operations);
+}
+
+/** The verdict on the well-formed answers alone. It is not the history's verdict until `withMalformed` has seen it. */
+export function judgeWellFormed(
+  operations: readonly Operation[],
+  asked: JudgeOptions,
+): (SortedAnswers & { readonly verdict: Verdict }) | ModelError | HistoryError {
   const started = performance.now();
   try {
     const model = anyModelFor(asked.model ?? 'auto', operations);
     // An empty history does not show which model is meant.
     const options = operations.length === 0 ? asked : settledFor(model, asked);
+    const { wellFormed, malformed } = sortAnswers(model, operations);
     const work = (): Verdict =>
-      'judge' in model ? judgeWhole(model, operations, options) : judgeObject(model, operations, options, started);
+      'judge' in model ? judgeWhole(model, wellFormed, options) : judgeObject(model, wellFormed, options, started);
     // Only a script's timeout can end a loop in a user's model.
     const timeout = Math.min(2 ** 31, Math.ceil(asked.timeMs ?? DEFAULT_TIME_MS) + OVERTIME_MS);
     const verdict: Verdict =
       typeof asked.model === 'object' ? runInNewContext('work()', { work }, { timeout }) : work();
-    return { ...verdict, judging: judgingIn(options) };
+    return { verdict: { ...verdict, judging: judgingIn(options) }, wellFormed, malformed };
   } catch (error) {
     if (error instanceof ModelError || error instanceof HistoryError) return error;
     if ((error as NodeJS.ErrnoException | null)?.code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;

@@ -14,7 +14,7 @@ import { MESSAGES_MAX, momentsOf } from '../reports/trial/page-data/selection.ts
 import { anomaliesInOrder } from '../reports/trial/primary-anomaly.ts';
 import { renderReport } from '../reports/trial/report.ts';
 import { anomalyTitle } from '../reports/trial/sentence/anomaly-sentence.ts';
-import { asRead, type RepeatCommand, type TrialData } from '../reports/trial/trial-data.ts';
+import { asJudged, asRead, type RepeatCommand, type TrialData } from '../reports/trial/trial-data.ts';
 import { ordealCommand, WITHOUT_NPX } from '../runtime/shell-word.ts';
 import { traitsOf } from '../world/traits.ts';
 import { checkCommandLine } from './imported/check-command-line.ts';
@@ -63,7 +63,7 @@ export function trialData(store: Store, id: string, bundle: string | null = null
   const { messages, total } = store.readMessagesNear(id, moments, MESSAGES_MAX);
   const record: TrialData = {
     ...head,
-    operations: [...store.readOperations(id)],
+    operations: asJudged([...store.readOperations(id)], head.verdict),
     nodeEvents: store.readNodeEvents(id),
     messages,
     messageTotal: total,

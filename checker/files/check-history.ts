@@ -2,8 +2,9 @@
 
 import { placeOf, type ReadHistory } from '../../history/formats/file-history.ts';
 import { reasoned, reasonsOf } from '../../history/reasons/reason.ts';
-import { verdictOrObjection } from '../judge.ts';
+import { judgeWellFormed } from '../judge.ts';
 import type { JudgeOptions } from '../judge-options.ts';
+import { withMalformed } from '../malformed.ts';
 import { unlessVacuous } from '../vacuous.ts';
 import { type CheckedFile, type CheckFilesOptions, unreadable } from './checked-file.ts';
 import { judgeExcerpt } from './excerpts.ts';
@@ -24,17 +25,21 @@ export async function checkHistory(
   const options = await withExportedJudging(asked, history.judging ?? null);
   if (options instanceof Error) return unreadable(file, `${file}: ${options.message}`, performance.now() - began);
   const judging = { ...options, ...conventions(history, options), drained: notation?.traits?.drained === true };
-  const whole = verdictOrObjection(operations, judging);
   // Report an invalid history as an error in the file, not as a checker failure.
-  if (whole instanceof Error) {
-    const place = whole.operation === null ? null : placeOf(whole.operation, history);
-    const error = [file, place ?? [], whole.message].flat().join(': ');
+  const refused = ({ operation, message }: Error & { readonly operation: number | null }): CheckedFile => {
+    const place = operation === null ? null : placeOf(operation, history);
+    const error = [file, place ?? [], message].flat().join(': ');
     return { ...unreadable(file, error, performance.now() - began), ...known };
-  }
+  };
+  const judged = judgeWellFormed(operations, judging);
+  if (judged instanceof Error) return refused(judged);
+  const { verdict: whole, wellFormed, malformed } = judged;
   const isExcerpt = notation?.traits?.excerpt && options.initial === undefined;
-  const first = isExcerpt && whole.outcome === 'violation' ? await judgeExcerpt(operations, whole, judging) : whole;
+  const first = isExcerpt && whole.outcome === 'violation' ? await judgeExcerpt(wellFormed, whole, judging) : whole;
   const isSettled = isExcerpt || options.initial !== undefined;
-  const found = first.outcome === 'violation' ? await withOtherReadings(operations, first, judging, isSettled) : first;
+  const read = first.outcome === 'violation' ? await withOtherReadings(wellFormed, first, judging, isSettled) : first;
+  const found = withMalformed(read, malformed, operations);
+  if (found instanceof Error) return refused(found);
   const doubts = found.outcome === 'pass' ? await limitsOfPass(history, found, judging) : [];
   // Guessed initial values are not stored, because judging it again guesses them again.
   const doubted = { ...found, judging: whole.judging, ...reasoned([...doubts, ...reasonsOf(found)]) };

@@ -10,15 +10,16 @@ import { priorityQueue, type QueueInput, queue, stack } from '../porcupine-ts/sr
 import { set } from '../porcupine-ts/src/models/set.ts';
 import type { CheckOperation } from '../porcupine-ts/src/operation.ts';
 import {
+  anyForm,
   eventually,
   type HistoryModel,
   type Meaning,
   type OtherReading,
   perKey,
-  shortJson,
   wrongOperation,
 } from './history-model.ts';
 import { ORDERED } from './traits.ts';
+import { expectedElements } from './whole/elements.ts';
 
 export const setModel: HistoryModel = {
   name: 'set',
@@ -26,6 +27,10 @@ export const setModel: HistoryModel = {
   conventions:
     'add v, remove v (result true or false: whether it changed anything, if reported), contains v → true or false, read → list',
   traits: { ...ORDERED, holds: 'set', readBack: 'list' },
+  expectedForm(operation) {
+    if (operation.f !== 'contains') return expectedElements(operation);
+    return truthIn(operation.result) === null ? 'true or false' : null;
+  },
   otherReadings: [eventually('g-set'), eventually('set-full')],
   explainers: { inWhole: [setAnomalies], ofCore: setAnomaly },
   functions: SET,
@@ -43,25 +48,26 @@ export const setModel: HistoryModel = {
   meaning(operation): Meaning {
     const { f, key, value, result, outcome } = operation;
     if (f === 'read') {
-      if (outcome === 'ok' && result !== null && !Array.isArray(result))
-        throw wrongOperation(operation, `answered ${shortJson(result)}`, 'a list of all elements');
       // A set may not exist before its first add, so treat null as empty.
       return { input: { f, key }, output: outcome === 'ok' ? (result ?? []) : undefined };
     }
     if (value === null) throw wrongOperation(operation, 'has no value', 'the element to add, remove or look up');
     const input = { f, key, value };
-    if (outcome !== 'ok') return { input, output: undefined };
-    const answer = Array.isArray(result) ? (result.at(-1) ?? null) : result;
-    if (typeof answer === 'boolean') return { input, output: answer };
-    if (f === 'contains') throw wrongOperation(operation, `answered ${shortJson(result)}`, 'true or false');
-    return { input, output: null };
+    return { input, output: outcome === 'ok' ? truthIn(result) : undefined };
   },
 };
+
+/** Some histories answer with the element and the truth value. */
+function truthIn(result: Json): boolean | null {
+  const answer = Array.isArray(result) ? result.at(-1) : result;
+  return typeof answer === 'boolean' ? answer : null;
+}
 
 const queueLike = (functions: Functions): Omit<HistoryModel, 'name' | 'summary' | 'traits' | 'checked'> => {
   const [put, take, peek] = (['puts', 'takes', 'reads'] as const).map((role) => namesOf(functions, role).join(' or '));
   return {
     conventions: `${put} v, ${take} → v, ${peek} → v; null if empty${functions !== STACK ? '; drain → [v, …], read as that many dequeues' : ''}`,
+    expectedForm: anyForm,
     functions,
     takes: ['initial'],
     initial: null,

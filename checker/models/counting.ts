@@ -10,6 +10,7 @@ import { mutex, semaphore } from '../porcupine-ts/src/models/locks.ts';
 import { answersOf } from './collections.ts';
 import { decimalOf, isFine, placesOf, withoutRoundingError } from './decimals.ts';
 import {
+  anyForm,
   eventually,
   type HistoryModel,
   type Meaning,
@@ -25,6 +26,11 @@ export const counterModel: HistoryModel = {
   summary: 'a counter with adds and reads',
   conventions: 'add n, inc n, dec n (n defaults to 1), read → n, add-and-get n → n',
   traits: { ...ORDERED, holds: 'count', readBack: 'sum' },
+  expectedForm({ f, result }) {
+    if (f !== 'read' && f !== 'add-and-get') return null;
+    if (typeof result === 'number' || (f === 'read' && result === null)) return null;
+    return isLong(result) ? 'a number, but this has too many digits; --model pn-counter is exact' : 'a number';
+  },
   otherReadings: [eventually('pn-counter')],
   explainers: { byRecounting: recounted, ofCore: counterAnomaly },
   functions: COUNTER,
@@ -45,8 +51,6 @@ export const counterModel: HistoryModel = {
     const told = f === 'read' || f === 'add-and-get';
     // A counter may not exist before its first add, so treat null as 0.
     const found = f === 'read' ? (result ?? 0) : result;
-    if (told && outcome === 'ok' && typeof found !== 'number')
-      throw wrongOperation(operation, `answered ${shortJson(result)}`, 'a number');
     const output = outcome !== 'ok' ? undefined : told ? withoutRoundingError(found as number) : null;
     if (f === 'read') return { input: { f, key }, output };
     const amount = f === 'dec' ? -amountOf(operation, 1) : amountOf(operation, f === 'inc' ? 1 : null);
@@ -106,6 +110,7 @@ export const mutexModel: HistoryModel = {
   summary: 'a lock that only its owner can release; not reentrant',
   conventions: 'acquire, release; both return false if refused. The value names the owner (default: the process)',
   traits: { ...ORDERED, holds: 'other', readBack: null, finalReads: 'none' },
+  expectedForm: anyForm,
   explainers: { ofCore: lockAnomaly },
   functions: LOCK,
   initial: null,
@@ -120,6 +125,7 @@ export const semaphoreModel: HistoryModel = {
   conventions:
     'acquire, release; both return false if refused. Each moves one permit, so the value must be a name, 1 or empty',
   traits: { ...ORDERED, holds: 'other', readBack: null, finalReads: 'none' },
+  expectedForm: anyForm,
   explainers: { ofCore: lockAnomaly },
   takes: ['initial'],
   functions: LOCK,

@@ -53,6 +53,11 @@ export interface NamedModel {
   /** A one-line description of the operation format, shown in --help and the reference. */
   readonly conventions: string;
   readonly traits: ModelTraits;
+  /**
+   * For a successful operation whose answer has the wrong form, what was expected, such as "a number"; otherwise null.
+   * The model never gets such an answer: see malformed.ts.
+   */
+  expectedForm(operation: Operation): string | null;
   readonly otherReadings?: readonly OtherReading[];
   /** The options that it uses; others are refused. `isolation`, `sessions` and `jobs` are the families of `expect`. */
   readonly takes?: readonly (
@@ -84,6 +89,9 @@ export interface HistoryModel extends NamedModel {
   /** Translates an ok or info operation, or an observed mismatch. Throws ModelError if the operation is invalid for the model. */
   meaning(operation: Operation): Meaning;
 }
+
+/** For a model to which any answer means something. A strange one is then a wrong value like any other. */
+export const anyForm = (): null => null;
 
 export const knows = (model: HistoryModel, f: string): boolean => Object.hasOwn(model.functions, f);
 

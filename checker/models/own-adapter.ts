@@ -1,7 +1,7 @@
 /** Gives a user's model or judge the form of the built-in ones. */
 
 import { isFinalRead, type Operation } from '../../history/operation.ts';
-import { type HistoryModel, perKey } from './history-model.ts';
+import { anyForm, type HistoryModel, perKey } from './history-model.ts';
 import { isObservedMismatch } from './mismatch.ts';
 import { checkedModel, findingsOf } from './own-calls.ts';
 import type { Judge, Model, OwnModel } from './own-model.ts';
@@ -20,6 +20,7 @@ function ofModel(name: string, given: Model, operations: readonly Operation[]): 
     summary: '',
     conventions: '',
     traits: UNKNOWN_TRAITS,
+    expectedForm: anyForm,
     functions: Object.fromEntries([...new Set(operations.map(({ f }) => f))].map((f) => [f, 'other'])),
     initial: null,
     byKey: true,
@@ -38,6 +39,7 @@ function ofJudge(name: string, judge: Judge): WholeModel {
     summary: '',
     conventions: '',
     traits: UNKNOWN_TRAITS,
+    expectedForm: anyForm,
     judge(operations, options) {
       const began = performance.now();
       const findings = findingsOf(name, judge, operations);

@@ -16,6 +16,7 @@ import { CAS_REGISTER, functionsIn, KV, observes, REGISTER } from '../../history
 import { refusedCas, registerAnomalies } from '../explain/registers.ts';
 import { textAnomalies } from '../explain/texts.ts';
 import { transactionAnomaly } from '../explain/transactions.ts';
+import { sortAnswers } from '../malformed.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import { type KvInput, type KvStep, kv } from '../porcupine-ts/src/models/kv.ts';
 import { casRegister, register } from '../porcupine-ts/src/models/register.ts';
@@ -25,6 +26,7 @@ import { priorityQueueModel, queueModel, setModel, stackModel, unorderedQueueMod
 import { counterModel, mutexModel, semaphoreModel } from './counting.ts';
 import { etcdModel } from './etcd/model.ts';
 import {
+  anyForm,
   type HistoryModel,
   knows,
   ModelError,
@@ -55,6 +57,7 @@ const registerModel: HistoryModel = {
   summary: 'registers without compare-and-set',
   conventions: 'read → v, write v',
   traits: { ...ORDERED, holds: 'value', readBack: 'value' },
+  expectedForm: anyForm,
   otherReadings: [NIL_AS_UNKNOWN],
   explainers: { inWhole: [registerAnomalies] },
   functions: REGISTER,
@@ -89,6 +92,7 @@ const kvModel: HistoryModel = {
   conventions:
     'with a key: get → v, put v, append text, cas [expected, new] → true or false, delete; txn [["put", key, v], …] → list',
   traits: { ...ORDERED, holds: 'value', readBack: 'text' },
+  expectedForm: anyForm,
   explainers: {
     inWhole: [registerAnomalies, textAnomalies],
     ofCore: (part, core) => refusedCas(part, core) ?? transactionAnomaly(part, core),
@@ -213,12 +217,24 @@ export function modelFor(name: string, operations: readonly Operation[]): Histor
   }
   const used = functionsIn(operations);
   const knowing = MODELS.filter((model) => [...used].every((f) => knows(model, f)));
-  const fitting = knowing.find((model) => model.recognises?.(operations) ?? true);
+  const fitting =
+    knowing.find((model) => model.recognises?.(operations) ?? true) ?? despiteMalformed(knowing, operations);
   if (fitting !== undefined) return fitting;
   const objection = objectionOfAll(knowing, operations);
   if (objection !== null) throw objection;
   const stranger = operations.find(({ f }) => !MODELS.some((model) => knows(model, f)));
   throw new ModelError(noModelKnows([...used]), stranger?.index ?? null);
+}
+
+/** The model that recognises the well-formed answers, if over twice as many answers fit it as fit any other. */
+function despiteMalformed(models: readonly HistoryModel[], operations: readonly Operation[]): HistoryModel | undefined {
+  const candidates = models.flatMap((model) => {
+    const { wellFormed } = sortAnswers(model, operations);
+    const fitting = wellFormed.filter(({ f, outcome, result }) => observes(f) && outcome === 'ok' && result !== null);
+    return model.recognises?.(wellFormed) ? [{ model, fitting: fitting.length }] : [];
+  });
+  const [best, rival] = candidates.sort((a, b) => b.fitting - a.fitting);
+  return best !== undefined && best.fitting > 2 * (rival?.fitting ?? 0) ? best.model : undefined;
 }
 
 /** The maximum number of functions listed in the error when no model fits. */
@@ -253,6 +269,8 @@ function objectionOfAll(models: readonly HistoryModel[], operations: readonly Op
 function firstObjection(model: HistoryModel, operations: readonly Operation[]): ModelError | null {
   for (const operation of operations) {
     if (!constrains(operation)) continue;
+    const { malformed } = sortAnswers(model, [operation]);
+    if (malformed !== null) return malformed;
     try {
       model.meaning(operation);
     } catch (error) {

@@ -5,7 +5,7 @@ import type { Json } from '../../history/operation.ts';
 import { IDS, LOCK } from '../../history/operation-names.ts';
 import { idAnomaly, lockAnomaly, twoHolders } from '../explain/locks.ts';
 import type { Model } from '../porcupine-ts/src/model.ts';
-import { type HistoryModel, perKey, shortJson, wrongOperation } from './history-model.ts';
+import { type HistoryModel, perKey } from './history-model.ts';
 import { ORDERED } from './traits.ts';
 
 interface LockInput {
@@ -52,6 +52,8 @@ export const fencedLockModel: HistoryModel = {
   conventions:
     'acquire → the token, release; both return false if refused. The value names the owner (default: the process)',
   traits: { ...ORDERED, holds: 'other', readBack: null, finalReads: 'none' },
+  expectedForm: ({ f, result }) =>
+    f !== 'acquire' || result === false || typeof result === 'number' ? null : 'the fencing token, a number, or false',
   explainers: { inWhole: [twoHolders], ofCore: lockAnomaly },
   functions: LOCK,
   // Some histories echo the argument as the result; that is not a token.
@@ -63,8 +65,6 @@ export const fencedLockModel: HistoryModel = {
   meaning(operation) {
     const { f, key, process, value, result, outcome } = operation;
     if (outcome !== 'ok') return { input: { f, key, owner: String(value ?? process) }, output: undefined };
-    if (f === 'acquire' && result !== false && typeof result !== 'number')
-      throw wrongOperation(operation, `answered ${shortJson(result)}`, 'the fencing token, a number, or false');
     return { input: { f, key, owner: String(value ?? process) }, output: f === 'acquire' ? result : result !== false };
   },
 };
@@ -92,6 +92,7 @@ export const uniqueIdsModel: HistoryModel = {
   summary: 'unique ids: none is given out twice',
   conventions: 'generate → the id',
   traits: { ...ORDERED, holds: 'other', readBack: null, finalReads: 'none', needsLeader: false },
+  expectedForm: ({ result }) => (result === null ? 'an id' : null),
   explainers: { ofCore: idAnomaly },
   functions: IDS,
   initial: null,
@@ -99,7 +100,6 @@ export const uniqueIdsModel: HistoryModel = {
   checked: () => perKey(uniqueIds),
   meaning(operation) {
     const { f, key, result, outcome } = operation;
-    if (outcome === 'ok' && result === null) throw wrongOperation(operation, 'answered nothing', 'an id');
     return { input: { f, key }, output: outcome === 'ok' ? result : undefined };
   },
 };

@@ -2,6 +2,7 @@
 
 import { ORDERED } from '../models/traits.ts';
 import { eachKey, type WholeModel } from '../models/whole/whole-model.ts';
+import { expectedListSteps, expectedSteps } from './answer-form.ts';
 import { findLongFork } from './long-fork.ts';
 import { judgeTransactions, transactionKind } from './transactions.ts';
 
@@ -12,6 +13,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
     summary: 'transactions that append to lists and read them; reports which isolation levels hold',
     conventions: 'txn [["append", x, 1], ["r", x, null]] → the same list with the values read in place of null',
     traits: { ...ORDERED, holds: 'other', readBack: 'list' },
+    expectedForm: expectedListSteps,
     takes: ['isolation'],
     recognises: (operations) => transactionKind(operations) === 'list-append',
     judge: judgeTransactions,
@@ -23,6 +25,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
       'transactions that read and write registers, with unique values per register; reports which isolation levels hold',
     conventions: 'txn [["w", x, 1], ["r", x, null]] → the same list with the values read in place of null',
     traits: { ...ORDERED, holds: 'value', readBack: 'value' },
+    expectedForm: expectedSteps,
     takes: ['isolation', 'initial'],
     recognises: (operations) => transactionKind(operations) === 'rw-register',
     judge: judgeTransactions,
@@ -32,6 +35,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
     summary: 'transactions on registers, expected to be strictly serializable; values need not be unique',
     conventions: 'txn [["r", x, null], ["w", y, 2]] → the same list with the values read in place of null',
     traits: { ...ORDERED, holds: 'value', readBack: null },
+    expectedForm: expectedSteps,
     takes: ['isolation', 'initial'],
     judge: judgeTransactions,
   },
@@ -41,6 +45,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
       'registers that are written once: no two readers see two writes in opposite orders; with --expect, the same as rw-register',
     conventions: 'txn [["w", x, 1]], txn [["r", x, null], ["r", y, null]] → the same list with the values read',
     traits: { ...ORDERED, holds: 'value', readBack: null },
+    expectedForm: expectedSteps,
     takes: ['isolation'],
     judge: (operations, options) =>
       (options.expect === undefined ? eachKey(['txn'], findLongFork) : judgeTransactions)(operations, options),

@@ -4,10 +4,13 @@
  * trial.
  */
 
+import { sortAnswers } from '../../checker/malformed.ts';
+import { builtInModel } from '../../checker/models/registry.ts';
 import type { Verdict } from '../../checker/verdict.ts';
 import type { Notation } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { exitCodeOf } from '../../history/outcome.ts';
+import { hasReason } from '../../history/reasons/reason.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent, TrialOutcome } from '../../history/trial-records.ts';
 
 /** The record's origin, for the page footer. Names and values are shown unchanged, in this order. */
@@ -119,7 +122,7 @@ export function trialOfHistory(
       exitCode: exitCodeOf(verdict.outcome),
     },
     verdict,
-    operations,
+    operations: asJudged(operations, verdict),
     faults: [],
     nodeEvents: [],
     messages: [],
@@ -128,4 +131,10 @@ export function trialOfHistory(
     repeat,
     ...asRead(notes, notation),
   };
+}
+
+/** A report shows a malformed answer as the checker took it: with an unknown outcome, and the answer as its error. */
+export function asJudged(operations: readonly Operation[], verdict: Verdict): readonly Operation[] {
+  const model = hasReason(verdict, 'answer-malformed') ? builtInModel(verdict.model) : undefined;
+  return model === undefined ? operations : sortAnswers(model, operations).wellFormed;
 }

@@ -231,9 +231,7 @@ test("a result that fits no candidate model is reported with each model's expect
   ]);
   expect(verdictOrObjection(history)).toMatchObject({ operation: 2 });
   const counted = [add, operation(1, 'read', { result: 1 }), operation(2, 'read', { result: '1' })];
-  expect((await judge(counted)).reasons[0]).toContain(
-    'by the model counter, operation 2 (read) answered "1"; expected',
-  );
+  expect((await judge(counted)).reasons[0]).toContain('operation 2 (read) answered "1"; expected a number');
 });
 
 test('the key-value model supports append, delete and transactions', async () => {

@@ -4,7 +4,7 @@
  */
 
 import { isAbsence, mayStillPass } from '../../checker/absence.ts';
-import { verdictOrObjection } from '../../checker/judge.ts';
+import { judgeWellFormed } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { AGREE_MS } from '../../checker/models/whole/convergence.ts';
 import type { Invocation } from '../../history/operation.ts';
@@ -62,8 +62,11 @@ export function* finalReads(trial: Trial, nodes: readonly NodeId[]): Steps<Final
     if (unreadable !== null && agreesInMs === null) return end(null);
     if (!repeats) return end(usual);
     if (isLast) return end(patient);
-    const verdict = withRealClock(() => verdictOrObjection(clients.history, patient));
-    if (verdict instanceof Error || !(mayStillPass(verdict) || verdict.anomalies.some(isAbsence))) return end(usual);
+    // A malformed answer must not end the wait, or a store that is only late would be accused of a loss.
+    const judged = withRealClock(() => judgeWellFormed(clients.history, patient));
+    if (judged instanceof Error) return end(usual);
+    const { verdict } = judged;
+    if (!mayStillPass(verdict) && !verdict.anomalies.some(isAbsence)) return end(usual);
     const leftNs = reader.deadline - clock.now();
     // With a contradiction at hand, what else is missing is not worth the wait.
     if (leftNs >= 0 && !mayStillPass(verdict)) return end(null);

@@ -3,6 +3,7 @@
  * come before the general search: one looks for a contradiction, the other builds an order. Neither has to succeed.
  */
 
+import { isRecord, type Json } from '../../../history/operation.ts';
 import { revisionAnomaly } from '../../explain/etcd.ts';
 import type { Model } from '../../porcupine-ts/src/model.ts';
 import { type Decision, decideFirst } from '../../porcupine-ts/src/search/decide.ts';
@@ -56,12 +57,20 @@ function store(): Model<State, Request, Answer | null> {
   return model;
 }
 
+function isAnswer(result: Json): boolean {
+  if (!isRecord(result)) return false;
+  const found = result.found ?? [];
+  return Array.isArray(found) && found.every((rows) => Array.isArray(rows) && rows.every(Array.isArray));
+}
+
 export const etcdModel: HistoryModel = {
   name: 'etcd',
   summary:
     'an etcd that starts empty, with its revisions, range reads, conditional transactions, leases and compaction',
   conventions: "the files client-N/operations.json of etcd's robustness tests, with --join",
   traits: { ...ORDERED, holds: 'other', readBack: null },
+  expectedForm: ({ result }) =>
+    result === null || isAnswer(result) ? null : "an answer from a report of etcd's robustness tests",
   explainers: { byRevisions: revisionAnomaly },
   functions: {
     range: 'asks',

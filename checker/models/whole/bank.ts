@@ -7,7 +7,7 @@ import { push } from '../../../history/lists.ts';
 import { isRecord, type Json, type Operation } from '../../../history/operation.ts';
 import { found } from '../../explain/part.ts';
 import { decimalOf, sumOf } from '../decimals.ts';
-import { ModelError, NIL_AS_UNKNOWN, shortJson, wrongOperation } from '../history-model.ts';
+import { ModelError, NIL_AS_UNKNOWN, shortJson } from '../history-model.ts';
 import type { Finding } from '../own-model.ts';
 import { ORDERED } from '../traits.ts';
 import { eachKey, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
@@ -18,6 +18,7 @@ export const bankModel: WholeModel = {
     'transfers between accounts, and reads of all balances: the sum stays the same, and no balance is below zero',
   conventions: 'read → {"0": 10, "1": 5} or [10, 5], transfer {"from": 0, "to": 1, "amount": 3}',
   traits: { ...ORDERED, holds: 'balances', readBack: 'balances' },
+  expectedForm: ({ f, result }) => (f !== 'read' || holdsAmounts(result) ? null : 'the balance of each account'),
   otherReadings: [
     {
       options: { negativeBalances: true },
@@ -35,6 +36,10 @@ export const bankModel: WholeModel = {
 const isBalances = (result: Json): boolean =>
   isRecord(result) && Object.values(result).some((balance) => typeof balance === 'number');
 
+const holdsAmounts = (result: Json): boolean =>
+  typeof result === 'object' &&
+  Object.values(result ?? {}).every((one) => one === null || typeof one === 'number' || decimalOf(one) !== null);
+
 function findInBank(operations: readonly Operation[], options: FindOptions): Findings {
   const reads = operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok');
   const bySum = new Map<string, Operation[]>();
@@ -42,12 +47,8 @@ function findInBank(operations: readonly Operation[], options: FindOptions): Fin
   let wrongBalance: Finding | undefined;
   for (const read of reads) {
     options.checkTime();
-    const notBalances = (): Error =>
-      wrongOperation(read, `found ${shortJson(read.result)}`, 'the balance of each account');
-    if (typeof read.result !== 'object') throw notBalances();
     const balances = Object.entries(read.result ?? {}).flatMap(([account, given]) => {
       const balance = decimalOf(given);
-      if (balance === null && given !== null) throw notBalances();
       accounts.add(account);
       if (balance === null || (balance.lt(0) && options.negativeBalances !== true))
         wrongBalance ??= {

@@ -11,7 +11,7 @@ import { DEFAULT_MEMORY_BYTES } from '../../porcupine-ts/src/limits.ts';
 import { decimalOf, isFine, sumOf } from '../decimals.ts';
 import { ModelError, shortJson, wrongOperation } from '../history-model.ts';
 import type { Finding } from '../own-model.ts';
-import { addsByElement, elementsOf, lostBy, unexpected } from './elements.ts';
+import { addsByElement, elementsOf, expectedElements, lostBy, unexpected } from './elements.ts';
 import { attemptsByReader, type Readers, readersOf } from './final-reads.ts';
 import { eachKey, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
 
@@ -90,8 +90,7 @@ const wholeSum: Expectation = (changes, { initial, memoryBytes = DEFAULT_MEMORY_
   const most = sure.plus(sumOf(unsure.filter((amount) => amount.gt(0))));
   const hasDecrements = amounts('ok').some((amount) => amount.lt(0));
   return (read) => {
-    const sum = decimalOf(read.result ?? 0, isExact);
-    if (sum === null) throw wrongOperation(read, `answered ${shortJson(read.result)}`, 'a number');
+    const sum = decimalOf(read.result ?? 0, isExact) as Big;
     if (sums.has(sum.toFixed())) return [];
     const possible = least.eq(most) ? `the sum is ${least}` : `the adds allow only some sums from ${least} to ${most}`;
     const finding = {
@@ -128,6 +127,7 @@ export const CONVERGENCE_MODELS: readonly WholeModel[] = [
     summary: 'an eventually consistent set: the final read of each node (or client) has every element',
     conventions: 'add v, read → list',
     traits: { ...CONVERGING, holds: 'set', readBack: 'list' },
+    expectedForm: expectedElements,
     judge: converging(['add', 'read'], allElements),
   },
   {
@@ -135,6 +135,7 @@ export const CONVERGENCE_MODELS: readonly WholeModel[] = [
     summary: 'the final read of each node (or client) has every message',
     conventions: 'broadcast v, read → list',
     traits: { ...CONVERGING, holds: 'set', readBack: 'list' },
+    expectedForm: expectedElements,
     recognises: (operations) => operations.some(({ f }) => f === 'broadcast'),
     judge: converging(['broadcast', 'read'], allElements),
   },
@@ -144,6 +145,7 @@ export const CONVERGENCE_MODELS: readonly WholeModel[] = [
     summary: 'an eventually consistent counter: the final read of each node (or client) has the sum',
     conventions: 'add n, inc n, dec n, read → n',
     traits: { ...CONVERGING, holds: 'count', readBack: 'sum' },
+    expectedForm: ({ f, result }) => (f !== 'read' || decimalOf(result ?? 0) !== null ? null : 'a number'),
     takes: ['initial'],
     judge: converging(Object.keys(COUNTER), wholeSum),
   },

@@ -2,7 +2,7 @@
 
 import type { Json, Operation } from '../../../history/operation.ts';
 import { sameJson } from '../../../history/same-json.ts';
-import { shortJson } from '../history-model.ts';
+import { anyForm, shortJson } from '../history-model.ts';
 import { eachKey, type WholeModel } from './whole-model.ts';
 
 export const echoModel: WholeModel = {
@@ -17,6 +17,7 @@ export const echoModel: WholeModel = {
     needsOverlap: false,
     needsLeader: false,
   },
+  expectedForm: anyForm,
   recognises: (operations) => operations[0]?.f === 'echo',
   judge: eachKey(['echo'], (operations) => {
     const answered = operations.filter(({ outcome }) => outcome === 'ok');

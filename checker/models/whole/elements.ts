@@ -2,14 +2,14 @@
 
 import type { Json, Operation } from '../../../history/operation.ts';
 import { found, identity, shown } from '../../explain/part.ts';
-import { shortJson, wrongOperation } from '../history-model.ts';
+import { wrongOperation } from '../history-model.ts';
 import type { Finding } from '../own-model.ts';
 
 /** A set may not exist before its first add, so null is empty. */
-export function elementsOf(read: Operation): readonly Json[] {
-  if (read.result === null || Array.isArray(read.result)) return read.result ?? [];
-  throw wrongOperation(read, `answered ${shortJson(read.result)}`, 'a list of all elements');
-}
+export const elementsOf = ({ result }: Operation): readonly Json[] => (result ?? []) as readonly Json[];
+
+export const expectedElements = ({ f, result }: Operation): string | null =>
+  f !== 'read' || result === null || Array.isArray(result) ? null : 'a list of all elements';
 
 const CERTAINTY = { fail: 0, info: 1, ok: 2 };
 

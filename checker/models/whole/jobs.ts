@@ -4,8 +4,9 @@ import type { Json, Operation } from '../../../history/operation.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { quietFrom } from '../../absence.ts';
 import { found, identity, shown } from '../../explain/part.ts';
+import { wasMalformed } from '../../malformed.ts';
 import type { Finding } from '../own-model.ts';
-import { addsByElement, elementsOf, unexpected } from './elements.ts';
+import { addsByElement, elementsOf, expectedElements, unexpected } from './elements.ts';
 import { eachKey, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
 
 export const jobsModel: WholeModel = {
@@ -20,6 +21,7 @@ export const jobsModel: WholeModel = {
     needsOverlap: false,
     needsLeader: false,
   },
+  expectedForm: expectedElements,
   takes: ['jobs'],
   judge: eachKey(['submit', 'read'], findInJobs),
 };
@@ -42,9 +44,20 @@ function findInJobs(operations: readonly Operation[], { expect, checkTime }: Fin
   const accepted = submits.filter(({ outcome }) => outcome === 'ok');
   if (accepted.length === 0) return { vacuous: 'no job was accepted' };
   const quiet = quietFrom(operations);
-  const final = reads.filter(({ invokedAt }) => invokedAt >= quiet).sort((a, b) => a.invokedAt - b.invokedAt);
-  return neverDone(accepted, final);
+  const final = [...reads, ...operations.filter(wasMalformed)]
+    .filter(({ invokedAt }) => invokedAt >= quiet)
+    .sort((a, b) => a.invokedAt - b.invokedAt);
+  // A node whose last answer is malformed may have done any job.
+  if (lastOfEachNode(final).some(wasMalformed)) return because('jobs-unread');
+  return neverDone(
+    accepted,
+    final.filter((read) => !wasMalformed(read)),
+  );
 }
+
+const lastOfEachNode = (reads: readonly Operation[]): Operation[] => [
+  ...new Map(reads.map((read) => [read.node, read])).values(),
+];
 
 const mayCount = ({ outcome }: Operation): boolean => outcome !== 'fail';
 
@@ -73,8 +86,7 @@ function neverDone(accepted: readonly Operation[], final: readonly Operation[]):
   const [first, last] = [final[0], final.at(-1)];
   if (first === undefined || last === undefined) return because('jobs-unread');
   const openAfter = (reads: readonly Operation[]): Operation[] => {
-    const latest = new Map(reads.map((read) => [read.node, read]));
-    const done = new Set([...latest.values()].flatMap(elementsOf).map(identity));
+    const done = new Set(lastOfEachNode(reads).flatMap(elementsOf).map(identity));
     return accepted.filter(({ value }) => !done.has(identity(value)));
   };
   const open = openAfter(final);

@@ -5,7 +5,6 @@
 
 import { ended, type Json, type Operation } from '../../../history/operation.ts';
 import { found } from '../../explain/part.ts';
-import { shortJson, wrongOperation } from '../history-model.ts';
 import type { Finding } from '../own-model.ts';
 import { eachKey, type Findings, type WholeModel } from './whole-model.ts';
 
@@ -22,6 +21,8 @@ export const leaseModel: WholeModel = {
     needsOverlap: false,
     needsLeader: true,
   },
+  expectedForm: ({ f, result }) =>
+    f !== 'acquire' || result === false || isToken(result) ? null : 'the fencing token, a number, or false',
   judge: eachKey(['acquire', 'release'], findInLease),
 };
 
@@ -43,12 +44,7 @@ function findInLease(operations: readonly Operation[]): Findings {
   return highest === undefined ? { vacuous: 'no lease was granted twice, so no tokens could be compared' } : [];
 }
 
-function isGrant(operation: Operation): boolean {
-  const { f, outcome, result } = operation;
-  if (f !== 'acquire' || outcome !== 'ok' || result === false) return false;
-  if (isToken(result)) return true;
-  throw wrongOperation(operation, `answered ${shortJson(result)}`, 'the fencing token, a number, or false');
-}
+const isGrant = ({ f, outcome, result }: Operation): boolean => f === 'acquire' && outcome === 'ok' && result !== false;
 
 /** An integer that is too large for a number comes as a string. */
 export const isToken = (result: Json): boolean =>

@@ -6,11 +6,12 @@
 
 import { mention } from '../../../history/notation.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
-import { LOG } from '../../../history/operation-names.ts';
+import { LIST_COMMITTED, LOG } from '../../../history/operation-names.ts';
 import { quietFrom } from '../../absence.ts';
 import type { LOG_KINDS } from '../../explain/log-kinds.ts';
 import { found, identity, shown } from '../../explain/part.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
+import { wasMalformed } from '../../malformed.ts';
 import { shortJson, wrongOperation } from '../history-model.ts';
 import type { Finding } from '../own-model.ts';
 import { ORDERED } from '../traits.ts';
@@ -30,6 +31,12 @@ export const logModel: WholeModel = {
   conventions:
     'append (or send) message → offset, poll offset → [[offset, message], …]; messages are unique per key; optionally commit_offsets offset, list_committed_offsets → offset',
   traits: { ...ORDERED, holds: 'other', readBack: 'log', finalReads: 'repeated' },
+  expectedForm(operation) {
+    const { f, result } = operation;
+    if (isAppend(operation)) return isOffset(result) ? null : 'an offset: a whole number';
+    if (f === 'poll') return isPolled(result ?? []) ? null : '[[offset, message], …]';
+    return f !== LIST_COMMITTED || typeof (result ?? 0) === 'number' ? null : 'a number';
+  },
   recognises: (operations) =>
     (operations.some(({ f }) => f === 'poll') && operations.some(isAppend)) ||
     (operations.length > 0 && operations.every(({ f }) => f === 'poll' || f === 'send')),
@@ -63,7 +70,9 @@ function findInLog(
   const log = revealLog(appends, polls);
   if (!Array.isArray(log)) return [log];
   if (log.length === 0) return { vacuous: 'no append was acknowledged' };
-  const finalPolls = polls.filter(({ invokedAt, value }) => invokedAt >= quiet && value !== null);
+  const finalPolls = operations
+    .filter((one) => one.f === 'poll' && (one.outcome === 'ok' || wasMalformed(one)))
+    .filter(({ invokedAt, value }) => invokedAt >= quiet && value !== null);
   const finding =
     brokenRun(polls, log, !cutShort) ??
     reorderedAppend(appends) ??
@@ -110,15 +119,13 @@ function revealLog(appends: readonly Operation[], polls: readonly Operation[]): 
   for (const append of appends) {
     const { outcome, result, value } = append;
     if (outcome !== 'ok') continue;
-    if (!isOffset(result)) throw wrongOperation(append, `answered ${shortJson(result)}`, 'an offset: a whole number');
-    const conflict = place(append, result, value);
+    const conflict = place(append, result as number, value);
     if (conflict !== null) return conflict;
   }
   for (const poll of polls) {
-    const { value, result } = poll;
+    const { value } = poll;
     if (value !== null && !isOffset(value))
       throw wrongOperation(poll, `has the value ${shortJson(value)}`, 'the offset to start from');
-    if (!isPolled(result ?? [])) throw wrongOperation(poll, `answered ${shortJson(result)}`, '[[offset, message], …]');
     for (const [offset, message] of messagesOf(poll)) {
       const conflict = place(poll, offset, message);
       if (conflict !== null) return conflict;
@@ -178,7 +185,7 @@ function lostEnd(polls: readonly Operation[], log: readonly Entry[]): Finding | 
   const lastOfNode = new Map(polls.map((poll) => [poll.node, poll]));
   const lastOfProcess = new Map(polls.map((poll) => [poll.process, poll]));
   for (const poll of lastOfNode.values()) {
-    if (messagesOf(poll).length > 0 || lastOfProcess.get(poll.process) !== poll) continue;
+    if (wasMalformed(poll) || messagesOf(poll).length > 0 || lastOfProcess.get(poll.process) !== poll) continue;
     const [first, ...more] = log.filter(({ offset, witness }) => offset >= startOf(poll) && !isAfter(witness, poll));
     const later = more.length > 0 ? `, and without ${more.length} more` : '';
     if (first !== undefined)

@@ -2,7 +2,8 @@
 
 import type { Json, Operation } from '../../../history/operation.ts';
 import { identity, shown } from '../../explain/part.ts';
-import { addsByElement, elementsOf, lostBy, unexpected } from './elements.ts';
+import { wasMalformed } from '../../malformed.ts';
+import { addsByElement, elementsOf, expectedElements, lostBy, unexpected } from './elements.ts';
 import { eachKey, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
 
 export const setFullModel: WholeModel = {
@@ -17,6 +18,7 @@ export const setFullModel: WholeModel = {
     needsOverlap: true,
     needsLeader: true,
   },
+  expectedForm: expectedElements,
   judge: eachKey(['add', 'read'], findInSet),
 };
 
@@ -41,6 +43,8 @@ function findInSet(operations: readonly Operation[], { checkTime }: FindOptions)
     }
     if (isEarlier(read)) for (const element of listed) seenEarlier.add(element);
   }
+  if (operations.some((one) => wasMalformed(one) && one.invokedAt >= last.invokedAt))
+    return 'the last read of a set was malformed';
   const has = new Set(elementsOf(last).map(identity));
   const lost = [...adds].flatMap(([element, add]) =>
     !has.has(element) && (isEarlier(add) || seenEarlier.has(element)) ? add : [],

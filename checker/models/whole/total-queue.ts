@@ -5,6 +5,7 @@ import { ended, type Operation } from '../../../history/operation.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { quietFrom } from '../../absence.ts';
 import { found, identity, shown } from '../../explain/part.ts';
+import { anyForm } from '../history-model.ts';
 import { addsByElement, unexpected } from './elements.ts';
 import { eachKey, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
 
@@ -20,6 +21,7 @@ export const totalQueueModel: WholeModel = {
     needsOverlap: true,
     needsLeader: true,
   },
+  expectedForm: anyForm,
   judge: eachKey(['enqueue', 'dequeue'], findInQueue),
 };
 

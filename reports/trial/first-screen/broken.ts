@@ -6,7 +6,7 @@ import { field, textField } from '../../json-field.ts';
 import { facts, list, section } from '../../parts.ts';
 import { capital, listed, plural, shortened } from '../../wording.ts';
 import type { Account } from '../sentence/anomaly-sentence.ts';
-import { distinctReasons } from '../sentence/sentence.ts';
+import { distinctReasons, meaningOfBroken } from '../sentence/sentence.ts';
 import type { TrialData } from '../trial-data.ts';
 
 const LINES_MAX = 10;
@@ -25,7 +25,7 @@ export function brokenHeadline(data: TrialData): Account {
     fact: `${capital(shortened(cause, TEXT_MAX).replace(/[.\s]+$/, ''))}.`,
     more: [
       others.length === 0 ? '' : `${listed(others)} failed too.`,
-      'The test itself failed, which says nothing about the system. Mend the cause, and run it again.',
+      `${capital(meaningOfBroken(verdict))}. Mend the cause, and run it again.`,
       operations === 0
         ? ''
         : `It had recorded ${plural(operations, 'operation')}${verdict.valid === true ? ', without a violation' : ''}.`,

@@ -38,9 +38,7 @@ export function headedVerdict(data: TrialData): HeadedSentence {
       const first = anomaliesInOrder(data)[0];
       if (first === undefined) return headed('Violation', reasonsOr(verdict.reasons, 'no details were recorded'));
       const { whole, body } = headedAnomaly(data, first);
-      const clues = besides(data, first)
-        .map((clue) => ` ${clue}`)
-        .join('');
+      const clues = [...besides(data, first), ...malformedNote(verdict)].map((clue) => ` ${clue}`).join('');
       return { whole: whole + clues, body: body + clues };
     }
     case 'pass':
@@ -56,9 +54,23 @@ export function headedVerdict(data: TrialData): HeadedSentence {
         distinctReasons(verdict).map(({ text }) => text),
         'no reason was recorded',
       );
-      return headed('Broken', `the test itself failed, which says nothing about the system: ${reasons}`);
+      return headed('Broken', `${meaningOfBroken(verdict)}: ${reasons}`);
     }
   }
+}
+
+/** A bad answer may be the store's own, so it must not be played down as a mistake in the test. */
+export function meaningOfBroken(verdict: Verdict): string {
+  if (hasReason(verdict, 'answer-malformed', 'cas-not-boolean', 'answer-not-json'))
+    return 'the store or its client gave a malformed answer';
+  if (hasReason(verdict, 'preflight-failed', 'contradiction-untrusted'))
+    return 'either the test or the store is at fault';
+  return 'the test itself failed, which says nothing about the system';
+}
+
+export function malformedNote(verdict: Verdict): string[] {
+  const reason = reasonsOf(verdict).find(({ code }) => code === 'answer-malformed');
+  return reason === undefined ? [] : [`There was also a malformed answer: ${shortened(reason.text, 300)}.`];
 }
 
 function reasonsOr(reasons: readonly string[], otherwise: string): string {

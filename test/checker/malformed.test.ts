@@ -1,0 +1,118 @@
+/** A malformed answer rules out a pass, accuses no other answer, and hides no contradiction among the others. */
+
+import { Readable } from 'node:stream';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { isAbsence } from '../../checker/absence.ts';
+import { checkHistory } from '../../checker/files/check-history.ts';
+import { judge } from '../../checker/judge.ts';
+import { OFFERED_MODELS } from '../../checker/models/registry.ts';
+import { readHistory } from '../../history/files/read-history.ts';
+import { writeNdjson } from '../../history/formats/writers/ndjson.ts';
+import type { Json, Operation } from '../../history/operation.ts';
+import { hasReason } from '../../history/reasons/reason.ts';
+import { renderReport } from '../../reports/trial/report.ts';
+import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { trialOfHistory } from '../../reports/trial/trial-data.ts';
+import { GrowingHistory } from '../../trial/live/growing-history.ts';
+import { type Move, played, SUBJECTS, type Subject } from './played-histories.ts';
+
+const RUNS = { numRuns: 25 };
+const movesOf = (...moves: Move[]) => fc.array(fc.constantFrom(...moves), { minLength: 6, maxLength: 20 });
+const picks = fc.array(fc.nat(), { minLength: 1, maxLength: 8 });
+const forms = fc.nat();
+
+function garbageFor({ f, result }: Operation): readonly Json[] {
+  if (f === 'generate') return [null];
+  const anywhere = ['corrupt', { found: 'corrupt' }];
+  if (f !== 'txn') return anywhere;
+  const steps = result as Json[][];
+  return [...anywhere, 7, [null], steps.slice(0, -1), steps.map((step) => step.with(1, 'corrupt'))];
+}
+
+function garbled(history: readonly Operation[], victims: readonly (Operation | undefined)[], form = 0): Operation[] {
+  return history.map((one) => {
+    const garbage = garbageFor(one);
+    return victims.includes(one) ? { ...one, result: garbage[form % garbage.length] ?? null } : one;
+  });
+}
+
+const picked = (all: readonly Operation[], numbers: readonly number[]) => numbers.map((one) => all[one % all.length]);
+
+describe.each(OFFERED_MODELS)('with the model $name', ({ name, traits }) => {
+  const subject = SUBJECTS[name] as Subject;
+  const judged = (history: readonly Operation[]) => judge(history, { model: name, ...subject.options });
+  const hasForms = subject.formed.length > 0;
+  // A lock without tokens takes any answer but false for a success.
+  const canGarble = ({ f, result }: Operation): boolean =>
+    hasForms ? subject.formed.includes(f) : result !== null && result !== true;
+  const mayLag = ['repeated', 'converging'].includes(traits.finalReads) && traits.holds !== 'queue';
+
+  it('garbling a correct history gives no pass, and accuses no other answer', async () => {
+    const correct = movesOf('change', 'look', mayLag ? 'stale' : 'look');
+    const property = fc.asyncProperty(correct, picks, forms, fc.boolean(), async (moves, numbers, form, atEnd) => {
+      const history = played(subject, moves);
+      expect((await judged(history)).outcome).toBe('pass');
+      const all = history.filter(canGarble);
+      const victims = [...picked(all, numbers), ...(atEnd || !hasForms ? all.slice(-4) : [])];
+      const verdict = await judged(garbled(history, victims, form));
+      if (hasForms) expect([verdict.outcome, hasReason(verdict, 'answer-malformed')]).toEqual(['broken', true]);
+      else expect(verdict.outcome).toBe('violation');
+      // An element that came out garbled is also missing.
+      const accused = verdict.anomalies.flatMap(({ core }) => core);
+      if (!hasForms) expect(victims.some((one) => accused.includes(Number(one?.index)))).toBe(true);
+    });
+    await fc.assert(property, RUNS);
+  });
+
+  it('garbling answers outside the core keeps a violation, and its report', async () => {
+    let isRendered = false;
+    const flawed = movesOf('change', 'change', 'look', 'forget');
+    const property = fc.asyncProperty(flawed, picks, forms, async (moves, numbers, form) => {
+      const history = played(subject, moves);
+      const before = await judged(history);
+      const [anomaly] = before.anomalies;
+      fc.pre(anomaly !== undefined);
+      // A loss also rests on the other final reads. A garbled refusal may have been a grant, which explains much.
+      const outside = history
+        .slice(0, isAbsence(anomaly) ? -3 : undefined)
+        .filter((one) => (!hasForms || canGarble(one)) && one.result !== false && !anomaly.core.includes(one.index));
+      fc.pre(outside.length > 0);
+      const recorded = garbled(history, picked(outside, numbers), form);
+      const verdict = await judged(recorded);
+      expect([verdict.outcome, verdict.statistics.ok]).toEqual(['violation', history.length]);
+      const data = trialOfHistory('', recorded, verdict, {}, []);
+      expect(/malformed/.test(verdictSentence(data))).toBe(hasForms);
+      if (hasForms && !isRendered) expect(renderReport(data).includes('Note: operation')).toBe(true);
+      isRendered = true;
+    });
+    await fc.assert(property, RUNS);
+  });
+
+  if (hasForms)
+    it('a client that always answers in the wrong form is broken, which does not clear the store', async () => {
+      const history = played(subject, ['change', 'look', 'forget', 'change']);
+      const recorded = garbled(history, history.filter(canGarble));
+      const sentence = verdictSentence(trialOfHistory('', recorded, await judged(recorded), {}, []));
+      expect(sentence).toMatch(/^Broken: .*store or its client/);
+    });
+});
+
+it('a malformed final poll does not make an earlier, empty one the end of the log', async () => {
+  const history = played(SUBJECTS.log as Subject, ['stale']);
+  expect((await judge(garbled(history, history.slice(2)), { model: 'log' })).outcome).toBe('broken');
+});
+
+describe.each(['set', 'counter'])('a %s with a loss and a malformed answer', (model) => {
+  const history = played(SUBJECTS[model] as Subject, ['look', 'change', 'forget']);
+  const recorded = garbled(history, [history[1]]);
+
+  it('is recognised in a file, and is a violation', async () => {
+    const read = await readHistory(Readable.from(writeNdjson(recorded)));
+    expect(await checkHistory('file', read, {})).toMatchObject({ outcome: 'violation', model });
+  });
+
+  it('is caught while the trial runs', async () => {
+    expect(await new GrowingHistory({ model }, 100).add(recorded)).not.toBeNull();
+  });
+});
