@@ -1,13 +1,9 @@
 /** What a trial covered and what it did not, in the same words on the terminal and on the page. */
 
-import { CONVERGENCE_MODELS } from '../../checker/models/whole/convergence.ts';
+import { modelTraits } from '../../checker/models/registry.ts';
 import type { Coverage } from '../../checker/verdict.ts';
 import { count, listed, plural } from '../wording.ts';
 
-/** What a model's workload cannot cover is no gap. */
-const STATELESS = ['echo'];
-const UNREAD = [...STATELESS, 'unique-ids', 'mutex', 'fenced-lock', 'semaphore'];
-const LEADERLESS = [...STATELESS, 'unique-ids', 'jobs', ...CONVERGENCE_MODELS.map(({ name }) => name)];
 /** Fewer operations than this share of those asked for, or fewer successes among them, are a gap. */
 const SHARE_MIN = 0.5;
 
@@ -16,7 +12,9 @@ export function covered({ leaderChanges, restarts, okDuringFaults, keysRead }: C
     ...(leaderChanges === null ? [] : [plural(leaderChanges, 'leader change')]),
     plural(restarts, 'restart'),
     `${plural(okDuringFaults, 'successful operation')} during faults`,
-    ...(keysRead === 0 && UNREAD.includes(model) ? [] : [`${plural(keysRead, 'key')} read at the end`]),
+    ...(keysRead === 0 && modelTraits(model).finalReads === 'none'
+      ? []
+      : [`${plural(keysRead, 'key')} read at the end`]),
   ].join(', ');
 }
 
@@ -28,8 +26,10 @@ export function notCovered(coverage: Coverage, nodes: number, model: string): st
     unconnected = [],
     load: { asked = 0, ran = 0, ok = 0 } = {},
   } = coverage;
-  const hasState = !STATELESS.includes(model);
-  const needsLeader = nodes > 1 && !LEADERLESS.includes(model) && coverage.sparedRoles === undefined;
+  // What a model's workload cannot cover is no gap.
+  const traits = modelTraits(model);
+  const hasState = traits.holds !== 'nothing';
+  const needsLeader = nodes > 1 && traits.needsLeader && coverage.sparedRoles === undefined;
   const gaps: readonly (readonly [applies: boolean, text: string])[] = [
     [silentNodes.length > 0, neverAnswered(silentNodes)],
     [clientRestarts > 0, `the client program crashed or hung, and was restarted ${plural(clientRestarts, 'time')}`],
@@ -43,7 +43,7 @@ export function notCovered(coverage: Coverage, nodes: number, model: string): st
     [needsLeader && coverage.leaderChanges === null, 'no node reported a leader, so no fault was aimed at one'],
     [hasState && coverage.restarts === 0, 'no node restarted'],
     [hasState && !coverage.unsyncedDropped, 'unsynced data was not dropped'],
-    [!UNREAD.includes(model) && coverage.keysRead === 0, 'nothing was read at the end'],
+    [traits.finalReads !== 'none' && coverage.keysRead === 0, 'nothing was read at the end'],
   ];
   return [...(coverage.allowedGaps ?? []), ...gaps.flatMap(([applies, text]) => (applies ? [text] : []))];
 }

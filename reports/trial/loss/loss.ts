@@ -1,5 +1,6 @@
 /** Decides whether an anomaly shows data that was acknowledged and never came back, and gathers all such data of the trial. */
 
+import { modelTraits } from '../../../checker/models/registry.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { ended, type Operation } from '../../../history/operation.ts';
 import { changesState } from '../../../history/operation-names.ts';
@@ -105,7 +106,7 @@ function allLost(data: TrialData): Lost {
   const failing = new Set(data.verdict.keys.map(({ key }) => key));
   const lost = [...lookupOf(data).byKey].flatMap(([key, operations]) => {
     const has = (f: string): boolean => operations.some((one) => one.f === f);
-    if (has('txn')) return data.verdict.model === 'list-append' ? notListed(operations, isGone) : [];
+    if (has('txn')) return modelTraits(data.verdict.model).readBack === 'list' ? notListed(operations, isGone) : [];
     if (has('add')) return notRead(operations, isGone);
     if (has('enqueue')) return notTaken(operations);
     return failing.has(key) && operations.some(isRead) ? lostOfRegister(operations, evidence) : [];

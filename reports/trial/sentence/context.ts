@@ -1,6 +1,7 @@
 /** Gathers the data needed to describe an anomaly: the part that each operation plays, and the nodes' states over time. */
 
 import { kindOf } from '../../../checker/explain/kinds.ts';
+import { modelTraits } from '../../../checker/models/registry.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { groupBy } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
@@ -68,8 +69,13 @@ export function keysTogether(data: TrialData, key: string | null): string | null
 
 /** The checker splits a set by element, and names the part after it if the set has no key. */
 export const isElement = (data: TrialData, key: string): boolean =>
-  data.verdict.model === 'set' && !lookupOf(data).byKey.has(key);
+  isCheckedByElement(data.verdict.model) && !lookupOf(data).byKey.has(key);
 
 export function coreOperations({ anomaly, byIndex }: SentenceContext): readonly Operation[] {
   return anomaly.core.flatMap((index) => byIndex.get(index) ?? []);
+}
+
+function isCheckedByElement(model: string): boolean {
+  const { holds, finalReads } = modelTraits(model);
+  return holds === 'set' && finalReads === 'once';
 }

@@ -1,6 +1,7 @@
 /** The verdict of a trial in plain text, for pages, pictures and the command line. */
 
 import { levelWords } from '../../../checker/explain/isolation-words.ts';
+import { builtInModel } from '../../../checker/models/registry.ts';
 import type { Anomaly, Verdict } from '../../../checker/verdict.ts';
 import { identityOf } from '../../../history/reasons/identity.ts';
 import { hasReason, type Reason, reasonsOf } from '../../../history/reasons/reason.ts';
@@ -93,7 +94,7 @@ function passSentence({ verdict, faults }: TrialData): string {
     const notes = verdict.reasons.map((reason) => ` ${capital(reason)}.`).join('');
     return `${plural(operations, 'operation')}${on} kept ${kept}${active}.${notes}`;
   }
-  if (verdict.model === 'jobs')
+  if (builtInModel(verdict.model)?.takes?.includes('jobs'))
     return `every accepted job was done ${verdict.judging?.expect?.includes('exactly-once') ? 'exactly' : 'at least'} once, in ${plural(operations, 'operation')}${active}.`;
   return `no inconsistency found in ${plural(operations, 'operation')}${on}${active}.`;
 }
