@@ -5,7 +5,7 @@ import type { Json, Operation } from '../../history/operation.ts';
 import { type Functions, namesOf, PRIORITY_QUEUE, QUEUE, SET, STACK } from '../../history/operation-names.ts';
 import { newestFirst, oldestFirst, queueAnomaly, smallestFirst } from '../explain/queues.ts';
 import { setAnomalies, setAnomaly } from '../explain/sets.ts';
-import type { Model, Value } from '../porcupine-ts/src/model.ts';
+import { type Model, type Value, VETTED } from '../porcupine-ts/src/model.ts';
 import { priorityQueue, type QueueInput, queue, stack } from '../porcupine-ts/src/models/queues.ts';
 import { set } from '../porcupine-ts/src/models/set.ts';
 import type { CheckOperation } from '../porcupine-ts/src/operation.ts';
@@ -143,6 +143,7 @@ type QueueCall = CheckOperation<QueueInput, Value>;
 /** An unordered queue: each element is taken at most once, and an empty result is legal only if the queue may be empty. */
 const inAnyOrder: Model<Heap, QueueInput, Value> = {
   name: 'unordered-queue',
+  [VETTED]: true,
   init: () => ({ elements: [], unknown: 0 }),
   step({ elements, unknown }, input, output) {
     if (input.f === 'put') return { elements: [...elements, JSON.stringify(input.value)].sort(), unknown };

@@ -4,7 +4,7 @@ import { push } from '../../history/lists.ts';
 import type { Json } from '../../history/operation.ts';
 import { IDS, LOCK } from '../../history/operation-names.ts';
 import { idAnomaly, lockAnomaly, twoHolders } from '../explain/locks.ts';
-import type { Model } from '../porcupine-ts/src/model.ts';
+import { type Model, VETTED } from '../porcupine-ts/src/model.ts';
 import { type HistoryModel, perKey } from './history-model.ts';
 import { ORDERED } from './traits.ts';
 
@@ -21,6 +21,7 @@ interface Lock {
 
 const fencedLock: Model<Lock, LockInput, number | boolean> = {
   name: 'fenced-lock',
+  [VETTED]: true,
   init: () => ({ owner: null, token: 0 }),
   step({ owner, token }, input, output) {
     const isPossible = owner === (input.f === 'acquire' ? null : input.owner);
@@ -72,6 +73,7 @@ export const fencedLockModel: HistoryModel = {
 /** No id may be issued twice. Each id is checked separately. */
 const uniqueIds: Model<boolean, unknown, Json> = {
   name: 'unique-ids',
+  [VETTED]: true,
   init: () => false,
   step: (isTaken, _, output) => (output === undefined ? isTaken : isTaken ? undefined : true),
   key: String,

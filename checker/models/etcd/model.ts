@@ -5,7 +5,7 @@
 
 import { isRecord, type Json } from '../../../history/operation.ts';
 import { revisionAnomaly } from '../../explain/etcd.ts';
-import type { Model } from '../../porcupine-ts/src/model.ts';
+import { type Model, VETTED } from '../../porcupine-ts/src/model.ts';
 import { type Decision, decideFirst } from '../../porcupine-ts/src/search/decide.ts';
 import { generalSearch } from '../../porcupine-ts/src/search/general.ts';
 import { type HistoryModel, perKey, shortJson, wrongOperation } from '../history-model.ts';
@@ -42,6 +42,7 @@ function store(): Model<State, Request, Answer | null> {
   const numberOf = pastNumbers();
   const model: Model<State, Request, Answer | null> = {
     name: 'etcd',
+    [VETTED]: true,
     init: () => EMPTY,
     step,
     key: (state) => JSON.stringify({ ...state, past: numberOf(state.past) }),
