@@ -127,7 +127,7 @@ export const priorityQueueModel: HistoryModel = {
   ...queueLike(PRIORITY_QUEUE),
   name: 'priority-queue',
   summary: 'a priority queue: the smallest first, by number or else by text',
-  traits: { ...ORDERED, holds: 'queue', readBack: null },
+  traits: { ...ORDERED, holds: 'queue', readBack: 'value' },
   explainers: { ofCore: (part, core) => queueAnomaly(part, core, smallestFirst) },
   checked: () => perKey(priorityQueue()),
 };

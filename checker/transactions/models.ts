@@ -34,7 +34,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
     name: 'multi-register',
     summary: 'transactions on registers, expected to be strictly serializable; values need not be unique',
     conventions: 'txn [["r", x, null], ["w", y, 2]] → the same list with the values read in place of null',
-    traits: { ...ORDERED, holds: 'value', readBack: null },
+    traits: { ...ORDERED, holds: 'value', readBack: 'value' },
     expectedForm: expectedSteps,
     takes: ['isolation', 'initial'],
     judge: judgeTransactions,
@@ -44,7 +44,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
     summary:
       'registers that are written once: no two readers see two writes in opposite orders; with --expect, the same as rw-register',
     conventions: 'txn [["w", x, 1]], txn [["r", x, null], ["r", y, null]] → the same list with the values read',
-    traits: { ...ORDERED, holds: 'value', readBack: null },
+    traits: { ...ORDERED, holds: 'value', readBack: 'value' },
     expectedForm: expectedSteps,
     takes: ['isolation'],
     judge: (operations, options) =>

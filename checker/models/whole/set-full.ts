@@ -12,7 +12,7 @@ export const setFullModel: WholeModel = {
   conventions: 'add v, read → list',
   traits: {
     holds: 'set',
-    readBack: null,
+    readBack: 'list',
     finalReads: 'repeated',
     isJudgedEarly: false,
     needsOverlap: true,

@@ -15,7 +15,7 @@ export const totalQueueModel: WholeModel = {
   conventions: 'enqueue v, dequeue → v; null if empty; drain → [v, …]',
   traits: {
     holds: 'queue',
-    readBack: null,
+    readBack: 'value',
     finalReads: 'repeated',
     isJudgedEarly: false,
     needsOverlap: true,
