@@ -1,7 +1,4 @@
-/**
- * Derives a trial's outcome from all its evidence. A violation overrides everything but a client that cannot be trusted. A pass needs
- * positive evidence from every phase.
- */
+/** Derives a trial's outcome from all its evidence. A pass needs positive evidence from every phase. */
 
 import { countHistory } from '../../checker/statistics.ts';
 import { neverDoneReasons, vacuousReasons } from '../../checker/vacuous.ts';
@@ -28,7 +25,7 @@ import { phaseFindings } from './phase-findings.ts';
 export interface Failure {
   readonly at: number;
   readonly reason: Reason;
-  /** If a node exited, `node` names it. `spoilsHistory` says that the clients' answers cannot be trusted. */
+  /** If a node exited, `node` names it. `spoilsHistory` says that the recorded answers may be wrong. */
   readonly detail: Json;
 }
 
@@ -54,72 +51,98 @@ export interface Evidence {
 /** If Ordeal held up the nodes' messages for more of the trial than this, the nodes are not blamed for being late. */
 const STALLED_SHARE_MAX = 0.4;
 
+/** The evidence, and what was found in it. */
+interface Case extends Evidence {
+  readonly found: readonly Anomaly[];
+  readonly doubt: Reason | undefined;
+  readonly gaps: ReturnType<typeof sortOutGaps>;
+}
+
+type Reasons = readonly (Reason | string)[];
+
+/** 'untrusted' is broken, and discards what was found. A rule returns its reasons if it applies. */
+type Rule = readonly [outcome: TrialOutcome | 'untrusted', applies: (one: Case) => Reasons | false | undefined];
+
+/** The first rule that applies decides; if none does, the trial passes. The checker's own reasons are added later. */
+const PRECEDENCE: readonly Rule[] = [
+  ['untrusted', misunderstood],
+  ['untrusted', spoiled],
+  ['untrusted', stalled],
+  ['violation', ({ found, judged }) => (found.length > 0 || judged.outcome === 'violation') && []],
+  ['broken', ({ failures }) => failures.length > 0 && failures.map(({ reason }) => reason)],
+  ['broken', ({ drive, spec }) => drive?.neverServed && traitsOf(spec).startsCalm && [because('never-served')]],
+  // The cluster served only after the world's own faults had stopped.
+  ['vacuous', ({ drive }) => drive?.neverServed && [because('start-too-harsh')]],
+  ['unknown', ({ interrupted }) => interrupted && [because('interrupted')]],
+  ['unknown', ({ drive }) => drive?.abandoned && [because('ended-early')]],
+  ['vacuous', ({ spec }) => spec.idle && [because('no-operations')]],
+  ['vacuous', ({ doubt }) => doubt && [doubt]],
+  ['broken', ({ judged }) => judged.outcome === 'broken' && []],
+  ['unknown', ({ judged }) => judged.outcome === 'unknown' && []],
+  ['vacuous', ({ judged }) => judged.outcome === 'vacuous' && []],
+  ['vacuous', (one) => one.gaps.vacuous.length > 0 && [...silence(one), ...one.gaps.vacuous]],
+];
+
 export function conclude(evidence: Evidence): Verdict {
-  const { spec, judged, failures, drive, coverage, clues = [] } = evidence;
-  const misunderstanding = drive?.misunderstanding;
-  const hint = coverage?.peersConnected === false ? [NO_PEER_CONNECTED] : [];
-  const { unconnected = [] } = systemOf(spec).roles === undefined ? {} : evidence;
-  const idle =
-    unconnected.length === 0 ? [] : [`${neverConnected(unconnected)}: see the logs in the store's folder "nodes"`];
-  if (misunderstanding !== undefined)
-    return { ...untrusted(judged, [...preflightReasons(misunderstanding), ...idle]), misunderstanding };
-  const spoiling = failures.find((failure) => has(failure, 'spoilsHistory'));
-  if (spoiling !== undefined) return untrusted(judged, [spoiling.reason]);
-
-  const found: Anomaly[] = [...evidence.anomalies, ...judged.anomalies];
-  const reasons: Reason[] = [];
-  // A node exit is a finding, because the world reports only exits that no fault explains. Any other failure is a harness bug.
-  found.push(...failures.filter((failure) => has(failure, 'node')).map(crash));
-  // A cluster that never served is a finding only in the simulator. With real processes, the machine may be to blame.
-  const started = drive !== null && (!drive.neverServed || !traitsOf(spec).hasRealTime);
-  const { anomaly, doubt } = started && !drive.abandoned && !spec.idle ? phaseFindings(spec, drive) : {};
-  if (anomaly !== undefined) found.push(anomaly);
-  const { availability } = systemOf(spec).promises ?? {};
-  if (started && !drive.abandoned && availability !== undefined)
-    found.push(...unavailability(evidence.operations, drive, availability));
-  const stalled = drive?.stalledShare ?? 0;
-  if (stalled > STALLED_SHARE_MAX && found.length > 0 && found.every(isMissedDeadline))
-    return untrusted(judged, [because('messages-stalled', { share: percent(stalled, 1) })]);
-  const figures = drive === null ? undefined : figuresOf(evidence.operations, drive, judged.model);
-
-  let allowedGaps: readonly string[] = [];
-  let outcome: TrialOutcome = judged.outcome;
-  if (found.length > 0 || outcome === 'violation') outcome = 'violation';
-  else if (failures.length > 0) {
-    outcome = 'broken';
-    reasons.push(...failures.map((failure) => failure.reason));
-  } else if (drive?.neverServed && !traitsOf(spec).startsCalm) {
-    // The cluster served only after the random background faults stopped, so they were too harsh for startup.
-    outcome = 'vacuous';
-    reasons.push(because('start-too-harsh'));
-  } else if (drive?.neverServed) {
-    outcome = 'broken';
-    reasons.push(because('never-served'));
-  } else if (evidence.interrupted) {
-    outcome = 'unknown';
-    reasons.push(because('interrupted'));
-  } else if (drive?.abandoned) {
-    outcome = 'unknown';
-    reasons.push(because('ended-early'));
-  } else if (spec.idle) {
-    outcome = 'vacuous';
-    reasons.push(because('no-operations'));
-  } else if (doubt !== undefined) {
-    outcome = 'vacuous';
-    reasons.push(doubt);
-  } else if (outcome === 'pass') {
-    const { vacuous, allowed } = sortOutGaps(untestedReasons(evidence), spec, drive, coverage);
-    allowedGaps = allowed;
-    if (vacuous.length > 0) {
-      outcome = 'vacuous';
-      reasons.push(...silence(evidence), ...vacuous);
-    }
+  const one = caseOf(evidence);
+  for (const [outcome, applies] of PRECEDENCE) {
+    const reasons = applies(one);
+    if (reasons) return outcome === 'untrusted' ? untrusted(one, reasons) : verdictOf(one, outcome, reasons);
   }
+  return verdictOf(one, 'pass', []);
+}
+
+function caseOf(evidence: Evidence): Case {
+  const { spec, operations, judged, failures, drive, coverage } = evidence;
+  const hasEnded = drive !== null && ranToItsEnd(spec, drive);
+  const { anomaly, doubt } = hasEnded && !spec.idle ? phaseFindings(spec, drive) : {};
+  const { availability } = systemOf(spec).promises ?? {};
+  const found = [
+    ...evidence.anomalies,
+    ...judged.anomalies,
+    // The world reports only the exits that no fault explains. Any other failure is the test's own.
+    ...failures.filter((failure) => has(failure, 'node')).map(crash),
+    ...(anomaly === undefined ? [] : [anomaly]),
+    ...(hasEnded && availability !== undefined ? unavailability(operations, drive, availability) : []),
+  ];
+  const untested = judged.outcome === 'pass' ? untestedReasons(evidence) : [];
+  return { ...evidence, found, doubt, gaps: sortOutGaps(untested, spec, drive, coverage) };
+}
+
+/** Only then can the store be blamed for not serving. If it never served in real time, the machine may be to blame. */
+function ranToItsEnd(spec: CompleteSpec, { abandoned, misunderstanding, neverServed }: DriveResult): boolean {
+  if (abandoned || misunderstanding !== undefined) return false;
+  return !neverServed || !traitsOf(spec).hasRealTime;
+}
+
+function misunderstood({ spec, drive, unconnected = [] }: Case): Reasons | false {
+  if (drive?.misunderstanding === undefined) return false;
+  const reasons = preflightReasons(drive.misunderstanding);
+  if (systemOf(spec).roles === undefined || unconnected.length === 0) return reasons;
+  return [...reasons, `${neverConnected(unconnected)}: see the logs in the store's folder "nodes"`];
+}
+
+function spoiled({ failures }: Case): Reasons | false {
+  const spoiling = failures.find((failure) => has(failure, 'spoilsHistory'));
+  return spoiling !== undefined && [spoiling.reason];
+}
+
+function stalled({ drive, found }: Case): Reasons | false {
+  const share = drive?.stalledShare ?? 0;
+  const wasOnlyLate = found.length > 0 && found.every(isMissedDeadline);
+  return share > STALLED_SHARE_MAX && wasOnlyLate && [because('messages-stalled', { share: percent(share, 1) })];
+}
+
+function verdictOf(one: Case, outcome: TrialOutcome, reasons: Reasons): Verdict {
+  const { operations, judged, drive, coverage, found, gaps, clues = [] } = one;
+  const hint = outcome === 'vacuous' && coverage?.peersConnected === false ? [NO_PEER_CONNECTED] : [];
+  const allowedGaps = outcome === 'pass' || outcome === 'vacuous' ? gaps.allowed : [];
+  const figures = drive === null ? undefined : figuresOf(operations, drive, judged.model);
   return {
     ...judged,
     outcome,
     valid: outcome === 'violation' ? false : judged.valid,
-    ...reasoned([...reasons, ...reasonsOf(judged), ...(outcome === 'vacuous' ? hint : [])]),
+    ...reasoned([...reasons, ...reasonsOf(judged), ...hint]),
     anomalies: found,
     ...(coverage !== undefined && { coverage: { ...coverage, ...(allowedGaps.length > 0 && { allowedGaps }) } }),
     ...(figures !== undefined && { figures }),
@@ -154,18 +177,13 @@ function silence({ operations, coverage }: Evidence): Reason[] {
 
 const onOneLine = (reason: Reason): Reason => ({ ...reason, text: oneLine(reason.text) });
 
-/** The history of a mistaken client says nothing about the store. */
-function untrusted({ model, judging, statistics }: Verdict, reasons: readonly (Reason | string)[]): Verdict {
-  return {
-    outcome: 'broken',
-    valid: 'unknown',
-    model,
-    judging,
-    ...reasoned(reasons),
-    anomalies: [],
-    keys: [],
-    statistics,
-  };
+function untrusted({ judged, drive }: Case, reasons: Reasons): Verdict {
+  const { misunderstanding } = drive ?? {};
+  return { ...withoutFindings(judged, 'broken', reasons), ...(misunderstanding && { misunderstanding }) };
+}
+
+function withoutFindings({ model, judging, statistics }: Verdict, outcome: TrialOutcome, reasons: Reasons): Verdict {
+  return { outcome, valid: 'unknown', model, judging, ...reasoned(reasons), anomalies: [], keys: [], statistics };
 }
 
 function preflightReasons({ call, node, got, expected, place, hint }: Misunderstanding): (Reason | string)[] {
