@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Verdict } from '../../checker/verdict.ts';
-import { reasonFor } from '../../history/reasons/reason.ts';
+import { because, reasoned, reasonFor } from '../../history/reasons/reason.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { conclude, type Evidence } from '../../trial/verdict/conclude.ts';
 import { operation } from '../history/formats/text.ts';
@@ -119,5 +119,27 @@ describe('the outcome of a trial', () => {
 
   it('is broken when processes never served a client', () => {
     expect(outcomeOf({ drive: { ...drive, neverServed: true, recoveredAfterNs: null } }).outcome).toBe('broken');
+  });
+});
+
+const answer = { outcome: 'fail', result: null, error: 'no', node: 'n1' } as const;
+const unreadable = { invocation: { f: 'read', key: null, value: null }, answer };
+const UNREAD_NODE = {
+  spec: parseSpec({ seed: 1, workload: 'g-set' }),
+  drive: { ...drive, finalReads: { from: 0, keysRead: 0, unreadable, judging: null } },
+};
+
+describe.each<[string, Partial<Evidence>]>([
+  ['an interruption', { interrupted: true }],
+  ['an early end', { drive: { ...drive, abandoned: true } }],
+  ['a fault without effect', { faults: [] }],
+  ['a node that could not be read', UNREAD_NODE],
+])('%s', (_, change) => {
+  it.each([
+    ['violation', []],
+    ['broken', [because('answer-malformed', { name: 'read', first: 'garbage', count: 1 })]],
+    ['unknown', [because('rejection-unconfirmed', { part: 'the history' })]],
+  ] as const)('does not hide that the history is judged as %s', (outcome, reasons) => {
+    expect(outcomeOf({ ...change, judged: { ...judged, outcome, ...reasoned(reasons) } }).outcome).toBe(outcome);
   });
 });

@@ -4,7 +4,7 @@ import { countHistory } from '../../checker/statistics.ts';
 import { neverDoneReasons, vacuousReasons } from '../../checker/vacuous.ts';
 import type { Anomaly, AnomalyShape, Clue, Coverage, Misunderstanding, Verdict } from '../../checker/verdict.ts';
 import type { Json, Operation } from '../../history/operation.ts';
-import { because, type Reason, reasoned, reasonsOf } from '../../history/reasons/reason.ts';
+import { because, hasReason, type Reason, reasoned, reasonsOf } from '../../history/reasons/reason.ts';
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
 import { NO_PEER_CONNECTED, neverConnected } from '../../reports/trial/coverage-words.ts';
 import { listed, percent, shortened } from '../../reports/wording.ts';
@@ -51,6 +51,9 @@ export interface Evidence {
 /** If Ordeal held up the nodes' messages for more of the trial than this, the nodes are not blamed for being late. */
 const STALLED_SHARE_MAX = 0.4;
 
+/** The checker gave up, so the history may hold a contradiction. */
+const UNDECIDED = ['search-undecided', 'levels-undecided', 'rejection-unconfirmed'] as const;
+
 /** The evidence, and what was found in it. */
 interface Case extends Evidence {
   readonly found: readonly Anomaly[];
@@ -71,13 +74,14 @@ const PRECEDENCE: readonly Rule[] = [
   ['violation', ({ found, judged }) => (found.length > 0 || judged.outcome === 'violation') && []],
   ['broken', ({ failures }) => failures.length > 0 && failures.map(({ reason }) => reason)],
   ['broken', ({ drive, spec }) => drive?.neverServed && traitsOf(spec).startsCalm && [because('never-served')]],
+  ['broken', ({ judged }) => judged.outcome === 'broken' && []],
   // The cluster served only after the world's own faults had stopped.
   ['vacuous', ({ drive }) => drive?.neverServed && [because('start-too-harsh')]],
   ['unknown', ({ interrupted }) => interrupted && [because('interrupted')]],
   ['unknown', ({ drive }) => drive?.abandoned && [because('ended-early')]],
+  ['unknown', ({ judged }) => judged.outcome === 'unknown' && hasReason(judged, ...UNDECIDED) && []],
   ['vacuous', ({ spec }) => spec.idle && [because('no-operations')]],
   ['vacuous', ({ doubt }) => doubt && [doubt]],
-  ['broken', ({ judged }) => judged.outcome === 'broken' && []],
   ['unknown', ({ judged }) => judged.outcome === 'unknown' && []],
   ['vacuous', ({ judged }) => judged.outcome === 'vacuous' && []],
   ['vacuous', (one) => one.gaps.vacuous.length > 0 && [...silence(one), ...one.gaps.vacuous]],
