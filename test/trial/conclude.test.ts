@@ -143,3 +143,21 @@ describe.each<[string, Partial<Evidence>]>([
     expect(outcomeOf({ ...change, judged: { ...judged, outcome, ...reasoned(reasons) } }).outcome).toBe(outcome);
   });
 });
+
+describe('a contradiction among answers', () => {
+  const violated: Verdict = { ...judged, outcome: 'violation', valid: false };
+  const misunderstanding = { call: 'read()', node: 'n1', expected: 'an answer', got: 'failed', place: null };
+  const mistaken = { ...drive, recoveredAfterNs: null, misunderstanding };
+
+  it("outranks a client's mistake after the preflight, but not one in it", () => {
+    const later = { ...mistaken, service: new Map() };
+    expect(outcomeOf({ judged: violated, drive: later }).outcome).toBe('violation');
+    expect(outcomeOf({ drive: later })).toMatchObject({ outcome: 'broken', misunderstanding });
+    expect(outcomeOf({ judged: violated, drive: mistaken }).outcome).toBe('broken');
+  });
+
+  it('is told, but accuses nobody, if the test may have caused it', () => {
+    const verdict = outcomeOf({ judged: violated, failures: [{ ...harnessDied, detail: { spoilsHistory: true } }] });
+    expect([verdict.outcome, verdict.codedReasons?.at(-1)?.code]).toEqual(['broken', 'contradiction-untrusted']);
+  });
+});

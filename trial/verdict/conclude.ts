@@ -68,10 +68,12 @@ type Rule = readonly [outcome: TrialOutcome | 'untrusted', applies: (one: Case) 
 
 /** The first rule that applies decides; if none does, the trial passes. The checker's own reasons are added later. */
 const PRECEDENCE: readonly Rule[] = [
-  ['untrusted', misunderstood],
+  // A client that never passed the preflight can make any store look wrong.
+  ['untrusted', (one) => one.drive?.service === undefined && misunderstood(one)],
   ['untrusted', spoiled],
   ['untrusted', stalled],
   ['violation', ({ found, judged }) => (found.length > 0 || judged.outcome === 'violation') && []],
+  ['untrusted', misunderstood],
   ['broken', ({ failures }) => failures.length > 0 && failures.map(({ reason }) => reason)],
   ['broken', ({ drive, spec }) => drive?.neverServed && traitsOf(spec).startsCalm && [because('never-served')]],
   ['broken', ({ judged }) => judged.outcome === 'broken' && []],
@@ -126,9 +128,11 @@ function misunderstood({ spec, drive, unconnected = [] }: Case): Reasons | false
   return [...reasons, `${neverConnected(unconnected)}: see the logs in the store's folder "nodes"`];
 }
 
-function spoiled({ failures }: Case): Reasons | false {
+/** A rejection that nobody handled, for example, may be of a write that the client acknowledged without waiting. */
+function spoiled({ failures, judged }: Case): Reasons | false {
   const spoiling = failures.find((failure) => has(failure, 'spoilsHistory'));
-  return spoiling !== undefined && [spoiling.reason];
+  if (spoiling === undefined) return false;
+  return [spoiling.reason, ...(judged.outcome === 'violation' ? [because('contradiction-untrusted')] : [])];
 }
 
 function stalled({ drive, found }: Case): Reasons | false {
