@@ -64,6 +64,10 @@ describe('an empty file', () => {
     expect(await ordeal(root, PLAN)).toMatchObject(refusal(`ordeal.yaml:1: ${key}: has no value`));
   });
 
+  it('is not one that begins with a comment and ends its lines with CR', async () => {
+    expect((await ordeal(projectWith({ 'ordeal.yaml': '# mine\rsystem: etcd\r' }), PLAN)).out).toContain('etcd');
+  });
+
   it('only gets a note if a flag names the system', async () => {
     const { code, err } = await ordeal(projectWith({ 'ordeal.yaml': '' }), `${PLAN} --system raft`);
     expect([code, err]).toEqual([0, expect.stringContaining('ordeal.yaml is empty')]);

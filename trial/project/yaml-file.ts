@@ -13,7 +13,8 @@ export function yamlTextOf(file: string): string {
   try {
     if (statSync(file).size > FILE_BYTES_MAX)
       throw new InputError(`${file} is larger than ${FILE_BYTES_MAX} bytes: is it a configuration?`);
-    return readFileSync(file, 'utf8');
+    // The parser does not end a line at a lone CR, so a first comment would hide the whole file.
+    return readFileSync(file, 'utf8').replace(/\r(?!\n)/g, '\n');
   } catch (error) {
     if (error instanceof InputError) throw error;
     throw new InputError(
