@@ -59,11 +59,12 @@ export async function withFile(known: Definitions, role: FileRole, name: string,
   }
   const { path: absolute, sha256, exported } = imported;
   const { default: value = exported } = exported;
-  const problem = problemOfExport(role === 'system' && isNode(value) ? 'node' : role, value);
+  const kind = role === 'system' && isNode(value) ? 'node' : role;
+  const problem = problemOfExport(kind, value);
   if (problem !== null && exported.default === undefined)
     throw new InputError(`the ${role} ${file}: it has no "export default", and what it exports ${problem}`);
   if (problem !== null) throw new InputError(`the ${role} ${file}: its default export ${problem}`);
-  if (role === 'system' && !isNode(value) && !isYaml(file)) warnOfMisspeltFields(name, value as System);
+  if (!isYaml(file)) warnOfMisspeltFields(kind, name, value as object);
   const definitions = { ...known, files: [...known.files, { role, name, path: absolute, sha256 }] };
   if (role === 'system') return withSystem(definitions, name, value as System, path.dirname(absolute), absolute);
   return role === 'workload'

@@ -2,8 +2,16 @@
 
 import { z } from 'zod';
 import { LEVEL_NAMES, usualName } from '../../../checker/isolation/src/index.ts';
-import { NODES_OF_ROLES_MAX } from '../roles.ts';
+import { milliseconds, roleSchema, systemSchema } from '../schema.ts';
+import type { Role, System } from '../system.ts';
 import { hasPlaceholder, scriptWithPlaceholder } from './placeholders.ts';
+
+const system = systemSchema.shape;
+
+/** YAML has each field that can hold data, and may have a stand-in for a function. */
+type Described<T> = { [Field in keyof T]?: z.ZodType } & {
+  [Field in keyof T as NonNullable<T[Field]> extends CallableFunction ? never : Field]-?: z.ZodType;
+} & { environment: z.ZodType };
 
 /** Without quotes, YAML reads `{port}` as a map with one empty entry. */
 const bare = z
@@ -22,8 +30,6 @@ const command = z
   .describe('The program and its arguments, as a list of words.');
 const environment = z.record(z.string(), word).describe('Environment variables to add.');
 const program = z.strictObject({ command, environment: environment.optional() }, 'must have a "command"');
-const milliseconds = z.number().int().min(0).max(600_000);
-const names = z.array(z.string());
 
 const ready = z
   .strictObject({
@@ -49,91 +55,62 @@ const node = {
   prepare: program
     .optional()
     .describe('A program that runs once when the nodes are ready, with the placeholders of the first node.'),
-  startOrder: z
-    .enum(['together', 'one-by-one'])
-    .optional()
-    .describe(
-      "With `one-by-one`, each node's first start waits until the node before it is ready. Default: `together`.",
-    ),
+  startOrder: system.startOrder.describe(
+    "With `one-by-one`, each node's first start waits until the node before it is ready. Default: `together`.",
+  ),
 };
 
 const role = z.strictObject({
   ...node,
-  count: z
-    .number()
-    .int()
-    .min(1)
-    .max(NODES_OF_ROLES_MAX)
-    .optional()
-    .describe('How many nodes have this role. Default: 1.'),
-  after: names.optional().describe('The roles that must be ready before its first start.'),
-  clients: z.boolean().optional().describe('True if clients connect to its nodes. Default: `false`.'),
-  disk: z.boolean().optional().describe('False if it keeps no data. Default: `true`.'),
-  ports: names.optional().describe("Names of its ports; `[]` if it listens on none. Default: the system's."),
-});
+  count: roleSchema.shape.count.describe('How many nodes have this role. Default: 1.'),
+  after: roleSchema.shape.after.describe('The roles that must be ready before its first start.'),
+  clients: roleSchema.shape.clients.describe('True if clients connect to its nodes. Default: `false`.'),
+  disk: roleSchema.shape.disk.describe('False if it keeps no data. Default: `true`.'),
+  ports: roleSchema.shape.ports.describe("Names of its ports; `[]` if it listens on none. Default: the system's."),
+} satisfies Described<Role>);
 
+/** The order of the fields is part of the digest that stored trials have of a description. */
 export const descriptionSchema = z
   .strictObject({
-    name: z.string().min(1).default('my-system').describe('What lists and reports call the system.'),
-    summary: z.string().optional().describe('A one-line description, shown in lists.'),
+    name: system.name.default('my-system').describe('What lists and reports call the system.'),
+    summary: system.summary.describe('A one-line description, shown in lists.'),
     version: z.coerce.string().optional().describe('The version of the store, shown at the head of each report.'),
-    nodes: z.number().int().min(1).max(9).optional().describe('Size of the cluster. Default: 3.'),
+    nodes: system.nodes.describe('Size of the cluster. Default: 3.'),
     options: z
       .record(z.string(), z.union([z.string(), z.number(), z.boolean(), z.array(word).min(1)]))
       .optional()
       .describe('What `--set` can change. Each option has a default, or a list of values with the default first.'),
     ...node,
-    ports: z
-      .array(z.string())
-      .min(1)
-      .optional()
-      .describe('Names of the ports of a node, if it listens on several. Clients use the first.'),
+    ports: system.ports.describe('Names of the ports of a node, if it listens on several. Clients use the first.'),
     roles: z
       .record(z.string(), role)
       .optional()
       .describe('In place of `nodes` and `command`, for nodes of several kinds.'),
-    urls: z.array(z.url()).min(1).optional().describe('In place of `command`: the addresses of a running cluster.'),
+    urls: system.urls.describe('In place of `command`: the addresses of a running cluster.'),
     client: program
       .refine(
         (one) => ![...one.command, ...Object.values(one.environment ?? {})].some(hasPlaceholder),
         'one program serves all nodes, so it takes no placeholders: each request names the node and the options',
       )
       .describe('The program that serves all clients, in JSON lines. It takes no placeholders.'),
-    network: z
-      .enum(['proxies', 'namespaces'])
-      .optional()
-      .describe('Use `namespaces` if proxies cannot link the nodes. Default: `proxies`.'),
+    network: system.network.describe('Use `namespaces` if proxies cannot link the nodes. Default: `proxies`.'),
     isolation: z
       .preprocess((name) => usualName(String(name)), z.enum(LEVEL_NAMES))
       .optional()
       .describe('The isolation level that its transactions promise. Default: `strict-serializable`.'),
-    raft: z
-      .boolean()
-      .optional()
-      .describe(
-        "True if the client's `status` gives a Raft role and term. Two leaders of one term are then a violation.",
-      ),
-    startMs: z
-      .number()
-      .int()
-      .min(100)
-      .max(3_600_000)
-      .optional()
-      .describe('How long a node may take to become ready. Default: 30 s.'),
+    raft: system.raft.describe(
+      "True if the client's `status` gives a Raft role and term. Two leaders of one term are then a violation.",
+    ),
+    startMs: system.startMs.describe('How long a node may take to become ready. Default: 30 s.'),
     failoverMs: milliseconds.optional().describe('How long the store takes to replace a leader; 0 if it never does.'),
-    syncsWithFsync: z
-      .boolean()
-      .optional()
-      .describe('True if only `fsync`, `fdatasync` or `O_SYNC` make its data durable.'),
-    recoveryMs: milliseconds
-      .min(100)
-      .optional()
-      .describe('How long the store may take to serve while no fault is active. Default: 30 s, or three failovers.'),
-    unsupportedFaults: z
-      .record(z.string(), z.string())
-      .optional()
-      .describe('Built-in faults that do not apply, each with the reason.'),
-  })
+    syncsWithFsync: system.syncsWithFsync.describe(
+      'True if only `fsync`, `fdatasync` or `O_SYNC` make its data durable.',
+    ),
+    recoveryMs: system.recoveryMs.describe(
+      'How long the store may take to serve while no fault is active. Default: 30 s, or three failovers.',
+    ),
+    unsupportedFaults: system.unsupportedFaults.describe('Built-in faults that do not apply, each with the reason.'),
+  } satisfies Described<Omit<System, 'admin' | 'faults'>>)
   .refine((one) => (one.command ?? one.roles ?? one.urls) !== undefined, 'it needs one of command, roles and urls');
 
 export type Description = z.output<typeof descriptionSchema>;

@@ -1,0 +1,102 @@
+/** The fields of a system and of a node, however they are given. system.ts and node.ts document them. */
+
+import { z } from 'zod';
+import { matching, method } from '../../runtime/matching-schema.ts';
+import type { NodeDefinition } from './node.ts';
+import { NODES_OF_ROLES_MAX } from './roles.ts';
+import type { AnySystem, OptionDefaults, System } from './system.ts';
+
+export const milliseconds = z.number().int().min(0).max(600_000);
+const names = z.array(z.string());
+const callback = method.optional();
+/** Any value is turned into text. */
+const environment = z.record(z.string(), z.custom<string | number | undefined>()).optional();
+
+const isScalar = (value: unknown): boolean => ['string', 'number', 'boolean'].includes(typeof value);
+const option = z.custom<OptionDefaults[string]>(
+  (value) => (Array.isArray(value) ? value.length > 0 && value.every(isScalar) : isScalar(value)),
+  'must be a text, a number, a boolean, or a list of the allowed values',
+);
+
+const program = z.strictObject({
+  command: z.array(z.union([z.string(), z.number()]), 'must be a list, such as ["python3", "./client.py"]').min(1),
+  environment,
+  env: environment,
+});
+
+const ownFault = z.strictObject({
+  summary: z.string().optional(),
+  targets: z
+    .array(z.enum(['one', 'minority', 'majority', 'all', 'leader']))
+    .min(1)
+    .optional(),
+  role: z.string().optional(),
+  inject: method,
+  evidence: method,
+  heal: callback,
+});
+
+const ofSystemOrRole = {
+  command: callback,
+  ready: callback,
+  prepare: callback,
+  status: callback,
+  time: callback,
+  startOrder: z.enum(['together', 'one-by-one']).optional(),
+};
+
+export const roleSchema = z.strictObject({
+  ...ofSystemOrRole,
+  count: z.number().int().min(1).max(NODES_OF_ROLES_MAX).optional(),
+  after: names.optional(),
+  clients: z.boolean().optional(),
+  disk: z.boolean().optional(),
+  ports: names.optional(),
+});
+
+const ofSystemOrNode = {
+  name: z.string().min(1),
+  nodes: z.number().int().min(1).max(9).optional(),
+  options: z.record(z.string(), option).optional(),
+  raft: z.boolean().optional(),
+};
+
+export const systemSchema = matching<Omit<System, 'client'> & Pick<AnySystem, 'client'>>()(
+  z.object({
+    ...ofSystemOrNode,
+    client: z.union([method, program], 'must be a function, or a program: { command: ["python3", "./client.py"] }'),
+    ...ofSystemOrRole,
+    summary: z.string().optional(),
+    version: z.union([z.string(), method]).optional(),
+    roles: z.record(z.string(), roleSchema).optional(),
+    ports: names.min(1).optional(),
+    network: z.enum(['proxies', 'namespaces']).optional(),
+    startMs: z.number().int().min(100).max(3_600_000).optional(),
+    urls: z.array(z.url()).min(1).optional(),
+    urlsGiven: callback,
+    cleanUp: callback,
+    isolation: callback,
+    failoverMs: z.union([milliseconds, method], 'must be a number of milliseconds').optional(),
+    recoveryMs: milliseconds.min(100).optional(),
+    syncsWithFsync: z.boolean().optional(),
+    afterHealing: callback,
+    admin: z.object({ add: callback, remove: callback, transfer: callback, compact: callback }).optional(),
+    faults: z.record(z.string(), ownFault).optional(),
+    unsupportedFaults: z.record(z.string(), z.string()).optional(),
+    kill: callback,
+    restart: callback,
+    pause: callback,
+    resume: callback,
+    cut: callback,
+  }),
+);
+
+export const nodeSchema = matching<NodeDefinition>()(
+  z.object({
+    ...ofSystemOrNode,
+    operations: names.min(1),
+    start: method,
+    // A list of functions works too, with their positions as names.
+    invariants: z.preprocess((all) => (Array.isArray(all) ? { ...all } : all), z.record(z.string(), method)).optional(),
+  }),
+);
