@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { isResponse } from '../../runtime/user-answers.ts';
+import { isResponse, WrongResultError } from '../../runtime/user-answers.ts';
 import { partsOf } from '../../runtime/user-file.ts';
 
 /** Requests that were left unawaited fail as the nodes stop. */
@@ -15,12 +15,13 @@ export class UnawaitedError extends Error {
 
 /** Whether the client's own code is wrong. Other TypeErrors may come from a node that is down, or from its error page. */
 export function isMistake(error: unknown): boolean {
-  if (error instanceof ReferenceError || error instanceof UnawaitedError) return true;
+  if (error instanceof ReferenceError || error instanceof UnawaitedError || error instanceof WrongResultError)
+    return true;
   return error instanceof TypeError && /is not a (function|constructor)|Failed to parse URL/.test(error.message);
 }
 
 /** Statuses that a client may rightly take for an answer: no such key, already there, or another value. */
-const ANSWERS = [404, 409, 412];
+export const ANSWERS = [404, 409, 412];
 
 /**
  * Calls a client's method and watches its use of `fetch`. Rejects if the method returns nothing before any request is answered, or if it

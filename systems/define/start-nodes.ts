@@ -1,17 +1,22 @@
 /** Starts the nodes of a system file from their commands. */
 
 import path from 'node:path';
+import { because } from '../../history/reasons/reason.ts';
 import { hasPrivateNetwork } from '../../runtime/private-network.ts';
+import { messageOf, shown } from '../../runtime/user-answers.ts';
 import { withPlace } from '../../runtime/user-file.ts';
 import type { Capability } from '../../world/capabilities.ts';
 import { startMachineWorld } from '../../world/processes/machine/world.ts';
 import type { NodeCommand, NodePlace } from '../../world/processes/node-commands.ts';
 import type { NodeId } from '../../world/world.ts';
 import type { StartPlan, SystemObserver } from '../running-system.ts';
+import { isMistake } from './client-mistakes.ts';
 import type { Common, StartedNodes } from './existing-cluster.ts';
 import { functionOf, layoutOf, startInOrder } from './roles.ts';
 import { step } from './step.ts';
 import type { AnySystem, Command, Node, Program } from './system.ts';
+
+const COMMAND = "a list like ['./my-store', '--port', port]";
 
 export async function startNodes(
   system: AnySystem,
@@ -54,9 +59,29 @@ export async function startNodes(
       },
     };
   };
-  const asking = (name: 'ready' | 'time') => (id: NodeId) => {
-    const ask = functionOf(system, roleOf(id).name, name);
-    return ask && (async (place: NodePlace) => ask(nodeAt(place)));
+  const readyOf = (id: NodeId) => {
+    const ready = functionOf(system, roleOf(id).name, 'ready');
+    return ready && (async (place: NodePlace) => ready(nodeAt(place)));
+  };
+  let hasToldTime = false;
+  const timeOf = (id: NodeId) => {
+    const time = functionOf(system, roleOf(id).name, 'time');
+    if (time === undefined) return undefined;
+    return async (place: NodePlace) => {
+      try {
+        const told = await time(nodeAt(place));
+        hasToldTime = true;
+        return told;
+      } catch (error) {
+        // Once the function has worked, a wrong answer comes from a node in trouble.
+        if (isMistake(error) && !hasToldTime)
+          observer.failure(
+            because('function-failed', { name: 'time', system: system.name, cause: messageOf(error) }),
+            null,
+          );
+        throw error;
+      }
+    };
   };
   const start = (place: NodePlace): NodeCommand[] => {
     try {
@@ -79,11 +104,11 @@ export async function startNodes(
       equipment,
       portsOf: named && Object.fromEntries(nodes.map((id) => [id, system.roles?.[roleOf(id).name]?.ports ?? ports])),
       diskless: nodes.filter((id) => !roleOf(id).keepsData),
-      timeOf: asking('time'),
+      timeOf,
       system: {
         ports,
         start,
-        readyOf: asking('ready'),
+        readyOf,
         startAll: (startOne) => startInOrder(system, layout, (id) => startOne(id).then(nodeAt), prepare),
       },
     },
@@ -96,8 +121,11 @@ export async function startNodes(
 /** Resolves relative paths, because each program runs in its own folder. */
 export function programsOf(given: Command | readonly Program[] | undefined, folder: string): NodeCommand[] {
   if (typeof given !== 'object' || given === null)
-    throw new Error(`command returned ${JSON.stringify(given)}, not a list like ['./my-store', '--port', port]`);
-  const programs = 'command' in given ? [given] : isCommand(given) ? [{ command: given }] : given;
+    throw new Error(`command returned ${JSON.stringify(given)}, not ${COMMAND}`);
+  const programs = (
+    Array.isArray(given) && typeof given[0] !== 'object' ? [{ command: given }] : [given].flat()
+  ) as Program[];
+  if (!programs.every(isProgram)) throw new Error(`command returned ${shown(given)}, not ${COMMAND}`);
   const placed = (part: string): string => (/^\.\.?\//.test(part) ? path.resolve(folder, part) : part);
   return programs.map(({ command, env, environment, ...rest }: Program) => ({
     ...rest,
@@ -108,6 +136,12 @@ export function programsOf(given: Command | readonly Program[] | undefined, fold
   }));
 }
 
-function isCommand(given: readonly (string | number)[] | readonly Program[]): given is readonly (string | number)[] {
-  return typeof given[0] !== 'object';
+function isProgram(program: Program | undefined): boolean {
+  return Array.isArray(program?.command) && program.command.length > 0 && program.command.every(isWord);
+}
+
+/** A boolean, a URL or a list of peers makes sense as text too. */
+function isWord(word: unknown): boolean {
+  if (typeof word === 'string') return true;
+  return typeof word !== 'function' && !/^(?:undefined|null|NaN|\[object .*)$/.test(String(word));
 }

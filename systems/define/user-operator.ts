@@ -1,7 +1,7 @@
 /** Adapts a user's `status` and `admin` functions to the Operator that faults use. */
 
 import { because } from '../../history/reasons/reason.ts';
-import { isResponse, messageOf } from '../../runtime/user-answers.ts';
+import { isResponse, messageOf, shown } from '../../runtime/user-answers.ts';
 import type { NodeStatus, Operator, Order, OrderAbility } from '../../world/operator.ts';
 import { type NodeId, nodeIn, type World, type WorldObserver } from '../../world/world.ts';
 import { bodyOf } from './call-outcome.ts';
@@ -34,6 +34,8 @@ export class UserOperator implements Operator {
   /** The groups in which some node has led. */
   readonly #led = new Set<string>();
   readonly #observer: WorldObserver;
+  /** The latest status, as long as none has had a role. Null once one has. */
+  #misunderstood: string | null | undefined;
   #timer: NodeJS.Timeout | null;
 
   constructor(
@@ -65,6 +67,12 @@ export class UserOperator implements Operator {
   stop(): void {
     if (this.#timer !== null) clearInterval(this.#timer);
     this.#timer = null;
+  }
+
+  /** Ends the trial if `status` has answered, but never with a role. No fault or rule has then known a leader. */
+  requireStatus(): void {
+    if (typeof this.#misunderstood === 'string' && this.#timer !== null)
+      this.#fail(`it returned ${this.#misunderstood}, not a status such as { role: 'leader', term: 3 }`);
   }
 
   status(node: NodeId): NodeStatus | null {
@@ -99,6 +107,8 @@ export class UserOperator implements Operator {
   async #askStatus(node: Node): Promise<void> {
     try {
       const report = await this.#reportOf(node);
+      if (typeof report?.role === 'string') this.#misunderstood = null;
+      else if (report !== null && this.#misunderstood !== null) this.#misunderstood = shown(report);
       if (
         report === undefined ||
         report === null ||

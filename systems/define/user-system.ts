@@ -142,12 +142,7 @@ async function start(
     await call('prepare', async () => system.prepare?.(cluster));
     await call('prepare', async () => program?.prepare({ ...home, urls: cluster.urls }));
     if (world instanceof MachineWorld) await world.syncAll();
-    const first = await call('client', async () => {
-      const client = await connect(home);
-      if (typeof client !== 'object' || client === null)
-        throw new Error(`it returned ${client}, not an object of methods`);
-      return client;
-    });
+    const first = await call('client', () => connect(home));
     const operations = operationsOf(first);
     await call('close', async () => first.close?.(), first);
     const version = await call('version', async () =>
@@ -185,6 +180,7 @@ async function start(
         void call('afterHealing', async () => {
           await system.afterHealing?.(cluster);
           program?.healed();
+          operator.requireStatus();
         })
           .catch((error: Error) => broken(reasonFor(error)))
           .then(done),

@@ -18,6 +18,9 @@ import type { SystemSettings, TrialSystem } from '../../systems/running-system.t
 import { type KnownWorkload, knownWorkload, WORKLOADS } from '../../workload/registry.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { InputError, unknownName } from '../input-error.ts';
+import { checkedSystem } from './checked-system.ts';
+import { checkedWorkload } from './checked-workload.ts';
+import { fieldsOf, problemOfExport } from './file-checks.ts';
 import { isFileName } from './file-name.ts';
 
 /** 'node' means a Maelstrom node program. */
@@ -116,21 +119,35 @@ export function withSystem(
   folder: string,
   file?: string,
 ): Definitions {
-  const problem = isNode(system) ? null : problemOfRoles(system);
-  if (problem !== null) throw new InputError(`the system ${name} has no valid "roles": ${problem}`);
-  const defined =
-    isNode(system) && file !== undefined
-      ? nodeSystem(system, file)
-      : hidingSecrets(userSystem(system as AnySystem, folder, file), system as AnySystem);
+  const defined = isNode(system) && file !== undefined ? nodeSystem(system, file) : adapted(name, system, folder, file);
   return { ...definitions, systems: added(definitions.systems, name, defined) };
 }
 
+function adapted(name: string, written: AnySystem | NodeDefinition, folder: string, file?: string): TrialSystem {
+  if (isNode(written) && !('client' in written))
+    throw new InputError(`the system ${name} is made with defineNode: give the path of its file instead`);
+  requireValid('system', name, written);
+  const system = checkedSystem(written as AnySystem);
+  const problem = problemOfRoles(system);
+  if (problem !== null) throw new InputError(`the system ${name} has no valid "roles": ${problem}`);
+  return hidingSecrets(userSystem(system, folder, file), system);
+}
+
 export function withWorkload(definitions: Definitions, name: string, workload: Workload): Definitions {
-  return { ...definitions, workloads: added(definitions.workloads, name, knownWorkload(name, workload)) };
+  requireValid('workload', name, workload, workload.judge ? {} : { model: 'auto' });
+  const known = knownWorkload(name, checkedWorkload(workload));
+  return { ...definitions, workloads: added(definitions.workloads, name, known) };
 }
 
 export function withModel(definitions: Definitions, name: string, model: Model): Definitions {
+  requireValid('model', name, model);
   return { ...definitions, models: added<string | OwnModel>(definitions.models, name, ownModel(name, model)) };
+}
+
+/** An object that is given to `trial()` is checked like a file, but may leave out its name and `defaults`. */
+function requireValid(role: FileRole, name: string, value: object, defaults = {}): void {
+  const problem = problemOfExport(role, { name, ...defaults, ...fieldsOf(role, value) });
+  if (problem !== null) throw new InputError(`the ${role} ${name} ${problem}`);
 }
 
 export function withProgram(definitions: Definitions, name: string, words: readonly string[]): Definitions {
