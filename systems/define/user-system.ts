@@ -214,7 +214,7 @@ async function startParts(
   let clock: Clock | undefined;
   const program = new ClientProcess(written.client, folder, plan, {
     log: (text) => observer.logLine({ at: clock?.now() ?? 0, node: 'client', level: 'info', text }),
-    failed: (reason) => observer.failure(reason, { spoilsHistory: true }),
+    failed: (reason, spoilsHistory) => observer.failure(reason, spoilsHistory ? { spoilsHistory } : null),
   });
   const starting = startAll();
   try {

@@ -30,7 +30,8 @@ type Addressed = Node & Pick<ClientAccess, 'urls'>;
 
 export interface ProgramObserver {
   log(text: string): void;
-  failed(reason: Reason): void;
+  /** `spoilsHistory`: answers that are already recorded may be wrong. */
+  failed(reason: Reason, spoilsHistory?: boolean): void;
 }
 
 export class ClientProcess {
@@ -89,7 +90,7 @@ export class ClientProcess {
         if (reply === null || this.#run.isOver) this.#latest.unanswered = performance.now();
         else this.#heard(reply);
         if (reply?.outcome === 'ok' && reply.value === false && NEVER_FALSE.includes(f))
-          this.#mistaken(ERROR_AS_RESULT, { id: reply.id, ok: false });
+          this.#mistaken(ERROR_AS_RESULT, { id: reply.id, ok: false }, true);
         node.turnsTo(node.nodes.find((id) => id === reply?.node) ?? node.id);
         return resultOf(reply);
       };
@@ -133,10 +134,13 @@ export class ClientProcess {
     killStrays(this.#settings.token);
   }
 
-  #mistaken(problem: string, written: object): never {
+  #mistaken(problem: string, written: object, spoilsHistory = false): never {
     const line = JSON.stringify(written);
     if (!this.#isMistaken)
-      this.#observer.failed(because('client-broke-protocol', { program: this.name, name: problem, line }));
+      this.#observer.failed(
+        because('client-broke-protocol', { program: this.name, name: problem, line }),
+        spoilsHistory,
+      );
     this.#isMistaken = true;
     throw new Error(problem);
   }

@@ -17,7 +17,7 @@ export interface Reply {
 export type Line =
   | { readonly is: 'ready'; readonly names: readonly string[] }
   | ({ readonly is: 'reply' } & Reply)
-  | { readonly is: 'mistake'; readonly problem: string }
+  | { readonly is: 'mistake'; readonly problem: string; readonly spoilsHistory?: boolean }
   /** `resembles` is the id of the request that it seems to answer, although it is no JSON. */
   | { readonly is: 'log'; readonly resembles?: number };
 
@@ -47,7 +47,8 @@ export function readLine(text: string): Line {
   if (outcome === undefined)
     return mistake('a reply with none of "ok", "fail" and "unknown" (some libraries leave out "ok": null)');
   if (another !== undefined) return mistake(`a reply with both "${outcome}" and "${another}"`);
-  if (outcome === 'ok' && (fields.error || fields.err)) return mistake(ERROR_AS_RESULT);
+  if (outcome === 'ok' && (fields.error || fields.err))
+    return { is: 'mistake', problem: ERROR_AS_RESULT, spoilsHistory: true };
   const value = fields[outcome] ?? null;
   if (outcome === 'ok' && /\d{16}/.test(text) && hasInexact(value))
     return mistake('a number that is too large to be exact (send it as a string)');

@@ -19,7 +19,7 @@ export interface RunSettings extends Program {
   readonly outputFile: string;
   readonly startMs: number;
   log(text: string): void;
-  mistaken(reason: Reason): void;
+  mistaken(reason: Reason, spoilsHistory: boolean): void;
   /** It exited by itself after it was ready. */
   crashed(how: string): void;
 }
@@ -105,7 +105,7 @@ export class ProgramRun {
   #read(text: string, log: (text: string) => void): void {
     if (this.#isOver) return;
     const line = readLine(text);
-    if (line.is === 'mistake') this.#mistaken(line.problem, text);
+    if (line.is === 'mistake') this.#mistaken(line.problem, text, line.spoilsHistory);
     else if (line.is === 'reply') this.#replied(line, text);
     else if (line.is === 'ready') {
       this.#onReady?.resolve(line.names);
@@ -123,19 +123,23 @@ export class ProgramRun {
     const answer = this.#pending.get(reply.id);
     const wasAsked = Number.isInteger(reply.id) && reply.id >= 1 && reply.id <= this.#requests;
     if (answer === undefined)
-      this.#mistaken(wasAsked ? 'a second reply to one request' : 'a reply with an "id" that no request had', text);
+      this.#mistaken(
+        wasAsked ? 'a second reply to one request' : 'a reply with an "id" that no request had',
+        text,
+        true,
+      );
     this.#pending.delete(reply.id);
     answer?.(reply);
   }
 
-  #mistaken(problem: string, text: string): void {
+  #mistaken(problem: string, text: string, spoilsHistory = false): void {
     const line = text.length > QUOTED_CHARS_MAX ? `${text.slice(0, QUOTED_CHARS_MAX)}…` : text;
-    this.#fail(because('client-broke-protocol', { program: this.#settings.name, name: problem, line }));
+    this.#fail(because('client-broke-protocol', { program: this.#settings.name, name: problem, line }), spoilsHistory);
   }
 
-  #fail(reason: Reason): void {
+  #fail(reason: Reason, spoilsHistory = false): void {
     if (this.#isOver) return;
-    if (this.#onReady === null) this.#settings.mistaken(reason);
+    if (this.#onReady === null) this.#settings.mistaken(reason, spoilsHistory);
     else this.#onReady.reject(new ReasonError(reason));
     void this.stop('the client program was stopped');
   }
