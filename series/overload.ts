@@ -1,6 +1,6 @@
 /**
- * Keeps a busy machine from being blamed on the store. A contradiction among answers is final, however slow the machine was. A missed
- * deadline or a crash under overload runs again alone, and is undecided unless it recurs.
+ * Keeps a busy machine from being blamed on the store. A contradiction among answers is final, however slow the
+ * machine was. A missed deadline or a crash under overload runs again alone, and is undecided unless it recurs.
  */
 
 import { because, reasoned } from '../history/reasons/reason.ts';
@@ -9,33 +9,65 @@ import { storedVerdict } from '../trial/stored.ts';
 import { writeReport } from '../trial/trial-report.ts';
 import { type TrialSummary, withoutVerdict } from './summary.ts';
 
-/** Whether the trial must run again before its outcome counts. `hadCompany`: other trials ran beside it. */
-export function isDoubtful(
-  { outcome, doubt, overloaded = false, operations }: TrialSummary,
-  hadCompany: boolean,
-): boolean {
-  if (outcome === 'broken') return overloaded || hadCompany;
-  // Trials side by side may also use up the memory, or both need something that the system file has only once.
-  return doubt !== undefined && (overloaded || (hadCompany && (doubt === 'killed' || operations === 0)));
+/** What a first run has shown. `final` is anything that load cannot explain. */
+type Failure = 'final' | 'not-started' | 'late' | 'crashed' | 'crowded-out';
+
+function failureOf(trial: TrialSummary): Failure {
+  const { outcome, doubt, operations } = trial;
+  if (doubt === undefined) return outcome === 'broken' ? 'not-started' : 'final';
+  // Trials side by side may use up the memory, stall each other's messages, or need something that exists only once.
+  if (doubt === 'killed' || operations === 0 || outcome === 'broken') return 'crowded-out';
+  return doubt;
 }
+
+/** Whether a failure runs again: after overload, and after other trials ran beside it. */
+const RUNS_AGAIN: Record<Failure, { readonly overloaded: boolean; readonly inCompany: boolean }> = {
+  final: { overloaded: false, inCompany: false },
+  late: { overloaded: true, inCompany: false },
+  crashed: { overloaded: true, inCompany: false },
+  'crowded-out': { overloaded: true, inCompany: true },
+  'not-started': { overloaded: true, inCompany: true },
+};
+
+/** Whether the trial must run again before its outcome counts. `hadCompany`: other trials ran beside it. */
+export function isDoubtful(trial: TrialSummary, hadCompany: boolean): boolean {
+  const { overloaded, inCompany } = RUNS_AGAIN[failureOf(trial)];
+  return (overloaded && trial.overloaded === true) || (inCompany && hadCompany);
+}
+
+type Rerun = 'stopped' | 'clean' | 'failed' | 'late-under-load';
+
+function rerunOf(alone: TrialSummary | null): Rerun {
+  if (alone === null) return 'stopped';
+  if (alone.outcome === 'violation') return alone.doubt === 'late' && alone.overloaded ? 'late-under-load' : 'failed';
+  if (alone.outcome === 'broken') return 'failed';
+  return alone.stored?.interrupted ? 'stopped' : 'clean';
+}
+
+/** Which run stands, after a first one that did not start or that accused the store. Otherwise, why neither does. */
+const STANDS: Record<Rerun, Record<'notStarted' | 'accused', 'first' | 'second' | keyof typeof UNDECIDED>> = {
+  stopped: { notStarted: 'first', accused: 'not-rerun' },
+  clean: { notStarted: 'second', accused: 'not-recurred' },
+  failed: { notStarted: 'second', accused: 'second' },
+  'late-under-load': { notStarted: 'still-busy', accused: 'still-busy' },
+};
+
+const UNDECIDED = {
+  'not-rerun': (what: string) => `${what} on a busy machine, and the trial could not run again alone`,
+  'not-recurred': (what: string) => `${what} on a busy machine, but not when the trial ran alone`,
+  'still-busy': () => 'the store missed a deadline, but the machine was overloaded, also when the trial ran alone',
+};
 
 /** The result of a doubtful trial, given its second run. That is null if it was stopped. */
 export function settled(first: TrialSummary, alone: TrialSummary | null, store?: Store): TrialSummary {
-  const isStillLate = alone?.outcome === 'violation' && alone.doubt === 'late' && alone.overloaded;
-  if (alone !== null && isStillLate) {
-    const why = 'the store missed a deadline, but the machine was overloaded, also when the trial ran alone';
-    if (first.doubt !== undefined) undecided(first, why, store);
-    return undecided(alone, why, store);
-  }
-  const counts = alone?.outcome === 'violation' || alone?.outcome === 'broken' || first.doubt === undefined;
-  if (alone !== null && counts) return { ...alone, overloaded: first.overloaded || alone.overloaded };
-  if (first.doubt === undefined) return first;
-  const what = first.doubt === 'late' ? 'the store missed a deadline' : 'a node crashed';
-  const again =
-    alone === null || alone.stored?.interrupted
-      ? 'and the trial could not run again alone'
-      : 'but not when the trial ran alone';
-  return undecided(first, `${what} on a busy machine, ${again}`, store);
+  const hasAccused = first.doubt !== undefined;
+  const stands = STANDS[rerunOf(alone)][hasAccused ? 'accused' : 'notStarted'];
+  const second = alone ?? first;
+  if (stands === 'first') return first;
+  if (stands === 'second') return { ...second, overloaded: first.overloaded || second.overloaded };
+  const why = UNDECIDED[stands](first.doubt === 'late' ? 'the store missed a deadline' : 'a node crashed');
+  const withdrawn = hasAccused ? undecided(first, why, store) : first;
+  return stands === 'still-busy' ? undecided(second, why, store) : withdrawn;
 }
 
 /** Takes back the accusation, in the store too. */
