@@ -4,6 +4,7 @@
  */
 
 import { because, reasoned } from '../history/reasons/reason.ts';
+import type { ReasonCode } from '../history/reasons/sentences.ts';
 import type { Store } from '../history/store/store.ts';
 import { storedVerdict } from '../trial/stored.ts';
 import { writeReport } from '../trial/trial-report.ts';
@@ -14,11 +15,31 @@ type Failure = 'final' | 'not-started' | 'late' | 'crashed' | 'crowded-out';
 
 function failureOf(trial: TrialSummary): Failure {
   const { outcome, doubt, operations } = trial;
-  if (doubt === undefined) return outcome === 'broken' ? 'not-started' : 'final';
+  if (doubt === undefined) return didNotStart(trial) ? 'not-started' : 'final';
   // Trials side by side may use up the memory, stall each other's messages, or need something that exists only once.
   if (doubt === 'killed' || operations === 0 || outcome === 'broken') return 'crowded-out';
   return doubt;
 }
+
+/** A trial whose process died or hung is not among these: nobody knows what its clients were told. */
+const START_FAILURES: readonly ReasonCode[] = [
+  'node-not-started',
+  'node-not-ready',
+  'node-escaped',
+  'nothing-listens',
+  'client-not-started',
+  'client-not-ready',
+  'function-failed',
+  'network-ended',
+  'disk-failed',
+  'never-served',
+  'preflight-failed',
+  'other',
+];
+
+/** Once the store has answered, a broken trial may be its doing, and no clean rerun takes that back. */
+const didNotStart = ({ outcome, ok, reasons: [reason] }: TrialSummary): boolean =>
+  outcome === 'broken' && ok === 0 && START_FAILURES.some((code) => code === reason?.code);
 
 /** Whether a failure runs again: after overload, and after other trials ran beside it. */
 const RUNS_AGAIN: Record<Failure, { readonly overloaded: boolean; readonly inCompany: boolean }> = {

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Verdict } from '../../checker/verdict.ts';
+import { because } from '../../history/reasons/reason.ts';
 import { Admission } from '../../series/machine-load.ts';
 import { isDoubtful, settled } from '../../series/overload.ts';
-import { summaryOf, type TrialSummary } from '../../series/summary.ts';
+import { summaryOf, type TrialSummary, withoutVerdict } from '../../series/summary.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 
 const calm = { ms: 250, busy: 0, freeBytes: 8e9, isOverloaded: false };
@@ -60,6 +61,20 @@ describe('a failure on a busy machine', () => {
   ])('then a clean run: %s', (_, workload, overloaded, anomalies, outcome) => {
     const first = trialWith(workload, overloaded, ...anomalies);
     expect((isDoubtful(first, true) ? settled(first, trialWith(workload, false)) : first).outcome).toBe(outcome);
+  });
+
+  it.each([
+    [because('never-served'), 0, 'pass'],
+    [because('node-not-ready', { node: 'n1', why: '', output: '' }), 0, 'pass'],
+    [because('other', { cause: 'a read returned garbage' }), 50, 'broken'],
+    [because('preflight-failed', { name: 'read', call: '', node: 'n1', got: 'garbage' }), 1, 'broken'],
+    [because('answer-not-json', { name: 'read', answer: 'NaN' }), 0, 'broken'],
+    [because('item-hung', { why: '' }), 0, 'broken'],
+  ])('is forgiven after a clean run only if the system did not start (%#)', (reason, ok, outcome) => {
+    for (const overloaded of [false, true]) {
+      const first = { ...withoutVerdict({ seed: 1, world: 'processes' }, 'broken', reason), ok, overloaded };
+      expect((isDoubtful(first, true) ? settled(first, trialWith('set', false)) : first).outcome).toBe(outcome);
+    }
   });
 
   it('counts if it recurs on a calm machine, and not if the machine stays busy or the second run is stopped', () => {
