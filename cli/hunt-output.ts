@@ -131,7 +131,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
     if (stored?.repeats === false) lines.push(`    note     ${DID_NOT_REPEAT}`);
     if (stored?.small != null) lines.push(...smallLines(stored.small, flags));
   }
-  lines.push(...spoiledLines(result));
+  lines.push(...spoiledLines(result, flags));
   if (flags.queue !== undefined && tally.trials === 0) lines.push('  no worker finished a trial');
   else if (tally.trials === 0 && !tally.interrupted && flags.budget !== undefined)
     lines.push(
@@ -178,17 +178,17 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
 }
 
 /** Tells each cause of broken and undecided trials once. */
-function spoiledLines({ main, tally, spoiled, kept: [stored] }: HuntResult): string[] {
+function spoiledLines({ main, tally, spoiled, kept: [stored] }: HuntResult, flags: HuntFlags): string[] {
   const causes = groupBy(spoiled, ({ outcome, reasons: [reason] }) => `${outcome} ${reason && identityOf(reason)}`);
   const lines = [...causes.values()].flatMap((alike, at) => {
     const shown = alike.find((one) => one === stored?.find);
     const one = shown ?? (at < SPOILED_SHOWN_MAX ? alike[0] : undefined);
     if (one === undefined) return [];
-    const more = alike.length === 1 ? '' : ` and ${plural(alike.length - 1, 'other')}`;
-    const report = shown && stored?.trial.reportPath;
+    const others = alike.filter((other) => purposeOf(other) === purposeOf(one)).length - 1;
+    const more = others === 0 ? '' : ` and ${plural(others, 'other')}`;
     return [
       `  ${nameOf(one)}${more} ended ${one.outcome}: ${oneLine(one.summary)}`,
-      ...(report ? [`    report   ${report}`] : []),
+      ...(shown && stored ? trialLines(stored.trial, flags) : []),
     ];
   });
   return isAlwaysBroken(main, tally) ? [...lines, '  stopped  every seed so far was broken'] : lines;
@@ -327,11 +327,16 @@ export function asJson(result: HuntResult, flags: HuntFlags): object {
         ...(stored?.repeats === false && { repeats: false }),
         trial: stored?.trial.id ?? null,
         report: stored?.trial.reportPath ?? null,
+        again:
+          stored === undefined ? huntAgain(find, partOf(result, find), flags) : reproCommand(stored.trial.id, flags),
         shrunk: stored === undefined ? null : smallJson(stored.small),
       };
     }),
     shrunk: smallJson(kept[0]?.small ?? null),
-    spoiled: spoiled.map(seedJson),
+    spoiled: spoiled.map((one) => {
+      const { trial } = kept.find(({ find }) => find === one) ?? {};
+      return { ...seedJson(one), trial: trial?.id ?? null, report: trial?.reportPath ?? null };
+    }),
     marks: Object.fromEntries(marks.sort(([a], [b]) => (a < b ? -1 : 1))),
   };
 }

@@ -12,9 +12,8 @@ import { askedOf, plannedFaults, specOfSeed } from '../series/hunt/hunt.ts';
 import type { Hunted } from '../series/hunt/hunted.ts';
 import { canBeKept, type KeepOptions, type KeptFind, keepFinds } from '../series/hunt/keep-finds.ts';
 import { chooseWorlds, type HuntParts, NotRepeatable } from '../series/hunt/worlds.ts';
-import { isCounted, nameOf } from '../series/purposes.ts';
+import { isCounted, nameOf, seedsFirst } from '../series/purposes.ts';
 import type { Sender } from '../series/queue/sender.ts';
-import type { TrialSummary } from '../series/summary.ts';
 import { Tally } from '../series/tally.ts';
 import { InputError } from '../trial/input-error.ts';
 import { useProject } from '../trial/project/project.ts';
@@ -236,9 +235,6 @@ async function keep(
     line.clear();
   }
 }
-
-const seedsFirst = (a: TrialSummary, b: TrialSummary): number =>
-  Number(isCounted(b)) - Number(isCounted(a)) || a.seed - b.seed;
 
 const isAll = (names: readonly string[] | undefined): boolean => names?.join() === 'all';
 

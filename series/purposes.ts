@@ -26,9 +26,9 @@ const EFFECTS = {
   /** A recorded trial with fewer faults, or in another world. */
   variant: COUNTS,
   /** Shows which workloads suit a client. */
-  planning: { clean: 'none', violation: 'none', outage: 'none', unfit: 'none', spoiled: 'none' },
+  planning: { clean: 'none', violation: 'find', outage: 'find', unfit: 'none', spoiled: 'spoils' },
   /** Shows whether a simulation repeats. It may pause a node, although the system need not serve through that. */
-  probe: { clean: 'none', violation: 'none', outage: 'none', unfit: 'none', spoiled: 'none' },
+  probe: { clean: 'none', violation: 'find', outage: 'none', unfit: 'none', spoiled: 'spoils' },
   /** The first run of a spec, with which later ones are compared. */
   baseline: { clean: 'none', violation: 'none', outage: 'none', unfit: 'none', spoiled: 'none' },
   /** The second run of a doubtful trial. `overload.ts` puts its result into that trial, which keeps its purpose. */
@@ -62,6 +62,9 @@ export const purposeOf = ({ purpose = 'seed' }: TrialSummary): Purpose => purpos
 export const effectOf = (trial: TrialSummary): Effect => EFFECTS[purposeOf(trial)][resultOf(trial)];
 
 export const isCounted = (trial: TrialSummary): boolean => effectOf(trial) === 'counts';
+
+export const seedsFirst = (a: TrialSummary, b: TrialSummary): number =>
+  Number(isCounted(b)) - Number(isCounted(a)) || a.seed - b.seed;
 
 /** "seed 7", or "planning trial". */
 export const nameOf = (trial: TrialSummary): string =>

@@ -21,10 +21,17 @@ export interface HuntOptions extends Omit<HuntLimits, 'onProgress'> {
 const PROCESS_SHARE = { ofTime: 0.2, ofSeeds: 0.01 };
 /** If planning has used up the budget, the first trials may still begin. */
 const BUDGET_LEFT_MIN_MS = 1000;
+/** A few seeds still follow a violation in planning: a whole trial repeats and shrinks better than a brief one. */
+const SEEDS_AFTER_FIND_MAX = 10;
 
 /** Real processes come last, so that a failure that both worlds can show is found where it repeats exactly. */
 export async function runHunt({ main, onProcesses }: HuntParts, options: HuntOptions): Promise<void> {
-  const { from, seedsMax, tally, signal } = options;
+  const { from, seedsMax, tally, signal, keepGoing, afterFind, endsAt = () => true } = options;
+  const stopsAtFind = !keepGoing && afterFind === undefined;
+  if (stopsAtFind && [...tally.finds.keys()].some(endsAt)) {
+    await runPart(main, { from, seedsMax: Math.min(seedsMax ?? Infinity, SEEDS_AFTER_FIND_MAX) }, 1, options);
+    return;
+  }
   if (onProcesses === undefined) {
     await runPart(main, { from, seedsMax }, 1, options);
     return;

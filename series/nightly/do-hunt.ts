@@ -14,7 +14,7 @@ import { localHunters } from '../hunt/hunters.ts';
 import { DID_NOT_REPEAT, type KeepOptions, keepFinds, type SmallTrial } from '../hunt/keep-finds.ts';
 import { describeUntested } from '../hunt/untested.ts';
 import { chooseWorlds, type HuntParts, NotRepeatable, notSimulated, partOf } from '../hunt/worlds.ts';
-import { isCounted, nameOf, purposeOf } from '../purposes.ts';
+import { isCounted, nameOf, purposeOf, seedsFirst } from '../purposes.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
 import { fingerprintOfReason } from './fingerprint.ts';
@@ -72,7 +72,8 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
   const finds = [...kept.values()];
   tally.interrupted = doing.signal.aborted;
   // Each violation is an item of its own, which has the fingerprint.
-  const bad = tally.spoiled.find(({ outcome }) => outcome === 'broken') ?? tally.spoiled[0];
+  const spoiled = tally.spoiled.toSorted(seedsFirst);
+  const bad = spoiled.find(({ outcome }) => outcome === 'broken') ?? spoiled[0];
   const outcome = bad?.outcome ?? tally.outcome;
   const shown = bad?.bundle === undefined ? null : await keep(bad, item, { ...keeping, shrinkMs: 0 });
   const [untested] = outcome === 'vacuous' ? tally.untested : [];

@@ -13,7 +13,9 @@ import { faultsOf } from '../../../trial/spec/system-faults.ts';
 import { judgingOf } from '../../../trial/verdict/judging.ts';
 import { WORKLOADS } from '../../../workload/registry.ts';
 import type { WorldKind } from '../../../world/traits.ts';
+import { resultOf } from '../../purposes.ts';
 import type { Runner } from '../../runner.ts';
+import type { TrialSummary } from '../../summary.ts';
 import type { Tally } from '../../tally.ts';
 import type { Hunted } from '../hunted.ts';
 
@@ -102,12 +104,25 @@ async function workloadsOf(
   const fitting = promisedWorkloads(usual, new Set(methods));
   if (fitting.length === 1) return fitting;
   // A method's name does not prove that it serves a workload: `txn` may know lists but no registers.
-  const trials = await Promise.all(fitting.map((workload) => tryOut(workload, false)));
-  const working = fitting.filter((name, at) => name === 'register' || trials[at]?.outcome !== 'broken');
-  if (working.length === 0) return fitting;
-  for (const [at, name] of fitting.entries()) if (!working.includes(name)) leftOut[name] = trials[at]?.summary ?? '';
-  return working;
+  const unfit = new Map<string, TrialSummary>();
+  async function examine(workload: string): Promise<void> {
+    const first = await tryOut(workload, false);
+    if (first === null || resultOf(first) !== 'unfit') return;
+    // A workload that does not fit fails every time. Otherwise the store has given a bad answer.
+    const second = isRegister(workload) ? null : await tryOut(workload, false);
+    if (second !== null && resultOf(second) === 'unfit') unfit.set(workload, first);
+    else tally.spoiled.push(first);
+  }
+  await Promise.all(fitting.map(examine));
+  if (unfit.size === fitting.length) {
+    tally.spoiled.push(...unfit.values());
+    return fitting;
+  }
+  for (const name of fitting) if (unfit.has(name)) leftOut[name] = unfit.get(name)?.summary ?? '';
+  return fitting.filter((name) => !unfit.has(name));
 }
+
+const isRegister = (workload: string): boolean => WORKLOADS.get(workload)?.traits.isRegister === true;
 
 /** The built-in workloads that fit the client and ask no more than the system promises. */
 export function promisedWorkloads(usual: CompleteSpec, operations: ReadonlySet<string>): string[] {
@@ -117,7 +132,7 @@ export function promisedWorkloads(usual: CompleteSpec, operations: ReadonlySet<s
   const withLevels = fitting.filter((workload) => judgingOf({ ...usual, workload }).expect !== undefined);
   if (withLevels.length > 0) return withLevels;
   const strict = fitting.filter((name) => WORKLOADS.get(name)?.agreesInMs === undefined);
-  if (strict.includes('register')) return strict;
+  if (strict.some(isRegister)) return strict;
   if (fitting.length === 0)
     throw new InputError(
       `no built-in workload fits a client with ${[...operations].join(', ') || 'no method'}: name yours with --workload`,
