@@ -74,7 +74,7 @@ const STANDS: Record<Rerun, Record<'notStarted' | 'accused', 'first' | 'second' 
 };
 
 const UNDECIDED = {
-  'not-rerun': (what: string) => `${what} on a busy machine, and the trial could not run again alone`,
+  'not-rerun': (what: string) => `${what}, and the trial could not run again alone`,
   'not-recurred': (what: string) => `${what} on a busy machine, but not when the trial ran alone`,
   'still-busy': () => 'the store missed a deadline, but the machine was overloaded, also when the trial ran alone',
 };

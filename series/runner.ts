@@ -87,7 +87,7 @@ export class Runner {
     return traitsOf({ world }).isSelfContained ? 2 * this.#threads.count : this.#admission.limit;
   }
 
-  /** Resolves to null if the trial never began, or was stopped without a record or a contradiction. */
+  /** Resolves to null if the trial never began, or was stopped without a record or a failure. */
   async run(spec: CompleteSpec, options: TrialOptions): Promise<TrialSummary | null> {
     const { purpose, tally } = options;
     const ended = await this.#runUntilSettled(spec, options);
@@ -105,6 +105,8 @@ export class Runner {
     const first = await this.#runOnce(spec, options, systemOf(spec).existingCluster !== undefined);
     if (first === null) return null;
     if (!hasRealTime || first.trial.stored?.interrupted) return first.trial;
+    // Whatever stopped the trial may also have ended a node.
+    if (first.wasStopped && first.trial.doubt !== undefined) return settled(first.trial, null, options.store);
     if (!isDoubtful(first.trial, first.hadCompany)) return first.trial;
     options.onRerun?.();
     const alone = await this.#runOnce(spec, { ...options, closing: undefined, rank: -1 }, true);
@@ -164,10 +166,10 @@ export class Runner {
         ? runStored(spec, { ...options, store }, onEvent)
         : this.#children.run(spec, limitOf(spec, options), { ...options, signal }));
       if (options.onlyStart) this.startMs = performance.now() - began;
-      const isContradiction = trial.outcome === 'violation' && trial.doubt === undefined;
-      if ((signal.aborted || this.#isClosed) && store === undefined && !isContradiction) return null;
+      const wasStopped = signal.aborted || this.#isClosed;
+      if (wasStopped && store === undefined && !hasFailed(trial)) return null;
       const overloaded = this.#overloadedMs - overloadedMs > OVERLOADED_SHARE * (performance.now() - began);
-      return { trial: { ...trial, overloaded }, hadCompany: running > 1 || this.#begun > begun };
+      return { trial: { ...trial, overloaded }, wasStopped, hadCompany: running > 1 || this.#begun > begun };
     };
     try {
       const { signal = new AbortController().signal } = options;
@@ -193,6 +195,10 @@ export class Runner {
     }
   }
 }
+
+/** Whether a trial that was stopped had shown something by then. */
+const hasFailed = ({ outcome, ok }: TrialSummary): boolean =>
+  outcome === 'violation' || (outcome === 'broken' && ok > 0);
 
 const limitOf = (spec: CompleteSpec, options: TrialOptions): number =>
   Math.min(limitMs(spec), options.limitMs ?? Infinity);

@@ -111,6 +111,9 @@ export async function runSeries<Job>(
     wake = () => {};
     endAfter(-1);
   }
+  // These ended before their turn, which never came. A violation among them is still final.
+  const uncounted = [...early].sort(([a], [b]) => a - b).flatMap(([, trials]) => trials);
+  for (const trial of uncounted.filter(isCounted)) tally.addSurplus(trial);
   tally.interrupted ||= signal?.aborted ?? false;
   return tally;
 }

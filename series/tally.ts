@@ -100,6 +100,11 @@ export class Tally {
     }
   }
 
+  /** For a trial beyond the end of its series. It counts only as the first violation, so timing changes no totals. */
+  addSurplus(trial: TrialSummary): void {
+    if (trial.outcome === 'violation' && this.finds.size === 0) this.add(trial);
+  }
+
   #hasTraceOf(trial: TrialSummary): boolean {
     return traitsOf(trial).repeats && [...this.finds.keys()].some(({ traceHash }) => traceHash === trial.traceHash);
   }

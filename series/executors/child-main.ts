@@ -49,7 +49,7 @@ async function run(
     const { failFast = true } = task.settings;
     const settings = { store, signal, failFast, report: false, storesOnlyFailure: spec.timeMs <= IN_MEMORY_MS_MAX };
     const { stored, ...trial } = await runStored(spec, settings, tellName);
-    const isKept = trial.outcome === 'violation' || !(['pass', 'vacuous'].includes(trial.outcome) || signal.aborted);
+    const isKept = trial.outcome === 'unknown' ? !signal.aborted : ['violation', 'broken'].includes(trial.outcome);
     return { ...trial, ...(isKept && { bundle: packBundle(store, stored.id).toString('base64') }) };
   } finally {
     store.close();

@@ -37,7 +37,7 @@ export async function nearbyFailure(
     endsAt,
     inOrder: true,
   });
-  const finds = [...tally.finds];
-  const [find, effort] = finds.find(([trial]) => endsAt(trial)) ?? finds[0] ?? [];
-  return { tally, spec: variants[(effort?.trials ?? 0) - 1] ?? null, isAlike: find !== undefined && endsAt(find) };
+  const finds = [...tally.finds.keys()];
+  const find = finds.find(endsAt) ?? finds[0];
+  return { tally, spec: find?.spec ?? null, isAlike: find !== undefined && endsAt(find) };
 }
