@@ -2,12 +2,12 @@
 
 import { Command } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf, WORST_FIRST } from '../history/outcome.ts';
-import { hasReason } from '../history/reasons/reason.ts';
 import { changeOf } from '../history/store/changed-history.ts';
 import type { Store } from '../history/store/store.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { type KnownRate, knownRate, triesFor } from '../series/repeat/certainty.ts';
 import { bundlesOfNight, rateInNight } from '../series/repeat/downloaded-night.ts';
+import { mayHaveChanged, mismatchOf } from '../series/repeat/mismatch.ts';
 import { keepRate, otherVersion, type Repetition, repeat } from '../series/repeat/repeat.ts';
 import { subjectOf } from '../series/repeat/resolve-input.ts';
 import { checkFile } from '../series/shrink/shrink-history.ts';
@@ -21,8 +21,8 @@ import { PROCESS_TRIES } from '../trial/repro-rate.ts';
 import { integerFlag, listFlag } from '../trial/spec/flag-values.ts';
 import { storedSpec, storedVerdict } from '../trial/stored.ts';
 import { writeReport } from '../trial/trial-report.ts';
-import { describeOracle, type Oracle, oracleOf, sameOracle } from '../trial/verdict/oracle.ts';
-import { differingOperation, rejudge } from '../trial/verdict/rejudge.ts';
+import { describeOracle, type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
+import { rejudge } from '../trial/verdict/rejudge.ts';
 import { judgeAsStored } from '../trial/verdict/stored-judging.ts';
 import { traitsOf } from '../world/traits.ts';
 import { checkedFileJson } from './check-json.ts';
@@ -193,10 +193,9 @@ async function repro(
   for (const kind of without)
     if (!kinds.includes(kind)) throw new InputError(unknownName('fault of this trial', kind, kinds));
 
-  // A user's code may change in ways that its hash does not show, such as in a package that it imports.
-  const mayDiffer = changes.length > 0 || trial.provenance.files !== undefined;
+  const mayDiffer = mayHaveChanged({ trial, changes });
   const rows: Repetition[] = [];
-  const { interrupted, isUnrepeatable } = await interruptible(
+  const { interrupted, probe } = await interruptible(
     { max: flags.threads, showsOutput: true },
     async (runner, signal) => {
       const { traceHash, id: of } = trial;
@@ -220,21 +219,9 @@ async function repro(
         };
         if (!signal.aborted) rows.push(await repeat(store, spec, oracle, { ...options, without: left, onTry }));
       }
-      const [{ sameTrace = null, nearby = null, trials = [] } = {}] = rows;
-      // If the rerun repeats in its turn, it differs from the record because the user's code has changed.
-      const again =
-        sameTrace === false && mayDiffer && nearby === null
-          ? await runner.run(spec, { purpose: 'probe', tally, signal })
-          : null;
-      const differs = mayDiffer ? again !== null && again.traceHash !== trials[0]?.traceHash : warning === null;
-      // A nearby seed that had failed passed when it was recorded, or the record itself says that its program does not repeat.
-      const isErratic =
-        (nearby !== null && trials.every(({ outcome }) => outcome !== 'violation')) ||
-        (changes.length === 0 && hasReason(storedVerdict(trial), 'program-unrepeatable'));
-      return {
-        interrupted: signal.aborted,
-        isUnrepeatable: sameTrace === false && (differs || (isErratic && !signal.aborted)),
-      };
+      const isUnexplained = rows[0]?.sameTrace === false && rows[0].nearby === null;
+      const probe = isUnexplained && mayDiffer ? await runner.run(spec, { purpose: 'probe', tally, signal }) : null;
+      return { interrupted: signal.aborted, probe };
     },
   );
 
@@ -248,28 +235,8 @@ async function repro(
   if (flags.json) printJson(asJson(repeated));
   else print(asText(repeated));
   if (first === undefined || (interrupted && first.tally.finds.size === 0)) return EXIT_INTERRUPTED;
-  if (isUnrepeatable) {
-    say('ordeal: the same code produced a different trial from the same spec: the simulator is not repeatable here\n');
-    return exitCodeOf('broken');
-  }
-  if (mayDiffer) return first.tally.exitCode;
-  const other =
-    first?.sameTrace === true ? differingOperation(store, trial.id, first.trials[0]?.stored?.id ?? trial.id) : null;
-  if (other !== null) {
-    say(
-      `ordeal: THE RECORD OF ${trial.id} IS NOT WHAT HAPPENED: the same trial, event by event; ${other}.\n` +
-        '        The store was changed after the trial was recorded.\n',
-    );
-    return exitCodeOf('broken');
-  }
-  if (first?.sameTrace === true && first.same < first.tries) {
-    const seen = first.trials.map((one) => one.oracle);
-    const now = seen.find((other) => (oracle === null ? other !== null : !sameOracle(other, oracle))) ?? null;
-    say(
-      `ordeal: THE SAME TRIAL, EVENT BY EVENT, IS JUDGED DIFFERENTLY: ${wanted} then, ${now === null ? 'no failure' : describeOracle(now)} now.\n` +
-        '        Either the recorded verdict or the checks have changed.\n',
-    );
-    return exitCodeOf('broken');
-  }
-  return first.tally.exitCode;
+  const mismatch = mismatchOf(store, first, { trial, changes, oracle, probe, interrupted });
+  if (mismatch === null) return first.tally.exitCode;
+  say(`ordeal: ${mismatch}\n`);
+  return exitCodeOf('broken');
 }

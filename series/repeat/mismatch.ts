@@ -1,0 +1,65 @@
+/** A simulated trial must repeat its record exactly, unless the code has changed. This finds out why one did not. */
+
+import { hasReason } from '../../history/reasons/reason.ts';
+import type { Store } from '../../history/store/store.ts';
+import type { LoadedTrial } from '../../trial/project/recorded.ts';
+import { storedVerdict } from '../../trial/stored.ts';
+import { describeOracle, type Oracle, sameOracle } from '../../trial/verdict/oracle.ts';
+import { differingOperation } from '../../trial/verdict/rejudge.ts';
+import type { TrialSummary } from '../summary.ts';
+import { otherVersion, type Repetition } from './repeat.ts';
+
+type Loaded = Pick<LoadedTrial, 'trial' | 'changes'>;
+
+export interface Circumstances extends Loaded {
+  readonly oracle: Oracle | null;
+  /** One more run, if the rerun differed from the record and the user's code may have changed. */
+  readonly probe: TrialSummary | null;
+  readonly interrupted: boolean;
+}
+
+/** A user's code may change in ways that its hash does not show, such as in a package that it imports. */
+export const mayHaveChanged = ({ trial, changes }: Loaded): boolean =>
+  changes.length > 0 || trial.provenance.files !== undefined;
+
+const UNREPEATABLE =
+  'the same code produced a different trial from the same spec: the simulator is not repeatable here';
+
+/** Why the record or the rerun cannot be trusted; null if both can. The first rule that applies decides. */
+export function mismatchOf(store: Store, rerun: Repetition, given: Circumstances): string | null {
+  if (rerun.sameTrace === null) return null;
+  if (!rerun.sameTrace) return isUnrepeatable(rerun, given) ? UNREPEATABLE : null;
+  if (mayHaveChanged(given)) return null;
+  return changedRecord(store, rerun, given) ?? changedVerdict(rerun, given);
+}
+
+function isUnrepeatable({ nearby, trials }: Repetition, given: Circumstances): boolean {
+  const { trial, changes, probe, interrupted } = given;
+  // No code has changed.
+  if (!mayHaveChanged(given) && otherVersion(trial) === null) return true;
+  // Two runs of today's code differ.
+  if (probe !== null && probe.traceHash !== trials[0]?.traceHash) return true;
+  if (interrupted) return false;
+  // A nearby seed failed, and then passed when it was recorded.
+  if (nearby !== null && trials.every(({ outcome }) => outcome !== 'violation')) return true;
+  return changes.length === 0 && hasReason(storedVerdict(trial), 'program-unrepeatable');
+}
+
+function changedRecord(store: Store, { trials }: Repetition, { trial: { id } }: Circumstances): string | null {
+  const difference = differingOperation(store, id, trials[0]?.stored?.id ?? id);
+  if (difference === null) return null;
+  return (
+    `THE RECORD OF ${id} IS NOT WHAT HAPPENED: the same trial, event by event; ${difference}.\n` +
+    '        The store was changed after the trial was recorded.'
+  );
+}
+
+function changedVerdict({ same, tries, trials }: Repetition, { oracle }: Circumstances): string | null {
+  if (same >= tries) return null;
+  const now = trials.find((one) => one.oracle !== oracle && !sameOracle(one.oracle, oracle))?.oracle ?? null;
+  const [before, after] = [oracle, now].map((one) => (one === null ? 'no failure' : describeOracle(one)));
+  return (
+    `THE SAME TRIAL, EVENT BY EVENT, IS JUDGED DIFFERENTLY: ${before} then, ${after} now.\n` +
+    '        Either the recorded verdict or the checks have changed.'
+  );
+}
