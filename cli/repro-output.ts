@@ -1,11 +1,16 @@
 /** What `ordeal repro` prints. */
 
 import type { TrialRow } from '../history/store/stored-trial.ts';
+import type { TrialOutcome } from '../history/trial-records.ts';
+import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
+import { nameOf, purposeOf } from '../series/purposes.ts';
 import { chanceToShow, describeCertainty, type KnownRate } from '../series/repeat/certainty.ts';
 import type { Repetition } from '../series/repeat/repeat.ts';
+import type { TrialSummary } from '../series/summary.ts';
 import { describeRate, wilsonInterval } from '../trial/repro-rate.ts';
 import { traitsOf } from '../world/traits.ts';
+import { storeWords } from './flags.ts';
 
 /** The expected result for a trial that had no violation. */
 export const NO_FAILURE = 'no failure';
@@ -21,7 +26,20 @@ export interface Repeated {
   readonly rows: readonly Repetition[];
   /** The report that now shows the rate. */
   readonly page: string | null;
+  /** The outcome of all runs, and those among them that failed, whatever they ran for. */
+  readonly outcome: TrialOutcome;
+  readonly failures: readonly TrialSummary[];
+  /** The directory of the store. */
+  readonly store: string;
 }
+
+/** The run that makes the outcome worse than that of the unchanged reruns. */
+function otherFailure({ outcome, failures, rows: [first] }: Repeated): TrialSummary | undefined {
+  return outcome === first?.tally.outcome ? undefined : failures.find((one) => one.outcome === outcome);
+}
+
+const againOf = ({ stored }: TrialSummary, { trial, store }: Repeated): string =>
+  ordealCommand('repro', stored?.id ?? trial.id, ...storeWords(store));
 
 /** How many runs on processes were free of the failure, if all were. */
 function cleanRuns({ trial, wanted, rows: [first] }: Repeated): number {
@@ -58,8 +76,11 @@ export function asText(repeated: Repeated): string {
   const { trial, wanted, judged, rate, rows, page } = repeated;
   const [asRecorded] = rows;
   const now = judged.now === 'pass' ? 'no wrong answer reached a client before the trial ended' : judged.now;
+  const reruns = asRecorded === undefined ? wanted : headline(asRecorded, repeated);
+  const worse = otherFailure(repeated);
+  const found = worse === undefined ? reruns : `${worse.outcome} in a ${nameOf(worse)}; reruns: ${reruns}`;
   const lines = [
-    `${trial.id}: ${asRecorded === undefined ? wanted : headline(asRecorded, repeated)}`,
+    `${trial.id}: ${found}`,
     `  history   the old record, judged again: ${now}, ${judged.agrees ? 'the same as before' : 'by a changed model'}`,
   ];
   for (const row of rows) {
@@ -83,6 +104,11 @@ export function asText(repeated: Repeated): string {
         ? `  trace     ${trial.traceHash}: the same trial, event by event`
         : `  trace     ${asRecorded.trials[0]?.traceHash} instead of ${trial.traceHash}: differs from the recorded trial`,
     );
+  if (worse !== undefined) {
+    lines.push(`  ${purposeOf(worse).padEnd(9)} ${oneLine(worse.summary)}`);
+    if (worse.stored?.reportPath) lines.push(`  report    ${worse.stored.reportPath}`);
+    lines.push(`  again     ${againOf(worse, repeated)}`);
+  }
   // The run that explains the outcome.
   const { outcome } = asRecorded?.tally ?? {};
   const last =
@@ -91,7 +117,8 @@ export function asText(repeated: Repeated): string {
     asRecorded?.trials.at(-1);
   if (last !== undefined && outcome !== 'pass' && (outcome !== 'violation' || last.shape === 'crash'))
     lines.push(`  why       seed ${last.seed}: ${oneLine(last.summary)}`);
-  if (last?.stored?.reportPath) lines.push(`  report    ${last.stored.reportPath}, of the last such run`);
+  if (worse === undefined && last?.stored?.reportPath)
+    lines.push(`  report    ${last.stored.reportPath}, of the last such run`);
   if (page !== null) lines.push(`  kept      the rate is stored with the trial and shown in its report: ${page}`);
   return `${lines.join('\n')}\n`;
 }
@@ -101,7 +128,15 @@ export function asJson(repeated: Repeated): object {
   const clean = cleanRuns(repeated);
   return {
     trial: trial.id,
-    outcome: rows[0]?.tally.outcome ?? 'unknown',
+    outcome: repeated.outcome,
+    failures: repeated.failures.map((one) => ({
+      purpose: purposeOf(one),
+      outcome: one.outcome,
+      summary: one.summary,
+      trial: one.stored?.id ?? null,
+      report: one.stored?.reportPath ?? null,
+      again: againOf(one, repeated),
+    })),
     oracle: wanted,
     record: judged.now,
     knownRate: rate,

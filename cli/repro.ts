@@ -1,7 +1,7 @@
 /** `ordeal repro`: judge a recorded trial again, then run it again. */
 
 import { Command } from 'commander';
-import { EXIT_INTERRUPTED, exitCodeOf, WORST_FIRST } from '../history/outcome.ts';
+import { EXIT_INTERRUPTED, exitCodeOf, WORST_FIRST, worstOf } from '../history/outcome.ts';
 import { changeOf } from '../history/store/changed-history.ts';
 import type { Store } from '../history/store/store.ts';
 import { oneLine } from '../runtime/visible.ts';
@@ -51,7 +51,7 @@ Examples:
   ordeal repro spec.json                     a spec: run once, then compared with that run
   ordeal repro history.edn                   a history: judged again, there is nothing to run
 
-The exit code is 1 if the trial failed again and 0 if it did not. It is 4 if the record was modified, its verdict
+The exit code is 1 if any run shows a violation, and otherwise 0. It is 4 if the record was modified, its verdict
 has changed, or a simulated trial did not repeat with the same code. Runs that prove nothing are replaced, up to the
 same number; if too few remain, it is 3.`;
 
@@ -231,12 +231,16 @@ async function repro(
   const kept = first === undefined || flags.set !== undefined ? null : keepRate(store, trial, oracle, first);
   const page = kept === null ? null : writeReport(store, trial.id).reportPath;
   const wanted = oracle === null ? NO_FAILURE : describeOracle(oracle);
-  const repeated = { trial, wanted, judged, warning, rate, rows, page };
+  // Only the unchanged reruns can show that a failure is gone, but any run can show one.
+  const failures = [...tally.finds.keys(), ...tally.spoiled];
+  const outcome = worstOf([first?.tally.outcome ?? 'unknown', ...failures.map((one) => one.outcome)]);
+  const repeated = { trial, wanted, judged, warning, rate, rows, page, outcome, failures, store: flags.store };
   if (flags.json) printJson(asJson(repeated));
   else print(asText(repeated));
-  if (first === undefined || (interrupted && first.tally.finds.size === 0)) return EXIT_INTERRUPTED;
-  const mismatch = mismatchOf(store, first, { trial, changes, oracle, probe, interrupted });
-  if (mismatch === null) return first.tally.exitCode;
+  if (interrupted && outcome !== 'violation') return EXIT_INTERRUPTED;
+  const mismatch =
+    first === undefined ? null : mismatchOf(store, first, { trial, changes, oracle, probe, interrupted });
+  if (mismatch === null) return exitCodeOf(outcome);
   say(`ordeal: ${mismatch}\n`);
   return exitCodeOf('broken');
 }

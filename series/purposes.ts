@@ -30,7 +30,7 @@ const EFFECTS = {
   /** Shows whether a simulation repeats. It may pause a node, although the system need not serve through that. */
   probe: { clean: 'none', violation: 'find', outage: 'none', unfit: 'none', spoiled: 'spoils' },
   /** The first run of a spec, with which later ones are compared. */
-  baseline: { clean: 'none', violation: 'none', outage: 'none', unfit: 'none', spoiled: 'none' },
+  baseline: { clean: 'none', violation: 'find', outage: 'find', unfit: 'spoils', spoiled: 'spoils' },
   /** The second run of a doubtful trial. `overload.ts` puts its result into that trial, which keeps its purpose. */
   rerun: { clean: 'none', violation: 'none', outage: 'none', unfit: 'none', spoiled: 'none' },
   /** Runs with only the aid of a planted bug, and so tests another system. */
