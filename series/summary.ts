@@ -6,6 +6,7 @@ import { hasReason, type Reason, reasonsOf } from '../history/reasons/reason.ts'
 import type { FaultRecord, TrialOutcome } from '../history/trial-records.ts';
 import { faultsOfChase } from '../nemesis/chase.ts';
 import { oneLine } from '../runtime/visible.ts';
+import type { ClientMethods } from '../trial/client-methods.ts';
 import type { DriveResult, Progress } from '../trial/phases/driver.ts';
 import type { TrialResult } from '../trial/run.ts';
 import { systemOf } from '../trial/spec/definitions.ts';
@@ -52,8 +53,8 @@ export interface TrialSummary {
   readonly stored?: StoredTrial;
   /** Present on request: what shrinking builds on. */
   readonly course?: Course;
-  /** The answer to `onlyStart`. */
-  readonly methods?: readonly string[];
+  /** This is also the answer to `onlyStart`. */
+  readonly methods?: ClientMethods | undefined;
 }
 
 export type StoredTrial = Pick<TrialResult, 'id' | 'reportPath' | 'reportError' | 'interrupted' | 'recordingNs'>;
@@ -73,12 +74,13 @@ export interface Course extends Pick<DriveResult, 'performed' | 'elections'> {
   readonly shownAfterNs: number;
 }
 
-interface Ran extends Pick<TrialSummary, 'virtualNs' | 'traceHash' | 'marks'> {
+interface Ran extends Pick<TrialSummary, 'virtualNs' | 'traceHash' | 'marks' | 'methods'> {
   readonly verdict: Verdict;
   readonly faults: readonly FaultRecord[];
 }
 
-export function summaryOf(spec: CompleteSpec, { verdict, faults, virtualNs, traceHash, marks }: Ran): TrialSummary {
+export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
+  const { verdict, faults, virtualNs, traceHash, marks, methods } = ran;
   const { outcome, anomalies, statistics } = verdict;
   // A hunt of simulated programs makes its chases from the faults that were asked for.
   const isMadeOfOthers = traitsOf(spec).repeats && systemOf(spec).runsPrograms;
@@ -99,6 +101,7 @@ export function summaryOf(spec: CompleteSpec, { verdict, faults, virtualNs, trac
     virtualNs,
     traceHash,
     marks,
+    methods,
     tested: [spec.workload, ...new Set(faults.filter(({ bit }) => bit).flatMap(namesOf))],
     peersConnected: verdict.coverage?.peersConnected ?? undefined,
     silentNodes: traitsOf(spec).startsCalm ? verdict.coverage?.silentNodes : undefined,

@@ -11,6 +11,7 @@ import { type Recorder, startRecorder } from '../history/store/recorder.ts';
 import type { Store } from '../history/store/store.ts';
 import { hasPrivateNetwork } from '../runtime/private-network.ts';
 import type { SystemRun } from '../systems/running-system.ts';
+import { type ClientMethods, clientMethods } from './client-methods.ts';
 import { keepMessages } from './keep-messages.ts';
 import { projectCommit, provenance } from './provenance.ts';
 import { simulateTrial } from './simulate.ts';
@@ -48,10 +49,11 @@ export interface TrialResult {
   readonly durationNs: number;
   readonly recordingNs: number;
   readonly marks: { readonly [name: string]: number };
+  readonly methods: ClientMethods;
 }
 
 /** A trial's result before its report is written. */
-type Ended = Pick<TrialResult, 'verdict' | 'traceHash' | 'durationNs' | 'recordingNs' | 'marks'> & {
+type Ended = Pick<TrialResult, 'verdict' | 'traceHash' | 'durationNs' | 'recordingNs' | 'marks' | 'methods'> & {
   /** Runs once the verdict is stored. */
   readonly tidyUp?: () => void;
 };
@@ -90,21 +92,22 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
     }
     throw error;
   }
-  const { verdict, traceHash, durationNs, recordingNs, marks } = ended;
+  const { verdict, traceHash, durationNs, recordingNs, marks, methods } = ended;
   store.saveVerdict(id, verdict.outcome, verdict);
   store.finishTrial(id, { durationNs, outcome: verdict.outcome, traceHash, marks });
   ended.tidyUp?.();
   const report = options.report === false ? { reportPath: null, reportError: null } : writeReport(store, id);
   const interrupted = options.signal?.aborted ?? false;
-  return { id, verdict, ...report, interrupted, traceHash, durationNs, recordingNs, marks };
+  return { id, verdict, ...report, interrupted, traceHash, durationNs, recordingNs, marks, methods };
 }
 
 async function simulate(spec: CompleteSpec, id: string, options: RunOptions): Promise<Ended> {
-  const { verdict, batch, traceHash, marks, virtualNs } = await simulateTrial(spec, options);
+  const { verdict, batch, traceHash, marks, virtualNs, recording } = await simulateTrial(spec, options);
   options.store.writeBatch(id, batch());
   const isChecked = verdict.outcome === 'violation' && systemOf(spec).runsPrograms;
   const checked = isChecked ? await repeated(spec, verdict, traceHash, options.signal) : verdict;
-  return { verdict: checked, traceHash, marks, durationNs: virtualNs, recordingNs: 0 };
+  const methods = clientMethods(systemOf(spec).operations, recording.operations);
+  return { verdict: checked, traceHash, marks, methods, durationNs: virtualNs, recordingNs: 0 };
 }
 
 /** Runs a program's failure again before it is called repeatable. If it differs, what the clients saw still stands. */
@@ -161,5 +164,6 @@ async function perform(spec: CompleteSpec, id: string, options: RunOptions): Pro
     if (isKept) keepMessages(store, id, nodeDirectory, operations, verdict);
     if (verdict.outcome === 'pass') rmSync(nodeDirectory, { recursive: true, force: true });
   };
-  return { verdict, traceHash: null, marks: {}, durationNs, recordingNs: recorder.busyNs, tidyUp };
+  const methods = clientMethods(run?.system.operations, operations);
+  return { verdict, traceHash: null, marks: {}, methods, durationNs, recordingNs: recorder.busyNs, tidyUp };
 }

@@ -6,6 +6,7 @@ import { because, reasonFor } from '../../history/reasons/reason.ts';
 import { MemoryRecorder } from '../../history/store/memory-recorder.ts';
 import { openStore } from '../../history/store/store.ts';
 import { serveTasks } from '../../runtime/child-tasks.ts';
+import { clientMethods } from '../../trial/client-methods.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { GivenFile } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -63,7 +64,7 @@ async function listMethods(spec: CompleteSpec, directory: string): Promise<Trial
     await started.stop();
     return {
       ...withoutVerdict(spec, 'vacuous', because('no-operations')),
-      methods: [...started.system.operations],
+      methods: clientMethods(started.system.operations, []),
     };
   } finally {
     watch.stop();

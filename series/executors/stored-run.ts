@@ -18,7 +18,7 @@ export async function runStored(
 ): Promise<RecordedTrial> {
   let id = '';
   const watch = watchUserCode(spec, (reason) => tell({ fatal: endAsBroken(settings.store, id, reason) }));
-  const { verdict, durationNs, traceHash, marks, ...stored } = await runTrial(spec, {
+  const { verdict, durationNs, traceHash, marks, methods, ...stored } = await runTrial(spec, {
     ...settings,
     failFast,
     onBegan(began) {
@@ -30,5 +30,5 @@ export async function runStored(
     ...(warnsEarly && { onViolation: (violation) => tell({ violation }) }),
   }).finally(watch.stop);
   const faults = settings.store.readFaults(stored.id);
-  return { ...summaryOf(spec, { verdict, faults, virtualNs: durationNs, traceHash, marks }), stored };
+  return { ...summaryOf(spec, { verdict, faults, virtualNs: durationNs, traceHash, marks, methods }), stored };
 }

@@ -1,7 +1,8 @@
 /** A thread that simulates and judges one trial at a time, in memory. */
 
+import { clientMethods } from '../../trial/client-methods.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
-import type { Definitions, GivenFile } from '../../trial/spec/definitions.ts';
+import { type Definitions, type GivenFile, systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { definitionsOf } from '../../trial/spec/user-files.ts';
 import { summaryOf, type TrialSummary } from '../summary.ts';
@@ -24,5 +25,9 @@ export async function simulate({ spec: text, files, withCourse }: ThreadTask): P
   const ran = await simulateTrial(spec, { details: false });
   const { performed = [], ordealBeganAt = 0, elections } = ran.drive ?? {};
   const shownAfterNs = (ran.verdict.anomalies[0]?.at ?? Number.MAX_SAFE_INTEGER) - ordealBeganAt;
-  return { ...summaryOf(spec, ran), ...(withCourse && { course: { performed, shownAfterNs, elections } }) };
+  const methods = clientMethods(systemOf(spec).operations, ran.recording.operations);
+  return {
+    ...summaryOf(spec, { ...ran, methods }),
+    ...(withCourse && { course: { performed, shownAfterNs, elections } }),
+  };
 }

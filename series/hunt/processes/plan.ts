@@ -98,7 +98,7 @@ async function workloadsOf(
     const spec = parseSpec({ ...rest, workload, timeMs: 100, faults: [], schedule: [] });
     return runner.run(spec, { purpose: 'planning', tally, onlyStart, signal });
   };
-  const methods = (await tryOut(usual.workload, true))?.methods;
+  const methods = (await tryOut(usual.workload, true))?.methods?.offered;
   // The hunt's first trial will show, with a report, why the system does not start.
   if (methods === undefined) return [usual.workload];
   const fitting = promisedWorkloads(usual, new Set(methods));
