@@ -32,6 +32,8 @@ export interface TrialSummary {
   readonly reasons: readonly Reason[];
   readonly operations: number;
   readonly ok: number;
+  /** Its spec lists the operations to run, as after shrinking in the simulator. */
+  readonly hasPickedOperations?: boolean;
   /** The trial's length on its own clock, which is real time on processes. */
   readonly virtualNs: number;
   /** Null on processes. */
@@ -98,6 +100,7 @@ export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
     reasons: reasonsOf(verdict),
     operations: statistics.operations,
     ok: statistics.ok,
+    hasPickedOperations: spec.operations !== null,
     virtualNs,
     traceHash,
     marks,

@@ -5,6 +5,7 @@ import type { TrialOutcome } from '../history/trial-records.ts';
 import { DEFAULT_FAULTS } from '../trial/spec/schema.ts';
 import { type Oracle, sameOracle } from '../trial/verdict/oracle.ts';
 import { traitsOf } from '../world/traits.ts';
+import { isEvidence } from './evidence.ts';
 import { effectOf, purposeOf } from './purposes.ts';
 import type { TrialSummary } from './summary.ts';
 
@@ -177,19 +178,6 @@ export class Tally {
   get exitCode(): number {
     return this.interrupted && this.finds.size === 0 ? EXIT_INTERRUPTED : exitCodeOf(this.outcome);
   }
-}
-
-/**
- * Whether a trial says something about the store. A shrunk trial that repeats a failure may be too small to pass, and still show that the
- * failure is gone. Its faults must have taken effect. On processes, most of its operations must have worked, too; a simulated trial may
- * have been shrunk to none.
- */
-export function isEvidence({ outcome, reasons, ok, operations, world }: TrialSummary, repeats: Oracle | null): boolean {
-  if (outcome !== 'vacuous') return outcome === 'pass' || outcome === 'violation';
-  const allowed = ['few-overlapped'];
-  if (traitsOf({ world }).repeats) allowed.push('few-succeeded', 'no-operations', 'kind-never-succeeded');
-  else if (ok > operations / 2) allowed.push('few-succeeded');
-  return repeats !== null && reasons.every(({ code }) => allowed.includes(code));
 }
 
 function countUp(counts: Map<string, number>, name: string): number {

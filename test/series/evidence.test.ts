@@ -24,6 +24,17 @@ const small = withoutVerdict(
 );
 const empty = withoutVerdict({ seed: 1, world: 'processes' }, 'vacuous', because('no-operations'));
 const simulated = (trial: TrialSummary): TrialSummary => ({ ...trial, world: 'simulator' });
+const shrunk = (trial: TrialSummary): TrialSummary => ({ ...simulated(trial), hasPickedOperations: true });
+const refusing = (...succeeded: string[]): TrialSummary => ({
+  ...empty,
+  operations: 9,
+  ok: succeeded.length,
+  methods: { offered: ['read', 'write'], succeeded },
+  reasons: [
+    because('kind-never-succeeded', { name: 'write', count: 5, cause: '' }),
+    because('few-succeeded', { ok: 0, operations: 9, needed: '20' }),
+  ],
+});
 
 describe('a series', () => {
   it.each<[string, TallyOptions, TrialSummary[], string]>([
@@ -39,8 +50,12 @@ describe('a series', () => {
     ['of trials that are too small', {}, [small], 'vacuous'],
     ['that repeats a shrunk failure', { repeats: oracle }, [small], 'pass'],
     ['that repeats it on processes without any operation', { repeats: oracle }, [empty], 'vacuous'],
-    ['that repeats it in the simulator without any operation', { repeats: oracle }, [simulated(empty)], 'pass'],
-    ['that repeats it in the simulator without its fault', { repeats: oracle }, [simulated(idle)], 'vacuous'],
+    ['that repeats it in the simulator without any operation', { repeats: oracle }, [shrunk(empty)], 'pass'],
+    ['that repeats a whole trial, which is refused', { repeats: oracle }, [simulated(refusing())], 'vacuous'],
+    ['that repeats a shrunk trial, which is refused', { repeats: oracle }, [shrunk(refusing())], 'vacuous'],
+    ['whose writes are always refused', { repeats: oracle }, [shrunk(refusing('read'))], 'vacuous'],
+    ['whose writes succeed after the faults', { repeats: oracle }, [shrunk(refusing('write'))], 'pass'],
+    ['that repeats it in the simulator without its fault', { repeats: oracle }, [shrunk(idle)], 'vacuous'],
   ])('%s', (_, options, trials, outcome) => {
     const tally = new Tally(options);
     for (const trial of trials) tally.add(trial);

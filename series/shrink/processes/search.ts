@@ -8,8 +8,9 @@ import { setMaxListeners } from 'node:events';
 import type { ScheduledFault } from '../../../nemesis/schedule.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { type Oracle, sameOracle } from '../../../trial/verdict/oracle.ts';
+import { isEvidence } from '../../evidence.ts';
 import type { Runner } from '../../runner.ts';
-import { isEvidence, Tally } from '../../tally.ts';
+import { Tally } from '../../tally.ts';
 import { earlierEnd, fewerClients, fewerFaults, firstGuesses, shorterFaults, withSchedule } from './candidates.ts';
 
 export interface SearchOptions {

@@ -1,0 +1,34 @@
+/** Whether a trial says something about the store. */
+
+import type { Reason } from '../history/reasons/reason.ts';
+import type { ReasonCode } from '../history/reasons/sentences.ts';
+import type { Oracle } from '../trial/verdict/oracle.ts';
+import type { TrialSummary } from './summary.ts';
+
+type Excuse = (trial: TrialSummary, reason: Reason) => boolean;
+
+const mostSucceeded: Excuse = ({ ok, operations }) => ok > operations / 2;
+const anySucceeded: Excuse = ({ ok, operations }) => ok > 0 || operations === 0;
+const succeededInAnotherPhase: Excuse = ({ methods }, { data: { name } }) =>
+  methods?.succeeded.includes(String(name)) ?? false;
+
+/**
+ * The rerun of a failure may be too small to pass, and still show that the failure is gone. These are the reasons for
+ * which it may be vacuous: if its clients ran freely, and if shrinking has picked their operations. A store that has
+ * stopped serving is never excused, nor is a fault without effect.
+ */
+const EXCUSES: { readonly [code in ReasonCode]?: { readonly free?: Excuse; readonly picked: Excuse } } = {
+  'few-overlapped': { free: () => true, picked: () => true },
+  'few-succeeded': { free: mostSucceeded, picked: anySucceeded },
+  'no-operations': { picked: () => true },
+  'kind-never-succeeded': { picked: succeededInAnotherPhase },
+};
+
+/** `repeats` is set if the trial repeats a failure, to the check that found it. */
+export function isEvidence(trial: TrialSummary, repeats: Oracle | null): boolean {
+  const { outcome, reasons, hasPickedOperations } = trial;
+  if (outcome === 'pass' || outcome === 'violation') return true;
+  if (outcome !== 'vacuous' || repeats === null) return false;
+  const clients = hasPickedOperations ? 'picked' : 'free';
+  return reasons.every((reason) => EXCUSES[reason.code as ReasonCode]?.[clients]?.(trial, reason));
+}
