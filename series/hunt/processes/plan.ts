@@ -3,21 +3,19 @@
 import { z } from 'zod';
 import { hasPrivateNetwork } from '../../../runtime/private-network.ts';
 import { DEFAULT_SYSTEM } from '../../../systems/registry.ts';
-import { InputError } from '../../../trial/input-error.ts';
 import { BUILT_IN, type Named, systemOf } from '../../../trial/spec/definitions.ts';
 import { workloadsFor } from '../../../trial/spec/fitting.ts';
 import { leftOutOfAll, possibleFaults, requireEquipment } from '../../../trial/spec/possible-faults.ts';
 import { type CompleteSpec, specSchema } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { faultsOf } from '../../../trial/spec/system-faults.ts';
-import { judgingOf } from '../../../trial/verdict/judging.ts';
-import { WORKLOADS } from '../../../workload/registry.ts';
 import type { WorldKind } from '../../../world/traits.ts';
 import { resultOf } from '../../purposes.ts';
 import type { Runner } from '../../runner.ts';
 import type { TrialSummary } from '../../summary.ts';
 import type { Tally } from '../../tally.ts';
 import type { Hunted } from '../hunted.ts';
+import { isRegister, promisedWorkloads } from '../workloads.ts';
 
 const names = z.array(z.string().max(1000)).max(100);
 
@@ -120,25 +118,4 @@ async function workloadsOf(
   }
   for (const name of fitting) if (unfit.has(name)) leftOut[name] = unfit.get(name)?.summary ?? '';
   return fitting.filter((name) => !unfit.has(name));
-}
-
-const isRegister = (workload: string): boolean => WORKLOADS.get(workload)?.traits.isRegister === true;
-
-/** The built-in workloads that fit the client and ask no more than the system promises. */
-export function promisedWorkloads(usual: CompleteSpec, operations: ReadonlySet<string>): string[] {
-  const system = systemOf(usual);
-  const all = workloadsFor({ ...system, operations }).filter((name) => WORKLOADS.get(name)?.traits.variantOf === null);
-  const fitting = all.filter((name) => !all.some((other) => other === WORKLOADS.get(name)?.traits.impliedBy));
-  const withLevels = fitting.filter((workload) => judgingOf({ ...usual, workload }).expect !== undefined);
-  if (withLevels.length > 0) return withLevels;
-  const strict = fitting.filter((name) => WORKLOADS.get(name)?.agreesInMs === undefined);
-  if (strict.some(isRegister)) return strict;
-  if (fitting.length === 0)
-    throw new InputError(
-      `no built-in workload fits a client with ${[...operations].join(', ') || 'no method'}: name yours with --workload`,
-    );
-  if (strict.length === 0 || strict.length === fitting.length) return fitting;
-  throw new InputError(
-    `the workloads ${fitting.join(', ')} fit, but promise different things: choose one with --workload`,
-  );
 }

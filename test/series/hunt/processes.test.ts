@@ -3,9 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { Hunted } from '../../../series/hunt/hunted.ts';
-import { planHunt, promisedWorkloads } from '../../../series/hunt/processes/plan.ts';
+import { planHunt } from '../../../series/hunt/processes/plan.ts';
 import { processSpec } from '../../../series/hunt/processes/scenario.ts';
 import { scenarioSpec } from '../../../series/hunt/scenario-spec.ts';
+import { promisedWorkloads } from '../../../series/hunt/workloads.ts';
 import { Tally } from '../../../series/tally.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { register } from '../../../workload/register.ts';
@@ -50,6 +51,7 @@ describe('scenarios on processes', () => {
     const fitting = (system: string, ...methods: string[]) =>
       promisedWorkloads(parseSpec({ seed: 1, system }), new Set(methods));
     expect(fitting('raft', 'read', 'write', 'add')).toEqual(['register', 'set']);
+    expect(fitting('raft', 'read', 'write', 'append', 'poll')).toEqual(['register', 'log']);
     expect(() => fitting('raft', 'read', 'add')).toThrow('choose one with --workload');
     expect(fitting('postgres', 'read', 'transfer', 'txn')).not.toContain('bank');
   });

@@ -1,0 +1,44 @@
+/** Which of the built-in workloads a client's methods stand for. */
+
+import type { TrialSystem } from '../../systems/running-system.ts';
+import { InputError } from '../../trial/input-error.ts';
+import { systemOf, workloadOf } from '../../trial/spec/definitions.ts';
+import { workloadsFor } from '../../trial/spec/fitting.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { judgingOf } from '../../trial/verdict/judging.ts';
+
+export const isRegister = (workload: string): boolean => workloadOf({ workload }).traits.isRegister;
+const isStrict = (workload: string): boolean => workloadOf({ workload }).agreesInMs === undefined;
+const needsOf = (workload: string): readonly string[] => workloadOf({ workload }).needs ?? [];
+
+/** The workloads that the client has methods for, without those that test nothing more than another one. */
+export function fittingWorkloads(system: TrialSystem, operations: ReadonlySet<string>): string[] {
+  const all = workloadsFor({ ...system, operations });
+  return all.filter((workload) => {
+    const { variantOf, impliedBy } = workloadOf({ workload }).traits;
+    return variantOf === null && !all.some((other) => other === impliedBy);
+  });
+}
+
+/** Whether a workload only asks less of the same methods than one of the others, as `g-set` does beside `set`. */
+export const isWeakerTwin = (workload: string, others: readonly string[]): boolean =>
+  !isStrict(workload) &&
+  others.filter(isStrict).some((other) => needsOf(workload).every((method) => needsOf(other).includes(method)));
+
+/** The workloads that fit the client and ask no more than the system promises. Throws InputError. */
+export function promisedWorkloads(usual: CompleteSpec, operations: ReadonlySet<string>): string[] {
+  const fitting = fittingWorkloads(systemOf(usual), operations);
+  if (fitting.length === 0) {
+    const methods = [...operations].join(', ') || 'no method';
+    throw new InputError(`no built-in workload fits a client with ${methods}: name yours with --workload`);
+  }
+  const withLevels = fitting.filter((workload) => judgingOf({ ...usual, workload }).expect !== undefined);
+  if (withLevels.length > 0) return withLevels;
+  // A method cannot keep two promises: `read` returns either a register's value, or sooner or later all jobs.
+  const strictMethods = fitting.filter(isStrict).flatMap(needsOf);
+  const taken = fitting.filter((name) => isStrict(name) || !needsOf(name).some((f) => strictMethods.includes(f)));
+  if (taken.length === fitting.length || taken.some(isRegister)) return taken;
+  throw new InputError(
+    `the workloads ${fitting.join(', ')} fit, but promise different things: choose one with --workload`,
+  );
+}
