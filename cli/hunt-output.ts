@@ -3,15 +3,14 @@
 import { groupBy } from '../history/lists.ts';
 import { identityOf } from '../history/reasons/identity.ts';
 import { duration } from '../reports/times.ts';
-import { NO_PEER_CONNECTED, neverAnswered } from '../reports/trial/coverage-words.ts';
+import { NO_PEER_CONNECTED } from '../reports/trial/coverage-words.ts';
 import { plural, shortened } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { type Hunt, huntCommandOf, plannedWorkloads } from '../series/hunt/hunt.ts';
 import { DID_NOT_REPEAT, type KeptFind, type SmallTrial } from '../series/hunt/keep-finds.ts';
-import type { ProcessPlan } from '../series/hunt/processes/plan.ts';
 import { type HuntLimits, isAlwaysBroken } from '../series/hunt/seeds.ts';
-import { untestedIn } from '../series/hunt/untested.ts';
+import { describeLeftOut, describeOmissions, omissionsOf } from '../series/hunt/untested.ts';
 import { type HuntParts, notSimulated, partOf } from '../series/hunt/worlds.ts';
 import type { KeptTrial } from '../series/keep.ts';
 import { nameOf, purposeOf } from '../series/purposes.ts';
@@ -75,17 +74,12 @@ export function describeParts({ main, onProcesses, unsimulated }: HuntParts): st
   const lines = [
     `hunting ${where}: ${nodes}; ${plannedWorkloads(main).join(', ')}; ${faults.join(', ') || 'no faults'}${pace}`,
     ...(unsimulated === undefined ? [] : [`  ${notSimulated(unsimulated)}`]),
-    ...leftOutLines(leftOut),
+    ...describeLeftOut(leftOut).map(indented),
   ];
   return `${lines.map(oneLine).join('\n')}\n`;
 }
 
-function leftOutLines(leftOut: ProcessPlan['leftOut']): string[] {
-  const namesFor = (why: string): string[] => Object.keys(leftOut).filter((name) => leftOut[name] === why);
-  return [...new Set(Object.values(leftOut))].map(
-    (why) => `  left out ${oneLine(`${namesFor(why).join(', ')}: ${why}`)}`,
-  );
-}
+const indented = (line: string): string => `  ${line}`;
 
 /** Formats the progress line. It shows only counts, so that nobody mistakes it for a verdict. */
 export function describeProgress({ effort: { trials, wallMs }, finds }: Tally): string {
@@ -157,13 +151,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
     lines.push(
       `  reached  ${known.length - missing.length} of ${known.length} rare states of the cluster${missing.length > 0 ? `; not ${missing.join(', ')}` : ''}`,
     );
-  if (tally.outcome === 'pass') {
-    const untested = untestedIn(main, tally);
-    if (untested.length > 0)
-      lines.push(`  untested ${untested.join(', ')}: in no trial that passed; a longer hunt may reach them`);
-    if (tally.silentNodes?.length) lines.push(`  gaps     ${neverAnswered(tally.silentNodes)}`);
-    lines.push(...leftOutLines(main.kind === 'hosted' ? {} : main.plan.leftOut));
-  }
+  if (isWhole) lines.push(...describeOmissions(main, tally).map(indented));
   if (tally.peersConnected === false) lines.push(`  note     ${NO_PEER_CONNECTED}`);
   for (const seed of tally.stopped.slice(0, SPOILED_SHOWN_MAX))
     lines.push(`  stopped  seed ${seed} did not end within the budget; to run it: ${huntAgain({ seed }, real, flags)}`);
@@ -312,7 +300,7 @@ export function asJson(result: HuntResult, flags: HuntFlags): object {
     outcomes: tally.outcomes,
     purposes: Object.fromEntries(tally.purposes),
     vacuous: Object.fromEntries([...tally.vacuous.values()].map(({ text, trials }) => [text, trials])),
-    untested: untestedIn(main, tally),
+    ...omissionsOf(main, tally),
     silentNodes: tally.silentNodes ?? [],
     peersConnected: tally.peersConnected ?? null,
     interrupted: tally.interrupted,

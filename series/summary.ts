@@ -5,6 +5,7 @@ import { namesOfFault } from '../history/fault-names.ts';
 import { hasReason, type Reason, reasonsOf } from '../history/reasons/reason.ts';
 import type { FaultRecord, TrialOutcome } from '../history/trial-records.ts';
 import { faultsOfChase } from '../nemesis/chase.ts';
+import { notCovered } from '../reports/trial/coverage-words.ts';
 import { oneLine } from '../runtime/visible.ts';
 import type { ClientMethods } from '../trial/client-methods.ts';
 import type { DriveResult, Progress } from '../trial/phases/driver.ts';
@@ -47,6 +48,8 @@ export interface TrialSummary {
   readonly overloaded?: boolean | undefined;
   /** Whether any node reached another, if that is known. */
   readonly peersConnected?: boolean | undefined;
+  /** What a pass did not cover, and what it had to take on trust. */
+  readonly gaps?: { readonly uncovered: readonly string[]; readonly allowed: readonly string[] } | undefined;
   /** The nodes through which no operation succeeded. Only on processes. */
   readonly silentNodes?: readonly string[] | undefined;
   /** A trial on processes that failed and is in no store comes whole, as a bundle in base64. */
@@ -108,8 +111,16 @@ export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
     tested: [spec.workload, ...new Set(faults.filter(({ bit }) => bit).flatMap(namesOf))],
     peersConnected: verdict.coverage?.peersConnected ?? undefined,
     silentNodes: traitsOf(spec).startsCalm ? verdict.coverage?.silentNodes : undefined,
+    gaps: gapsOf(spec, verdict),
     doubt: traitsOf(spec).hasRealTime ? doubtOf(verdict) : undefined,
   };
+}
+
+function gapsOf({ nodes }: CompleteSpec, { outcome, coverage, model }: Verdict): TrialSummary['gaps'] {
+  if (outcome !== 'pass' || coverage === undefined) return undefined;
+  // A series adds up silent nodes and connections by itself.
+  const rest = { ...coverage, allowedGaps: [], silentNodes: [], peersConnected: coverage.peersConnected || null };
+  return { uncovered: notCovered(rest, nodes, model), allowed: coverage.allowedGaps ?? [] };
 }
 
 function doubtOf(verdict: Verdict): TrialSummary['doubt'] {

@@ -6,6 +6,7 @@ import { DEFAULT_FAULTS } from '../trial/spec/schema.ts';
 import { type Oracle, sameOracle } from '../trial/verdict/oracle.ts';
 import { traitsOf } from '../world/traits.ts';
 import { isEvidence } from './evidence.ts';
+import { Gaps } from './gaps.ts';
 import { effectOf, purposeOf } from './purposes.ts';
 import type { TrialSummary } from './summary.ts';
 
@@ -70,6 +71,7 @@ export class Tally {
   readonly tested = new Map<string, number>();
   /** The faults that had no effect in some trial. */
   readonly idle = new Set<string>();
+  readonly gaps = new Gaps();
   readonly #effective = new Set<string>();
   readonly #shapes = new Map<string, number>();
   readonly #options: TallyOptions;
@@ -113,6 +115,7 @@ export class Tally {
   #count(trial: TrialSummary): void {
     const { outcome, reasons } = trial;
     this.trials++;
+    this.gaps.add(trial);
     this.highestSeed = Math.max(this.highestSeed, trial.seed);
     if (traitsOf(trial).hasRealTime) this.onProcesses++;
     this.outcomes[outcome]++;

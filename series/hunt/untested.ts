@@ -1,18 +1,64 @@
-/** What a hunt has not put to the test yet. */
+/** What a system offered, or a user asked for, and a hunt has not put to the test. */
 
+import { groupBy } from '../../history/lists.ts';
+import { neverAnswered } from '../../reports/trial/coverage-words.ts';
 import { oneLine } from '../../runtime/visible.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
-import { namedSystem } from '../../trial/spec/definitions.ts';
+import { namedSystem, systemOf } from '../../trial/spec/definitions.ts';
+import { leftOutOfAll, possibleFaults } from '../../trial/spec/possible-faults.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { aimedNames } from '../../trial/spec/system-faults.ts';
 import type { Tally } from '../tally.ts';
-import type { Hunt } from './hunt.ts';
+import { type Hunt, plannedFaults, plannedWorkloads, specOfSeed } from './hunt.ts';
+import { fittingWorkloads, isWeakerTwin } from './workloads.ts';
 
-/** The faults and workloads that were planned or tried, and are in no trial that passed. */
-export function untestedIn(hunt: Hunt, tally: Tally): string[] {
-  const planned =
-    hunt.kind === 'processes'
-      ? [...hunt.plan.workloads, ...withRoles(hunt.plan.faults, namedSystem(hunt.hunted))]
-      : [...tally.idle, ...(hunt.kind === 'programs' ? hunt.plan.faults : [])];
+export interface Omissions {
+  /** The faults and workloads that seeds choose from, and that are in no trial that passed. */
+  readonly untested: readonly string[];
+  /** Those that no seed can choose, each with the reason. */
+  readonly leftOut: { readonly [name: string]: string };
+  readonly untestedMethods: readonly string[];
+  readonly gaps: readonly string[];
+}
+
+export function omissionsOf(hunt: Hunt, tally: Tally): Omissions {
+  const spec = specOfSeed(0, hunt);
+  const system = systemOf(spec);
+  // A Maelstrom node is written for one workload, although its client has the methods of all.
+  const offered = system.runsPrograms ? new Set<string>() : (system.operations ?? tally.gaps.offered);
+  const { nodes = system.size.usual } = hunt.hunted;
+  const reasons = [
+    ...otherWorkloads(hunt, fittingWorkloads(system, offered)),
+    ...otherFaults(hunt, { ...spec, nodes }),
+    ...Object.entries(hunt.kind === 'hosted' ? {} : hunt.plan.leftOut),
+  ];
+  return {
+    untested: untestedIn(hunt, tally),
+    leftOut: Object.fromEntries(reasons.filter(([name]) => !tally.tested.has(name))),
+    untestedMethods: tally.gaps.untestedMethods.filter((name) => offered.has(name)),
+    gaps: [...(tally.silentNodes?.length ? [neverAnswered(tally.silentNodes)] : []), ...tally.gaps.sentences],
+  };
+}
+
+type LeftOut = readonly [name: string, why: string];
+
+function otherWorkloads(hunt: Hunt, fitting: readonly string[]): LeftOut[] {
+  const taken = plannedWorkloads(hunt);
+  return fitting
+    .filter((name) => !taken.includes(name) && !isWeakerTwin(name, fitting))
+    .map((name) => [name, 'the client has the methods; hunt each with --workload']);
+}
+
+function otherFaults(hunt: Hunt, spec: CompleteSpec): LeftOut[] {
+  const taken = plannedFaults(hunt);
+  const unchosen = possibleFaults(spec).filter((name) => !taken.includes(name));
+  if (hunt.hunted.faults !== undefined) return unchosen.map((name) => [name, 'not among the faults that were named']);
+  return hunt.kind === 'hosted' ? [...leftOutOfAll(spec)] : [];
+}
+
+function untestedIn(hunt: Hunt, tally: Tally): string[] {
+  const faults = withRoles(plannedFaults(hunt), namedSystem(hunt.hunted));
+  const planned = [...plannedWorkloads(hunt), ...faults, ...tally.idle];
   return [...new Set([...tally.untested, ...planned])].filter((name) => !tally.tested.has(name));
 }
 
@@ -20,6 +66,27 @@ export function untestedIn(hunt: Hunt, tally: Tally): string[] {
 function withRoles(faults: readonly string[], system: TrialSystem): string[] {
   const stopping = system.roles === undefined ? [] : faults.filter((name) => name === 'kill' || name === 'pause');
   return [...faults, ...stopping.flatMap((name) => aimedNames(system, name))];
+}
+
+/** One sentence for each reason: "left out kill, pause: …". */
+export function describeLeftOut(leftOut: Omissions['leftOut']): string[] {
+  const groups = groupBy(Object.keys(leftOut), (name) => leftOut[name]);
+  return [...groups].map(([why, names]) => oneLine(`left out ${names.join(', ')}: ${why}`));
+}
+
+/** One sentence for each kind of omission. The faults and workloads that make a hunt vacuous are told elsewhere. */
+export function describeOmissions(hunt: Hunt, tally: Tally): string[] {
+  const { untested, untestedMethods, leftOut, gaps } = omissionsOf(hunt, tally);
+  const isTold = (name: string) =>
+    tally.outcome === 'vacuous' && tally.outcomes.pass > 0 && tally.untested.includes(name);
+  const names = untested.filter((name) => !isTold(name)).join(', ');
+  const advice = tally.outcomes.pass > 0 ? '; a longer hunt may reach them' : '';
+  const sentences = [
+    names !== '' && `untested ${names}: in no trial that passed${advice}`,
+    untestedMethods.length > 0 && `untested client methods: ${untestedMethods.join(', ')}`,
+    gaps.length > 0 && `gaps     ${gaps.join('; ')}`,
+  ];
+  return [...sentences.filter((one) => one !== false).map(oneLine), ...describeLeftOut(leftOut)];
 }
 
 /** The end of the progress line of a hunt on processes. */

@@ -3,7 +3,7 @@
 import { because } from '../../history/reasons/reason.ts';
 import { NOTHING_MEASURED } from '../../history/store/night-records.ts';
 import { duration } from '../../reports/times.ts';
-import { NO_PEER_CONNECTED, neverAnswered } from '../../reports/trial/coverage-words.ts';
+import { NO_PEER_CONNECTED } from '../../reports/trial/coverage-words.ts';
 import { count, plural } from '../../reports/wording.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { traitsOf } from '../../world/traits.ts';
@@ -12,7 +12,7 @@ import { runHunt } from '../hunt/driver.ts';
 import { huntCommandOf } from '../hunt/hunt.ts';
 import { localHunters } from '../hunt/hunters.ts';
 import { DID_NOT_REPEAT, type KeepOptions, keepFinds, type SmallTrial } from '../hunt/keep-finds.ts';
-import { describeUntested } from '../hunt/untested.ts';
+import { describeOmissions, describeUntested } from '../hunt/untested.ts';
 import { chooseWorlds, type HuntParts, NotRepeatable, notSimulated, partOf } from '../hunt/worlds.ts';
 import { isCounted, nameOf, purposeOf, seedsFirst } from '../purposes.ts';
 import type { TrialSummary } from '../summary.ts';
@@ -109,7 +109,8 @@ function describeHunt(parts: HuntParts, tally: Tally, finds: number, bad: TrialS
   if (outcome === 'vacuous' && untested.length > 0)
     clauses.push(`${untested.join(', ')} took effect in no trial that passed`);
   if (['pass', 'vacuous'].includes(outcome) && tally.peersConnected === false) clauses.push(NO_PEER_CONNECTED);
-  if (outcome === 'pass' && tally.silentNodes?.length) clauses.push(neverAnswered(tally.silentNodes));
+  if (outcome === 'pass')
+    clauses.push(...describeOmissions(parts.main, tally).map((one) => one.replace(/ {2,}/, ': ')));
   if (parts.unsimulated !== undefined) clauses.push(notSimulated(parts.unsimulated));
   if (tally.interrupted) clauses.push('interrupted');
   return clauses.join('; ');

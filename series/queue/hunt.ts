@@ -69,6 +69,7 @@ const summarySchema = z.object({
   traceHash: name.nullable(),
   marks: z.record(name, count),
   tested: z.array(name),
+  gaps: z.object({ uncovered: z.array(z.string()), allowed: z.array(z.string()) }).optional(),
   methods: z.object({ offered: z.array(name), succeeded: z.array(name) }).optional(),
   overloaded: z.boolean().optional(),
   peersConnected: z.boolean().optional(),
