@@ -9,7 +9,7 @@ import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { type Hunt, huntCommandOf, plannedWorkloads } from '../series/hunt/hunt.ts';
 import { DID_NOT_REPEAT, type KeptFind, type SmallTrial } from '../series/hunt/keep-finds.ts';
-import { type HuntLimits, isAlwaysBroken } from '../series/hunt/seeds.ts';
+import type { HuntLimits } from '../series/hunt/seeds.ts';
 import { describeLeftOut, describeOmissions, omissionsOf } from '../series/hunt/untested.ts';
 import { type HuntParts, notSimulated, partOf } from '../series/hunt/worlds.ts';
 import type { KeptTrial } from '../series/keep.ts';
@@ -166,7 +166,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
 }
 
 /** Tells each cause of broken and undecided trials once. */
-function spoiledLines({ main, tally, spoiled, kept: [stored] }: HuntResult, flags: HuntFlags): string[] {
+function spoiledLines({ tally, spoiled, kept: [stored] }: HuntResult, flags: HuntFlags): string[] {
   const causes = groupBy(spoiled, ({ outcome, reasons: [reason] }) => `${outcome} ${reason && identityOf(reason)}`);
   const lines = [...causes.values()].flatMap((alike, at) => {
     const shown = alike.find((one) => one === stored?.find);
@@ -179,7 +179,7 @@ function spoiledLines({ main, tally, spoiled, kept: [stored] }: HuntResult, flag
       ...(shown && stored ? trialLines(stored.trial, flags) : []),
     ];
   });
-  return isAlwaysBroken(main, tally) ? [...lines, '  stopped  every seed so far was broken'] : lines;
+  return tally.gaveUp ? [...lines, '  stopped  the hunt gave up, because it began with broken seeds'] : lines;
 }
 
 function smallLines({ trial, before, after, minimal, scenario, change }: SmallTrial, flags: HuntFlags): string[] {

@@ -65,7 +65,9 @@ export async function runSeries<Job>(
       tally.add(trial);
       if (isCounted(trial)) options.onTrial?.(trial);
     }
-    if (options.isHopeless?.(tally)) endAfter(-1);
+    if (!options.isHopeless?.(tally)) return;
+    tally.gaveUp = true;
+    endAfter(-1);
   };
   const take = (number: number, trials: readonly TrialSummary[]): void => {
     running.delete(number);

@@ -54,6 +54,8 @@ export class Tally {
   counted = 0;
   same = 0;
   interrupted = false;
+  /** The series ended early, because further trials would be broken too. */
+  gaveUp = false;
   /** Whether a node reached another in any trial. Undefined if no trial could tell. */
   peersConnected: boolean | undefined;
   /** The nodes through which no operation succeeded in any trial that passed. Undefined until one has. */

@@ -3,6 +3,7 @@
 import { because } from '../../history/reasons/reason.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { traitsOf } from '../../world/traits.ts';
+import { isCounted } from '../purposes.ts';
 import { type Executor, runSeries, type SeriesOptions } from '../series.ts';
 import { type TrialSummary, withoutVerdict } from '../summary.ts';
 import type { Tally } from '../tally.ts';
@@ -31,9 +32,18 @@ export function runSeeds(hunt: Hunt, hunters: Hunters, limits: HuntLimits): Prom
   const { jobs, executor } = hasRealTime
     ? ordered(hunt, hunters, end, limits)
     : { jobs: batches(from, end, hunters.seedsPerJob), executor: hunters };
+  const isFirstPart = tally.trials === 0;
   const cutoff = hunters.haveDeadline ? undefined : limits.cutoff;
-  return runSeries(jobs, cutoff === undefined ? executor : stoppedAt(cutoff, hunt, executor, tally), {
-    isHopeless: () => isAlwaysBroken(hunt, tally),
+  const limited = cutoff === undefined ? executor : stoppedAt(cutoff, hunt, executor, tally);
+  // A short budget may skip the lowest seeds.
+  let firstSeed: number | undefined;
+  const run: Hunters['run'] = (seeds, signals) => {
+    firstSeed ??= seeds.from;
+    return limited.run(seeds, signals);
+  };
+  const noting = { capacity: () => limited.capacity(), run };
+  return runSeries(jobs, noting, {
+    isHopeless: () => isFirstPart && beganBroken(hunt, firstSeed ?? from, tally),
     ...limits,
     // A failure on processes may not recur, so there is no point in waiting for a lower seed.
     inOrder: repeats && !keepGoing,
@@ -78,7 +88,12 @@ function stoppedAt(cutoff: AbortSignal, hunt: Hunt, executor: Executor<Seeds>, t
 /** Simulated seeds are cheap and differ widely, so a few must be broken before the rest are given up. */
 const BROKEN_SEEDS_MAX = { hosted: 3, programs: 3, processes: 1 };
 
-/** A system that does not start, or a file with a mistake, would break every further trial. */
-export function isAlwaysBroken({ kind }: Hunt, { trials, outcomes }: Tally): boolean {
-  return outcomes.broken === trials && trials >= BROKEN_SEEDS_MAX[kind];
+/**
+ * A system that does not start, or a file with a mistake, would break every further trial. The seeds that began first
+ * decide, and not those that ended first, which depend on the number of threads.
+ */
+function beganBroken({ kind }: Hunt, from: number, { spoiled }: Tally): boolean {
+  const needed = BROKEN_SEEDS_MAX[kind];
+  const broken = spoiled.filter((trial) => trial.outcome === 'broken' && isCounted(trial));
+  return broken.filter(({ seed }) => seed >= from && seed < from + needed).length >= needed;
 }
