@@ -1,8 +1,11 @@
 /** Which of the built-in workloads a client's methods stand for. */
 
+import { anyModelFor } from '../../checker/models/registry.ts';
+import { unusedSetting } from '../../checker/models/settings.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { systemOf, workloadOf } from '../../trial/spec/definitions.ts';
+import { expectationsIn } from '../../trial/spec/expect.ts';
 import { workloadsFor } from '../../trial/spec/fitting.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { judgingOf } from '../../trial/verdict/judging.ts';
@@ -25,14 +28,21 @@ export const isWeakerTwin = (workload: string, others: readonly string[]): boole
   !isStrict(workload) &&
   others.filter(isStrict).some((other) => needsOf(workload).every((method) => needsOf(other).includes(method)));
 
+function canExpect({ expect }: CompleteSpec, workload: string): boolean {
+  if (expect === undefined) return true;
+  return unusedSetting(anyModelFor(workloadOf({ workload }).model), { expect: expectationsIn(expect) }) === null;
+}
+
 /** The workloads that fit the client and ask no more than the system promises. Throws InputError. */
 export function promisedWorkloads(usual: CompleteSpec, operations: ReadonlySet<string>): string[] {
-  const fitting = fittingWorkloads(systemOf(usual), operations);
+  const fitting = fittingWorkloads(systemOf(usual), operations).filter((name) => canExpect(usual, name));
   if (fitting.length === 0) {
     const methods = [...operations].join(', ') || 'no method';
     throw new InputError(`no built-in workload fits a client with ${methods}: name yours with --workload`);
   }
-  const withLevels = fitting.filter((workload) => judgingOf({ ...usual, workload }).expect !== undefined);
+  const withLevels = fitting.filter(
+    (workload) => judgingOf({ ...usual, workload, expect: undefined }).expect !== undefined,
+  );
   if (withLevels.length > 0) return withLevels;
   // A method cannot keep two promises: `read` returns either a register's value, or sooner or later all jobs.
   const strictMethods = fitting.filter(isStrict).flatMap(needsOf);

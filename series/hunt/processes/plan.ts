@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { hasPrivateNetwork } from '../../../runtime/private-network.ts';
 import { DEFAULT_SYSTEM } from '../../../systems/registry.ts';
 import { BUILT_IN, type Named, systemOf } from '../../../trial/spec/definitions.ts';
+import { expectationsIn } from '../../../trial/spec/expect.ts';
 import { workloadsFor } from '../../../trial/spec/fitting.ts';
 import { leftOutOfAll, possibleFaults, requireEquipment } from '../../../trial/spec/possible-faults.ts';
 import { type CompleteSpec, specSchema } from '../../../trial/spec/schema.ts';
@@ -59,12 +60,19 @@ export async function planHunt(hunted: Hunted, runner: Runner, options: PlanOpti
   const usual = parseSpec({ ...hunted, workload, startMs, recoveryMs, seed: 0, world: 'processes' });
   requireEquipment(usual);
   const leftOut: Record<string, string> = {};
-  // A Maelstrom node is written for one workload, and cannot be asked for which.
-  const isPinned = (hunted.workload ?? usual.model ?? usual.expect) !== undefined || system === 'maelstrom';
-  const workloads = isPinned ? [usual.workload] : await workloadsOf(usual, runner, options, leftOut);
+  const workloads = isPinned(hunted, usual) ? [usual.workload] : await workloadsOf(usual, runner, options, leftOut);
   const faults = hunted.faults === undefined ? faultsToTake(usual, leftOut) : usual.faults;
   const varies = hunted.nodes === undefined && usual.nodes >= 3 && !systemOf(usual).size.isFixed;
   return { workloads, sizes: varies ? [3, 5] : [usual.nodes], faults, timeMs, startMs, recoveryMs, leftOut };
+}
+
+function isPinned({ workload }: Hunted, usual: CompleteSpec): boolean {
+  if (workload !== undefined || usual.model !== undefined) return true;
+  // A Maelstrom node is written for one workload, and cannot be asked for which.
+  if (usual.system === 'maelstrom') return true;
+  // Stating what the system promises anyway must not narrow the hunt.
+  const promised = systemOf(usual).promises?.isolation ?? 'linearizable';
+  return usual.expect !== undefined && expectationsIn(usual.expect).join() !== promised;
 }
 
 function faultsToTake(spec: CompleteSpec, leftOut: Record<string, string>): string[] {

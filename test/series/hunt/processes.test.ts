@@ -47,6 +47,12 @@ describe('scenarios on processes', () => {
     );
   });
 
+  it('keep their workloads if the usual promise is stated', async () => {
+    const workloads = async (hunted: Hunted) => (await planHunt(hunted, runner, { tally: new Tally() })).workloads;
+    expect(await workloads({ expect: 'linearizable' })).toEqual(expect.arrayContaining(['register', 'set', 'queue']));
+    expect(await workloads({ expect: 'sequential' })).toEqual(['register']);
+  });
+
   it('ask no more of a store than it promises', () => {
     const fitting = (system: string, ...methods: string[]) =>
       promisedWorkloads(parseSpec({ seed: 1, system }), new Set(methods));
