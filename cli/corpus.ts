@@ -4,10 +4,19 @@ import { Command, Option } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
 import { openStore, type Store } from '../history/store/store.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
+import { testedSystem, withTested } from '../reports/tested-system.ts';
+import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { describeCertainty, knownRate } from '../series/repeat/certainty.ts';
 import { type CheckedEntry, checkEntry } from '../series/repeat/check-entry.ts';
-import { addToCorpus, CORPUS_DIRECTORY, corpusOf, entryOf, loadCorpus } from '../series/repeat/corpus.ts';
+import {
+  addToCorpus,
+  CORPUS_DIRECTORY,
+  type CorpusEntry,
+  corpusOf,
+  entryOf,
+  loadCorpus,
+} from '../series/repeat/corpus.ts';
 import { subjectOf } from '../series/repeat/resolve-input.ts';
 import { InputError } from '../trial/input-error.ts';
 import { networkFor } from '../trial/project/network.ts';
@@ -17,7 +26,7 @@ import { CONFIG_FILE } from '../trial/project/root.ts';
 import { settingFlag } from '../trial/spec/flag-values.ts';
 import { traitsOf } from '../world/traits.ts';
 import { type AllowFlags, allowedByRole, allowFlagOf, allowOption } from './allow-flags.ts';
-import { DEFAULT_STORE, positiveFlag } from './flags.ts';
+import { DEFAULT_STORE, positiveFlag, storeWords } from './flags.ts';
 import { interruptible } from './interruptible.ts';
 import { runInNetwork } from './network.ts';
 import { withRenamed } from './old-spelling.ts';
@@ -129,18 +138,22 @@ async function run(flags: RunFlags): Promise<number> {
       if (signal.aborted && checked.outcome !== 'violation') break;
       // A planted bug that is no longer found exits with 1, too.
       outcomes.push(checked.isMissed ? 'violation' : checked.outcome);
-      if (flags.json) printJson(asJson(entry.name, checked));
-      else print(asText(entry.name, checked));
+      if (flags.json) printJson(asJson(entry, checked));
+      else print(asText(entry, checked, flags));
     }
     return signal.aborted && !outcomes.includes('violation') ? EXIT_INTERRUPTED : exitCodeOf(worstOf(outcomes));
   }).finally(() => opened?.close());
 }
 
-function asText(name: string, { outcome, sentence, trial }: CheckedEntry): string {
+function asText({ name, spec }: CorpusEntry, { outcome, sentence, trial }: CheckedEntry, flags: RunFlags): string {
   const verdict = outcome === 'pass' ? `as expected  ${oneLine(name)}: ${sentence}` : `WRONG  ${oneLine(sentence)}`;
-  return `${verdict}\n${trial?.reportPath ? `  report  ${trial.reportPath}\n` : ''}`;
+  const lines = [withTested(verdict.replace(/\.?$/, '.'), testedSystem(spec))];
+  if (trial?.reportPath) lines.push(`  report  ${trial.reportPath}`);
+  if (trial !== null) lines.push(`  again   ${ordealCommand('repro', trial.id, ...storeWords(flags.store))}`);
+  return `${lines.join('\n')}\n`;
 }
 
-function asJson(name: string, { outcome, isMissed = false, sentence, trial }: CheckedEntry): object {
-  return { name, outcome, missed: isMissed, sentence, trial: trial?.id ?? null, report: trial?.reportPath ?? null };
+function asJson({ name, spec: { system } }: CorpusEntry, checked: CheckedEntry): object {
+  const { outcome, isMissed: missed = false, sentence, trial } = checked;
+  return { name, system, outcome, missed, sentence, trial: trial?.id ?? null, report: trial?.reportPath ?? null };
 }

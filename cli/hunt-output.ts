@@ -2,6 +2,7 @@
 
 import { groupBy } from '../history/lists.ts';
 import { identityOf } from '../history/reasons/identity.ts';
+import { testedSystem, withTested } from '../reports/tested-system.ts';
 import { duration } from '../reports/times.ts';
 import { NO_PEER_CONNECTED } from '../reports/trial/coverage-words.ts';
 import { plural, shortened } from '../reports/wording.ts';
@@ -17,6 +18,7 @@ import { nameOf, purposeOf } from '../series/purposes.ts';
 import type { TrialSize } from '../series/shrink/shrink.ts';
 import type { TrialSummary } from '../series/summary.ts';
 import type { Effort, Tally } from '../series/tally.ts';
+import { DEFAULT_SYSTEM } from '../systems/registry.ts';
 import type { ProjectFlags } from '../trial/project/project.ts';
 import { offersOf, plantedBugs } from '../trial/spec/choices.ts';
 import { describeOracle } from '../trial/verdict/oracle.ts';
@@ -107,9 +109,8 @@ function describeTotals({ effort: { trials, wallMs, virtualNs }, tally, main, on
 export function asText(result: HuntResult, flags: HuntFlags): string {
   const { tally, main, finds, kept } = result;
   const real = result.onProcesses ?? main;
-  const lines = [
-    `${tally.outcome.toUpperCase()}  ${describeTotals(result)}${tally.interrupted ? ', interrupted' : ''}`,
-  ];
+  const totals = `${describeTotals(result)}${tally.interrupted ? ', interrupted' : ''}`;
+  const lines = [withTested(`${tally.outcome.toUpperCase()}  ${totals}.`, testedSystem(main.hunted))];
   if (tally.outcome === 'vacuous' && tally.outcomes.pass > 0)
     lines.push(
       `  untested ${tally.untested.join(', ')}: took effect in no trial that passed; hunt longer, or choose the faults with --faults`,
@@ -283,6 +284,7 @@ export function asJson(result: HuntResult, flags: HuntFlags): object {
   return {
     outcome,
     valid: validityOf(outcome),
+    system: main.hunted.system ?? DEFAULT_SYSTEM,
     bugs: last.bugs,
     world: main.world,
     ...(result.unsimulated !== undefined && { unsimulated: result.unsimulated }),

@@ -2,6 +2,7 @@
 
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
+import { systemOfTrial, withTested } from '../reports/tested-system.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { nameOf, purposeOf } from '../series/purposes.ts';
@@ -80,7 +81,7 @@ export function asText(repeated: Repeated): string {
   const worse = otherFailure(repeated);
   const found = worse === undefined ? reruns : `${worse.outcome} in a ${nameOf(worse)}; reruns: ${reruns}`;
   const lines = [
-    `${trial.id}: ${found}`,
+    withTested(`${trial.id}: ${found}.`, systemOfTrial(trial)),
     `  history   the old record, judged again: ${now}, ${judged.agrees ? 'the same as before' : 'by a changed model'}`,
   ];
   for (const row of rows) {
@@ -128,6 +129,7 @@ export function asJson(repeated: Repeated): object {
   const clean = cleanRuns(repeated);
   return {
     trial: trial.id,
+    system: trial.system,
     outcome: repeated.outcome,
     failures: repeated.failures.map((one) => ({
       purpose: purposeOf(one),

@@ -1,6 +1,7 @@
 /** Formats the results of `ordeal shrink`, as text or as JSON. */
 
 import type { TrialRow } from '../history/store/stored-trial.ts';
+import { systemOfTrial, testedSystem, withTested } from '../reports/tested-system.ts';
 import { duration } from '../reports/times.ts';
 import { plural } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
@@ -31,7 +32,7 @@ export interface Small {
 }
 
 export function historyText(trial: TrialRow, oracle: Oracle, history: ShrunkHistory | null): string {
-  const head = `${trial.id}: ${describeOracle(oracle)}, on processes\n`;
+  const head = `${withTested(`${trial.id}: ${describeOracle(oracle)}, on processes.`, systemOfTrial(trial))}\n`;
   if (history === null) return `${head}history    its clients saw no contradiction, so there is nothing to shrink\n`;
   const report = history.reportPath === null ? '' : `  report  ${history.reportPath}\n`;
   return `${head}history    ${history.before} operations, of which ${history.after} contradict each other\n  trial   ${history.id}\n${report}`;
@@ -61,11 +62,12 @@ export function effort({ trials: tried, virtualNs, wallMs }: Effort): string {
 }
 
 export function smallText(
-  { shrunk: { before, after, tried, minimal }, kept, change }: Small,
+  { shrunk: { spec, before, after, tried, minimal }, kept, change }: Small,
   flags: ShrinkFlags,
 ): string {
+  const ended = `${minimal ? 'nothing more can be removed' : 'the search ended early'} (${tried} tries).`;
   return (
-    `${minimal ? 'nothing more can be removed' : 'the search ended early'} (${tried} tries)\n` +
+    `${withTested(ended, testedSystem(spec))}\n` +
     (kept.shape === 'crash' ? `  crash   seed ${kept.seed}: ${oneLine(kept.summary)}\n` : '') +
     noteLine(change) +
     `  before  ${describeSize(before)}\n  after   ${describeSize(after)}\n  trial   ${kept.stored.id}\n` +
