@@ -30,6 +30,7 @@ import { complain, print, printJson, say, tableLines } from './print.ts';
 import { progressLine } from './progress.ts';
 import { configOption } from './project-flags.ts';
 import { givenFields, withFields } from './spec-flags.ts';
+import { violationLines } from './violation-lines.ts';
 
 type CompareFlags = ProjectFlags & OutputFlags;
 
@@ -80,14 +81,18 @@ async function compare(names: readonly string[], flags: CompareFlags): Promise<n
     const { tally, trials } = await interruptible({ showsOutput: true }, (runner, signal) =>
       runAll(names, specs, flags, { runner, signal, store }),
     );
-    if (tally.interrupted || trials.length === 0) return tally.exitCode;
+    const violations = violationLines(tally, flags.store);
+    if (tally.interrupted || trials.length === 0) {
+      say(violations);
+      return tally.exitCode;
+    }
     const page = path.join(store.directory, 'reports', `compare-${trials[0]?.trial}.html`);
     const config = flags.config === undefined ? [] : ['--config', flags.config];
     const command = ordealCommand('compare', ...names, ...flagsOf(given), ...config, ...storeWords(flags.store));
     const tried = { name: workload, summary: workloadOf(first).summary };
     writeFileSync(page, renderComparison({ trials, seed, nodes, clients, timeMs, workload: tried, command }));
     if (flags.json) printJson(asJson(trials, page, seed, workload));
-    else print(asText(trials, page));
+    else print(asText(trials, violations, page));
     return tally.exitCode;
   } finally {
     store.close();
@@ -133,7 +138,7 @@ async function runAll(
   return { tally, trials };
 }
 
-function asText(trials: readonly ComparedTrial[], page: string): string {
+function asText(trials: readonly ComparedTrial[], violations: string, page: string): string {
   const rows = [
     ['', 'lost', 'longest outage', 'median latency', 'p99 latency', 'verdict'],
     ...trials.map(({ system, lost, confirmed, silenceNs, latency, outcome }) => [
@@ -147,7 +152,7 @@ function asText(trials: readonly ComparedTrial[], page: string): string {
   ];
   const unexplained = trials.filter(({ outcome, answeredWrongly }) => outcome !== 'pass' && !answeredWrongly);
   const reasons = unexplained.map(({ system, sentence }) => `  ${systemWords(system)}: ${sentence}\n`);
-  return `${comparisonSentence(trials)}\n\n${tableLines(rows).join('\n')}\n${reasons.join('')}\n  page  ${page}\n`;
+  return `${comparisonSentence(trials)}\n\n${tableLines(rows).join('\n')}\n${reasons.join('')}${violations}\n  page  ${page}\n`;
 }
 
 function asJson(trials: readonly ComparedTrial[], page: string, seed: number, workload: string): object {

@@ -15,6 +15,7 @@ import {
 } from '../reports/isolation/survey.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { levelSpecs, surveySystem } from '../series/compare/isolation-survey.ts';
+import { Tally } from '../series/tally.ts';
 import { InputError } from '../trial/input-error.ts';
 import { type ProjectFlags, specFieldsOf, useProjectFor } from '../trial/project/project.ts';
 import { flagsOf } from '../trial/spec/fields.ts';
@@ -26,6 +27,7 @@ import { withRenamed } from './old-spelling.ts';
 import { print, printJson, say, tableLines } from './print.ts';
 import { configOption } from './project-flags.ts';
 import { givenFields, withFields } from './spec-flags.ts';
+import { violationLines } from './violation-lines.ts';
 
 interface IsolationFlags extends ProjectFlags, OutputFlags {
   readonly tries: number;
@@ -73,9 +75,10 @@ async function compare(names: readonly string[], flags: IsolationFlags): Promise
     if (!flags.quiet) say(`${system}${level === null ? '' : `, ${levelWords(level)}`} …\n`);
   };
   const systems: SurveyedSystem[] = [];
+  const tally = new Tally();
+  const survey = { out: flags.out, trials: flags.tries, store, parent: tally, onTrial };
   const interrupted = await interruptible({ showsOutput: true }, async (runner, signal) => {
-    for (const specs of levels)
-      systems.push(await surveySystem(specs, { out: flags.out, trials: flags.tries, store, runner, signal, onTrial }));
+    for (const specs of levels) systems.push(await surveySystem(specs, { ...survey, runner, signal }));
     return signal.aborted;
   }).finally(() => store.close());
   const page = join(flags.out, 'index.html');
@@ -86,8 +89,9 @@ async function compare(names: readonly string[], flags: IsolationFlags): Promise
   const command = ordealCommand('isolation', ...names, ...flagsOf(given), ...more);
   const date = new Date().toISOString().slice(0, 10);
   writeWhole(page, renderIsolationPage({ systems, date, command }), 'give --out another directory');
+  const tables = systems.map((system) => asTable(system, systems)).join('\n');
   if (flags.json) for (const system of systems) printJson({ ...system, page });
-  else print(`${systems.map((system) => asTable(system, systems)).join('\n')}\n  page  ${page}\n`);
+  else print(`${tables}${violationLines(tally, flags.store)}\n  page  ${page}\n`);
   const worst = worstOf(systems.flatMap((system) => system.levels.map(({ outcome }) => outcome)));
   return interrupted && worst !== 'violation' ? EXIT_INTERRUPTED : exitCodeOf(worst);
 }

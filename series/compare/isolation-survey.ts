@@ -31,6 +31,8 @@ const CLIENTS = 10;
 export interface SurveyOptions {
   readonly runner: Runner;
   readonly store: Store;
+  /** The command's tally, which gets every trial. */
+  readonly parent?: Tally;
   /** Folder for the reports of the examples. */
   readonly out: string;
   /** Trials per level. */
@@ -54,7 +56,7 @@ export async function surveySystem(specs: readonly CompleteSpec[], options: Surv
       }
     }
     const ran: TrialSummary[] = [];
-    const tally = new Tally({ needed: options.trials });
+    const tally = new Tally({ needed: options.trials, parent: options.parent });
     await runSeries(seeds(), runner.executor(spec.world, { purpose: 'single', store }), {
       tally,
       signal,
