@@ -80,10 +80,12 @@ async function simulated({ spec, oracle, tries = 1 }: CorpusEntry, { runner, sto
   await runSeries(variants, executor, { tally, signal, endsAt: isBad, inOrder: true });
   const [find] = tally.finds.keys();
   if (find === undefined && tally.outcome !== 'vacuous') return { tally, bad: tally.spoiled[0] };
-  return {
-    tally,
-    bad: await runner.record(variant(find?.seed ?? spec.seed), { purpose: 'recording', tally, store: store() }),
-  };
+  const shown = variant(find?.seed ?? spec.seed);
+  const recorded = await runner.record(shown, { purpose: 'recording', tally, store: store() });
+  if (find === undefined || recorded.outcome === 'violation') return { tally, bad: recorded };
+  // The program did not repeat itself. What the clients saw stands without its record.
+  discardTrials(store(), [recorded.stored.id]);
+  return { tally, bad: find };
 }
 
 /** Keeps only the run that explains the outcome. */
