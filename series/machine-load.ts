@@ -1,7 +1,7 @@
 /** Watches the machine, to decide how many trials it can carry and to tell when it was too busy for timing to mean anything. */
 
 import { readFileSync } from 'node:fs';
-import { availableParallelism, cpus, freemem, totalmem } from 'node:os';
+import { availableParallelism, cpus, freemem, getPriority, totalmem } from 'node:os';
 
 export interface LoadSample {
   /** The time since the previous sample. */
@@ -38,7 +38,9 @@ export function watchLoad(take: (sample: LoadSample) => void): () => void {
 
 function processorTimes() {
   const all = cpus();
-  const busyMs = all.reduce((sum, { times }) => sum + times.user + times.sys + times.irq, 0);
+  // Work at a lower priority is in the way only if Ordeal runs under `nice` too.
+  const niceShare = getPriority() > 0 ? 1 : 0;
+  const busyMs = all.reduce((sum, { times }) => sum + times.user + times.sys + times.irq + niceShare * times.nice, 0);
   return { at: performance.now(), busyMs, cores: Math.max(1, all.length) };
 }
 
