@@ -1,0 +1,77 @@
+/** Hunts whose trials have drawn outcomes, and end in a drawn order. */
+
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { because } from '../../../history/reasons/reason.ts';
+import type { TrialOutcome } from '../../../history/trial-records.ts';
+import { runHunt } from '../../../series/hunt/driver.ts';
+import { type Hunt, hostedHunt } from '../../../series/hunt/hunt.ts';
+import type { Hunters } from '../../../series/hunt/hunters.ts';
+import { omissionsOf } from '../../../series/hunt/untested.ts';
+import { withoutVerdict } from '../../../series/summary.ts';
+import { Tally } from '../../../series/tally.ts';
+
+const plan = { workloads: ['register'], sizes: [3], faults: [], timeMs: 100, startMs: undefined, leftOut: {} };
+const simulated = hostedHunt({}, [], 100);
+const real: Hunt = { kind: 'processes', world: 'processes', hunted: {}, bugs: [], plan };
+const trialOf = (seed: number, { world }: Hunt, outcome: TrialOutcome) =>
+  withoutVerdict({ seed, world }, outcome, because('interrupted'));
+
+const outcome = fc.constantFrom<TrialOutcome>('pass', 'vacuous', 'broken', 'broken', 'broken', 'violation');
+const seeds = fc.array(fc.record({ outcome, turns: fc.nat(4) }), { minLength: 1, maxLength: 7 });
+const [hunts, threads] = [fc.constantFrom(simulated, real), fc.integer({ min: 2, max: 5 })];
+
+async function hunt(main: Hunt, drawn: readonly { outcome: TrialOutcome; turns: number }[], atOnce: number) {
+  const [tally, ran] = [new Tally(), [] as number[]];
+  const run: Hunters['run'] = async ({ from }) => {
+    for (let turn = 0; turn < drawn[from]!.turns; turn++) await new Promise(setImmediate);
+    ran.push(from);
+    return [trialOf(from, main, drawn[from]!.outcome)];
+  };
+  const hunters = () => ({ seedsPerJob: 1, capacity: () => atOnce, run });
+  await runHunt({ main }, { from: 0, seedsMax: drawn.length, tally, hunters });
+  return { tally, ran };
+}
+
+it('a hunt is a violation exactly if a trial that ran was one', () =>
+  fc.assert(
+    fc.asyncProperty(hunts, seeds, threads, async (main, drawn, atOnce) => {
+      const { tally, ran } = await hunt(main, drawn, atOnce);
+      expect(tally.outcome === 'violation').toBe(ran.some((seed) => drawn[seed]?.outcome === 'violation'));
+    }),
+    { numRuns: 400 },
+  ));
+
+it('more threads run every seed that one thread runs, unless they find a violation first', () =>
+  fc.assert(
+    fc.asyncProperty(hunts, seeds, threads, async (main, drawn, atOnce) => {
+      const [one, many] = [await hunt(main, drawn, 1), await hunt(main, drawn, atOnce)];
+      if (many.tally.outcome === 'violation') return;
+      expect([many.tally.outcome, many.ran]).toEqual([one.tally.outcome, expect.arrayContaining(one.ran)]);
+    }),
+    { numRuns: 200 },
+  ));
+
+it.each([
+  ['planning', 'violation', 'violation'],
+  ['planning', 'broken', 'broken'],
+  ['probe', 'violation', 'violation'],
+  ['baseline', 'broken', 'broken'],
+  ['recording', 'violation', 'violation'],
+  ['control', 'violation', 'vacuous'],
+  ['planning', 'pass', 'vacuous'],
+] as const)('a %s trial that ends as %s makes its series %s', (purpose, ended, expected) => {
+  const tally = new Tally();
+  tally.add({ ...trialOf(0, real, ended), purpose });
+  expect([tally.outcome, tally.trials]).toEqual([expected, 0]);
+});
+
+it('a simulated hunt names the faults that no seed drew, and the gaps that no pass closed', () => {
+  const tally = new Tally();
+  const pass = { ...trialOf(0, simulated, 'pass'), tested: ['register', 'kill'] };
+  tally.add({ ...pass, gaps: { uncovered: ['no restart', 'only 3 succeeded'], allowed: ['a hook was trusted'] } });
+  tally.add({ ...pass, gaps: { uncovered: ['only 4 succeeded'], allowed: [] } });
+  const { untested, leftOut, gaps } = omissionsOf(simulated, tally);
+  expect([untested.includes('pause'), untested.includes('kill'), 'queue' in leftOut]).toEqual([true, false, true]);
+  expect(gaps).toEqual(['a hook was trusted (in 1 of 2 passes)', 'only 3 succeeded']);
+});
