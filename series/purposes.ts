@@ -1,8 +1,6 @@
 /** Why a trial runs, and what its result then counts for. */
 
-import type { TrialSummary } from './summary.ts';
-
-export type Purpose = keyof typeof EFFECTS;
+import type { Purpose, TrialSummary } from './summary.ts';
 
 /** `outage`: a violation of liveness. `unfit`: the workload or the simulator does not suit the system. */
 type Result = 'clean' | 'violation' | 'outage' | 'unfit' | 'spoiled';
@@ -16,7 +14,7 @@ export type Effect = 'counts' | 'find' | 'spoils' | 'echo' | 'none';
 
 const COUNTS = { clean: 'counts', violation: 'counts', outage: 'counts', unfit: 'counts', spoiled: 'counts' } as const;
 
-const EFFECTS = {
+const EFFECTS: Record<Purpose, Record<Result, Effect>> = {
   /** A seed of a hunt. */
   seed: COUNTS,
   /** A trial that was asked for by itself: by `run`, `compare`, `isolation` or a night's plan. */
@@ -38,7 +36,7 @@ const EFFECTS = {
   /** Runs a simulated trial again, to store it. */
   recording: { clean: 'none', violation: 'echo', outage: 'echo', unfit: 'none', spoiled: 'none' },
   shrinking: { clean: 'none', violation: 'echo', outage: 'echo', unfit: 'none', spoiled: 'none' },
-} as const satisfies Record<string, Record<Result, Effect>>;
+};
 
 /** Reasons that say nothing against programs on real processes. */
 export const SIMULATOR_REFUSALS = ['simulator-unavailable', 'program-unfit', 'program-unrepeatable'];

@@ -15,9 +15,8 @@ import { runStored } from './executors/stored-run.ts';
 import { Threads } from './executors/threads.ts';
 import { Admission, watchLoad } from './machine-load.ts';
 import { isDoubtful, settled } from './overload.ts';
-import type { Purpose } from './purposes.ts';
 import type { Executor } from './series.ts';
-import type { RecordedTrial, TrialSummary } from './summary.ts';
+import type { Purpose, RecordedTrial, TrialSummary } from './summary.ts';
 import { Tally } from './tally.ts';
 
 export interface RunnerOptions {

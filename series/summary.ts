@@ -15,7 +15,20 @@ import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { isMissedDeadline } from '../trial/verdict/missed-deadline.ts';
 import { type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
 import { traitsOf, type WorldKind } from '../world/traits.ts';
-import type { Purpose } from './purposes.ts';
+
+/** Why a trial runs. `purposes.ts` explains each. */
+export type Purpose =
+  | 'seed'
+  | 'single'
+  | 'repeat'
+  | 'variant'
+  | 'planning'
+  | 'probe'
+  | 'baseline'
+  | 'rerun'
+  | 'control'
+  | 'recording'
+  | 'shrinking';
 
 export interface TrialSummary {
   readonly seed: number;
