@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { cpus } from 'node:os';
 import { expect, it } from 'vitest';
 import { COMMAND } from '../cli/command.ts';
+import { lacks } from '../needs.ts';
 import { lapsingProject } from './lapsing-store.ts';
 
 const LOOPS_PER_CORE = 8;
@@ -10,7 +11,7 @@ const LOOPS_PER_CORE = 8;
 const BUSY_LOOP = 'while kill -0 $PPID; do :; done';
 
 // Only Linux tells how many threads wait for a processor.
-it.runIf(process.platform === 'linux')('an outage on a full machine runs again, and is then undecided', async () => {
+it.skipIf(lacks('linux'))('an outage on a full machine runs again, and is then undecided', async () => {
   const { ORDEAL_IGNORE_OVERLOAD: _, ...env } = process.env;
   const words = 'run --time 500ms --seed 1 --op-timeout 30s --json'.split(' ');
   const command = spawn(process.execPath, [COMMAND, ...words], { cwd: lapsingProject('outage'), env });
