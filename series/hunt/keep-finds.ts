@@ -13,6 +13,7 @@ import { trialData, writeReport } from '../../trial/trial-report.ts';
 import { sameOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { type KeptTrial, keepBundle } from '../keep.ts';
+import { isCounted } from '../purposes.ts';
 import type { Runner } from '../runner.ts';
 import { keepShrunk } from '../shrink/keep-shrunk.ts';
 import { shrinkByRerunning } from '../shrink/processes/shrink.ts';
@@ -73,31 +74,40 @@ export const canBeKept = (trial: TrialSummary): boolean =>
 const specOf = (find: TrialSummary, parts: HuntParts): CompleteSpec =>
   find.spec ?? specOfSeed(find.seed, partOf(parts, find));
 
-/** On an error, returns it along with the failures stored so far. Skips those that cannot be kept. */
+/** Returns the failures that were stored, seeds first, and the first error. Skips those that cannot be kept. */
 export async function keepFinds(
   finds: readonly TrialSummary[],
   options: KeepOptions,
 ): Promise<{ readonly kept: readonly KeptFind[]; readonly error: Error | null }> {
   const kept: KeptFind[] = [];
-  try {
-    for (const find of finds.filter(canBeKept)) {
-      if (options.cutoff?.aborted && kept.length > 0 && find.bundle === undefined) continue;
-      const trial = await storeFind(find, options);
-      const data = trialData(options.store, trial.id);
-      const repeats =
-        options.store.getTrial(trial.id).traceHash === find.traceHash &&
-        !hasReason(data.verdict, 'program-unrepeatable');
-      const whole = { find, trial, sentence: verdictSentence(data), repeats, small: null };
-      kept.push(whole);
-      options.onStored?.(whole);
-    }
-    for (const [at, whole] of kept.entries())
-      if (kept.findIndex(({ find }) => sameOracle(find.oracle, whole.find.oracle)) === at)
-        kept[at] = { ...whole, small: await shrinkFind(whole, options) };
-  } catch (error) {
-    return { kept, error: error instanceof Error ? error : new Error(String(error)) };
+  const errors: Error[] = [];
+  const note = (error: unknown): null => {
+    errors.push(error instanceof Error ? error : new Error(String(error)));
+    return null;
+  };
+  // The seeds are stored last, so that "latest" means one of them.
+  for (const find of finds.filter((one) => canBeKept(one) && !isCounted(one)))
+    await keepWhole(find, options).then((whole) => kept.push(whole), note);
+  const seeds: KeptFind[] = [];
+  for (const find of finds.filter((one) => canBeKept(one) && isCounted(one))) {
+    if (options.cutoff?.aborted && seeds.length > 0 && find.bundle === undefined) continue;
+    await keepWhole(find, options).then((whole) => seeds.push(whole), note);
   }
-  return { kept, error: null };
+  kept.unshift(...seeds);
+  for (const [at, whole] of (seeds.length > 0 ? seeds : kept).entries())
+    if (kept.findIndex(({ find }) => sameOracle(find.oracle, whole.find.oracle)) === at)
+      kept[at] = { ...whole, small: await shrinkFind(whole, options).catch(note) };
+  return { kept, error: errors[0] ?? null };
+}
+
+async function keepWhole(find: TrialSummary, options: KeepOptions): Promise<KeptFind> {
+  const trial = await storeFind(find, options);
+  const data = trialData(options.store, trial.id);
+  const repeats =
+    options.store.getTrial(trial.id).traceHash === find.traceHash && !hasReason(data.verdict, 'program-unrepeatable');
+  const whole = { find, trial, sentence: verdictSentence(data), repeats, small: null };
+  options.onStored?.(whole);
+  return whole;
 }
 
 /** A simulated seed runs again with full recording, unless a hunt that was killed has stored it already. */
