@@ -12,6 +12,7 @@ import type { TrialSummary } from '../series/summary.ts';
 import { describeRate, wilsonInterval } from '../trial/repro-rate.ts';
 import { traitsOf } from '../world/traits.ts';
 import { storeWords } from './flags.ts';
+import { briefly } from './violation-lines.ts';
 
 /** The expected result for a trial that had no violation. */
 export const NO_FAILURE = 'no failure';
@@ -106,7 +107,7 @@ export function asText(repeated: Repeated): string {
         : `  trace     ${asRecorded.trials[0]?.traceHash} instead of ${trial.traceHash}: differs from the recorded trial`,
     );
   if (worse !== undefined) {
-    lines.push(`  ${purposeOf(worse).padEnd(9)} ${oneLine(worse.summary)}`);
+    lines.push(`  ${purposeOf(worse).padEnd(9)} ${briefly(worse)}`);
     if (worse.stored?.reportPath) lines.push(`  report    ${worse.stored.reportPath}`);
     lines.push(`  again     ${againOf(worse, repeated)}`);
   }
