@@ -14,7 +14,7 @@ export interface Model<State = unknown> {
    * unknown: accept whichever response this state would produce.
    */
   step(state: State, operation: Invocation, result: Json | undefined): State | undefined;
-  /** Identifies a state: keys must be equal exactly when states are. Defaults to the state's JSON. */
+  /** Identifies a state: keys must be equal exactly when states are. Defaults to the state's contents. */
   key?(state: State): string | number;
 }
 
