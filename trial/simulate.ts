@@ -5,7 +5,7 @@
 
 import path from 'node:path';
 import type { Verdict } from '../checker/verdict.ts';
-import { because, ReasonError, reasonFor } from '../history/reasons/reason.ts';
+import { because, hasReason, ReasonError, reasonFor } from '../history/reasons/reason.ts';
 import type { Batch } from '../history/store/batch.ts';
 import { MemoryRecorder, type Recording } from '../history/store/memory-recorder.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
@@ -51,11 +51,23 @@ export interface Simulated {
  * support a fault.
  */
 export async function simulateTrial(spec: CompleteSpec, options: SimulateOptions = {}): Promise<Simulated> {
-  const { running, recorder, ...ran } = await pastStandstills(spec, options, async (system) => {
+  let preflight: SimulatedPreflight | undefined;
+  const ran = await pastStandstills(spec, options, async (system) => {
     // Where connecting proves service, the start phase has the preflight's job.
-    const preflight = system.provesService ? undefined : await preflightOf(spec);
-    return (driver) => driver.start(preflight);
+    preflight = system.provesService ? undefined : await preflightOf(spec);
+    return (driver) => driver.start(preflight?.result);
   });
+  const trial = await concluded(ran, options);
+  // A shrunk trial asks only whether its own operations still fail.
+  const isShrunk = spec.operations !== null || spec.idle;
+  if (preflight?.failed === undefined || isShrunk || trial.verdict.outcome === 'violation') return trial;
+  const failed = await concluded(await runPreflight(preflight.failed, { details: options.details !== false }));
+  return { ...failed, traceHash: trial.traceHash, events: trial.events, marks: trial.marks };
+}
+
+type Ran = Awaited<ReturnType<typeof simulateOnce>>;
+
+async function concluded({ running, recorder, ...ran }: Ran, options: SimulateOptions = {}): Promise<Simulated> {
   const recording = recorder.recording();
   const verdict = await running.conclude(recording.operations, options.signal?.aborted ?? false);
   return {
@@ -120,13 +132,20 @@ async function simulateOnce(spec: CompleteSpec, options: SimulateOptions, guard:
   return { running, recorder, traceHash, events, virtualNs, marks: run?.simulated?.marks() ?? {} };
 }
 
-const preflights = new WeakMap<Definitions, Map<string, Promise<Preflight | undefined>>>();
+interface SimulatedPreflight {
+  /** Undefined if a node crashed. */
+  readonly result: Preflight | undefined;
+  /** Its spec, if it had a violation or a malformed answer. A trial without a violation then reports the preflight. */
+  readonly failed?: CompleteSpec;
+}
+
+const preflights = new WeakMap<Definitions, Map<string, Promise<SimulatedPreflight>>>();
 
 /** Simulated faults begin with the first event, so the preflight is a calm simulation of its own. All seeds share its result. */
-function preflightOf(spec: CompleteSpec): Promise<Preflight | undefined> {
-  const { system, options, workload, model, nodes, startMs, recoveryMs, definitions } = spec;
-  const tested = { system, options, workload, model, nodes, startMs, recoveryMs, definitions };
-  const known = preflights.get(definitions) ?? new Map<string, Promise<Preflight | undefined>>();
+function preflightOf(spec: CompleteSpec): Promise<SimulatedPreflight> {
+  const { system, options, workload, model, expect, nodes, startMs, recoveryMs, definitions } = spec;
+  const tested = { system, options, workload, model, expect, nodes, startMs, recoveryMs, definitions };
+  const known = preflights.get(definitions) ?? new Map<string, Promise<SimulatedPreflight>>();
   const name = JSON.stringify(tested);
   const result =
     known.get(name) ??
@@ -135,28 +154,30 @@ function preflightOf(spec: CompleteSpec): Promise<Preflight | undefined> {
   return result;
 }
 
-/** Returns nothing if a node crashed. The trial itself then shows that. */
-async function simulatePreflight(spec: CompleteSpec): Promise<Preflight | undefined> {
-  const run = async (options: SimulateOptions = {}): Promise<TrialRun> => {
-    const start: Start = async () => (driver) => driver.startPreflightOnly();
-    return (await pastStandstills(spec, { ...options, details: false }, start)).running;
-  };
-  const running = await (systemOf(spec).runsPrograms ? probed(spec, run) : run());
-  const { service, misunderstanding } = running.result ?? {};
-  return misunderstanding === undefined ? service && { service } : { misunderstanding };
+const runPreflight = (spec: CompleteSpec, options: SimulateOptions): Promise<Ran> =>
+  pastStandstills(spec, options, async () => (driver) => driver.startPreflightOnly());
+
+async function simulatePreflight(spec: CompleteSpec): Promise<SimulatedPreflight> {
+  const run = (options: SimulateOptions = {}) => runPreflight(spec, { ...options, details: false });
+  const { drive, verdict } = await concluded(await (systemOf(spec).runsPrograms ? probed(spec, run) : run()));
+  const { service, misunderstanding } = drive ?? {};
+  if (misunderstanding !== undefined) return { result: { misunderstanding } };
+  const hasFailed = verdict.outcome === 'violation' || hasReason(verdict, 'answer-malformed');
+  return { result: service && { service }, ...(hasFailed && { failed: spec }) };
 }
 
 /** Runs ordinary programs twice. Throws the reason if the simulator cannot run them, or if the runs differ. */
-async function probed(spec: CompleteSpec, run: (options: SimulateOptions) => Promise<TrialRun>): Promise<TrialRun> {
+async function probed(spec: CompleteSpec, run: (options: SimulateOptions) => Promise<Ran>): Promise<Ran> {
   const [first, second]: [TraceEvent[], TraceEvent[]] = [[], []];
-  const running = await run({ trace: (event) => first.push(event) });
+  const ran = await run({ trace: (event) => first.push(event) });
+  const { running } = ran;
   const refusal = running.failures.find(({ reason }) => ['program-unfit', 'program-ran-away'].includes(reason.code));
   if (refusal !== undefined) throw new ReasonError(refusal.reason);
-  if (running.failures.length > 0) return running;
+  if (running.failures.length > 0) return ran;
   await run({ trace: (event) => second.push(event) });
   const difference = firstDifference(first, second, nodesOf(spec));
   if (difference !== null) throw new ReasonError(because('program-unrepeatable', { difference }));
-  return running;
+  return ran;
 }
 
 /** Records only the data needed for a verdict. */

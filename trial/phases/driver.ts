@@ -119,6 +119,7 @@ export class Driver {
   }
 
   startPreflightOnly(): void {
+    this.#result.abandoned = true;
     this.#run(this.#preflight());
   }
 

@@ -1,0 +1,28 @@
+/** Every answer that a client got is judged, in whichever phase, and none accuses a store unfairly. */
+
+import { fileURLToPath } from 'node:url';
+import { expect, it } from 'vitest';
+import { hasReason } from '../../history/reasons/reason.ts';
+import { simulateTrial } from '../../trial/simulate.ts';
+import { addFile, ownSpec } from '../own-definitions.ts';
+
+const system = fileURLToPath(new URL('stores/odd-once.mjs', import.meta.url));
+await addFile('system', system);
+
+const USUAL = { system, seed: 1, world: 'simulator', faults: [], keys: 2, ratePerSecond: 1000, timeMs: 300 };
+const specOf = (flaw: string, workload = 'kv') => ownSpec({ ...USUAL, workload, options: { flaw } });
+
+it('the store passes without a flaw', async () => {
+  expect((await simulateTrial(specOf('none'))).verdict.outcome).toBe('pass');
+});
+
+it('a malformed answer does not end the wait for a store that is late', async () => {
+  const { verdict } = await simulateTrial(specOf('garbage-and-late', 'g-set'));
+  expect([verdict.outcome, hasReason(verdict, 'answer-malformed')]).toEqual(['broken', true]);
+});
+
+it('a stale read in the simulated preflight is a violation, with the record that shows it', async () => {
+  const { verdict, recording } = await simulateTrial(specOf('preflight'));
+  expect(verdict.outcome).toBe('violation');
+  expect(recording.operations[Number(verdict.anomalies[0]?.culprit)]).toMatchObject({ f: 'get', result: null });
+});
