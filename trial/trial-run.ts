@@ -17,6 +17,7 @@ import type { CompleteSpec } from './spec/schema.ts';
 import { brokenInvariant, conclude, type Failure } from './verdict/conclude.ts';
 import { CoverageCounter } from './verdict/coverage.ts';
 import { unfinishedJudgingOf } from './verdict/judging.ts';
+import { withLastProbes } from './verdict/last-probes.ts';
 
 export interface DriveOptions {
   readonly onProgress?: (progress: Progress) => void;
@@ -143,7 +144,8 @@ export class TrialRun {
     const { spec, faults, failures } = this;
     const anomalies = this.anomalies.length > 0 ? this.anomalies : this.#reportedLast;
     const drive = this.#drive;
-    const judged = await judge(operations, drive?.finalReads?.judging ?? unfinishedJudgingOf(spec));
+    const ofHistory = await judge(operations, drive?.finalReads?.judging ?? unfinishedJudgingOf(spec));
+    const judged = await withLastProbes(ofHistory, spec, operations, drive?.lastProbes);
     const seen = { operations, judged, faults: [...faults.values()], failures, anomalies, clues: this.#clues };
     const coverage =
       drive?.mainFrom === undefined ? undefined : this.#coverage.coverage(spec, operations, seen.faults, drive);

@@ -26,3 +26,8 @@ it('a stale read in the simulated preflight is a violation, with the record that
   expect(verdict.outcome).toBe('violation');
   expect(recording.operations[Number(verdict.anomalies[0]?.culprit)]).toMatchObject({ f: 'get', result: null });
 });
+
+it('a wrong answer to a probe after the final reads is a violation', async () => {
+  const { verdict } = await simulateTrial(specOf('last-append'));
+  expect(verdict.anomalies.map(({ facts }) => facts.invariant)).toEqual(['right answers after the final reads']);
+});

@@ -1,6 +1,6 @@
 /** The clients of a trial. Every phase runs its operations through them, and they record each one. */
 
-import type { Invocation, Operation } from '../../history/operation.ts';
+import type { GrowingOperation, Invocation, Operation } from '../../history/operation.ts';
 import type { Recorder } from '../../history/store/recorder.ts';
 import { MS } from '../../history/time-units.ts';
 import type { Answer, Connection, RunningSystem } from '../../systems/running-system.ts';
@@ -43,6 +43,8 @@ const CALM_TIMEOUT_MS = 1000;
 /** Retries wait longer and longer, up to this, so that a busy machine is not mistaken for a dead store. */
 const PATIENT_TIMEOUT_MS = 8000;
 
+const UNANSWERED = { outcome: 'info', result: null, error: null, completedAt: null } as const;
+
 export class Clients {
   readonly all: readonly Client[];
   /** The initial members that take clients. */
@@ -58,6 +60,8 @@ export class Clients {
   history: Operation[] = [];
   /** False once the history is complete. Later operations are left out of it. */
   recording = true;
+  /** Those later operations, numbered as if they continued it. */
+  readonly unrecorded: GrowingOperation[] = [];
   readonly #trial: Omit<Trial, 'clients'>;
   readonly #keepsHistory: boolean;
   #stopped = false;
@@ -117,12 +121,15 @@ export class Clients {
       this.invoked++;
       client.open = recorder.invoke(begun);
     }
+    const unrecorded = this.recording ? null : { ...begun, ...UNANSWERED, index: index + this.unrecorded.length };
+    if (unrecorded !== null) this.unrecorded.push(unrecorded);
     client.connection.invoke(invocation, timeoutNs, (answer) => {
       if (this.#stopped) return;
       const { outcome, result, error } = workload.completed(client.number, invocation, answer);
       client.completedAt = Math.max(clock.now(), invokedAt);
+      const completion = { outcome, result, error, completedAt: client.completedAt, node: answer.node };
+      if (unrecorded !== null) Object.assign(unrecorded, completion);
       if (client.open !== null) {
-        const completion = { outcome, result, error, completedAt: client.completedAt, node: answer.node };
         recorder.complete(client.open, completion);
         if (this.#keepsHistory) this.history[index] = { index, ...begun, ...completion };
         this.counts[outcome]++;

@@ -4,6 +4,7 @@
  */
 
 import type { Misunderstanding } from '../../checker/verdict.ts';
+import type { Operation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { DamagedNode } from '../../nemesis/lost-nodes.ts';
 import { currentLeader, votersNow } from '../../nemesis/targets.ts';
@@ -71,6 +72,8 @@ export interface DriveResult {
   /** The nodes whose files the fault `flip` damaged. */
   readonly damaged?: readonly DamagedNode[];
   readonly finalReads?: FinalReads;
+  /** The probes after the final reads, which are not in the history. */
+  readonly lastProbes?: readonly Operation[];
   /** The messages sent during the main phase, or from its start until the nodes had converged and were read. */
   readonly traffic?: { readonly sent: number; readonly withFinalReads: boolean };
   /** The share of the trial in which Ordeal was too busy to pass messages on. */
@@ -247,6 +250,7 @@ export class Driver {
 
     // These writes could hide a lost value, or spread what the nodes failed to spread. So they come last, outside the history.
     clients.recording = false;
+    result.lastProbes = clients.unrecorded;
     const late = yield* converges
       ? probeWith(workload.unconditionalKinds())
       : writeUsedKeys(this.#trial, () => this.#members(), usedKeys);
