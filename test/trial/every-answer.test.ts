@@ -3,7 +3,10 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { hasReason } from '../../history/reasons/reason.ts';
+import { MemoryRecorder } from '../../history/store/memory-recorder.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
+import { startSystem } from '../../trial/start-system.ts';
+import { TrialRun } from '../../trial/trial-run.ts';
 import { addFile, ownSpec } from '../own-definitions.ts';
 
 const system = fileURLToPath(new URL('stores/odd-once.mjs', import.meta.url));
@@ -30,4 +33,17 @@ it('a stale read in the simulated preflight is a violation, with the record that
 it('a wrong answer to a probe after the final reads is a violation', async () => {
   const { verdict } = await simulateTrial(specOf('last-append'));
   expect(verdict.anomalies.map(({ facts }) => facts.invariant)).toEqual(['right answers after the final reads']);
+});
+
+it('a trial that is stopped while the preflight waits for a mistaken client accuses nobody', async () => {
+  const recorder = new MemoryRecorder();
+  const running = new TrialRun(specOf('reads-nothing'), recorder);
+  const run = await startSystem(running.spec, '', running.observer);
+  await running.drive(run, {}, (driver) => {
+    run.system.world.clock.after(2e9, () => driver.abandon());
+    driver.startPreflightOnly();
+  });
+  await run.stop();
+  const verdict = await running.conclude(recorder.recording().operations, true);
+  expect([verdict.outcome, hasReason(verdict, 'contradiction-untrusted')]).toEqual(['unknown', true]);
 });

@@ -55,6 +55,8 @@ export interface DriveResult {
   readonly neverServed: boolean;
   readonly misunderstanding?: Misunderstanding;
   readonly service?: Service;
+  /** The trial ended in the preflight, so its client may yet have turned out to be mistaken. */
+  readonly isClientUnproven?: boolean;
   /** When the clients began and when they were told to stop. */
   readonly ordealBeganAt: number;
   readonly ordealEndedAt: number;
@@ -221,7 +223,8 @@ export class Driver {
 
   *#preflight(): Steps {
     this.#phase = 'preflight';
-    Object.assign(this.#result, yield* preflight(this.#trial));
+    this.#result.isClientUnproven = !systemOf(this.#trial.spec).hasTrustedClient;
+    Object.assign(this.#result, yield* preflight(this.#trial), { isClientUnproven: false });
   }
 
   *#recoverAndRead(): Steps {

@@ -99,7 +99,8 @@ export function conclude(evidence: Evidence): Verdict {
 }
 
 function caseOf(evidence: Evidence): Case {
-  const { spec, operations, judged, failures, drive, coverage } = evidence;
+  const { spec, operations, failures, drive, coverage } = evidence;
+  const judged = drive?.isClientUnproven ? withoutAccusation(evidence.judged) : evidence.judged;
   const hasEnded = drive !== null && ranToItsEnd(spec, drive);
   const { anomaly, doubt } = hasEnded && !spec.idle ? phaseFindings(spec, drive) : {};
   const { availability } = systemOf(spec).promises ?? {};
@@ -112,7 +113,13 @@ function caseOf(evidence: Evidence): Case {
     ...(hasEnded && availability !== undefined ? unavailability(operations, drive, availability) : []),
   ];
   const untested = judged.outcome === 'pass' ? untestedReasons(evidence) : [];
-  return { ...evidence, found, doubt, gaps: sortOutGaps(untested, spec, drive, coverage) };
+  return { ...evidence, judged, found, doubt, gaps: sortOutGaps(untested, spec, drive, coverage) };
+}
+
+/** Until a write was read back, a client that reads the wrong key looks like a store that lost it. */
+function withoutAccusation(judged: Verdict): Verdict {
+  if (judged.outcome !== 'violation') return judged;
+  return withoutFindings(judged, 'unknown', [because('contradiction-untrusted')]);
 }
 
 /** Only then can the store be blamed for not serving. If it never served in real time, the machine may be to blame. */

@@ -45,7 +45,8 @@ export async function rejudge(store: Store, trial: TrialRow & Defined, exact?: b
     };
   const recorded = stored.anomalies.some(({ violation }) => violation === 'linearizability')
     ? 'violation'
-    : (stored.valid === 'unknown' && stored.outcome !== 'vacuous') || hasReason(stored, 'machine-overloaded')
+    : (stored.valid === 'unknown' && stored.outcome !== 'vacuous') ||
+        hasReason(stored, 'machine-overloaded', 'contradiction-untrusted')
       ? 'unknown'
       : 'pass';
   const verdict = await judgeAsStored(trial, [...store.readOperations(trial.id)]);
