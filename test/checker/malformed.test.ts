@@ -116,3 +116,11 @@ describe.each(['set', 'counter'])('a %s with a loss and a malformed answer', (mo
     expect(await new GrowingHistory({ model }, 100).add(recorded)).not.toBeNull();
   });
 });
+
+it.each(['g-set', 'broadcast'])('with %s, an element that nobody added is a violation in any read', async (model) => {
+  const history = played(SUBJECTS[model] as Subject, ['look', 'change']).map((one) =>
+    one.index === 1 ? { ...one, result: ['corrupt'] } : one,
+  );
+  for (const recorded of [history, history.slice(0, 3)])
+    expect((await judge(recorded, { model })).anomalies).toMatchObject([{ shape: 'never-added', core: [1] }]);
+});

@@ -23,10 +23,21 @@ const SUM_BYTES = 300;
 /** Given all changes, returns a check for one final read, or a sentence that says why there is none. */
 type Expectation = (changes: readonly Operation[], options: FindOptions) => ((read: Operation) => Finding[]) | string;
 
-function converging(functions: readonly string[], expectation: Expectation): WholeModel['judge'] {
+/** `inAnyRead` finds what no delay explains, and so needs no final read. */
+function converging(
+  functions: readonly string[],
+  expectation: Expectation,
+  inAnyRead: (operations: readonly Operation[], options: FindOptions) => Finding[] = () => [],
+): WholeModel['judge'] {
   return (operations, options) => {
     const readers = readersOf(operations);
-    return eachKey(functions, (ofKey, given) => inFinalReads(ofKey, readers, expectation, given))(operations, options);
+    const find = (ofKey: readonly Operation[], given: FindOptions): Findings => {
+      const final = inFinalReads(ofKey, readers, expectation, given);
+      const found: readonly Finding[] = Array.isArray(final) ? final : [];
+      const earlier = found.every(({ isAbsence }) => isAbsence) ? inAnyRead(ofKey, given) : [];
+      return earlier.length === 0 ? final : [...earlier, ...found];
+    };
+    return eachKey(functions, find)(operations, options);
   };
 }
 
@@ -66,6 +77,16 @@ const allElements: Expectation = (changes) => {
     return [...lostBy(read, lost), ...unexpected(read, elementsOf(read), adds)];
   };
 };
+
+function neverAdded(operations: readonly Operation[], { checkTime }: FindOptions): Finding[] {
+  const adds = addsByElement(operations.filter(({ f }) => f !== 'read'));
+  for (const read of operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok')) {
+    checkTime();
+    const strange = unexpected(read, elementsOf(read), adds);
+    if (strange.length > 0) return strange;
+  }
+  return [];
+}
 
 /** The sum of all acknowledged increments, plus any subset of those with an unknown outcome. */
 const wholeSum: Expectation = (changes, { initial, memoryBytes = DEFAULT_MEMORY_BYTES, checkTime }) => {
@@ -128,7 +149,7 @@ export const CONVERGENCE_MODELS: readonly WholeModel[] = [
     conventions: 'add v, read → list',
     traits: { ...CONVERGING, holds: 'set', readBack: 'list' },
     expectedForm: expectedElements,
-    judge: converging(['add', 'read'], allElements),
+    judge: converging(['add', 'read'], allElements, neverAdded),
   },
   {
     name: 'broadcast',
@@ -137,7 +158,7 @@ export const CONVERGENCE_MODELS: readonly WholeModel[] = [
     traits: { ...CONVERGING, holds: 'set', readBack: 'list' },
     expectedForm: expectedElements,
     recognises: (operations) => operations.some(({ f }) => f === 'broadcast'),
-    judge: converging(['broadcast', 'read'], allElements),
+    judge: converging(['broadcast', 'read'], allElements, neverAdded),
   },
   {
     name: 'pn-counter',
