@@ -57,6 +57,10 @@ describe('the log model', () => {
     ['a message before its append', 'added-later', [poll(0, '0a'), ...AB]],
   ])('judges %s as %s', (_name, expected, steps) => expect(judged(steps)).toBe(expected));
 
+  it('finds a committed offset that is too high, even if messages were never polled', () => {
+    expect(judged([...AB, { f: 'list_committed_offsets', value: null, result: 5 }])).toBe('commit-too-high');
+  });
+
   it('refuses histories that it cannot judge', () => {
     expect(() => judged([append('a', 0), append('a', 1)])).toThrow('unique');
     expect(() => judged([append('a', null)])).toThrow('an offset');

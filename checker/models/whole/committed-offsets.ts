@@ -11,14 +11,20 @@ import { shortJson, wrongOperation } from '../history-model.ts';
 import type { Finding } from '../own-model.ts';
 import type { Findings } from './whole-model.ts';
 
+/** A listing that would let a consumer skip a message. It needs no final reads. */
+export function listedTooHigh(operations: readonly Operation[], log: readonly Placed[]): Finding | null {
+  const commits = operations.filter(({ f }) => f === COMMIT);
+  for (const listing of operations.filter(({ f, outcome }) => f === LIST_COMMITTED && outcome === 'ok')) {
+    const skip = skippedBy(listing, commits, log);
+    if (skip !== null) return skip;
+  }
+  return null;
+}
+
 /** `operations` are all those of one key, in the order of their start. */
-export function findInCommits(operations: readonly Operation[], log: readonly Placed[]): Findings {
+export function findInCommits(operations: readonly Operation[]): Findings {
   const commits = operations.filter(({ f }) => f === COMMIT);
   const listings = operations.filter(({ f }) => f === LIST_COMMITTED);
-  for (const listing of listings) {
-    const skip = listing.outcome === 'ok' ? skippedBy(listing, commits, log) : null;
-    if (skip !== null) return [skip];
-  }
   const before = predecessors(operations);
   const least = leastKept(commits, before);
   if (least === undefined || offsetOf(least.commit) === 0) return [];

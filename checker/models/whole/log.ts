@@ -15,7 +15,7 @@ import { wasMalformed } from '../../malformed.ts';
 import { shortJson, wrongOperation } from '../history-model.ts';
 import type { Finding } from '../own-model.ts';
 import { ORDERED } from '../traits.ts';
-import { findInCommits } from './committed-offsets.ts';
+import { findInCommits, listedTooHigh } from './committed-offsets.ts';
 import { eachKey, type Findings, type WholeModel } from './whole-model.ts';
 
 export type Polled = readonly (readonly [offset: number, message: Json])[];
@@ -76,11 +76,12 @@ function findInLog(
   const finding =
     brokenRun(polls, log, !cutShort) ??
     reorderedAppend(appends) ??
+    listedTooHigh(operations, log) ??
     lostEnd(finalPolls, log) ??
     (isAllAnswered ? passedOver(polls, log) : null);
   if (finding !== null) return [finding];
   return log.every(({ isPolled }) => isPolled)
-    ? findInCommits(operations, log)
+    ? findInCommits(operations)
     : 'some acknowledged messages were never polled: end the history by polling each key from 0 to its end';
 }
 
