@@ -2,11 +2,13 @@
 
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { hasReason } from '../../history/reasons/reason.ts';
+import { because, hasReason } from '../../history/reasons/reason.ts';
 import { MemoryRecorder } from '../../history/store/memory-recorder.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { startSystem } from '../../trial/start-system.ts';
 import { TrialRun } from '../../trial/trial-run.ts';
+import { violationBefore } from '../../trial/verdict/abrupt-end.ts';
+import { played, SUBJECTS, type Subject } from '../checker/played-histories.ts';
 import { addFile, ownSpec } from '../own-definitions.ts';
 
 const system = fileURLToPath(new URL('stores/odd-once.mjs', import.meta.url));
@@ -46,4 +48,12 @@ it('a trial that is stopped while the preflight waits for a mistaken client accu
   await run.stop();
   const verdict = await running.conclude(recorder.recording().operations, true);
   expect([verdict.outcome, hasReason(verdict, 'contradiction-untrusted')]).toEqual(['unknown', true]);
+});
+
+it("a client's exit leaves a contradiction standing, unless it came in the preflight", () => {
+  const exit = because('code-exited', { code: 1, place: 'system.mjs:1' });
+  const [spec, store] = [specOf('none'), SUBJECTS.kv as Subject];
+  expect(violationBefore(spec, played(store, ['look', 'forget']), exit)?.outcome).toBe('violation');
+  expect(violationBefore(spec, played(store, ['look']), exit)).toBeNull();
+  expect(violationBefore(spec, played(store, ['forget']), exit)).toBeNull();
 });

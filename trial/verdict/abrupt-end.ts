@@ -1,0 +1,20 @@
+/** The verdict on a trial whose process ended in the middle, for example because its client called `process.exit`. */
+
+import { verdictOrObjection } from '../../checker/judge.ts';
+import type { Verdict } from '../../checker/verdict.ts';
+import type { Operation } from '../../history/operation.ts';
+import { type Reason, reasoned, reasonsOf } from '../../history/reasons/reason.ts';
+import type { CompleteSpec } from '../spec/schema.ts';
+import { unfinishedJudgingOf } from './judging.ts';
+
+/** The violation among the answers that were recorded until then; null if there is none that can be trusted. */
+export function violationBefore(spec: CompleteSpec, operations: readonly Operation[], end: Reason): Verdict | null {
+  const judging = unfinishedJudgingOf(spec);
+  // Native code that crashes may have recorded anything, and a user's model may be what ended the process.
+  if (end.code === 'process-crashed' || typeof judging.model === 'object') return null;
+  const verdict = verdictOrObjection(operations, judging);
+  if (verdict instanceof Error || verdict.outcome !== 'violation') return null;
+  // The preflight runs one operation at a time until the client has proved itself.
+  if (verdict.statistics.overlappingPairs === 0) return null;
+  return { ...verdict, ...reasoned([...reasonsOf(verdict), end]) };
+}
