@@ -3,10 +3,11 @@
 import { judge } from '../checker/judge.ts';
 import type { Anomaly, Clue, Verdict } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
-import { type Reason, reasonFor } from '../history/reasons/reason.ts';
+import { type Reason, ReasonError, reasonFor } from '../history/reasons/reason.ts';
 import type { Recorder } from '../history/store/recorder.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import type { SystemObserver, SystemRun } from '../systems/running-system.ts';
+import { guarded } from '../workload/guarded.ts';
 import type { KnownWorkload } from '../workload/registry.ts';
 import { canJudgeLive, LiveJudge } from './live/live-judge.ts';
 import type { DriverRecorder } from './phases/clients.ts';
@@ -104,7 +105,16 @@ export class TrialRun {
         this.#drive = outcome;
         resolve();
       };
-      const driver = new Driver(system, spec, this.workload, this.#driverRecorder(), finished, calm);
+      // Until there is a driver, a mistake rejects this promise.
+      let end = (reason: Reason): void => {
+        throw new ReasonError(reason);
+      };
+      const workload = guarded(this.workload, [...system.operations][0] ?? '', (reason) => end(reason));
+      const driver = new Driver(system, spec, workload, this.#driverRecorder(), finished, calm);
+      end = (reason) => {
+        this.failed(world.clock.now(), reason);
+        driver.abandon();
+      };
       this.#operationOf = (client) => driver.operationOf(client);
       // A planted bug may crash a node. The trial then continues, to show the effect on clients.
       this.#onSpoiled = () => {
