@@ -27,8 +27,8 @@ it('a malformed answer does not end the wait for a store that is late', async ()
 });
 
 it('a stale read in the simulated preflight is a violation, with the record that shows it', async () => {
-  const { verdict, recording } = await simulateTrial(specOf('preflight'));
-  expect(verdict.outcome).toBe('violation');
+  const { verdict, recording, drive } = await simulateTrial(specOf('preflight'));
+  expect([verdict.outcome, drive?.performed]).toEqual(['violation', []]);
   expect(recording.operations[Number(verdict.anomalies[0]?.culprit)]).toMatchObject({ f: 'get', result: null });
 });
 

@@ -10,11 +10,11 @@ export default defineNode({
   start(host) {
     const { flaw } = host.options;
     const [texts, elements, keys] = [new Map(), [], []];
-    let [gets, reads, hasSeenNewKey] = [0, 0, false];
+    let [reads, hasSeenNewKey] = [0, false];
     const answers = {
       get(key) {
-        // Only the preflight stays on one key.
-        const isStale = flaw === 'preflight' && ++gets === 3 && keys.every((one) => one === key);
+        // Only the preflight stays on one key at the start.
+        const isStale = flaw === 'preflight' && keys.length > 3 && keys.length < 9 && keys.slice(-4).every((one) => one === key);
         return isStale || flaw === 'reads-nothing' ? null : (texts.get(key) ?? null);
       },
       append(key, value) {
