@@ -14,7 +14,8 @@ export default defineNode({
     const answers = {
       get(key) {
         // Only the preflight stays on one key at the start.
-        const isStale = flaw === 'preflight' && keys.length > 3 && keys.length < 9 && keys.slice(-4).every((one) => one === key);
+        const isStale =
+          flaw === 'preflight' && keys.length > 3 && keys.length < 9 && keys.slice(-4).every((one) => one === key);
         return isStale || flaw === 'reads-nothing' ? null : (texts.get(key) ?? null);
       },
       append(key, value) {
