@@ -5,6 +5,7 @@ import type { Store } from '../../history/store/store.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { type HeadedSentence, headedVerdict } from '../../reports/trial/sentence/sentence.ts';
+import { asJudged } from '../../reports/trial/trial-data.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { trialHead } from '../../trial/trial-report.ts';
 
@@ -16,5 +17,7 @@ export function sentenceOf(
   nodeEvents: readonly NodeEvent[],
 ): HeadedSentence | null {
   if (asVerdict(trial.verdict) === null || trial.outcome === null) return null;
-  return headedVerdict({ ...trialHead(store, trial), operations, nodeEvents, messages: [], logs: [], repeat: [] });
+  const head = trialHead(store, trial);
+  const judged = asJudged(operations, head.verdict);
+  return headedVerdict({ ...head, operations: judged, nodeEvents, messages: [], logs: [], repeat: [] });
 }
