@@ -40,6 +40,7 @@ export async function projectFiles(directory: string, given: Target, network?: N
       : networkOf({ ...kept, definitions });
   const workflow = workflowTemplate(installCommands(root, top, targets, used), path.relative(top, root));
   const tested = [...new Set(targets.flatMap((one) => one.node ?? one.system ?? []))];
+  const names = tested.map((name) => (name === `./${file}` ? 'the system that it describes' : name));
   const { dependencies, devDependencies } = manifestOf(root);
   const pnpm = pnpmFolder(root, top);
   const approval = pnpm === undefined ? null : sqliteApproval(pnpm);
@@ -52,7 +53,7 @@ export async function projectFiles(directory: string, given: Target, network?: N
     notes: [
       tested.length === 0
         ? "No system file was found, so this tests Ordeal's built-in cluster. To test your store: init --force --system FILE"
-        : `${file} tests ${tested.map((name) => (name === `./${file}` ? 'the system that it describes' : name)).join(', ')}. Check the workflow's install steps, and try: npx ordeal run`,
+        : `${file} tests ${names.join(', ')}. Check the workflow's install steps, and try: npx ordeal run`,
       ...((devDependencies?.ordeal ?? dependencies?.ordeal) === undefined
         ? ['The workflow needs Ordeal among the devDependencies in package.json.']
         : []),

@@ -20,7 +20,8 @@ export function networkFor(tested: readonly Named[], chosen?: Network): Network 
   if (needing === undefined) return chosen;
   if (chosen === 'proxies')
     throw new InputError(
-      `the system ${needing.system} needs namespaces: leave out --network proxies, and "network: proxies" in ${configName()}`,
+      `the system ${needing.system} needs namespaces: ` +
+        `leave out --network proxies, and "network: proxies" in ${configName()}`,
     );
   return 'namespaces';
 }

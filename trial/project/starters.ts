@@ -29,7 +29,8 @@ const example = (...parts: string[]): string => readFileSync(join(ordealDirector
 export function starterFiles(directory: string): NewFiles {
   const config = configName(directory);
   const next = existsSync(join(directory, config))
-    ? `${config} was not changed. To replace it with one that tests this system: npx ordeal init --force --system ./my-store.js`
+    ? `${config} was not changed. To replace it with one that tests this system: ` +
+      'npx ordeal init --force --system ./my-store.js'
     : 'To make it the system of every command and of a nightly job: npx ordeal init';
   return { files: ['my-store.js', TOY_STORE].map((name) => [name, example(name)]), notes: [next] };
 }
