@@ -21,7 +21,10 @@ export interface Sessions {
   readonly areSplit: boolean;
 }
 
-/** Keeps each session in one process, as far as the expected promises allow. The operations are in order of invocation. */
+/**
+ * Keeps each session in one process, as far as the expected promises allow. The operations are in order of
+ * invocation.
+ */
 export function inSessions(
   operations: readonly Operation[],
   clientOf: (operation: Operation) => number,

@@ -1,4 +1,7 @@
-/** Ties a schema to the interface that documents it. If a field, its type or whether it is required differs, tsc fails. */
+/**
+ * Ties a schema to the interface that documents it. If a field, its type or whether it is required differs, tsc
+ * fails.
+ */
 
 import { z } from 'zod';
 

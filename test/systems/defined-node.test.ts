@@ -115,7 +115,7 @@ describe('a user-defined node', () => {
     ['waits', 'host.after(0, async () => {});', /waits\.js:11: a handler must not wait for a promise/],
     [
       'later',
-      'Promise.resolve().then(() => host.log("a")).then(() => host.send("n2", 1));',
+      'Promise.resolve().then(() => host.log("a")).then(() => host.send("n1", 1));',
       /later\.js:11:69: the host was/,
     ],
   ])('gets an error that names the nondeterministic line: %s', async (name, line, message) => {

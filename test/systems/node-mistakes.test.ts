@@ -1,4 +1,7 @@
-/** A mistake in a node's file makes the trial broken, and is named. It is never a pass, and never a crash of the store. */
+/**
+ * A mistake in a node's file makes the trial broken, and is named. It is never a pass, and never a crash of the
+ * store.
+ */
 
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';

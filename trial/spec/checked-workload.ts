@@ -22,7 +22,7 @@ export function checkedWorkload(written: Workload): Workload {
         return result;
       } catch (error) {
         const reason = because('workload-mistaken', { name, workload: written.name, cause: messageOf(error) });
-        throw new ReasonError(reason, { cause: error });
+        throw new ReasonError(reason);
       }
     };
   const { next, last, sees, readOn } = written;
