@@ -40,18 +40,25 @@ export function vacuousReasons(
     reasons.push(because('few-overlapped', { pairs: overlappingPairs, needed: OVERLAPPING_PAIRS_MIN }));
   for (const kind of new Set(asked)) {
     const ofKind = faults.filter((fault) => namesOfFault(fault).includes(kind));
+    const misaimed = ofKind.filter((fault) => evidenceOf(fault).misaimed === true);
     if (ofKind.length === 0) reasons.push(because('fault-never-happened', { name: kind }));
+    // A hook that hits the wrong node still seems to work whenever all nodes are its target.
+    else if (misaimed.length > 0)
+      reasons.push(because('fault-without-effect', { name: kind, times: misaimed.length, why: whyNoEffect(misaimed) }));
     else if (!ofKind.some((fault) => fault.bit))
       reasons.push(because('fault-without-effect', { name: kind, times: ofKind.length, why: whyNoEffect(ofKind) }));
   }
   return reasons;
 }
 
+function evidenceOf({ effect }: FaultRecord): { readonly [name: string]: Json } {
+  return (effect as { whileItLasted?: { [name: string]: Json } } | null)?.whileItLasted ?? {};
+}
+
+/** Prefers what was seen to what could not be told. */
 function whyNoEffect(faults: readonly FaultRecord[]): string {
-  const reasons = faults.map(
-    ({ effect }) => (effect as { whileItLasted?: { noEffect?: Json } } | null)?.whileItLasted?.noEffect,
-  );
-  const reason = reasons.find((one) => typeof one === 'string');
+  const explained = faults.map(evidenceOf).filter(({ noEffect }) => typeof noEffect === 'string');
+  const reason = (explained.findLast(({ unverified }) => unverified !== true) ?? explained[0])?.noEffect;
   return reason === undefined ? '' : `: ${reason}`;
 }
 

@@ -13,7 +13,7 @@ const SHARE_MIN = 0.85;
 export function watchBusiestNode(world: World, isOver: () => boolean): () => NodeId | null {
   let busiest: NodeId | null = null;
   const look = (before: readonly LinkCounts[]): void =>
-    partOf(world, 'links').counts((counts) => {
+    partOf(world, 'links').counts?.((counts) => {
       busiest = busiestNode(world.nodes, before, counts);
       if (!isOver()) world.clock.after(LOOK_EVERY_NS, () => look(counts));
     });

@@ -100,6 +100,8 @@ function takesOrder({ operator }: NemesisContext, order: Hop['order']): boolean 
 /** How to heal a leader that was struck. */
 interface Victim {
   readonly release: (done: () => void) => void;
+  /** Waits for the witness of a user's hook, if there is one. Most strikes are too short for that. */
+  readonly verify: (done: () => void) => void;
 }
 
 class Chase {
@@ -162,7 +164,7 @@ class Chase {
       const last = this.#victim;
       this.#victim = null;
       if (last === null) restore();
-      else last.release(restore);
+      else last.verify(() => last.release(restore));
     };
     this.#checkIdle();
   }
@@ -289,7 +291,8 @@ class Chase {
           this.#stepDone();
         };
         if (before === null) next();
-        else before.release(next);
+        else if (this.#struck.some(({ proved }) => proved !== false)) before.release(next);
+        else before.verify(() => before.release(next));
       });
     });
   }
@@ -340,6 +343,7 @@ class Chase {
   #strike(hop: Hop, leader: NodeId, hasCome: boolean, done: (victim: Victim | null) => void): void {
     const { world, lostNodes } = this.#context;
     const { strike } = hop;
+    const since = world.clock.now();
     const noted = (release: Victim['release'], proved: boolean | null, side: readonly NodeId[] = []): Victim => {
       const moment = hasCome ? hop.moment : null;
       const record = { node: leader, strike, at: world.clock.now(), proved, endedAt: null, moment, side };
@@ -350,6 +354,18 @@ class Chase {
       };
       note(record);
       return {
+        verify: (then) => {
+          if (world.witness === undefined || proved) return then();
+          world.witness.effectOf(
+            strike === 'kill' || strike === 'pause' ? strike : 'cut',
+            [leader],
+            since,
+            (effect) => {
+              record.proved = effect.noEffect === null;
+              then();
+            },
+          );
+        },
         release: (then) =>
           release(() => {
             note({ ...record, endedAt: world.clock.now() });
@@ -377,7 +393,7 @@ class Chase {
         const id = this.#context.links.add(
           blocked.map((link) => ({ ...link, rule: { drop: true } })),
           () => {
-            const victim = noted((then) => this.#context.links.remove(id, then), null, side);
+            const victim = noted((then) => this.#context.links.remove(id, then), world.witness ? false : null, side);
             if (strike !== 'bounce') done(victim);
             else {
               const beyond = blocked.filter(({ from }) => from === leader).map(({ to }) => to);

@@ -9,7 +9,7 @@ import type { Json } from '../history/operation.ts';
 import type { Draw } from '../seed/draw.ts';
 import type { Capability, Equipment } from '../world/capabilities.ts';
 import type { ClientLinks, OwnFaults } from '../world/system-parts.ts';
-import type { Effect, NodeId } from '../world/world.ts';
+import type { Effect, Hook, NodeId } from '../world/world.ts';
 import type { LinkTable } from './links.ts';
 import type { LostNodes } from './lost-nodes.ts';
 import type { Sight } from './targets.ts';
@@ -57,6 +57,8 @@ export interface Fault {
   readonly kind?: string;
   readonly summary: string;
   readonly needs: readonly Capability[];
+  /** The hook that carries it out on a running cluster. */
+  readonly hook?: Hook;
   readonly uses?: Equipment;
   readonly nodesMin?: number;
   /** The only role that it can aim at. */

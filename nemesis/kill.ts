@@ -22,6 +22,7 @@ export const kill: Fault = {
   name: 'kill',
   summary: 'one, several or all nodes are killed and restart; only raft and defineNode nodes lose their unsynced data',
   needs: ['kill'],
+  hook: 'kill',
   asked: schema,
   atLeader: { target: 'leader' },
   draw: (draw: Draw, which, nodes) => ({

@@ -39,7 +39,9 @@ export class LinkTable {
   /** Message counters, summed over the given links. */
   counts(links: readonly DirectedLink[], done: (sum: LinkSums) => void): void {
     const wanted = new Set(links.map(linkName));
-    partOf(this.#world, 'links').counts((counts) => done(sumOf(counts.filter((link) => wanted.has(linkName(link))))));
+    const { counts } = partOf(this.#world, 'links');
+    if (counts === undefined) done(sumOf([]));
+    else counts((all) => done(sumOf(all.filter((link) => wanted.has(linkName(link))))));
   }
 
   /** Adds one rule to all of `links`. `lift` removes it again, and reports the traffic that met it. */

@@ -7,6 +7,7 @@ import type { ActiveFault, NemesisContext } from './fault.ts';
 import { FAULTS } from './registry.ts';
 import type { ScheduledFault } from './schedule.ts';
 import { currentLeader, forEachOf } from './targets.ts';
+import { witnessed } from './witnessed.ts';
 
 export interface NemesisObserver {
   /** Called when a fault has begun, and again with the same index when it has ended. */
@@ -90,7 +91,7 @@ export function startNemesis(
     underWay++;
     const startedAt = world.clock.now();
     const base = { index, kind: kind.kind ?? planned.kind, startedAt, asked: planned.asked as Json };
-    kind.begin(context, planned.asked as Json, (fault) => {
+    witnessed(kind, world.witness)(context, planned.asked as Json, (fault) => {
       const triedNs = world.clock.now() - firstTriedAt;
       if (fault === null && triedNs < Math.max(PATIENCE_NS, planned.durationNs) && stopping === null) {
         cancels.push(world.clock.after(RETRY_NS, () => begin(planned, index, firstTriedAt)));

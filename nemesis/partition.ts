@@ -32,6 +32,7 @@ export const partition: Fault = {
   summary:
     'one node, a minority or the leader is cut off; or the cluster is split into halves, a ring or a bridge; or links work in one direction only',
   needs: ['links'],
+  hook: 'cut',
   asked: schema,
   atLeader: { shape: 'leader' },
   draw: (draw: Draw, which, nodes) => ({

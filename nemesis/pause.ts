@@ -8,6 +8,7 @@ export const pause: Fault = {
   name: 'pause',
   summary: 'one, several or all nodes freeze and later resume',
   needs: ['pause'],
+  hook: 'pause',
   asked: targetSchema,
   atLeader: { target: 'leader' },
   draw: (draw, which, nodes) => drawTarget(draw, which, nodes),
@@ -36,7 +37,7 @@ export const pause: Fault = {
   },
 };
 
-/** Whether the evidence shows that the node is paused. If the kernel reports no process state, assumes that it is. */
+/** Whether the evidence shows that the node is paused. */
 export function provesPause(evidence: Evidence): boolean {
-  return evidence.state === 'paused' || evidence.processState === 'T' || evidence.processState === null;
+  return evidence.state === 'paused' || evidence.processState === 'T';
 }

@@ -34,7 +34,7 @@ const MAY_IMPORT: readonly (readonly [room: string, may: readonly string[]])[] =
       'seed',
     ],
   ],
-  ['reports', ['world/traits.ts', 'systems/registry.ts', 'history', 'checker', 'seed', 'runtime']],
+  ['reports', ['world/traits.ts', 'history', 'checker', 'seed', 'runtime']],
   ['trial', ['history', 'checker', 'world', 'systems', 'workload', 'nemesis', 'reports', 'seed', 'runtime']],
   ['series', ['trial', 'history', 'checker', 'world', 'systems', 'workload', 'nemesis', 'reports', 'seed', 'runtime']],
   ['service', ['world/traits.ts', 'series', 'trial', 'reports', 'history', 'checker', 'seed', 'runtime']],

@@ -142,7 +142,8 @@ export interface Links {
   readonly abilities: readonly LinkAbility[];
   /** Replaces the rules of the given directed links; other links keep theirs. */
   readonly set: (rules: readonly RuledLink[], done: () => void) => void;
-  readonly counts: (done: Done<readonly LinkCounts[]>) => void;
+  /** Absent if Ordeal does not see the traffic. */
+  readonly counts?: (done: Done<readonly LinkCounts[]>) => void;
 }
 
 export interface Crashes {
@@ -214,7 +215,22 @@ export function partOf<Name extends keyof Parts>(world: Parts, name: Name): NonN
   return part;
 }
 
+export type Hook = 'kill' | 'pause' | 'cut';
+
+/** Where a user's hooks carry out the faults, only their consequences show that they worked. */
+export interface Witness {
+  /** Notes that a client asks a node. Call the result with the last node that it asked. */
+  operation(node: NodeId, kind: 'reads' | 'writes'): (last: NodeId, succeeded: boolean) => void;
+  /** Notes that a fault without such a hook is beginning or ending. Call the result when it has. */
+  otherFault(): () => void;
+  /** What the first calls of a hook since that time have done. Ask before healing; the answer may take seconds. */
+  effectOf(hook: Hook, nodes: readonly NodeId[], since: number, done: Done<Effect>): void;
+  /** The nodes that have served a client since the last fault began or ended. */
+  serving(): readonly NodeId[];
+}
+
 export interface World extends Parts {
+  readonly witness?: Witness;
   readonly kind: WorldKind;
   readonly clock: Clock;
   /** All nodes, in a fixed order, including those that do not belong to the cluster yet. */

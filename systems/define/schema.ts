@@ -88,6 +88,7 @@ export const systemSchema = matching<Omit<System, 'client'> & Pick<AnySystem, 'c
     pause: callback,
     resume: callback,
     cut: callback,
+    reaches: callback,
   }),
 );
 

@@ -139,6 +139,11 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
   resume?(node: Node<O>): unknown;
   /** Blocks exactly these links, each a `{ from, to }` of two nodes, and opens all others. An empty list heals the network. */
   cut?(links: readonly { readonly from: Node<O>; readonly to: Node<O> }[]): unknown;
+  /**
+   * Whether the node `from` can reach the node `to` now, which shows that `cut` works. Throwing, hanging, `false` and
+   * a `fetch` response that is not ok all mean no.
+   */
+  reaches?(link: { readonly from: Node<O>; readonly to: Node<O> }): unknown;
 }
 
 /** One process that speaks JSON lines (docs/reference/client-protocol.md). It runs in the folder of the system file. */

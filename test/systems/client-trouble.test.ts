@@ -12,6 +12,7 @@ const node = vi.hoisted(() => ({ isUp: true, wasKilled: false }));
 vi.mock('../../world/processes/supervisor/readiness.ts', async (original) => ({
   ...(await original<object>()),
   acceptsConnections: async () => node.isUp,
+  knock: async () => (node.isUp ? 'end' : 'error'),
   refusesConnections: async () => false,
 }));
 beforeEach(
@@ -102,7 +103,13 @@ it.each<[string, Partial<System>, string, RegExp]>([
 
 it('a sound store passes with its restart counted, no leader named, and no pause while it is being killed', async () => {
   const calls: string[] = [];
-  const hooks = { pause: () => calls.push(`pause, killed before: ${node.wasKilled}`), resume: () => {} };
+  const hooks = {
+    pause() {
+      calls.push(`pause, killed before: ${node.wasKilled}`);
+      node.isUp = false;
+    },
+    resume: () => Object.assign(node, { isUp: true }),
+  };
   const { verdict, faults } = await trialOf(hooks, [fault('kill', 1e9), fault('pause', 1.1e9)]);
   expect(verdict).toMatchObject({ outcome: 'pass', coverage: { restarts: 1 } });
   expect(calls).toEqual(['pause, killed before: true']);

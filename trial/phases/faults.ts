@@ -3,10 +3,12 @@
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { watchBusiestNode } from '../../nemesis/busiest-node.ts';
+import { HookRetries } from '../../nemesis/hook-retries.ts';
 import { LinkTable } from '../../nemesis/links.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
 import { type Nemesis, startNemesis } from '../../nemesis/nemesis.ts';
 import { currentLeader } from '../../nemesis/targets.ts';
+import { onlyReads } from '../../workload/operation-kinds.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { faultsOf } from '../spec/system-faults.ts';
@@ -30,6 +32,7 @@ export class FaultsPhase {
   nemesis: Nemesis | null = null;
   readonly #trial: Trial;
   #pacing!: Pacing;
+  #retries!: HookRetries;
   readonly #readers: Readers;
   /** The operations that each client should run, as sorted sequence numbers. Null means all operations. */
   readonly #chosen: readonly (readonly number[])[] | null;
@@ -59,15 +62,11 @@ export class FaultsPhase {
         lostNodes: this.lostNodes,
         busiestNode: this.#guessesLeader() ? watchBusiestNode(world, () => this.#end === null) : undefined,
       };
-      const fault = (record: FaultRecord): void => {
-        recorder.fault(record);
-        // A delay changes nothing at one stroke.
-        if (spec.bursts && record.kind !== 'slow') world.clock.after(0, () => this.#pacing.burst(BURST_AT_CHANGE));
-      };
+      this.#retries = new HookRetries(context, spec.schedule, this);
       this.nemesis = startNemesis(
         context,
         spec.schedule,
-        { fault, faultActed: (record) => recorder.fault(record) },
+        { fault: (record) => this.record(record), faultActed: (record) => recorder.fault(record) },
         clients.changedAt,
         faultsOf(systemOf(spec), spec.world),
       );
@@ -82,6 +81,19 @@ export class FaultsPhase {
     });
   }
 
+  isOver(): boolean {
+    return this.#end === null;
+  }
+
+  /** Records that a fault has begun or ended. */
+  record(fault: FaultRecord): void {
+    const { spec, system, recorder } = this.#trial;
+    recorder.fault(fault);
+    this.#retries.note(fault);
+    // A delay changes nothing at one stroke.
+    if (spec.bursts && fault.kind !== 'slow') system.world.clock.after(0, () => this.#pacing.burst(BURST_AT_CHANGE));
+  }
+
   stop(): void {
     const end = this.#end;
     this.#end = null;
@@ -92,7 +104,7 @@ export class FaultsPhase {
   #stopAfterOvertime(spentNs: number): void {
     const { spec, system } = this.#trial;
     const owedNs = Math.min((this.nemesis?.heldNs() ?? 0) - (spec.timeMs * MS) / 2, (spec.overtimeMs ?? 0) * MS);
-    if (this.#end === null || spentNs >= owedNs) this.stop();
+    if (this.#end === null || spentNs >= owedNs) this.#retries.run(() => this.stop());
     else system.world.clock.after(OVERTIME_STEP_NS, () => this.#stopAfterOvertime(spentNs + OVERTIME_STEP_NS));
   }
 
@@ -143,7 +155,9 @@ export class FaultsPhase {
       if (this.#end === null) return;
       this.performed.push([client.number, client.count]);
       const invocation = workload.next(client.number, client.count++, this.#readers.mustRead(client), burst);
+      const witness = system.world.witness?.operation(client.home, onlyReads(invocation) ? 'reads' : 'writes');
       clients.operate(client, invocation, spec.operationTimeoutMs * MS, (answer) => {
+        witness?.(answer.node, answer.outcome === 'ok');
         this.#readers.answered(client, invocation, answer);
         const { nodes } = clients;
         if (spec.clientsMoveOn && answer.outcome === 'fail')

@@ -54,6 +54,7 @@ const OF_SYSTEM: Checks<System> = {
   pause: action,
   resume: action,
   cut: action,
+  reaches: unlessFailed,
 };
 const OF_ADMIN: Checks<NonNullable<System['admin']>> = {
   add: action,

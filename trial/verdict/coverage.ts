@@ -50,7 +50,7 @@ export class CoverageCounter {
       return;
     this.#peersConnected = await new Promise((resolve) => {
       const cancel = world.clock.after(COUNTS_TIMEOUT_NS, () => resolve(null));
-      links.counts((counts) => {
+      links.counts?.((counts) => {
         cancel();
         this.unconnected = world.nodes.filter(
           (node) => !counts.some(({ from, to, sent }) => sent > 0 && [from, to].includes(node)),

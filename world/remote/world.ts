@@ -9,15 +9,13 @@ import { inTime } from '../../runtime/in-time.ts';
 import { isResponse, messageOf } from '../../runtime/user-answers.ts';
 import type { Capability } from '../capabilities.ts';
 import { nodeEvent } from '../node-event.ts';
-import { acceptsConnections, waitUntilReady } from '../processes/supervisor/readiness.ts';
+import { waitUntilReady } from '../processes/supervisor/readiness.ts';
 import { trialClock } from '../processes/trial-clock.ts';
 import {
-  allLinks,
   type Crashes,
   type DirectedLink,
   type Done,
   type Evidence,
-  type LinkCounts,
   type Links,
   type NodeId,
   type NodeState,
@@ -27,6 +25,9 @@ import {
   type World,
   type WorldObserver,
 } from '../world.ts';
+import { type Checks, probesOf, type RemoteNode } from './probes.ts';
+import type { Watch } from './watch.ts';
+import { HookWitness } from './witness.ts';
 
 /** How long a node may take to serve again after its restart. */
 const START_MS = 60_000;
@@ -37,14 +38,8 @@ const NETWORK = Symbol('network');
 
 type NodeHook = 'kill' | 'restart' | 'pause' | 'resume';
 
-interface RemoteNode {
-  readonly id: NodeId;
-  readonly host: string;
-  readonly port: number;
-}
-
 /** The functions through which a system reaches its nodes. */
-export interface RemoteControls<Node> extends Partial<Record<'ready' | NodeHook, (node: Node) => unknown>> {
+export interface RemoteControls<Node> extends Checks<Node>, Partial<Record<NodeHook, (node: Node) => unknown>> {
   readonly name: string;
   readonly nodes?: number;
   cut?(links: readonly { readonly from: Node; readonly to: Node }[]): unknown;
@@ -61,6 +56,7 @@ export function elsewhereCapabilities<Node>(system: RemoteControls<Node>): Reado
 export class ElsewhereWorld<Node extends RemoteNode> implements World {
   readonly kind = 'processes';
   readonly clock = trialClock(process.hrtime());
+  readonly witness: HookWitness;
   readonly links?: Links;
   readonly crashes?: Crashes;
   readonly pauses?: Pauses;
@@ -75,22 +71,23 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
   /** For each node that is starting, ends the wait for it. */
   readonly #endStart = new Map<NodeId, () => void>();
   #isStopped = false;
-  /** The cut links, and how often each was cut. Messages are not counted here, so a successful `cut` call is the evidence. */
   readonly #cut = new Map<string, DirectedLink>();
-  readonly #cuts = new Map<string, number>();
+  /** The names of the links that each watched call of `cut` has added. */
+  readonly #cutWatches = new Map<Watch, readonly string[]>();
+  readonly #stops = new Map<NodeId, { readonly watch: Watch; readonly at: number }>();
 
   constructor(system: RemoteControls<Node>, nodes: readonly Node[], observer: WorldObserver, startMs = START_MS) {
     this.#startMs = startMs;
     const can = elsewhereCapabilities(system);
-    if (can.has('links'))
-      this.links = { abilities: [], set: this.#setLinks.bind(this), counts: this.#linkCounts.bind(this) };
+    if (can.has('links')) this.links = { abilities: [], set: this.#setLinks.bind(this) };
     if (can.has('kill')) this.crashes = { kill: this.#kill.bind(this), restart: this.#restart.bind(this) };
     if (can.has('pause'))
       this.pauses = {
-        pause: (id, done) => void this.#signal('pause', id, ['running', 'paused']).then(done),
-        resume: (id, done) => void this.#signal('resume', id, ['paused', 'running']).then(done),
+        pause: (id, done) => void this.#pause(id).then(done),
+        resume: (id, done) => void this.#resume(id).then(done),
       };
     this.nodes = nodes.map(({ id }) => id);
+    this.witness = new HookWitness(this.clock, this.nodes, probesOf(system, nodes));
     this.#system = system;
     this.#observer = observer;
     this.#nodes = new Map(nodes.map((node) => [node.id, node]));
@@ -99,35 +96,31 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
   readonly view: World['view'] = (id) => ({ id, state: this.#states.get(id) ?? 'running' });
 
   #setLinks(rules: readonly RuledLink[], done: () => void): void {
-    const before = [...this.#cut.keys()].join();
+    const before = [...this.#cut.keys()];
     for (const { from, to, rule } of rules) {
       const name = `${from}>${to}`;
       if (!rule.cut && !rule.drop) this.#cut.delete(name);
       else if (!this.#cut.has(name)) this.#cut.set(name, { from, to });
     }
     const names = [...this.#cut.keys()];
+    const added = new Map([...this.#cut].filter(([name]) => !before.includes(name)));
     const links = [...this.#cut.values()].map(({ from, to }) => ({ from: this.#node(from), to: this.#node(to) }));
+    const call = async (): Promise<void> => {
+      for (const [watch, own] of this.#cutWatches)
+        if (!own.some((name) => names.includes(name)) && this.#cutWatches.delete(watch)) this.witness.close(watch);
+      // Nobody would heal a fault that begins now.
+      if (!this.#isStopped || added.size === 0) await this.#try('cut', () => this.#system.cut?.(links));
+    };
     this.#inTurn(NETWORK, async () => {
-      if (names.join() === before || (await this.#try('cut', () => this.#system.cut?.(links))) !== null) return;
-      for (const name of names) this.#cuts.set(name, (this.#cuts.get(name) ?? 0) + 1);
+      if (added.size > 0)
+        this.#cutWatches.set(await this.witness.watch('cut', [...added.values()], call), [...added.keys()]);
+      else if (names.length < before.length) await this.witness.undo('cut', call);
     }).then(done);
-  }
-
-  #linkCounts(done: (counts: readonly LinkCounts[]) => void): void {
-    const none = { sent: 0, delivered: 0, delayed: 0, duplicated: 0, reordered: 0 };
-    const links = allLinks(this.nodes);
-    const counts = links.map(({ from, to }) => ({ from, to, ...none, dropped: this.#cuts.get(`${from}>${to}`) ?? 0 }));
-    this.clock.after(0, () => done(counts));
   }
 
   #kill(id: NodeId, done: Done): void {
-    const { host, port } = this.#node(id);
     this.#become(id, 'killed');
-    this.#inTurn(id, async () => {
-      const failed = await this.#call('kill', id);
-      if (failed === null) this.#event(id, 'exited');
-      return { gone: !(await acceptsConnections(host, port)), failed };
-    }).then(done);
+    this.#stopNode('kill', id).then(({ isSeen, failed }) => done({ gone: isSeen, failed }));
   }
 
   #restart(id: NodeId, done: Done): void {
@@ -135,21 +128,24 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
     new Promise<Evidence>((started) => {
       let stopWaiting: (() => void) | undefined;
       let isOver = false;
+      let wasDown = false;
       this.#endStart.set(id, () => {
         isOver = true;
         stopWaiting?.();
         if (!this.#isStopped) started({ served: false, reason: 'was killed while it started' });
       });
-      this.#inTurn(id, () => {
-        this.#event(id, 'started');
+      const call = () => {
+        wasDown = this.#endStop(id);
+        if (wasDown) this.#event(id, 'started');
         return this.#call('restart', id);
-      }).then((failed) => {
+      };
+      this.#inTurn(id, () => this.witness.undo('kill', call)).then((failed) => {
         if (isOver) return;
         stopWaiting = waitUntilReady(this.#node(id), this.#system, this.#startMs, {
           ready: () => {
             started({ served: true, failed });
             this.#become(id, 'running');
-            this.#event(id, 'serving');
+            if (wasDown) this.#event(id, 'serving');
           },
           late: (reason) => started({ served: false, failed, reason }),
         });
@@ -157,21 +153,56 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
     }).then(done);
   }
 
-  /** Stops asking restarted nodes whether they are ready. */
+  /** Stops probing the nodes. */
   stop(): void {
+    for (const id of this.nodes) this.#endStop(id);
+    this.witness.stop();
     this.#isStopped = true;
     for (const end of this.#endStart.values()) end();
   }
 
-  async #signal(hook: 'pause' | 'resume', id: NodeId, [from, to]: readonly [NodeState, NodeState]): Promise<Evidence> {
+  async #pause(id: NodeId): Promise<Evidence> {
     const { state } = this.view(id);
-    if (state !== from) return { note: `is ${state}` };
-    this.#become(id, to);
+    if (state !== 'running') return { note: `is ${state}` };
+    this.#become(id, 'paused');
+    const { failed } = await this.#stopNode('pause', id);
+    return { failed };
+  }
+
+  async #resume(id: NodeId): Promise<Evidence> {
+    const { state } = this.view(id);
+    if (state !== 'paused') return { note: `is ${state}` };
+    this.#become(id, 'running');
+    const call = async (): Promise<Evidence> => {
+      const wasPaused = this.#endStop(id);
+      const failed = await this.#call('resume', id);
+      if (wasPaused && failed === null) this.#event(id, 'resumed');
+      return { state: failed === null ? 'running' : 'paused', failed };
+    };
+    return this.#inTurn(id, () => this.witness.undo('pause', call));
+  }
+
+  #stopNode(hook: 'kill' | 'pause', id: NodeId): Promise<{ isSeen: boolean; failed: string | null }> {
     return this.#inTurn(id, async () => {
-      const failed = await this.#call(hook, id);
-      if (failed === null) this.#event(id, `${hook}d`);
-      return { state: failed === null ? to : from, failed };
+      let failed: string | null = null;
+      const watch = await this.witness.watch(hook, id, async () => {
+        this.#endStop(id);
+        failed = await this.#call(hook, id);
+      });
+      this.#stops.set(id, { watch, at: this.clock.now() });
+      return { isSeen: watch.proof !== null, failed };
     });
+  }
+
+  /** Ends the watch over a killed or paused node. If it was seen to stop, records that and returns true. */
+  #endStop(id: NodeId): boolean {
+    const stop = this.#stops.get(id);
+    if (stop === undefined) return false;
+    const { watch, at } = stop;
+    this.#stops.delete(id);
+    this.witness.close(watch);
+    if (watch.proof !== null) this.#event(id, watch.subject.hook === 'kill' ? 'exited' : 'paused', at);
+    return watch.proof !== null;
   }
 
   /** Runs `act`, which must not reject, once everything that was asked of this node before has ended. */
@@ -209,8 +240,8 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
     this.#states.set(id, state);
   }
 
-  #event(id: NodeId, kind: NodeEvent['kind']): void {
-    if (!this.#isStopped) this.#observer.nodeEvent(nodeEvent(this.clock.now(), id, kind, { asked: true }));
+  #event(id: NodeId, kind: NodeEvent['kind'], at = this.clock.now()): void {
+    if (!this.#isStopped) this.#observer.nodeEvent(nodeEvent(at, id, kind, { asked: true }));
   }
 
   #node(id: NodeId): Node {

@@ -81,7 +81,8 @@ function effectWords(period: FaultPeriod, { faults, nodeEvents }: TrialData): st
   const { kind, effect, strike, index } = period;
   if (strike !== undefined) return `a chase struck ${strike.node} ${MOMENTS[strike.moment ?? ''] ?? ''}`.trim();
   const lasted = field(effect, 'whileItLasted');
-  const why = [field(effect, 'atBegin'), field(lasted, 'noEffect')].find((one) => typeof one === 'string');
+  const seen = ['kill', 'pause', 'partition'].includes(kind) ? field(lasted, 'observed') : null;
+  const why = [field(effect, 'atBegin'), field(lasted, 'noEffect'), seen].find((one) => typeof one === 'string');
   if (typeof why === 'string') return shortened(why, 300);
   const dropped = numberField(lasted ?? effect, 'dropped');
   switch (kind) {

@@ -49,7 +49,7 @@ export class ProcessLinks implements Transport {
     setImmediate(done);
   };
 
-  readonly counts: Links['counts'] = (done) => {
+  readonly counts: NonNullable<Links['counts']> = (done) => {
     const counts = allLinks(this.#site.nodes).map(({ from, to }) => this.#link(from, to).counts());
     setImmediate(done, counts);
   };

@@ -112,7 +112,7 @@ describe('repeatability', () => {
 describe('the simulated network', () => {
   const countsOf = (world: ReturnType<typeof standInWorld>['world'], from: string, to: string): LinkCounts => {
     let counts: readonly LinkCounts[] = [];
-    world.links.counts((given) => {
+    world.links.counts!((given) => {
       counts = given;
     });
     world.run(world.now + 1);

@@ -33,6 +33,17 @@ export async function refusesConnections(host: string, port: number): Promise<bo
   return (await probe(host, port)) === 'ECONNREFUSED';
 }
 
+/**
+ * Connects, and ends its own half of the connection. The kernel accepts connections for a frozen process, but only a
+ * running one greets or hangs up in turn. This works without knowing the protocol. Resolves to the socket's event.
+ */
+export function knock(host: string, port: number): Promise<string> {
+  const socket = net.connect({ host, port, timeout: CHECK_TIMEOUT_MS }).unref().end();
+  return new Promise<string>((resolve) => {
+    for (const event of ['data', 'end', 'timeout', 'error']) socket.on(event, () => resolve(event));
+  }).finally(() => socket.destroy());
+}
+
 /** The check for a node without a port. It is ready once it sends something to another node, or has run for a while. */
 export function callsAnother(node: NodeId, network: NetworkProcess): () => Promise<boolean> {
   const sent = (): Promise<number> =>

@@ -117,7 +117,7 @@ describe('a world of five processes', () => {
   it('elects a leader and commits', async () => {
     await put('a', 1);
     expect(await get('a')).toBe(1);
-    const counts = await new Promise<readonly { delivered: number }[]>((resolve) => world.links!.counts(resolve));
+    const counts = await new Promise<readonly { delivered: number }[]>((resolve) => world.links!.counts!(resolve));
     expect(counts).toHaveLength(20);
     expect(counts.filter(({ delivered }) => delivered > 0).length).toBeGreaterThanOrEqual(6);
     for (const node of FIVE) {
@@ -217,7 +217,7 @@ describe('a world of five processes', () => {
     await set({ ...CLEAR_LINK, cut: true });
     await put('c', 3);
     const counts = await new Promise<readonly { from: string; dropped: number }[]>((resolve) =>
-      world.links!.counts(resolve),
+      world.links!.counts!(resolve),
     );
     expect(counts.some(({ from, dropped }) => from === alone && dropped > 0)).toBe(true);
     await set(CLEAR_LINK);

@@ -29,7 +29,7 @@ async function trial([directory = '', ...nodes]: string[]): Promise<number> {
     new Promise<void>((resolve) =>
       world.links!.set([{ from: 'n1', to: 'n2', rule: { ...CLEAR_LINK, drop } }], resolve),
     );
-  const counts = () => new Promise<readonly LinkCounts[]>((resolve) => world.links!.counts(resolve));
+  const counts = () => new Promise<readonly LinkCounts[]>((resolve) => world.links!.counts!(resolve));
   const sendAndWait = async (text: string, receivers: string[]): Promise<void> => {
     await ask('n1', 'PUT', text);
     for (const node of receivers) while ((await ask(node)).heard.filter((one) => one.startsWith(text)).length < ROUTES);

@@ -49,7 +49,7 @@ const setLinks = (links: readonly string[], rule: Partial<LinkRule>): Promise<vo
   );
 
 async function counts(link: string): Promise<LinkCounts> {
-  const all = await new Promise<readonly LinkCounts[]>((resolve) => world.links!.counts(resolve));
+  const all = await new Promise<readonly LinkCounts[]>((resolve) => world.links!.counts!(resolve));
   return all.find(({ from, to }) => `${from}>${to}` === link) as LinkCounts;
 }
 

@@ -31,7 +31,7 @@ async function main(): Promise<void> {
   await cut(true);
   const answer = await write('alone');
   const seen = await Promise.all(['n1', 'n2', 'n3'].map(async (node) => (await fetch(at(node))).text()));
-  const counts = await new Promise<readonly LinkCounts[]>((resolve) => world.links!.counts(resolve));
+  const counts = await new Promise<readonly LinkCounts[]>((resolve) => world.links!.counts!(resolve));
   await cut(false);
   while ((await write('healed')) !== 'everywhere');
   await world.stop();

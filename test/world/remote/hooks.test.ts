@@ -1,0 +1,122 @@
+/** A hook's fault counts only with evidence. The store is in memory and has no ports, and time is faked. */
+
+import fc from 'fast-check';
+import { afterEach, expect, it, vi } from 'vitest';
+import type { Json } from '../../../history/operation.ts';
+import { MemoryRecorder } from '../../../history/store/memory-recorder.ts';
+import { NotDone, type System } from '../../../systems/define/system.ts';
+import { BUILT_IN, withSystem } from '../../../trial/spec/definitions.ts';
+import { parseSpec } from '../../../trial/spec/spec.ts';
+import { startSystem } from '../../../trial/start-system.ts';
+import { TrialRun } from '../../../trial/trial-run.ts';
+
+afterEach(() => void vi.useRealTimers());
+
+const NODES = ['n1', 'n2', 'n3'];
+const KINDS = ['pause', 'kill', 'partition'] as const;
+const EMPTY = { pause: { pause() {} }, kill: { kill() {} }, partition: { cut() {} } };
+const after = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+
+/** A node serves if it reaches a majority. Hooks return at once, and act `lagMs` later. */
+function store({ lagMs = 0, failsOver = false, ignoresCuts = false } = {}) {
+  const data = new Map<string, Json>();
+  const states = new Map(NODES.map((id) => [id, 'up']));
+  let cut: string[] = [];
+  const isLinked = (a: string, b: string) => !cut.includes(a + b) && !cut.includes(b + a);
+  const peers = (id: string) => NODES.filter((to) => states.get(to) === 'up' && (ignoresCuts || isLinked(id, to)));
+  const serves = (id: string) => states.get(id) === 'up' && peers(id).length > 1;
+  const become =
+    (state: string) =>
+    ({ id }: { id: string }) =>
+      void after(lagMs).then(() => states.set(id, state));
+  const system: System = {
+    name: 'memory',
+    urls: NODES.map((id) => `memory:${id}`),
+    ready: ({ id }) => states.get(id) === 'up',
+    kill: become('down'),
+    restart: become('up'),
+    pause: become('paused'),
+    resume: become('up'),
+    cut: (links) => void after(lagMs).then(() => (cut = links.map(({ from, to }) => from.id + to.id))),
+    client({ id, turnsTo }) {
+      const serve = async (act: () => unknown) => {
+        await after(40);
+        const node = failsOver && !serves(id) ? (NODES.find(serves) ?? id) : id;
+        turnsTo(node);
+        if (states.get(node) === 'down') throw new NotDone('refused');
+        return serves(node) ? act() : new Promise(() => {});
+      };
+      return {
+        read: (key: string) => serve(() => data.get(key) ?? null),
+        write: (key: string, value: Json) => serve(() => void data.set(key, value)),
+      };
+    },
+  };
+  const reaches: NonNullable<System['reaches']> = ({ from, to }) => isLinked(from.id, to.id);
+  return { system, reaches };
+}
+
+async function trialOf(system: System, fields: object) {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'hrtime', 'Date'] });
+  const definitions = withSystem(BUILT_IN, 'memory', system, '.');
+  const usual = { seed: 1, clients: 6, keys: 1, timeMs: 6000, ratePerSecond: 40 };
+  const spec = parseSpec({ ...usual, system: 'memory', definitions, ...fields });
+  const recorder = new MemoryRecorder();
+  const running = new TrialRun(spec, recorder);
+  const run = await startSystem(spec, '', running.observer);
+  let isOver = false;
+  const driven = running.drive(run, {}).finally(() => (isOver = true));
+  while (!isOver) await vi.advanceTimersByTimeAsync(100);
+  await driven.finally(run.stop);
+  vi.useRealTimers();
+  const { outcome, reasons, coverage } = await running.conclude(recorder.recording().operations, false);
+  const proved = [...running.faults.values()].filter(({ bit }) => bit).map(({ kind }) => kind);
+  return { outcome, told: reasons.join('\n'), proved, restarts: coverage?.restarts };
+}
+
+const RUNS = { numRuns: 8, endOnFailure: true };
+const stores = fc.record({ lagMs: fc.constantFrom(0, 300, 1200), failsOver: fc.boolean() });
+const trials = fc.record({ seed: fc.nat(1e6), clients: fc.constantFrom(3, 6), faults: fc.constant(KINDS) });
+
+it('an empty hook never takes effect, whatever the working hooks do meanwhile', () =>
+  fc.assert(
+    fc.asyncProperty(stores, trials, fc.constantFrom(...KINDS), async (quirks, fields, kind) => {
+      const { outcome, proved } = await trialOf({ ...store(quirks).system, ...EMPTY[kind] }, fields);
+      expect(proved).not.toContain(kind);
+      expect(outcome).toBe('vacuous');
+    }),
+    RUNS,
+  ));
+
+it('working hooks pass, also if they act late or clients fail over', () =>
+  fc.assert(
+    fc.asyncProperty(stores, trials, async (quirks, fields) => {
+      expect(await trialOf(store(quirks).system, fields)).toMatchObject({ outcome: 'pass', told: '' });
+    }),
+    RUNS,
+  ));
+
+it.each([
+  ['pause', /n\d answered \d+ operations while it should have been paused/],
+  ['kill', /n\d answered \d+ operations while it should have been down/],
+  ['partition', /cannot tell whether cut\(\) worked: the nodes answered \d+ operations/],
+] as const)('the reason says what was seen instead of the %s', async (kind, words) => {
+  const trial = await trialOf({ ...store().system, ...EMPTY[kind] }, { faults: [kind] });
+  expect(trial).toMatchObject({ outcome: 'vacuous', told: expect.stringMatching(words), restarts: 0 });
+});
+
+it('a chase counts only if a hook works', async () => {
+  const idle = { ...store().system, ...EMPTY.kill, ...EMPTY.pause, ...EMPTY.partition };
+  expect((await trialOf(idle, { faults: ['chase'] })).proved).toEqual([]);
+  expect((await trialOf(store().system, { faults: ['chase'] })).proved).toContain('chase');
+});
+
+it('reaches() shows the cut of a store that serves through it', async () => {
+  const { system, reaches } = store({ ignoresCuts: true });
+  const outcomeOf = async (changes: object) =>
+    (await trialOf({ ...system, ...changes }, { faults: ['partition'] })).outcome;
+  expect(await outcomeOf({})).toBe('vacuous');
+  expect(await outcomeOf({ reaches })).toBe('pass');
+  expect(await outcomeOf({ reaches, cut() {} })).toBe('vacuous');
+  expect(await outcomeOf({ reaches: () => false })).toBe('vacuous');
+});
