@@ -181,7 +181,8 @@ export interface OwnFault<O extends OptionDefaults = OptionDefaults> {
   /** Causes the fault. Throw `NotDone` to be called again a little later. */
   inject(fault: FaultAccess<O>): unknown;
   /**
-   * Called just before `heal`, with what `inject` returned. Returns what shows that the fault took effect, or a falsy value if it did not.
+   * Called just before `heal`, with what `inject` returned. Returns what shows that the fault took effect, or a falsy
+   * value if it did not. It is also called before the first `inject`, and an unchanged result is no evidence.
    */
   evidence(fault: FaultAccess<O>, injected: Untyped): unknown;
   /** Undoes the fault. Called again for up to 30 s if it throws. */

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { afterEach, expect, it, vi } from 'vitest';
 import type { Json } from '../../../history/operation.ts';
 import { MemoryRecorder } from '../../../history/store/memory-recorder.ts';
-import { NotDone, type System } from '../../../systems/define/system.ts';
+import { NotDone, type OwnFault, type System } from '../../../systems/define/system.ts';
 import { BUILT_IN, withSystem } from '../../../trial/spec/definitions.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { startSystem } from '../../../trial/start-system.ts';
@@ -119,4 +119,15 @@ it('reaches() shows the cut of a store that serves through it', async () => {
   expect(await outcomeOf({ reaches })).toBe('pass');
   expect(await outcomeOf({ reaches, cut() {} })).toBe('vacuous');
   expect(await outcomeOf({ reaches: () => false })).toBe('vacuous');
+});
+
+it("an own fault's evidence counts only if it was not there before", async () => {
+  let moves = 1;
+  const outcomeOf = async (move: OwnFault) =>
+    (await trialOf({ ...store().system, faults: { move } }, { faults: ['move'] })).outcome;
+  const hasMoved: OwnFault['evidence'] = (_, before) => moves !== before;
+  expect(await outcomeOf({ inject() {}, evidence: () => true })).toBe('vacuous');
+  expect(await outcomeOf({ inject() {}, evidence: hasMoved })).toBe('vacuous');
+  expect(await outcomeOf({ inject: () => moves++, evidence: hasMoved })).toBe('pass');
+  expect(await outcomeOf({ inject: () => moves++, evidence: () => moves })).toBe('pass');
 });
