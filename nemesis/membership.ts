@@ -29,6 +29,7 @@ export const membership: Fault = {
     const { size, order } = schema.parse(asked);
     const { lostNodes, world } = context;
     const before = [...currentMembers(context)].sort();
+    const hadLeader = votersNow(context).length > 0;
     const able = lostNodes.sound(order);
     const drawn = able.slice(0, size);
     // If the chosen set equals the current one, drop a node so that something changes.
@@ -48,7 +49,7 @@ export const membership: Fault = {
             lostNodes.end(restored.accepted);
             healed({
               evidence: { votersSeen: seen, restored: { ...restored } },
-              tookEffect: answer.accepted || !sameNodes(seen, before),
+              tookEffect: answer.accepted || (hadLeader && seen.length > 0 && !sameNodes(seen, before)),
             });
           });
         },

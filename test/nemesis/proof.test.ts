@@ -72,11 +72,22 @@ function deafWorld(counted: Partial<LinkCounts> = {}) {
 }
 
 /** Runs a fault for one second and heals it. Returns whether it claims an effect, or null if it never started. */
-function claims(fault: Fault, which: number, counted?: Partial<LinkCounts>): boolean | null {
+function claims(
+  fault: Fault,
+  which: number,
+  counted?: Partial<LinkCounts>,
+  changes?: Partial<Operator>,
+): boolean | null {
   const { name } = fault;
   const { world, operator, run } = deafWorld(counted);
   const lostNodes = new LostNodes();
-  const field: NemesisContext = { world, operator, founders: NODES, links: new LinkTable(world), lostNodes };
+  const field: NemesisContext = {
+    world,
+    operator: { ...operator, ...changes },
+    founders: NODES,
+    links: new LinkTable(world),
+    lostNodes,
+  };
   const asked = fault.asked.parse(fault.draw(draws(3, name), which, NODES)) as Json;
   let bit: boolean | null | undefined;
   fault.begin(field, asked, (active) => {
@@ -101,6 +112,10 @@ describe('what a fault claims', () => {
       for (let which = 0; which < 8; which++) expect([which, claims(fault, which)]).not.toEqual([which, true]);
     },
   );
+
+  it('a refused membership change claims no effect while there is no leader to name the voters', () => {
+    expect(claims(FAULTS.get('membership')!, 0, {}, { status: () => null })).toBe(false);
+  });
 
   it.each([
     ['lossy', { dropped: 1 }, true],
