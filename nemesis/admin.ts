@@ -6,6 +6,7 @@ import type { NemesisContext } from './fault.ts';
 import { currentLeader } from './targets.ts';
 
 const ATTEMPT_NS = 2_000_000_000;
+const CONFIRM_NS = 3_000_000_000;
 const PAUSE_NS = 50_000_000;
 
 export interface AdminAnswer {
@@ -58,4 +59,30 @@ export function askNode(
   context.operator.ask(node, order, timeoutNs, ({ accepted, message, leader }) =>
     done({ accepted, node, message }, leader),
   );
+}
+
+/**
+ * A store's own acceptance proves an order, but a hook may accept one and do nothing. So this watches whether the
+ * nodes' status `shows` the change. Call the result before healing: it gives the reason to doubt the order, or null.
+ */
+export function watchOrder(
+  { world, operator }: NemesisContext,
+  { accepted }: AdminAnswer,
+  change: string,
+  shows: () => boolean,
+): (done: (doubt: { readonly noEffect: string } | null) => void) => void {
+  if (!accepted || !operator.usesHooks) return (done) => done(null);
+  const deadline = world.clock.now() + CONFIRM_NS;
+  const doubt = { noEffect: `the hook in "admin" returned, but status() never showed ${change}` };
+  let wasShown = false;
+  let conclude: (() => void) | null = null;
+  const look = (): void => {
+    wasShown ||= shows();
+    if (conclude !== null && (wasShown || world.clock.now() >= deadline)) conclude();
+    else world.clock.after(PAUSE_NS, look);
+  };
+  look();
+  return (done) => {
+    conclude = () => done(wasShown ? null : doubt);
+  };
 }

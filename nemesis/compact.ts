@@ -1,7 +1,7 @@
 /** Compact: nodes are told to replace their log by a snapshot now, whatever its size. */
 
 import type { NodeId } from '../world/world.ts';
-import { askNode } from './admin.ts';
+import { type AdminAnswer, askNode } from './admin.ts';
 import type { Fault } from './fault.ts';
 import { drawTarget, forEachOf, resolveTargets, targetSchema } from './targets.ts';
 
@@ -23,18 +23,20 @@ export const compact: Fault = {
     const before = nodes.map(firstIndexOf);
     forEachOf(
       nodes,
-      (node, answered: (accepted: boolean) => void) =>
-        askNode(context, node, { order: 'compact' }, TIMEOUT_NS, ({ accepted }) => answered(accepted)),
-      (accepted) =>
+      (node, answered: (answer: AdminAnswer) => void) =>
+        askNode(context, node, { order: 'compact' }, TIMEOUT_NS, answered),
+      (answers) =>
         done({
           targets: nodes,
           summary: `${nodes.join(', ')} compact their log`,
-          evidence: { accepted },
+          evidence: { accepted: answers.map(({ accepted }) => accepted) },
           heal: (healed) => {
             const after = nodes.map(firstIndexOf);
+            const tookEffect = answers.some(({ accepted }) => accepted);
+            const why = context.operator.usesHooks && !tookEffect && { noEffect: answers[0]?.message ?? null };
             healed({
-              evidence: { firstIndexBefore: before, firstIndexAfter: after },
-              tookEffect: accepted.includes(true),
+              evidence: { firstIndexBefore: before, firstIndexAfter: after, ...why },
+              tookEffect,
             });
           },
         }),

@@ -2,8 +2,9 @@
 
 import { z } from 'zod';
 import { type Draw, pick, shuffled } from '../seed/draw.ts';
-import type { NodeId } from '../world/world.ts';
-import type { Fault } from './fault.ts';
+import type { Done, Evidence, NodeId } from '../world/world.ts';
+import { watchOrder } from './admin.ts';
+import type { Fault, FaultEffect } from './fault.ts';
 import { currentMembers, votersNow } from './targets.ts';
 import { changeVoters, group } from './voters.ts';
 
@@ -38,23 +39,24 @@ export const membership: Fault = {
       done(null);
       return;
     }
-    changeVoters(context, voters, CHANGE_TIMEOUT_NS, (answer) =>
+    const reportsChange = (node: NodeId): boolean => sameNodes(context.operator.status(node)?.voters ?? [], voters);
+    const restore = (isProved: boolean, doubt: Evidence | null, healed: Done<FaultEffect>): void => {
+      const seen = votersNow(context);
+      const tookEffect = isProved || (hadLeader && seen.length > 0 && !sameNodes(seen, before));
+      changeVoters(context, lostNodes.restored(world, context.founders), RESTORE_TIMEOUT_NS, (restored) => {
+        lostNodes.end(restored.accepted);
+        healed({ evidence: { votersSeen: seen, restored: { ...restored }, ...(!tookEffect && doubt) }, tookEffect });
+      });
+    };
+    changeVoters(context, voters, CHANGE_TIMEOUT_NS, (answer) => {
+      const confirm = watchOrder(context, answer, `the members ${group(voters)}`, () => voters.some(reportsChange));
       done({
         targets: order.filter((node) => !voters.includes(node)),
         summary: `voters ${group(before)} → ${group(voters)}`,
         evidence: { ...answer, votersBefore: before },
-        heal: (healed) => {
-          const seen = votersNow(context);
-          changeVoters(context, lostNodes.restored(world, context.founders), RESTORE_TIMEOUT_NS, (restored) => {
-            lostNodes.end(restored.accepted);
-            healed({
-              evidence: { votersSeen: seen, restored: { ...restored } },
-              tookEffect: answer.accepted || (hadLeader && seen.length > 0 && !sameNodes(seen, before)),
-            });
-          });
-        },
-      }),
-    );
+        heal: (healed) => confirm((doubt) => restore(answer.accepted && doubt === null, doubt, healed)),
+      });
+    });
   },
 };
 

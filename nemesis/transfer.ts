@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { type Draw, shuffled } from '../seed/draw.ts';
-import { askNode } from './admin.ts';
+import { askNode, watchOrder } from './admin.ts';
 import type { Fault } from './fault.ts';
 import { currentLeader, currentMembers } from './targets.ts';
 
@@ -40,15 +40,18 @@ export const transfer: Fault = {
           world.clock.after(PAUSE_NS, () => attempt(tries + 1));
           return;
         }
+        const confirm = watchOrder(context, answer, `${heir} as the leader`, () => currentLeader(context) === heir);
         done({
           targets: [leader, heir],
           summary: `leadership ${leader} → ${heir}`,
           evidence: { ...answer, tries: tries + 1 },
           heal: (healed) =>
-            healed({
-              evidence: { leaderBefore: leader, leaderNow: currentLeader(context) },
-              tookEffect: answer.accepted,
-            }),
+            confirm((doubt) =>
+              healed({
+                evidence: { leaderBefore: leader, leaderNow: currentLeader(context), ...doubt },
+                tookEffect: answer.accepted && doubt === null,
+              }),
+            ),
         });
       });
     };

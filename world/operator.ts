@@ -38,6 +38,8 @@ export type OrderAbility = (typeof ORDER_ABILITIES)[number];
 export interface Operator {
   /** The orders that the nodes take. */
   readonly abilities: readonly OrderAbility[];
+  /** A user's hooks carry out the orders, so "accepted" only means that they returned. */
+  readonly usesHooks?: boolean;
   /** The nodes may change the membership without an order. */
   readonly managesOwnMembers?: boolean;
   /** Null before a node's first report. Always null if the system reports no status, in which case no fault can target its leader. */

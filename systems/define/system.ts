@@ -118,7 +118,7 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
     remove?(node: Node<O>, leaving: Node<O>): unknown;
     /** Hands the leadership to the node `to`. The fault `transfer` needs this and `status`. */
     transfer?(node: Node<O>, to: Node<O>): unknown;
-    /** Compacts the node's log, for the fault `compact`. */
+    /** Compacts the node's log, for the fault `compact`. Return the store's answer, which is the only evidence. */
     compact?(node: Node<O>): unknown;
   };
 

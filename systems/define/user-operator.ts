@@ -23,6 +23,7 @@ export function orderAbilitiesOf({ admin, status }: AnySystem): OrderAbility[] {
 }
 
 export class UserOperator implements Operator {
+  readonly usesHooks = true;
   readonly abilities: readonly OrderAbility[];
   readonly #system: AnySystem;
   readonly #world: World;
@@ -167,7 +168,9 @@ export class UserOperator implements Operator {
     const node = this.#node(id);
     switch (order.order) {
       case 'compact':
-        await admin.compact?.(node);
+        // No status shows a compaction.
+        if (!(await admin.compact?.(node)))
+          throw new Error("Ordeal cannot tell whether compact() worked: let it return the store's answer");
         return;
       case 'transfer':
         await admin.transfer?.(node, this.#node(order.to));

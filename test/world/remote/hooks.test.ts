@@ -131,3 +131,19 @@ it("an own fault's evidence counts only if it was not there before", async () =>
   expect(await outcomeOf({ inject: () => moves++, evidence: hasMoved })).toBe('pass');
   expect(await outcomeOf({ inject: () => moves++, evidence: () => moves })).toBe('pass');
 });
+
+it.each(['transfer', 'membership', 'compact'])('%s counts only if its hooks in "admin" do something', async (kind) => {
+  let leader = 'n1';
+  const members = new Set(NODES);
+  const status: System['status'] = ({ id }) => ({ role: id === leader ? 'leader' : 'follower', members: [...members] });
+  const outcomeOf = async (admin: NonNullable<System['admin']>) =>
+    (await trialOf({ ...store().system, status, admin }, { faults: [kind] })).outcome;
+  expect(await outcomeOf({ add() {}, remove() {}, transfer() {}, compact() {} })).toBe('vacuous');
+  const working: System['admin'] = {
+    add: (_, { id }) => members.add(id),
+    remove: (_, { id }) => members.delete(id),
+    transfer: (_, { id }) => void after(1000).then(() => (leader = id)),
+    compact: () => 'OK',
+  };
+  expect(await outcomeOf(working)).toBe('pass');
+});
