@@ -128,6 +128,32 @@ describe('the architecture', () => {
     expect(executing.filter((path) => !path.startsWith('series/executors/'))).toEqual(['series/runner.ts']);
   });
 
+  it("decides by a world's traits, and compares its name only to start or print it", () => {
+    const name = "'(?:simulator|processes)'";
+    // A flag is the user's word, and the `kind` of anything but a world is a tag of its own.
+    const unrelated = new RegExp(`(?:flags\\.world|(?<!world)\\.kind) [=!]== ${name}`, 'g');
+    const comparison = new RegExp(
+      `[=!]== ${name}|${name} [=!]==|switch \\(.*world(?:\\.kind)?\\)|traceHash [=!]== null`,
+    );
+    const comparing = files.filter((path) =>
+      comparison.test(readFileSync(join(root, path), 'utf8').replace(unrelated, '')),
+    );
+    const starting = [
+      'series/hunt/worlds.ts',
+      'systems/hosted-system.ts',
+      'systems/maelstrom/system.ts',
+      'trial/run.ts',
+    ];
+    const printing = ['cli/run-output.ts'];
+    expect(comparing.filter((path) => ![...starting, ...printing].includes(path))).toEqual([]);
+  });
+
+  it('keeps promises and real time out of faults, so that each can run in the simulator', () => {
+    const forbidden = /\b(?:async|await|Promise|setTimeout|setInterval|setImmediate|Date\.now)\b/;
+    const faults = files.filter((path) => path.startsWith('nemesis/'));
+    expect(faults.filter((path) => forbidden.test(readFileSync(join(root, path), 'utf8')))).toEqual([]);
+  });
+
   it('has no import cycles', () => {
     const sourceFiles = files.filter((path) => !path.includes('/test/') && !path.includes('/bench/'));
     const needs = new Map(sourceFiles.map((path) => [path, importsOf(path)]));
