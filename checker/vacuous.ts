@@ -58,7 +58,7 @@ function evidenceOf({ effect }: FaultRecord): { readonly [name: string]: Json } 
 /** Prefers what was seen to what could not be told. */
 function whyNoEffect(faults: readonly FaultRecord[]): string {
   const explained = faults.map(evidenceOf).filter(({ noEffect }) => typeof noEffect === 'string');
-  const reason = (explained.findLast(({ unverified }) => unverified !== true) ?? explained[0])?.noEffect;
+  const reason = (explained.findLast(({ unverified }) => unverified !== true) ?? explained.at(-1))?.noEffect;
   return reason === undefined ? '' : `: ${reason}`;
 }
 

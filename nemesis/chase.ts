@@ -100,7 +100,7 @@ function takesOrder({ operator }: NemesisContext, order: Hop['order']): boolean 
 /** How to heal a leader that was struck. */
 interface Victim {
   readonly release: (done: () => void) => void;
-  /** Waits for the witness of a user's hook, if there is one. Most strikes are too short for that. */
+  /** Waits for the witness of a user's hook, if there is one. That takes time, so one proved strike is enough. */
   readonly verify: (done: () => void) => void;
 }
 
@@ -164,7 +164,7 @@ class Chase {
       const last = this.#victim;
       this.#victim = null;
       if (last === null) restore();
-      else last.verify(() => last.release(restore));
+      else last.release(restore);
     };
     this.#checkIdle();
   }
@@ -290,9 +290,10 @@ class Chase {
           );
           this.#stepDone();
         };
-        if (before === null) next();
-        else if (this.#struck.some(({ proved }) => proved !== false)) before.release(next);
-        else before.verify(() => before.release(next));
+        const isProved = this.#struck.some(({ proved }) => proved !== false);
+        const verified = victim === null || isProved ? next : () => victim.verify(next);
+        if (before === null) verified();
+        else before.release(verified);
       });
     });
   }

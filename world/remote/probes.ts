@@ -26,6 +26,8 @@ export interface Probe {
   readonly to?: NodeId;
   /** Set if it asks the node's port, which does not depend on other nodes: the hook that silences it. */
   readonly portFor?: Hook;
+  /** It asks whether the node leads. */
+  readonly isOfLeader?: boolean;
   /** What it means if the answer is no. */
   readonly words: string;
   /** Null if it may not be asked any more. A rejection means no. */
@@ -44,6 +46,14 @@ export function probesOf<Node extends RemoteNode>(system: Checks<Node>, nodes: r
       }),
     ),
   );
+  const ofLeaders = (system.status === undefined ? [] : nodes).map(
+    (node): Probe => ({
+      node: node.id,
+      isOfLeader: true,
+      words: `${node.id} stopped leading`,
+      ask: async () => leads(await system.status?.(node)),
+    }),
+  );
   const links = system.reaches === undefined ? [] : allLinks(nodes.map(({ id }) => id));
   const ofLinks = links.map(
     ({ from, to }): Probe => ({
@@ -53,7 +63,16 @@ export function probesOf<Node extends RemoteNode>(system: Checks<Node>, nodes: r
       ask: async () => isYes(await system.reaches?.({ from: nodeOf(from), to: nodeOf(to) })),
     }),
   );
-  return [...nodes.filter(({ host, port }) => host !== '' && port > 0).flatMap(portProbes), ...ofChecks, ...ofLinks];
+  return [
+    ...nodes.filter(({ host, port }) => host !== '' && port > 0).flatMap(portProbes),
+    ...ofChecks,
+    ...ofLeaders,
+    ...ofLinks,
+  ];
+}
+
+async function leads(status: unknown): Promise<boolean> {
+  return Object(isResponse(status) ? await status.json() : status).role === 'leader';
 }
 
 function isYes(answer: unknown): boolean {

@@ -2,8 +2,8 @@
 
 import type { NodeId } from '../world.ts';
 
-/** A shorter outage may be a busy machine or a garbage collection. */
-const OUTAGE_MS_MIN = 500;
+/** A busy machine or a garbage collection explains a shorter outage. A store that is slow anyway gets more time. */
+const OUTAGE_MS = { min: 500, max: 2000 };
 /** Where requests also fail without faults, a run of failures counts only if it is less likely than this. */
 const CHANCE_MAX = 1e-4;
 
@@ -12,8 +12,18 @@ export interface Outage {
   readonly from: number;
   readonly lengthMs: number;
   readonly failed: number;
+  /** A request that was sent after the first failure has failed, too. One stall does not explain that. */
+  readonly failedAgain: boolean;
   /** Requests that have waited unusually long, and still do. */
   readonly hanging: number;
+}
+
+interface Failures {
+  readonly from: number;
+  readonly firstEndedAt: number;
+  readonly until: number;
+  readonly count: number;
+  readonly again: boolean;
 }
 
 export class Sign {
@@ -24,7 +34,7 @@ export class Sign {
   /** When the latest request that succeeded was sent. */
   workedAt = Number.NEGATIVE_INFINITY;
   readonly #open = new Set<{ readonly at: number }>();
-  #failures: { readonly from: number; readonly until: number; readonly count: number } | null = null;
+  #failures: Failures | null = null;
   readonly #calm = { requests: 0, failed: 0, longestMs: 0 };
 
   constructor(node: NodeId, words: string) {
@@ -39,7 +49,7 @@ export class Sign {
 
   /** How long an outage must last to count. */
   get patienceMs(): number {
-    return Math.max(OUTAGE_MS_MIN, 2 * this.usualMs);
+    return Math.min(OUTAGE_MS.max, Math.max(OUTAGE_MS.min, 2 * this.usualMs));
   }
 
   /** Notes a request, and returns the function that notes its end. `isCalm` means that no fault has begun yet. */
@@ -58,7 +68,16 @@ export class Sign {
         this.successes++;
         this.workedAt = Math.max(this.workedAt, at);
         this.#failures = null;
-      } else if (at >= this.workedAt) this.#failures = { from, until: now, count: (this.#failures?.count ?? 0) + 1 };
+      } else if (at >= this.workedAt) {
+        const { firstEndedAt = now, count = 0, again = false } = this.#failures ?? {};
+        this.#failures = {
+          from,
+          firstEndedAt,
+          until: now,
+          count: count + 1,
+          again: again || (count > 0 && at >= firstEndedAt),
+        };
+      }
     };
   }
 
@@ -66,15 +85,21 @@ export class Sign {
   outage(now: number): Outage | null {
     const open = [...this.#open].map(({ at }) => at).filter((at) => at >= this.workedAt);
     if (this.successes === 0 || (open.length === 0 && this.#failures === null)) return null;
-    const { from: firstFailed = now, until = now, count: failed = 0 } = this.#failures ?? {};
+    const {
+      from: firstFailed = now,
+      until = now,
+      count: failed = 0,
+      again: failedAgain = false,
+    } = this.#failures ?? {};
     const from = Math.min(firstFailed, ...open);
     const hanging = open.filter((at) => now - at >= this.patienceMs / 2).length;
-    return { from, lengthMs: (hanging > 0 || failed === 0 ? now : until) - from, failed, hanging };
+    return { from, lengthMs: (hanging > 0 || failed === 0 ? now : until) - from, failed, failedAgain, hanging };
   }
 
   /** Whether an outage is unlike what happens without faults. */
-  isUnusual({ lengthMs, failed, hanging }: Outage): boolean {
+  isUnusual({ lengthMs, failed, failedAgain, hanging }: Outage): boolean {
+    if (hanging > 0 && lengthMs >= Math.max(OUTAGE_MS.max, 2 * this.patienceMs)) return true;
     const failedShare = this.#calm.failed / Math.max(1, this.#calm.requests);
-    return lengthMs >= this.patienceMs && (hanging > 0 || failedShare ** failed < CHANCE_MAX);
+    return lengthMs >= this.patienceMs && failedAgain && failedShare ** failed < CHANCE_MAX;
   }
 }

@@ -9,7 +9,7 @@ import type { Outage, Sign } from './sign.ts';
 /** A hook may return this long before it acts. */
 export const LATE_MS = 2000;
 /** A fault is held this long for its evidence: the longer time only while an outage is building up. */
-const WATCH_MS = { min: 500, max: 3000 };
+const WATCH_MS = { min: 500, max: 5000 };
 /** An outage that begins this close to the call began with it. */
 const PROMPT_MS = 250;
 /** A cluster may adapt to a partition. An outage with this many failures counts even if it ends. */
@@ -82,7 +82,9 @@ export class Watch {
     if (!this.isLooking(now)) return;
     const { node, ports, signs } = this.subject;
     const port = ports.filter((sign) => sign.node === node);
-    this.answered = this.#successes() - this.#answeredBefore;
+    // Answers that were already on their way say nothing.
+    if (this.subject.clients.some(({ workedAt }) => workedAt > this.returnedAt))
+      this.answered = this.#successes() - this.#answeredBefore;
     this.portWorked = port.some(({ workedAt }) => workedAt >= this.returnedAt + LATE_MS / 2);
     this.proof = this.#findProof(now, around);
     const isBrewing = this.#outages(
@@ -95,7 +97,7 @@ export class Watch {
 
   #findProof(now: number, around: Surroundings): Watch['proof'] {
     const { hook, node, ports, signs } = this.subject;
-    const silent = this.#outages(ports, now).filter((one) => one.failed > 0 || one.sign.isUnusual(one));
+    const silent = this.#outages(ports, now).filter((one) => one.failed > 0 || one.lengthMs >= 2 * one.sign.patienceMs);
     const own = silent.find(({ sign }) => sign.node === node);
     const other = silent.find(({ sign }) => this.#isBystander(sign, around));
     const isMiss = other && !own && this.portWorked && !around.wasDisturbed(other.sign.workedAt, other.from);
@@ -104,16 +106,16 @@ export class Watch {
       return {
         words: own.sign.words,
         from: own.from,
-        isFinal: own.failed > 0 || own.lengthMs >= 2 * own.sign.patienceMs,
+        isFinal: own.failed > 0,
       };
     // The target's clients may only be waiting for that node.
     if (other !== undefined) return null;
 
     for (const outage of this.#outages(signs, now)) {
-      const { sign, from, failed, hanging } = outage;
-      const isOneLateRequest = failed + hanging < 2 && from > this.returnedAt + PROMPT_MS;
-      if (isOneLateRequest || !sign.isUnusual(outage)) continue;
-      if (around.wasDisturbed(sign.workedAt, from + sign.patienceMs)) this.isAmbiguous = true;
+      const { sign, from, failed } = outage;
+      if (!sign.isUnusual(outage)) continue;
+      if (this.proof?.words === sign.words && this.proof.from === from && hook !== 'cut') return this.proof;
+      if (around.wasDisturbed(sign.workedAt, from + Math.min(outage.lengthMs, LATE_MS))) this.isAmbiguous = true;
       else return { words: sign.words, from, isFinal: hook === 'cut' && failed >= FAILURES_ENOUGH };
     }
     return null;

@@ -130,12 +130,25 @@ export class HookWitness implements Witness {
     const signs =
       reaches.length > 0
         ? reaches
-        : [...all.flatMap(({ operations, writes, reads }) => [operations, writes, reads]), ...this.#checks()];
+        : [
+            ...all.flatMap(({ operations, writes, reads }) => [operations, writes, reads]),
+            ...this.#checks(),
+            ...this.#leadersCutOff(links),
+          ];
     return { hook: 'cut', node: null, ports: [], signs, clients: all.map(({ operations }) => operations) };
   }
 
+  /** A leader also steps down some time after its followers have stopped, so none of them may have. */
+  #leadersCutOff(links: readonly DirectedLink[]): Sign[] {
+    if (this.#nodes.some((node) => this.#wasTarget(node, this.#signs.now() - STEADY_MS))) return [];
+    const isCutOff = (node: NodeId) => 2 * links.filter(({ from }) => from === node).length >= this.#nodes.length;
+    return this.#signs.probed.filter(({ node, probe }) => probe.isOfLeader && isCutOff(node));
+  }
+
   #checks(): Sign[] {
-    return this.#signs.probed.filter(({ probe }) => probe.portFor === undefined && probe.to === undefined);
+    return this.#signs.probed.filter(
+      ({ probe }) => probe.portFor === undefined && probe.to === undefined && !probe.isOfLeader,
+    );
   }
 
   #wasDisturbed(from: number, until: number, own?: Hook): boolean {

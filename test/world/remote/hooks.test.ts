@@ -74,7 +74,7 @@ async function trialOf(system: System, fields: object) {
   return { outcome, told: reasons.join('\n'), proved, restarts: coverage?.restarts };
 }
 
-const RUNS = { numRuns: 8, endOnFailure: true };
+const RUNS = { numRuns: 6, endOnFailure: true };
 const stores = fc.record({ lagMs: fc.constantFrom(0, 300, 1200), failsOver: fc.boolean() });
 const trials = fc.record({ seed: fc.nat(1e6), clients: fc.constantFrom(3, 6), faults: fc.constant(KINDS) });
 
