@@ -8,14 +8,31 @@ import type { FaultRecord } from '../history/trial-records.ts';
 import type { NodeId } from '../world/world.ts';
 import type { NemesisContext } from './fault.ts';
 import { type Nemesis, startNemesis } from './nemesis.ts';
-import { FAULTS } from './registry.ts';
 import type { ScheduledFault } from './schedule.ts';
 import { currentLeader } from './targets.ts';
 
-const LASTS_NS = 3000 * MS;
+/** Long enough for a hook that acts late, and then for a leader to step down. */
+const LASTS_NS = 5000 * MS;
 const LOOK_EVERY_NS = 100 * MS;
 /** A cluster that does not serve by then is left to the recovery phase. */
 const SERVICE_WAIT_NS = 15_000 * MS;
+
+const ONE_KILL = {
+  moment: 'elected',
+  patienceNs: 500 * MS,
+  order: 'none',
+  lagNs: 0,
+  strike: 'kill',
+  company: 0,
+  turn: 0,
+};
+/** The faults that use hooks, each with the parameters whose effect is easiest to see. */
+const PLAINEST = new Map<string, object>([
+  ['kill', { target: 'one' }],
+  ['pause', { target: 'one' }],
+  ['partition', { shape: 'one', mode: 'drop' }],
+  ['chase', { lookNs: 10 * MS, hops: [ONE_KILL] }],
+]);
 
 interface Phase {
   /** The one that is healed if the trial ends now. */
@@ -34,7 +51,7 @@ export class HookRetries {
     const kinds = context.world.witness === undefined ? [] : schedule.map(({ kind }) => kind);
     this.#context = context;
     this.#phase = phase;
-    this.#unproved = new Set(kinds.filter((kind) => FAULTS.get(kind)?.hook !== undefined));
+    this.#unproved = new Set(kinds.filter((kind) => PLAINEST.has(kind)));
     this.#nextIndex = schedule.length;
   }
 
@@ -61,7 +78,7 @@ export class HookRetries {
   #retry(kind: string, node: NodeId, done: () => void): void {
     const { nodes, clock } = this.#context.world;
     const order = [node, ...nodes.filter((other) => other !== node)];
-    const asked = kind === 'partition' ? { shape: 'one', mode: 'drop', order } : { target: 'one', order };
+    const asked = { ...PLAINEST.get(kind), order };
     const index = this.#nextIndex++;
     const fault = (record: FaultRecord): void => {
       this.#phase.record({ ...record, index });

@@ -1,10 +1,12 @@
 /** Where a user's hooks carry out a fault, the world's witness decides whether it took effect. */
 
 import type { Evidence, Hook, Witness } from '../world/world.ts';
+import { chase } from './chase.ts';
 import { type ActiveFault, type Fault, faultEffect } from './fault.ts';
 
 export function witnessed(fault: Fault, witness: Witness | undefined): Fault['begin'] {
-  if (witness === undefined) return fault.begin;
+  // A chase asks the witness about its strikes itself.
+  if (witness === undefined || fault === chase) return fault.begin;
   return fault.hook === undefined ? announced(fault, witness) : verified(fault, fault.hook, witness);
 }
 
