@@ -73,10 +73,19 @@ describe.each(OFFERED_MODELS)('with the model $name', ({ name, traits }) => {
       const before = await judged(history);
       const [anomaly] = before.anomalies;
       fc.pre(anomaly !== undefined);
-      // A loss also rests on the other final reads. A garbled refusal may have been a grant, which explains much.
+      // A lock's garbled answer may stand for a grant at any later time, which can explain the core.
+      const mayExplain = ({ f, index }: Operation): boolean =>
+        traits.needsOverlap && /acquire|release/.test(f) && index <= Math.max(...anomaly.core) + 1;
+      // A loss also rests on the other final reads.
       const outside = history
         .slice(0, isAbsence(anomaly) ? -3 : undefined)
-        .filter((one) => (!hasForms || canGarble(one)) && one.result !== false && !anomaly.core.includes(one.index));
+        .filter(
+          (one) =>
+            (!hasForms || canGarble(one)) &&
+            !mayExplain(one) &&
+            (hasForms || one.result !== false) &&
+            !anomaly.core.includes(one.index),
+        );
       fc.pre(outside.length > 0);
       const recorded = garbled(history, picked(outside, numbers), form);
       const verdict = await judged(recorded);
