@@ -2,6 +2,8 @@
 
 import { createHash } from 'node:crypto';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
+import { BUILT_IN } from '../../trial/spec/definitions.ts';
+import { workloadsFor } from '../../trial/spec/fitting.ts';
 import type { Tally } from '../tally.ts';
 import type { Hunted } from './hunted.ts';
 
@@ -21,4 +23,25 @@ export function targetKey(hunted: Hunted, bugs: readonly string[]): string {
   const settings = Object.entries(options).map(([name, value]) => `${name}=${value}`);
   const target = [system, settings.sort(), workload, model, expect, bugs.toSorted()];
   return createHash('sha256').update(JSON.stringify(target)).digest('hex');
+}
+
+/** The same target, without the settings that only state a default. An unknown name is left for planning to refuse. */
+export function withoutDefaults(hunted: Hunted): Hunted {
+  const { system = DEFAULT_SYSTEM, definitions = BUILT_IN, options = {} } = hunted;
+  const named = definitions.systems.get(system);
+  const parsed = named?.options.safeParse(options).data;
+  if (named === undefined || parsed === undefined) return hunted;
+  const isDefault = (name: string): boolean => {
+    const { [name]: _, ...others } = options;
+    return named.options.safeParse(others).data?.[name] === parsed[name];
+  };
+  const [usual = 'register'] = workloadsFor(named);
+  const unless = (value: string | undefined, byDefault: unknown) => (value === byDefault ? undefined : value);
+  return {
+    ...hunted,
+    options: Object.fromEntries(Object.entries(options).filter(([name]) => !isDefault(name))),
+    workload: unless(hunted.workload, usual),
+    model: unless(hunted.model, definitions.workloads.get(hunted.workload ?? usual)?.model),
+    expect: unless(hunted.expect, 'linearizable'),
+  };
 }

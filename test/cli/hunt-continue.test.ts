@@ -12,7 +12,7 @@ import { because } from '../../history/reasons/reason.ts';
 import { raiseNextSeed, readNextSeed } from '../../history/store/hunts.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import type { Hunters } from '../../series/hunt/hunters.ts';
-import { nextSeed, targetKey } from '../../series/hunt/next-seed.ts';
+import { nextSeed, targetKey, withoutDefaults } from '../../series/hunt/next-seed.ts';
 import { planHunt } from '../../series/hunt/processes/plan.ts';
 import { runSeeds } from '../../series/hunt/seeds.ts';
 import { withoutVerdict } from '../../series/summary.ts';
@@ -105,6 +105,13 @@ it('a seed that the budget cut short is not tried again', () => {
   expect(nextSeed(4, tally)).toBe(4);
   tally.stopped.push(9);
   expect(nextSeed(4, tally)).toBe(10);
+});
+
+it('a stated default is the same target', () => {
+  const keyOf = (more: object) => targetKey(withoutDefaults({ system: 'redis', ...more }), []);
+  const stated = { workload: 'register', model: 'cas-register', expect: 'linearizable', options: { wait: '0' } };
+  expect(keyOf(stated)).toBe(targetKey({ system: 'redis' }, []));
+  expect([keyOf({ workload: 'set' }), keyOf({ options: { wait: '1' } })]).not.toContain(keyOf({}));
 });
 
 it('a target is its system, options, workload, model, promise and bugs, however they are written', () => {
