@@ -14,6 +14,7 @@ import { BUILT_IN } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { saveJudged, storedVerdict } from '../trial/stored.ts';
 import { writeReport } from '../trial/trial-report.ts';
+import { violationBefore } from '../trial/verdict/abrupt-end.ts';
 import { traitsOf } from '../world/traits.ts';
 import { type RecordedTrial, summaryOf } from './summary.ts';
 
@@ -58,17 +59,18 @@ export function reasonForDeath(how: string, words = ''): Reason {
 }
 
 /**
- * Stores a trial as broken, unless it has ended already, and writes its report. Its history is not judged: a client that crashes may have
- * recorded anything.
+ * Stores a trial as broken, unless it has ended already, and writes its report. If its spec is given as `loaded`, a
+ * contradiction among the answers so far makes it a violation instead.
  */
-export function endAsBroken(store: Store, id: string, reason: Reason): RecordedTrial {
+export function endAsBroken(store: Store, id: string, reason: Reason, loaded?: CompleteSpec): RecordedTrial {
   const { state, spec } = store.getTrial(id);
   if (state !== 'finished') {
     const operations = [...store.readOperations(id)];
     const statistics = { ...countHistory(operations), concurrencyMax: 0, steps: 0, ms: 0 };
     const nothing = { anomalies: [], keys: [], statistics, ...reasoned([reason]) };
     const verdict: Verdict = { outcome: 'broken', valid: 'unknown', model: 'auto', ...nothing };
-    saveJudged(store, id, verdict, operations);
+    const violation = loaded && violationBefore(loaded, operations, reason);
+    saveJudged(store, id, violation ?? verdict, operations);
   }
   const trial = store.getTrial(id);
   const ran = { verdict: storedVerdict(trial), faults: store.readFaults(id), virtualNs: trial.durationNs ?? 0 };

@@ -17,7 +17,7 @@ export async function runStored(
   tell: (event: TrialEvent) => void,
 ): Promise<RecordedTrial> {
   let id = '';
-  const watch = watchUserCode(spec, (reason) => tell({ fatal: endAsBroken(settings.store, id, reason) }));
+  const watch = watchUserCode(spec, (reason) => tell({ fatal: endAsBroken(settings.store, id, reason, spec) }));
   const { verdict, durationNs, traceHash, marks, methods, ...stored } = await runTrial(spec, {
     ...settings,
     failFast,
