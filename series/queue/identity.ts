@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { partsOf } from '../../runtime/user-file.ts';
 import { wordsOf } from '../../systems/maelstrom/node-programs.ts';
 import { sourcesOf } from '../../trial/project/described-system.ts';
-import { CONFIG_FILE, projectRoot } from '../../trial/project/root.ts';
+import { configName, projectRoot } from '../../trial/project/root.ts';
 import { projectCommit, provenance } from '../../trial/provenance.ts';
 import type { GivenFile } from '../../trial/spec/definitions.ts';
 
@@ -54,7 +54,7 @@ export function differenceOf(sender: Identity, worker: Identity): string | null 
   const changed = names.filter((name) => Object.hasOwn(worker.files, name));
   if (changed.length > 0) return `these files differ from the sender's: ${changed.join(', ')}`;
   if (names.length > 0)
-    return `the worker's project lacks ${names.join(', ')}: name the system, workload and model in its ${CONFIG_FILE} or its flags`;
+    return `the worker's project lacks ${names.join(', ')}: name the system, workload and model in its ${configName()} or its flags`;
   if (sender.commit !== null && worker.commit !== null && sender.commit !== worker.commit)
     return `the worker's project is at commit ${worker.commit}, and the sender's at ${sender.commit}`;
   return null;
