@@ -152,7 +152,8 @@ function asText(trials: readonly ComparedTrial[], violations: string, page: stri
   ];
   const unexplained = trials.filter(({ outcome, answeredWrongly }) => outcome !== 'pass' && !answeredWrongly);
   const reasons = unexplained.map(({ system, sentence }) => `  ${systemWords(system)}: ${sentence}\n`);
-  return `${comparisonSentence(trials)}\n\n${tableLines(rows).join('\n')}\n${reasons.join('')}${violations}\n  page  ${page}\n`;
+  const table = tableLines(rows).join('\n');
+  return `${comparisonSentence(trials)}\n\n${table}\n${reasons.join('')}${violations}\n  page  ${page}\n`;
 }
 
 function asJson(trials: readonly ComparedTrial[], page: string, seed: number, workload: string): object {

@@ -226,7 +226,8 @@ export function asRow({ main, tally, finds: [find], kept: [stored] }: HuntResult
   const found = find === undefined ? missed : `seed ${find.seed}, ${shortened(describeFinding(find), 100)}`;
   const [first] = tally.finds.values();
   const after = first === undefined ? '' : `after ${duration(first.wallMs * 1e6)}: `;
-  const row = `${main.bugs.join(',').padEnd(ROW_INDENT)} ${after}${found} (${tally.finds.size} of ${plural(tally.trials, 'seed')})\n`;
+  const share = `${tally.finds.size} of ${plural(tally.trials, 'seed')}`;
+  const row = `${main.bugs.join(',').padEnd(ROW_INDENT)} ${after}${found} (${share})\n`;
   if (find === undefined) return row;
   const small = stored?.small ?? null;
   const size = small === null ? '' : `, ${describeSize(small.after)}${small.minimal ? '' : ' (shrinking ended early)'}`;
