@@ -22,7 +22,7 @@ export async function nearbyFailure(
   spec: CompleteSpec,
   oracle: Oracle,
   runner: Runner,
-  { parent, ...limits }: Pick<SeriesOptions, 'budgetMs' | 'signal'> & Pick<TallyOptions, 'parent'> = {},
+  { parent, ...limits }: Pick<SeriesOptions, 'signal'> & Pick<TallyOptions, 'parent'> = {},
 ): Promise<Nearby> {
   // A different order of events may need some of the operations that shrinking removed.
   const variants = [...new Set([spec.operations, null])].flatMap((operations) =>

@@ -62,9 +62,6 @@ export interface RepeatOptions {
   readonly onTry?: (so: { readonly tries: number; readonly same: number }) => void;
 }
 
-/** How long to search other seeds if the recorded seed no longer fails after a code change. */
-const NEARBY_MS = 10_000;
-
 /** Yields a spec until enough of its runs count. Runs that prove nothing are replaced, up to the same number. */
 export function* untilCounted(
   spec: CompleteSpec,
@@ -124,8 +121,8 @@ export async function repeat(
   };
   const again = await rerun({ ...spec, schedule, faults });
   if (again.sameTrace !== false || oracle === null || !['pass', 'vacuous'].includes(again.tally.outcome)) return again;
-  const { spec: variant, tally } = await nearbyFailure(spec, oracle, runner, { budgetMs: NEARBY_MS, signal, parent });
-  if (variant === null) return { ...again, tally: tally.trials === 0 && !tally.interrupted ? again.tally : tally };
+  const { spec: variant, tally } = await nearbyFailure(spec, oracle, runner, { signal, parent });
+  if (variant === null) return { ...again, tally };
   const nearby = { seed: variant.seed, operationsRestored: variant.operations !== spec.operations };
   return { ...(await rerun(variant)), sameTrace: false, nearby };
 }
