@@ -29,6 +29,9 @@ export const PROPERTIES = {
   },
 
   'a contradiction among answers is a violation'({ attempt, truth, exitCode }) {
+    // `repro` documents exit code 4 for a simulated trial that does not repeat.
+    const cannotRepeat = attempt.world === 'simulator' && attempt.flawedTrial !== null;
+    if (attempt.command.startsWith('repro') && cannotRepeat && exitCode === EXIT.broken) return null;
     // A loss from a g-set shows only in final reads, which another flaw may prevent.
     const trial = truth.trials.find(({ contradiction, workload }) => contradiction !== null && workload !== 'g-set');
     if (trial === undefined || !isSound(attempt) || exitCode === EXIT.violation || exitCode === EXIT.pass) return null;
@@ -52,6 +55,8 @@ export const PROPERTIES = {
     const { mistake } = run.attempt;
     // A hunt may pass without a fault that nobody asked for, if it says so. The next properties see to that.
     if (mistake === 'hooks-do-nothing' || !passed(run)) return null;
+    // A file may have fields of its own, so a warning is enough.
+    if (mistake === 'misspelt-field' && run.err.includes('"node"')) return null;
     return ALWAYS_MET.includes(mistake) || run.truth.notes.has('mistake made') ? `the mistake was ${mistake}` : null;
   },
 

@@ -107,5 +107,6 @@ export default defineSystem({
     hook(() => {
       cutLinks = links.map(({ from, to }) => `${from.id} ${to.id}`);
     }),
+  reaches: ({ from, to }) => !cutLinks.includes(`${from.id} ${to.id}`),
   faults: { jam },
 });

@@ -22,7 +22,7 @@ export function readTruth(folder: string): Truth {
   const textOf = (name: string): string => readFileSync(join(folder, JOURNAL, name), 'utf8');
   const names = readdirSync(join(folder, JOURNAL));
   const trials = names
-    .filter((name) => name !== NOTES)
+    .filter((name) => Number.isInteger(Number(name)))
     .map((name) => {
       const answers = entriesIn<Answer>(textOf(name));
       return { number: Number(name), workload: workloadIn(answers), answers: answers.length, ...proofsIn(answers) };

@@ -9,6 +9,7 @@ const fs: typeof import('node:fs') = createRequire(import.meta.url)('node:fs');
 
 export const JOURNAL = 'journal';
 export const NOTES = 'notes';
+const COUNTER = 'counter';
 
 export interface Request extends Invocation {
   /** The connection that sent it. A `defineNode` node is not told. */
@@ -41,9 +42,10 @@ export function note(text: Note): void {
   noted.add(text);
 }
 
-/** Numbers the trials from 1, across all processes. */
+/** Numbers the trials from 1, across all processes. The work is the same each time, so that a simulation repeats. */
 export function claimTrialNumber(): number {
-  for (let number = Math.max(1, fs.readdirSync(fileOf('')).length - 1); ; number++) {
+  fs.appendFileSync(fileOf(COUNTER), '.');
+  for (let number = fs.statSync(fileOf(COUNTER)).size; ; number++) {
     try {
       fs.writeFileSync(fileOf(number), '', { flag: 'wx' });
       return number;

@@ -13,7 +13,8 @@ export type Content =
 
 export type LogEntry =
   | { readonly started: true }
-  | { readonly trial: number }
+  /** Of fixed width, because the size of a write is part of a simulation's trace. */
+  | { readonly trial: string }
   /** `times` is how often the store really applied the change. */
   | { readonly id: string; readonly change: Request; readonly times: number };
 

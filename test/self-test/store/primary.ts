@@ -28,7 +28,7 @@ export class Primary {
   constructor(log: Log) {
     this.#log = log;
     for (const entry of log.recovered) {
-      if ('trial' in entry) this.#trial = entry.trial;
+      if ('trial' in entry) this.#trial = Number(entry.trial);
       if (!('change' in entry)) continue;
       this.#executed.add(entry.id);
       this.#change(entry.change, entry.times);
@@ -66,7 +66,7 @@ export class Primary {
   #trialNumber(): number {
     if (this.#trial === undefined) {
       this.#trial = claimTrialNumber();
-      this.#log.append({ trial: this.#trial });
+      this.#log.append({ trial: String(this.#trial).padStart(6, '0') });
     }
     return this.#trial;
   }
