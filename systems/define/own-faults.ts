@@ -16,8 +16,6 @@ import type { AnySystem, Cluster, FaultAccess, Node, OwnFault } from './system.t
 const STEP_MS = 60_000;
 /** Another fault may keep a heal from working for a while. */
 const HEAL_MS = 30_000;
-/** `evidence` may wait for an effect, and before the fault there is none. */
-const BASELINE_MS = 500;
 const RETRY_MS = 250;
 const EVIDENCE_CHARS_MAX = 1000;
 
@@ -28,29 +26,23 @@ export function ownFaults(
   observer: WorldObserver,
   folder: string,
 ): OwnFaults {
-  const control = async (action: 'kill' | 'restart', node: Node): Promise<boolean> => {
+  const control = (action: 'kill' | 'restart') => async (node: Node) => {
     const { crashes } = world;
     if (crashes === undefined) throw new Error('the system has no "kill" and "restart"');
-    const { served, reason, gone } = await new Promise<Evidence>((done) => crashes[action](node.id, done));
+    const { served, reason } = await new Promise<Evidence>((done) => crashes[action](node.id, done));
     if (served === false && reason !== undefined) throw new Error(`${node.id} ${reason}`);
-    return gone === true;
   };
-  /** What each fault's `evidence` said before the fault was first injected. */
-  const baselines = new Map<string, Attempt>();
   const inject = async (name: string, ids: readonly NodeId[], seed: number) => {
     const fault = system.faults?.[name] as OwnFault;
     const targets = cluster.nodes.filter(({ id }) => ids.includes(id));
     let drawn = 0;
-    let hasKilled = false;
     const access: FaultAccess = {
       ...cluster,
       targets,
       node: targets[0] as Node,
       draw: (limit) => below(draws(seed, 'own-fault')(drawn++), limit),
-      async kill(node) {
-        if (await control('kill', node)) hasKilled = true;
-      },
-      restart: async (node) => void (await control('restart', node)),
+      kill: control('kill'),
+      restart: control('restart'),
     };
     const checked = (result: Attempt): Attempt => {
       if (!isMistake(result.error)) return result;
@@ -58,7 +50,6 @@ export function ownFaults(
       observer.failure(because('fault-mistaken', { name, place, cause: messageOf(result.error) }), null);
       return result;
     };
-    if (!baselines.has(name)) baselines.set(name, await baselineOf(fault, access));
     const injected = checked(await attempt(() => fault.inject(access)));
     if (isNotDone(injected.error)) return null;
     return async () => {
@@ -66,13 +57,11 @@ export function ownFaults(
         'error' in injected
           ? { noEffect: `inject() failed: ${messageOf(injected.error)}` }
           : effectOf(checked(await attempt(() => fault.evidence(access, injected.value))));
-      const usesInjected = fault.evidence.length > 1 && injected.value !== undefined;
-      const baseline = hasKilled || usesInjected ? undefined : baselines.get(name);
       // A failed injection may have done half its work, so it is healed too.
       const healed = checked(await persist(() => fault.heal?.(access, injected.value)));
       if ('error' in healed && !isMistake(healed.error))
         observer.failure(because('heal-failed', { name, cause: messageOf(healed.error) }), null);
-      return baseline === undefined ? effect : unlessUnchanged(effect, effectOf(baseline));
+      return effect;
     };
   };
   return {
@@ -86,10 +75,10 @@ interface Attempt {
   readonly error?: unknown;
 }
 
-async function attempt(act: () => unknown, limitMs = STEP_MS): Promise<Attempt> {
+async function attempt(act: () => unknown): Promise<Attempt> {
   try {
     const result = Promise.resolve(act()).then((value) => (isResponse(value) ? bodyOf(value) : value));
-    return { value: await inTime(result, limitMs, `it did not end within ${limitMs / 1000} s`) };
+    return { value: await inTime(result, STEP_MS, `it did not end within ${STEP_MS / 1000} s`) };
   } catch (error) {
     return { error };
   }
@@ -109,17 +98,4 @@ function effectOf(result: Attempt): Effect {
     EVIDENCE_CHARS_MAX,
   );
   return result.value ? { observed, noEffect: null } : { noEffect: `evidence() returned ${inspect(result.value)}` };
-}
-
-/** It must neither use up the fault's draws nor touch a node. Errors are expected, since nothing was injected. */
-function baselineOf(fault: OwnFault, access: FaultAccess): Promise<Attempt> {
-  const tooEarly = () => Promise.reject(new Error('the fault has not begun'));
-  const lookOnly = { ...access, draw: () => 0, kill: tooEarly, restart: tooEarly };
-  return attempt(() => fault.evidence(lookOnly, undefined), BASELINE_MS);
-}
-
-function unlessUnchanged(effect: Effect, before: Effect): Effect {
-  if (effect.noEffect !== null || effect.observed !== before.observed) return effect;
-  const why = `evidence() returned ${effect.observed} before the fault, too. Let it return what the fault changes`;
-  return { unverified: true, noEffect: `Ordeal cannot tell whether inject() worked: ${why}` };
 }

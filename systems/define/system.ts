@@ -118,7 +118,7 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
     remove?(node: Node<O>, leaving: Node<O>): unknown;
     /** Hands the leadership to the node `to`. The fault `transfer` needs this and `status`. */
     transfer?(node: Node<O>, to: Node<O>): unknown;
-    /** Compacts the node's log, for the fault `compact`. Return the store's answer, which is the only evidence. */
+    /** Compacts the node's log, for the fault `compact`. */
     compact?(node: Node<O>): unknown;
   };
 
@@ -181,8 +181,7 @@ export interface OwnFault<O extends OptionDefaults = OptionDefaults> {
   /** Causes the fault. Throw `NotDone` to be called again a little later. */
   inject(fault: FaultAccess<O>): unknown;
   /**
-   * Called just before `heal`, with what `inject` returned. Returns what shows that the fault took effect, or a falsy
-   * value if it did not. It is also called before the first `inject`, and an unchanged result is no evidence.
+   * Called just before `heal`, with what `inject` returned. Returns what shows that the fault took effect, or a falsy value if it did not.
    */
   evidence(fault: FaultAccess<O>, injected: Untyped): unknown;
   /** Undoes the fault. Called again for up to 30 s if it throws. */

@@ -168,9 +168,7 @@ export class UserOperator implements Operator {
     const node = this.#node(id);
     switch (order.order) {
       case 'compact':
-        // No status shows a compaction.
-        if (!(await admin.compact?.(node)))
-          throw new Error("Ordeal cannot tell whether compact() worked: let it return the store's answer");
+        await admin.compact?.(node);
         return;
       case 'transfer':
         await admin.transfer?.(node, this.#node(order.to));

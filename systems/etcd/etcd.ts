@@ -84,7 +84,7 @@ export const etcd = defineSystem<typeof options>({
     },
     compact: async (node) => {
       const { header } = await statusOf(node);
-      return askGateway(node, 'kv/compaction', { revision: header.revision, physical: true });
+      await askGateway(node, 'kv/compaction', { revision: header.revision, physical: true });
     },
   },
 });

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { afterEach, expect, it, vi } from 'vitest';
 import type { Json } from '../../../history/operation.ts';
 import { MemoryRecorder } from '../../../history/store/memory-recorder.ts';
-import { NotDone, type OwnFault, type System } from '../../../systems/define/system.ts';
+import { NotDone, type System } from '../../../systems/define/system.ts';
 import { BUILT_IN, withSystem } from '../../../trial/spec/definitions.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { startSystem } from '../../../trial/start-system.ts';
@@ -121,29 +121,17 @@ it('reaches() shows the cut of a store that serves through it', async () => {
   expect(await outcomeOf({ reaches: () => false })).toBe('vacuous');
 });
 
-it("an own fault's evidence counts only if it was not there before", async () => {
-  let moves = 1;
-  const outcomeOf = async (move: OwnFault) =>
-    (await trialOf({ ...store().system, faults: { move } }, { faults: ['move'] })).outcome;
-  const hasMoved: OwnFault['evidence'] = (_, before) => moves !== before;
-  expect(await outcomeOf({ inject() {}, evidence: () => true })).toBe('vacuous');
-  expect(await outcomeOf({ inject() {}, evidence: hasMoved })).toBe('vacuous');
-  expect(await outcomeOf({ inject: () => moves++, evidence: hasMoved })).toBe('pass');
-  expect(await outcomeOf({ inject: () => moves++, evidence: () => moves })).toBe('pass');
-});
-
-it.each(['transfer', 'membership', 'compact'])('%s counts only if its hooks in "admin" do something', async (kind) => {
+it.each(['transfer', 'membership'])('%s counts only if its hooks in "admin" do something', async (kind) => {
   let leader = 'n1';
   const members = new Set(NODES);
   const status: System['status'] = ({ id }) => ({ role: id === leader ? 'leader' : 'follower', members: [...members] });
   const outcomeOf = async (admin: NonNullable<System['admin']>) =>
     (await trialOf({ ...store().system, status, admin }, { faults: [kind] })).outcome;
-  expect(await outcomeOf({ add() {}, remove() {}, transfer() {}, compact() {} })).toBe('vacuous');
+  expect(await outcomeOf({ add() {}, remove() {}, transfer() {} })).toBe('vacuous');
   const working: System['admin'] = {
     add: (_, { id }) => members.add(id),
     remove: (_, { id }) => members.delete(id),
     transfer: (_, { id }) => void after(1000).then(() => (leader = id)),
-    compact: () => 'OK',
   };
   expect(await outcomeOf(working)).toBe('pass');
 });
