@@ -4,7 +4,6 @@
  * the order of a Map, a Set or an object's fields counts: a model may depend on it.
  */
 
-import { types } from 'node:util';
 import { isPlain } from './value.ts';
 
 /** Matches the source of a class that has private fields, also if they were compiled to a WeakMap. */
@@ -68,11 +67,13 @@ export class StateTexts {
 
   /** What an instance holds besides its fields; null if that cannot be read. */
   #contents(value: object): string | null {
-    if (types.isMap(value) || types.isSet(value)) return this.#list([...(value as Iterable<unknown>)]);
-    if (types.isDate(value)) return `[${value.getTime()}]`;
-    if (types.isRegExp(value)) return this.#list([String(value)]);
-    if (types.isAnyArrayBuffer(value)) return `[${new Uint8Array(value)}]`;
-    return Array.isArray(value) || Object.prototype.toString.call(value) === '[object Object]' ? '' : null;
+    // Unlike instanceof, the tag also holds for values from another realm, such as a test runner's sandbox.
+    const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);
+    if (tag === 'Map' || tag === 'Set') return this.#list([...(value as Iterable<unknown>)]);
+    if (tag === 'Date') return `[${(value as Date).getTime()}]`;
+    if (tag === 'RegExp') return this.#list([String(value)]);
+    if (tag === 'ArrayBuffer' || tag === 'SharedArrayBuffer') return `[${new Uint8Array(value as ArrayBuffer)}]`;
+    return Array.isArray(value) || tag === 'Object' ? '' : null;
   }
 
   #list(items: readonly unknown[]): string {

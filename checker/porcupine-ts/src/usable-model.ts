@@ -4,10 +4,9 @@
  * invalid return values.
  */
 
-import { inspect } from 'node:util';
 import { describeState, type GivenModel, type Model, type ModelByEquality, type Partition, VETTED } from './model.ts';
 import { StateTexts } from './state-text.ts';
-import { nonJsonIn } from './value.ts';
+import { isPlain, nonJsonIn } from './value.ts';
 
 /**
  * @returns the model, with `key` added if missing and with functions that throw on invalid return values
@@ -38,8 +37,19 @@ export const usableModel = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O>
   };
 };
 
-export const shown = (value: unknown): string =>
-  inspect(value, { compact: true, breakLength: Number.POSITIVE_INFINITY }).slice(0, 200);
+/** A value for a message. Node's `inspect` would tie the search to Node. */
+export function shown(value: unknown, depth = 3): string {
+  if (typeof value === 'string') return `'${value.slice(0, 200)}'`;
+  if (typeof value === 'function') return 'a function';
+  if (typeof value !== 'object' || value === null || value instanceof Error) return String(value);
+  if (depth === 0) return '…';
+  const isList = Array.isArray(value);
+  if (!isList && !isPlain(value)) return `${value.constructor?.name} {…}`;
+  const parts = Object.entries(value)
+    .slice(0, 10)
+    .map(([name, part]) => `${isList ? '' : `${name}: `}${shown(part, depth - 1)}`);
+  return (isList ? `[ ${parts.join(', ')} ]` : `{ ${parts.join(', ')} }`).slice(0, 200);
+}
 
 const isPromise = (value: unknown): boolean =>
   typeof value === 'object' && value !== null && typeof (value as { then?: unknown }).then === 'function';
