@@ -176,7 +176,7 @@ describe('the line of facts', () => {
         const all = NODES.flatMap((a) => NODES.filter((b) => a !== b).map((b) => `${a}>${b}`));
         const side = (node: string): number => groups[NODES.indexOf(node)] ?? 0;
         const links = all.filter((link) => side(link.slice(0, 2)) !== side(link.slice(3)));
-        const data = trialOfHistory('t', [], { anomalies: [] } as never, {}, []);
+        const data = trialOfHistory('t', [], { reasons: [], anomalies: [] } as never, {}, []);
         const of = (blocked: readonly string[]): readonly (readonly string[])[] | null =>
           sidesAt({ ...data, faults: [partition(0, null, blocked)], trial: { ...data.trial, nodes: NODES } }, 1)
             ?.sides ?? null;
