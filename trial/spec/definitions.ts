@@ -134,7 +134,14 @@ function adapted(name: string, written: AnySystem | NodeDefinition, folder: stri
 }
 
 export function withWorkload(definitions: Definitions, name: string, workload: Workload): Definitions {
-  requireValid('workload', name, workload, workload.judge ? {} : { model: 'auto' });
+  // Unlike a file, an object may have a judge beside the model that it has copied from another workload.
+  const hasBoth = workload.model !== undefined && workload.judge !== undefined;
+  requireValid(
+    'workload',
+    name,
+    hasBoth ? { ...fieldsOf('workload', workload), model: undefined } : workload,
+    workload.judge ? {} : { model: 'auto' },
+  );
   const known = knownWorkload(name, checkedWorkload(workload));
   return { ...definitions, workloads: added(definitions.workloads, name, known) };
 }
