@@ -9,8 +9,10 @@ type Excuse = (trial: TrialSummary, reason: Reason) => boolean;
 
 const mostSucceeded: Excuse = ({ ok, operations }) => ok > operations / 2;
 const anySucceeded: Excuse = ({ ok, operations }) => ok > 0 || operations === 0;
+/** The methods that stand in for a kind of operation. No other phase tries a compare-and-set, which may be refused. */
+const STAND_INS: { readonly [kind: string]: string } = { cas: 'write', 'read-only txn': 'txn' };
 const succeededInAnotherPhase: Excuse = ({ methods }, { data: { name } }) =>
-  methods?.succeeded.includes(String(name)) ?? false;
+  methods?.succeeded.some((method) => method === name || method === STAND_INS[String(name)]) ?? false;
 
 /**
  * The rerun of a failure may be too small to pass, and still show that the failure is gone. These are the reasons for
