@@ -3,8 +3,9 @@ import { COMMAND } from '../cli/command.ts';
 import { lacksPtrace } from '../needs.ts';
 import { briefly, caseOfSeed, describeFailures, shrink, tryCase } from './search.ts';
 
-const SEEDS = 12;
-const FIRST_SEED = 1 + SEEDS * (Number(process.env.ORDEAL_TEST_SEED ?? 1) - 1);
+/** About a minute. */
+const SEEDS = 6;
+const FIRST_SEED = SEEDS * Number(process.env.ORDEAL_TEST_SEED ?? 1);
 const SHRINK_BUDGET_MS = 30_000;
 
 describe.skipIf(await lacksPtrace())("Ordeal agrees with the store's own journal", () => {
