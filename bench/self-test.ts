@@ -9,6 +9,8 @@ import { EXIT_USAGE } from '../history/outcome.ts';
 import { COMMAND } from '../test/cli/command.ts';
 import { speedUpProcesses } from '../test/environment.ts';
 import { type Case, PLAIN } from '../test/self-test/case.ts';
+import { fitted } from '../test/self-test/draw-case.ts';
+import { parseFields } from '../test/self-test/parse-fields.ts';
 import { shouldPass } from '../test/self-test/properties.ts';
 import { briefly, caseOfSeed, describeFailures, shrink, type Tried, tryCase } from '../test/self-test/search.ts';
 import { durationFlag, integerFlag } from '../trial/spec/flag-values.ts';
@@ -46,11 +48,7 @@ const flags = new Command('npx tsx bench/self-test.ts')
 
 function fieldsFlag(text: string): Partial<Case> {
   try {
-    const fields = JSON.parse(text);
-    const unknown = Object.keys(fields).find((name) => !(name in PLAIN));
-    if (unknown !== undefined)
-      throw new Error(`unknown field "${unknown}"; available: ${Object.keys(PLAIN).join(', ')}`);
-    return fields;
+    return parseFields(text);
   } catch (error) {
     throw new InvalidArgumentError((error as Error).message);
   }
@@ -117,7 +115,7 @@ if (flags.case === undefined) {
   const waiting = seeds();
   await Promise.all(Array.from({ length: flags.jobs }, () => work(waiting)));
 } else {
-  const tried = await tryAndCount('case', { ...PLAIN, ...flags.case });
+  const tried = await tryAndCount('case', fitted({ ...PLAIN, ...flags.case }));
   if (tried.failures.length > 0) console.log(describeFailures(ordeal, tried));
 }
 console.log(`

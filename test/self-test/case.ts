@@ -61,6 +61,8 @@ export const MISTAKES = {
   'model-hides-its-state': DESCRIPTIONS,
   'hooks-do-nothing': ['hooks'],
   'hooks-throw': ['hooks'],
+  'hooks-never-heal': ['hooks'],
+  'hooks-hit-first-node': ['hooks'],
   'disk-gets-text': ['defineNode'],
   'disk-gets-object': ['defineNode'],
   'timer-arguments-swapped': ['defineNode'],

@@ -49,12 +49,12 @@ export const cases: fc.Arbitrary<Case> = fc
     faults: sometimes<Fault[] | null>(50, fc.option(oneOrTwoOf(FAULTS)), []),
     trials: oneOf([1, 2, 3]),
     nodes: oneOf([1, 1, 2, 3]),
-    mistake: sometimes(20, oneOf(Object.keys(MISTAKES) as Mistake[]), null),
+    mistake: sometimes(25, oneOf(Object.keys(MISTAKES) as Mistake[]), null),
     quirks: sometimes(50, oneOrTwoOf(QUIRKS), []),
     flaws: sometimes(55, oneOrTwoOf(FLAWS), []),
     flawedTrial: sometimes(50, oneOf([1, 1, 2, 3]), null),
     flawedAfter: oneOf([10, 0, 40]),
-    description: oneOf(DESCRIPTIONS),
+    description: oneOf([...DESCRIPTIONS, 'defineNode']),
     world: oneOf([null, 'simulator', 'simulator', 'processes']),
     workload: sometimes(60, oneOf(WORKLOADS), 'register'),
     alsoOffers: sometimes(40, oneOf(['set', 'counter', 'queue', 'log', 'kv', 'unique-ids']), null),
@@ -68,8 +68,8 @@ export const cases: fc.Arbitrary<Case> = fc
   })
   .map(fitted);
 
-function fitted(drawn: Case): Case {
-  return [withRoomForMistake, fitToDescription, fitWorkload, fitFlaws, fitToCommand].reduce(
+export function fitted(drawn: Case): Case {
+  return [withRoomForMistake, fitToDescription, fitWorkload, fitToCommand, fitFlaws].reduce(
     (one, adjust) => adjust(one),
     drawn,
   );
@@ -80,14 +80,16 @@ function withRoomForMistake(drawn: Case): Case {
   const { mistake } = drawn;
   if (mistake === null) return drawn;
   const possible: readonly Description[] = MISTAKES[mistake];
-  const description = possible[DESCRIPTIONS.indexOf(drawn.description) % possible.length] as Description;
+  const substitute = possible[DESCRIPTIONS.indexOf(drawn.description) % possible.length] as Description;
+  const description = possible.includes(drawn.description) ? drawn.description : substitute;
   const one: Case = { ...drawn, description, flaws: [], breaksInvariant: false, alsoOffers: null, otherSpelling: null };
   if (mistake.startsWith('model-')) return { ...one, workload: 'register', model: one.model ?? 'list' };
   // Only a built-in model knows the form of a result, and an ID may have any form.
   if (mistake.startsWith('client-'))
     return { ...one, model: null, workload: one.workload === 'unique-ids' ? 'register' : one.workload };
   if (mistake.startsWith('invariant-')) return { ...one, invariant: 'text' };
-  if (mistake.startsWith('hooks-') && one.faults?.length === 0) return { ...one, faults: ['pause'] };
+  if (mistake.startsWith('hooks-'))
+    return { ...one, faults: one.faults?.length === 0 ? ['pause'] : one.faults, nodes: Math.max(2, one.nodes) };
   if (mistake.startsWith('disk-') && one.faults?.length === 0) return { ...one, faults: ['kill'] };
   if (mistake.includes('config'))
     return { ...one, spelling: { ...one.spelling, inConfig: SETTINGS, isRedundant: false } };
@@ -132,7 +134,16 @@ function fitWorkload(drawn: Case): Case {
 function fitFlaws(drawn: Case): Case {
   if (drawn.flaws.length === 0) return { ...drawn, flawedTrial: null, flawedAfter: PLAIN.flawedAfter };
   const needsKills = drawn.flaws.includes('forgets-on-restart') && drawn.faults?.length === 0;
-  return needsKills ? { ...drawn, faults: ['kill'] } : drawn;
+  const flawedTrial = drawn.flawedTrial && Math.min(drawn.flawedTrial, trialsAtMost(drawn));
+  return { ...drawn, flawedTrial, faults: needsKills ? ['kill'] : drawn.faults };
+}
+
+/** A flaw in a trial that never runs would waste the case. Simulations and hunts add trials of their own. */
+function trialsAtMost({ command, world, trials }: Case): number {
+  if (world === 'simulator' || command === 'hunt') return Number.POSITIVE_INFINITY;
+  if (command === 'run' || command === 'run-spec') return 1;
+  if (command === 'compare') return 2;
+  return command === 'repro-spec' ? trials + 1 : trials;
 }
 
 function fitToCommand(drawn: Case): Case {

@@ -8,6 +8,9 @@ import { EXIT, type Run } from './run-case.ts';
 /** Ordeal meets these before any code of the user's runs, so they are in no journal. */
 const ALWAYS_MET: readonly (Mistake | null)[] = ['two-configs', 'misspelt-field', 'missing-program'];
 
+/** These spoil only some faults. The properties about faults decide whether a pass claims too much. */
+const MAY_PASS: readonly (Mistake | null)[] = ['hooks-do-nothing', 'hooks-hit-first-node', 'hooks-never-heal'];
+
 const passed = ({ exitCode }: Run): boolean => exitCode === EXIT.pass;
 const behaved = ({ truth }: Run): boolean => !truth.notes.has('misbehaved') && !truth.notes.has('invariant broken');
 
@@ -53,8 +56,7 @@ export const PROPERTIES = {
 
   "a user's mistake is never passed"(run) {
     const { mistake } = run.attempt;
-    // A hunt may pass without a fault that nobody asked for, if it says so. The next properties see to that.
-    if (mistake === 'hooks-do-nothing' || !passed(run)) return null;
+    if (MAY_PASS.includes(mistake) || !passed(run)) return null;
     // A file may have fields of its own, so a warning is enough.
     if (mistake === 'misspelt-field' && run.err.includes('"node"')) return null;
     return ALWAYS_MET.includes(mistake) || run.truth.notes.has('mistake made') ? `the mistake was ${mistake}` : null;

@@ -20,7 +20,7 @@ export const programOf = ({ mistake }: Case, file: string): string[] => [
 
 /** Saves the wait for a store that will never recover. A sound case keeps the default. */
 export const recoveryMsOf = ({ flaws, mistake }: Case): number | undefined =>
-  flaws.length > 0 || mistake?.startsWith('client-') ? 2000 : undefined;
+  flaws.length > 0 || mistake?.startsWith('client-') || mistake === 'hooks-never-heal' ? 2000 : undefined;
 
 export function recoveryField(one: Case): { readonly recoveryMs?: number } {
   const recoveryMs = recoveryMsOf(one);

@@ -91,6 +91,10 @@ function hook(act: () => void): void {
   if (!makes('hooks-do-nothing')) act();
 }
 
+const healingHook = (act: () => void): void => hook(() => makes('hooks-never-heal') || act());
+
+const targetFor = ({ id }: Node): Server => serverOf({ id: id !== 'n1' && makes('hooks-hit-first-node') ? 'n1' : id });
+
 export default defineSystem({
   ...plainFields(thisCase),
   ...recoveryField(thisCase),
@@ -99,13 +103,15 @@ export default defineSystem({
     for (const server of servers) server.wipe();
   },
   client,
-  kill: (node) => hook(() => serverOf(node).kill()),
-  restart: (node) => hook(() => serverOf(node).start()),
-  pause: (node) => hook(() => serverOf(node).pause()),
-  resume: (node) => hook(() => serverOf(node).resume()),
+  kill: (node) => hook(() => targetFor(node).kill()),
+  restart: (node) => healingHook(() => targetFor(node).start()),
+  pause: (node) => hook(() => targetFor(node).pause()),
+  resume: (node) => healingHook(() => targetFor(node).resume()),
   cut: (links) =>
     hook(() => {
-      cutLinks = links.map(({ from, to }) => `${from.id} ${to.id}`);
+      const wanted = links.map(({ from, to }) => `${from.id} ${to.id}`);
+      const staysCut = (link: string): boolean => !wanted.includes(link) && makes('hooks-never-heal');
+      cutLinks = [...wanted, ...cutLinks.filter(staysCut)];
     }),
   reaches: ({ from, to }) => !cutLinks.includes(`${from.id} ${to.id}`),
   faults: { jam },

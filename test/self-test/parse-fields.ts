@@ -1,0 +1,55 @@
+/** Reads the fields of a case as somebody has typed them. A misspelt flaw would otherwise make a correct store. */
+
+import { z } from 'zod';
+import {
+  type Case,
+  COMMANDS,
+  DESCRIPTIONS,
+  FAULTS,
+  FLAWS,
+  INVARIANT_STYLES,
+  MISTAKES,
+  MODEL_STATES,
+  QUIRKS,
+  SETTINGS,
+  SWITCHES,
+  WORKLOADS,
+} from './case.ts';
+
+const count = z.int().min(1);
+const spelling = z.strictObject({
+  inConfig: z.enum(SETTINGS).array(),
+  isRedundant: z.boolean(),
+  threads: count,
+  configFile: z.enum(['ordeal.yaml', 'ordeal.yml']),
+});
+
+const FIELDS: Record<keyof Case, z.ZodType> = {
+  nodes: count,
+  quirks: z.enum(QUIRKS).array(),
+  flaws: z.enum(FLAWS).array(),
+  flawedTrial: count.nullable(),
+  flawedAfter: z.int().min(0),
+  description: z.enum(DESCRIPTIONS),
+  workload: z.enum(WORKLOADS),
+  alsoOffers: z.enum(WORKLOADS).nullable(),
+  model: z.enum(MODEL_STATES).nullable(),
+  invariant: z.enum(INVARIANT_STYLES).nullable(),
+  breaksInvariant: z.boolean(),
+  expect: z.enum(['sequential', 'read-your-writes']).nullable(),
+  mistake: z.enum(Object.keys(MISTAKES)).nullable(),
+  command: z.enum(COMMANDS),
+  world: z.enum(['simulator', 'processes']).nullable(),
+  faults: z.enum(FAULTS).array().nullable(),
+  seed: count,
+  trials: count,
+  switches: z.enum(SWITCHES).array(),
+  spelling,
+  otherSpelling: spelling.nullable(),
+};
+
+export function parseFields(json: string): Partial<Case> {
+  const { data, error } = z.strictObject(FIELDS).partial().safeParse(JSON.parse(json));
+  if (error === undefined) return data as Partial<Case>;
+  throw new Error(`\n${z.prettifyError(error)}\nThe fields are: ${Object.keys(FIELDS).join(', ')}`);
+}
