@@ -61,8 +61,7 @@ export async function simulateTrial(spec: CompleteSpec, options: SimulateOptions
   // A shrunk trial asks only whether its own operations still fail.
   const isShrunk = spec.operations !== null || spec.idle;
   if (preflight?.failed === undefined || isShrunk || trial.verdict.outcome === 'violation') return trial;
-  const failed = await concluded(await runPreflight(preflight.failed, { details: options.details !== false }));
-  return { ...failed, traceHash: trial.traceHash, events: trial.events, marks: trial.marks };
+  return { ...preflight.failed, traceHash: trial.traceHash, events: trial.events, marks: trial.marks };
 }
 
 type Ran = Awaited<ReturnType<typeof simulateOnce>>;
@@ -135,8 +134,8 @@ async function simulateOnce(spec: CompleteSpec, options: SimulateOptions, guard:
 interface SimulatedPreflight {
   /** Undefined if a node crashed. */
   readonly result: Preflight | undefined;
-  /** Its spec, if it had a violation or a malformed answer. A trial without a violation then reports the preflight. */
-  readonly failed?: CompleteSpec;
+  /** Set if it had a violation or a malformed answer. A trial without a violation then reports the preflight. */
+  readonly failed?: Simulated;
 }
 
 const preflights = new WeakMap<Definitions, Map<string, Promise<SimulatedPreflight>>>();
@@ -154,30 +153,37 @@ function preflightOf(spec: CompleteSpec): Promise<SimulatedPreflight> {
   return result;
 }
 
-const runPreflight = (spec: CompleteSpec, options: SimulateOptions): Promise<Ran> =>
-  pastStandstills(spec, options, async () => (driver) => driver.startPreflightOnly());
-
 async function simulatePreflight(spec: CompleteSpec): Promise<SimulatedPreflight> {
-  const run = (options: SimulateOptions = {}) => runPreflight(spec, { ...options, details: false });
-  const { drive, verdict } = await concluded(await (systemOf(spec).runsPrograms ? probed(spec, run) : run()));
-  const { service, misunderstanding } = drive ?? {};
+  const run = (options: SimulateOptions = {}) =>
+    pastStandstills(spec, options, async () => (driver) => driver.startPreflightOnly());
+  const trial = systemOf(spec).runsPrograms ? await probed(spec, run) : await concluded(await run());
+  const { service, misunderstanding } = trial.drive ?? {};
   if (misunderstanding !== undefined) return { result: { misunderstanding } };
-  const hasFailed = verdict.outcome === 'violation' || hasReason(verdict, 'answer-malformed');
-  return { result: service && { service }, ...(hasFailed && { failed: spec }) };
+  return { result: service && { service }, ...(hasFailed(trial) && { failed: trial }) };
 }
 
-/** Runs ordinary programs twice. Throws the reason if the simulator cannot run them, or if the runs differ. */
-async function probed(spec: CompleteSpec, run: (options: SimulateOptions) => Promise<Ran>): Promise<Ran> {
-  const [first, second]: [TraceEvent[], TraceEvent[]] = [[], []];
-  const ran = await run({ trace: (event) => first.push(event) });
-  const { running } = ran;
-  const refusal = running.failures.find(({ reason }) => ['program-unfit', 'program-ran-away'].includes(reason.code));
+const hasFailed = ({ verdict }: Simulated): boolean =>
+  verdict.outcome === 'violation' || hasReason(verdict, 'answer-malformed');
+
+/**
+ * Runs ordinary programs twice, and returns a run that failed if there is one. Throws the reason if the simulator cannot
+ * run them, or if two runs without a failure differ.
+ */
+async function probed(spec: CompleteSpec, run: (options: SimulateOptions) => Promise<Ran>): Promise<Simulated> {
+  const traces: [TraceEvent[], TraceEvent[]] = [[], []];
+  const ran = await run({ trace: (event) => traces[0].push(event) });
+  const { failures } = ran.running;
+  const refusal = failures.find(({ reason }) => ['program-unfit', 'program-ran-away'].includes(reason.code));
   if (refusal !== undefined) throw new ReasonError(refusal.reason);
-  if (running.failures.length > 0) return ran;
-  await run({ trace: (event) => second.push(event) });
-  const difference = firstDifference(first, second, nodesOf(spec));
+  const first = await concluded(ran);
+  if (failures.length > 0 || hasFailed(first)) return first;
+  const again = await run({ trace: (event) => traces[1].push(event) });
+  const second = await concluded(again);
+  // A crash in the second run alone may come from what the first has left behind.
+  if (again.running.failures.length === 0 && hasFailed(second)) return second;
+  const difference = firstDifference(...traces, nodesOf(spec));
   if (difference !== null) throw new ReasonError(because('program-unrepeatable', { difference }));
-  return ran;
+  return first;
 }
 
 /** Records only the data needed for a verdict. */
