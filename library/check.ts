@@ -10,6 +10,7 @@ import type { Verdict } from '../checker/verdict.ts';
 import { renderReport } from '../reports/trial/report.ts';
 import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
 import { trialOfHistory } from '../reports/trial/trial-data.ts';
+import { unknownName } from '../trial/input-error.ts';
 import { provenance } from '../trial/provenance.ts';
 import { expectationsIn } from '../trial/spec/expect.ts';
 import { OrdealError } from './failure.ts';
@@ -31,6 +32,8 @@ export interface CheckOptions {
   readonly reports?: string;
 }
 
+const OPTIONS: readonly (keyof CheckOptions)[] = ['expect', 'cutShort', 'timeMs', 'reports'];
+
 export type { ListedOperation };
 
 /**
@@ -40,10 +43,12 @@ export type { ListedOperation };
 export async function check(
   history: object | readonly ListedOperation[],
   model: string | Model | Judge = 'auto',
-  { expect, cutShort, timeMs = 60_000, reports = 'ordeal-data/reports' }: CheckOptions = {},
+  { expect, cutShort, timeMs = 60_000, reports = 'ordeal-data/reports', ...others }: CheckOptions = {},
 ): Promise<Verdict> {
   if (typeof model !== 'string' && typeof model !== 'function' && typeof model?.step !== 'function')
     throw new TypeError('the second argument of check() is a model, by name or with init and step; options come third');
+  for (const name of Object.keys(others))
+    console.warn(`ordeal: check() ignores the ${unknownName('option', name, OPTIONS)}`);
   const chosen = typeof model === 'string' ? model : ownModel(model.name || 'your model', model);
   const options = {
     model: chosen,

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   check,
   checkFiles,
@@ -182,4 +182,11 @@ it.each<[string, unknown[]]>([
   const error = await check(...(given as Parameters<typeof check>)).catch((thrown) => thrown);
   expect(error).not.toBeInstanceOf(OrdealError);
   expect(error.message).toContain(message);
+});
+
+it('warns of an option that it does not know', async () => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  await check(FINE, 'auto', { expects: 'sequential' } as object);
+  expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('"expects" (did you mean "expect"?)'));
 });
