@@ -114,6 +114,8 @@ export const SENTENCES = {
   'ended-early': () => 'the trial was ended before its time',
   'recovery-refused': ({ failure }: Texts<'name' | 'failure'>) =>
     `after the faults, ${failure}, so recovery is not proved; if that refusal is correct, let the client return false instead`,
+  'healing-unproved': ({ name, subject, failure }: Texts<'name' | 'subject' | 'failure'>) =>
+    `after the faults, ${failure}. No ${subject} was seen to come back, so try ${name} by hand: if it works, the store does not recover`,
   'damage-stopped-service': ({ damage, failure }: Texts<'damage' | 'failure'>) =>
     `"flip" damaged ${damage}, and nothing shows that the other nodes can serve without it: ${failure}`,
   'final-read-failed': ({ failure }: Texts<'failure'>) =>

@@ -12,7 +12,7 @@ import type { Elections, RunningSystem } from '../../systems/running-system.ts';
 import { WorkloadRun } from '../../workload/run.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { traitsOf } from '../../world/traits.ts';
-import type { NodeId } from '../../world/world.ts';
+import type { Hook, NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { Clients, type DriverRecorder, type Trial } from './clients.ts';
@@ -71,6 +71,8 @@ export interface DriveResult {
   readonly outage?: Outage;
   /** What the nodes that did not serve showed when they were asked in other ways. */
   readonly examined?: readonly string[];
+  /** The store did not recover, but nothing shows that the faults of this hook were ever undone. */
+  readonly neverUndone?: Hook | null;
   /** The nodes whose files the fault `flip` damaged. */
   readonly damaged?: readonly DamagedNode[];
   readonly finalReads?: FinalReads;
@@ -203,6 +205,8 @@ export class Driver {
     if (!result.abandoned && !spec.idle) yield* this.#recoverAndRead();
     const silent = result.outage?.nodes ?? (result.finalReads?.unreadable && this.#members());
     if (silent && system.examine) result.examined = yield* until((done) => system.examine?.(silent, done));
+    const { witness } = system.world;
+    if (silent && witness) result.neverUndone = yield* until((done) => witness.neverUndone(done));
   }
 
   /** As late as possible, because the nodes may not have reported their roles yet. */

@@ -76,6 +76,7 @@ const PRECEDENCE: readonly Rule[] = [
   ['untrusted', misunderstood],
   ['broken', ({ failures }) => failures.length > 0 && failures.map(({ reason }) => reason)],
   ['broken', ({ drive, spec }) => drive?.neverServed && traitsOf(spec).startsCalm && [because('never-served')]],
+  ['broken', ({ doubt }) => doubt?.code === 'healing-unproved' && [doubt]],
   ['broken', ({ judged }) => judged.outcome === 'broken' && []],
   // The cluster served only after the world's own faults had stopped.
   ['vacuous', ({ drive }) => drive?.neverServed && [because('start-too-harsh')]],

@@ -18,14 +18,26 @@ export interface PhaseFindings {
   readonly doubt?: Reason;
 }
 
-/** A node may refuse damaged files. That the others then cannot serve is the store's fault only if they are known to hold the data too. */
+/** For each of a running cluster's hooks, the call that ends its fault, and what that should bring back. */
+const UNDOING = {
+  kill: { name: 'restart()', subject: 'killed node' },
+  pause: { name: 'resume()', subject: 'paused node' },
+  cut: { name: 'cut([])', subject: 'cut link' },
+};
+
+/**
+ * The store is accused only once the faults are known to be over. A node may also refuse damaged files. That the others
+ * then cannot serve is the store's fault only if they are known to hold the data too.
+ */
 export function phaseFindings(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
   const findings = lackOfService(spec, drive);
   const { anomaly } = findings;
-  const { damaged = [], service = new Map<string, number>() } = drive;
-  if (anomaly === undefined || damaged.length === 0) return findings;
-  const damage = oneLine(listed(damaged.map(({ node, how }) => `${node} (${how})`)));
+  const { neverUndone, damaged = [], service = new Map<string, number>() } = drive;
+  if (anomaly === undefined) return findings;
   const failure = String(anomaly.facts.summary);
+  if (neverUndone) return { doubt: because('healing-unproved', { ...UNDOING[neverUndone], failure }) };
+  if (damaged.length === 0) return findings;
+  const damage = oneLine(listed(damaged.map(({ node, how }) => `${node} (${how})`)));
   // Damaged nodes are not probed. Where only the leader serves, a damaged node that runs may be that leader.
   const mayLead =
     damaged.some(({ isRunning }) => isRunning) && Math.min(...service.values()) < clientNodesOf(spec).length;

@@ -16,7 +16,7 @@ export function hookEffect(hook: Hook, watches: readonly Watch[], hasReaches: bo
   if (serving !== undefined && hook !== 'cut')
     return { noEffect: `${serving.subject.node} answered ${operations(serving.answered)} ${wanted}` };
 
-  const seen = watches.flatMap(({ proof }) => proof?.words ?? []);
+  const seen = watches.flatMap(({ proof }) => proof?.sign.words ?? []);
   if (seen.length > 0) return { observed: seen.join(', '), noEffect: null };
 
   const cannotTell = (why: string): Effect => ({

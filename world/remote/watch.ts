@@ -41,7 +41,7 @@ export class Watch {
   returnedAt = Number.POSITIVE_INFINITY;
   closedAt = Number.POSITIVE_INFINITY;
   /** Unless it is final, it is taken back if the sign returns while the fault lasts. */
-  proof: { readonly words: string; readonly from: number; readonly isFinal: boolean } | null = null;
+  proof: { readonly sign: Sign; readonly from: number; readonly isFinal: boolean } | null = null;
   /** Another node that stopped although the target did not. */
   hitInstead: NodeId | null = null;
   /** An outage was seen, but another fault may have caused it. */
@@ -102,21 +102,16 @@ export class Watch {
     const other = silent.find(({ sign }) => this.#isBystander(sign, around));
     const isMiss = other && !own && this.portWorked && !around.wasDisturbed(other.sign.workedAt, other.from);
     this.hitInstead = isMiss ? other.sign.node : null;
-    if (own !== undefined)
-      return {
-        words: own.sign.words,
-        from: own.from,
-        isFinal: own.failed > 0,
-      };
+    if (own !== undefined) return { sign: own.sign, from: own.from, isFinal: own.failed > 0 };
     // The target's clients may only be waiting for that node.
     if (other !== undefined) return null;
 
     for (const outage of this.#outages(signs, now)) {
       const { sign, from, failed } = outage;
       if (!sign.isUnusual(outage)) continue;
-      if (this.proof?.words === sign.words && this.proof.from === from && hook !== 'cut') return this.proof;
+      if (this.proof?.sign === sign && this.proof.from === from && hook !== 'cut') return this.proof;
       if (around.wasDisturbed(sign.workedAt, from + Math.min(outage.lengthMs, LATE_MS))) this.isAmbiguous = true;
-      else return { words: sign.words, from, isFinal: hook === 'cut' && failed >= FAILURES_ENOUGH };
+      else return { sign, from, isFinal: hook === 'cut' && failed >= FAILURES_ENOUGH };
     }
     return null;
   }

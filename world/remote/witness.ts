@@ -2,6 +2,7 @@
 
 import { MS } from '../../history/time-units.ts';
 import type { Clock, DirectedLink, Done, Effect, Hook, NodeId, Witness } from '../world.ts';
+import { Comebacks } from './comebacks.ts';
 import { hookEffect } from './hook-effect.ts';
 import { PROBE_TIMEOUT_MS, type Probe } from './probes.ts';
 import type { Sign } from './sign.ts';
@@ -31,6 +32,7 @@ export class HookWitness implements Witness {
   readonly #changes: Change[] = [];
   /** For each hook that has been seen to work, the longest that it took to act after its return. */
   readonly #lagsMs = new Map<Hook, number>();
+  readonly #comebacks = new Comebacks();
   readonly #waiting = new Set<() => void>();
   #isStopped = false;
   #stopTicking: (() => void) | null = null;
@@ -80,12 +82,23 @@ export class HookWitness implements Witness {
     );
   }
 
+  neverUndone(done: (hook: Hook | null) => void): void {
+    const probed = this.#comebacks.awaitedSigns().filter((sign) => sign instanceof ProbedSign);
+    const askAgain = async (sign: ProbedSign): Promise<void> => {
+      await sign.answer;
+      this.#signs.ask(sign);
+      await sign.answer;
+    };
+    void Promise.all(probed.map(askAgain)).then(() => done(this.#comebacks.neverSeen()));
+  }
+
   /** Calls a hook that begins a fault on a node or on links. `call` must not reject. */
   async watch(hook: Hook, target: NodeId | readonly DirectedLink[], call: () => Promise<unknown>): Promise<Watch> {
     const watch = new Watch(typeof target === 'string' ? this.#ofNode(hook, target) : this.#ofLinks(target));
     if (this.#stopTicking === null) this.#tick();
     this.#watches.set(watch, this.#clock.now());
     await this.#probe(this.#probedOf(watch));
+    if (hook === 'kill') this.#comebacks.killing(watch.subject.node);
     const changed = this.#change(hook);
     watch.called(this.#signs.now());
     await call();
@@ -106,6 +119,12 @@ export class HookWitness implements Witness {
 
   close(watch: Watch): void {
     watch.close(this.#signs.now());
+    if (watch.proof === null) return;
+    const { sign } = watch.proof;
+    // A store may serve although a link is still cut.
+    const isOfLink = sign instanceof ProbedSign && sign.probe.to !== undefined;
+    const { operations, writes } = this.#signs.ofClients(sign.node);
+    this.#comebacks.expect(watch, isOfLink ? [sign] : [sign, watch.subject.hook === 'cut' ? writes : operations]);
   }
 
   /** Also ends all waits, so that no heal is left undone. */

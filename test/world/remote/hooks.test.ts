@@ -18,10 +18,11 @@ const EMPTY = { pause: { pause() {} }, kill: { kill() {} }, partition: { cut() {
 const after = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** A node serves if it reaches a majority. Hooks return at once, and act `lagMs` later. */
-function store({ lagMs = 0, failsOver = false, ignoresCuts = false } = {}) {
+function store({ lagMs = 0, failsOver = false, ignoresCuts = false, neverRecovers = false } = {}) {
   const data = new Map<string, Json>();
   const states = new Map(NODES.map((id) => [id, 'up']));
   let cut: string[] = [];
+  let isStuck = false;
   const isLinked = (a: string, b: string) => !cut.includes(a + b) && !cut.includes(b + a);
   const peers = (id: string) => NODES.filter((to) => states.get(to) === 'up' && (ignoresCuts || isLinked(id, to)));
   const serves = (id: string) => states.get(id) === 'up' && peers(id).length > 1;
@@ -44,7 +45,8 @@ function store({ lagMs = 0, failsOver = false, ignoresCuts = false } = {}) {
         const node = failsOver && !serves(id) ? (NODES.find(serves) ?? id) : id;
         turnsTo(node);
         if (states.get(node) === 'down') throw new NotDone('refused');
-        return serves(node) ? act() : new Promise(() => {});
+        isStuck ||= neverRecovers && NODES.some((one) => peers(one).length < NODES.length);
+        return serves(node) && !isStuck ? act() : new Promise(() => {});
       };
       return {
         read: (key: string) => serve(() => data.get(key) ?? null),
@@ -103,6 +105,22 @@ it.each([
 ] as const)('the reason says what was seen instead of the %s', async (kind, words) => {
   const trial = await trialOf({ ...store().system, ...EMPTY[kind] }, { faults: [kind] });
   expect(trial).toMatchObject({ outcome: 'vacuous', told: expect.stringMatching(words), restarts: 0 });
+});
+
+it.each([
+  ['pause', 'resume()'],
+  ['kill', 'restart()'],
+  ['partition', 'cut([])'],
+] as const)('after a %s, the store is accused only if %s was seen to work', async (kind, name) => {
+  const fields = { faults: [kind], startMs: 2000, recoveryMs: 2000 };
+  const { system, reaches } = store();
+  const everCut: Parameters<typeof reaches>[0][] = [];
+  const cut: System['cut'] = (links) => everCut.push(...links) && system.cut?.(everCut);
+  const neverHeals = await trialOf({ ...system, reaches, resume() {}, restart() {}, cut }, fields);
+  expect(neverHeals).toMatchObject({ outcome: 'broken', told: expect.stringContaining(`try ${name} by hand`) });
+
+  const flawed = store({ neverRecovers: true });
+  expect((await trialOf({ ...flawed.system, reaches: flawed.reaches }, fields)).outcome).toBe('violation');
 });
 
 it('a chase counts only if a hook works', async () => {
