@@ -136,6 +136,8 @@ const coverageSchema = z.object({
   silentNodes: list(z.string()).exactOptional(),
   /** Whether a read through one node showed a write through another. Absent if the operations cannot tell. */
   writesSpread: z.boolean().exactOptional(),
+  /** Why no delete was sent, although the client has one. */
+  noDeletes: z.string().exactOptional(),
   /** The main phase's operations: how many its rate asked for (0 without a rate), ran and succeeded. */
   load: z.object({ asked: count, ran: count, ok: count }).exactOptional(),
   /** In a system with roles: those that no fault hit, and the nodes that exchanged nothing with any other. */

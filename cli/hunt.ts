@@ -44,7 +44,7 @@ const SHRINK_BUDGET_ALL_MS = 10_000;
 
 const GROUPS = {
   'Seeds and time:': 'budget seeds seed continue keep-going no-shrink',
-  'What to test:': 'system node set workload model expect no-invariants bug config',
+  'What to test:': 'system node set workload no-deletes model expect no-invariants bug config',
   'Each trial:': 'faults nodes time world start-time recovery-time network',
   'Where trials run:': 'threads queue',
   'Output:': 'store json quiet help',
@@ -96,7 +96,8 @@ export function huntCommand(finished: (exitCode: number) => void): Command {
     faults: 'kinds of faults to choose from, "all" or "none"; each must take effect (default: those that are possible)',
     startMs: 'on processes: how long a node may take to become ready',
     recoveryMs: 'on processes: how long the system may take to serve again',
-    workload: 'what clients do: a name or a file of your own (default: register; on processes, all that fit)',
+    workload: 'what clients do: a name or a file of your own (default: all that fit; for a node of yours, register)',
+    deletes: true,
     model: true,
     expect: 'the consistency or isolation level that the store promises, as for run',
     bugs: 'switch planted bugs on; "all": one hunt per bug',

@@ -15,7 +15,7 @@ import { groupOptions } from './option-groups.ts';
 const BUILT_IN_ONLY = `Only for the built-in cluster (${DEFAULT_SYSTEM}):`;
 const GROUPS = {
   'Common options:': 'system node set workload faults time nodes seed world',
-  'Clients:': 'clients rate keys ops-per-key op-timeout no-readers no-bursts',
+  'Clients:': 'clients rate keys ops-per-key op-timeout no-readers no-bursts no-deletes',
   'Nodes and faults:': 'spares start-time fault-time recovery-time network',
   'Judging:': 'expect model fail-fast no-invariants',
   'Where the settings come from:': 'config spec spec-of',

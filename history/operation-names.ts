@@ -23,8 +23,8 @@ export type Role =
 /** Roles by operation name. */
 export type Functions = { readonly [name: string]: Role };
 
-export const REGISTER: Functions = { read: 'reads', write: 'puts' };
-export const CAS_REGISTER: Functions = { ...REGISTER, cas: 'tries' };
+export const REGISTER: Functions = { read: 'reads', write: 'puts', delete: 'other' };
+export const CAS_REGISTER: Functions = { read: 'reads', write: 'puts', cas: 'tries', delete: 'other' };
 export const KV: Functions = { get: 'reads', put: 'puts', append: 'puts', cas: 'tries', delete: 'other', txn: 'other' };
 export const SET: Functions = { add: 'puts', remove: 'other', contains: 'asks', read: 'reads' };
 export const COUNTER: Functions = { add: 'puts', inc: 'counts', dec: 'counts', 'add-and-get': 'issues', read: 'reads' };

@@ -15,7 +15,10 @@ export const ABSENT = 'mismatch: the key does not exist';
 export const FINAL_READ = 'final';
 
 /** What a client is about to do. */
-export type Invocation = Pick<Operation, 'f' | 'key' | 'value'>;
+export interface Invocation extends Pick<Operation, 'f' | 'key' | 'value'> {
+  /** Marks the delete of a built-in workload, whose result is not judged. A user's own model may judge it. */
+  readonly ignoresResult?: true;
+}
 
 /** The outcome of an operation, as its client saw it. */
 export type Completion = Pick<Operation, 'outcome' | 'result' | 'error'>;

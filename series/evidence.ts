@@ -9,10 +9,14 @@ type Excuse = (trial: TrialSummary, reason: Reason) => boolean;
 
 const mostSucceeded: Excuse = ({ ok, operations }) => ok > operations / 2;
 const anySucceeded: Excuse = ({ ok, operations }) => ok > 0 || operations === 0;
-/** The methods that stand in for a kind of operation. No other phase tries a compare-and-set, which may be refused. */
-const STAND_INS: { readonly [kind: string]: string } = { cas: 'write', 'read-only txn': 'txn' };
+/** The methods that stand in for a kind of operation. The recovery tries no compare-and-set, and no delete. */
+const STAND_INS: { readonly [kind: string]: readonly string[] } = {
+  cas: ['write'],
+  delete: ['write', 'append'],
+  'read-only txn': ['txn'],
+};
 const succeededInAnotherPhase: Excuse = ({ methods }, { data: { name } }) =>
-  methods?.succeeded.some((method) => method === name || method === STAND_INS[String(name)]) ?? false;
+  methods?.succeeded.some((method) => method === name || STAND_INS[String(name)]?.includes(method)) ?? false;
 
 /**
  * The rerun of a failure may be too small to pass, and still show that the failure is gone. These are the reasons for

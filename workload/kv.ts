@@ -11,10 +11,10 @@ const PUT_PERCENT = 10;
 
 export const kv = {
   name: 'kv',
-  summary: 'gets, puts and appends of unique values on short-lived keys',
+  summary: 'gets, puts and appends of unique values, and deletes, on short-lived keys',
   model: 'kv',
   needs: ['get', 'append'],
-  traits: PLAIN,
+  traits: { ...PLAIN, deletePercent: 10 },
   next({ client, count, draw, key: drawKey }) {
     const key = drawKey();
     const drawn = draw(100);

@@ -12,6 +12,8 @@ export function stepsOf({ f, value }: Invocation): readonly TransactionStep[] {
     : [];
 }
 
+export const deleteOf = (key: string): Invocation => ({ f: 'delete', key, value: null, ignoresResult: true });
+
 export function onlyReads(invocation: Invocation): boolean {
   if (invocation.f !== 'txn') return observes(invocation.f);
   const steps = stepsOf(invocation);

@@ -11,10 +11,10 @@ const WRITE_PERCENT = 30;
 
 export const register = {
   name: 'register',
-  summary: 'reads, unique writes and compare-and-set on short-lived registers',
+  summary: 'reads, unique writes, compare-and-set and deletes on short-lived registers',
   model: 'cas-register',
   needs: ['read', 'write'],
-  traits: { ...PLAIN, isRegister: true, allowsManyClients: true },
+  traits: { ...PLAIN, isRegister: true, allowsManyClients: true, deletePercent: 25 },
   next(turn) {
     const key = turn.key();
     const drawn = turn.draw(100);
@@ -26,7 +26,7 @@ export const register = {
   },
   sees({ f, value }, result) {
     if (f === 'read') return result;
-    return f === 'write' ? value : ((value as readonly Json[])[1] ?? null);
+    return f === 'cas' ? ((value as readonly Json[])[1] ?? null) : value;
   },
   last: (keys) => keys.map((key) => ({ f: 'read', key })),
 } satisfies BuiltInWorkload;

@@ -14,6 +14,7 @@ export interface WorkloadShape {
   readonly operationsPerKey: number;
   readonly readPercent?: number | undefined;
   readonly bursts?: boolean | undefined;
+  readonly deletes?: boolean | undefined;
 }
 
 export class RotatingKeys {
@@ -40,6 +41,15 @@ export class RotatingKeys {
   next(client: number, count: number, which: number, burst?: number): string {
     const drawn = burst === undefined || which > 0 ? this.#draw(client, count, which) : this.#draw(-1, burst);
     return this.#use(below(drawn, this.#shape.keys));
+  }
+
+  /**
+   * True for every other key of the rotation. A delete that timed out can explain an empty key at any later time, so
+   * the other keys are needed to show that data was lost.
+   */
+  isDeletable(key: string): boolean {
+    const [number, slots] = [Number(key.slice(1)) - 1 - this.#skipped, this.#invokedOn.length];
+    return (Math.floor(number / slots) + (number % slots)) % 2 === 0;
   }
 
   get calm(): string {

@@ -6,7 +6,7 @@ import { findsSomething, hasRole } from '../history/operation-names.ts';
 import { because, ReasonError } from '../history/reasons/reason.ts';
 import { below, draws } from '../seed/draw.ts';
 import { CalmKey } from './calm-key.ts';
-import { kindOf, onlyReads } from './operation-kinds.ts';
+import { deleteOf, kindOf, onlyReads } from './operation-kinds.ts';
 import { RotatingKeys, type WorkloadShape } from './rotating-keys.ts';
 import { AS_WRITTEN, type WorkloadTraits } from './traits.ts';
 import type { Step, Turn, Workload } from './workload.ts';
@@ -32,6 +32,8 @@ export interface Kinds {
 
 export class WorkloadRun {
   readonly traits: WorkloadTraits;
+  /** Whether the main phase deletes keys. Probes never do, because they must leave something to read. */
+  deletes: boolean;
   readonly #workload: Omit<Workload, 'model'>;
   /** The operations that clients support; null means all. */
   readonly #operations: ReadonlySet<string> | null;
@@ -59,6 +61,7 @@ export class WorkloadRun {
     this.#workload = workload;
     this.#operations = operations;
     this.#readPercent = shape.readPercent;
+    this.deletes = shape.deletes === true && this.traits.deletePercent > 0 && (operations?.has('delete') ?? true);
     const swaps = this.traits.isRegister && this.traits.isAdjustable && (operations?.has('cas') ?? true);
     const hasCalmKey = shape.bursts === true && swaps;
     this.#keys = new RotatingKeys(shape, draws(shape.seed, `${workload.name}.key`), hasCalmKey);
@@ -71,7 +74,13 @@ export class WorkloadRun {
     const readPercent = mustRead ? 100 : burst === undefined ? this.#readPercent : undefined;
     const turn = this.#turn(client, count, this.#firstDraw(client, count, readPercent), burst);
     const drawn = this.#supported(turn);
-    return this.#calm?.take(drawn.f, turn.unique) ?? drawn;
+    return this.#calm?.take(drawn.f, turn.unique) ?? this.#deleteInstead(drawn, turn) ?? drawn;
+  }
+
+  #deleteInstead(drawn: Invocation, { draw }: Turn): Invocation | null {
+    const { key } = drawn;
+    if (!this.deletes || key === null || onlyReads(drawn) || !this.#keys.isDeletable(key)) return null;
+    return draw(100) < this.traits.deletePercent ? deleteOf(key) : null;
   }
 
   /** Changes the share of reads in any workload, by looking ahead for draws that give the wanted kind. */

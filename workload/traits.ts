@@ -15,6 +15,8 @@ export interface WorkloadTraits {
   readonly isRegister: boolean;
   /** Otherwise, checking can take exponential time in the number of clients on a key. */
   readonly allowsManyClients: boolean;
+  /** The share of a key's changes that become deletes, if the trial deletes that key. */
+  readonly deletePercent: number;
   /** The workload of which this is Maelstrom's variant. A hunt takes a variant only if it is named. */
   readonly variantOf: string | null;
   /** A stricter workload: whatever passes that one passes this one. */
@@ -36,6 +38,7 @@ export const PLAIN: WorkloadTraits = {
   pollsPastEnd: false,
   isRegister: false,
   allowsManyClients: false,
+  deletePercent: 0,
   variantOf: null,
   impliedBy: null,
 };

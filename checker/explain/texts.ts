@@ -29,6 +29,7 @@ interface Texts {
   readonly part: Part;
   readonly pieceOf: ReadonlyMap<number, Piece>;
   readonly appended: readonly Piece[];
+  readonly deletes: readonly Call[];
   /** Sorted by return time. */
   readonly sights: readonly Sight[];
 }
@@ -37,7 +38,7 @@ export function* textAnomalies(part: Part): Generator<Found> {
   const texts = textsOf(part);
   if (texts === null) return;
   const seenSince = new Map<Piece, Sight>();
-  for (const find of [unknownPiece, repeated, outOfOrder, missing])
+  for (const find of [unknownPiece, repeated, outOfOrder, missing, undeleted])
     for (const sight of texts.sights) {
       if (part.isOver()) return;
       const one = find(texts, sight, seenSince);
@@ -57,14 +58,14 @@ function textSeenBy({ input, output }: Call): string | undefined {
 function textsOf(part: Part): Texts | null {
   const pieces = new Map<string, Piece>();
   const pieceOf = new Map<number, Piece>();
-  let mayBeEmptied = false;
+  let emptiedFrom = Infinity;
   for (const call of part.calls) {
     const { f, value = null } = call.input;
     if (f === 'txn') return null;
     if (f === 'get' || (f === 'cas' && call.output === false)) continue;
     const isWhole = f !== 'append';
     if (typeof value !== 'string' || value === '') {
-      mayBeEmptied ||= isWhole;
+      if (isWhole) emptiedFrom = Math.min(emptiedFrom, call.call);
       continue;
     }
     const piece = pieces.get(value) ?? { text: value, isWhole, writers: [] };
@@ -85,10 +86,12 @@ function textsOf(part: Part): Texts | null {
     const [first] = read.pieces;
     const [writer, another] = first?.isWhole === true ? first.writers : [];
     const isKnown = read.foreign === '' && another === undefined;
+    const mayBeEmptied = emptiedFrom <= endOf(call);
     const since = isKnown ? (writer ?? (first?.isWhole === true || mayBeEmptied ? undefined : null)) : undefined;
     sights.push({ call, text, ...read, since });
   }
-  return { part, pieceOf, appended: [...pieces.values()].filter(({ isWhole }) => !isWhole), sights };
+  const deletes = part.calls.filter(({ input }) => input.f === 'delete');
+  return { part, pieceOf, deletes, appended: [...pieces.values()].filter(({ isWhole }) => !isWhole), sights };
 }
 
 function piecesOf(
@@ -233,6 +236,17 @@ function missing(texts: Texts, sight: Sight): Found | null {
     return found('stale-read', { read: call.id, overwrittenBy: id }, facts, proof);
   }
   return null;
+}
+
+/** Finds a text that begins with a piece that had been deleted before the read. */
+function undeleted(texts: Texts, sight: Sight): Found | null {
+  const { call, pieces } = sight;
+  const writer = pieces[0] && onlyWriter(pieces[0]);
+  const deletion = writer && texts.deletes.find((one) => isBefore(writer, one) && isBefore(one, call));
+  if (writer === undefined || deletion === undefined) return null;
+  const proof = [...about(texts, [sight], pieces.slice(0, 1), [writer]), deletion];
+  const facts = { staleByNs: call.call - endOf(deletion) };
+  return found('stale-read', { read: call.id, overwrittenBy: deletion.id }, facts, proof);
 }
 
 /** For two reads after the same replacement, one text must be a prefix of the other, and the shorter must not be read after the longer. */

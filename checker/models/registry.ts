@@ -55,7 +55,7 @@ import type { WholeModel } from './whole/whole-model.ts';
 const registerModel: HistoryModel = {
   name: 'register',
   summary: 'registers without compare-and-set',
-  conventions: 'read → v, write v',
+  conventions: 'read → v, write v, delete',
   traits: { ...ORDERED, holds: 'value', readBack: 'value' },
   expectedForm: anyForm,
   otherReadings: [NIL_AS_UNKNOWN],
@@ -67,6 +67,8 @@ const registerModel: HistoryModel = {
   checked: (initial) => perKey(register({ initial })),
   meaning(operation) {
     const { f, key, result, outcome } = operation;
+    // Stores differ in what a delete returns: true may mean that the key existed, or only that the call worked.
+    if (f === 'delete') return { input: { f: 'write', key, value: null }, output: outcome === 'ok' ? null : undefined };
     // A read or write is its own input, which saves an object per operation.
     if (f !== 'cas') return { input: operation, output: outcome !== 'ok' ? undefined : f === 'read' ? result : null };
     if (operation.error === ABSENT) return { input: { f: 'read', key }, output: null };
@@ -80,7 +82,7 @@ const casRegisterModel: HistoryModel = {
   name: 'cas-register',
   synonym: 'lin-kv',
   summary: 'registers, one per key, with compare-and-set',
-  conventions: 'read → v, write v, cas [expected, new]; a cas that did not match fails, or returns false',
+  conventions: 'read → v, write v, cas [expected, new], delete; a cas that did not match fails, or returns false',
   explainers: { inWhole: [registerAnomalies], ofCore: refusedCas },
   functions: CAS_REGISTER,
   checked: (initial) => perKey(casRegister({ initial })),

@@ -86,6 +86,8 @@ function did(operation: Operation, withKey: boolean): string {
   const [read, written] = [valueRead(operation), valueWritten(operation)];
   const key = (word: string): string => (withKey ? ` ${word} ${operation.key ?? 'the register without a key'}` : '');
   if (written === undefined) return `read ${shown(read as Json)}${key('from')}`;
-  const verb = `${operation.outcome === 'ok' ? '' : 'perhaps '}${read === undefined ? 'wrote' : `replaced ${shown(read)} with`}`;
+  const perhaps = operation.outcome === 'ok' ? '' : 'perhaps ';
+  if (operation.f === 'delete') return `${perhaps}deleted ${(withKey && operation.key) || 'the key'}`;
+  const verb = `${perhaps}${read === undefined ? 'wrote' : `replaced ${shown(read)} with`}`;
   return `${verb} ${shown(written)}${key(read === undefined ? 'to' : 'in')}`;
 }

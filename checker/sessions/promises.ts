@@ -37,7 +37,9 @@ export class WeakerPromises {
   readonly #initialOf: InitialOf;
   readonly #limits: Limits;
   #stalest: Staleness | null = null;
-  /** An operation that is no read, write or compare-and-set. Only linearizability can then show that a promise is kept. */
+  /** Whether every read that found a value names its write. */
+  hasUniqueValues = true;
+  /** An operation that a register does not have. Only linearizability can then show that a promise is kept. */
   readonly stranger: Operation | undefined;
 
   /** Decides what needs no search. */
@@ -50,9 +52,9 @@ export class WeakerPromises {
     this.#expected = expected;
     this.#initialOf = initialOf;
     this.#limits = limits;
-    this.stranger = operations.find((one) => !isOfRegister(one));
+    this.stranger = operations.find((one) => !isOfRegister(one, initialOf));
     const ofKeys = [...byKey(operations)].map(([key, ofKey]) => this.#askOfKey(key, ofKey));
-    if (this.#questions.some(isOpen)) this.#stalest = null;
+    if (!this.hasUniqueValues) this.#stalest = null;
     if (expected.includes(ACROSS))
       this.#questions.push({ promise: ACROSS, operations, weaker: ofKeys, answer: 'open' });
     this.#infer();
@@ -61,20 +63,17 @@ export class WeakerPromises {
   #askOfKey(key: string | null, operations: readonly Operation[]): Question {
     const canTell = this.stranger === undefined && !this.#limits.interrupted();
     const versions = canTell ? versionsOf(operations, this.#initialOf(key)) : null;
+    this.hasUniqueValues &&= versions !== null;
     const stale = versions && stalestRead(versions);
     if (stale !== null && stale.staleByNs > (this.#stalest?.staleByNs ?? 0)) this.#stalest = stale;
     const ask = (promise: PromiseOfKey, weaker: Question[] = []): Question => {
       const findings = versions && findBroken(promise, versions);
-      const answer = findings === null ? 'open' : findings.length === 0 ? 'kept' : () => findings;
+      const answer = findings?.length ? () => findings : versions?.deleted.length === 0 ? 'kept' : 'open';
       return { promise, operations, weaker, answer };
     };
     const sequential = ask('sequential', [ask('read-your-writes'), ask('monotonic-reads')]);
     this.#questions.push(sequential, ...sequential.weaker);
     return sequential;
-  }
-
-  get isComplete(): boolean {
-    return !this.#questions.some(isOpen);
   }
 
   /** Whether an expected promise is broken, or all are kept. */

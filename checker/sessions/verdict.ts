@@ -60,7 +60,7 @@ export function judgeWeaker(
     : verdict;
 }
 
-/** Null if that would take a search, which nobody asked to wait for. */
+/** Null if values repeat. That may take a long search, which nobody asked to wait for. */
 export function promisesLeft(
   model: HistoryModel,
   operations: readonly Operation[],
@@ -70,7 +70,10 @@ export function promisesLeft(
   const { initial, opening } = initialFor(model, operations, options.initial ?? options.initialOfFormat);
   const limits = limitsOf(options, started);
   const weaker = new WeakerPromises(operations, initialValues(initial, opening), ['linearizable'], limits);
-  return weaker.isComplete ? weaker.conclude('').promises : null;
+  if (!weaker.hasUniqueValues) return null;
+  // Only keys that were deleted are still open.
+  if (operations.length <= UNASKED_OPERATIONS_MAX) weaker.searchBriefly(WEAKER_PROMISES);
+  return weaker.conclude('').promises;
 }
 
 function initialValues(initial: Value, opening: readonly Operation[]): InitialOf {

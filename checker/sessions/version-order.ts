@@ -123,7 +123,8 @@ function findingOf(promise: PromiseOfKey, cycle: readonly Constraint[], { values
   // Blame the read that goes furthest back by the order in which the writes began.
   const setback = ([a, b]: Constraint): number => a.version - b.version - (b.verb === 'read' ? 0 : 2 * values.length);
   const [earlier, later] = cycle.reduce((worst, one) => (setback(one) > setback(worst) ? one : worst));
-  const did = ({ verb, version }: Touch): string => `${verb} ${shown(values[version] ?? null)}`;
+  const did = ({ operation, verb, version }: Touch): string =>
+    operation.f === 'delete' ? 'deleted the key' : `${verb} ${shown(values[version] ?? null)}`;
   const argument = cycle.map(([a, b]) => ({
     text: `${mention(a.operation.process, true)} ${did(a)}, then ${did(b)}.`,
     operations: [...new Set([a.operation.index, b.operation.index])],

@@ -25,15 +25,22 @@ export interface Versions {
   readonly seenBy: ReadonlyMap<Operation, Operation>;
   /** Reads of values that no write explains. */
   readonly unexplained: readonly Finding[];
+  /**
+   * The versions that deletes wrote. If there are any, a read of null names no version. A contradiction among the other
+   * reads still proves a violation, but only a search can show that there is none.
+   */
+  readonly deleted: readonly number[];
 }
 
 export type InitialOf = (key: string | null) => Json;
 
-export const isOfRegister = ({ f }: Operation): boolean => ['read', 'get', 'write', 'put', 'cas'].includes(f);
+/** A delete writes null. With another initial value, the models differ in what it leaves. */
+export const isOfRegister = ({ f, key }: Operation, initialOf: InitialOf): boolean =>
+  f === 'delete' ? initialOf(key) === null : ['read', 'get', 'write', 'put', 'cas'].includes(f);
 export const valueRead = ({ f, value, result }: Operation): Json | undefined =>
   f === 'cas' ? (value as readonly Json[])[0] : isRead(f) ? result : undefined;
 export const valueWritten = ({ f, value }: Operation): Json | undefined =>
-  f === 'cas' ? (value as readonly Json[])[1] : isRead(f) ? undefined : value;
+  f === 'cas' ? (value as readonly Json[])[1] : isRead(f) ? undefined : f === 'delete' ? null : value;
 export const hasFailed = ({ f, outcome, result }: Operation): boolean =>
   outcome === 'fail' || (f === 'cas' && result === false);
 
@@ -43,13 +50,15 @@ export function versionsOf(operations: readonly Operation[], initial: Json): Ver
   const values = [initial];
   const writers: (Operation | undefined)[] = [undefined];
   const failed = new Map<Json, Operation>();
+  const deletes = new Map<Operation, number>();
   for (const operation of operations) {
     const value = valueWritten(operation);
     if (value === undefined) continue;
     if (hasFailed(operation)) failed.set(identity(value), operation);
-    else if (numbers.has(identity(value))) return null;
     else {
-      numbers.set(identity(value), values.length);
+      if (operation.f === 'delete') deletes.set(operation, values.length);
+      else if (numbers.has(identity(value))) return null;
+      else numbers.set(identity(value), values.length);
       values.push(value);
       writers.push(operation);
     }
@@ -62,7 +71,7 @@ export function versionsOf(operations: readonly Operation[], initial: Json): Ver
   const unexplained: Finding[] = [];
   const seenBy = new Map<Operation, Operation>();
   for (const operation of effective) {
-    const value = valueRead(operation);
+    const value = deletes.size > 0 ? (valueRead(operation) ?? undefined) : valueRead(operation);
     const reads = versionOf(value);
     const writer = writers[reads ?? INITIAL];
     if (writer !== undefined && !effective.has(writer)) {
@@ -70,10 +79,10 @@ export function versionsOf(operations: readonly Operation[], initial: Json): Ver
       seenBy.set(writer, operation);
     }
     if (value !== undefined && reads === null) unexplained.push(neverWritten(operation, failed.get(identity(value))));
-    accesses.push({ operation, reads, writes: versionOf(valueWritten(operation)) });
+    accesses.push({ operation, reads, writes: deletes.get(operation) ?? versionOf(valueWritten(operation)) });
   }
   accesses.sort(({ operation: a }, { operation: b }) => a.invokedAt - b.invokedAt || a.index - b.index);
-  return { accesses, values, writers, seenBy, unexplained };
+  return { accesses, values, writers, seenBy, unexplained, deleted: [...deletes.values()] };
 }
 
 function neverWritten(read: Operation, write: Operation | undefined): Finding {

@@ -44,6 +44,7 @@ export function notCovered(coverage: Coverage, nodes: number, model: string): st
     [hasState && coverage.restarts === 0, 'no node restarted'],
     [hasState && !coverage.unsyncedDropped, 'unsynced data was not dropped'],
     [traits.finalReads !== 'none' && coverage.keysRead === 0, 'nothing was read at the end'],
+    [coverage.noDeletes !== undefined, `no key was deleted (${coverage.noDeletes})`],
   ];
   return [...(coverage.allowedGaps ?? []), ...gaps.flatMap(([applies, text]) => (applies ? [text] : []))];
 }

@@ -33,7 +33,17 @@ export function comparisonSpecs(contestants: readonly Fields[], common: Partial<
   const timeMs = Math.max(...specs.map((spec) => spec.timeMs));
   let schedule = common.faults === undefined && faults.length > 0 && !names ? [leaderCutOff(timeMs, nodes)] : null;
   return contestants.map((tested) => {
-    const spec = parseSpec({ readers: true, bursts: true, ...common, ...tested, nodes, faults, timeMs, schedule });
+    const spec = parseSpec({
+      readers: true,
+      bursts: true,
+      deletes: true,
+      ...common,
+      ...tested,
+      nodes,
+      faults,
+      timeMs,
+      schedule,
+    });
     // A fault that waits for a failover would last a different time on each system.
     schedule = spec.schedule.filter(({ until }) => until === undefined);
     return { ...spec, schedule };

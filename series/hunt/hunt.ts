@@ -13,6 +13,7 @@ import { processSpec } from './processes/scenario.ts';
 import { programPlanSchema } from './programs/plan.ts';
 import { programSpec } from './programs/scenario.ts';
 import { scenarioSpec } from './scenario-spec.ts';
+import { hostedWorkloads } from './workloads.ts';
 
 const simulated = { world: z.literal('simulator'), timeMs: specSchema.shape.timeMs };
 
@@ -48,8 +49,10 @@ export function specOfSeed(seed: number, hunt: Hunt): CompleteSpec {
 }
 
 /** The workloads that the seeds choose from. */
-export const plannedWorkloads = (hunt: Hunt): readonly string[] =>
-  hunt.kind === 'processes' ? hunt.plan.workloads : [specOfSeed(0, hunt).workload];
+export function plannedWorkloads(hunt: Hunt): readonly string[] {
+  if (hunt.kind === 'hosted') return hostedWorkloads(hunt.hunted);
+  return hunt.kind === 'processes' ? hunt.plan.workloads : [specOfSeed(0, hunt).workload];
+}
 
 /** The faults that the seeds choose from. */
 export function plannedFaults(hunt: Hunt): readonly string[] {

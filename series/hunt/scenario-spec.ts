@@ -8,6 +8,7 @@ import type { Hunted } from './hunted.ts';
 import { drawScenario, drawSmallLimits } from './scenarios/draw-scenario.ts';
 import { effective, forUserNode } from './scenarios/fitting.ts';
 import { scheduleOf } from './scenarios/schedule.ts';
+import { drawWorkload, hostedWorkloads } from './workloads.ts';
 
 export interface ScenarioOptions {
   readonly hunted?: Hunted;
@@ -31,6 +32,8 @@ export function scenarioSpec(seed: number, options: ScenarioOptions): CompleteSp
   const { network, disk, process, clock, clientsAfterMs } = drawn;
   return parseSpec({
     ...hunted,
+    workload: drawWorkload(seed, hostedWorkloads(hunted)),
+    deletes: hunted.deletes ?? true,
     seed,
     world: 'simulator',
     nodes: drawn.founders,

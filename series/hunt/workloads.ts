@@ -2,13 +2,19 @@
 
 import { anyModelFor } from '../../checker/models/registry.ts';
 import { unusedSetting } from '../../checker/models/settings.ts';
+import { chance, draws, pick } from '../../seed/draw.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
 import { InputError } from '../../trial/input-error.ts';
-import { systemOf, workloadOf } from '../../trial/spec/definitions.ts';
+import { DEFAULT_WORKLOAD } from '../../trial/project/layers.ts';
+import { namedSystem, systemOf, workloadOf } from '../../trial/spec/definitions.ts';
 import { expectationsIn } from '../../trial/spec/expect.ts';
 import { workloadsFor } from '../../trial/spec/fitting.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { judgingOf } from '../../trial/verdict/judging.ts';
+import type { Hunted } from './hunted.ts';
+
+/** A register's history shows the most about reads, and is the quickest to check. */
+const FIRST_WORKLOAD_PPM = 500_000;
 
 export const isRegister = (workload: string): boolean => workloadOf({ workload }).traits.isRegister;
 const isStrict = (workload: string): boolean => workloadOf({ workload }).agreesInMs === undefined;
@@ -21,6 +27,23 @@ export function fittingWorkloads(system: TrialSystem, operations: ReadonlySet<st
     const { variantOf, impliedBy } = workloadOf({ workload }).traits;
     return variantOf === null && !all.some((other) => other === impliedBy);
   });
+}
+
+/**
+ * The workloads of a simulated hunt of hosted nodes. Only the built-in cluster is known to keep the promise of every
+ * workload that fits: the `add` of a user's node may be meant for a set that converges later.
+ */
+export function hostedWorkloads(hunted: Hunted): readonly string[] {
+  const { workload, model, expect } = hunted;
+  const system = namedSystem(hunted);
+  const varies = system.selfTest !== undefined && (workload ?? model ?? expect) === undefined;
+  // Convergence takes a read from each node, and this cluster's clients turn to the leader.
+  return varies ? workloadsFor(system).filter(isStrict) : [workload ?? DEFAULT_WORKLOAD];
+}
+
+export function drawWorkload(seed: number, workloads: readonly string[]): string {
+  const draw = draws(seed, 'hunt.workload');
+  return pick(draw(0), chance(draw(1), FIRST_WORKLOAD_PPM) ? workloads.slice(0, 1) : workloads);
 }
 
 /** Whether a workload only asks less of the same methods than one of the others, as `g-set` does beside `set`. */

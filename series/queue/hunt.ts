@@ -44,6 +44,7 @@ export const huntWorkSchema = z.object({
       expect: name,
       options: specSchema.shape.options,
       nodes: count,
+      deletes: z.boolean(),
       faults: z.array(name),
       check: z.strictObject({ invariants: z.boolean() }),
     })

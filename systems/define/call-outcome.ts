@@ -23,16 +23,30 @@ export function outcomeOfCall(f: string, answer: unknown): CallOutcome | Promise
   return isResponse(answer) ? responded(f, answer).catch(failedCall) : returned(f, answer);
 }
 
+/** For a delete whose result is not judged. "No such key" is a success, and a driver's own result object is no mistake. */
+export async function outcomeOfDelete(answer: unknown): Promise<CallOutcome> {
+  if (answer instanceof Error) return failedCall(answer);
+  if (isResponse(answer)) return answer.status === 404 ? notFound(answer) : responded('delete', answer);
+  // Other HTTP libraries than fetch have responses of their own.
+  const { status, statusCode = status } = Object(answer);
+  if (statusCode === 404) return NOT_FOUND;
+  if (statusCode >= 400) return failedCall(new Error(`HTTP ${statusCode}`));
+  const isInstance = typeof answer === 'object' && answer?.constructor !== Object;
+  if (isInstance || statusCode >= 200) return returned('delete', null);
+  const outcome = returned('delete', typeof answer === 'bigint' ? Number(answer) : answer);
+  return outcome.outcome === 'ok' || typeof answer === 'function' ? outcome : returned('delete', null);
+}
+
+const NOT_FOUND: CallOutcome = { outcome: 'ok', result: null, error: null, nullFor: 'HTTP 404' };
+const notFound = (response: Response): Promise<CallOutcome> => response.text().then(() => NOT_FOUND);
+
 /** A call that threw may still have taken effect, unless it threw NotDone. */
 export function failedCall(thrown: unknown): CallOutcome {
   return { outcome: isNotDone(thrown) ? 'fail' : 'info', result: null, error: messageOf(thrown), thrown };
 }
 
 async function responded(f: string, response: Response): Promise<CallOutcome> {
-  if (response.status === 404 && findsSomething(f)) {
-    await response.text();
-    return { outcome: 'ok', result: null, error: null, nullFor: 'HTTP 404' };
-  }
+  if (response.status === 404 && findsSomething(f)) return notFound(response);
   const text = await textOf(response);
   const type = response.headers.get('content-type') ?? '';
   const outcome = returned(f, parsed(text));

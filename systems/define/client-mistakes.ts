@@ -27,7 +27,7 @@ export const ANSWERS = [404, 409, 412];
  * Calls a client's method and watches its use of `fetch`. Rejects if the method returns nothing before any request is answered, or if it
  * ignores an HTTP error, which `fetch` does not throw. A method that retries needs another turn of the event loop, so it is left alone.
  */
-export async function watchingFetch(call: () => unknown, isRead: boolean): Promise<unknown> {
+export async function watchingFetch(call: () => unknown, kind: 'read' | 'change' | 'delete'): Promise<unknown> {
   const original = globalThis.fetch;
   let [sent, answered, justFailed] = [0, 0, 0];
   globalThis.fetch = async (...request) => {
@@ -50,7 +50,9 @@ export async function watchingFetch(call: () => unknown, isRead: boolean): Promi
   const result = await pending;
   if (result === undefined && sent > 0 && answered === 0)
     throw new UnawaitedError('the method returned before its request was answered: return or await the promise');
-  const isIgnored = result === undefined ? justFailed > 0 : justFailed > 500 && !isRead && !isResponse(result);
+  // Any result of a delete counts as a success, also the false of `response.ok`.
+  const isError = kind === 'delete' ? justFailed > 0 : kind === 'change' && justFailed > 500;
+  const isIgnored = result === undefined ? justFailed > 0 : isError && !isResponse(result);
   if (sent === 1 && isIgnored) throw new Error(`HTTP ${justFailed}, which the client ignored`);
   return result;
 }

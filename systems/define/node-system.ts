@@ -110,8 +110,8 @@ class NodeCluster implements RunningSystem {
     const { world } = this;
     return {
       open: (_timeoutNs, done) => void world.clock.after(0, () => done(true)),
-      invoke: (operation, timeoutNs, done) => {
-        const request = { kind: 'operation', id: ++this.#requestId, ...operation };
+      invoke: ({ f, key, value }, timeoutNs, done) => {
+        const request = { kind: 'operation', id: ++this.#requestId, f, key, value };
         const tell = (answer: Omit<Answer, 'node'>): void => done({ ...answer, node: home });
         world.request(home, request, timeoutNs, (result) => {
           if (result.kind !== 'response')

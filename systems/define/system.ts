@@ -236,6 +236,8 @@ interface KnownOperations
   write?(key: string, value: Json): unknown;
   /** Compare-and-set. Returns `true`, or `false` if the value was not the expected one. */
   cas?(key: string, expected: Json, value: Json): unknown;
+  /** Removes the key, which then reads as `null`. Any result means that it is gone: also `false`, 0 and HTTP 404. */
+  delete?: Method;
   /** Returns the key's text, in the workload `kv`. */
   get?(key: string): unknown;
   /** Replaces the text. */

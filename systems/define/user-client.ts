@@ -7,7 +7,7 @@ import { messageOf } from '../../runtime/user-answers.ts';
 import { placeIn } from '../../runtime/user-file.ts';
 import type { Clock, NodeId } from '../../world/world.ts';
 import type { Answer, Connection } from '../running-system.ts';
-import { type CallOutcome, failedCall, jsonOf, NonsenseError, outcomeOfCall } from './call-outcome.ts';
+import { type CallOutcome, failedCall, jsonOf, NonsenseError, outcomeOfCall, outcomeOfDelete } from './call-outcome.ts';
 import { isMistake, watchingFetch } from './client-mistakes.ts';
 import type { Client, TransactionStep } from './system.ts';
 import type { TextValues } from './text-values.ts';
@@ -156,7 +156,8 @@ export class UserConnection implements Connection {
 }
 
 /** Calls the client's method. Rejects if the method throws. */
-async function answerOf(client: Client, { f, key, value }: Invocation, prefix: string): Promise<CallOutcome> {
+async function answerOf(client: Client, invocation: Invocation, prefix: string): Promise<CallOutcome> {
+  const { f, key, value, ignoresResult } = invocation;
   const method = client[f] as ((...given: unknown[]) => unknown) | undefined;
   if (typeof method !== 'function') throw new NonsenseError(because('method-missing', { name: f }));
   const renames = f === 'txn' && prefix !== '';
@@ -164,7 +165,8 @@ async function answerOf(client: Client, { f, key, value }: Invocation, prefix: s
   const given = renames ? renamed(value, (step) => prefix + step) : jsonOf(value, 'the workload');
   const values = f === 'cas' && Array.isArray(given) ? given : given === null ? [] : [given];
   const call = (): unknown => method.apply(client, key === null ? values : [prefix + key, ...values]);
-  const answer = await outcomeOfCall(f, await watchingFetch(call, findsSomething(f)));
+  if (ignoresResult) return outcomeOfDelete(await watchingFetch(call, 'delete'));
+  const answer = await outcomeOfCall(f, await watchingFetch(call, findsSomething(f) ? 'read' : 'change'));
   if (!renames || answer.outcome !== 'ok') return answer;
   return { ...answer, result: renamed(answer.result, (step) => step.slice(prefix.length)) };
 }

@@ -70,6 +70,9 @@ export function etcdClient(node: Access, isSerializable: boolean): Client {
     write,
     get: read,
     put: write,
+    delete: async (key: string) => {
+      await askAny(node, 'kv/deleterange', { key: base64(key) });
+    },
     cas: async (key, expected, value) =>
       (await change(expected === null ? absent(key) : same(key, expected), putting(key, value))) !== false,
     add: async (key: string, value: Json) => {

@@ -51,6 +51,7 @@ export function redisClient(master: MasterConnection, trial: string, lockExpiryM
     write,
     get: read,
     put: write,
+    delete: (key: string) => master.write(['DEL', key]),
     cas: async (key, expected, value) => (await run('cas', key, encoded(expected), encoded(value))) === 1,
     append: async (key, text) => decoded(await run('append', key, text)),
     add: async (key: string, value: Json) => {

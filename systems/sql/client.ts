@@ -15,6 +15,7 @@ export interface SqlConnection {
   /** Null if there is no such row. */
   read(key: string): Promise<Json>;
   write(key: string, value: Json): Promise<unknown>;
+  delete(key: string): Promise<unknown>;
   /** Adds to the end of a list, in one statement. */
   append(key: string, value: Json): Promise<unknown>;
   close(): unknown;
@@ -71,6 +72,7 @@ export function sqlClient(connect: () => Promise<SqlConnection>): Client {
         return balances;
       }),
     write: (key, value) => transaction((on) => on.write(key, value)).then(() => null),
+    delete: (key: string) => transaction((on) => on.delete(key)).then(() => null),
     txn: (steps: readonly TransactionStep[]) =>
       transaction(async (on) => {
         const answer: TransactionStep[] = [];

@@ -117,6 +117,7 @@ async function connect(server: Server): Promise<SqlConnection> {
         key,
         JSON.stringify(value),
       ]),
+    delete: (key) => connection.query(`delete from ${trial} where k = ?`, [key]),
     append: (key, value) =>
       connection.query(
         `insert into ${trial} values (?, json_array(?)) on duplicate key update v = json_array_append(v, '$', ?)`,

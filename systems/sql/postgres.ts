@@ -100,6 +100,7 @@ async function connect(server: Server): Promise<SqlConnection> {
         key,
         JSON.stringify(value),
       ]),
+    delete: (key) => client.query(`delete from ${trial} where k = $1`, [key]),
     append: (key, value) =>
       client.query(
         `insert into ${trial} as old values ($1, jsonb_build_array($2::jsonb)) on conflict (k) do update set v = old.v || excluded.v`,

@@ -15,6 +15,7 @@ function database(broken: Partial<SqlConnection> = {}) {
       rollback: async () => said.push('rollback'),
       read: async (key) => rows.get(key) ?? null,
       write: async (key, value) => rows.set(key, value),
+      delete: async (key) => rows.delete(key),
       append: async (key, value) => rows.set(key, [...((rows.get(key) as Json[]) ?? []), value]),
       close: () => said.push('close'),
       ...broken,

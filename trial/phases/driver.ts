@@ -14,6 +14,7 @@ import type { Workload } from '../../workload/workload.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { Hook, NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
+import { mayDelete } from '../spec/deletes.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { Clients, type DriverRecorder, type Trial } from './clients.ts';
 import { FaultsPhase } from './faults.ts';
@@ -55,6 +56,8 @@ export interface DriveResult {
   readonly neverServed: boolean;
   readonly misunderstanding?: Misunderstanding;
   readonly service?: Service;
+  /** Why the preflight turned deletes off. */
+  readonly unusableDelete?: Misunderstanding;
   /** The trial ended in the preflight, so its client may yet have turned out to be mistaken. */
   readonly isClientUnproven?: boolean;
   /** When the clients began and when they were told to stop. */
@@ -109,7 +112,8 @@ export class Driver {
     finished: (result: DriveResult) => void,
     calm: () => void = () => {},
   ) {
-    const parts = { spec, system, recorder, workload: new WorkloadRun(workload, spec, system.operations) };
+    const shape = { ...spec, deletes: mayDelete(spec) };
+    const parts = { spec, system, recorder, workload: new WorkloadRun(workload, shape, system.operations) };
     this.#trial = { ...parts, clients: new Clients(parts) };
     this.#faults = new FaultsPhase(this.#trial);
     this.#finished = finished;

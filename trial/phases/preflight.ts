@@ -11,6 +11,7 @@ import type { Misunderstanding } from '../../checker/verdict.ts';
 import type { Json } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import { callOf, kindOf } from '../../workload/operation-kinds.ts';
+import { traitsOf } from '../../world/traits.ts';
 import type { NodeId } from '../../world/world.ts';
 import { modelOf, systemOf } from '../spec/definitions.ts';
 import { findsAbsences } from '../verdict/judging.ts';
@@ -18,11 +19,14 @@ import type { Client, Trial } from './clients.ts';
 import { type Exchange, nodesServing, PROBE_PAUSE_NS, probe, probeNodes, type Survey } from './probe.ts';
 import { ReadBack, UNWRITTEN } from './read-back.ts';
 import { type Steps, sleep } from './steps.ts';
+import { tryDelete } from './try-delete.ts';
 
 /** How many nodes serve each kind of operation. It holds numbers and not names, because the leader may be another node after the faults. */
 export type Service = ReadonlyMap<string, number>;
 
-export type Preflight = { readonly service: Service } | { readonly misunderstanding: Misunderstanding };
+export type Preflight =
+  | { readonly service: Service; readonly unusableDelete?: Misunderstanding }
+  | { readonly misunderstanding: Misunderstanding };
 
 /** A follower may need a moment to learn of its leader. */
 const SURVEYS_MAX = 3;
@@ -40,8 +44,11 @@ export function* preflight(trial: Trial): Steps<Preflight> {
   const misunderstanding = isTrusted ? null : yield* tryOperations(trial, founders);
   if (misunderstanding !== null) return { misunderstanding };
   const service = yield* countServingNodes(trial, founders, isTrusted);
+  // A simulated node has declared its operations, and has no client that could be mistaken.
+  const problem = trial.workload.deletes && traitsOf(trial.spec).hasRealTime ? yield* tryDelete(trial) : null;
+  if (problem !== null) trial.workload.deletes = false;
   for (const client of trial.clients.all) trial.clients.moveTo(client);
-  return { service };
+  return { service, ...(problem && { unusableDelete: misunderstandingOf(trial, problem) }) };
 }
 
 /** The nodes may have to elect a leader first. If they never take a change, the trial goes on, and is vacuous at best. */

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { ordealCommand } from '../../runtime/shell-word.ts';
 import { traitsOf, WORLD_KINDS } from '../../world/traits.ts';
 import { type Settings, withoutUndefined } from '../project/project.ts';
+import { deletesByDefault } from './deletes.ts';
 import {
   appendingFlag,
   durationFlag,
@@ -84,6 +85,12 @@ export const FIELDS = {
     help: 'keep an even pace (default: on processes, clients now and then act all at once on one key)',
     toField: (bursts: boolean) => (bursts ? undefined : false),
     print: (bursts: boolean, flag) => (bursts ? [] : [flag]),
+  },
+  deletes: {
+    flag: '--no-deletes',
+    help: 'never delete a key (default: register and kv do, if the client has delete)',
+    toField: (deletes: boolean) => (deletes ? undefined : false),
+    print: (deletes: boolean, flag) => (deletes ? [] : [flag]),
   },
   ratePerSecond: {
     flag: '--rate <n>',
@@ -166,9 +173,13 @@ const ALWAYS: readonly string[] = [
 
 /** The command that runs a spec whose schedule was drawn from its seed. */
 export function runCommandOf(given: CompleteSpec): string {
-  // Specs from before readers and bursts were the default have none.
+  // Specs from before readers, bursts and deletes were the default have none.
   const older = { ...(given.faults.length > 0 && { readers: false }), bursts: false };
-  const spec = traitsOf(given).hasRealTime ? { ...older, ...given } : given;
+  const spec = {
+    ...(traitsOf(given).hasRealTime && older),
+    ...(deletesByDefault(given) && { deletes: false }),
+    ...given,
+  };
   const named = Object.entries(spec).filter(([name]) => name in FIELDS);
   let fields: Fields = Object.fromEntries(named);
   // A given time would take away the overtime, and change the schedule.

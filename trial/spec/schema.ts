@@ -91,6 +91,11 @@ export const specSchema = z.strictObject({
    * processes, unless `schedule` is given.
    */
   bursts: z.boolean().optional(),
+  /**
+   * The workloads `register`, `lin-kv` and `kv` also delete keys, if the client has `delete` and the model is built in.
+   * Default: true, unless `schedule` is given or the built-in cluster is simulated.
+   */
+  deletes: z.boolean().optional(),
   /** The fault schedule; null to generate it from the seed. */
   schedule: z.array(scheduledFaultSchema).max(100_000).nullable().default(null),
   /** If set, clients run only these operations. Each is a pair of client and zero-based sequence number. */

@@ -10,6 +10,7 @@ import type { SystemSettings, TrialSystem } from '../../systems/running-system.t
 import { traitsOf } from '../../world/traits.ts';
 import { InputError, nearest, unknownName } from '../input-error.ts';
 import { BUILT_IN, type Definitions, modelOf, type Named, systemOf, undefinedName, workloadOf } from './definitions.ts';
+import { deletesByDefault } from './deletes.ts';
 import { refuseUndecidable } from './expect.ts';
 import { refuseUnfitWorkload } from './fitting.ts';
 import { isTooDeep, TOO_DEEP } from './nesting.ts';
@@ -126,6 +127,7 @@ function defaultsOf(spec: Written, given: SpecInput, system: TrialSystem) {
     // A spec with a schedule is complete, and keeps the clients that it had.
     ...(spec.schedule === null && traitsOf(spec).hasRealTime && faults.length > 0 && { readers: spec.readers ?? true }),
     ...(spec.schedule === null && traitsOf(spec).hasRealTime && { bursts: spec.bursts ?? true }),
+    ...(spec.schedule === null && deletesByDefault(spec) && { deletes: spec.deletes ?? true }),
     spares: spec.spares ?? (losingFault({ ...spec, faults }, system) === undefined ? 0 : 1),
   };
 }

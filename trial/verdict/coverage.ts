@@ -7,7 +7,8 @@ import { killLosesUnsynced } from '../../nemesis/kill.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { NodeId, World } from '../../world/world.ts';
 import type { DriveResult } from '../phases/driver.ts';
-import { systemOf } from '../spec/definitions.ts';
+import { modelOf, systemOf, workloadOf } from '../spec/definitions.ts';
+import { knowsDelete } from '../spec/deletes.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clientNodesOf } from '../spec/spec.ts';
 import { mainOf } from './figures.ts';
@@ -26,6 +27,7 @@ export class CoverageCounter {
   #peersConnected: boolean | null = null;
   /** The nodes that neither sent anything to another node, nor were sent anything. */
   unconnected: readonly NodeId[] = [];
+  offersDelete = false;
 
   nodeEvent(event: NodeEvent): void {
     const { kind, node, role, term, at } = event;
@@ -77,6 +79,7 @@ export class CoverageCounter {
     const spared = roles?.filter(
       ({ nodes }) => !effective.some(({ targets }) => targets.some((node) => nodes.includes(node))),
     );
+    const noDeletes = this.offersDelete && !main.some(({ f }) => f === 'delete') ? whyNoDeletes(spec, drive) : null;
     return {
       leaderChanges:
         this.#leaders.size === 0 ? null : this.#leaderChangedAt.filter((at) => at >= drive.ordealBeganAt).length,
@@ -88,11 +91,22 @@ export class CoverageCounter {
       ...(drive.peersSilent !== undefined && { peersSilent: drive.peersSilent }),
       silentNodes: clientNodesOf({ ...spec, spares: 0 }).filter((node) => !answering.has(node)),
       ...(spread !== null && { writesSpread: spread }),
+      ...(noDeletes !== null && { noDeletes }),
       ...(drive.clientRestarts ? { clientRestarts: drive.clientRestarts } : {}),
       ...(spared && { sparedRoles: spared.map(({ name }) => name), unconnected: this.unconnected }),
       load: { asked: spec.idle || spec.operations !== null ? 0 : asked, ran: main.length, ok: ok.length },
     };
   }
+}
+
+/** Null for a built-in workload that has nothing to delete, such as that of a queue. */
+function whyNoDeletes(spec: CompleteSpec, { unusableDelete }: DriveResult): string | null {
+  const { deletePercent, hasOwnRules } = workloadOf(spec).traits;
+  if (deletePercent === 0) return hasOwnRules ? 'the workload sent no delete' : null;
+  if (!knowsDelete(modelOf(spec))) return 'the model may not know delete';
+  if (unusableDelete !== undefined)
+    return `when a written key was deleted in the preflight, ${unusableDelete.call} ${unusableDelete.got}`;
+  return spec.deletes ? 'too few operations' : 'deletes are off';
 }
 
 /** Counts the operations that began and succeeded while a fault was active. Both lists are in order of their start. */

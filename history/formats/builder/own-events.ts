@@ -19,7 +19,8 @@ export class OwnEvents extends Events {
   protected override invoke(who: Who, f: string, _asked: Json, invokedAt: number): GrowingOperation {
     const { record } = this.fields;
     const key = (record[KEY] ?? null) as string | null;
-    const operation = this.begin(who, f, key, record[VALUE] ?? this.#valueBehind(key) ?? null, invokedAt);
+    const name = record[F['ordeal/f']] === ':delete' ? this.functionNamed(':delete') : f;
+    const operation = this.begin(who, name, key, record[VALUE] ?? this.#valueBehind(key) ?? null, invokedAt);
     if (typeof record[INDEX] === 'number') operation.index = record[INDEX] as number;
     if (typeof record[PROCESS] === 'number') operation.process = record[PROCESS] as number;
     // An invocation holds what no completion will supply.

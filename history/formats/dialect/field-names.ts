@@ -11,6 +11,7 @@ export const FIELDS = [
   'process', 'type', 'f', 'key', 'value', 'time', 'invokedAt', 'completedAt', 'duration',
   'outcome', 'result', 'expected', 'error', 'failed', 'message', 'final', 'node', 'index',
   'ordeal/key', 'ordeal/value', 'ordeal/result', 'ordeal/index', 'ordeal/process', 'ordeal/outcome', 'ordeal/error', 'ordeal/judging',
+  'ordeal/f',
 ] as const;
 export type Field = (typeof FIELDS)[number];
 /** The index ("place") of each field in a record. */

@@ -4,6 +4,7 @@
  * - `:ordeal/key` on each invocation: the key, or nil. It also marks the file as ours, so that its times are not adjusted.
  * - `:ordeal/index` if the index differs from the position among the invocations; `:ordeal/process` if the client was renumbered (see
  *   events-in-order.ts).
+ * - `:ordeal/f` on the delete of a register, which Knossos knows only as a write of nil.
  * - `:ordeal/value` if the argument was rewritten for other checkers (jepsen-values.ts).
  * - `:ordeal/result` if the result cannot be derived from the completion's value.
  * - `:ordeal/outcome` on a completion that other checkers see as :fail, but that is :ok with a result showing it changed nothing.
@@ -24,12 +25,15 @@ export function* writeJepsenEdn(operations: readonly Operation[], judging: Json 
   let event = 0;
   let position = 0;
   const sets = readsSets(operations);
+  const hasRegisters = operations.some(({ f }) => f === 'write');
   for (const { operation, invokes, process } of eventsInOrder(operations)) {
     const isFinal = isFinalRead(operation);
-    const o = isFinal ? { ...operation, value: null } : operation;
+    const writesNil = hasRegisters && operation.f === 'delete' && operation.value === null;
+    const o = isFinal ? { ...operation, value: null } : writesNil ? { ...operation, f: 'write' } : operation;
     const fields = invokes
       ? invocationFields(o, process, event++, position++, judging)
       : completionFields(o, process, event++, sets);
+    if (writesNil && invokes) fields.push(':ordeal/f :delete');
     text += `{${fields.join(', ')}${isFinal ? ', :final? true' : ''}}\n`;
     if (text.length > 65_536) {
       yield text;

@@ -65,20 +65,31 @@ function misses(findings: readonly Finding[], acknowledged: readonly Operation[]
 function findingsOf(operations: readonly Operation[]): Finding[] {
   const writers = new Map<string, Operation>();
   for (const operation of operations) {
-    if (isRead(operation) || operation.outcome === 'fail') continue;
+    if (isRead(operation) || operation.outcome === 'fail' || operation.f === 'delete') continue;
     const written = JSON.stringify(operation.f === 'cas' ? pairOf(operation)[1] : operation.value);
     if (!WRITES.includes(operation.f) || written === 'null' || writers.has(written)) return [];
     writers.set(written, operation);
   }
+  const deletes = operations.filter(({ f, outcome }) => f === 'delete' && outcome !== 'fail');
   const findings = operations.flatMap((by): Finding[] => {
     if (by.outcome !== 'ok' || !(isRead(by) || by.f === 'cas')) return [];
     const found = isRead(by) ? by.result : (pairOf(by)[0] ?? null);
-    if (found === null) return [{ by, writtenBy: -Infinity, writtenFrom: -Infinity }];
+    if (found === null) return [emptyFinding(by, deletes)];
     const writer = writers.get(JSON.stringify(found));
     if (writer === undefined) return [];
-    return [{ by, writtenBy: writer.outcome === 'ok' ? ended(writer) : Infinity, writtenFrom: writer.invokedAt }];
+    return [{ by, writtenBy: settledAt(writer), writtenFrom: writer.invokedAt }];
   });
   return findings.sort((a, b) => a.by.invokedAt - b.by.invokedAt);
 }
 
+/** Any delete that had begun may have emptied the key, so the one that could take effect last counts. */
+function emptyFinding(by: Operation, deletes: readonly Operation[]): Finding {
+  let [writtenBy, writtenFrom] = [-Infinity, -Infinity];
+  for (const one of deletes)
+    if (one.invokedAt <= ended(by) && settledAt(one) > writtenBy)
+      [writtenBy, writtenFrom] = [settledAt(one), one.invokedAt];
+  return { by, writtenBy, writtenFrom };
+}
+
+const settledAt = (write: Operation): number => (write.outcome === 'ok' ? ended(write) : Infinity);
 const pairOf = ({ value }: Operation): readonly Json[] => (Array.isArray(value) ? value : []);

@@ -50,6 +50,7 @@ export function processSpec(
   return parseSpec({
     ...given,
     ...loadOf(seed, kind, usual),
+    deletes: hunted.deletes ?? true,
     spares: usual.spares,
     timeMs,
     operationTimeoutMs: Math.max(8 * delayMaxMs, pick(draw(6), kind.timeoutsMs)),
