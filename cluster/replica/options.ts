@@ -28,6 +28,8 @@ export interface ReplicaOptions {
   /** The log is compacted into a snapshot when it has grown by this many bytes since the last one. */
   readonly snapshotThresholdBytes: number;
   readonly snapshotChunkBytes: number;
+  /** Commands and reads may wait up to a tick, to share syncs and messages; see batch-timer.ts. */
+  readonly batching?: boolean;
   readonly limits: ReplicaLimits;
   /** Names from the catalogue of planted bugs; empty for a correct replica. */
   readonly bugs: readonly string[];

@@ -15,6 +15,7 @@ import type { Entry, Outgoing, Ready, Snapshot, SnapshotMeta } from '../raft/rea
 import type { RaftRules } from '../raft/rules.ts';
 import type { NodeId, PeerFrame, ReplicaStatus, Role } from '../raft/types.ts';
 import { Answers, type Requester } from './answers.ts';
+import { BatchTimer } from './batch-timer.ts';
 import type { AdminRequest, ClientRequest } from './client-protocol.ts';
 import { Commands } from './commands.ts';
 import type { Host } from './host.ts';
@@ -75,11 +76,14 @@ export class Replica {
   readonly #commands: Commands;
   readonly #reads: ReadRounds;
   readonly #operators: OperatorRequests;
+  readonly #batchTimer: BatchTimer;
   #ticker: Ticker | null = null;
   #state: 'starting' | 'serving' | 'halted' = 'starting';
 
   /** Messages that are held back until their batch is durable, oldest first. */
   #held: HeldPromises[] = [];
+  /** Followers' requests for a read index that wait for the next batch, whose messages will confirm them. */
+  readonly #forwardedReads: { readonly from: NodeId; readonly frame: PeerFrame }[] = [];
   #unapplied: Unapplied[] = [];
   /** Index, term and membership of the last entry applied: the metadata for a snapshot taken now. */
   #applied: SnapshotMeta;
@@ -104,6 +108,7 @@ export class Replica {
     this.#commands = new Commands(this.#answers, this.#machine, this.#rules);
     this.#reads = new ReadRounds(this.#answers, this.#machine, patience);
     this.#operators = new OperatorRequests(this.#answers, patience);
+    this.#batchTimer = new BatchTimer(host, options.tickNs, () => this.#beginBatch());
     const data = recovered?.snapshotData ?? null;
     this.#snapshots = new SnapshotWriter(host.disk, this.#rules, data === null ? null : base, data?.length ?? 0);
 
@@ -138,7 +143,9 @@ export class Replica {
   onFrame(from: NodeId, frame: PeerFrame): void {
     if (this.#state !== 'serving') return;
     this.#ticker?.catchUp();
-    this.#raft.step(from, frame);
+    const waits = frame.type === 'read' && frame.term === this.#ledTerm && this.#batchesReads;
+    if (waits) this.#forwardedReads.push({ from, frame });
+    else this.#raft.step(from, frame);
     this.#drain();
   }
 
@@ -318,15 +325,40 @@ export class Replica {
     }
   }
 
+  // ── batches ──
+
+  /** A read under a lease needs no round of messages, so it gains nothing by waiting. */
+  get #batchesReads(): boolean {
+    return this.#options.batching === true && this.#options.reads !== 'lease';
+  }
+
+  #awaitBatch(): void {
+    const { queued, pending } = this.#commands;
+    if (queued === 0 && !this.#reads.due && this.#forwardedReads.length === 0) return;
+    const load = { queued, inFlight: pending - queued, isSyncing: this.#wal.busy };
+    this.#batchTimer.arm(this.#ledTerm === null ? null : load);
+  }
+
+  #beginBatch(): void {
+    if (this.#state !== 'serving') return;
+    this.#ticker?.catchUp();
+    this.#commands.propose(this.#raft);
+    this.#reads.begin(this.#raft);
+    for (const { from, frame } of this.#forwardedReads.splice(0)) this.#raft.step(from, frame);
+    this.#drain();
+  }
+
   // ── effects ──
 
-  /** Carries out all of the core's pending effects, and proposes commands that were waiting for the disk. */
+  /** Carries out all of the core's pending effects, and starts or schedules the commands and reads that wait. */
   #drain(): void {
+    const { batching } = this.#options;
     while (this.#state === 'serving') {
-      // Commands accumulate during a sync, so that they form one batch on every node; see Wal.
-      if (this.#commands.queued > 0 && !this.#wal.busy) this.#commands.propose(this.#raft);
-      this.#reads.begin(this.#raft);
+      // Even without batching, commands accumulate during a sync; see Wal.
+      if (!batching && this.#commands.queued > 0 && !this.#wal.busy) this.#commands.propose(this.#raft);
+      if (!this.#batchesReads) this.#reads.begin(this.#raft);
       if (!this.#raft.hasReady()) {
+        if (batching) this.#awaitBatch();
         this.#ticker?.arm();
         return;
       }

@@ -97,6 +97,9 @@ export function replayCandidate(plan: ReplayPlan, which: number): Candidate {
     return { ...planned, at, durationNs };
   });
   const spec = parseSpec({
+    // The defaults on processes.
+    batching: true,
+    clientsKeepLeader: true,
     ...plan.spec,
     faults: plan.spec.faults.filter((name) => schedule.some(({ kind }) => kind === name)),
     seed: between(draw(which, 0), 0, 0xffff_ffff),

@@ -62,13 +62,16 @@ export const raft: TrialSystem = {
   },
   worlds: { processes: everything, simulator: everything },
   start: (plan, settings, observer, watching) => {
+    // A simulated trial has these only if its spec says so, because a seed must keep its trace.
+    const { hasRealTime } = traitsOf(plan);
+    const { batching = hasRealTime, clientsKeepLeader = hasRealTime } = settings;
     const hosted: HostedSystem<RaftProtocol> = {
       program: 'node.cjs',
-      settings: replicaSettings(settings),
+      settings: { ...replicaSettings(settings), batching },
       frames: 'share',
       createNode: createReplica,
       createWatch: (core) => new InvariantChecker(core, watching.staleReads ? WITHOUT_READS : undefined),
-      connect: (world) => new RaftCluster(world, plan.seed, settings.attemptTimeoutMs),
+      connect: (world) => new RaftCluster(world, plan.seed, settings.attemptTimeoutMs, clientsKeepLeader),
     };
     // In the simulator, the invariant checker does this.
     const checking = checkingLeaders(observer, watching.invariants && !traitsOf(plan).showsNodeState);
@@ -98,15 +101,17 @@ export class RaftCluster implements RunningSystem {
   readonly operations: ReadonlySet<string> = RAFT_OPERATIONS;
   readonly #seed: number;
   readonly #attemptTimeoutNs: number;
+  readonly #keepsLeader: boolean;
   readonly #jitter;
   #requestId = 0;
   /** Each client's latest request ID. */
   readonly #lastRequests: number[] = [];
 
-  constructor(world: ReplicaWorld, seed: number, attemptTimeoutMs: number) {
+  constructor(world: ReplicaWorld, seed: number, attemptTimeoutMs: number, keepsLeader = false) {
     this.world = world;
     this.#seed = seed;
     this.#attemptTimeoutNs = attemptTimeoutMs * MS;
+    this.#keepsLeader = keepsLeader;
     this.#jitter = draws(seed, 'client.jitter');
     this.operator = {
       abilities: ORDER_ABILITIES,
@@ -132,6 +137,7 @@ export class RaftCluster implements RunningSystem {
     const session = new Client({
       world: this.world,
       home,
+      keepsLeader: this.#keepsLeader,
       nonce: `${this.#seed}-${process}`,
       nextRequestId: () => {
         const id = ++this.#requestId;

@@ -34,6 +34,10 @@ const bugName = z.string().superRefine((name, context) => {
 export const raftSettingsSchema = z.strictObject({
   /** How long a client waits for one node before it tries another one. */
   attemptTimeoutMs: z.number().int().min(5).max(600_000).default(400),
+  /** Clients remember the leader for writes. Reads still go to each client's own node. Default: true on processes. */
+  clientsKeepLeader: z.boolean().optional(),
+  /** Requests may wait up to a tick, to share syncs and messages. Default: true on processes. */
+  batching: z.boolean().optional(),
   /** The planted bugs to switch on; `ordeal bugs` lists them. */
   bugs: z.array(bugName).max(10).default([]),
   /** How the leader makes sure that a read is current: by asking a majority, or by holding a lease. */
