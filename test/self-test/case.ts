@@ -28,6 +28,7 @@ export const FLAWS = [
   'garbage-once',
   'forgets-on-restart',
   'refuses-everything',
+  'ignores-deletes',
 ] as const;
 export type Flaw = (typeof FLAWS)[number];
 
@@ -108,6 +109,8 @@ export interface Case {
   readonly workload: Workload;
   /** The user names no workload, and the client has the methods for this one too. Flaws then spare the registers. */
   readonly alsoOffers: Workload | null;
+  /** The client of the registers also has `delete`. */
+  readonly offersDelete: boolean;
   readonly model: (typeof MODEL_STATES)[number] | null;
   readonly invariant: (typeof INVARIANT_STYLES)[number] | null;
   /** The nodes reach a state that the invariant forbids. No client can see that. */
@@ -140,6 +143,7 @@ export const PLAIN: Case = {
   description: 'defineNode',
   workload: 'register',
   alsoOffers: null,
+  offersDelete: false,
   model: null,
   invariant: null,
   breaksInvariant: false,

@@ -58,6 +58,7 @@ export const cases: fc.Arbitrary<Case> = fc
     world: oneOf([null, 'simulator', 'simulator', 'processes']),
     workload: sometimes(60, oneOf(WORKLOADS), 'register'),
     alsoOffers: sometimes(40, oneOf(['set', 'counter', 'queue', 'log', 'kv', 'unique-ids']), null),
+    offersDelete: fc.boolean(),
     model: sometimes(45, oneOf(MODEL_STATES), null),
     invariant: sometimes(50, oneOf(INVARIANT_STYLES), null),
     breaksInvariant: fc.boolean(),
@@ -121,14 +122,16 @@ function fitWorkload(drawn: Case): Case {
   const isMaelstrom = drawn.description === 'maelstrom';
   const alsoOffers = drawn.command === 'hunt' && !isMaelstrom ? drawn.alsoOffers : null;
   const isPossible = alsoOffers === null && (!isMaelstrom || OF_MAELSTROM.includes(drawn.workload));
-  const workload = isPossible ? drawn.workload : 'register';
+  const needsDelete = drawn.flaws.includes('ignores-deletes');
+  const workload = isPossible && !needsDelete ? drawn.workload : 'register';
   const hasOnlyRegisters = workload === 'register' && alsoOffers === null;
   const model = hasOnlyRegisters ? drawn.model : null;
   // The oracle proves answers wrong only by linearizability.
   const expect = hasOnlyRegisters && model === null && drawn.flaws.length === 0 ? drawn.expect : null;
   const needsEveryNode = READ_AT_EVERY_NODE.includes(alsoOffers ?? workload);
   const quirks = drawn.quirks.filter((quirk) => quirk !== 'only-primary-serves' || !needsEveryNode);
-  return { ...drawn, workload, alsoOffers, model, expect, quirks };
+  const offersDelete = (drawn.offersDelete || needsDelete) && workload === 'register' && !isMaelstrom;
+  return { ...drawn, workload, alsoOffers, offersDelete, model, expect, quirks };
 }
 
 function fitFlaws(drawn: Case): Case {

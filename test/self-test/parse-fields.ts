@@ -33,6 +33,7 @@ const FIELDS: Record<keyof Case, z.ZodType> = {
   description: z.enum(DESCRIPTIONS),
   workload: z.enum(WORKLOADS),
   alsoOffers: z.enum(WORKLOADS).nullable(),
+  offersDelete: z.boolean(),
   model: z.enum(MODEL_STATES).nullable(),
   invariant: z.enum(INVARIANT_STYLES).nullable(),
   breaksInvariant: z.boolean(),

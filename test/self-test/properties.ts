@@ -105,6 +105,7 @@ export const PROPERTIES = {
 function untestedIn({ attempt, truth }: Run): string[] {
   const { command, description, faults, invariant, nodes } = attempt;
   const workloads = offeredWorkloads(attempt).filter((name) => !truth.trials.some(({ workload }) => workload === name));
+  const wasDeleted = truth.trials.some(({ operations }) => operations.has('delete'));
   const offeredFaults = [
     ...['kill', 'pause'],
     ...(nodes > 1 ? ['partition'] : []),
@@ -112,6 +113,7 @@ function untestedIn({ attempt, truth }: Run): string[] {
   ];
   return [
     ...workloads,
+    ...(command === 'hunt' && attempt.offersDelete && !wasDeleted ? ['delete'] : []),
     ...(command === 'hunt' && faults === null ? offeredFaults.filter((fault) => !wasFelt(truth, fault)) : []),
     ...(invariant !== null && !truth.notes.has('invariant consulted') ? ['invariant'] : []),
   ];

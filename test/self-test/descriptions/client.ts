@@ -8,7 +8,10 @@ import type { Request } from '../store/journal.ts';
 import { thisCase } from '../store/this-case.ts';
 import { makes } from './mistakes.ts';
 
-export const methods = [...new Set(offeredWorkloads(thisCase).flatMap((workload) => METHODS[workload]))];
+export const methods = [
+  ...new Set(offeredWorkloads(thisCase).flatMap((workload) => METHODS[workload])),
+  ...(thisCase.offersDelete ? ['delete'] : []),
+];
 
 export class Refusal extends Error {}
 

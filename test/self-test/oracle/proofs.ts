@@ -31,6 +31,7 @@ const ANONYMOUS = { overlap: 15, wrongAnswers: 8 };
 export function proofsIn(answers: readonly Answer[]): Proofs {
   const workload = workloadIn(answers);
   const placed = placedInTime(answers);
+  const hasDeletes = answers.some(({ f }) => f === 'delete');
   const needed = answers.some(({ client }) => client === null) ? ANONYMOUS.wrongAnswers : 1;
   const suspects = placed.filter((one) => hasArrived(one) && (one.isWrong || one.isLost));
   const proved = (isProof: (answer: Placed) => boolean): Answer | null => {
@@ -40,6 +41,8 @@ export function proofsIn(answers: readonly Answer[]): Proofs {
   };
   const contradicts = (answer: Placed): boolean => {
     if (workload === null || isGarbage(answer)) return false;
+    // A delete that timed out on its way to the store excuses any empty read.
+    if (hasDeletes && answer.result === null) return false;
     if (JSON.stringify(answer.result).includes(String(INVENTED))) return true;
     return RULES[workload](
       answer,
@@ -83,6 +86,7 @@ const misrepresents = (shown: readonly Json[], added: readonly Json[]): boolean 
 
 function writtenBy({ f, value, result }: Answer): Json | undefined {
   if (f === 'write') return value;
+  if (f === 'delete') return null;
   return f === 'cas' && result === true ? listIn(value)[1] : undefined;
 }
 

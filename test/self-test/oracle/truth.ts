@@ -10,6 +10,7 @@ export interface TrialTruth extends Proofs {
   readonly number: number;
   readonly workload: Workload | null;
   readonly answers: number;
+  readonly operations: ReadonlySet<string>;
 }
 
 export interface Truth {
@@ -25,7 +26,13 @@ export function readTruth(folder: string): Truth {
     .filter((name) => Number.isInteger(Number(name)))
     .map((name) => {
       const answers = entriesIn<Answer>(textOf(name));
-      return { number: Number(name), workload: workloadIn(answers), answers: answers.length, ...proofsIn(answers) };
+      return {
+        number: Number(name),
+        workload: workloadIn(answers),
+        answers: answers.length,
+        operations: new Set(answers.map(({ f }) => f)),
+        ...proofsIn(answers),
+      };
     });
   return { trials, notes: new Set(names.includes(NOTES) ? (textOf(NOTES).trim().split('\n') as Note[]) : []) };
 }

@@ -35,6 +35,8 @@ export function apply(state: Json, { f, key, value }: Invocation): Applied {
       return [state, key === null ? list : state];
     case 'write':
       return [value, null];
+    case 'delete':
+      return [null, null];
     case 'cas': {
       const [from = null, to = null] = listIn(value);
       return from === state ? [to, true] : [state, false];

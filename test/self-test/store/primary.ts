@@ -50,7 +50,7 @@ export class Primary {
     const isChange = after !== before || correctAfter !== correctBefore;
     const hasBegun = this.#snapshot !== null;
     const result = hasBegun && showsData(request.f) ? this.#flawedRead(request, before) : actual;
-    const times = hasBegun && isChange ? this.#flawedTimes() : 1;
+    const times = hasBegun && isChange ? this.#flawedTimes(request) : 1;
     if (isChange) {
       this.#log.append({ id, change: request, times });
       this.#change(request, times);
@@ -85,7 +85,8 @@ export class Primary {
     if (this.#sinceReadBack > thisCase.flawedAfter) this.#snapshot ??= new Map(this.#actual);
   }
 
-  #flawedTimes(): number {
+  #flawedTimes({ f }: Request): number {
+    if (f === 'delete' && this.#misbehaves('ignores-deletes')) return 0;
     this.#changes++;
     if (this.#changes % 2 === 1 && this.#misbehaves('loses')) return 0;
     return this.#changes % 2 === 0 && this.#misbehaves('duplicates') ? 2 : 1;
