@@ -24,6 +24,7 @@ import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { freshSeed } from '../trial/spec/spec.ts';
 import { trialData } from '../trial/trial-report.ts';
 import { type OutputFlags, storeWords, withOutputFlags } from './flags.ts';
+import { gapLines } from './gap-lines.ts';
 import { interruptible } from './interruptible.ts';
 import { runInNetwork } from './network.ts';
 import { complain, print, printJson, say, tableLines } from './print.ts';
@@ -91,8 +92,8 @@ async function compare(names: readonly string[], flags: CompareFlags): Promise<n
     const command = ordealCommand('compare', ...names, ...flagsOf(given), ...config, ...storeWords(flags.store));
     const tried = { name: workload, summary: workloadOf(first).summary };
     writeFileSync(page, renderComparison({ trials, seed, nodes, clients, timeMs, workload: tried, command }));
-    if (flags.json) printJson(asJson(trials, page, seed, workload));
-    else print(asText(trials, violations, page));
+    if (flags.json) printJson({ ...asJson(trials, page, seed, workload), gaps: tally.gaps.sentences });
+    else print(asText(trials, violations, tally.gaps.sentences, page));
     return tally.exitCode;
   } finally {
     store.close();
@@ -138,7 +139,7 @@ async function runAll(
   return { tally, trials };
 }
 
-function asText(trials: readonly ComparedTrial[], violations: string, page: string): string {
+function asText(trials: readonly ComparedTrial[], violations: string, gaps: readonly string[], page: string): string {
   const rows = [
     ['', 'lost', 'longest outage', 'median latency', 'p99 latency', 'verdict'],
     ...trials.map(({ system, lost, confirmed, silenceNs, latency, outcome }) => [
@@ -153,7 +154,8 @@ function asText(trials: readonly ComparedTrial[], violations: string, page: stri
   const unexplained = trials.filter(({ outcome, answeredWrongly }) => outcome !== 'pass' && !answeredWrongly);
   const reasons = unexplained.map(({ system, sentence }) => `  ${systemWords(system)}: ${sentence}\n`);
   const table = tableLines(rows).join('\n');
-  return `${comparisonSentence(trials)}\n\n${table}\n${reasons.join('')}${violations}\n  page  ${page}\n`;
+  const closing = [...gapLines('gaps  ', gaps), `  page  ${page}`].join('\n');
+  return `${comparisonSentence(trials)}\n\n${table}\n${reasons.join('')}${violations}\n${closing}\n`;
 }
 
 function asJson(trials: readonly ComparedTrial[], page: string, seed: number, workload: string): object {

@@ -27,6 +27,7 @@ import { settingFlag } from '../trial/spec/flag-values.ts';
 import { traitsOf } from '../world/traits.ts';
 import { type AllowFlags, allowedByRole, allowFlagOf, allowOption } from './allow-flags.ts';
 import { DEFAULT_STORE, positiveFlag, storeWords } from './flags.ts';
+import { gapLines } from './gap-lines.ts';
 import { interruptible } from './interruptible.ts';
 import { runInNetwork } from './network.ts';
 import { withRenamed } from './old-spelling.ts';
@@ -145,15 +146,16 @@ async function run(flags: RunFlags): Promise<number> {
   }).finally(() => opened?.close());
 }
 
-function asText({ name, spec }: CorpusEntry, { outcome, sentence, trial }: CheckedEntry, flags: RunFlags): string {
+function asText({ name, spec }: CorpusEntry, checked: CheckedEntry, flags: RunFlags): string {
+  const { outcome, sentence, gaps = [], trial } = checked;
   const verdict = outcome === 'pass' ? `as expected  ${oneLine(name)}: ${sentence}` : `WRONG  ${oneLine(sentence)}`;
-  const lines = [withTested(verdict.replace(/\.?$/, '.'), testedSystem(spec))];
+  const lines = [withTested(verdict.replace(/\.?$/, '.'), testedSystem(spec)), ...gapLines('gaps    ', gaps)];
   if (trial?.reportPath) lines.push(`  report  ${trial.reportPath}`);
   if (trial !== null) lines.push(`  again   ${ordealCommand('repro', trial.id, ...storeWords(flags.store))}`);
   return `${lines.join('\n')}\n`;
 }
 
 function asJson({ name, spec: { system } }: CorpusEntry, checked: CheckedEntry): object {
-  const { outcome, isMissed: missed = false, sentence, trial } = checked;
-  return { name, system, outcome, missed, sentence, trial: trial?.id ?? null, report: trial?.reportPath ?? null };
+  const { outcome, isMissed: missed = false, sentence, gaps = [], trial } = checked;
+  return { name, system, outcome, missed, sentence, gaps, trial: trial?.id ?? null, report: trial?.reportPath ?? null };
 }

@@ -256,7 +256,7 @@ export function summaryOfAll(
   const missed = planted.filter((one) => !isFound(one));
   const controls = told.filter(isControl);
   const lines = [
-    `\n${interrupted ? 'INTERRUPTED: ' : ''}${planted.length - missed.length} of ${plural(planted.length, 'bug')} found`,
+    `\n${interrupted ? 'INTERRUPTED: ' : ''}${planted.length - missed.length} of ${plural(planted.length, 'bug')} found in ${testedSystem({ system })}`,
   ];
   if (cut.length > 0) lines.push(`interrupted while hunting: ${names(cut)}`);
   if (untried.length > 0) lines.push(`not tried: ${untried.map((bugs) => bugs.join()).join(', ')}`);

@@ -6,6 +6,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { openNights } from '../history/store/nights.ts';
 import { openStore } from '../history/store/store.ts';
 import { annotationsOf } from '../reports/nightly/annotations.ts';
+import { gapsOfNight } from '../reports/nightly/gaps.ts';
 import type { NightPage } from '../reports/nightly/night-page.ts';
 import { againFrom, exitCodeOfNight, outcomeOfNight, sentenceOfNight } from '../reports/nightly/outcome.ts';
 import { renderSummary } from '../reports/nightly/summary.ts';
@@ -26,6 +27,7 @@ import { durationFlag, listFlag } from '../trial/spec/flag-values.ts';
 import { requireEquipment } from '../trial/spec/possible-faults.ts';
 import { onEnding } from './ending.ts';
 import { DEFAULT_STORE } from './flags.ts';
+import { gapLines } from './gap-lines.ts';
 import { runInNetwork } from './network.ts';
 import { complain, print, printJson, say as sayAloud } from './print.ts';
 import { configOption } from './project-flags.ts';
@@ -190,6 +192,7 @@ export function report(page: NightPage, flags: { readonly out: string; readonly 
       exitCode,
       sentence,
       failures,
+      gaps: gapsOfNight(night),
       out: flags.out,
     });
   } else print(asText(page, flags.out));
@@ -219,6 +222,7 @@ function asText({ night, failures, gone, untested }: NightPage, out: string): st
   for (const { fingerprint, last } of gone) lines.push(`  gone since ${last}: ${oneLine(fingerprint.title)}`);
   for (const { fingerprint, last } of untested)
     lines.push(`  failed on ${last}, not tested again: ${oneLine(fingerprint.title)}`);
+  lines.push(...gapLines('gaps     ', gapsOfNight(night)));
   lines.push(`  results  ${oneLine(join(out, 'index.html'))}`);
   return `${lines.join('\n')}\n`;
 }

@@ -12,6 +12,7 @@ import type { TrialSummary } from '../series/summary.ts';
 import { describeRate, wilsonInterval } from '../trial/repro-rate.ts';
 import { traitsOf } from '../world/traits.ts';
 import { storeWords } from './flags.ts';
+import { gapLines } from './gap-lines.ts';
 import { briefly } from './violation-lines.ts';
 
 /** The expected result for a trial that had no violation. */
@@ -39,6 +40,9 @@ export interface Repeated {
 function otherFailure({ outcome, failures, rows: [first] }: Repeated): TrialSummary | undefined {
   return outcome === first?.tally.outcome ? undefined : failures.find((one) => one.outcome === outcome);
 }
+
+const gapsOf = ({ outcome, rows: [first] }: Repeated): string[] =>
+  outcome === 'pass' ? (first?.tally.gaps.sentences ?? []) : [];
 
 const againOf = ({ stored }: TrialSummary, { trial, store }: Repeated): string =>
   ordealCommand('repro', stored?.id ?? trial.id, ...storeWords(store));
@@ -100,6 +104,7 @@ export function asText(repeated: Repeated): string {
   }
   const clean = cleanRuns(repeated);
   if (clean > 0) lines.push(`  how sure  ${describeCertainty(rate, clean)}`);
+  lines.push(...gapLines('gaps      ', gapsOf(repeated)));
   if (asRecorded !== undefined && asRecorded.sameTrace !== null)
     lines.push(
       asRecorded.sameTrace
@@ -145,6 +150,7 @@ export function asJson(repeated: Repeated): object {
     knownRate: rate,
     confidence: rate === null || clean === 0 ? null : chanceToShow(rate, clean),
     warning,
+    gaps: gapsOf(repeated),
     runs: rows.map((row) => ({
       without: row.without,
       tries: row.tries,

@@ -24,6 +24,7 @@ import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { nodesOf } from '../trial/spec/spec.ts';
 import { describeOracle } from '../trial/verdict/oracle.ts';
 import { storeWords } from './flags.ts';
+import { gapLines } from './gap-lines.ts';
 import { complain, print, printJson } from './print.ts';
 
 export function announce(spec: CompleteSpec, named: readonly string[] | undefined): string {
@@ -71,7 +72,7 @@ function coverageLines({ outcome, coverage, model }: Verdict, nodes: number): st
   if (outcome === 'violation' && coverage?.peersConnected === false) return [`  note    ${NO_PEER_CONNECTED}`];
   if (outcome !== 'pass' || coverage === undefined) return [];
   const gaps = notCovered(coverage, nodes, model);
-  return [`  covered ${covered(coverage, model)}`, ...(gaps.length === 0 ? [] : [`  gaps    ${gaps.join('; ')}`])];
+  return [`  covered ${covered(coverage, model)}`, ...gapLines('gaps    ', gaps)];
 }
 
 /** If most operations failed, names the most common error. That error may point to a mistake in the system file. */

@@ -91,6 +91,8 @@ export const nightItemSchema = z.strictObject({
   outcome: outcome.nullable(),
   /** The result, in one sentence. */
   sentence: text,
+  /** What a trial or a hunt that passed has not covered. */
+  gaps: z.array(z.string()).optional(),
   fingerprint: fingerprintSchema.nullable(),
   /** The trial's id in the store that recorded it. */
   trial: name.nullable(),

@@ -9,6 +9,7 @@ import { withTested } from '../tested-system.ts';
 import { duration } from '../times.ts';
 import { capital, count, plural, shortened } from '../wording.ts';
 import { canaryWarning } from './canary-warning.ts';
+import { gapsOfNight } from './gaps.ts';
 import type { NightPage } from './night-page.ts';
 import {
   exitCodeOfNight,
@@ -61,6 +62,7 @@ export function nightBody(page: NightPage, links: NightLinks): Markup {
 ${failures(page, links)}
 ${notRun(night)}
 ${earlierFailures(page)}
+${section('Not covered', list(gapsOfNight(night).map(capital)))}
 ${trends(page, links)}
 ${KINDS.map((kind) => itemTable(night, kind, links))}
 ${about(night)}`;
@@ -164,7 +166,7 @@ function said({ fingerprint, state, kind, outcome, sentence }: NightItem): Marku
   if (fingerprint !== null)
     return html`<span class="said"><a href="#failure-${fingerprint.id}">${shortened(capital(failureTitle(fingerprint)), 60)}</a></span>`;
   if (state !== 'done' || (outcome === 'pass' && kind === 'trial')) return null;
-  return html`<span class="said">${shortened(sentence, 260)}</span>`;
+  return html`<span class="said">${shortened(sentence, kind === 'hunt' ? 1500 : 260)}</span>`;
 }
 
 interface Measure {

@@ -6,6 +6,7 @@ import { escapeMarkdown } from '../escape.ts';
 import { duration } from '../times.ts';
 import { plural, shortened } from '../wording.ts';
 import { CANARY_SETTING, NO_CANARY } from './canary-warning.ts';
+import { gapsOfNight } from './gaps.ts';
 import type { NightPage } from './night-page.ts';
 import {
   countedItems,
@@ -40,6 +41,7 @@ export function renderSummary(page: NightPage): string {
     earlierFailures('Failed earlier, not tested again', page.untested),
     earlierFailures('No longer failing', page.gone),
     notRun(page),
+    notCovered(page),
     canaries(page),
     trends(page),
     foot(page),
@@ -123,6 +125,11 @@ function notRun({ night }: NightPage): string {
     .map(({ id, sentence }) => `* ${escapeMarkdown(id)}${sentence === '' ? '' : `: ${codeSpan(sentence)}`}`);
   if (items.length > NOT_RUN_MAX) lines.push(`* and ${items.length - NOT_RUN_MAX} more`);
   return ['### Not run', '', ...lines].join('\n');
+}
+
+function notCovered({ night }: NightPage): string {
+  const lines = gapsOfNight(night).map((gap) => `* ${codeSpan(gap)}`);
+  return lines.length === 0 ? '' : ['### Not covered', '', ...lines].join('\n');
 }
 
 function canaries({ night }: NightPage): string {

@@ -58,6 +58,8 @@ async function doTrial(item: TrialItem, doing: ItemContext): Promise<ItemResult>
   const onEvent = (event: TrialEvent): void => {
     if ('progress' in event) onProgress(`${(event.progress.elapsedNs / 1e9).toFixed(0)} s, ${event.progress.ok} ok`);
   };
-  const { stored } = await runner.record(item.spec, { ...singleTrial(), store, signal, onEvent });
-  return resultOfTrial({ ...item, again: runCommandOf(item.spec) }, stored, doing);
+  const single = singleTrial();
+  const { stored } = await runner.record(item.spec, { ...single, store, signal, onEvent });
+  const result = resultOfTrial({ ...item, again: runCommandOf(item.spec) }, stored, doing);
+  return { ...result, gaps: single.tally.gaps.sentences };
 }

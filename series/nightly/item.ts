@@ -45,6 +45,7 @@ export interface ItemResult {
   readonly title: string;
   readonly outcome: TrialOutcome;
   readonly sentence: string;
+  readonly gaps?: string[] | undefined;
   readonly fingerprint: Fingerprint | null;
   readonly trial: string | null;
   readonly seed: number | null;

@@ -26,6 +26,7 @@ const resultSchema = z.object({
     id: true,
     title: true,
     sentence: true,
+    gaps: true,
     fingerprint: true,
     seed: true,
     again: true,

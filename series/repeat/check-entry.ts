@@ -21,6 +21,8 @@ export interface CheckedEntry {
   readonly outcome: TrialOutcome;
   readonly isMissed?: boolean;
   readonly sentence: string;
+  /** What the runs that passed have not covered. */
+  readonly gaps?: readonly string[];
   /** The stored run that went wrong, if there is one. */
   readonly trial: StoredTrial | null;
 }
@@ -55,7 +57,8 @@ export async function checkEntry(entry: CorpusEntry, options: CheckOptions): Pro
   if (bad?.oracle == null) {
     if (tally.interrupted) return interrupted;
     const runs = plural(tally.counted, repeats ? 'seed' : 'run');
-    if (outcome === 'pass') return isPlanted ? missed(` in ${runs}`) : told('pass', `not seen in ${runs}`);
+    if (outcome === 'pass' && isPlanted) return missed(` in ${runs}`);
+    if (outcome === 'pass') return { ...told('pass', `not seen in ${runs}`), gaps: tally.gaps.sentences };
     const few = outcome === 'vacuous' ? `${tally.counted} of ${plural(tally.trials, 'run')} proved something: ` : '';
     return { outcome, sentence: `${name} could not be checked: ${few}${bad?.summary ?? outcome}`, trial };
   }

@@ -89,12 +89,12 @@ describe('a hunt', () => {
     const results = [found, none];
     const asked = [['ack-at-append'], ['no-dedupe'], ['direct-swap'], ['follower-read']];
     expect(summaryOfAll(results, asked).trim().split('\n')).toEqual([
-      'INTERRUPTED: 1 of 1 bug found',
+      'INTERRUPTED: 1 of 1 bug found in the built-in cluster',
       'interrupted while hunting: no-dedupe',
       'not tried: direct-swap, follower-read',
     ]);
     expect(asRow(none, flags)).toContain('interrupted before anything was found');
-    expect(summaryOfAll(results.slice(0, 1), asked.slice(0, 1))).toBe('\n1 of 1 bug found\n');
+    expect(summaryOfAll(results.slice(0, 1), asked.slice(0, 1))).toBe('\n1 of 1 bug found in the built-in cluster\n');
   });
 });
 

@@ -1,0 +1,15 @@
+/** What a night has not put to the test. */
+
+import type { Night } from '../../history/store/night-records.ts';
+import { systemOfItem, systemsOf } from './systems.ts';
+
+/** The gaps that all passes of a system have in common. */
+export function gapsOfNight(night: Night): string[] {
+  const systems = systemsOf(night);
+  return systems.flatMap((system) => {
+    const passes = night.items.filter((item) => item.outcome === 'pass' && systemOfItem(night, item) === system);
+    const [first = [], ...others] = passes.flatMap(({ gaps }) => (gaps === undefined ? [] : [gaps]));
+    const common = first.filter((gap) => others.every((gaps) => gaps.includes(gap)));
+    return common.map((gap) => (systems.length === 1 ? gap : `${system}: ${gap}`));
+  });
+}
