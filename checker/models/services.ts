@@ -32,6 +32,8 @@ const fencedLock: Model<Lock, LockInput, number | boolean> = {
     return { owner: input.owner, token: typeof output === 'number' ? output : token };
   },
   key: ({ owner, token }) => JSON.stringify([owner, token]),
+  observes: (_, output) => output === false,
+  effect: ({ f, owner }, output) => JSON.stringify([f, owner, output ?? null]),
   // A core must keep the acquire that belongs to a release, or it would be rejected for the wrong reason.
   provides: (acquired, released) =>
     acquired.output !== false &&

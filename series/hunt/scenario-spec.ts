@@ -1,6 +1,6 @@
 /** Turns a seed into a simulated trial of hosted nodes, by drawing its scenario. */
 
-import { namedSystem } from '../../trial/spec/definitions.ts';
+import { namedSystem, workloadOf } from '../../trial/spec/definitions.ts';
 import { possibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -9,6 +9,9 @@ import { drawScenario, drawSmallLimits } from './scenarios/draw-scenario.ts';
 import { effective, forUserNode } from './scenarios/fitting.ts';
 import { scheduleOf } from './scenarios/schedule.ts';
 import { drawWorkload, hostedWorkloads } from './workloads.ts';
+
+/** Timeouts pile up on a key that lives longer, and its check may then run out of time. */
+const OPERATIONS_PER_KEY = 60;
 
 export interface ScenarioOptions {
   readonly hunted?: Hunted;
@@ -30,9 +33,13 @@ export function scenarioSpec(seed: number, options: ScenarioOptions): CompleteSp
   const drawn = hunted.nodes === undefined ? scenario : { ...scenario, founders: hunted.nodes, spares };
   const { reads, maxClockDriftPpm, snapshotThresholdBytes, ...replica } = drawn.replica;
   const { network, disk, process, clock, clientsAfterMs } = drawn;
+  const workload = drawWorkload(seed, hostedWorkloads(hunted));
+  const own = workloadOf({ ...hunted, workload });
+  const isHardToCheck = own.traits.isAdjustable && !own.traits.allowsManyClients;
   return parseSpec({
     ...hunted,
-    workload: drawWorkload(seed, hostedWorkloads(hunted)),
+    workload,
+    ...(isHardToCheck && { operationsPerKey: own.operationsPerKey ?? OPERATIONS_PER_KEY }),
     deletes: hunted.deletes ?? true,
     seed,
     world: 'simulator',

@@ -233,7 +233,7 @@ export const growth: GrowthOf<KvStep, KvOutput> = {
     return input.f === 'append' && typeof output === 'string' ? output : undefined;
   },
   resets: ({ f }) => f === 'put' || f === 'cas' || f === 'delete',
-  isBlind: ({ f }, output) => f !== 'cas' && (f !== 'append' || typeof output !== 'string'),
+  compares: ({ f }) => f === 'cas',
 };
 
 /** For histories without transactions. */

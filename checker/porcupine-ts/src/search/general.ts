@@ -282,7 +282,7 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
       // An observer that is not linearized yet is not allowed in this state.
       if (this.isObserver[index]) continue;
       const next = this.table.step(this.state, index);
-      if (next === this.state && this.timeline.returns[index] === events.length) continue;
+      if (next === this.state && this.neverReturns(index)) continue;
       if (next !== ILLEGAL && this.take(index, slot, next, isLastRound)) return true;
     }
     return false;
@@ -294,15 +294,20 @@ class GeneralSearch<S, I, O> implements Search, OpenSlots {
     this.linearize(index);
     const obstacle = deadEnds === null ? FINE : deadEnds.of(table.stateOf(next), this.position, this);
     const loses = obstacle < FINE && deadEnds?.lost !== undefined;
-    if (obstacle > FINE || loses !== isLastRound || this.hasBetterTwin(index)) {
+    const isWasted = loses && this.neverReturns(index) && deadEnds.canStandInForLost?.(table.stateOf(this.state));
+    if (loses && isLastRound) this.furthestEvent = Math.max(this.furthestEvent, lostBy(obstacle));
+    if (obstacle > FINE || loses !== isLastRound || isWasted || this.hasBetterTwin(index)) {
       if (obstacle > this.furthestEvent) this.furthestEvent = obstacle;
       this.trail.pop();
       this.done[slot >>> 5]! &= ~(1 << (slot & 31));
       return false;
     }
-    if (loses) this.furthestEvent = Math.max(this.furthestEvent, lostBy(obstacle));
     this.moveTo(loses ? table.numberOf(deadEnds!.lost!) : next);
     return true;
+  }
+
+  private neverReturns(index: number): boolean {
+    return this.timeline.returns[index] === this.timeline.events.length;
   }
 
   /** Changes the state and linearizes the observers that the new state allows. */

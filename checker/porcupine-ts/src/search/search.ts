@@ -47,6 +47,8 @@ export interface DeadEndCheck<S> {
   of(state: S, position: number, open: OpenSlots): number;
   /** A single state that represents all states overwritten unseen ("lost"); undefined if states are never lost. */
   readonly lost: S | undefined;
+  /** Whether this state allows every operation that the lost one does. */
+  canStandInForLost?(state: S): boolean;
 }
 
 export const FINE = -1;

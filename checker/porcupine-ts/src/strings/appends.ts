@@ -8,7 +8,8 @@
  *
  * If a reset is possible, a string that is not a prefix of the target's value matters only as a prefix for another target, called before
  * the first one returns. If there is no such target, no get will see the string, and all such strings collapse into one "lost" state. (This
- * is disabled if the history has a cas or an append that returns the new value, because those observe the string.)
+ * is disabled if the history has a cas, which observes the string.) An operation that never returns is not spent on a
+ * lost string: the string before it would be overwritten just the same.
  */
 
 import type { Model, Value } from '../model.ts';
@@ -23,8 +24,8 @@ export interface GrowthOf<I, O> {
   target(input: I, output: O | undefined): string | undefined;
   /** True if the operation may change the string other than by appending. */
   resets(input: I): boolean;
-  /** True for a get, and for an update that does not observe the current value. */
-  isBlind(input: I, output: O | undefined): boolean;
+  /** True if the operation depends on the string without being a target. */
+  compares(input: I): boolean;
 }
 
 /** Represents all strings that no get will see. */
@@ -45,9 +46,9 @@ export const appendPath = <I, O>(
     },
   };
   return (timeline, relaxation = {}) => {
-    const isBlind = timeline.operations.every(({ input, output }) => growth.isBlind(input, output));
-    const deadEnds = new NextGetCheck(timeline, growth, relaxation.optional ?? null, isBlind);
-    return generalSearch(isBlind ? withLost : model, timeline, relaxation, deadEnds, 'append-only strings');
+    const canLose = !timeline.operations.some(({ input }) => growth.compares(input));
+    const deadEnds = new NextGetCheck(timeline, growth, relaxation.optional ?? null, canLose);
+    return generalSearch(canLose ? withLost : model, timeline, relaxation, deadEnds, 'append-only strings');
   };
 };
 
@@ -71,9 +72,9 @@ class NextGetCheck<I, O> implements DeadEndCheck<Value> {
     { operations, events, returns, slots }: Timeline<I, O>,
     growth: GrowthOf<I, O>,
     optional: Uint8Array | null,
-    isBlind: boolean,
+    canLose: boolean,
   ) {
-    this.lost = isBlind ? LOST_STRING : undefined;
+    this.lost = canLose ? LOST_STRING : undefined;
     this.returns = returns;
     this.slots = slots;
     this.resets = new Int32Array(operations.length);
@@ -120,6 +121,10 @@ class NextGetCheck<I, O> implements DeadEndCheck<Value> {
       if (this.calls[target]! < end && !this.isDone(target, open) && isAt(texts[target]!, text, 0)) return FINE;
     }
     return lostBy(lastReturn[end]!);
+  }
+
+  canStandInForLost(state: Value): boolean {
+    return state === LOST_STRING || typeof (state ?? '') === 'string';
   }
 
   /** Whether the target has already been called and linearized. */
