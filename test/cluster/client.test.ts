@@ -35,6 +35,7 @@ function scripted(answers: (node: string, request: ClientRequest, call: number) 
   const client = new Client({
     world,
     home: 'n1',
+    keepsLeader: true,
     nonce: 'test',
     nextRequestId: () => ++id,
     jitter: () => 0,
@@ -71,6 +72,23 @@ describe('a client of the cluster', () => {
     expect(outcome.outcome).toBe('ok');
     const last = asked.at(-1);
     expect(last).toMatchObject({ node: 'n2', request: { kind: 'command', session: 9, sequence: 1 } });
+  });
+
+  it('reads at its own node, and writes at the last leader until that one refuses', () => {
+    let leader = 'n2';
+    const { client, run, asked } = scripted((node, request) =>
+      request.kind === 'read' || node === leader ? ok(9) : error('not-leader', true, leader),
+    );
+    const nodesAsked = (command: Parameters<Client['execute']>[0]): string[] => {
+      client.execute(command, 200_000_000, () => {});
+      run();
+      return asked.splice(0).map(({ node }) => node);
+    };
+    const get = { f: 'get', key: 'k' } as const;
+    nodesAsked(put);
+    expect([get, put].map(nodesAsked)).toEqual([['n1'], ['n2']]);
+    leader = 'n1';
+    expect([get, put, put].map(nodesAsked)).toEqual([['n1'], ['n2', 'n1'], ['n1']]);
   });
 
   it('retries with the same session and sequence, so that the command applies once', () => {
