@@ -61,6 +61,8 @@ export interface TrialOptions {
   readonly clients?: number;
   /** Operations per second across all clients; 0 for no limit. Default: 400, or the workload's. */
   readonly rate?: number;
+  /** Whether `register` and `kv` delete keys. Default: `true` if the client has `delete`. */
+  readonly deletes?: boolean;
   /** Determines every random choice. Default: random. */
   readonly seed?: number;
   /**

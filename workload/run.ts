@@ -32,7 +32,7 @@ export interface Kinds {
 
 export class WorkloadRun {
   readonly traits: WorkloadTraits;
-  /** Whether the main phase deletes keys. Probes never do, because they must leave something to read. */
+  /** Whether the main phase deletes keys. The recovery never does, because it must leave something to read. */
   deletes: boolean;
   readonly #workload: Omit<Workload, 'model'>;
   /** The operations that clients support; null means all. */

@@ -26,7 +26,7 @@ export function outcomeOfCall(f: string, answer: unknown): CallOutcome | Promise
 /** For a delete whose result is not judged. "No such key" is a success, and a driver's own result object is no mistake. */
 export async function outcomeOfDelete(answer: unknown): Promise<CallOutcome> {
   if (answer instanceof Error) return failedCall(answer);
-  if (isResponse(answer)) return answer.status === 404 ? notFound(answer) : responded('delete', answer);
+  if (isResponse(answer)) return answer.status === 404 ? notFound(answer) : outcomeOfCall('delete', answer);
   // Other HTTP libraries than fetch have responses of their own.
   const { status, statusCode = status } = Object(answer);
   if (statusCode === 404) return NOT_FOUND;

@@ -1,7 +1,7 @@
 /**
  * Finds out whether a client's `delete` can be used. No workload needs it, so it may be a stub, or call a route that
  * the store lacks. That must not look like a violation, so these operations have a key of their own, outside the
- * history. A delete that claims success and does nothing is left to the main phase and the checker.
+ * history. Once a delete has claimed success, they are repeated in the history, for the checker to judge.
  */
 
 import type { Invocation } from '../../history/operation.ts';
@@ -33,11 +33,22 @@ export function* tryDelete(trial: Trial): Steps<Exchange | null> {
       const read = yield* probe(kinds[0]);
       if (!isOk(deleted) || (saysMissing(deleted.answer) && read.answer.result !== null)) problem = deleted;
       else if (couldRead && !isOk(read)) problem = read;
-      else return null;
+      else {
+        yield* recordDelete(trial, client);
+        return null;
+      }
     }
     yield* sleep(system.world.clock, PROBE_PAUSE_NS);
   }
   return problem;
+}
+
+function* recordDelete({ clients, workload }: Trial, client: Client): Steps {
+  const kinds = workload.unconditionalKinds();
+  workload.useNewProbeKey();
+  const write = workload.probe(client.number, client.count++, kinds.at(-1) ?? '');
+  const read = workload.probe(client.number, client.count++, kinds[0] ?? '');
+  for (const invocation of [write, deleteOf(String(write.key)), read]) yield* clients.ask(client, invocation);
 }
 
 function* unrecorded({ clients }: Trial, client: Client, invocation: Invocation, failures: number): Steps<Exchange> {

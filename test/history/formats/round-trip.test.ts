@@ -194,6 +194,16 @@ function written(list: readonly Pick<Operation, 'f' | 'value' | 'result'>[]): st
   return [...writeJepsenEdn(operations)].join('').trim().split('\n');
 }
 
+test("a register's delete is exported as a write of nil, and read back as a delete", async () => {
+  const list = [
+    { f: 'write', value: 1, result: null },
+    { f: 'delete', value: null, result: false },
+  ];
+  const lines = written(list);
+  expect(lines.slice(2)).toEqual(Array(2).fill(expect.stringContaining(':f :write, :value nil')));
+  expect((await readHistory(Readable.from([Buffer.from(lines.join('\n'))]))).operations).toMatchObject(list);
+});
+
 for (const [f, value, result, asked, answered] of WRITTEN)
   test(`for other checkers, :${f} ${JSON.stringify(value)} returning ${JSON.stringify(result)} is exported as ${answered}`, () => {
     const [question, ownQuestion = ''] = asked.split(/(?=, :ordeal)(.*)/);
