@@ -18,6 +18,7 @@ const workflows = new Map([
   ['the one of `ordeal init`', workflowTemplate(['npm ci'])],
   ['the same in a subfolder', workflowTemplate(['npm ci'], 'tests/my: store')],
   ['our own', read('../../../../.github/workflows/ci.yml')],
+  ['our own night', read('../../../../.github/workflows/nightly.yml')],
   ['the sharded example', read('../../../../examples/nightly-sharded.github.yml')],
 ]);
 const job = read('../../../../examples/nightly-sharded.kubernetes.yaml');

@@ -1,0 +1,79 @@
+# Two independent jobs, so that the name of a red one says what to suspect: the cluster, or Ordeal's verdicts.
+name: nightly
+on:
+  schedule:
+    - cron: '43 1 * * *'
+  workflow_dispatch:
+    inputs:
+      budget:
+        description: wall time of each job, at most 5h; empty is the usual time
+        default: ''
+      seed_of:
+        description: repeat the cluster's plan of this date (2026-11-20); empty is today
+        default: ''
+permissions:
+  contents: read
+concurrency:
+  group: nightly
+  cancel-in-progress: false
+env:
+  BUDGET: ${{ inputs.budget }}
+  SEED_OF: ${{ inputs.seed_of }}
+jobs:
+  cluster:
+    runs-on: ubuntu-24.04
+    # Each job keeps its own budget; this timeout is only a safety net.
+    timeout-minutes: 350
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      # The store tells new failures from those of earlier nights.
+      - uses: actions/cache/restore@v6
+        with:
+          path: ordeal-data/ordeal.sqlite*
+          key: ordeal-data-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: ordeal-data-
+      - name: Night
+        # exec replaces the shell, so that Ordeal receives the signal when the run is cancelled.
+        run: >-
+          exec node bin/ordeal.mjs nightly --config .github/ordeal.yaml --out ordeal-nightly --store ordeal-data
+          ${BUDGET:+--budget "$BUDGET"} ${SEED_OF:+--seed-of "$SEED_OF"}
+      - if: always()
+        uses: actions/cache/save@v6
+        with:
+          path: ordeal-data/ordeal.sqlite*
+          key: ordeal-data-${{ github.run_id }}-${{ github.run_attempt }}
+      - if: always()
+        uses: actions/upload-artifact@v7
+        with:
+          name: ordeal-nightly-${{ github.run_attempt }}
+          path: ordeal-nightly
+          retention-days: 30
+  self-test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 350
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      - name: Self-test
+        # Without pipefail, the step would have the exit code of tee.
+        run: |
+          set -o pipefail
+          npx tsx bench/self-test.ts --budget "${BUDGET:-30m}" 2>&1 | tee self-test.log
+      # A case that failed leaves its project and reports. tar keeps their links to this checkout as links.
+      - if: failure()
+        run: find /tmp -maxdepth 1 -name 'ordeal-self-test-*' -printf '%f\n' | tar -czf self-test.tar.gz -C /tmp -T -
+      - if: always()
+        uses: actions/upload-artifact@v7
+        with:
+          name: self-test-${{ github.run_attempt }}
+          path: self-test.*
+          retention-days: 30
