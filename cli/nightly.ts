@@ -100,7 +100,7 @@ async function nightly(flags: NightlyFlags): Promise<number> {
   if (exitCode !== null) return exitCode;
   for (const note of notes) complain(note);
   const whole = planNight(config, { date: flags.seedOf ?? today(), bugs: flags.bug ?? [], regressions });
-  if (config.hunt.share > 0 && !whole.items.some(({ kind }) => kind === 'hunt'))
+  if (config.hunt.share !== 0 && !whole.items.some(({ kind }) => kind === 'hunt'))
     complain('this night has no hunt, because its share of the budget is too short for a trial: raise --budget');
   const shard = flags.shard ?? null;
   const plan = shard === null ? whole : shardOf(whole, shard);

@@ -21,8 +21,9 @@ import { parseSpec } from '../../trial/spec/spec.ts';
 import { longestMs } from '../../trial/spec/time-limit.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { usualWorld } from '../hunt/processes/plan.ts';
+import { hostedWorkloads } from '../hunt/workloads.ts';
 import { CORPUS_DIRECTORY, readCorpus } from '../repeat/corpus.ts';
-import { type Cell, cellsOf, configuredSpec, estimateOf } from './matrix.ts';
+import { type Cell, configuredSpec, estimateOf } from './matrix.ts';
 import type { CanaryItem, CorpusItem, HuntItem, Regression, TrialItem } from './plan-item.ts';
 
 const CORPUS_ESTIMATE_MS = 1500;
@@ -135,11 +136,8 @@ export function canarySpec(
 }
 
 /** Plans rounds of trials until the time in `room` is used up. Each round covers every cell once, in a new random order. */
-export function trialItems(config: Config, day: number, bugs: readonly string[], room: number) {
-  const all = withoutTwins(
-    config.matrices.flatMap((matrix) => cellsOf(config, matrix, bugs)),
-    'matrix cell',
-  );
+export function trialItems(given: readonly Cell[], day: number, room: number) {
+  const all = withoutTwins(given, 'matrix cell');
   const cells = all.filter(({ matrix, estimateMs }) => matrix.seeds !== null || estimateMs <= room);
   const starved = all.find(({ matrix }) => !cells.some((cell) => cell.matrix === matrix));
   if (starved !== undefined)
@@ -187,9 +185,9 @@ function trialItem({ id, matrix, spec: unseeded, estimateMs }: Cell, day: number
 const PROGRAM_HUNT_MIN_MS = 10_000;
 
 /** Plans no hunt on processes if its share of the budget is too short for one trial. */
-export function huntItems(config: Config, day: number, bugs: readonly string[]): HuntItem[] {
+export function huntItems(config: Config, day: number, bugs: readonly string[], share: number): HuntItem[] {
   const target = mainTarget(config);
-  const { time = null, share, finds, world = usualWorld(target) } = config.hunt;
+  const { time = null, finds, world = usualWorld(target) } = config.hunt;
   // A user's matrices say which faults and sizes the store is meant to survive.
   const isBuiltIn = (target.system ?? DEFAULT_SYSTEM) === DEFAULT_SYSTEM;
   const own = isBuiltIn
@@ -215,12 +213,12 @@ export function huntItems(config: Config, day: number, bugs: readonly string[]):
   const { hasRealTime } = traitsOf(spec);
   const leastMs = mayUseBothWorlds ? PROGRAM_HUNT_MIN_MS : hasRealTime ? estimateOf(spec) : 0;
   if (config.matrices.length > 0 && share * config.budget < leastMs) return [];
+  const choosesWorkloads = hasRealTime || hostedWorkloads(fields).length > 1;
   const hunted = {
     ...(written !== null && {
       faults: possibleFaults(spec, written).filter((name) => written.includes(name) || written.includes('all')),
     }),
-    // Only a hunt in real time chooses among workloads itself.
-    ...(!hasRealTime && { workload: spec.workload }),
+    ...(!choosesWorkloads && { workload: spec.workload }),
     ...fields,
   };
   const item: HuntItem = {

@@ -2,7 +2,9 @@ import { NIGHT_ITEMS_MAX, type NightItem, NOTHING_MEASURED } from '../../history
 import { InputError } from '../../trial/input-error.ts';
 import type { Config } from '../../trial/project/config.ts';
 import { BUILT_IN, type Definitions } from '../../trial/spec/definitions.ts';
+import { huntShareOf, matricesOf } from './defaults.ts';
 import { canaryItems, corpusItems, hashOf, huntItems, trialItems } from './make-items.ts';
+import { cellsOf } from './matrix.ts';
 import type { PlanItem, Regression } from './plan-item.ts';
 
 export interface Shard {
@@ -40,10 +42,12 @@ export function planNight(
   const budgetMs = config.budget;
   const first = [...corpusItems(config, regressions), ...canaryItems(config, day)];
   const spent = first.reduce((sum, { estimateMs }) => sum + estimateMs, 0);
-  const room = budgetMs * (1 - config.hunt.share) - spent;
-  const { items: trials, unplanned } = trialItems(config, day, bugs, room);
+  const cells = matricesOf(config).flatMap((matrix) => cellsOf(config, matrix, bugs));
+  const share = huntShareOf(config, cells, spent);
+  const room = budgetMs * (1 - share) - spent;
+  const { items: trials, unplanned } = trialItems(cells, day, room);
   const items: PlanItem[] = [...first, ...trials];
-  if (config.hunt.share > 0) items.push(...huntItems(config, day, bugs));
+  if (share > 0) items.push(...huntItems(config, day, bugs, share));
   if (items.length > NIGHT_ITEMS_MAX)
     throw new InputError(`the plan has ${items.length} items, more than ${NIGHT_ITEMS_MAX}: give it a smaller budget`);
   return {

@@ -187,15 +187,17 @@ export const configSchema = z.strictObject({
     .array(matrixSchema)
     .max(50)
     .prefault([{}])
-    .describe('The trials of a night. Default: one matrix that suits the system.'),
+    .describe('The trials of a night. Default: matrices that suit the system.'),
   hunt: z
     .strictObject({
       share: z
         .number()
         .min(0)
         .max(1)
-        .default(0.25)
-        .describe('The share of the budget that is reserved for hunting; 0 for no hunt.'),
+        .optional()
+        .describe(
+          'The share of the budget that is reserved for hunting; 0 for no hunt. Default: 0.25; up to 0.6 for the built-in cluster.',
+        ),
       time: duration
         .optional()
         .describe('The longest that a trial may last. Default: `5s`; on processes, longer if failovers are slow.'),

@@ -12,7 +12,7 @@ import { parseSpec } from '../spec/spec.ts';
 import { aimedNames, faultsOf } from '../spec/system-faults.ts';
 import { type Network, networkFor, refuseUnfitNetwork } from './network.ts';
 import { specFieldsOf, type Target, withoutUndefined } from './project.ts';
-import { usualFaults, usualWorkloads } from './usual-trials.ts';
+import { furtherMatrices, usualFaults, usualWorkloads } from './usual-trials.ts';
 
 export const SCHEMA_FILE = 'ordeal.schema.json';
 export const WORKFLOW_FILE = '.github/workflows/ordeal.yml';
@@ -31,6 +31,7 @@ export function configTemplate(target: Target = {}, network?: Network): string {
     network,
   });
   const canaries = offersOf(target.system).canaries?.map((canary) => `  - ${inline(canary)}`);
+  const further = furtherMatrices(target).map((matrix) => `  - ${inline(matrix)}\n`);
   return `# yaml-language-server: $schema=./${SCHEMA_FILE}
 # What every command tests, unless a flag says otherwise: system (or node), set, workload, model. Files are relative to this one.
 ${Object.keys(named).length === 0 ? '# system: ./my-store.js\n' : stringify(named)}
@@ -50,13 +51,13 @@ ${machineFaults(usual).join('')}${roleHint(usual)}    clients: ${usual.clients}
     rate: ${usual.ratePerSecond}
     # workloads: [${usualWorkloads(target).join(', ')}]
 ${systemOf(usual).roles === undefined ? `    # nodes: [${usual.nodes}]\n` : ''}    # time: ${usual.timeMs / 1000}s    # without it, a trial lasts as long as the system's failovers need
-
+${further.join('')}
 # Trials that must fail, to show that the checkers work. If one passes, the night is reported as broken.
 ${canaries === undefined ? '# canaries:\n#   - { set: { OPTION: UNSAFE-VALUE }, faults: [partition] }' : `canaries:\n${canaries.join('\n')}`}
 
 # Hunting with random trials: at least this share of the budget.
 hunt:
-  share: 0.25
+  ${systemOf(usual).selfTest === undefined ? 'share: 0.25' : '# share: 0.6'}
   finds: 3
 
 # How many past nights to compare with, and how many nights to keep passing trials.
@@ -97,7 +98,7 @@ function roleHint(spec: CompleteSpec): string {
 }
 
 function inline(value: unknown): string {
-  return stringify(value, { collectionStyle: 'flow' }).trim();
+  return stringify(value, { collectionStyle: 'flow', lineWidth: 0 }).trim();
 }
 
 /** A command as the value of a step's `run`. */

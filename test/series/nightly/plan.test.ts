@@ -1,7 +1,11 @@
+import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { hostedHunt, specOfSeed } from '../../../series/hunt/hunt.ts';
 import { type Plan, planNight, shardOf } from '../../../series/nightly/plan.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
+import { namedSystem } from '../../../trial/spec/definitions.ts';
+import { faultsFor, workloadsFor } from '../../../trial/spec/fitting.ts';
 
 const config = parseConfig('', 'the defaults');
 const plan = (date = '2026-11-21', budget = config.budget, bugs: string[] = []): Plan =>
@@ -29,14 +33,35 @@ describe('the plan of a night', () => {
     for (const budget of [600_000, 1_800_000, 7_200_000]) {
       const { items } = plan('2026-11-21', budget);
       const planned = items.reduce((sum, { estimateMs }) => sum + estimateMs, 0);
-      expect(planned).toBeLessThanOrEqual(budget * (1 - config.hunt.share));
-      expect(planned).toBeGreaterThan(budget * (1 - config.hunt.share) - 30_000);
+      expect(planned).toBeLessThanOrEqual(budget * 0.4);
+      expect(planned).toBeGreaterThan(budget * 0.4 - 30_000);
       const perCell = new Map<string, number>();
       for (const { id, kind } of items)
         if (kind === 'trial') perCell.set(id.replace(/\/s\d+$/, ''), (perCell.get(id.replace(/\/s\d+$/, '')) ?? 0) + 1);
       const counts = [...perCell.values()];
       expect(Math.max(...counts) - Math.min(...counts)).toBeLessThanOrEqual(1);
     }
+  });
+
+  it.each([
+    ['by default', ''],
+    ['in this repository', readFileSync('.github/ordeal.yaml', 'utf8')],
+  ])('covers every workload and fault of the cluster %s, and mostly hunts', (_, text) => {
+    const { items, unplanned, budgetMs } = planNight(parseConfig(text, 'the test'), { date: '2026-11-21', bugs: [] });
+    const specs = items.flatMap((item) => {
+      if (item.kind !== 'hunt') return item.kind === 'trial' ? item.spec : [];
+      return Array.from({ length: 200 }, (_, at) => specOfSeed(item.seed + at, hostedHunt(item.hunted, [], 5000)));
+    });
+    const tested = new Set(specs.flatMap(({ workload, schedule }) => [workload, ...schedule.map(({ kind }) => kind)]));
+    const offered = [...workloadsFor(namedSystem({})), ...faultsFor(namedSystem({}))];
+    expect([unplanned, offered.filter((name) => !tested.has(name))]).toEqual([[], []]);
+    expect(items.reduce((sum, { estimateMs }) => sum + estimateMs, 0)).toBeLessThan(budgetMs / 2);
+  });
+
+  it('keeps room for a trial in a short night, and leaves the hunt of another system a quarter', () => {
+    expect(ids(plan('2026-11-21', 120_000), 'trial')).not.toEqual([]);
+    const { items } = planNight(parseConfig('system: etcd', 'the test'), { date: '2026-11-21', bugs: [] });
+    expect(items.at(-1)).toMatchObject({ kind: 'hunt', share: 0.25 });
   });
 
   it('keeps the trials of a smaller budget at the beginning of a larger one', () => {

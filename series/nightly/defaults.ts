@@ -1,0 +1,30 @@
+/** What a night does where its configuration is silent. */
+
+import { isDeepStrictEqual } from 'node:util';
+import { type Config, configSchema, type Matrix } from '../../trial/project/config.ts';
+import { withoutUndefined } from '../../trial/project/project.ts';
+import { furtherMatrices } from '../../trial/project/usual-trials.ts';
+import { namedSystem } from '../../trial/spec/definitions.ts';
+import type { Cell } from './matrix.ts';
+
+const HUNT_SHARE = { usual: 0.25, builtIn: 0.6 };
+
+const isBuiltIn = (target: Parameters<typeof namedSystem>[0]): boolean => namedSystem(target).selfTest !== undefined;
+
+export function matricesOf(config: Config): readonly Matrix[] {
+  const schema = configSchema.shape.matrices;
+  const isDefault = isDeepStrictEqual(config.matrices.map(withoutUndefined), schema.parse([{}]));
+  return isDefault ? schema.parse([{}, ...furtherMatrices(config)]) : config.matrices;
+}
+
+/**
+ * The built-in cluster runs many simulated seeds in the time of one trial on processes, so its hunt gets most of
+ * the night. A short night keeps room for one trial after the `spentMs` of regressions and canaries.
+ */
+export function huntShareOf(config: Config, cells: readonly Cell[], spentMs: number): number {
+  if (config.hunt.share !== undefined) return config.hunt.share;
+  if (![config, ...cells.map(({ spec }) => spec)].every(isBuiltIn)) return HUNT_SHARE.usual;
+  const neededMs = spentMs + cells.reduce((longest, { estimateMs }) => Math.max(longest, estimateMs), 0);
+  const percentLeft = 99 - Math.floor((100 * neededMs) / Math.max(1, config.budget));
+  return Math.max(HUNT_SHARE.usual, Math.min(HUNT_SHARE.builtIn, percentLeft / 100));
+}
