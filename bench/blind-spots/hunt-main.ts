@@ -1,0 +1,25 @@
+/** The program that edited-hunt.ts bundles: tries a hunt's first seeds, and prints how that ended as JSON. */
+
+import { createHash } from 'node:crypto';
+import { hasReason } from '../../history/reasons/reason.ts';
+import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
+import { simulateTrial } from '../../trial/simulate.ts';
+import type { HuntEnd } from './edited-hunt.ts';
+
+const TIME_MS = 5000;
+
+async function hunt(seeds: number): Promise<HuntEnd> {
+  const traces = createHash('sha256');
+  for (let seed = 1; seed <= seeds; seed++) {
+    const spec = scenarioSpec(seed, { bugs: [], timeMs: TIME_MS });
+    const { verdict, traceHash } = await simulateTrial(spec, { details: false });
+    const detail = `seed ${seed}: ${verdict.summary}`;
+    if (hasReason(verdict, 'node-looped')) return { end: 'hung', detail };
+    if (verdict.outcome === 'broken' || hasReason(verdict, 'node-threw')) return { end: 'broken', detail };
+    if (verdict.outcome === 'violation') return { end: 'violation', detail };
+    traces.update(traceHash);
+  }
+  return { end: 'survived', traces: traces.digest('hex'), coverage: Reflect.get(globalThis, '__coverage__') ?? {} };
+}
+
+console.log(JSON.stringify(await hunt(Number(process.argv[2]))));
