@@ -95,6 +95,12 @@ export const INSTALL_PLOTS: typeof PLOTS = [
   [STRAND, { moment: 'committed', order: 'add', lagNs: 30 * MS, strike: 'isolate', company: 0 }, COMPACT],
 ];
 
+/** A member leaves and one joins. Each time the leader is struck, sooner or later in the course of the change. */
+export const CHANGE_PLOTS: typeof PLOTS = [1, 2, 3, 5, 8, 13].map((lagMs) => [
+  { moment: 'committed', order: 'remove', lagNs: lagMs * MS, strike: 'isolate', company: 0 },
+  { moment: 'committed', order: 'add', lagNs: 2 * lagMs * MS },
+]);
+
 export function drawHops(draw: Draw, which: number, from = PLOTS): Hop[] {
   const hops: Hop[] = [];
   const plots = between(draw(which, 100, 1), 1, PLOTS_MAX);

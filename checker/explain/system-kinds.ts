@@ -108,13 +108,20 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
   },
   'forgotten requests': {
     title: 'Clients that got no answer',
-    meaning:
-      'A leader that steps down must tell its clients that the outcome of their pending commands is unknown. Otherwise they wait in vain.',
+    meaning: 'A node must answer every request, even if it steps down as leader. Otherwise clients wait in vain.',
   },
   'higher term followed': {
     title: 'Node that ignored a newer term',
     meaning:
       'A node that sees a higher term must adopt it. Otherwise an old leader stays active after a new one has been elected.',
+  },
+  leak: {
+    title: 'Counter or resource that leaks',
+    meaning: 'A node must free what finished work has used. Otherwise it runs out of room, and refuses requests.',
+  },
+  'limit kept': {
+    title: 'Limit exceeded',
+    meaning: 'No message, queue or table may exceed its limit. Otherwise load can exhaust the memory of a node.',
   },
   'log cut': {
     title: 'Log that only grows',
@@ -149,6 +156,10 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
     title: 'Entries removed without a reason',
     meaning:
       'A node may truncate its log only where it conflicts with entries from the leader. Otherwise it may lose the copy that an acknowledged write depends on.',
+  },
+  'justified error': {
+    title: 'Request refused below the limit',
+    meaning: 'A node may refuse a request because of a limit only if it has reached that limit.',
   },
   'justified hand-over': {
     title: 'Leadership handed to a node that lacks entries',
@@ -242,6 +253,10 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
     title: 'Two votes of one node',
     meaning: 'A node may vote only once per term, even across a restart. Otherwise there can be two leaders.',
   },
+  'only voters campaign': {
+    title: 'Campaign by a node without a vote',
+    meaning: 'Only a voter may ask for votes. Otherwise a learner can disrupt elections, or become leader.',
+  },
   'snapshot equals replay': {
     title: 'Nodes with different states',
     meaning:
@@ -256,6 +271,10 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
     title: 'Change of members or leader that never ends',
     meaning:
       'A membership change or leadership transfer must eventually finish or be aborted. Otherwise the leader refuses further changes, and operators cannot repair the cluster.',
+  },
+  'stuck queue': {
+    title: 'Work that is never done',
+    meaning: 'A node must write, send, commit and apply once nothing prevents it. Otherwise clients wait in vain.',
   },
   'vote near a leader': {
     title: 'Vote against a leader that works',

@@ -93,4 +93,13 @@ export const CLIENT_AND_READ_BUGS: readonly Bug[] = [
     source: 'dissertation, section 6.4',
     replica: { readsUnconfirmed: () => true },
   },
+  {
+    name: 'refused-reads-leak',
+    group: 'clients and reads',
+    what: 'refused reads still count as pending, until the node refuses everything as overloaded',
+    exposedBy: 'read at a node that knows no leader',
+    breaks: ['liveness'],
+    source: 'dissertation, section 6.4 (queued reads)',
+    replica: { refusalFreesRead: false },
+  },
 ];

@@ -64,4 +64,22 @@ export const MEMBERSHIP_BUGS: readonly Bug[] = [
     source: 'dissertation, section 3.8 (persisted state and server restarts)',
     replica: { lostDiskMayRejoin: true },
   },
+  {
+    name: 'joint-never-left',
+    group: 'membership',
+    what: 'a new leader never leaves a joint membership that had already committed',
+    exposedBy: 'the leader fails between committing the joint membership and replicating the new one',
+    breaks: ['liveness'],
+    source: 'etcd issue 12136',
+    raft: { leavesJoint: (hasJustCommitted) => hasJustCommitted },
+  },
+  {
+    name: 'learner-campaigns',
+    group: 'membership',
+    what: 'a learner asks for votes while its membership is uncommitted',
+    exposedBy: 'add a node, and cut off the leader before that commits',
+    breaks: ['liveness'],
+    source: 'dissertation, sections 4.2.1 and 4.2.2 (non-voting members)',
+    raft: { campaignsDuringChange: () => true },
+  },
 ];

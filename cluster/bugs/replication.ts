@@ -191,4 +191,13 @@ export const REPLICATION_BUGS: readonly Bug[] = [
     source: 'Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage" (FAST 2018)',
     replica: { onCorruptLog: 'shorten' },
   },
+  {
+    name: 'large-entry-never-sent',
+    group: 'replication',
+    what: 'an entry that exceeds the size limit of a message is never sent',
+    exposedBy: 'one command larger than a batch',
+    breaks: ['liveness'],
+    source: 'etcd raft, limitSize (a batch has at least one entry)',
+    raft: { sendsOversizedEntry: false },
+  },
 ];

@@ -68,4 +68,13 @@ export const SNAPSHOT_BUGS: readonly Bug[] = [
       snapshotStillNeeded: (index, durableIndex) => index >= durableIndex,
     },
   },
+  {
+    name: 'restore-keeps-deleted-keys',
+    group: 'snapshots',
+    what: 'restoring a snapshot keeps the keys that the snapshot lacks',
+    exposedBy: 'delete a key while a follower is cut off, then send it a snapshot',
+    breaks: ['state-machine safety', 'linearizability'],
+    source: 'Raft paper, figure 13, step 8 (reset the state machine)',
+    replica: { restoreClearsKeys: false },
+  },
 ];

@@ -23,17 +23,20 @@ import { answerReasons } from './answer-reasons.ts';
 import { CatchingUp } from './catching-up.ts';
 import { changeReasons } from './change-reasons.ts';
 import { currentReads } from './current-reads.ts';
+import { Draining } from './draining.ts';
 import { durableBeforeVisible } from './durable-before-visible.ts';
 import { ElectionDuties } from './election-duties.ts';
 import { electionReasons } from './election-reasons.ts';
 import { electionSafety } from './election-safety.ts';
 import type { FrameHook, Heard, Invariant, Shared } from './invariant.ts';
 import { Leadership } from './leadership.ts';
+import { limitsKept } from './limits.ts';
 import { logCut } from './log-cut.ts';
 import { logReasons } from './log-reasons.ts';
 import { memberReasons } from './member-reasons.ts';
 import { membershipFromLog } from './membership-from-log.ts';
 import { monotonicity } from './monotonicity.ts';
+import { nextSteps } from './next-steps.ts';
 import { type InspectableReplica, Observed } from './observed.ts';
 import { oneVote } from './one-vote.ts';
 import { readReasons } from './read-reasons.ts';
@@ -72,6 +75,8 @@ export const REASONS: readonly MakeInvariant[] = [
   readReasons,
   snapshotPosition,
   nothingForgotten,
+  nextSteps,
+  limitsKept,
 ];
 /** What must hold even where stale reads are allowed. */
 export const WITHOUT_READS = [...STATES, ...REASONS].filter((make) => make !== currentReads && make !== readReasons);
@@ -86,6 +91,7 @@ export class InvariantChecker implements Watch, Shared {
   private readonly leadership: Leadership;
   private readonly duties: ElectionDuties;
   private readonly catchingUp: CatchingUp;
+  private readonly draining: Draining;
   /** Whether every node has been a voter all along. */
   private allAreVoters = true;
 
@@ -100,6 +106,7 @@ export class InvariantChecker implements Watch, Shared {
     this.leadership = new Leadership(core, this.nodes);
     this.duties = new ElectionDuties(core, this, this.nodes);
     this.catchingUp = new CatchingUp(core, this.nodes);
+    this.draining = new Draining(core, this);
     this.invariants = invariantsOf.map((make) => make(this, this.history, this.core));
     const having = <Hook extends keyof Hooks>(hook: Hook) => hooksOf(this.invariants, hook);
     this.hooks = {
@@ -176,7 +183,13 @@ export class InvariantChecker implements Watch, Shared {
     this.catchingUp.afterEvent();
     if (cause !== null) for (const hook of this.afterCause) hook(seen, cause.from, cause.frame);
     if (heard && seen.role === 'leader' && view.role === 'leader') for (const hook of hooks.leaderHeard) hook(seen);
-    if (!hasNewStatus && !seen.logDiffers()) return;
+    if (hasNewStatus || seen.logDiffers()) this.afterChange(seen, hasNewStatus, cause);
+    this.draining.afterEvent(seen);
+  }
+
+  private afterChange(seen: Observed, hasNewStatus: boolean, cause: Heard | null): void {
+    const { hooks } = this;
+    const { view } = seen;
     seen.noteVote();
     if (view.membership.voters.length !== this.nodes.length) this.allAreVoters = false;
     for (const changed of hooks.changed) changed(seen, cause);

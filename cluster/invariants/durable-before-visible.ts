@@ -105,12 +105,13 @@ export function durableBeforeVisible(shared: Shared): Invariant {
       // A membership change may have been appended in the same event, after the commit.
       if (view.membership !== node.membership && quorumHolds(node.membership, index, term)) return;
       const holders = shared.nodes.filter((other) => holds(other.id, index, term)).map((other) => other.id);
-      shared.broken(
-        NAME,
-        `${id} committed entry ${index} of term ${term}, which only ${holders.join(', ') || 'nobody'} held on disk`,
-        [id],
-        { index, term, holders, voters: [...view.membership.voters] },
-      );
+      const who = holders.length === 0 ? 'no node' : `only ${holders.join(', ')}`;
+      shared.broken(NAME, `${id} committed entry ${index} of term ${term}, which ${who} held on disk`, [id], {
+        index,
+        term,
+        holders,
+        voters: [...view.membership.voters],
+      });
     },
     started(node) {
       if (!node.started || node.excused) return;

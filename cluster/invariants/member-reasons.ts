@@ -3,6 +3,7 @@
  *
  * - membership of a snapshot: a snapshot holds the last membership committed at or before its index;
  * - justified removal: a node halts as removed only if it is excluded by a committed membership at least as new as its own;
+ * - only voters campaign: a node asks for votes only if it is a voter in its latest or its committed membership;
  * - leader left out: a leader steps down after committing a membership in which it is not a voter.
  */
 
@@ -67,6 +68,17 @@ export function memberReasons(shared: Shared, history: CommittedHistory, core: C
       if (isNew && view.baseIndex > 0 && view.membershipIndex <= view.baseIndex)
         checkSnapshot(id, view.baseIndex, view.membership, 'uses');
     },
+    statusChanged({ id, view, role, term }) {
+      if (view.role !== 'pre-candidate' && view.role !== 'candidate') return;
+      if (view.role === role && view.term === term) return;
+      const last = committed.findLast(({ index }) => index <= view.commit) ?? founding;
+      if (isVoter(view.membership, id) || isVoter(last.membership, id)) return;
+      shared.broken('only voters campaign', `${id} asks for votes, although it is not a voter`, [id], {
+        term: view.term,
+        members: view.membership as unknown as Json,
+        committed: last.membership as unknown as Json,
+      });
+    },
     sent({ id }, _to, frame) {
       const { index, offset, membership } = frame as SnapshotChunk;
       if (offset === 0) checkSnapshot(id, index, membership, 'sent');
@@ -110,6 +122,10 @@ export function memberReasons(shared: Shared, history: CommittedHistory, core: C
   };
 }
 
-function isMember({ voters, outgoing, learners }: Membership, id: NodeId): boolean {
-  return voters.includes(id) || learners.includes(id) || (outgoing?.includes(id) ?? false);
+function isVoter({ voters, outgoing }: Membership, id: NodeId): boolean {
+  return voters.includes(id) || (outgoing?.includes(id) ?? false);
+}
+
+function isMember(membership: Membership, id: NodeId): boolean {
+  return isVoter(membership, id) || membership.learners.includes(id);
 }

@@ -6,6 +6,7 @@ import type { KvMachine } from '../kv/machine.ts';
 import type { RaftView } from '../raft/raft.ts';
 import type { Membership } from '../raft/ready.ts';
 import type { RaftProtocol } from '../replica/host.ts';
+import type { Backlog } from '../replica/replica.ts';
 import { DurableState } from './durable-state.ts';
 
 /** The part of a replica that invariants inspect. */
@@ -16,6 +17,7 @@ export interface InspectableReplica extends HostedNode<RaftProtocol> {
     readonly appliedIndex: number;
     readonly machine: Pick<KvMachine, 'hash' | 'hasApplied'>;
   };
+  backlog(): Backlog;
 }
 
 const NOBODY: Membership = { voters: [], outgoing: null, learners: [] };

@@ -24,6 +24,14 @@ export type MachineOutcome =
   | KvOutcome
   | { readonly done: false; readonly error: 'stale' | 'bad-session'; readonly message: string };
 
+/** The decisions of the machine that a planted bug may replace. */
+export interface MachineRules extends SessionRules {
+  /** Restoring a snapshot also removes the keys that it lacks. */
+  readonly restoreClearsKeys: boolean;
+}
+
+export const CORRECT_MACHINE_RULES: MachineRules = { ...CORRECT_SESSION_RULES, restoreClearsKeys: true };
+
 const FORMAT = 'ordeal-kv-1';
 
 interface Serialized {
@@ -33,11 +41,11 @@ interface Serialized {
 }
 
 export class KvMachine {
-  readonly #rules: SessionRules;
+  readonly #rules: MachineRules;
   #store = new KvStore();
   #sessions = new Sessions();
 
-  constructor(rules: SessionRules = CORRECT_SESSION_RULES) {
+  constructor(rules: MachineRules = CORRECT_MACHINE_RULES) {
     this.#rules = rules;
   }
 
@@ -106,7 +114,7 @@ export class KvMachine {
     if (state?.format !== FORMAT || !Array.isArray(state.values) || !Array.isArray(state.sessions)) {
       throw new SyntaxError(`not a snapshot of the key-value machine in format ${FORMAT}`);
     }
-    const store = new KvStore();
+    const store = this.#rules.restoreClearsKeys ? new KvStore() : this.#store;
     const sessions = new Sessions();
     for (const [key, value] of state.values) store.load(key, value);
     for (const record of state.sessions) sessions.load(record);

@@ -57,11 +57,12 @@ function appendMembership(core: Core, membership: Membership): void {
 }
 
 /** Takes the next step of a change if everything it needs has happened. Called after commits and acknowledgements. */
-export function advanceChange(core: Core): void {
+export function advanceChange(core: Core, hasJustCommitted = false): void {
   if (core.role !== 'leader' || (core.rules.changesAwaitOwnTerm && !core.committedInTerm)) return;
   const latest = core.configurations.latest;
   if (latest.index > core.commit) return;
   if (core.membership.outgoing !== null) {
+    if (!core.rules.leavesJoint(hasJustCommitted)) return;
     core.mark('joint-left');
     const { voters, learners } = core.membership;
     appendMembership(core, { voters, outgoing: null, learners });

@@ -27,5 +27,5 @@ export function advanceCommit(core: Core): void {
   core.commit = commit;
   if (core.reads.waiting.length > 0) core.flushNeeded = true;
   if (newConfiguration && core.departed.size > 0) tellDeparted(core);
-  advanceChange(core);
+  advanceChange(core, newConfiguration);
 }

@@ -32,7 +32,8 @@ export function tickElection(core: Core): void {
 function mayCampaign(core: Core): boolean {
   if (core.removed) return false;
   if (core.isVoter) return true;
-  return core.configurations.latest.index > core.commit && isVoter(core.committedConfiguration.membership, core.id);
+  if (core.configurations.latest.index <= core.commit) return false;
+  return core.rules.campaignsDuringChange(isVoter(core.committedConfiguration.membership, core.id));
 }
 
 function soundOut(core: Core): void {

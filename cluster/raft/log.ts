@@ -116,14 +116,14 @@ export class RaftLog {
     return this.#entries.slice(from - this.#baseIndex - 1, to - this.#baseIndex);
   }
 
-  /** Finds where the longest run from `from` within both limits ends. Takes at least one entry, or returns from - 1 if none exists. */
-  lastWithin(from: number, countMax: number, bytesMax: number): number {
+  /** Finds where the longest run from `from` within both limits ends. Returns from - 1 if it is empty. */
+  lastWithin(from: number, countMax: number, bytesMax: number, atLeastOne = true): number {
     const end = Math.min(this.lastIndex, from + countMax - 1);
     let bytes = 0;
     let index = from - 1;
     while (index < end) {
       bytes += this.#bytes[index - this.#baseIndex] ?? 0;
-      if (bytes > bytesMax && index >= from) break;
+      if (bytes > bytesMax && (index >= from || !atLeastOne)) break;
       index++;
     }
     return index;

@@ -4,6 +4,7 @@
  */
 
 import type { Json } from '../../history/operation.ts';
+import { backlogOf, type RaftBacklog } from './backlog.ts';
 import { proposeMembership, type WantedMembership } from './change.ts';
 import { advanceCommit } from './commit.ts';
 import { Core } from './core.ts';
@@ -253,7 +254,7 @@ export class Raft {
     provideSnapshot(this.#core, snapshot);
   }
 
-  /** A class gives all views the same object shape. That matters for speed, because the simulator reads them after every event. */
+  /** Drops the entries that a durable snapshot covers. */
   compact(meta: SnapshotMeta): void {
     compact(this.#core, meta);
   }
@@ -286,6 +287,10 @@ export class Raft {
   /** The state for invariant checkers: always the same object, which reads the live state. */
   inspect(): RaftView {
     return this.#view;
+  }
+
+  backlog(): RaftBacklog {
+    return backlogOf(this.#core);
   }
 }
 

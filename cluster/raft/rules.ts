@@ -64,6 +64,8 @@ export interface RaftRules {
   readonly ignoresVotesNearLeader: boolean;
   /** Whether a node in this role becomes follower on hearing from a leader of its own term. */
   readonly yieldsToLeader: (role: Role) => boolean;
+  /** Whether a learner campaigns while its membership is uncommitted. Correct: only if it was a voter before. */
+  readonly campaignsDuringChange: (wasVoter: boolean) => boolean;
 
   // ── replication and commit ──
   /** A leader begins its term with an entry of its own, so that earlier entries can commit (dissertation, section 6.4). */
@@ -96,6 +98,8 @@ export interface RaftRules {
   readonly sendsOnlyAsLeader: boolean;
   /** A proposal is appended in the same step in which the term was read. */
   readonly appendsAtOnce: boolean;
+  /** An entry that exceeds the size limit of a message is sent alone. */
+  readonly sendsOversizedEntry: boolean;
 
   // ── snapshots ──
   /** A snapshot is installed only if it is ahead of everything committed here. */
@@ -130,6 +134,8 @@ export interface RaftRules {
   readonly changesAwaitOwnTerm: boolean;
   /** Any change to the set of voters needs joint consensus. */
   readonly needsJoint: (from: readonly NodeId[], to: readonly NodeId[]) => boolean;
+  /** Whether a leader leaves a committed joint membership. Correct: always, even if an earlier leader committed it. */
+  readonly leavesJoint: (hasJustCommitted: boolean) => boolean;
   /** Removed nodes are notified. */
   readonly tellsRemoved: boolean;
 }
@@ -154,6 +160,7 @@ export const CORRECT_RULES: RaftRules = {
   checkQuorum: true,
   ignoresVotesNearLeader: true,
   yieldsToLeader: () => true,
+  campaignsDuringChange: (wasVoter) => wasVoter,
 
   beginsTermWithNoop: true,
   logMatches: (check) => check.ownTerm !== null && check.ownTerm === check.prevTerm,
@@ -167,6 +174,7 @@ export const CORRECT_RULES: RaftRules = {
   nextAfterRejection: (hint, match) => Math.max(hint, match + 1),
   sendsOnlyAsLeader: true,
   appendsAtOnce: true,
+  sendsOversizedEntry: true,
 
   installsSnapshot: (index, commit) => index > commit,
   logHoldsSnapshot: (_index, term, ownTerm) => ownTerm === term,
@@ -183,5 +191,6 @@ export const CORRECT_RULES: RaftRules = {
 
   changesAwaitOwnTerm: true,
   needsJoint: (from, to) => from.length !== to.length || from.some((node) => !to.includes(node)),
+  leavesJoint: () => true,
   tellsRemoved: true,
 };

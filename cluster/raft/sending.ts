@@ -20,7 +20,7 @@ export interface SharedRun {
 function entriesFrom(core: Core, from: number, shared: SharedRun): readonly Entry[] {
   const { appendEntriesMax, appendBytesMax } = core.options.limits;
   if (shared.from === from && shared.entries.length > 0) return shared.entries;
-  shared.to = core.log.lastWithin(from, appendEntriesMax, appendBytesMax);
+  shared.to = core.log.lastWithin(from, appendEntriesMax, appendBytesMax, core.rules.sendsOversizedEntry);
   shared.from = from;
   shared.entries = shared.to < from ? NO_ENTRIES : core.log.slice(from, shared.to);
   return shared.entries;

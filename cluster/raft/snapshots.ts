@@ -58,6 +58,12 @@ function collect(core: Core, from: NodeId, chunk: SnapshotChunk): NonNullable<Co
   return incoming;
 }
 
+/** Frees a partly received snapshot once the node has caught up by other means, such as a new leader's entries. */
+export function dropOvertakenChunks(core: Core): void {
+  const { incoming, rules } = core;
+  if (incoming !== null && !rules.installsSnapshot(incoming.meta.index, core.commit)) core.incoming = null;
+}
+
 function reply(core: Core, chunk: SnapshotChunk, next: number, match: number): SnapshotReply {
   const { index, offset } = chunk;
   const round = acknowledgedRound(core, chunk);

@@ -7,6 +7,7 @@ import { tellDeparted, tickChange, ticksUntilChangeDue } from './change.ts';
 import type { Core } from './core.ts';
 import { checkQuorum, tickElection } from './election.ts';
 import { tickReads } from './reading.ts';
+import { dropOvertakenChunks } from './snapshots.ts';
 import { tickTransfer } from './transfer.ts';
 
 /** `count` ticks of the node's own clock have passed. */
@@ -15,6 +16,7 @@ export function passTicks(core: Core, count: number): void {
   core.elapsed += count;
   core.sinceLeader += count;
   appendHeldBack(core);
+  dropOvertakenChunks(core);
   if (core.role === 'leader') passLeaderTicks(core, count);
   else {
     tickElection(core);

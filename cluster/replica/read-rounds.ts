@@ -8,6 +8,7 @@ import type { KvMachine } from '../kv/machine.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { NodeId } from '../raft/types.ts';
 import type { Answers, Requester } from './answers.ts';
+import type { ReplicaRules } from './rules.ts';
 
 interface Read {
   readonly to: Requester;
@@ -29,6 +30,7 @@ interface Confirmed {
 export class ReadRounds {
   readonly #answers: Answers;
   readonly #machine: KvMachine;
+  readonly #rules: ReplicaRules;
   /** A read times out after waiting this many ticks for confirmation or for the state machine. */
   readonly #ticksMax: number;
   #waiting: Read[] = [];
@@ -38,9 +40,10 @@ export class ReadRounds {
   #contexts = 0;
   #pending = 0;
 
-  constructor(answers: Answers, machine: KvMachine, ticksMax: number) {
+  constructor(answers: Answers, machine: KvMachine, rules: ReplicaRules, ticksMax: number) {
     this.#answers = answers;
     this.#machine = machine;
+    this.#rules = rules;
     this.#ticksMax = ticksMax;
   }
 
@@ -124,7 +127,7 @@ export class ReadRounds {
   }
 
   #giveUp(reads: readonly Read[], message: string): void {
-    this.#pending -= reads.length;
+    if (this.#rules.refusalFreesRead) this.#pending -= reads.length;
     for (const { to } of reads) this.#answers.error(to, 'unavailable', true, message);
   }
 }

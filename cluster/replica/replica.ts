@@ -9,6 +9,7 @@
 
 import type { Json } from '../../history/operation.ts';
 import { KvMachine, type LoggedCommand } from '../kv/machine.ts';
+import type { RaftBacklog } from '../raft/backlog.ts';
 import { jsonBytes } from '../raft/log.ts';
 import { Raft, type RaftView } from '../raft/raft.ts';
 import type { Entry, Outgoing, Ready, Snapshot, SnapshotMeta } from '../raft/ready.ts';
@@ -52,8 +53,18 @@ export interface ReplicaView {
   readonly machine: KvMachine;
   /** True once the replica's identity is on disk, until the replica halts. */
   readonly serving: boolean;
+}
+
+/** A replica's counters and queues. Each has a check in invariants/transient-states.ts or invariants/limits.ts. */
+export interface Backlog {
+  readonly raft: RaftBacklog;
   /** The number of requests awaiting a response. */
   readonly pending: number;
+  readonly sessions: number;
+  /** The oldest read of a follower that waits for the next batch. */
+  readonly unbatchedRead: object | undefined;
+  /** Whether a write, a message or a committed entry waits for the disk. */
+  readonly awaitsDisk: boolean;
 }
 
 interface HeldPromises {
@@ -106,7 +117,7 @@ export class Replica {
     this.#answers = new Answers(host, () => this.#raft.inspect().leader);
     const patience = PATIENCE_ELECTIONS * options.electionTicks;
     this.#commands = new Commands(this.#answers, this.#machine, this.#rules);
-    this.#reads = new ReadRounds(this.#answers, this.#machine, patience);
+    this.#reads = new ReadRounds(this.#answers, this.#machine, this.#rules, patience);
     this.#operators = new OperatorRequests(this.#answers, patience);
     this.#batchTimer = new BatchTimer(host, options.tickNs, () => this.#beginBatch());
     const data = recovered?.snapshotData ?? null;
@@ -178,7 +189,16 @@ export class Replica {
       appliedIndex: this.#applied.index,
       machine: this.#machine,
       serving: this.#state === 'serving',
+    };
+  }
+
+  backlog(): Backlog {
+    return {
+      raft: this.#raft.backlog(),
       pending: this.#commands.pending + this.#reads.pending,
+      sessions: this.#machine.sessionCount,
+      unbatchedRead: this.#forwardedReads[0],
+      awaitsDisk: this.#wal.busy || this.#snapshots.busy || this.#held.length > 0 || this.#unapplied.length > 0,
     };
   }
 

@@ -3,11 +3,11 @@
  * (cluster/bugs) overrides some of CORRECT_REPLICA_RULES. No other replica code knows about planted bugs.
  */
 
-import { CORRECT_SESSION_RULES, type SessionRules } from '../kv/sessions.ts';
+import { CORRECT_MACHINE_RULES, type MachineRules } from '../kv/machine.ts';
 import type { Entry, HardState, SnapshotMeta } from '../raft/ready.ts';
 import type { Role } from '../raft/types.ts';
 
-export interface ReplicaRules extends SessionRules {
+export interface ReplicaRules extends MachineRules {
   // ── the log on disk ──
   /** Votes and acknowledgements are sent only after the state they promise has been synced. */
   readonly promisesAwaitSync: boolean;
@@ -46,10 +46,12 @@ export interface ReplicaRules extends SessionRules {
   readonly lostLeadershipIsDefinite: boolean;
   /** Whether a node in this role serves reads from local state without confirmation. Correct: false for every role. */
   readonly readsUnconfirmed: (role: Role) => boolean;
+  /** A refused read no longer counts as a pending request. */
+  readonly refusalFreesRead: boolean;
 }
 
 export const CORRECT_REPLICA_RULES: ReplicaRules = {
-  ...CORRECT_SESSION_RULES,
+  ...CORRECT_MACHINE_RULES,
   promisesAwaitSync: true,
   entryBatches: (_previous, entries) => [entries],
   acceptedFromBadTail: () => null,
@@ -62,4 +64,5 @@ export const CORRECT_REPLICA_RULES: ReplicaRules = {
   answersAt: 'apply',
   lostLeadershipIsDefinite: false,
   readsUnconfirmed: () => false,
+  refusalFreesRead: true,
 };

@@ -3,11 +3,12 @@
 import { namedSystem, workloadOf } from '../../trial/spec/definitions.ts';
 import { possibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { parseSpec } from '../../trial/spec/spec.ts';
+import { nodeNames, parseSpec } from '../../trial/spec/spec.ts';
 import type { Hunted } from './hunted.ts';
-import { drawScenario, drawSmallLimits } from './scenarios/draw-scenario.ts';
+import { drawBatching, drawLearners, drawScenario } from './scenarios/draw-scenario.ts';
 import { effective, forUserNode } from './scenarios/fitting.ts';
 import { scheduleOf } from './scenarios/schedule.ts';
+import { drawLimits, drawPadding } from './scenarios/sizes.ts';
 import { drawWorkload, hostedWorkloads } from './workloads.ts';
 
 /** Timeouts pile up on a key that lives longer, and its check may then run out of time. */
@@ -36,6 +37,10 @@ export function scenarioSpec(seed: number, options: ScenarioOptions): CompleteSp
   const workload = drawWorkload(seed, hostedWorkloads(hunted));
   const own = workloadOf({ ...hunted, workload });
   const isHardToCheck = own.traits.isAdjustable && !own.traits.allowsManyClients;
+  const isBuiltIn = system.selfTest !== undefined;
+  // The commands of a user's workload may all exceed the limit that comes with padding.
+  const padding = isBuiltIn && hostedWorkloads({}).includes(workload) ? drawPadding(drawn) : undefined;
+  const learners = isBuiltIn && drawLearners(seed, nodeNames(drawn.founders + drawn.spares));
   return parseSpec({
     ...hunted,
     workload,
@@ -59,8 +64,11 @@ export function scenarioSpec(seed: number, options: ScenarioOptions): CompleteSp
     reads,
     maxClockDriftPpm,
     snapshotThresholdBytes,
+    ...(isBuiltIn && drawBatching(seed)),
     simulation: {
-      replica: { ...replica, limits: drawSmallLimits(seed, drawn.clients) },
+      replica: { ...replica, limits: drawLimits(drawn, padding) },
+      ...(padding && { padding }),
+      ...(learners && { learners }),
       network,
       disk,
       process,

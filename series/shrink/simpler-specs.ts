@@ -49,9 +49,8 @@ function* calmWorld(spec: CompleteSpec): Candidates {
   const { simulation } = spec;
   if (simulation === null) return;
   if (yield { ...spec, simulation: null }) return;
-  const { replica } = simulation;
   const calm = { network: CALM_NETWORK, disk: CALM_DISK, process: CALM_PROCESS, clock: TRUE_CLOCKS };
-  const candidate = { ...spec, simulation: { replica, ...calm } };
+  const candidate = { ...spec, simulation: { ...simulation, ...calm } };
   if (!same(candidate, spec)) yield candidate;
 }
 

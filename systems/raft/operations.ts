@@ -6,6 +6,7 @@ import { ABORTED } from '../../cluster/kv/store.ts';
 import type { Invocation, Json } from '../../history/operation.ts';
 import type { TransactionStep, Transfer } from '../define/system.ts';
 
+export type Executor = Pick<Client, 'execute'>;
 type Done = (outcome: CommandOutcome) => void;
 
 /** The key used for keyless operations, such as generating unique IDs. */
@@ -39,7 +40,7 @@ const OPENING_BALANCE = 10;
 
 /** Runs one client operation. `now` is the clock for its timeout. */
 export function operate(
-  client: Client,
+  client: Executor,
   { f, key, value }: Invocation,
   timeoutNs: number,
   now: () => number,
@@ -80,7 +81,7 @@ function listOrValue(found: Json): Json {
 }
 
 /** Reads both balances, then writes the new ones if neither has changed. */
-function transfer(client: Client, asked: Transfer, timeoutNs: number, timeLeft: () => number, done: Done): void {
+function transfer(client: Executor, asked: Transfer, timeoutNs: number, timeLeft: () => number, done: Done): void {
   const { from, to, amount } = asked;
   client.execute(readOf([from, to]), timeoutNs, (read) => {
     const { node } = read;

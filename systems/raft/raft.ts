@@ -21,7 +21,8 @@ import { type HostedSystem, startHosted } from '../hosted-system.ts';
 import { checkingLeaders } from '../one-leader.ts';
 import type { Answer, Canary, ClientIdentity, Connection, RunningSystem, TrialSystem } from '../running-system.ts';
 import { operate, RAFT_OPERATIONS } from './operations.ts';
-import type { RaftSettings } from './settings.ts';
+import { padded } from './padding.ts';
+import type { Padding, RaftSettings } from './settings.ts';
 
 type Tuning = NonNullable<RaftSettings['simulation']>['replica'];
 
@@ -71,7 +72,8 @@ export const raft: TrialSystem = {
       frames: 'share',
       createNode: createReplica,
       createWatch: (core) => new InvariantChecker(core, watching.staleReads ? WITHOUT_READS : undefined),
-      connect: (world) => new RaftCluster(world, plan.seed, settings.attemptTimeoutMs, clientsKeepLeader),
+      connect: (world) =>
+        new RaftCluster(world, plan.seed, settings.attemptTimeoutMs, clientsKeepLeader, settings.simulation),
     };
     // In the simulator, the invariant checker does this.
     const checking = checkingLeaders(observer, watching.invariants && !traitsOf(plan).showsNodeState);
@@ -103,22 +105,31 @@ export class RaftCluster implements RunningSystem {
   readonly #attemptTimeoutNs: number;
   readonly #keepsLeader: boolean;
   readonly #jitter;
+  readonly #padding: Padding | undefined;
   #requestId = 0;
   /** Each client's latest request ID. */
   readonly #lastRequests: number[] = [];
 
-  constructor(world: ReplicaWorld, seed: number, attemptTimeoutMs: number, keepsLeader = false) {
+  constructor(
+    world: ReplicaWorld,
+    seed: number,
+    attemptTimeoutMs: number,
+    keepsLeader = false,
+    simulation: RaftSettings['simulation'] = null,
+  ) {
     this.world = world;
     this.#seed = seed;
     this.#attemptTimeoutNs = attemptTimeoutMs * MS;
     this.#keepsLeader = keepsLeader;
     this.#jitter = draws(seed, 'client.jitter');
+    this.#padding = simulation?.padding;
+    const learners = world.nodes.filter((node) => simulation?.learners?.includes(node));
     this.operator = {
       abilities: ORDER_ABILITIES,
       status: (node) => world.status(node),
       ask: (node, order, timeoutNs, done) => {
         const id = ++this.#requestId;
-        world.request(node, { kind: 'admin', id, request: requestOf(order) }, timeoutNs, (result) => {
+        world.request(node, { kind: 'admin', id, request: requestOf(order, learners) }, timeoutNs, (result) => {
           if (result.kind !== 'response') done({ accepted: false, message: result.reason, leader: null });
           else if (result.response.ok) done({ accepted: true, message: 'accepted', leader: null });
           else done({ accepted: false, message: result.response.message, leader: result.response.leader });
@@ -147,11 +158,15 @@ export class RaftCluster implements RunningSystem {
       jitter: (which = 0) => this.#jitter(process, which),
       attemptTimeoutNs: this.#attemptTimeoutNs,
     });
+    const executor =
+      this.#padding === undefined
+        ? session
+        : padded(session, this.#padding, draws(this.#seed, `client.padding ${process}`));
     return {
       open: (timeoutNs, done) => session.prepare(timeoutNs, done),
       invoke: (operation, timeoutNs, done) =>
         operate(
-          session,
+          executor,
           operation,
           timeoutNs,
           () => this.world.clock.now(),
@@ -168,10 +183,14 @@ function answerOf(outcome: CommandOutcome): Answer {
   return { outcome: outcome.outcome, result: null, error: outcome.error, node };
 }
 
-function requestOf(order: Order): AdminRequest {
+function requestOf(order: Order, learners: readonly string[]): AdminRequest {
   switch (order.order) {
     case 'voters':
-      return { admin: 'change-members', voters: order.voters, learners: [] };
+      return {
+        admin: 'change-members',
+        voters: order.voters,
+        learners: learners.filter((node) => !order.voters.includes(node)),
+      };
     case 'transfer':
       return { admin: 'transfer-leadership', to: order.to };
     case 'compact':

@@ -2,7 +2,17 @@
 
 import { z } from 'zod';
 import { findBug } from '../../cluster/bugs/catalogue.ts';
+import { KEY_LENGTH_MAX } from '../../cluster/replica/requests.ts';
 import { clockSchema, diskSchema, networkSchema, processSchema } from '../../world/simulator/options.ts';
+
+const paddingSchema = z.strictObject({
+  /** Shorter keys are filled up to this length. */
+  keyLength: z.number().int().min(0).max(KEY_LENGTH_MAX),
+  /** One write in ten carries up to this many more bytes. */
+  bytesMax: z.number().int().min(0).max(10_000_000),
+});
+
+export type Padding = z.output<typeof paddingSchema>;
 
 /** The simulator's background faults and the replicas' tuning: drawn for a scenario, or left at the fault-free default. */
 const simulationSchema = z.strictObject({
@@ -14,9 +24,15 @@ const simulationSchema = z.strictObject({
     appendEntriesMax: z.number().int().min(1),
     inflightMax: z.number().int().min(1),
     limits: z
-      .partialRecord(z.enum(['sessionsMax', 'pendingMax', 'uncommittedMax', 'appendBytesMax']), z.number().int().min(1))
+      .partialRecord(
+        z.enum(['sessionsMax', 'pendingMax', 'uncommittedMax', 'appendBytesMax', 'commandBytesMax']),
+        z.number().int().min(1),
+      )
       .optional(),
   }),
+  padding: paddingSchema.optional(),
+  /** A membership change makes these nodes learners, unless it makes them voters. */
+  learners: z.array(z.string()).optional(),
   network: networkSchema,
   disk: diskSchema,
   process: processSchema,

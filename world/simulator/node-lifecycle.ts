@@ -244,6 +244,7 @@ export class NodeLifecycle implements Surroundings {
         core.handling(kind, node.index, digestOfData(open.request), open.request.kind);
         if (open.settled) core.reached('late-request');
         else life.requests.set(open.connection, open);
+        life.unanswered.set(open.connection, open);
         core.watch?.onRequest?.(open);
         hosted.onRequest(open.connection, open.request);
       }

@@ -124,6 +124,8 @@ export class Life implements Host {
   hosted: HostedNode | null = null;
   alive = true;
   readonly requests = new Map<number, OpenRequest>();
+  /** Unlike `requests`, this keeps those whose client has stopped waiting. */
+  readonly unanswered = new Map<number, OpenRequest>();
   readonly timers: NodeTimer[] = [];
   diskOperations = 0;
   effects = 0;
@@ -179,6 +181,7 @@ export class Life implements Host {
   }
 
   respond(connection: number, response: NodeResponse): void {
+    this.unanswered.delete(connection);
     const request = this.requests.get(connection);
     if (!this.alive || request === undefined) return;
     this.effect();

@@ -146,6 +146,24 @@ export function drawInstalls(seed: number, faults: readonly string[]): Scenario 
   };
 }
 
+/**
+ * Scenarios in which leaders fail at each step of a membership change. Busy clients and one entry per round trip keep
+ * the steps apart: otherwise a single message commits one step and carries the next.
+ */
+export function drawChanges(seed: number, faults: readonly string[]): Scenario {
+  const drawn = drawChased(seed, faults);
+  if (!faults.includes('membership')) return drawn;
+  return {
+    ...drawn,
+    kind: 'changes',
+    clientsAfterMs: null,
+    spares: Math.max(1, drawn.spares),
+    ratePerSecond: 400,
+    faults: ['chase'],
+    replica: { ...drawn.replica, appendEntriesMax: 1, inflightMax: 1 },
+  };
+}
+
 export function drawChased(seed: number, faults: readonly string[]): Scenario {
   const of = (purpose: string): Draw => draws(seed, `swarm.aimed.${purpose}`);
   const size = of('size');

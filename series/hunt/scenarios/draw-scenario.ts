@@ -16,7 +16,7 @@ import {
   type NetworkOptions,
   type ProcessOptions,
 } from '../../../world/simulator/options.ts';
-import { drawChased, drawGentle, drawInstalls, drawLagging, drawLateSnapshots } from './aimed.ts';
+import { drawChanges, drawChased, drawGentle, drawInstalls, drawLagging, drawLateSnapshots } from './aimed.ts';
 import {
   heartbeatTicksOf,
   leastPatienceMs,
@@ -32,7 +32,8 @@ import type { Scenario } from './scenario.ts';
 const KINDS = (
   [
     [drawBroad, 4],
-    [drawChased, 9],
+    [drawChased, 7],
+    [drawChanges, 2],
     [drawLateSnapshots, 1],
     [drawInstalls, 2],
     [drawGentle, 2],
@@ -47,11 +48,19 @@ export function drawScenario(seed: number, faults: readonly string[]): Scenario 
   return pick(draws(seed, 'swarm.kind')(), KINDS)(seed, faults);
 }
 
-/** Shrinks limits that a trial would otherwise never reach. Each limit is shrunk in one seed out of ten. */
-export function drawSmallLimits(seed: number, clients: number): { readonly [limit: string]: number } {
-  const draw = draws(seed, 'swarm.limits');
-  const small = { sessionsMax: Math.max(2, clients - 1), pendingMax: 4, uncommittedMax: 4, appendBytesMax: 300 };
-  return Object.fromEntries(Object.entries(small).filter((_, at) => chance(draw(at), 100_000)));
+/** In one seed out of four, most nodes stay as learners when they lose their vote, and most spares become learners. */
+export function drawLearners(seed: number, nodes: readonly string[]): string[] | undefined {
+  const draw = draws(seed, 'swarm.learners');
+  return chance(draw(0), 250_000) ? nodes.filter((_, at) => chance(draw(1, at), 750_000)) : undefined;
+}
+
+/** Real processes run with both. Without them, batches are smaller and followers serve more reads. */
+export function drawBatching(seed: number): { readonly batching?: true; readonly clientsKeepLeader?: true } {
+  const draw = draws(seed, 'swarm.batching');
+  return {
+    ...(chance(draw(0), 500_000) && { batching: true }),
+    ...(chance(draw(1), 500_000) && { clientsKeepLeader: true }),
+  };
 }
 
 function drawBroad(seed: number, faults: readonly string[]): Scenario {

@@ -5,7 +5,7 @@ import type { ClockOptions, DiskOptions, NetworkOptions, ProcessOptions } from '
 export interface Scenario {
   readonly seed: number;
   /** 'broad' is drawn from the full range of scenarios; aimed.ts describes the others. */
-  readonly kind: 'broad' | 'chased' | 'gentle' | 'lagging' | 'installs';
+  readonly kind: 'broad' | 'chased' | 'gentle' | 'lagging' | 'installs' | 'changes';
   /** The trial's virtual duration, as a fraction of the usual one. */
   readonly timeShare: number;
   /** If set, faults start as soon as the nodes do, and clients start after this delay. If null, faults wait until clients are served. */

@@ -1,7 +1,7 @@
 /** Draws the fault schedule of a scenario. */
 
 import { chase } from '../../../nemesis/chase.ts';
-import { drawHops, INSTALL_PLOTS } from '../../../nemesis/chase-hops.ts';
+import { CHANGE_PLOTS, drawHops, INSTALL_PLOTS } from '../../../nemesis/chase-hops.ts';
 import { hostedPower } from '../../../nemesis/machine/power.ts';
 import { FAULTS } from '../../../nemesis/registry.ts';
 import { drawSchedule, type ScheduledFault } from '../../../nemesis/schedule.ts';
@@ -26,6 +26,7 @@ export function scheduleOf({ seed, faults, founders, spares, pace, kind }: Scena
   const asked = {
     ...(chase.draw(draw, 0, nodes) as object),
     ...(kind === 'installs' && { hops: drawHops(draw, 0, INSTALL_PLOTS) }),
+    ...(kind === 'changes' && { hops: drawHops(draw, 0, CHANGE_PLOTS) }),
   };
   const at = Math.floor((below(draws(seed, 'nemesis.chase.time')(), 100) * windowNs) / 1250);
   return [{ kind: 'chase', at, durationNs: Math.floor(windowNs * CHASE_ENDS_AT) - at, asked }, ...schedule];

@@ -15,6 +15,7 @@ import {
   segmentName,
   startRecord,
 } from '../../../cluster/replica/log-format.ts';
+import type { Backlog } from '../../../cluster/replica/replica.ts';
 import { SimulatedWorld } from '../../../world/simulator/world.ts';
 import { calmOptions, MS, observed } from '../../world/simulator/stand-in.ts';
 
@@ -42,6 +43,16 @@ export class Doctored implements InspectableReplica {
   progress = new Map<string, ProgressView>();
   stateHash = 'empty';
   durableIndex = 0;
+  pending = 0;
+  raftBacklog: Backlog['raft'] = {
+    transferTo: null,
+    catchUp: null,
+    departed: 0,
+    leaderReads: 0,
+    forwardedReads: 0,
+    incomingIndex: null,
+    followers: new Map(),
+  };
   /** Its frame handler. */
   handle: (from: string, frame: PeerFrame) => void = () => {};
   private readonly raft: RaftView;
@@ -133,6 +144,10 @@ export class Doctored implements InspectableReplica {
       appliedIndex: this.applied,
       machine: { hash: () => this.stateHash, hasApplied: () => true },
     };
+  }
+
+  backlog(): Backlog {
+    return { raft: this.raftBacklog, pending: this.pending, sessions: 0, unbatchedRead: undefined, awaitsDisk: false };
   }
 
   /** Puts entries and hard state on disk and waits until they are durable. */

@@ -24,7 +24,7 @@ function bench() {
     readIndex: (context: number) => contexts.push(context),
     propose: () => ({ accepted: true, index: ++lastIndex, term: 3 }),
   } as unknown as Raft;
-  const reads = new ReadRounds(answers, machine, 10);
+  const reads = new ReadRounds(answers, machine, CORRECT_REPLICA_RULES, 10);
   const commands = new Commands(answers, machine, CORRECT_REPLICA_RULES);
   return { responses, machine, raft, contexts, reads, commands };
 }

@@ -1,0 +1,35 @@
+/** Draws the built-in cluster's limits and the sizes of its commands, so that each falls on both sides of the other. */
+
+import { chance, draws, pick } from '../../../seed/draw.ts';
+import type { Padding } from '../../../systems/raft/settings.ts';
+import type { Scenario } from './scenario.ts';
+
+type Limits = { readonly [limit: string]: number };
+
+/** Above every command that has short keys and no padding, so that each workload still makes progress. */
+const COMMAND_BYTES = 1_500;
+
+/** Makes each limit small in one seed out of ten, and some as small as they can be in a few more. */
+export function drawLimits({ seed, clients, kind }: Scenario, padding: Padding | undefined): Limits {
+  const some = (limits: Limits, purpose: string, ppm: number): Limits => {
+    const draw = draws(seed, purpose);
+    return Object.fromEntries(Object.entries(limits).filter((_, at) => chance(draw(at), ppm)));
+  };
+  const small = { sessionsMax: Math.max(2, clients - 1), pendingMax: 4, uncommittedMax: 4, appendBytesMax: 300 };
+  const least = { pendingMax: 1, uncommittedMax: 1, appendBytesMax: 1 };
+  return {
+    // The slow networks of broad scenarios would commit too little for their clients.
+    ...(kind !== 'broad' && some(least, 'swarm.least limits', 50_000)),
+    ...some(small, 'swarm.limits', 100_000),
+    ...(padding?.keyLength === 0 && some({ commandBytesMax: COMMAND_BYTES }, 'swarm.command limit', 500_000)),
+  };
+}
+
+/** In one seed out of five, some entries exceed a sector, a message, the snapshot threshold or the log's buffer. */
+export function drawPadding({ seed, replica }: Scenario): Padding | undefined {
+  const draw = draws(seed, 'swarm.padding');
+  if (!chance(draw(0), 200_000)) return undefined;
+  // A snapshot with long keys would take too long to send in small chunks.
+  const longKey = replica.snapshotChunkBytes >= 10_000 ? 600 : 16;
+  return { keyLength: pick(draw(1), [0, longKey]), bytesMax: pick(draw(2), [600, 3_000, 3_000, 3_000, 100_000]) };
+}
