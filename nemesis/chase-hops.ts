@@ -96,7 +96,7 @@ export const INSTALL_PLOTS: typeof PLOTS = [
 ];
 
 /** A member leaves and one joins. Each time the leader is struck, sooner or later in the course of the change. */
-export const CHANGE_PLOTS: typeof PLOTS = [1, 2, 3, 5, 8, 13].map((lagMs) => [
+export const CHANGE_PLOTS: typeof PLOTS = [5, 10, 15, 20, 30, 40].map((lagMs) => [
   { moment: 'committed', order: 'remove', lagNs: lagMs * MS, strike: 'isolate', company: 0 },
   { moment: 'committed', order: 'add', lagNs: 2 * lagMs * MS },
 ]);

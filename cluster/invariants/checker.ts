@@ -23,7 +23,7 @@ import { answerReasons } from './answer-reasons.ts';
 import { CatchingUp } from './catching-up.ts';
 import { changeReasons } from './change-reasons.ts';
 import { currentReads } from './current-reads.ts';
-import { Draining } from './draining.ts';
+import { draining } from './draining.ts';
 import { durableBeforeVisible } from './durable-before-visible.ts';
 import { ElectionDuties } from './election-duties.ts';
 import { electionReasons } from './election-reasons.ts';
@@ -78,8 +78,9 @@ export const REASONS: readonly MakeInvariant[] = [
   nextSteps,
   limitsKept,
 ];
+const ALL = [...STATES, ...REASONS, draining];
 /** What must hold even where stale reads are allowed. */
-export const WITHOUT_READS = [...STATES, ...REASONS].filter((make) => make !== currentReads && make !== readReasons);
+export const WITHOUT_READS = ALL.filter((make) => make !== currentReads && make !== readReasons);
 
 export class InvariantChecker implements Watch, Shared {
   readonly nodes: readonly Observed[];
@@ -91,7 +92,6 @@ export class InvariantChecker implements Watch, Shared {
   private readonly leadership: Leadership;
   private readonly duties: ElectionDuties;
   private readonly catchingUp: CatchingUp;
-  private readonly draining: Draining;
   /** Whether every node has been a voter all along. */
   private allAreVoters = true;
 
@@ -100,13 +100,12 @@ export class InvariantChecker implements Watch, Shared {
   private afterCause: Hooks['heard'] = [];
   private handling: SimulatedNode | null = null;
 
-  constructor(core: Core<RaftProtocol>, invariantsOf: readonly MakeInvariant[] = [...STATES, ...REASONS]) {
+  constructor(core: Core<RaftProtocol>, invariantsOf: readonly MakeInvariant[] = ALL) {
     this.core = core;
     this.nodes = core.nodes.map((node) => new Observed(node));
     this.leadership = new Leadership(core, this.nodes);
     this.duties = new ElectionDuties(core, this, this.nodes);
     this.catchingUp = new CatchingUp(core, this.nodes);
-    this.draining = new Draining(core, this);
     this.invariants = invariantsOf.map((make) => make(this, this.history, this.core));
     const having = <Hook extends keyof Hooks>(hook: Hook) => hooksOf(this.invariants, hook);
     this.hooks = {
@@ -119,6 +118,7 @@ export class InvariantChecker implements Watch, Shared {
       leaderHeard: having('leaderHeard'),
       statusChanged: having('statusChanged'),
       responded: having('responded'),
+      afterEvent: having('afterEvent'),
       ended: having('ended'),
     };
   }
@@ -184,7 +184,7 @@ export class InvariantChecker implements Watch, Shared {
     if (cause !== null) for (const hook of this.afterCause) hook(seen, cause.from, cause.frame);
     if (heard && seen.role === 'leader' && view.role === 'leader') for (const hook of hooks.leaderHeard) hook(seen);
     if (hasNewStatus || seen.logDiffers()) this.afterChange(seen, hasNewStatus, cause);
-    this.draining.afterEvent(seen);
+    for (const hook of hooks.afterEvent) hook(seen);
   }
 
   private afterChange(seen: Observed, hasNewStatus: boolean, cause: Heard | null): void {

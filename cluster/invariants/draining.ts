@@ -3,46 +3,27 @@
  * trial runs. Looking only at the end would miss most of them, because a restart or an election clears them.
  */
 
+import type { CommittedHistory } from '../../world/raft-rules/committed-history.ts';
 import type { Core } from '../../world/simulator/core.ts';
 import type { RaftProtocol } from '../replica/host.ts';
 import { segmentNumber } from '../replica/log-format.ts';
-import type { Shared } from './invariant.ts';
+import type { Invariant, Shared } from './invariant.ts';
 import type { Observed } from './observed.ts';
 import { type NodeState, TRANSIENT_STATES } from './transient-states.ts';
 
 const MILLION = 1_000_000;
 
-export class Draining {
-  private readonly core: Core<RaftProtocol>;
-  private readonly shared: Pick<Shared, 'broken'>;
-  private readonly electionNs: number;
-  private readonly nextLookAt: number[];
+export function draining(shared: Shared, _history: CommittedHistory, core: Core<RaftProtocol>): Invariant {
+  const electionNs = core.options.settings.tickNs * core.options.settings.electionTicks;
+  const nextLookAt = core.nodes.map(() => 0);
   /** For each node and state, the occurrence at the last look, and when it was first seen. */
-  private readonly seen: { occurrence: unknown; since: number }[][];
+  const lastLooks = core.nodes.map((): { occurrence: unknown; since: number }[] => []);
 
-  constructor(core: Core<RaftProtocol>, shared: Pick<Shared, 'broken'>) {
-    this.core = core;
-    this.shared = shared;
-    this.electionNs = core.options.settings.tickNs * core.options.settings.electionTicks;
-    this.nextLookAt = core.nodes.map(() => 0);
-    this.seen = core.nodes.map(() => []);
-  }
-
-  afterEvent(observed: Observed): void {
-    const { now, conditions } = this.core;
-    const { index } = observed.node;
-    // A node that has just resumed has yet to handle its timers and completed syncs.
-    if (now < (this.nextLookAt[index] as number) || now <= (conditions.nodeSince[index] as number)) return;
-    this.nextLookAt[index] = now + this.electionNs;
-    const state = stateOf(observed, now);
-    if (state !== null) this.look(observed, state);
-  }
-
-  private look({ id, node, view }: Observed, state: NodeState): void {
-    const { now, conditions } = this.core;
-    const seen = this.seen[node.index] ?? [];
+  const look = ({ id, node, view }: Observed, state: NodeState): void => {
+    const { now, conditions } = core;
+    const seen = lastLooks[node.index] ?? [];
     // A slow clock lengthens its node's timeouts.
-    const timeoutNs = (this.electionNs * MILLION) / (MILLION + Math.min(0, node.clock.ratePpm));
+    const timeoutNs = (electionNs * MILLION) / (MILLION + Math.min(0, node.clock.ratePpm));
     TRANSIENT_STATES.forEach(({ invariant, what, timeouts, occurrence: occurrenceIn }, at) => {
       const occurrence = occurrenceIn(state) ?? false;
       const last = seen[at];
@@ -57,9 +38,21 @@ export class Draining {
       const { backlog, unanswered } = state;
       const facts = { term, commit, lastIndex, pending: backlog.pending, unanswered: unanswered.length, waitedNs };
       const howLong = timeouts === 0 ? '' : ` (for ${(waitedNs / 1e9).toFixed(3)} s)`;
-      this.shared.broken(invariant, `${id} ${what}${howLong}`, [id], facts);
+      shared.broken(invariant, `${id} ${what}${howLong}`, [id], facts);
     });
-  }
+  };
+
+  return {
+    afterEvent(observed) {
+      const { now, conditions } = core;
+      const { index } = observed.node;
+      // A node that has just resumed has yet to handle its timers and completed syncs.
+      if (now < (nextLookAt[index] as number) || now <= (conditions.nodeSince[index] as number)) return;
+      nextLookAt[index] = now + electionNs;
+      const state = stateOf(observed, now);
+      if (state !== null) look(observed, state);
+    },
+  };
 }
 
 function stateOf({ node: { life, files }, view, replica }: Observed, now: number): NodeState | null {

@@ -45,6 +45,8 @@ export interface Invariant {
   /** The node is sending a frame, possibly in the middle of an event. `cause` is the message being handled, if any. */
   sent?(node: Observed, to: NodeId, frame: PeerFrame, cause: Heard | null): void;
   responded?(node: Observed, request: OpenRequest<RaftProtocol>, response: ClientResponse): void;
+  /** The node has handled any event. Called last, when the mirror is up to date. */
+  afterEvent?(node: Observed): void;
   /** The node is stopping, for any reason. If it exited on its own, `node.lastExit` says why. */
   ended?(node: Observed): void;
 }

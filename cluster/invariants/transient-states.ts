@@ -8,7 +8,6 @@ import type { RaftView } from '../raft/raft.ts';
 import type { ClientRequest } from '../replica/client-protocol.ts';
 import type { RaftProtocol } from '../replica/host.ts';
 import type { Backlog } from '../replica/replica.ts';
-import { isQuorum } from './quorum.ts';
 
 /** A node between two events. */
 export interface NodeState {
@@ -102,11 +101,6 @@ const QUEUES: readonly Omit<TransientState, 'invariant'>[] = [
       isDiskIdle && view.durableIndex < view.lastIndex && `${view.term} ${view.durableIndex}`,
   },
   {
-    what: 'does not commit an entry of its term that a majority has acknowledged',
-    timeouts: 1,
-    occurrence: ({ view, isDiskIdle }) => isDiskIdle && couldCommitAll(view) && view.commit,
-  },
-  {
     what: 'does not apply its committed entries',
     timeouts: 1,
     occurrence: ({ view, isDiskIdle }) => isDiskIdle && view.applied < view.commit && view.applied,
@@ -166,8 +160,3 @@ export const TRANSIENT_STATES: readonly TransientState[] = (
     ['leak', LEAKS],
   ] as const
 ).flatMap(([invariant, states]) => states.map((state) => ({ invariant, ...state })));
-
-function couldCommitAll(view: RaftView): boolean {
-  if (view.role !== 'leader' || view.commit === view.lastIndex || view.lastTerm !== view.term) return false;
-  return isQuorum(view.membership, (node) => node === view.id || view.progress.get(node)?.match === view.lastIndex);
-}

@@ -158,9 +158,21 @@ export function drawChanges(seed: number, faults: readonly string[]): Scenario {
     kind: 'changes',
     clientsAfterMs: null,
     spares: Math.max(1, drawn.spares),
-    ratePerSecond: 400,
+    clients: 8,
+    ratePerSecond: 600,
+    attemptTimeoutMs: 60,
+    operationTimeoutMs: 240,
     faults: ['chase'],
-    replica: { ...drawn.replica, appendEntriesMax: 1, inflightMax: 1 },
+    replica: {
+      ...drawn.replica,
+      tickNs: 2 * MS,
+      electionTicks: 20,
+      heartbeatTicks: 5,
+      appendEntriesMax: 1,
+      inflightMax: 1,
+    },
+    network: { ...CALM_NETWORK, latencyNs: { min: MS, max: 2 * MS } },
+    disk: { ...drawn.disk, syncNs: { min: 100 * US, max: MS } },
   };
 }
 

@@ -139,6 +139,54 @@ const SITUATIONS: readonly Situation[] = [
       return cluster.leader() === 'A' && cluster.raft('A').inspect().term === 1;
     },
   },
+  {
+    bug: 'large-entry-never-sent',
+    story: 'an entry that is larger than a message commits',
+    isWell: (start) => {
+      const cluster = start({ founders: ['A', 'B', 'C'], limits: { appendBytesMax: 200 } });
+      const leader = cluster.elect();
+      cluster.propose(leader, 'x'.repeat(200));
+      return commits(cluster, [leader], 20 * TICKS);
+    },
+  },
+  {
+    bug: 'learner-campaigns',
+    story: 'a new learner that loses its leader asks for no votes',
+    isWell: (start) => {
+      const cluster = start({
+        founders: ['A', 'B', 'C'],
+        joiners: ['D'],
+        timeoutTicks: { A: 11, B: 20, C: 40, D: 15 },
+      });
+      cluster.elect(['A']);
+      cluster.partition(['A', 'D'], ['B', 'C']);
+      cluster.after('A', (raft) => raft.proposeMembership({ voters: ['A', 'B', 'C'], learners: ['D'] }));
+      let hasAsked = false;
+      cluster.onSend = (from, _to, { type }) => {
+        hasAsked ||= from === 'D' && type === 'pre-vote';
+      };
+      cluster.run(100 * TICKS);
+      return !hasAsked;
+    },
+  },
+  {
+    bug: 'joint-never-left',
+    story: 'a new leader leaves a joint membership that its predecessor committed',
+    isWell: (start) => {
+      const limits = { appendEntriesMax: 1, inflightMax: 1 };
+      const cluster = start({ founders: ['A', 'B', 'C', 'D'], limits, timeoutTicks: { A: 11, B: 20, C: 40, D: 40 } });
+      cluster.elect(['A']);
+      cluster.run(10 * TICKS);
+      cluster.after('A', (raft) => raft.proposeMembership({ voters: ['A', 'B', 'C'], learners: [] }));
+      // These entries tell B of the commit before the new membership reaches it.
+      for (let i = 0; i < 5; i++) cluster.propose('A');
+      const b = cluster.raft('B').inspect();
+      cluster.until(() => b.membership.outgoing !== null && b.commit >= b.membershipIndex);
+      cluster.crash('A');
+      cluster.run(100 * TICKS);
+      return b.membership.outgoing === null;
+    },
+  },
 ];
 
 describe.each(SITUATIONS)('$bug', ({ bug, story, without, isWell }) => {

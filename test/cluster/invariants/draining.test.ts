@@ -1,0 +1,56 @@
+/** Transient states must end, counters must drain, and limits must hold from both sides. */
+
+import { expect, it } from 'vitest';
+import { draining } from '../../../cluster/invariants/draining.ts';
+import { limitsKept } from '../../../cluster/invariants/limits.ts';
+import { DEFAULT_LIMITS, DEFAULT_TIMING } from '../../../cluster/replica/options.ts';
+import { SECOND } from '../../world/simulator/stand-in.ts';
+import { command, type Doctored, doctoredWorld, frame } from './doctored.ts';
+
+const TIMEOUT_NS = DEFAULT_TIMING.tickNs * DEFAULT_TIMING.electionTicks;
+const READ = { kind: 'read', id: 1, command: { f: 'get', key: 'k' } } as const;
+const holding = (state: Partial<Doctored['raftBacklog']>) => (node: Doctored) => Object.assign(node.raftBacklog, state);
+
+it.each([
+  ['a transfer', 'stuck change', 2, holding({ transferTo: 'n2' })],
+  ['a wait for new voters', 'stuck change', 32, holding({ catchUp: { voters: [], learners: [], ticks: 0 } })],
+  ['an unwritten entry', 'stuck queue', 1, (node: Doctored) => node.entries.push(command(1, 1))],
+  ['an overtaken snapshot', 'leak', 1, holding({ incomingIndex: 0 })],
+  ['a forwarded read without a client', 'leak', 0, holding({ forwardedReads: 1 })],
+  ['a pending request without a client', 'leak', 0, (node: Doctored) => node.pending++],
+])('%s is a %s after %i election timeouts, and no sooner', (_, invariant, timeouts, begin) => {
+  const { a, world, broken } = doctoredWorld([draining]);
+  begin(a);
+  world.run(world.now + timeouts * TIMEOUT_NS);
+  expect(broken()).toEqual([]);
+  world.run(world.now + 2 * TIMEOUT_NS);
+  expect(broken()[0]).toBe(invariant);
+});
+
+it('a read needs an answer even after its client has given up', () => {
+  const { a, world, broken } = doctoredWorld([draining]);
+  a.onRequest = () => void a.pending++;
+  world.request('n1', READ, SECOND, () => {});
+  world.run(world.now + 30 * TIMEOUT_NS);
+  expect(broken()).toEqual([]);
+  world.run(world.now + 5 * TIMEOUT_NS);
+  expect(broken()[0]).toBe('forgotten requests');
+});
+
+it('a message may reach its limit, but not exceed it', () => {
+  const { a, broken } = doctoredWorld([limitsKept]);
+  const entries = Array.from({ length: DEFAULT_LIMITS.appendEntriesMax + 1 }, (_, at) => command(at + 1, 1));
+  a.host.send('n2', frame('append', 1, { entries: entries.slice(1) }));
+  expect(broken()).toEqual([]);
+  a.host.send('n2', frame('append', 1, { entries }));
+  expect(broken()).toEqual(['limit kept']);
+});
+
+it.each(['overloaded', 'too-large', 'bad-session'] as const)('an idle node may not answer %s', (error) => {
+  const { a, world, later, broken } = doctoredWorld([limitsKept]);
+  a.onRequest = (connection, { id }) =>
+    a.host.respond(connection, { id, ok: false, error, definite: true, message: '', leader: null });
+  world.request('n1', READ, SECOND, () => {});
+  later();
+  expect(broken()).toEqual(['justified error']);
+});
