@@ -158,8 +158,8 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
       'A node may truncate its log only where it conflicts with entries from the leader. Otherwise it may lose the copy that an acknowledged write depends on.',
   },
   'justified error': {
-    title: 'Request refused below the limit',
-    meaning: 'A node may refuse a request because of a limit only if it has reached that limit.',
+    title: 'Request refused without a reason',
+    meaning: 'A node may refuse a request only if the error that it gives is true, such as a limit being reached.',
   },
   'justified hand-over': {
     title: 'Leadership handed to a node that lacks entries',
@@ -195,6 +195,10 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
     title: 'Member that left without being removed',
     meaning:
       'A node may leave the cluster only after its removal has committed. Otherwise the cluster loses a node that it counts on.',
+  },
+  'justified step-down': {
+    title: 'Leader that gave up without a reason',
+    meaning: 'A leader that hears from a majority must stay leader. Otherwise clients wait for needless elections.',
   },
   'justified term': {
     title: 'Term that nobody announced',

@@ -42,6 +42,7 @@ import { oneVote } from './one-vote.ts';
 import { readReasons } from './read-reasons.ts';
 import { snapshotEqualsReplay } from './snapshot-equals-replay.ts';
 import { snapshotPosition } from './snapshot-position.ts';
+import { stepDownReasons } from './step-down-reasons.ts';
 import { voteReasons } from './vote-reasons.ts';
 
 /** For each hook, its implementations across all invariants. */
@@ -76,6 +77,7 @@ export const REASONS: readonly MakeInvariant[] = [
   snapshotPosition,
   nothingForgotten,
   nextSteps,
+  stepDownReasons,
   limitsKept,
 ];
 const ALL = [...STATES, ...REASONS, draining];

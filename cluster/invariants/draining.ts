@@ -60,7 +60,7 @@ function stateOf({ node: { life, files }, view, replica }: Observed, now: number
   return {
     view,
     backlog: replica.backlog(),
-    unanswered: [...life.unanswered.values()] as NodeState['unanswered'],
+    unanswered: [...life.unanswered.values()] as unknown as NodeState['unanswered'],
     isDiskIdle: life.diskFreeAt < now,
     logSegments: files.list().filter((name) => segmentNumber(name) !== null).length,
   };

@@ -2,14 +2,16 @@
  * Each limit must hold from both sides. A history shows neither, because a refused operation contradicts nothing.
  *
  * - limit kept: no message, queue or table exceeds its limit;
- * - justified error: a node refuses a request because of a limit only if it has reached that limit.
+ * - justified error: a node refuses a request as over a limit, or as invalid, only if it is.
  */
 
 import type { Json } from '../../history/operation.ts';
 import type { CommittedHistory } from '../../world/raft-rules/committed-history.ts';
 import type { Core } from '../../world/simulator/core.ts';
 import { jsonBytes } from '../raft/log.ts';
+import { MEMBERS_MAX } from '../raft/membership.ts';
 import type { Append, SnapshotChunk } from '../raft/messages.ts';
+import type { RaftView } from '../raft/raft.ts';
 import type { Entry } from '../raft/ready.ts';
 import type { ClientRequest, ErrorCode } from '../replica/client-protocol.ts';
 import type { RaftProtocol } from '../replica/host.ts';
@@ -36,6 +38,12 @@ export function limitsKept(shared: Shared, _history: CommittedHistory, core: Cor
       case 'bad-session':
         // A session is closed only to make room for another, so the table stays full.
         return (replica?.backlog().sessions ?? 0) >= limits.sessionsMax;
+      case 'bad-request':
+        return !isValidOrder(
+          request,
+          view,
+          core.nodes.map(({ id }) => id),
+        );
       default:
         return true;
     }
@@ -65,9 +73,15 @@ export function limitsKept(shared: Shared, _history: CommittedHistory, core: Cor
         check(node, view.lastIndex - view.commit, limits.uncommittedMax, 'uncommitted entries');
     },
     responded(node, { request }, response) {
-      if (response.ok) check(node, commandBytes(request), limits.commandBytesMax, 'bytes in an accepted command');
+      if (response.ok)
+        check(
+          node,
+          'command' in request ? textBytes(request.command) : 0,
+          limits.commandBytesMax,
+          'bytes in an accepted command',
+        );
       else if (!isJustified(node, request, response.error)) {
-        const summary = `${node.id} answered "${response.error}", although it had not reached the limit`;
+        const summary = `${node.id} answered "${response.error}", although the request was valid and within its limits`;
         shared.broken('justified error', summary, [node.id], { request: request.id, message: response.message });
       }
     },
@@ -78,7 +92,26 @@ const commandBytes = (request: ClientRequest): number =>
   'command' in request ? jsonBytes(request.command as unknown as Json) : 0;
 
 const dataBytes = (entries: readonly Entry[]): number =>
-  entries.reduce((sum, entry) => sum + (entry.kind === 'command' ? jsonBytes(entry.data) : 0), 0);
+  entries.reduce((sum, entry) => sum + (entry.kind === 'command' ? textBytes(entry.data) : 0), 0);
+
+/** A lower bound on a value's size that does not rely on the replica's own estimate. */
+function textBytes(value: unknown): number {
+  if (typeof value === 'string') return value.length;
+  let bytes = 0;
+  if (typeof value === 'object' && value !== null) for (const part of Object.values(value)) bytes += textBytes(part);
+  return bytes;
+}
+
+/** Whether this is an admin request that is certainly valid. */
+function isValidOrder(request: ClientRequest, view: RaftView, nodes: readonly string[]): boolean {
+  if (request.kind !== 'admin') return false;
+  const order = request.request;
+  if (order.admin === 'transfer-leadership') return order.to !== view.id && view.membership.voters.includes(order.to);
+  if (order.admin !== 'change-members') return order.admin === 'compact';
+  const members = [...order.voters, ...order.learners];
+  const known = nodes.filter((node) => members.includes(node));
+  return order.voters.length > 0 && members.length === known.length && members.length <= MEMBERS_MAX;
+}
 
 /** A small append may make its value too large. */
 function appends(request: ClientRequest): boolean {

@@ -53,13 +53,13 @@ export interface ReplicaView {
   readonly machine: KvMachine;
   /** True once the replica's identity is on disk, until the replica halts. */
   readonly serving: boolean;
+  /** The number of requests awaiting a response. */
+  readonly pending: number;
 }
 
 /** A replica's counters and queues. Each has a check in invariants/transient-states.ts or invariants/limits.ts. */
-export interface Backlog {
+export interface Backlog extends Pick<ReplicaView, 'pending'> {
   readonly raft: RaftBacklog;
-  /** The number of requests awaiting a response. */
-  readonly pending: number;
   readonly sessions: number;
   /** The oldest read of a follower that waits for the next batch. */
   readonly unbatchedRead: object | undefined;
@@ -189,6 +189,7 @@ export class Replica {
       appliedIndex: this.#applied.index,
       machine: this.#machine,
       serving: this.#state === 'serving',
+      pending: this.#commands.pending + this.#reads.pending,
     };
   }
 
