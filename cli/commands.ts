@@ -29,6 +29,10 @@ const GROUPS: { readonly [group: string]: { readonly [name: string]: Row } } = {
       'run many short, varied trials until one finds a violation',
       async () => (await import('./hunt.ts')).huntCommand,
     ],
+    cluster: [
+      'use the built-in cluster by hand: put, get, kill, partition',
+      async () => (await import('./cluster/command.ts')).clusterCommand,
+    ],
     check: [
       'judge history files, from Jepsen or from your own tests',
       async () => (await import('./check.ts')).checkCommand,

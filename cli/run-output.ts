@@ -59,12 +59,13 @@ export function printTrial(
   spec: CompleteSpec,
   data: TrialData,
   flags: { json?: boolean; store: string; ms: number },
+  printText = print,
 ): void {
   const result = { ...trial, verdict: data.verdict };
   const [{ whole: sentence, body }, powerLoss] = [headedVerdict(data), powerLossNotes(data)];
   if (flags.json)
     printJson({ ...asJson(result, spec, flags.ms, sentence), ...(powerLoss.length > 0 && { powerLoss }) });
-  else print(asText(result, spec, trial.outcome === 'violation' ? sentence : body, noteOnErrors(data), powerLoss));
+  else printText(asText(result, spec, trial.outcome === 'violation' ? sentence : body, noteOnErrors(data), powerLoss));
   if (trial.stored.reportError !== null) tellUndrawn(trial.stored.id, trial.stored.reportError, flags.store);
 }
 

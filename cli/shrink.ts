@@ -15,6 +15,7 @@ import { shrinkByRerunning } from '../series/shrink/processes/shrink.ts';
 import { type ShrinkProgress, shrinkSpec } from '../series/shrink/shrink.ts';
 import { shrinkHistory, shrinkHistoryFile } from '../series/shrink/shrink-history.ts';
 import { Tally } from '../series/tally.ts';
+import { isByHand } from '../trial/by-hand/record.ts';
 import { checkCommandLine } from '../trial/imported/check-command-line.ts';
 import { historySourceOf } from '../trial/imported/history-source.ts';
 import { InputError } from '../trial/input-error.ts';
@@ -191,9 +192,9 @@ async function shrinkOnProcesses(trial: TrialRow, oracle: Oracle, context: Conte
   const { store, flags, signal } = context;
   const history = await shrinkHistory(store, trial);
   if (!flags.json) print(historyText(trial, oracle, history));
-  if (trial.spec === null || historySourceOf(trial) !== null) {
-    // An external history has no record of faults.
+  if (trial.spec === null || historySourceOf(trial) !== null || isByHand(trial)) {
     if (flags.json) printJson({ from: trial.id, oracle, history });
+    else if (isByHand(trial)) print('simulator  a trial by hand: there is no schedule to replay\n');
     else print('simulator  a history without a spec: there are no faults to replay\n');
     return exitCodeOf('violation');
   }

@@ -4,6 +4,7 @@ import { allLinks, CLEAR_LINK, type NodeId, type NodeState } from '../world/worl
 import { setSteady } from './clock.ts';
 import { afterFailover, type ChangedAt } from './failover.ts';
 import type { ActiveFault, NemesisContext } from './fault.ts';
+import { begunRecord, withEffect } from './records.ts';
 import { FAULTS } from './registry.ts';
 import type { ScheduledFault } from './schedule.ts';
 import { currentLeader, forEachOf } from './targets.ts';
@@ -67,9 +68,8 @@ export function startNemesis(
     if (running === undefined) return;
     inForce.delete(index);
     underWay++;
-    running.fault.heal(({ evidence, tookEffect }) => {
-      const effect: Json = { atBegin: running.fault.evidence, whileItLasted: evidence };
-      observer.fault({ ...running.record, endedAt: world.clock.now(), effect, bit: tookEffect });
+    running.fault.heal((effect) => {
+      observer.fault({ ...withEffect(running.record, running.fault, effect), endedAt: world.clock.now() });
       resumeAfter(index);
       stepDone();
     });
@@ -107,16 +107,9 @@ export function startNemesis(
         });
         resumeAfter(index);
       } else {
-        const asked: Json = { summary: fault.summary, ...fault.facts, drawn: base.asked };
-        const record = { ...base, asked, targets: fault.targets, endedAt: null, effect: fault.evidence, bit: false };
+        const record = begunRecord(base, fault);
         observer.fault(record);
-        fault.watch?.(({ evidence, tookEffect }) =>
-          observer.faultActed?.({
-            ...record,
-            effect: { atBegin: fault.evidence, whileItLasted: evidence },
-            bit: tookEffect,
-          }),
-        );
+        fault.watch?.((soFar) => observer.faultActed?.(withEffect(record, fault, soFar)));
         inForce.set(index, { record, fault });
         if (stopping !== null) end(index);
         else if (planned.until !== undefined) endAfterFailover(index, fault, planned.durationNs - triedNs);

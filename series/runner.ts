@@ -6,6 +6,7 @@
 import { availableParallelism } from 'node:os';
 import { because, ReasonError } from '../history/reasons/reason.ts';
 import type { Store } from '../history/store/store.ts';
+import type { HandDriver } from '../trial/by-hand/driver.ts';
 import { systemOf } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { limitMs } from '../trial/spec/time-limit.ts';
@@ -39,6 +40,8 @@ export interface TrialOptions extends ChildRun {
   /** Shortens the deadline. */
   readonly limitMs?: number | undefined;
   readonly withCourse?: boolean;
+  /** Needs a runner that is `inProcess`. */
+  readonly byHand?: HandDriver;
   /** Called before the trial runs a second time. */
   readonly onRerun?: () => void;
 }
@@ -107,6 +110,7 @@ export class Runner {
     // Whatever stopped the trial may also have ended a node.
     if (first.wasStopped && first.trial.doubt !== undefined) return settled(first.trial, null, options.store);
     if (!isDoubtful(first.trial, first.hadCompany)) return first.trial;
+    if (spec.byHand) return settled(first.trial, null, options.store);
     options.onRerun?.();
     const alone = await this.#runOnce(spec, { ...options, closing: undefined, rank: -1 }, true);
     if (alone !== null) options.tally.add({ ...alone.trial, purpose: 'rerun' });

@@ -7,6 +7,7 @@ import { StoreError } from '../history/store/store-error.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import type { TrialListing } from '../history/store/trial-listing.ts';
 import type { HeadedSentence } from '../reports/trial/sentence/sentence.ts';
+import { isByHand } from '../trial/by-hand/record.ts';
 import type { JudgeNames } from '../trial/imported/history-reading.ts';
 import { isImportedHistory } from '../trial/imported/history-source.ts';
 import type { Definitions } from '../trial/spec/definitions.ts';
@@ -115,6 +116,8 @@ export class TrialService {
     const trial = this.trial(id);
     if (isImportedHistory(trial) || trial.spec === null)
       throw new Problem(409, 'not-ours', `trial ${id} is an imported history: it can be judged, but not rerun`);
+    if (isByHand(trial))
+      throw new Problem(409, 'not-ours', `trial ${id} was typed by hand: it can be judged, but not rerun`);
     return this.start(trial.spec, false, 'record');
   }
 

@@ -47,6 +47,8 @@ export interface ClientIdentity {
   readonly process: number;
   /** The node that it asks first. */
   readonly home: NodeId;
+  /** Chooses the node for each attempt, in place of the client. Only the built-in cluster takes it. */
+  readonly route?: () => NodeId;
 }
 
 /** The messages that nodes have sent so far, apart from those to clients. */
@@ -161,6 +163,9 @@ export interface StartPlan {
   readonly nodes: readonly NodeId[];
   /** The directory for the nodes' files. Empty in the simulator. */
   readonly directory: string;
+  /** For hosted nodes on processes: see `HostedPlan`. */
+  readonly home?: string;
+  readonly startsDown?: boolean;
   /** What the trial's faults need. */
   readonly equipment?: readonly Equipment[];
   /** How long a node may take to become ready, if the trial overrides the system's limit. */

@@ -11,6 +11,7 @@ import { type Recorder, startRecorder } from '../history/store/recorder.ts';
 import type { Store } from '../history/store/store.ts';
 import { hasPrivateNetwork } from '../runtime/private-network.ts';
 import type { SystemRun } from '../systems/running-system.ts';
+import type { HandDriver } from './by-hand/driver.ts';
 import { type ClientMethods, clientMethods } from './client-methods.ts';
 import { keepMessages } from './keep-messages.ts';
 import { projectCommit, provenance } from './provenance.ts';
@@ -25,6 +26,8 @@ import { type DriveOptions, TrialRun } from './trial-run.ts';
 
 export interface RunOptions extends DriveOptions {
   readonly store: Store;
+  /** Takes the place of the workload and the schedule. */
+  readonly byHand?: HandDriver;
   /** False for a trial whose report nobody will read. */
   readonly report?: boolean;
   /** Keeps the record in memory, and stores only the faults unless the trial fails. That spares a thread, but a crash loses the record. */
@@ -69,7 +72,7 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
     system: spec.system,
     world: spec.world,
     workload: spec.workload,
-    nodes: nodesOf(spec).slice(0, spec.nodes),
+    nodes: options.byHand?.members() ?? nodesOf(spec).slice(0, spec.nodes),
     startedAt: Date.now(),
     provenance: {
       ...provenance(),
@@ -129,7 +132,7 @@ function unwritten(error: unknown): Reason {
 
 /** Runs a trial on processes, recording as it goes, so that a crash leaves a partial record. */
 async function perform(spec: CompleteSpec, id: string, options: RunOptions): Promise<Ended> {
-  const { store } = options;
+  const { store, byHand } = options;
   // A write error ends the trial, because clients must not continue unrecorded.
   const onError = (error: Error): void => running.observer.failure(unwritten(error), null);
   const memory = options.storesOnlyFailure ? new MemoryRecorder() : null;
@@ -140,9 +143,11 @@ async function perform(spec: CompleteSpec, id: string, options: RunOptions): Pro
   let durationNs = 0;
   try {
     mkdirSync(nodeDirectory, { recursive: true });
-    run = await startSystem(spec, nodeDirectory, running.observer);
+    run = await (byHand?.startSystem(nodeDirectory, running.observer) ??
+      startSystem(spec, nodeDirectory, running.observer));
     if (run.system.version !== undefined) store.addProvenance(id, { systemVersion: run.system.version });
-    await running.drive(run, options);
+    await (byHand === undefined ? running.drive(run, options) : running.driveByHand(run, byHand, options));
+    if (byHand !== undefined) store.addProvenance(id, byHand.provenance());
     durationNs = run.system.world.clock.now();
   } catch (error) {
     if (error instanceof Error && error.name === 'InputError') throw error;

@@ -1,6 +1,6 @@
 /** Starts the system that a spec names. */
 
-import type { SystemObserver, SystemRun, Watching } from '../systems/running-system.ts';
+import type { StartPlan, SystemObserver, SystemRun, Watching } from '../systems/running-system.ts';
 import { capabilityMismatches } from '../world/capabilities.ts';
 import { systemOf } from './spec/definitions.ts';
 import { allowsStaleReads } from './spec/expect.ts';
@@ -10,10 +10,10 @@ import { nodesOf } from './spec/spec.ts';
 
 const WATCH_ALL: Watching = { recordMessages: true, invariants: true };
 
-/** Nodes that are processes keep their files in `directory`. Rejects with an Error that says what could not be done. */
+/** Nodes that are processes keep their files in `place`. Rejects with an Error that says what could not be done. */
 export async function startSystem(
   spec: CompleteSpec,
-  directory: string,
+  place: string | Pick<StartPlan, 'directory' | 'home' | 'startsDown'>,
   observer: SystemObserver,
   watching: Watching = WATCH_ALL,
 ): Promise<SystemRun> {
@@ -21,8 +21,9 @@ export async function startSystem(
   const nodes = nodesOf(spec);
   const founders = nodes.slice(0, spec.nodes);
   const system = systemOf(spec);
+  const placed = typeof place === 'string' ? { directory: place } : place;
   const run = await system.start(
-    { seed, world, workload, founders, nodes, directory, startMs, equipment: requireEquipment(spec) },
+    { seed, world, workload, founders, nodes, ...placed, startMs, equipment: requireEquipment(spec) },
     { ...spec, options: spec.options ?? {} },
     observer,
     { ...watching, staleReads: allowsStaleReads(spec.expect) },

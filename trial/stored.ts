@@ -2,11 +2,12 @@
 
 import type { Verdict } from '../checker/verdict.ts';
 import { verdictSchema } from '../checker/verdict-schema.ts';
-import type { Operation } from '../history/operation.ts';
+import type { Json, Operation } from '../history/operation.ts';
 import type { Store } from '../history/store/store.ts';
 import { StoreError } from '../history/store/store-error.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
+import { isByHand } from './by-hand/record.ts';
 import { historySourceOf } from './imported/history-source.ts';
 import { InputError } from './input-error.ts';
 import type { Defined } from './spec/definitions.ts';
@@ -42,6 +43,13 @@ export function saveJudged(store: Store, id: string, verdict: Verdict, operation
   const last = operations.reduce((latest, one) => Math.max(latest, one.completedAt ?? one.invokedAt), 0);
   store.saveVerdict(id, verdict.outcome, verdict);
   store.finishTrial(id, { durationNs: store.getTrial(id).durationNs ?? last, outcome: verdict.outcome });
+}
+
+/** Like `storedSpec`, but also for a trial by hand, which can only be judged. */
+export function specForJudging(trial: TrialRow & Defined): CompleteSpec {
+  if (!isByHand(trial)) return storedSpec(trial);
+  const { byHand: _, ...spec } = trial.spec as { readonly [field: string]: Json };
+  return { ...storedSpec({ ...trial, spec }), byHand: true };
 }
 
 /** The complete spec of a recorded trial. Throws InputError if it is missing or this version cannot run it. */

@@ -17,6 +17,7 @@ import { anomalyTitle } from '../reports/trial/sentence/anomaly-sentence.ts';
 import { asJudged, asRead, type RepeatCommand, type TrialData } from '../reports/trial/trial-data.ts';
 import { ordealCommand, WITHOUT_NPX } from '../runtime/shell-word.ts';
 import { traitsOf } from '../world/traits.ts';
+import { isByHand, retypingCommand } from './by-hand/record.ts';
 import { checkCommandLine } from './imported/check-command-line.ts';
 import { historySourceOf } from './imported/history-source.ts';
 import { InputError } from './input-error.ts';
@@ -133,6 +134,7 @@ function repeatCommands(store: Store, id: string, bundle: string | null): Repeat
   const inStore = storeFlag(store);
   const what = bundle === null ? [trial.id, ...inStore] : [bundle];
   if (trial.workload === null) return checkAgain(trial, inStore);
+  if (isByHand(trial)) return [...typeAgain(trial), ...(bundle === null ? checkAgain(trial, inStore) : [])];
   const { repeats } = traitsOf(trial);
   const [rate, earlier] = repeats ? [] : ratesOf(readReproCounts(store.directory, id));
   const repro: RepeatCommand = {
@@ -155,6 +157,12 @@ function repeatCommands(store: Store, id: string, bundle: string | null): Repeat
     expect: repeats ? 'a smaller trial with the same failure' : PROCESSES_SHRINK,
   };
   return [repro, shrink, ...check];
+}
+
+function typeAgain(trial: TrialRow): RepeatCommand[] {
+  const command = retypingCommand(trial);
+  const expect = 'the same commands on an empty cluster; the leader and the timing may differ, and so may the outcome';
+  return command === null ? [] : [{ name: 'repro', command, expect }];
 }
 
 const PROCESSES_SHRINK =

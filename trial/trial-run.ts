@@ -6,9 +6,11 @@ import type { Operation } from '../history/operation.ts';
 import { type Reason, ReasonError, reasonFor } from '../history/reasons/reason.ts';
 import type { Recorder } from '../history/store/recorder.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
+import { field } from '../reports/json-field.ts';
 import type { SystemObserver, SystemRun } from '../systems/running-system.ts';
 import { guarded } from '../workload/guarded.ts';
 import type { KnownWorkload } from '../workload/registry.ts';
+import type { HandDriver } from './by-hand/driver.ts';
 import { canJudgeLive, LiveJudge } from './live/live-judge.ts';
 import type { DriverRecorder } from './phases/clients.ts';
 import { type DriveResult, Driver, type Progress } from './phases/driver.ts';
@@ -139,6 +141,17 @@ export class TrialRun {
     this.#live?.stop();
     if (this.#drive === null) throw new Error('the trial ended without a result: the world stopped before the driver');
     if (this.failures.length === 0) await this.#coverage.inspect(world);
+  }
+
+  /** Like `drive`, for typed commands. They go on after a violation: only a failure of Ordeal itself ends them. */
+  async driveByHand({ system }: SystemRun, driver: HandDriver, { signal }: DriveOptions): Promise<void> {
+    this.#now = () => system.world.clock.now();
+    this.#onSpoiled = () => {
+      if (this.failures.some(({ detail }) => field(detail, 'node') === null)) driver.abandon();
+    };
+    this.#drive = await driver.drive(system, this.#driverRecorder(), signal);
+    // Silent links are no gap here: most of the world's nodes may never have been started.
+    await this.#coverage.inspect({ ...system.world, links: undefined });
   }
 
   #judgeLive(driver: Driver, { onViolation, failFast = false }: DriveOptions): void {

@@ -13,7 +13,7 @@ export interface RunSettings extends Pick<RunOptions, 'origin' | 'report' | 'sto
 
 export async function runStored(
   spec: CompleteSpec,
-  { warnsEarly, failFast = false, ...settings }: RunSettings & Pick<RunOptions, 'store' | 'signal'>,
+  { warnsEarly, failFast = false, ...settings }: RunSettings & Pick<RunOptions, 'store' | 'signal' | 'byHand'>,
   tell: (event: TrialEvent) => void,
 ): Promise<RecordedTrial> {
   let id = '';

@@ -6,6 +6,7 @@ import { facts, folded, list, paragraph } from '../../reports/parts.ts';
 import { systemOfTrial, withTested } from '../../reports/tested-system.ts';
 import { duration } from '../../reports/times.ts';
 import { shortened } from '../../reports/wording.ts';
+import { isByHand } from '../../trial/by-hand/record.ts';
 import { historySourceOf, isImportedHistory } from '../../trial/imported/history-source.ts';
 import { progressJson } from '../api/schemas.ts';
 import type { Job } from '../queue/jobs.ts';
@@ -119,7 +120,7 @@ function actions(row: TrialRow, busy: Job | null, report: boolean): Markup {
     buttons.push(action(`/queue/${busy.number}/cancel`, busy.state === 'running' ? 'End it now' : 'Cancel'));
   if (row.state !== 'running' && busy === null) {
     buttons.push(action(`${path}/judge`, row.verdict === null || !report ? 'Judge what was recorded' : 'Judge again'));
-    if (!isImportedHistory(row)) buttons.push(action(`${path}/again`, 'Run again'));
+    if (!isImportedHistory(row) && !isByHand(row)) buttons.push(action(`${path}/again`, 'Run again'));
   }
   const links = [
     ...(row.verdict === null

@@ -144,9 +144,10 @@ export class RaftCluster implements RunningSystem {
     return client < 0 ? null : client;
   }
 
-  connect({ client, process, home }: ClientIdentity): Connection {
+  connect({ client, process, home, route }: ClientIdentity): Connection {
     const session = new Client({
       world: this.world,
+      route,
       home,
       keepsLeader: this.#keepsLeader,
       nonce: `${this.#seed}-${process}`,

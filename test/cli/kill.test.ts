@@ -1,31 +1,14 @@
 import { spawn } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { openStore } from '../../history/store/store.ts';
 import { COMMAND, ordeal } from './command.ts';
+import { processesOf, until } from './processes.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-kill-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
-
-/** Processes whose command line contains the directory: a trial's nodes and its network process. */
-function processesOf(place: string): string[] {
-  return readdirSync('/proc').filter((pid) => {
-    try {
-      return /^\d+$/.test(pid) && readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(place);
-    } catch {
-      return false;
-    }
-  });
-}
-
-async function until(condition: () => boolean, what: string): Promise<void> {
-  for (const began = Date.now(); !condition(); ) {
-    if (Date.now() - began > 150_000) throw new Error(`waited 150 s for ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
-}
 
 function operationsIn(store: string): number {
   try {

@@ -124,7 +124,12 @@ export const specSchema = z.strictObject({
     .prefault({}),
 });
 
-export type Spec = z.output<typeof specSchema> & { readonly spares: number; readonly definitions: Definitions };
+export type Spec = z.output<typeof specSchema> & {
+  readonly spares: number;
+  readonly definitions: Definitions;
+  /** Its operations and faults were typed in `ordeal cluster`. No parsed spec has this, because it cannot run. */
+  readonly byHand?: true;
+};
 
 export type CompleteSpec = Spec & { readonly schedule: NonNullable<Spec['schedule']> };
 

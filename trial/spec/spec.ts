@@ -22,7 +22,7 @@ import { defaultLength, defaultRecoveryMs, scheduleFor } from './timing.ts';
 /** Faults that lose a node permanently. */
 const LOSING_FAULTS = ['wipe', 'flip'];
 
-const NODES_MAX = 9;
+export const NODES_MAX = 9;
 
 /**
  * Parses and completes a spec, generating its schedule if it has none. Throws an InputError that names the invalid field. `nameOf` can
@@ -46,6 +46,8 @@ type Written = Omit<Spec, 'spares'> & Pick<SpecInput, 'spares'>;
 function parsed(input: unknown, nameOf: NameOf): Written {
   const isObject = typeof input === 'object' && input !== null && !Array.isArray(input);
   const { definitions: given, ...fields } = (isObject ? input : {}) as SpecInput;
+  if ('byHand' in fields)
+    throw new InputError('a trial by hand has no plan to run; its report shows how to type the commands again');
   if (isTooDeep(fields.schedule)) throw new InputError(`the trial's spec is not valid: its schedule ${TOO_DEEP}`);
   // JSON cannot hold a function, so a file or a request cannot bring definitions.
   const isDefined = given === undefined || typeof given?.toJSON === 'function';

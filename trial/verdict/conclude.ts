@@ -1,7 +1,8 @@
 /** Derives a trial's outcome from all its evidence. A pass needs positive evidence from every phase. */
 
+import { isObservedMismatch } from '../../checker/models/mismatch.ts';
 import { countHistory } from '../../checker/statistics.ts';
-import { neverDoneReasons, vacuousReasons } from '../../checker/vacuous.ts';
+import { neverDoneReasons, vacuousHistoryReasons, vacuousReasons } from '../../checker/vacuous.ts';
 import type { Anomaly, AnomalyShape, Clue, Coverage, Misunderstanding, Verdict } from '../../checker/verdict.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { because, hasReason, type Reason, reasoned, reasonsOf } from '../../history/reasons/reason.ts';
@@ -171,6 +172,8 @@ function untestedReasons({ spec, operations, judged, faults, drive, coverage }: 
   const { mainFrom, finalReads, performed = [], service } = drive ?? {};
   const main = mainFrom === undefined ? operations : operations.slice(mainFrom, mainFrom + performed.length);
   const counted = finalReads === undefined ? operations : [...main, ...operations.slice(finalReads.from)];
+  // Nobody types concurrently, so the bar is that of a history file. The final reads alone do not reach it.
+  if (spec.byHand) return vacuousHistoryReasons(main.some(wasAnswered) ? counted : main);
   const statistics = { ...judged.statistics, ...(counted.length < operations.length && countHistory(counted)) };
   const nodes = clientNodesOf(spec).length;
   const serving = Math.max(...(service?.values() ?? [nodes]));
@@ -190,6 +193,8 @@ function silence({ operations, coverage }: Evidence): Reason[] {
   });
   return nodes.length === 0 ? [] : [because('nodes-silent', { nodes: listed(nodes) })];
 }
+
+const wasAnswered = (one: Operation): boolean => one.outcome === 'ok' || isObservedMismatch(one);
 
 const onOneLine = (reason: Reason): Reason => ({ ...reason, text: oneLine(reason.text) });
 

@@ -89,7 +89,7 @@ export class CoverageCounter {
       unsyncedDropped: effective.some(({ kind }) => kind === 'power' || (kind === 'kill' && this.#killLosesUnsynced)),
       peersConnected: this.#peersConnected,
       ...(drive.peersSilent !== undefined && { peersSilent: drive.peersSilent }),
-      silentNodes: clientNodesOf({ ...spec, spares: 0 }).filter((node) => !answering.has(node)),
+      silentNodes: spec.byHand ? [] : clientNodesOf({ ...spec, spares: 0 }).filter((node) => !answering.has(node)),
       ...(spread !== null && { writesSpread: spread }),
       ...(noDeletes !== null && { noDeletes }),
       ...(drive.clientRestarts ? { clientRestarts: drive.clientRestarts } : {}),

@@ -22,7 +22,7 @@ export function sortOutGaps(
   const { allowsGaps } = systemOf(spec).promises ?? {};
   const isSilent = drive?.peersSilent ?? coverage?.peersSilent ?? werePeersSilent(coverage?.allowedGaps);
   const vacuous: Reason[] = [];
-  const allowed = new Set<string>();
+  const allowed = new Set<string>(spec.byHand ? ['operations were typed one at a time'] : []);
   for (const reason of untested) {
     const isSequential = reason.code === 'few-overlapped';
     const idleFault = reason.code === 'fault-without-effect' ? String(reason.data.name) : '';

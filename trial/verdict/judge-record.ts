@@ -9,7 +9,7 @@ import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { historySourceOf } from '../imported/history-source.ts';
 import { InputError } from '../input-error.ts';
 import type { Defined } from '../spec/definitions.ts';
-import { saveJudged, storedSpec, storedVerdict } from '../stored.ts';
+import { saveJudged, specForJudging, storedVerdict } from '../stored.ts';
 import { conclude } from './conclude.ts';
 import { judgeAsStored } from './stored-judging.ts';
 
@@ -38,7 +38,7 @@ function concludeAgain(store: Store, trial: TrialRow & Defined, operations: Oper
   const before = trial.verdict === null ? null : storedVerdict(trial);
   const again = conclude({
     coverage: before?.coverage,
-    spec: storedSpec(trial),
+    spec: specForJudging(trial),
     operations,
     judged,
     faults: store.readFaults(trial.id),

@@ -79,21 +79,20 @@ function failure({ invocation, answer }: Exchange): string {
 }
 
 function stall(
-  { schedule, recoveryMs }: CompleteSpec,
+  { schedule, recoveryMs, byHand }: CompleteSpec,
   { healedAt, ordealEndedAt, service, examined = [], damaged = [] }: DriveResult,
   shape: 'no-progress' | 'unreadable',
   summary: string,
   nodes: readonly string[],
   exchange: Exchange | null,
 ): Anomaly {
+  const wasCalm = schedule.length === 0 && !byHand;
   const waitedNs = recoveryMs * 1_000_000;
   const before =
     shape === 'unreadable' ? 'The store had acknowledged a change to this data.' : 'This worked when the trial began.';
   const steps = [
     ...(shape === 'unreadable' || service !== undefined ? [before] : []),
-    schedule.length === 0
-      ? 'No fault was scheduled.'
-      : 'Every fault was healed, every node was started, and all links were open.',
+    wasCalm ? 'No fault was scheduled.' : 'Every fault was healed, every node was started, and all links were open.',
     ...(damaged.length === 0 ? [] : ['A damaged node need not run, but the majority of the replicas was intact.']),
     `Ordeal kept trying for ${recoveryMs / 1000} s (--recovery-time).`,
     ...(exchange === null ? [] : [`At the last try, ${failure(exchange)}.`]),
@@ -112,7 +111,7 @@ function stall(
       summary,
       nodes,
       ...(shape === 'unreadable' && { invariant: 'readable data' }),
-      ...(schedule.length === 0 ? { withinNs: waitedNs, sinceNs: healedAt } : { waitedNs, healedAt }),
+      ...(wasCalm ? { withinNs: waitedNs, sinceNs: healedAt } : { waitedNs, healedAt }),
     },
   };
 }

@@ -15,7 +15,7 @@ import { InputError } from '../input-error.ts';
 import { BUILT_IN, type Defined } from '../spec/definitions.ts';
 import { isFileName } from '../spec/file-name.ts';
 import type { Spec } from '../spec/schema.ts';
-import { storedSpec, storedVerdict } from '../stored.ts';
+import { specForJudging, storedVerdict } from '../stored.ts';
 import { unfinishedJudgingOf } from './judging.ts';
 
 export interface TrialToJudge extends TrialRow, Defined {
@@ -26,7 +26,7 @@ export interface TrialToJudge extends TrialRow, Defined {
 /** How a trial was judged, or is to be. For the verdicts of earlier versions, which do not say, it is derived from the rest of the record. */
 export function storedJudging(trial: TrialRow & Defined): Judging {
   const source = historySourceOf(trial);
-  if (trial.verdict === null) return source ?? judgingIn(unfinishedJudgingOf(storedSpec(trial)));
+  if (trial.verdict === null) return source ?? judgingIn(unfinishedJudgingOf(specForJudging(trial)));
   const { judging, model, isolation, promises } = storedVerdict(trial);
   if (judging !== undefined) return judging;
   if (source !== null) return { ...source, model };

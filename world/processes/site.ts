@@ -15,6 +15,8 @@ export interface SitePlan extends Pick<NetworkConfig, 'portsOf'> {
   readonly seed: number;
   /** The directory for the nodes' files and output, created if missing. It must not contain another cluster's files. */
   readonly directory: string;
+  /** Another place for the nodes' directories, where they may find their files of an earlier run. */
+  readonly home?: string;
   /** How long a node may take to become ready. */
   readonly startMs?: number | undefined;
 }
@@ -32,8 +34,8 @@ export interface Site extends SitePlan, NetworkConfig {
 export async function openSite(plan: SitePlan, ports: readonly string[], observer: WorldObserver): Promise<Site> {
   const { nodes, seed, portsOf } = plan;
   checkNames(nodes);
-  const home = path.resolve(plan.directory, 'nodes');
-  makeDirectory(home);
+  const home = plan.home ?? path.resolve(plan.directory, 'nodes');
+  if (plan.home === undefined) makeDirectory(home);
   const links = ports.length === 0 ? 'messages' : hasPrivateNetwork() ? 'namespaces' : 'proxies';
   const token = randomBytes(12).toString('hex');
   const config: NetworkConfig = {
@@ -43,7 +45,7 @@ export async function openSite(plan: SitePlan, ports: readonly string[], observe
     links,
     seed,
     token,
-    directory: path.dirname(home),
+    directory: path.resolve(plan.directory),
     origin: process.hrtime(),
   };
   const network = new NetworkProcess(config, observer);

@@ -66,14 +66,15 @@ function withAsides(sentence: string): Markup {
 function settings(data: TrialData): Markup | null {
   const { trial, verdict } = data;
   const { operations, ok, fail, info } = verdict.statistics;
-  const { commit, projectCommit, systemVersion } = trial.provenance;
+  const { commit, projectCommit, systemVersion, heldKeys } = trial.provenance;
   const planted = plantedBugs(trial.spec);
   const program = trial.system === 'maelstrom' ? textField(field(trial.spec, 'options'), 'node') : null;
   const what = [
     shortened(program ?? trial.system ?? trial.id, 80),
     trial.nodes.length > 0 && plural(trial.nodes.length, 'node'),
     trial.world,
-    trial.workload,
+    field(trial.spec, 'byHand') === true ? 'typed by hand' : trial.workload,
+    Number(heldKeys) > 0 && `with ${plural(Number(heldKeys), 'key')} from earlier runs (shown as writes of client 0)`,
   ];
   const options = Object.entries(field(trial.spec, 'options') ?? {}).filter(([, value]) => value !== '');
   const text = (json: Json | undefined, max: number, before = ''): string | null =>

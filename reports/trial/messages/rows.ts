@@ -118,7 +118,7 @@ function clientRows({ operations, at: end }: Focus): Row[] {
     const { node, invokedAt, completedAt, outcome } = operation;
     const who = capital(client(operation));
     const row = (at: number, words: Markup): Row => ({ kind: 'client', at, nodes: node === null ? [] : [node], words });
-    const call = row(invokedAt, html`${who} asks ${node}: <b>${asked(operation)}</b>`);
+    const call = row(invokedAt, html`${who} asks ${node ?? 'the store'}: <b>${asked(operation)}</b>`);
     if (completedAt === null || completedAt > end) return [call];
     const how = { ok: 'is answered', fail: 'is refused', info: 'gives up' }[outcome];
     return [call, row(completedAt, html`${who} ${how}: <b>${shortened(label(operation), TEXT_MAX)}</b>`)];

@@ -13,6 +13,8 @@ export interface HostedPlan<P extends Protocol> extends SitePlan {
   readonly settings: P['settings'];
   /** A file that plain Node can run, and that calls `runNode`. */
   readonly program: string;
+  /** No node is started: the caller starts those that it needs. */
+  readonly startsDown?: boolean;
 }
 
 /** Resolves when every node accepts clients; a leader need not have been elected. */
@@ -23,7 +25,8 @@ export async function startHostedProcesses<P extends Protocol>(
   const { nodes, founders } = plan;
   const stranger = founders.find((id) => !nodes.includes(id));
   if (stranger !== undefined) throw new Error(`the founder ${stranger} is not among the nodes ${nodes.join(', ')}`);
-  return new HostedProcesses(await openSite(plan, [], observer), plan).start();
+  const world = new HostedProcesses(await openSite(plan, [], observer), plan);
+  return plan.startsDown ? world : world.start();
 }
 
 export class HostedProcesses<P extends Protocol> extends ProcessesWorld implements HostedWorld<P> {

@@ -1,0 +1,84 @@
+/** `ordeal cluster`: the built-in cluster at a prompt. */
+
+import { join } from 'node:path';
+import { Command } from 'commander';
+import { EXIT_INTERRUPTED, exitCodeOf } from '../../history/outcome.ts';
+import { openStore } from '../../history/store/store.ts';
+import { singleTrial } from '../../series/runner.ts';
+import { COMMAND_NAMES } from '../../trial/by-hand/commands.ts';
+import { DataFolder } from '../../trial/by-hand/data-folder.ts';
+import { HandDriver } from '../../trial/by-hand/driver.ts';
+import { specByHand, specInFolder } from '../../trial/by-hand/spec.ts';
+import type { Target } from '../../trial/project/project.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { trialData } from '../../trial/trial-report.ts';
+import { DEFAULT_STORE, type OutputFlags } from '../flags.ts';
+import { interruptible } from '../interruptible.ts';
+import { say } from '../print.ts';
+import { printTrial } from '../run-output.ts';
+import { givenFields, withFields } from '../spec-flags.ts';
+import { commandHelp } from './help.ts';
+import { Terminal } from './terminal.ts';
+
+interface ClusterFlags extends OutputFlags, Target {
+  readonly data?: string;
+}
+
+const EXIT_CLOSED_PIPE = 141;
+
+const EPILOGUE = `
+At the prompt, or one a line on standard input:
+${commandHelp(COMMAND_NAMES)}
+
+Examples:
+  ordeal cluster                         five nodes and a prompt
+  ordeal cluster --nodes 3 --data demo   the data is there again next time
+  ordeal cluster --bug follower-read     try to get a stale read
+  ordeal cluster < commands.txt          a script
+
+Answers go to standard output, all else to standard error. The exit code is the verdict's: a command that fails or is
+mistyped does not change it. If no answer could have been wrong, the trial is "vacuous" (exit code 3).`;
+
+export function clusterCommand(finished: (exitCode: number) => void): Command {
+  const command = new Command('cluster')
+    .description('start the built-in cluster, type operations and faults, and have them judged as a trial')
+    .option('--data <dir>', "keep the nodes' data in this folder, and go on with what it holds (default: start empty)");
+  withFields(command, {
+    nodes: 'size of a new cluster (default: 5)',
+    bugs: 'switch planted bugs on; `ordeal bugs` lists them',
+    operationTimeoutMs: 'how long an operation keeps trying (default: 5s)',
+  });
+  return command
+    .option('--store <dir>', 'directory of the store and its reports', DEFAULT_STORE)
+    .option('--quiet', 'print only answers, problems and the verdict')
+    .addHelpText('after', EPILOGUE)
+    .action(async (flags: ClusterFlags) => finished(await cluster(flags)));
+}
+
+async function cluster(flags: ClusterFlags): Promise<number> {
+  const given = givenFields(flags);
+  // This comes first, so that a wrong flag creates no folder.
+  const spec = specByHand(given);
+  if (flags.data === undefined) return runByHand(spec, null, flags);
+  const folder = new DataFolder(flags.data);
+  try {
+    return await runByHand(specInFolder(given, folder), folder, flags);
+  } finally {
+    folder.close();
+  }
+}
+
+function runByHand(spec: CompleteSpec, folder: DataFolder | null, flags: ClusterFlags): Promise<number> {
+  const store = openStore(flags.store, 'write');
+  const terminal = new Terminal(join(store.directory, 'cluster-history'), flags.quiet === true);
+  const byHand = new HandDriver(spec, terminal, folder);
+  const began = performance.now();
+  return interruptible({ inProcess: true }, async (runner, signal) => {
+    const options = { ...singleTrial(), store, signal, byHand };
+    const trial = await runner.record(spec, options).finally(() => terminal.close());
+    const ms = Math.round(performance.now() - began);
+    printTrial(trial, spec, trialData(store, trial.stored.id), { ...flags, ms }, say);
+    if (trial.outcome !== 'violation' && trial.stored.interrupted) return EXIT_INTERRUPTED;
+    return trial.outcome === 'pass' && terminal.hasLostReader ? EXIT_CLOSED_PIPE : exitCodeOf(trial.outcome);
+  }).finally(() => store.close());
+}

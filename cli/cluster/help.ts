@@ -1,0 +1,9 @@
+import { COMMANDS, type CommandName } from '../../trial/by-hand/commands.ts';
+import { tableLines } from '../print.ts';
+
+const NODES = 'NODE is n1, n2, ..., leader, follower, all, or last (the latest fault hit it).';
+
+export function commandHelp(names: readonly CommandName[]): string {
+  const lines = tableLines(names.map((name) => [`${name} ${COMMANDS[name][0]}`, COMMANDS[name][1]]));
+  return [...lines, ...(lines.some((line) => line.includes('NODE')) ? ['', NODES] : [])].join('\n');
+}

@@ -1,0 +1,99 @@
+/** Reads commands from standard input. Answers go to standard output, and everything else to standard error. */
+
+import { type Completer, createInterface, type Interface } from 'node:readline';
+import { oneLine } from '../../runtime/visible.ts';
+import type { CommandName } from '../../trial/by-hand/commands.ts';
+import type { Person } from '../../trial/by-hand/person.ts';
+import { complain, print, say, tableLines } from '../print.ts';
+import { commandHelp } from './help.ts';
+import { Prompt } from './prompt.ts';
+
+export class Terminal implements Person {
+  /** The reader of a pipe has gone, as `head` does. */
+  hasLostReader = false;
+  readonly #historyFile: string;
+  readonly #isQuiet: boolean;
+  #prompt: Prompt | null = null;
+  #reader: Interface | null = null;
+  #isClosed = false;
+  #lineNumber = 0;
+  #stopWaiting = (): void => {};
+
+  constructor(historyFile: string, isQuiet: boolean) {
+    this.#historyFile = historyFile;
+    this.#isQuiet = isQuiet;
+    // Other commands exit at once. Here, what was typed is still judged.
+    for (const stream of [process.stdout, process.stderr])
+      stream.removeAllListeners('error').on('error', () => {
+        this.hasLostReader = true;
+        this.close();
+      });
+  }
+
+  async *lines(complete: Completer): AsyncIterable<string> {
+    if (this.#isClosed) return;
+    if (process.stdin.isTTY && process.stderr.isTTY) {
+      this.note('"help" lists the commands, Tab completes, and Ctrl-D ends');
+      const interrupt = (isRepeated: boolean): void => (isRepeated ? this.close() : this.#stopWaiting());
+      this.#prompt = new Prompt(this.#historyFile, complete, interrupt);
+    }
+    this.#reader = this.#prompt?.reader ?? createInterface({ input: process.stdin, crlfDelay: Infinity });
+    // When a terminal closes, reading and restoring it fail. That is just the end of the input.
+    this.#reader.on('error', () => {});
+    this.#prompt?.show();
+    try {
+      for await (const line of this.#reader) {
+        if (this.#isClosed) return;
+        this.#lineNumber++;
+        yield line;
+        this.#prompt?.show();
+      }
+    } catch (error) {
+      if (this.#prompt === null) throw error;
+    } finally {
+      this.close();
+    }
+  }
+
+  /** Takes no more commands. */
+  close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#stopWaiting();
+    this.#reader?.close();
+  }
+
+  wait(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = setTimeout(resolve, ms);
+      this.#stopWaiting = () => resolve(clearTimeout(timer));
+    });
+  }
+
+  /** A script gets a value exactly as it was written. */
+  answer(text: string): void {
+    this.#write(() => (process.stdout.isTTY ? print(`${text}\n`) : process.stdout.write(`${text}\n`)));
+  }
+
+  table(rows: readonly (readonly string[])[]): void {
+    if (rows.length > 0) this.#write(() => print(`${tableLines(rows).join('\n')}\n`));
+  }
+
+  help(about: readonly CommandName[]): void {
+    this.answer(commandHelp(about));
+  }
+
+  note(text: string): void {
+    if (!this.#isQuiet) this.#write(() => say(`${oneLine(text)}\n`));
+  }
+
+  problem(text: string): void {
+    if (this.#prompt !== null) this.#write(() => say(`${oneLine(text)}\n`));
+    else complain(this.#lineNumber === 0 ? text : `line ${this.#lineNumber}: ${text}`);
+  }
+
+  #write(write: () => void): void {
+    if (this.#prompt === null) write();
+    else this.#prompt.above(write);
+  }
+}

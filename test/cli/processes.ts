@@ -1,0 +1,19 @@
+import { readdirSync, readFileSync } from 'node:fs';
+
+/** Processes whose command line contains the directory: a trial's nodes and its network process. */
+export function processesOf(place: string): string[] {
+  return readdirSync('/proc').filter((pid) => {
+    try {
+      return /^\d+$/.test(pid) && readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(place);
+    } catch {
+      return false;
+    }
+  });
+}
+
+export async function until(condition: () => boolean, what: string): Promise<void> {
+  for (const began = Date.now(); !condition(); ) {
+    if (Date.now() - began > 150_000) throw new Error(`waited 150 s for ${what}`);
+    await new Promise((resolve) => setTimeout(resolve, 50));
+  }
+}

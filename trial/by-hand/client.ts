@@ -1,0 +1,81 @@
+/** The one client of a trial by hand. It asks the leader unless a node is chosen, and records every operation. */
+
+import type { Invocation, Json } from '../../history/operation.ts';
+import { MS } from '../../history/time-units.ts';
+import type { Answer, RunningSystem } from '../../systems/running-system.ts';
+import { kv } from '../../workload/kv.ts';
+import { onlyReads } from '../../workload/operation-kinds.ts';
+import { WorkloadRun } from '../../workload/run.ts';
+import type { NodeId } from '../../world/world.ts';
+import { type Client, Clients, type DriverRecorder, type Trial } from '../phases/clients.ts';
+import type { CompleteSpec } from '../spec/schema.ts';
+import type { Faults } from './faults.ts';
+import type { Nodes } from './nodes.ts';
+
+export class HandClient {
+  readonly trial: Trial;
+  /** The keys that the folder held or that were used, for completion. */
+  readonly keys = new Set<string>();
+  readonly #readAtEnd = new Set<string>();
+  readonly #client: Client;
+  readonly #nodes: Nodes;
+  readonly #faults: Faults;
+  #chosen: (() => NodeId) | null = null;
+
+  constructor(spec: CompleteSpec, nodes: Nodes, faults: Faults, recorder: DriverRecorder) {
+    const system: RunningSystem = {
+      ...nodes.system,
+      connect: (identity) => nodes.system.connect({ ...identity, route: () => this.#route() }),
+    };
+    const workload = new WorkloadRun({ ...kv, last: () => kv.last([...this.#readAtEnd]) }, spec);
+    const parts = { spec, system, recorder, workload };
+    this.trial = { ...parts, clients: new Clients(parts) };
+    this.#client = this.trial.clients.all[0] as Client;
+    this.#nodes = nodes;
+    this.#faults = faults;
+  }
+
+  /** Opens a new session. That commits an entry, which settles the fate of every earlier one. */
+  connect(timeoutNs: number): Promise<boolean> {
+    this.trial.clients.reconnect(this.#client);
+    return new Promise((done) => this.#client.connection.open(timeoutNs, done));
+  }
+
+  /**
+   * Begins the history with a write of each value that earlier runs left. The history then stands on its own: in an
+   * export, after a crash, and when it explains a stale read of such a value.
+   */
+  recordHeld(values: readonly (readonly [string, Json])[]): void {
+    const { recorder, clients, system } = this.trial;
+    const { clock } = system.world;
+    for (const [key, value] of values) {
+      const index = recorder.invoke({ process: 0, f: 'put', key, value, invokedAt: clock.now(), node: null });
+      recorder.complete(index, { outcome: 'ok', result: null, error: null, completedAt: clock.now(), node: null });
+      clients.invoked++;
+      this.keys.add(key);
+    }
+  }
+
+  async operate(invocation: Invocation, via: NodeId | null): Promise<Answer> {
+    const { clients, spec } = this.trial;
+    this.#chosen = via === null ? null : () => (onlyReads(invocation) ? via : this.#writerFor(via));
+    this.#client.home = this.#route();
+    const answer = await new Promise<Answer>((done) =>
+      clients.operate(this.#client, invocation, spec.operationTimeoutMs * MS, done),
+    );
+    this.#chosen = null;
+    // A write that is said to have failed must not show up either.
+    for (const keys of [this.keys, this.#readAtEnd]) keys.add(invocation.key ?? '');
+    return answer;
+  }
+
+  #route(): NodeId {
+    return this.#chosen?.() ?? this.#nodes.contact();
+  }
+
+  /** Followers do not forward writes. The client follows the node to its leader, but not across a partition. */
+  #writerFor(via: NodeId): NodeId {
+    const leader = this.#nodes.status(via)?.leader ?? via;
+    return this.#nodes.is(via, 'running') && !this.#faults.isCut(via, leader) ? leader : via;
+  }
+}

@@ -1,0 +1,16 @@
+/** What other commands can do with the record of a trial by hand. */
+
+import type { TrialRow } from '../../history/store/stored-trial.ts';
+import { field } from '../../reports/json-field.ts';
+import { ordealCommand, shellWord } from '../../runtime/shell-word.ts';
+import { type Fields, flagsOf } from '../spec/fields.ts';
+
+export const isByHand = ({ spec }: Pick<TrialRow, 'spec'>): boolean => field(spec, 'byHand') === true;
+
+/** The shell command that types the same lines into a new cluster. Null if they were not kept. */
+export function retypingCommand({ spec, provenance: { typed } }: TrialRow): string | null {
+  if (!Array.isArray(typed) || typed.length === 0) return null;
+  const { nodes, bugs } = spec as Fields;
+  const lines = typed.map((line) => shellWord(String(line))).join(' ');
+  return `printf '%s\\n' ${lines} | ${ordealCommand('cluster', ...flagsOf({ nodes, bugs }))}`;
+}
