@@ -80,6 +80,8 @@ export const nightItemSchema = z.strictObject({
   id: name,
   kind: z.enum(NIGHT_ITEM_KINDS),
   system: text.optional(),
+  /** The program, if the system is `maelstrom`. */
+  node: z.string().optional(),
   /** A hash of what the item tests, without its seed. */
   check: name.optional(),
   title: text,

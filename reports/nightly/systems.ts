@@ -15,15 +15,19 @@ export function systemOfItem(night: Night, { id, system, fingerprint, again }: N
 }
 
 /** Canaries and regressions alone do not put a system to the test. */
+const testsOf = ({ items }: Night): NightItem[] => items.filter(({ kind }) => kind === 'trial' || kind === 'hunt');
+
 export function systemsOf(night: Night): string[] {
-  const tests = night.items.filter(({ kind }) => kind === 'trial' || kind === 'hunt');
-  return [...new Set(tests.flatMap((item) => systemOfItem(night, item) ?? []))];
+  return [...new Set(testsOf(night).flatMap((item) => systemOfItem(night, item) ?? []))];
 }
 
 /** The systems of a night as a headline names them; null if it tested none. */
 export function testedInNight(night: Night): string | null {
-  const names = systemsOf(night).map((system) => testedSystem({ system, options: { node: night.node } }));
-  return names.length === 0 ? null : shortened(listed(names), 200);
+  const names = testsOf(night).flatMap((item) => {
+    const system = systemOfItem(night, item);
+    return system === null ? [] : testedSystem({ system, options: { node: item.node ?? night.node } });
+  });
+  return names.length === 0 ? null : shortened(listed([...new Set(names)]), 200);
 }
 
 export const headlineOfNight = (night: Night): string => withTested(sentenceOfNight(night), testedInNight(night));

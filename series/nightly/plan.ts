@@ -6,6 +6,7 @@ import { huntShareOf, matricesOf } from './defaults.ts';
 import { canaryItems, corpusItems, hashOf, huntItems, trialItems } from './make-items.ts';
 import { cellsOf } from './matrix.ts';
 import type { PlanItem, Regression } from './plan-item.ts';
+import { testedBy } from './plan-item.ts';
 
 export interface Shard {
   /** One-based. */
@@ -86,6 +87,7 @@ export function unrun(item: PlanItem, shard: Shard | null): NightItem {
     id: item.id,
     kind: item.kind,
     system: item.system,
+    ...(item.system === 'maelstrom' && { node: String(testedBy(item).options?.node) }),
     check: item.check,
     title: item.title,
     shard: shard?.index ?? null,
