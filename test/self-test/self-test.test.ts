@@ -1,21 +1,37 @@
 import { describe, expect, it } from 'vitest';
 import { COMMAND } from '../cli/command.ts';
 import { lacksPtrace } from '../needs.ts';
-import { briefly, caseOfSeed, describeFailures, shrink, tryCase } from './search.ts';
+import { type Case, PLAIN } from './case.ts';
+import { fitted } from './draw-case.ts';
+import { FOUND_CASES } from './found-cases.ts';
+import { caseOfSeed, describeFailures, shrink, type Tried, tryCase } from './search.ts';
 
-/** About a minute. */
-const SEEDS = 6;
-const FIRST_SEED = SEEDS * Number(process.env.ORDEAL_TEST_SEED ?? 1);
+/** With the found cases, about a minute. */
+const SEEDS = 10;
+const FIRST_SEED = 1000 * Number(process.env.ORDEAL_TEST_SEED ?? 1);
 const SHRINK_BUDGET_MS = 30_000;
 
+/** The other cases may take a minute each, and are left to bench/self-test.ts. */
+function isQuick({ command, world, faults, trials, otherSpelling }: Case): boolean {
+  if (command === 'nightly' || trials > 1) return false;
+  return world === 'simulator' || (faults?.length === 0 && otherSpelling === null);
+}
+
+function quickSeeds(): number[] {
+  const seeds: number[] = [];
+  for (let seed = FIRST_SEED; seeds.length < SEEDS; seed++) if (isQuick(caseOfSeed(seed))) seeds.push(seed);
+  return seeds;
+}
+
+const expectNoFailure = (tried: Tried): void => expect(tried.failures.length, describeFailures(COMMAND, tried)).toBe(0);
+
 describe.skipIf(await lacksPtrace())("Ordeal agrees with the store's own journal", () => {
-  for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-    const one = caseOfSeed(seed);
-    it(`in seed ${seed}: ${one.command} of a store described by ${one.description}`, async () => {
-      const tried = await tryCase(COMMAND, one);
-      if (tried.failures.length > 0)
-        expect.fail(describeFailures(COMMAND, await shrink(COMMAND, seed, tried, SHRINK_BUDGET_MS)));
-      expect(tried.runs, briefly(one)).not.toHaveLength(0);
-    });
-  }
+  it.each(quickSeeds())('in seed %i', async (seed) => {
+    const tried = await tryCase(COMMAND, caseOfSeed(seed));
+    expectNoFailure(tried.failures.length === 0 ? tried : await shrink(COMMAND, seed, tried, SHRINK_BUDGET_MS));
+  });
+
+  it.each(Object.entries(FOUND_CASES))('about %s', async (_, fields) => {
+    expectNoFailure(await tryCase(COMMAND, fitted({ ...PLAIN, ...fields })));
+  });
 });

@@ -1,0 +1,34 @@
+/** Generated cases that have exposed a wrong verdict, reduced to the fields that matter. */
+
+import { type Case, PLAIN_SPELLING, SETTINGS } from './case.ts';
+
+const SIMULATED = { world: 'simulator' } as const;
+
+export const FOUND_CASES: { readonly [what: string]: Partial<Case> } = {
+  'garbage beside a contradiction': { ...SIMULATED, workload: 'counter', flaws: ['invents', 'garbage'] },
+  'a log beside registers': { command: 'hunt', description: 'hooks', alsoOffers: 'log' },
+  'an invariant that returns a list': { ...SIMULATED, invariant: 'list', breaksInvariant: true, quirks: ['slow'] },
+  "a redundant flag beside the project's model": {
+    ...SIMULATED,
+    model: 'list',
+    quirks: ['slow'],
+    spelling: { ...PLAIN_SPELLING, inConfig: SETTINGS, isRedundant: true },
+  },
+  'a violation in the baseline alone': {
+    command: 'repro-spec',
+    description: 'hooks',
+    flaws: ['invents'],
+    flawedTrial: 1,
+  },
+  'a regression whose store refuses everything': {
+    ...SIMULATED,
+    command: 'corpus',
+    description: 'maelstrom',
+    flaws: ['refuses-everything'],
+  },
+  'a hook that does nothing': { description: 'hooks', mistake: 'hooks-do-nothing' },
+  'a model whose state is a Map': { ...SIMULATED, model: 'map', quirks: ['slow'] },
+  'a text written to the disk': { ...SIMULATED, mistake: 'disk-gets-text' },
+  'a night that cannot check the invariants': { command: 'nightly', invariant: 'and', faults: [] },
+  'a night of a Maelstrom node': { command: 'nightly', description: 'maelstrom', flaws: ['invents'] },
+};
