@@ -58,6 +58,7 @@ export const MISTAKES = {
   'model-throws': DESCRIPTIONS,
   'model-is-async': DESCRIPTIONS,
   'model-returns-boolean': DESCRIPTIONS,
+  'model-returns-null': DESCRIPTIONS,
   'model-changes-its-state': DESCRIPTIONS,
   'model-hides-its-state': DESCRIPTIONS,
   'hooks-do-nothing': ['hooks'],
@@ -68,6 +69,8 @@ export const MISTAKES = {
   'disk-gets-object': ['defineNode'],
   'timer-arguments-swapped': ['defineNode'],
   'invariant-throws': ['defineNode'],
+  'invariant-among-handlers': ['defineNode'],
+  'invariant-gets-no-state': ['defineNode'],
 } as const satisfies { readonly [name: string]: readonly Description[] };
 export type Mistake = keyof typeof MISTAKES;
 

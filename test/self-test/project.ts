@@ -11,7 +11,7 @@ import { plainFields, programOf, recoveryField, serverFields } from './descripti
 import { JOURNAL } from './store/journal.ts';
 
 /** How a file ends up without settings. */
-const EMPTY_CONFIGS = ['', '\n', '# system: ./store.mjs\n', '---\n'];
+const EMPTY_CONFIGS = ['', '\n', '# system: ./store.mjs\n', '---\n', '$schema: ./ordeal.schema.json\n'];
 
 /** Also begins a new journal. */
 export function writeProject(folder: string, attempt: Attempt): void {

@@ -57,10 +57,13 @@ const STYLES = {
 function fewRequests(nodes: readonly { readonly state: number }[]) {
   note('invariant consulted');
   if (makes('invariant-throws')) throw new TypeError('state.log is not iterable');
-  const isBroken = thisCase.breaksInvariant && nodes.some(({ state }) => state > REQUESTS_UNTIL_BROKEN);
+  makes('invariant-gets-no-state');
+  const isBroken = nodes.some(({ state }) => state > REQUESTS_UNTIL_BROKEN) && thisCase.breaksInvariant;
   if (isBroken) note('invariant broken');
   return STYLES[thisCase.invariant ?? 'text'](isBroken) as string | undefined;
 }
+
+const invariants = thisCase.invariant === null ? {} : { 'few requests': fewRequests };
 
 export default defineNode({
   ...plainFields(thisCase),
@@ -84,8 +87,9 @@ export default defineNode({
         replica.request({ client: null, f, key, value }, (answer) =>
           'refused' in answer ? reply.notDone('the store refused') : reply.ok(answer.result),
         ),
-      state: () => replica.requests,
+      ...(thisCase.mistake !== 'invariant-gets-no-state' && { state: () => replica.requests }),
+      ...(makes('invariant-among-handlers') && { invariants }),
     };
   },
-  invariants: thisCase.invariant === null ? {} : { 'few requests': fewRequests },
+  invariants: thisCase.mistake === 'invariant-among-handlers' ? {} : invariants,
 });

@@ -30,11 +30,13 @@ const HOLDERS = {
     wrap: (value) => ({ cells: new Map([[0, value]]) }),
     unwrap: ({ cells }: { cells: Map<number, Json> }) => cells.get(0),
   },
+  bare: { wrap: (value) => value, unwrap: (value: Json) => value },
   hidden: { wrap: (value) => new Hidden(value), unwrap: (state: Hidden) => state.read() },
 } satisfies { readonly [name: string]: Holder };
 
 function holder(): Holder {
   if (thisCase.mistake === 'model-hides-its-state') return HOLDERS.hidden;
+  if (thisCase.mistake === 'model-returns-null') return HOLDERS.bare;
   return HOLDERS[thisCase.mistake === 'model-changes-its-state' ? 'list' : (thisCase.model ?? 'list')];
 }
 
@@ -45,7 +47,7 @@ function step(state: unknown, operation: Invocation, result: Json | undefined): 
   const [value, expected] = apply(holder().unwrap(state as never) ?? null, operation);
   const isPossible = result === undefined || result === expected;
   if (makes('model-returns-boolean')) return isPossible;
-  if (!isPossible) return undefined;
+  if (!isPossible) return operation.f === 'read' && state !== null && makes('model-returns-null') ? null : undefined;
   return thisCase.mistake === 'model-changes-its-state' ? (state as Json[]).fill(value) : holder().wrap(value);
 }
 
