@@ -1,6 +1,7 @@
 /** Calls a user's model or judge. What it throws, and any result that makes no sense, becomes a ModelError. */
 
 import type { Invocation, Json, Operation } from '../../history/operation.ts';
+import { observes } from '../../history/operation-names.ts';
 import type { Model as CheckedModel } from '../porcupine-ts/src/model.ts';
 import { shown, usableModel } from '../porcupine-ts/src/usable-model.ts';
 import { ModelError } from './history-model.ts';
@@ -11,14 +12,24 @@ export function checkedModel(name: string, given: Model): CheckedModel<unknown, 
   const threw = (part: string): string => `${part} of the model ${name} threw: `;
   const init = guarded(() => given.init(), threw('init'));
   const keyOf = defaultKey(name, init);
+  // A step may sort or consume its arguments, and is called with the same operation many times.
+  const step: Model['step'] = guarded(
+    (state, { f, key, value }, result) => given.step(state, { f, key, value: copyOf(value) }, copyOf(result)),
+    threw('step'),
+  );
   const usable = usableModel<unknown, Invocation, Json>({
     name,
     init,
-    // A step may sort or consume its arguments, and is called with the same operation many times.
-    step: guarded(
-      (state, { f, key, value }, result) => given.step(state, { f, key, value: copyOf(value) }, copyOf(result)),
-      threw('step'),
-    ),
+    step(state, operation, result) {
+      const next = step(state, operation, result);
+      // Null can be a state: a read may find that a key has expired, or may always consume it.
+      const empties = next === null && state !== null && (result ?? null) !== null && observes(operation.f);
+      if (!empties || step(state, operation, undefined) === null) return next;
+      throw new ModelError(
+        `step of the model ${name} answers null for a ${operation.f} of ${shown(result)}; ` +
+          'null is a state, so return undefined if the step is impossible',
+      );
+    },
     key: guarded((state) => given.key?.(state) ?? keyOf(state), threw('key')),
   });
   return { ...usable, init: guarded(usable.init), step: guarded(usable.step), key: guarded(usable.key) };

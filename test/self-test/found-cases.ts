@@ -28,6 +28,7 @@ export const FOUND_CASES: { readonly [what: string]: Partial<Case> } = {
   },
   'a hook that does nothing': { description: 'hooks', mistake: 'hooks-do-nothing' },
   'a model whose state is a Map': { ...SIMULATED, model: 'map', quirks: ['slow'] },
+  'a model that returns null for "impossible"': { ...SIMULATED, mistake: 'model-returns-null', quirks: ['slow'] },
   'a text written to the disk': { ...SIMULATED, mistake: 'disk-gets-text' },
   'a night that cannot check the invariants': { command: 'nightly', invariant: 'and', faults: [] },
   'a night of a Maelstrom node': { command: 'nightly', description: 'maelstrom', flaws: ['invents'] },

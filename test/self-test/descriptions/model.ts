@@ -47,7 +47,8 @@ function step(state: unknown, operation: Invocation, result: Json | undefined): 
   const [value, expected] = apply(holder().unwrap(state as never) ?? null, operation);
   const isPossible = result === undefined || result === expected;
   if (makes('model-returns-boolean')) return isPossible;
-  if (!isPossible) return operation.f === 'read' && state !== null && makes('model-returns-null') ? null : undefined;
+  const readsOtherValue = operation.f === 'read' && state !== null && result !== null;
+  if (!isPossible) return readsOtherValue && makes('model-returns-null') ? null : undefined;
   return thisCase.mistake === 'model-changes-its-state' ? (state as Json[]).fill(value) : holder().wrap(value);
 }
 
