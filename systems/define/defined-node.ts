@@ -114,6 +114,10 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
     return showsLog(this.#report, this.#isRaft) ? this.#report : undefined;
   }
 
+  get showsState(): boolean {
+    return this.#handlers === undefined || this.#handlers.state !== undefined;
+  }
+
   /** Exposes the node's state to the invariants. */
   state(): unknown {
     return this.#handlers?.state?.();
@@ -231,6 +235,7 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
 function mistakeInHandlers(handlers: Handlers | undefined): string | null {
   if (typeof handlers?.request !== 'function')
     return `it returned ${shown(handlers)}, not an object with the function "request"`;
+  if ('invariants' in handlers) return '"invariants" belongs beside "start", not among the handlers that it returns';
   for (const name of ['message', 'status'] as const) {
     const handler: unknown = handlers[name] ?? null;
     if (typeof handler === 'function') continue;

@@ -36,6 +36,8 @@ export function invariantCheck(
 }
 
 function statesIn({ nodes }: Core): Parameters<Invariants[string]>[0] {
+  const hasNoState = nodes.every(({ life }) => life?.hosted instanceof DefinedNode && !life.hosted.showsState);
+  if (hasNoState) return nodes.map(({ id }) => withoutState(id));
   return nodes.flatMap(({ id, life }) => {
     if (!(life?.hosted instanceof DefinedNode)) return [];
     const state = life.hosted.state();
@@ -43,6 +45,14 @@ function statesIn({ nodes }: Core): Parameters<Invariants[string]>[0] {
     return [{ id, state }];
   });
 }
+
+/** An invariant may do without states, but one that asks for them would check nothing. */
+const withoutState = (id: string) => ({
+  id,
+  get state(): never {
+    throw new Error('it reads "state", but the handlers that start() returns have no state()');
+  },
+});
 
 function checked(rule: Invariants[string]): (...given: Parameters<typeof rule>) => string | null {
   let isPredicate: boolean | undefined;

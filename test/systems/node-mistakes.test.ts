@@ -68,6 +68,11 @@ describe('an invariant', () => {
   it('that is written with every() is refused, even if it never holds', () =>
     expectBroken({ invariant: '(nodes) => nodes.every(({ state }) => state < 0)' }, 'returned true'));
 
+  it('is refused among the handlers', () => expectBroken({ handlers: 'invariants: {}' }, 'belongs beside "start"'));
+
+  it('may not ask for a state that no node shows', () =>
+    expectBroken({ handlers: 'state: undefined', invariant: '([node]) => node.state?.bad' }, 'have no state()'));
+
   it('does not get a promise as a state', () =>
     expectBroken({ handlers: 'async state() {}' }, 'state of', 'a promise'));
 });
