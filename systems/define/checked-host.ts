@@ -4,6 +4,7 @@
  */
 
 import { format, types } from 'node:util';
+import { putsValue } from '../../history/operation-names.ts';
 import { hasJsonForm, nonDataIn } from '../../runtime/plain-data.ts';
 import { messageOf, shown } from '../../runtime/user-answers.ts';
 import type { Disk } from '../../world/host.ts';
@@ -141,8 +142,10 @@ class Unfinished {
 }
 
 export function checkedReply(reply: Reply, f: string, refuse: Refuse): Reply {
+  const ok = checking(refuse)('reply.ok', [f === 'cas' ? MATCHED : RESULT], reply.ok);
   return {
-    ok: checking(refuse)('reply.ok', [f === 'cas' ? MATCHED : RESULT], reply.ok),
+    // `reply.ok(values.set(key, value))` passes the collection by the way.
+    ok: (result) => ok(putsValue(f) && (types.isMap(result) || types.isSet(result)) ? null : result),
     notDone: (why) => reply.notDone(reasonIn(why)),
     unknown: (why) => reply.unknown(reasonIn(why)),
   };
