@@ -14,7 +14,8 @@ export function optionsSchema(defaults: OptionDefaults, system?: Pick<System, 'u
     if (typeof value === 'number') return [name, z.coerce.number().default(value)];
     if (typeof value === 'boolean') return [name, z.union([z.boolean(), z.stringbool()]).default(value)];
     if (typeof value === 'string') return [name, z.string().default(value)];
-    return [name, z.enum(value as [string, ...string[]]).default(value[0] as string)];
+    const listed = (given: unknown): unknown => value.find((one) => String(one) === String(given)) ?? given;
+    return [name, z.preprocess(listed, z.literal(value)).default(value[0] as string)];
   });
   const hidden = system === undefined ? {} : secretDefaults(defaults);
   return z

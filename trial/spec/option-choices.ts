@@ -19,11 +19,16 @@ export function optionChoices({ system = DEFAULT_SYSTEM, definitions = BUILT_IN 
   if (!(schema instanceof z.ZodObject)) return [];
   return Object.entries<z.ZodType<OptionChoice['usual']>>(schema.shape).map(([name, field]) => {
     const usual = field.safeParse(undefined).data;
-    const inner = field instanceof z.ZodDefault ? field.unwrap() : field;
-    const listed = inner instanceof z.ZodEnum ? inner.options.map(String) : null;
-    const values = typeof usual === 'boolean' ? ['true', 'false'] : listed;
+    const values = typeof usual === 'boolean' ? ['true', 'false'] : listedIn(field);
     return { name, usual, values, isText: values === null && typeof usual !== 'number' };
   });
+}
+
+function listedIn(field: unknown): string[] | null {
+  if (field instanceof z.ZodDefault) return listedIn(field.unwrap());
+  if (field instanceof z.ZodPipe) return listedIn(field.out);
+  if (field instanceof z.ZodLiteral) return [...field.values].map(String);
+  return field instanceof z.ZodEnum ? field.options.map(String) : null;
 }
 
 /** An option that takes any text may name a program or a server. Lists those whose text is neither the default nor one in `trusted`. */
