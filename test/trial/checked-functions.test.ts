@@ -31,7 +31,10 @@ describe("a function of a user's system", () => {
       await expect(through(path, new Response('', { status: 500 }))).rejects.toThrow('HTTP 500');
       await expect(through(path, exited)).rejects.toThrow('exit code 1');
       await expect(through(path, [Promise.reject(new Error('late'))])).rejects.toThrow('late');
-      for (const fine of [undefined, false, 'OK', { status: 1 }]) expect(await through(path, fine)).toBe(fine);
+      await expect(through(path, [exited, exited])).rejects.toThrow('exit code 1');
+      await expect(through(path, [Promise.resolve(new Response('', { status: 503 }))])).rejects.toThrow('HTTP 503');
+      for (const fine of [undefined, false, 'OK', { status: 1 }, ['OK', exited]])
+        expect(await through(path, fine)).toBe(fine);
     },
   );
 
@@ -47,6 +50,9 @@ describe("a function of a user's system", () => {
   ])('is refused if %s returns %s', (path, result, words) => expect(through(path, result)).rejects.toThrow(words));
 
   it('proves no fault with an empty list', async () => expect(await through('faults.mine.evidence', [])).toBe(false));
+
+  it('proves no fault with a list of denials', async () =>
+    expect(await through('faults.mine.evidence', [false, Promise.resolve(false)])).toBe(false));
 
   it('may not put undefined into a command', () =>
     expect(() => programsOf(['store', undefined as never], '.')).toThrow("command returned [ 'store', undefined ]"));

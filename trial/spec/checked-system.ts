@@ -115,9 +115,16 @@ async function awaited(pending: unknown): Promise<unknown> {
   return result;
 }
 
+/** A list may hold one try for each node, of which only the leader's can work. */
+async function unlessAllFailed(result: unknown, check: Check): Promise<void> {
+  if (!Array.isArray(result) || result.length === 0) return;
+  await Promise.any(result.map(check)).catch(({ errors }: AggregateError) => Promise.reject(errors[0]));
+}
+
 /** False is no failure: `() => paused.delete(id)` returns it by the way. */
 async function unlessFailed(pending: unknown): Promise<unknown> {
   const result = await awaited(pending);
+  await unlessAllFailed(result, unlessFailed);
   if (result instanceof Error) throw result;
   const { pid, status, signal, error, stderr } = Object(result);
   const isOfSpawnSync = pid !== undefined && status !== undefined && signal !== undefined;
@@ -129,6 +136,7 @@ async function unlessFailed(pending: unknown): Promise<unknown> {
 
 async function action(pending: unknown, harmless: readonly number[] = []): Promise<unknown> {
   const result = await unlessFailed(pending);
+  await unlessAllFailed(result, (one) => action(one, harmless));
   if (!isResponse(result) || result.status < 400 || harmless.includes(result.status)) return result;
   throw new Error(`it got HTTP ${result.status}`);
 }
@@ -172,12 +180,13 @@ async function version(pending: unknown): Promise<unknown> {
   return String(result).startsWith('[object ') ? shown(result) : (result ?? undefined);
 }
 
-/** Any truthy value counts as proof, which an empty list, an error or a function is not. */
+/** Any truthy value counts as proof, which a list without proof, an error or a function is not. */
 async function evidence(pending: unknown): Promise<unknown> {
   const result = await pending;
   if (result instanceof Error || typeof result === 'function')
     throw new WrongResultError(result, 'evidence: a text that says what was seen, or false');
   const seen = await answerOf(result);
+  if (Array.isArray(seen) && !(await Promise.all(seen)).some(Boolean)) return false;
   const isEmpty = typeof seen === 'object' && Object(seen)[Symbol.iterator]?.().next().done === true;
   return isEmpty ? false : seen;
 }
