@@ -67,7 +67,7 @@ export const systemSchema = matching<Omit<System, 'client'> & Pick<AnySystem, 'c
     client: z.union([method, program], 'must be a function, or a program: { command: ["python3", "./client.py"] }'),
     ...ofSystemOrRole,
     summary: z.string().optional(),
-    version: z.union([z.string(), method]).optional(),
+    version: z.union([z.string(), method], 'must be a text or a function').optional(),
     roles: z.record(z.string(), roleSchema).optional(),
     ports: names.min(1).optional(),
     network: z.enum(['proxies', 'namespaces']).optional(),

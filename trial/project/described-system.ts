@@ -28,6 +28,13 @@ export function readDescribedSystem(file: string): UserFile {
   return { path: absolute, sha256, exported: { default: translated(description, path.dirname(absolute)) } };
 }
 
+/** The settings that a YAML file holds beside its system. They apply only if the file is the configuration. */
+export function settingsBeside(file: string): string[] {
+  if (!isYaml(file) || !existsSync(file)) return [];
+  const keys = Object.keys(Object(parseYaml(yamlTextOf(file), path.relative('.', file), z.unknown())));
+  return keys.filter((key) => ['set', 'workload', 'model', 'expect', 'network'].includes(key));
+}
+
 /** The parts of a system file, for finding the programs and paths that it names. Each word stands in quotes, as in JavaScript. */
 export function sourcesOf(file: string): { readonly file: string; readonly text: string }[] {
   if (isYaml(file)) return [{ file, text: JSON.stringify(descriptionIn(file)) }];

@@ -6,7 +6,9 @@ import { BUILT_IN, type Definitions, FILE_ROLES, type FileRole } from '../spec/d
 import { isPresent, isUserFile, locate, nameInProject, withFile } from '../spec/user-files.ts';
 import type { Config } from './config.ts';
 import { parseConfig, readConfig } from './config-file.ts';
+import { settingsBeside } from './described-system.ts';
 import { DEFAULT_WORKLOAD, type Layer, type Resolved, resolveLayers, type Settings, type Target } from './layers.ts';
+import { isSameName } from './names.ts';
 import { type Network, networkFor } from './network.ts';
 import { tellNotes } from './notes.ts';
 import { CONFIG_FILE, chooseRoot, configName, configsIn, projectRoot } from './root.ts';
@@ -76,8 +78,15 @@ export function testedIn(project: Project, ...layers: readonly Layer[]): Target 
     throw new InputError(
       `name the system to test in ${project.file}: "system: ./my-store.js", or "system: raft" for the built-in cluster`,
     );
-  tellNotes(notes);
+  tellNotes([...notes, ...unusedSettings(project, target)]);
   return target;
+}
+
+function unusedSettings({ root, file }: Project, { system }: Target): string[] {
+  if (system === undefined || isSameName('system', system, path.resolve(file ?? '.'))) return [];
+  const keys = settingsBeside(path.resolve(root, system)).map((key) => `"${key}"`);
+  if (keys.length === 0) return [];
+  return [`${system} supplies only its system, which sets aside its ${keys.join(', ')}; --config takes the whole file`];
 }
 
 /** Completes a command's flags from the configuration and loads the files that they name. Throws InputError. */

@@ -23,8 +23,11 @@ export function yamlTextOf(file: string): string {
   }
 }
 
-/** Whether valid YAML holds no value: only space, comments, `---` or null. */
-export const isEmptyYaml = (text: string): boolean => parseDocument(text).toJS() === null;
+/** Whether valid YAML holds no value: only space, comments, `---`, null or the `$schema` for editors. */
+export function isEmptyYaml(text: string): boolean {
+  const value: object | null = parseDocument(text).toJS();
+  return value === null || Object.keys(value).join() === '$schema';
+}
 
 /** Throws an InputError with one line per problem, giving the file, line, field and fix. `file` is used only there. */
 export function parseYaml<T>(text: string, file: string, schema: z.ZodType<T>): T {
@@ -32,10 +35,11 @@ export function parseYaml<T>(text: string, file: string, schema: z.ZodType<T>): 
   // The parser's alias limit rejects "billion laughs" documents.
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, uniqueKeys: true });
   const [broken] = document.errors;
-  if (broken !== undefined)
-    throw new InputError(
-      `${file}:${lines.linePos(broken.pos[0]).line}: invalid YAML: ${broken.message}${hintAt(text, broken.pos[0])}`,
-    );
+  if (broken !== undefined) {
+    const { code, message, pos } = broken;
+    const problem = code === 'MULTIPLE_DOCS' ? 'a second document begins here; remove the "---"' : message;
+    throw new InputError(`${file}:${lines.linePos(pos[0]).line}: invalid YAML: ${problem}${hintAt(text, pos[0])}`);
+  }
   let input: unknown;
   try {
     input = document.toJS({ maxAliasCount: 100 }) ?? {};
@@ -65,9 +69,11 @@ export function parseYaml<T>(text: string, file: string, schema: z.ZodType<T>): 
     if (issue.code === 'unrecognized_keys')
       return issue.keys.map((key) => at(lineOf(issue.path, key), unknownName('key', key, keysAt(schema, issue.path))));
     const line = lineOf(issue.path);
-    if (valueAt(input, issue.path) === null) return [at(line, 'has no value: give it one, or remove it')];
+    const value = valueAt(input, issue.path);
+    if (value === null || (value === '' && issue.code === 'too_small'))
+      return [at(line, 'has no value: give it one, or remove it')];
     if (issue.code === 'invalid_value')
-      return [at(line, unknownName('value', String(valueAt(input, issue.path)), issue.values.map(String)))];
+      return [at(line, unknownName('value', String(value), issue.values.map(String)))];
     return [at(line, issue.message)];
   });
   const more = problems.length > PROBLEMS_MAX ? `\n… and ${problems.length - PROBLEMS_MAX} more problems` : '';

@@ -61,13 +61,35 @@ export function fieldsOf<T extends object>(role: Role, value: T): T {
   return Object.fromEntries(fields.filter(([, given]) => given !== null));
 }
 
-/** A file may have fields of its own, so a near miss is only a warning. Workers leave it to their parent. */
-export function warnOfMisspeltFields(role: Role, name: string, value: object): void {
+/** Fields that people give a system, and where they belong. */
+const MISPLACED = new Map([
+  ['invariants', 'only a node made with defineNode has invariants'],
+  ['hooks', 'kill, restart, pause, resume and cut are fields of the system itself'],
+  ...['workload', 'model', 'expect'].map((name) => [name, `give it with --${name}, or in ordeal.yaml`] as const),
+]);
+const UNDONE_BY = { kill: 'restart', pause: 'resume' };
+
+/** A file may have fields of its own, so these are only warnings. Workers leave them to their parent. */
+export function warnOfIgnoredFields(role: Role, name: string, value: object): void {
   if (!isMainThread || process.send !== undefined) return;
   for (const field of Object.keys(value)) {
-    const meant = nearest(field, Object.keys(SCHEMAS[role].shape)) ?? field;
-    if (meant !== field) console.warn(`ordeal: ${name}: the field "${field}" is ignored; did you mean "${meant}"?`);
+    const advice = adviceOn(field, role, value);
+    if (advice !== null) console.warn(`ordeal: ${name}: the field "${field}" is ignored; ${advice}`);
   }
+}
+
+function adviceOn(field: string, role: Role, value: object): string | null {
+  const known = Object.keys(SCHEMAS[role].shape);
+  if (known.includes(field)) {
+    const undo = field === 'kill' || field === 'pause' ? UNDONE_BY[field] : field;
+    return undo in value ? null : `it needs "${undo}" too`;
+  }
+  const place = role === 'system' || role === 'node' ? MISPLACED.get(field) : undefined;
+  const meant = nearest(
+    field,
+    known.filter((other) => !(other in value)),
+  );
+  return place ?? (meant && `did you mean "${meant}"?`);
 }
 
 export function problemOfExport(role: Role, value: unknown): string | null {

@@ -18,7 +18,7 @@ import { readDescribedSystem } from '../project/described-system.ts';
 import { inProject, projectRoot } from '../project/root.ts';
 import type { Definitions, FileRole, GivenFile, Named } from './definitions.ts';
 import { BUILT_IN, filesOf, isNode, withModel, withProgram, withSystem, withWorkload } from './definitions.ts';
-import { problemOfExport, warnOfMisspeltFields } from './file-checks.ts';
+import { problemOfExport, warnOfIgnoredFields } from './file-checks.ts';
 import { isFileName, isYaml } from './file-name.ts';
 
 export const isUserFile = (role: FileRole, name: string): boolean => role === 'node' || isFileName(name);
@@ -64,7 +64,7 @@ export async function withFile(known: Definitions, role: FileRole, name: string,
   if (problem !== null && exported.default === undefined)
     throw new InputError(`the ${role} ${file}: it has no "export default", and what it exports ${problem}`);
   if (problem !== null) throw new InputError(`the ${role} ${file}: its default export ${problem}`);
-  if (!isYaml(file)) warnOfMisspeltFields(kind, name, value as object);
+  if (!isYaml(file)) warnOfIgnoredFields(kind, name, value as object);
   const definitions = { ...known, files: [...known.files, { role, name, path: absolute, sha256 }] };
   if (role === 'system') return withSystem(definitions, name, value as System, path.dirname(absolute), absolute);
   return role === 'workload'
