@@ -112,6 +112,7 @@ function told(context: SentenceContext, scale: TimeScale, detail: Detail): reado
   const facts =
     typeof summary === 'string' ? { ...anomaly.facts, summary: asClients(summary, data.notation) } : anomaly.facts;
   if (isTold) return [(detail === 'full' ? sentence : headline)(phrases, facts), faultsAt(context)];
+  if (anomaly.shape === 'judged' && anomaly.core.length === 0) return [String(facts.summary), ''];
   const during = faultClause(periods, anomaly.at);
   return [noOrder(context, scale, detail), during && `The anomaly appears at ${moment(anomaly.at, scale)}${during}.`];
 }
