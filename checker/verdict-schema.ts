@@ -136,6 +136,10 @@ const coverageSchema = z.object({
   silentNodes: list(z.string()).exactOptional(),
   /** Whether a read through one node showed a write through another. Absent if the operations cannot tell. */
   writesSpread: z.boolean().exactOptional(),
+  /** The workload's operations that a user's client has no method for. */
+  skippedOperations: list(z.string()).exactOptional(),
+  /** The methods of a user's client that were never called. */
+  uncalledMethods: list(z.string()).exactOptional(),
   /** Why no delete was sent, although the client has one. */
   noDeletes: z.string().exactOptional(),
   /** The main phase's operations: how many its rate asked for (0 without a rate), ran and succeeded. */

@@ -131,10 +131,11 @@ function isForWantOfTime({ verdict, virtualNs }: Result): boolean {
     verdict.outcome === 'vacuous' &&
     virtualNs < 30e9 &&
     verdict.coverage?.peersConnected !== false &&
-    // Links that a fault names may never carry anything.
+    // Links that a fault names may never carry anything, and a known cause is better advice.
     reasonsOf(verdict).some(
       ({ code, data }) =>
-        code === 'fault-never-happened' || (code === 'fault-without-effect' && !String(data.name).includes(':')),
+        code === 'fault-never-happened' ||
+        (code === 'fault-without-effect' && !String(data.name).includes(':') && !data.why),
     )
   );
 }

@@ -131,8 +131,14 @@ export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
 
 function gapsOf({ nodes }: CompleteSpec, { outcome, coverage, model }: Verdict): TrialSummary['gaps'] {
   if (outcome !== 'pass' || coverage === undefined) return undefined;
-  // A series adds up silent nodes and connections by itself.
-  const rest = { ...coverage, allowedGaps: [], silentNodes: [], peersConnected: coverage.peersConnected || null };
+  // A series adds up silent nodes, methods and connections by itself.
+  const rest = {
+    ...coverage,
+    allowedGaps: [],
+    silentNodes: [],
+    uncalledMethods: [],
+    peersConnected: coverage.peersConnected || null,
+  };
   return { uncovered: notCovered(rest, nodes, model), allowed: coverage.allowedGaps ?? [] };
 }
 

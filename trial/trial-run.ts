@@ -100,7 +100,7 @@ export class TrialRun {
     const { world } = system;
     const { spec } = this;
     refuseUnfitWorkload(this.workload, spec.system, system.operations);
-    this.#coverage.offersDelete = system.operations.has('delete');
+    this.#coverage.methods = system.operations;
     this.#now = () => world.clock.now();
     const listening = new AbortController();
     await new Promise<void>((resolve) => {

@@ -34,6 +34,8 @@ export class WorkloadRun {
   readonly traits: WorkloadTraits;
   /** Whether the main phase deletes keys. The recovery never does, because it must leave something to read. */
   deletes: boolean;
+  /** The operations that the workload has asked for, and that clients do not support. */
+  readonly skipped = new Set<string>();
   readonly #workload: Omit<Workload, 'model'>;
   /** The operations that clients support; null means all. */
   readonly #operations: ReadonlySet<string> | null;
@@ -152,6 +154,7 @@ export class WorkloadRun {
     for (let tries = 0; tries < TRIES_MAX; tries++) {
       const step = this.#workload.next(turn);
       if (this.#operations?.has(step.f) ?? true) return invocationOf(step);
+      this.skipped.add(step.f);
     }
     throw new ReasonError(because('workload-unsupported', { name: this.#workload.name }));
   }

@@ -137,6 +137,8 @@ export const SENTENCES = {
   'fault-never-happened': ({ name }: Texts<'name'>) => `the fault ${name} was asked for, but never happened`,
   'fault-without-effect': ({ name, times, why }: Texts<'name' | 'why'> & Numbers<'times'>) =>
     `the fault ${name} happened ${times === 1 ? 'once, but showed no effect' : `${times} times, but none of them showed any effect`}${why}`,
+  'operation-skipped': ({ name }: Texts<'name'>) =>
+    `the client has no method for the workload's "${name}", and no other operation returned a value`,
   'history-empty': () => 'the history has no operation',
   'none-succeeded': ({ count }: Numbers<'count'>) => `none of the ${count} operations succeeded`,
   'none-returned': ({ count }: Numbers<'count'>) =>

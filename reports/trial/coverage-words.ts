@@ -22,6 +22,8 @@ export function notCovered(coverage: Coverage, nodes: number, model: string): st
   const {
     silentNodes = [],
     clientRestarts = 0,
+    skippedOperations = [],
+    uncalledMethods = [],
     sparedRoles = [],
     unconnected = [],
     load: { asked = 0, ran = 0, ok = 0 } = {},
@@ -32,6 +34,8 @@ export function notCovered(coverage: Coverage, nodes: number, model: string): st
   const needsLeader = nodes > 1 && traits.needsLeader && coverage.sparedRoles === undefined;
   const gaps: readonly (readonly [applies: boolean, text: string])[] = [
     [silentNodes.length > 0, neverAnswered(silentNodes)],
+    [skippedOperations.length > 0, `the client has no method for the workload's ${skippedOperations.join(', ')}`],
+    [uncalledMethods.length > 0, `never called: ${uncalledMethods.join(', ')}`],
     [clientRestarts > 0, `the client program crashed or hung, and was restarted ${plural(clientRestarts, 'time')}`],
     [sparedRoles.length > 0, `no fault hit ${sparedRoles.join(', ')}`],
     [unconnected.length > 0 && coverage.peersConnected === true, neverConnected(unconnected)],

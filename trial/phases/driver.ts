@@ -65,6 +65,8 @@ export interface DriveResult {
   readonly ordealEndedAt: number;
   /** The main phase's operations in invocation order. Each is a pair of client and sequence number. */
   readonly performed: readonly (readonly [client: number, count: number])[];
+  /** The workload's operations that the client has no method for. */
+  readonly skipped?: readonly string[];
   /** The index of the main phase's first operation. */
   readonly mainFrom?: number;
   /** When the last heal had taken effect. */
@@ -301,7 +303,8 @@ export class Driver {
   #finish(): void {
     if (this.#phase === 'done') return;
     this.#phase = 'done';
-    const { clients, system } = this.#trial;
+    const { clients, system, workload } = this.#trial;
+    this.#result.skipped = [...workload.skipped].sort();
     if (system.traffic !== undefined) this.#result.stalledShare = system.traffic.stalledNs / system.world.clock.now();
     this.#result.damaged = this.#faults.lostNodes.damagedNodes(system.world);
     if (system.clientRestarts !== undefined) this.#result.clientRestarts = system.clientRestarts();

@@ -169,7 +169,7 @@ function verdictOf(one: Case, outcome: TrialOutcome, reasons: Reasons): Verdict 
 
 /** Why too little was put to the test. Probes do not count, because they run without faults. */
 function untestedReasons({ spec, operations, judged, faults, drive, coverage }: Evidence): Reason[] {
-  const { mainFrom, finalReads, performed = [], service } = drive ?? {};
+  const { mainFrom, finalReads, performed = [], service, skipped = [] } = drive ?? {};
   const main = mainFrom === undefined ? operations : operations.slice(mainFrom, mainFrom + performed.length);
   const counted = finalReads === undefined ? operations : [...main, ...operations.slice(finalReads.from)];
   // Nobody types concurrently, so the bar is that of a history file. The final reads alone do not reach it.
@@ -178,7 +178,9 @@ function untestedReasons({ spec, operations, judged, faults, drive, coverage }: 
   const nodes = clientNodesOf(spec).length;
   const serving = Math.max(...(service?.values() ?? [nodes]));
   const neverMet = coverage?.peersConnected === false && serving < nodes;
+  const lacking = operations.some(({ outcome, result }) => outcome === 'ok' && result !== null) ? [] : skipped;
   return [
+    ...lacking.map((name) => because('operation-skipped', { name })),
     ...neverDoneReasons(main, kindOf).map(onOneLine),
     ...vacuousReasons(statistics, faults, spec.faults),
     ...(neverMet ? [because('few-nodes-served', { serving, nodes })] : []),

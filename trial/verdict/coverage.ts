@@ -2,6 +2,7 @@
 
 import type { Coverage } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
+import { functionsIn } from '../../history/operation-names.ts';
 import { type FaultRecord, groupOfEvent, type NodeEvent } from '../../history/trial-records.ts';
 import { killLosesUnsynced } from '../../nemesis/kill.ts';
 import { traitsOf } from '../../world/traits.ts';
@@ -9,6 +10,7 @@ import type { NodeId, World } from '../../world/world.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import { modelOf, systemOf, workloadOf } from '../spec/definitions.ts';
 import { knowsDelete } from '../spec/deletes.ts';
+import { isFileName } from '../spec/file-name.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clientNodesOf } from '../spec/spec.ts';
 import { mainOf } from './figures.ts';
@@ -27,7 +29,8 @@ export class CoverageCounter {
   #peersConnected: boolean | null = null;
   /** The nodes that neither sent anything to another node, nor were sent anything. */
   unconnected: readonly NodeId[] = [];
-  offersDelete = false;
+  /** The client's methods. */
+  methods: ReadonlySet<string> = new Set();
 
   nodeEvent(event: NodeEvent): void {
     const { kind, node, role, term, at } = event;
@@ -79,7 +82,13 @@ export class CoverageCounter {
     const spared = roles?.filter(
       ({ nodes }) => !effective.some(({ targets }) => targets.some((node) => nodes.includes(node))),
     );
-    const noDeletes = this.offersDelete && !main.some(({ f }) => f === 'delete') ? whyNoDeletes(spec, drive) : null;
+    const noDeletes =
+      this.methods.has('delete') && !main.some(({ f }) => f === 'delete') ? whyNoDeletes(spec, drive) : null;
+    const { skipped = [] } = drive;
+    const called = functionsIn(operations);
+    // A built-in client has the methods of all workloads.
+    const own = isFileName(spec.system) ? [...this.methods] : [];
+    const uncalled = own.filter((name) => !called.has(name) && (name !== 'delete' || noDeletes === null));
     return {
       leaderChanges:
         this.#leaders.size === 0 ? null : this.#leaderChangedAt.filter((at) => at >= drive.ordealBeganAt).length,
@@ -91,6 +100,8 @@ export class CoverageCounter {
       ...(drive.peersSilent !== undefined && { peersSilent: drive.peersSilent }),
       silentNodes: spec.byHand ? [] : clientNodesOf({ ...spec, spares: 0 }).filter((node) => !answering.has(node)),
       ...(spread !== null && { writesSpread: spread }),
+      ...(skipped.length > 0 && { skippedOperations: skipped }),
+      ...(uncalled.length > 0 && { uncalledMethods: uncalled }),
       ...(noDeletes !== null && { noDeletes }),
       ...(drive.clientRestarts ? { clientRestarts: drive.clientRestarts } : {}),
       ...(spared && { sparedRoles: spared.map(({ name }) => name), unconnected: this.unconnected }),

@@ -1,0 +1,72 @@
+/** Whatever a user has written and Ordeal does not use is named. */
+
+import { writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { expect, it } from 'vitest';
+import { notCovered } from '../../reports/trial/coverage-words.ts';
+import { optionsSchema } from '../../systems/define/options.ts';
+import { simulateTrial } from '../../trial/simulate.ts';
+import { ordealIn } from '../cli/command.ts';
+import { scratchDirectory } from '../history/scratch.ts';
+import { addFile, addWorkload, ownSpec } from '../own-definitions.ts';
+
+function fileWith(name: string, text: string): string {
+  const file = path.join(scratchDirectory(), name);
+  writeFileSync(file, text);
+  return file;
+}
+
+const NODE = `export default {
+  name: 'one', nodes: 1, operations: ['read', 'write', 'compareAndSet'],
+  start: (host, values = new Map()) => ({
+    request: ({ f, key, value }, reply) => reply.ok(f === 'read' ? values.get(key) : values.set(key, value)),
+  }),
+};`;
+
+async function verdictOf(names: readonly string[]) {
+  const [system, workload] = [fileWith('node.mjs', NODE), names.join('-')];
+  await addFile('system', system);
+  addWorkload(workload, {
+    name: workload,
+    model: 'register',
+    next({ draw, unique }) {
+      const f = names[draw(names.length)] as string;
+      return { f, key: 'k', value: f === 'write' ? unique('k') : null };
+    },
+  });
+  const spec = ownSpec({ seed: 1, world: 'simulator', system, workload, faults: [], timeMs: 1000 });
+  return (await simulateTrial(spec)).verdict;
+}
+
+it('a pass names the operations without a method, and the methods without an operation', async () => {
+  const { outcome, coverage, model } = await verdictOf(['read', 'write', 'cas']);
+  expect(outcome).toBe('pass');
+  expect(coverage && notCovered(coverage, 1, model)).toEqual(
+    expect.arrayContaining(["the client has no method for the workload's cas", 'never called: compareAndSet']),
+  );
+});
+
+it('a trial is vacuous if all its reads were skipped', async () =>
+  expect(await verdictOf(['get', 'write'])).toMatchObject({
+    outcome: 'vacuous',
+    reasons: [expect.stringContaining('no method for the workload\'s "get"')],
+  }));
+
+it("a system's misplaced fields, and a hook without its counterpart, get warnings", async () => {
+  const file = fileWith('s.mjs', "export default { name: 's', client() {}, hooks: {}, pause() {} };");
+  const { err } = await ordealIn(path.dirname(file), 'run', '--system', file, '--nodes', '0');
+  expect(err).toContain('"hooks" is ignored; kill, restart');
+  expect(err).toContain('"pause" is ignored; it needs "resume" too');
+});
+
+it('a YAML file that is only the system says which of its settings are set aside', async () => {
+  const file = fileWith('s.yaml', 'system: { name: s }\nset: { reads: copy }\n');
+  const { err } = await ordealIn(path.dirname(file), 'run', '--system', './s.yaml');
+  expect(err).toContain('sets aside its "set"');
+});
+
+it('a flag can choose among listed booleans and numbers', () => {
+  const schema = optionsSchema({ stale: [false, true], copies: [3, 5] } as never);
+  expect(schema.parse({ stale: 'true', copies: '5' })).toEqual({ stale: true, copies: 5 });
+  expect(schema.safeParse({ copies: '4' }).success).toBe(false);
+});
