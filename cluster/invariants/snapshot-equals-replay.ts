@@ -9,7 +9,7 @@ import type { Invariant, Shared } from './invariant.ts';
 const REMEMBERED_MAX = 20_000;
 
 export function snapshotEqualsReplay(shared: Shared): Invariant {
-  const hashes = new Map<number, { readonly hash: string; readonly node: NodeId }>();
+  const hashes = new Map<number, { readonly hash: number; readonly node: NodeId }>();
   return {
     applied({ id, replica }) {
       if (replica === null) return;
@@ -27,8 +27,8 @@ export function snapshotEqualsReplay(shared: Shared): Invariant {
           [first.node, id],
           {
             index,
-            hash,
-            otherHash: first.hash,
+            hash: hash.toString(16),
+            otherHash: first.hash.toString(16),
           },
         );
     },

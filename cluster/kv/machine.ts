@@ -98,8 +98,8 @@ export class KvMachine {
     return this.#sessions.size;
   }
 
-  /** Returns a 32-digit hex hash of the values and sessions. It is updated incrementally but depends only on the current state. */
-  hash(): string {
+  /** A hash of the values and sessions. It is updated incrementally but depends only on the current state. */
+  hash(): number {
     return this.#store.hash() + this.#sessions.hash();
   }
 

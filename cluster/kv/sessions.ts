@@ -90,8 +90,8 @@ export class Sessions {
     this.#byNonce.set(nonce, number);
   }
 
-  hash(): string {
-    return this.#hash.text();
+  hash(): number {
+    return this.#hash.value();
   }
 
   #change(number: number, index: number, applied: { sequence: number; outcome: KvOutcome } | null): void {

@@ -32,12 +32,8 @@ export class SetHash {
     this.#high = (this.#high - hash.high) | 0;
   }
 
-  /** Formats the hash as 16 hexadecimal digits. */
-  text(): string {
-    return hex(this.#high) + hex(this.#low);
+  /** 52 bits of the hash, so that the sum of two is exact. The simulator compares hashes too often to format them. */
+  value(): number {
+    return (this.#high >>> 12) * 2 ** 32 + (this.#low >>> 0);
   }
-}
-
-function hex(word: number): string {
-  return (word >>> 0).toString(16).padStart(8, '0');
 }

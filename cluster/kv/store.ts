@@ -73,9 +73,8 @@ export class KvStore {
     this.#set(key, value, null);
   }
 
-  /** Hashes the state to 16 hexadecimal digits. */
-  hash(): string {
-    return this.#hash.text();
+  hash(): number {
+    return this.#hash.value();
   }
 
   /** Records its changes in `undo`, which is empty after a rollback. */

@@ -41,7 +41,7 @@ export class Doctored implements InspectableReplica {
   membership = MEMBERS;
   membershipIndex = 0;
   progress = new Map<string, ProgressView>();
-  stateHash = 'empty';
+  stateHash = 0;
   durableIndex = 0;
   pending = 0;
   raftBacklog: Backlog['raft'] = {

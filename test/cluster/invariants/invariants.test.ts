@@ -325,9 +325,9 @@ describe('the invariants', () => {
     const many = Array.from({ length: 8 }, (_, at) => command(at + 1, 1));
     for (const replica of [a, b, c]) {
       replica.entries = [...many];
-      replica.stateHash = 'eight applied';
+      replica.stateHash = 8;
     }
-    c.stateHash = 'seven and a half';
+    c.stateHash = 7;
     a.store(many.slice(3));
     for (const replica of [a, b]) replica.commit = replica.applied = 8;
     later();
