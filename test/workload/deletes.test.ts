@@ -1,13 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { judge } from '../../checker/judge.ts';
+import type { Coverage } from '../../checker/verdict.ts';
 import type { KvCommand } from '../../cluster/kv/command.ts';
 import type { Json, Operation } from '../../history/operation.ts';
+import { because } from '../../history/reasons/reason.ts';
 import { lostOfRegister } from '../../reports/trial/loss/registers.ts';
 import { below, draws } from '../../seed/draw.ts';
 import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { workloadOf } from '../../trial/spec/definitions.ts';
 import { runCommandOf } from '../../trial/spec/fields.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import { sortOutGaps } from '../../trial/verdict/gaps.ts';
 import { played } from './played.ts';
 
 const PLAY = { seed: 1, keys: 2, operationsPerKey: 500, deletes: true, clients: 3, rounds: 100, outagePercent: 0 };
@@ -47,6 +50,13 @@ describe('deletes', () => {
   it('spare every other key', () => {
     const deletes = played({ ...PLAY, workload: 'register', keys: 4 }).filter(({ f }) => f === 'delete');
     expect(new Set(deletes.map(({ key }) => key))).toEqual(new Set(['k1', 'k3']));
+  });
+
+  it('that all failed are a gap of a small trial, and make a larger one vacuous', () => {
+    const reasons = [because('kind-never-succeeded', { name: 'delete', count: 3, cause: '' })];
+    const sorted = (ok: number) => sortOutGaps(reasons, parseSpec({ seed: 1 }), null, { load: { ok } } as Coverage);
+    expect(sorted(30)).toEqual({ vacuous: [], allowed: [expect.stringContaining('no delete')] });
+    expect(sorted(300)).toEqual({ vacuous: reasons, allowed: [] });
   });
 
   it('stay out of a spec that was stored without them, and out of its command', () => {

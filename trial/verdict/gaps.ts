@@ -6,11 +6,13 @@ import type { Reason } from '../../history/reasons/reason.ts';
 import { werePeersSilent } from '../../history/reasons/stored-sentences.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { DriveResult } from '../phases/driver.ts';
-import { modelOf, systemOf } from '../spec/definitions.ts';
+import { modelOf, systemOf, workloadOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 
 const LINK_FAULTS = ['partition', 'slow', 'lossy'];
 const SILENT = 'the nodes sent each other nothing, so network faults had nothing to act on';
+/** Deletes are rare. Among fewer successful operations than this, there may be none by chance. */
+const OK_FOR_A_DELETE = 200;
 
 /** `allowed` are gaps that a pass must mention. A stored trial has no `drive`, but its coverage says whether the nodes were silent. */
 export function sortOutGaps(
@@ -21,15 +23,18 @@ export function sortOutGaps(
 ): { vacuous: Reason[]; allowed: string[] } {
   const { allowsGaps } = systemOf(spec).promises ?? {};
   const isSilent = drive?.peersSilent ?? coverage?.peersSilent ?? werePeersSilent(coverage?.allowedGaps);
+  const mayLackDelete = workloadOf(spec).traits.deletePercent > 0 && (coverage?.load?.ok ?? Infinity) < OK_FOR_A_DELETE;
   const vacuous: Reason[] = [];
   const allowed = new Set<string>(spec.byHand ? ['operations were typed one at a time'] : []);
   for (const reason of untested) {
     const isSequential = reason.code === 'few-overlapped';
     const idleFault = reason.code === 'fault-without-effect' ? String(reason.data.name) : '';
+    const lacksDelete = reason.code === 'kind-never-succeeded' && reason.data.name === 'delete';
     if (isSequential && !modelTraits(modelOf(spec)).needsOverlap) continue;
     if (isSilent && LINK_FAULTS.includes(idleFault)) allowed.add(SILENT);
     else if (allowsGaps && idleFault === 'partition') allowed.add('no partition dropped a message');
     else if (allowsGaps && isSequential) allowed.add('hardly any operations overlapped');
+    else if (lacksDelete && mayLackDelete) allowed.add('no delete succeeded while the workload ran');
     else vacuous.push(reason);
   }
   return { vacuous, allowed: [...allowed, ...uncheckedInvariants(spec)] };

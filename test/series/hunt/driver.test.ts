@@ -71,7 +71,9 @@ it('a simulated hunt names the faults that no seed drew, and the gaps that no pa
   const pass = { ...trialOf(0, simulated, 'pass'), tested: ['register', 'kill'] };
   tally.add({ ...pass, gaps: { uncovered: ['no restart', 'only 3 succeeded'], allowed: ['a hook was trusted'] } });
   tally.add({ ...pass, gaps: { uncovered: ['only 4 succeeded'], allowed: [] } });
-  const { untested, leftOut, gaps } = omissionsOf(simulated, tally);
+  const { untested, gaps } = omissionsOf(simulated, tally);
+  const { leftOut } = omissionsOf(hostedHunt({ workload: 'register' }, [], 100), tally);
+  expect(untested).toContain('queue');
   expect([untested.includes('pause'), untested.includes('kill'), 'queue' in leftOut]).toEqual([true, false, true]);
   expect(gaps).toEqual(['a hook was trusted (in 1 of 2 passes)', 'only 3 succeeded']);
 });
