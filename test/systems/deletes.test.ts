@@ -68,6 +68,12 @@ describe("a client's delete", () => {
     expect(await trialWith(() => http(204))).toMatchObject({ valid: false });
   });
 
+  it('does not excuse an invented value in the preflight', async () => {
+    let calls = 0;
+    const { valid } = await trialWith((values, key) => (calls++ === 0 ? !values.set(key, -1) : values.delete(key)));
+    expect(valid).toBe(false);
+  });
+
   it.each([404, 405])('is a gap if the store has no such route, and answers %i', async (status) => {
     expect(await trialWith(() => http(status))).toEqual({
       valid: true,

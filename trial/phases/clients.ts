@@ -109,7 +109,13 @@ export class Clients {
   }
 
   /** Runs and records one operation. */
-  operate(client: Client, invocation: Invocation, timeoutNs: number, done: (answer: Answer) => void): void {
+  operate(
+    client: Client,
+    invocation: Invocation,
+    timeoutNs: number,
+    done: (answer: Answer) => void,
+    toRecord = (answer: Answer) => answer,
+  ): void {
     if (this.#stopped) return;
     const { system, recorder, workload } = this.#trial;
     const { clock } = system.world;
@@ -125,7 +131,7 @@ export class Clients {
     if (unrecorded !== null) this.unrecorded.push(unrecorded);
     client.connection.invoke(invocation, timeoutNs, (answer) => {
       if (this.#stopped) return;
-      const { outcome, result, error } = workload.completed(client.number, invocation, answer);
+      const { outcome, result, error } = workload.completed(client.number, invocation, toRecord(answer));
       client.completedAt = Math.max(clock.now(), invokedAt);
       const completion = { outcome, result, error, completedAt: client.completedAt, node: answer.node };
       if (unrecorded !== null) Object.assign(unrecorded, completion);
