@@ -22,6 +22,7 @@ export const SHARED_FLAGS: { readonly [flag: string]: string } = {
   '--faults <list>': 'the kinds of faults',
   '--nodes <n>': 'the size of the cluster',
   '--clients <n>': 'the number of concurrent clients',
+  '--op-timeout <duration>': 'how long a client waits for an answer',
   '--rate <n>': 'operations per second, of all clients together',
   '--world <kind>': 'where trials run: `processes` or `simulator`',
   '--network <kind>': 'how network faults are injected: `proxies` or `namespaces`',
