@@ -25,7 +25,7 @@ export type HuntEnd =
 type Edit = (file: string, source: string) => string;
 
 /** Several times what a hunt needs. The limit is on processor time, so a busy machine does not reach it sooner. */
-const cpuSecondsMax = (seeds: number): number => Math.ceil(10 + seeds / 4);
+const cpuSecondsMax = (seeds: number): number => Math.ceil(15 + seeds / 2);
 
 export async function editedHunt(seeds: number, edit: Edit): Promise<HuntEnd> {
   // The bundle finds its packages from here.

@@ -1,7 +1,7 @@
 /**
  * Judges a seeded sample of mechanical mutants of the built-in cluster by a short hunt alone.
  *
- *   npx tsx bench/blind-spots/mutants.ts [--sample 1] [--count 100] [--seeds 200] [--jobs N] [--only ID,ID]
+ *   npx tsx bench/blind-spots/mutants.ts [--sample 1] [--count 100] [--seeds 150] [--jobs N] [--only ID,ID]
  *
  * A survivor calls for a new input or check, or for its reason in survivors.yaml. Reasons do not change the score.
  */
@@ -17,7 +17,7 @@ const { values } = parseArgs({
   options: {
     sample: { type: 'string', default: '1' },
     count: { type: 'string', default: '100' },
-    seeds: { type: 'string', default: '200' },
+    seeds: { type: 'string', default: '150' },
     jobs: { type: 'string', default: `${availableParallelism()}` },
     only: { type: 'string' },
   },

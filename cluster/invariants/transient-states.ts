@@ -114,9 +114,10 @@ const LEAKS: readonly Omit<TransientState, 'invariant'>[] = [
     occurrence: ({ backlog, unanswered }) => backlog.pending !== unanswered.filter((open) => !isAdmin(open)).length,
   },
   {
-    what: 'counts forwarded reads that no client waits for',
+    what: 'has a count of forwarded reads that does not fit the reads that wait',
     timeouts: 0,
-    occurrence: ({ backlog, unanswered }) => backlog.raft.forwardedReads > unanswered.filter(isRead).length,
+    occurrence: ({ backlog: { raft }, unanswered }) =>
+      !(raft.forwardedReads >= 0 && raft.forwardedReads <= unanswered.filter(isRead).length),
   },
   {
     what: 'still holds the reads that it took as leader',
