@@ -3,6 +3,7 @@
  *
  * - justified answer: a command is answered only after it is applied, and a membership change only after it commits; before that, either
  *   may still fail;
+ * - justified error: an accepted admin request never fails definitely, and a transfer not while it is under way;
  * - stuck change: an operator gets "busy" only while a change or transfer is in progress, and those end in bounded time;
  * - forgotten requests: a leader that steps down responds to all pending commands, since it will never learn their outcome.
  */
@@ -10,7 +11,7 @@
 import type { CommittedHistory } from '../../world/raft-rules/committed-history.ts';
 import type { Core } from '../../world/simulator/core.ts';
 import type { Life } from '../../world/simulator/node.ts';
-import type { ClientRequest } from '../replica/client-protocol.ts';
+import type { AdminRequest, ClientRequest } from '../replica/client-protocol.ts';
 import type { RaftProtocol } from '../replica/host.ts';
 import type { Invariant, Shared } from './invariant.ts';
 import type { Observed } from './observed.ts';
@@ -44,6 +45,13 @@ export function answerReasons(shared: Shared, _history: CommittedHistory, core: 
     );
   };
 
+  const checkFailure = ({ id, view, replica }: Observed, order: AdminRequest, isDefinite: boolean): void => {
+    const goesOn = order.admin === 'transfer-leadership' && replica?.backlog().raft.transferTo === order.to;
+    if (!isDefinite && !goesOn) return;
+    const summary = `${id} reported that an admin request had failed, although it may still take effect`;
+    shared.broken('justified error', summary, [id], { order: order.admin, term: view.term });
+  };
+
   return {
     statusChanged({ id, node, role, view, membershipIndex }) {
       if (view.membershipIndex !== membershipIndex || view.role !== role) busyAt[node.index] = core.now;
@@ -59,7 +67,10 @@ export function answerReasons(shared: Shared, _history: CommittedHistory, core: 
         { term: view.term, requests: left.map(({ request }) => request.id) },
       );
     },
-    responded(seen, { request, life }, response) {
+    responded(seen, { request, life, reachedAt }, response) {
+      // A refusal comes at once, so an order that fails later had been accepted.
+      if (request.kind === 'admin' && !response.ok && core.now > reachedAt)
+        checkFailure(seen, request.request, response.definite);
       if (request.kind === 'admin' && request.request.admin !== 'compact') {
         if (!response.ok && response.error === 'busy') checkBusy(seen, life);
         else busyAt[seen.node.index] = core.now;

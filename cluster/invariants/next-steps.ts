@@ -1,9 +1,10 @@
-/** A leader must take the next step of a change or a catch-up in the event that allows it: no other may follow. */
+/** A leader must take each step of a change, catch-up or commit in the event that allows it: no other may follow. */
 
 import type { AppendReply } from '../raft/messages.ts';
 import type { NodeId } from '../raft/types.ts';
 import type { Invariant, Shared } from './invariant.ts';
 import type { Observed } from './observed.ts';
+import { isQuorum } from './quorum.ts';
 import { isSettledLeader } from './transient-states.ts';
 
 export function nextSteps(shared: Shared): Invariant {
@@ -31,6 +32,10 @@ export function nextSteps(shared: Shared): Invariant {
       if (!accepted || view.role !== 'leader' || term !== view.term || index !== view.lastIndex) return;
       const state = replica?.backlog().raft.followers.get(from)?.state ?? 'replicate';
       if (state !== 'replicate') stuck('stuck queue', node, `treats ${from} as lagging, although it has the whole log`);
+      if (view.commit === index || !isSettledLeader(view)) return;
+      const holds = (id: NodeId): boolean =>
+        (id === node.id ? view.durableIndex : view.progress.get(id)?.match) === index;
+      if (isQuorum(view.membership, holds)) stuck('stuck queue', node, 'does not commit what a majority holds');
     },
   };
 }

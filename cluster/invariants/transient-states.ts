@@ -90,6 +90,17 @@ const QUEUES: readonly Omit<TransientState, 'invariant'>[] = [
     occurrence: ({ backlog }) => backlog.unbatchedRead,
   },
   {
+    what: 'lets reads wait, although no round of confirmation is under way',
+    timeouts: 0,
+    occurrence: ({ view, backlog: { raft } }) =>
+      raft.waitingReads > 0 && raft.waitingReads === raft.leaderReads && isSettledLeader(view),
+  },
+  {
+    what: 'leaves messages or finished reads in its outbox',
+    timeouts: 0,
+    occurrence: ({ backlog }) => backlog.raft.outbox > 0,
+  },
+  {
     what: 'waits for its disk, which is idle',
     timeouts: 0,
     occurrence: ({ backlog, isDiskIdle }) => isDiskIdle && backlog.awaitsDisk,

@@ -11,9 +11,13 @@ export interface RaftBacklog {
   /** How many removed nodes are still being notified. */
   readonly departed: number;
   readonly leaderReads: number;
+  /** Those of `leaderReads` that are not yet part of a round. */
+  readonly waitingReads: number;
   readonly forwardedReads: number;
   /** The index of a snapshot that has arrived in part. */
   readonly incomingIndex: number | null;
+  /** Messages and finished reads that the caller has not taken. */
+  readonly outbox: number;
   readonly followers: ReadonlyMap<NodeId, Readonly<Pick<Progress, 'state' | 'match' | 'next' | 'inflight'>>>;
 }
 
@@ -23,8 +27,10 @@ export function backlogOf(core: Core): RaftBacklog {
     catchUp: core.catchUp,
     departed: core.departed.size,
     leaderReads: core.reads.size,
+    waitingReads: core.reads.waiting.length,
     forwardedReads: core.forwarded.size,
     incomingIndex: core.incoming?.meta.index ?? null,
+    outbox: core.messages.length + core.promises.length + core.readsDone.length + core.readsRefused.length,
     followers: core.progress,
   };
 }

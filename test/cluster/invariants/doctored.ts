@@ -49,6 +49,8 @@ export class Doctored implements InspectableReplica {
     catchUp: null,
     departed: 0,
     leaderReads: 0,
+    outbox: 0,
+    waitingReads: 0,
     forwardedReads: 0,
     incomingIndex: null,
     followers: new Map(),
