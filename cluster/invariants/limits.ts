@@ -13,10 +13,12 @@ import { MEMBERS_MAX } from '../raft/membership.ts';
 import type { Append, SnapshotChunk } from '../raft/messages.ts';
 import type { RaftView } from '../raft/raft.ts';
 import type { Entry } from '../raft/ready.ts';
-import type { ClientRequest, ErrorCode } from '../replica/client-protocol.ts';
+import type { ClientRequest, ClientResponse } from '../replica/client-protocol.ts';
 import type { RaftProtocol } from '../replica/host.ts';
 import type { Invariant, Shared } from './invariant.ts';
 import type { Observed } from './observed.ts';
+
+type Failed = Extract<ClientResponse, { readonly ok: false }>;
 
 export function limitsKept(shared: Shared, _history: CommittedHistory, core: Core<RaftProtocol>): Invariant {
   const { limits, snapshotChunkBytes } = core.options.settings;
@@ -26,7 +28,11 @@ export function limitsKept(shared: Shared, _history: CommittedHistory, core: Cor
       shared.broken('limit kept', `${id} has ${size} ${what}, but the limit is ${limit}`, [id], { size, limit });
   };
 
-  const isJustified = ({ view, node, replica }: Observed, request: ClientRequest, error: ErrorCode): boolean => {
+  const isJustified = (
+    { view, node, replica }: Observed,
+    request: ClientRequest,
+    { error, definite }: Failed,
+  ): boolean => {
     switch (error) {
       case 'overloaded':
         return (
@@ -39,6 +45,9 @@ export function limitsKept(shared: Shared, _history: CommittedHistory, core: Cor
         // A session is closed only to make room for another, so the table stays full.
         return (replica?.backlog().sessions ?? 0) >= limits.sessionsMax;
       case 'bad-request':
+        // Only a command that its session has already passed is refused with an unknown outcome.
+        if (request.kind === 'command' && !definite)
+          return replica?.inspect().machine.hasApplied(request.session, request.sequence) ?? true;
         return !isValidOrder(
           request,
           view,
@@ -80,7 +89,7 @@ export function limitsKept(shared: Shared, _history: CommittedHistory, core: Cor
           limits.commandBytesMax,
           'bytes in an accepted command',
         );
-      else if (!isJustified(node, request, response.error)) {
+      else if (!isJustified(node, request, response)) {
         const summary = `${node.id} answered "${response.error}", although the request was valid and within its limits`;
         shared.broken('justified error', summary, [node.id], { request: request.id, message: response.message });
       }
