@@ -76,10 +76,10 @@ it.each<[string, Partial<System>, string, RegExp]>([
     /client\(\) of .* although n1 accepts connections, ready\(\) answers/,
   ],
   [
-    'that client(), if the node stays down',
+    'that client(), if restart() does nothing',
     { ...hangsLater, restart: () => {} },
-    'violation',
-    /n1 accepts no connection/,
+    'broken',
+    /try restart\(\) by hand/,
   ],
   [
     'that client(), if ready() hangs too',
