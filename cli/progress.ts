@@ -21,6 +21,8 @@ export function progressLine(stream: NodeJS.WriteStream): ProgressLine {
       const now = Date.now();
       if (!stream.isTTY && now - lastPrinted < PLAIN_INTERVAL_MS) return;
       const operations = progress.ok + progress.fail + progress.info;
+      // A simulation may start again.
+      if (operations < lastOperations) [lastOperations, lastElapsedNs] = [0, 0];
       const seconds = Math.max(0.001, (progress.elapsedNs - lastElapsedNs) / 1e9);
       const line = oneLine(describe(progress, Math.round((operations - lastOperations) / seconds)));
       lastPrinted = now;
