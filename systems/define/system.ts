@@ -236,7 +236,7 @@ interface KnownOperations
   write?(key: string, value: Json): unknown;
   /** Compare-and-set. Returns `true`, or `false` if the value was not the expected one. */
   cas?(key: string, expected: Json, value: Json): unknown;
-  /** Removes the key, which then reads as `null`. Any result means that it is gone: also `false`, 0 and HTTP 404. */
+  /** Removes the key, which then reads as `null`. `false`, 0 and HTTP 404 mean that it was already missing. */
   delete?: Method;
   /** Returns the key's text, in the workload `kv`. */
   get?(key: string): unknown;

@@ -69,7 +69,8 @@ export function parseCommand(line: string): Command | null {
   const name = nameOf(first.text);
   const command = isOperation(name) ? operationOf(name, words) : controlOf(name, words);
   if (command !== null) return command;
-  const hint = name === 'put' && words.length > OPERANDS.put ? '; quote a value that has spaces' : '';
+  const needsQuotes = name === 'put' && (words.length > OPERANDS.put || line.includes(' #'));
+  const hint = needsQuotes ? '; quote a value that has spaces or begins with #' : '';
   throw new InputError(`usage: ${name} ${COMMANDS[name][0]}${hint}`.trimEnd());
 }
 
@@ -119,8 +120,8 @@ function controlOf(name: Exclude<CommandName, keyof typeof OPERANDS>, typed: rea
       return setting === null || words.length === 0 ? null : { name, nodes: words, setting };
     }
     case 'log': {
-      const count = /^[1-9]\d*$/.test(words.at(-1) ?? '') ? Number(words.pop()) : LOG_ENTRIES;
-      return words.length > 1 ? null : { name, node: words[0], count };
+      const count = /^\d+$/.test(words.at(-1) ?? '') ? Number(words.pop()) : LOG_ENTRIES;
+      return words.length > 1 || count === 0 ? null : { name, node: words[0], count };
     }
     case 'wait':
       return { name, ms: durationOf(text) };

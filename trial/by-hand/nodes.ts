@@ -106,8 +106,10 @@ export class Nodes {
       case 'leader':
         return [await this.leader()];
       case 'follower': {
-        const others = [...taken, currentLeader(this.system)];
-        const follower = this.members().latest.find((node) => this.is(node, 'running') && !others.includes(node));
+        const leader = currentLeader(this.system);
+        const others = [...taken, leader];
+        const running = this.members().latest.filter((node) => this.is(node, 'running') && !others.includes(node));
+        const follower = running.find((node) => this.status(node)?.leader === leader) ?? running[0];
         if (follower === undefined) throw new InputError('no follower is left running');
         return [follower];
       }
