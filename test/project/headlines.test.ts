@@ -28,7 +28,7 @@ it('each headline of a night names the system', async () => {
   const root = projectWith({});
   const { out } = await ordealInProcess(root, 'merge', path.join(CHECKOUT, 'test/format-4/data/night'));
   const file = (name: string): string => read(root, 'ordeal-nightly', name);
-  expect(out).toMatch(/^VIOLATION {2}Night of .* Tested: \.\/ordeal\.yaml\.\n/);
+  expect(out).toMatch(/^VIOLATION {2}Night of .* Tested: the system in \.\/ordeal\.yaml\.\n/);
   expect(file('summary.md')).toMatch(/^## Ordeal: VIOLATION · .*yaml/);
   expect(file('junit.xml')).toMatch(/<testsuites name="ordeal nightly [^"]*ordeal\.yaml"/);
   for (const tag of ['title', 'h1']) expect(file('index.html')).toMatch(new RegExp(`<${tag}>[^<]*ordeal.yaml`));
