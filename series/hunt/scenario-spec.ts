@@ -25,7 +25,8 @@ export function scenarioSpec(seed: number, options: ScenarioOptions): CompleteSp
   const { hunted = {} } = options;
   const system = namedSystem(hunted);
   const possible = possibleFaults({ ...hunted, world: 'simulator', nodes: hunted.nodes ?? system.size.usual });
-  const general = drawScenario(seed, hunted.faults ?? possible);
+  const isBuiltIn = system.selfTest !== undefined;
+  const general = drawScenario(seed, hunted.faults ?? possible, isBuiltIn);
   const fitted = possible.includes('membership') ? general : forUserNode(general, system.size.usual);
   const timeMs = Math.max(100, Math.round(options.timeMs * fitted.timeShare));
   const scenario = effective(fitted, timeMs);
@@ -37,7 +38,6 @@ export function scenarioSpec(seed: number, options: ScenarioOptions): CompleteSp
   const workload = drawWorkload(seed, hostedWorkloads(hunted));
   const own = workloadOf({ ...hunted, workload });
   const isHardToCheck = own.traits.isAdjustable && !own.traits.allowsManyClients;
-  const isBuiltIn = system.selfTest !== undefined;
   // The commands of a user's workload may all exceed the limit that comes with padding.
   const padding = isBuiltIn && hostedWorkloads({}).includes(workload) ? drawPadding(drawn) : undefined;
   const learners = isBuiltIn && drawLearners(seed, nodeNames(drawn.founders + drawn.spares));

@@ -17,6 +17,7 @@ import {
   type ProcessOptions,
 } from '../../../world/simulator/options.ts';
 import { drawChanges, drawChased, drawGentle, drawInstalls, drawLagging, drawLateSnapshots } from './aimed.ts';
+import { drawRestarts, drawRetries } from './forgetting.ts';
 import {
   heartbeatTicksOf,
   leastPatienceMs,
@@ -31,8 +32,10 @@ import type { Scenario } from './scenario.ts';
 /** Each seed picks one of twenty slots. Kinds of scenario that find more planted bugs get more slots, while the rest add variety. */
 const KINDS = (
   [
-    [drawBroad, 4],
-    [drawChased, 7],
+    [drawBroad, 3],
+    [drawRetries, 1],
+    [drawChased, 6],
+    [drawRestarts, 1],
     [drawChanges, 2],
     [drawLateSnapshots, 1],
     [drawInstalls, 2],
@@ -41,11 +44,18 @@ const KINDS = (
   ] as const
 ).flatMap(([draw, share]) => Array.from({ length: share }, () => draw));
 
+/** These rely on the built-in cluster's sessions and short timeouts, so a user's node gets others. */
+const FOR_USER_NODES = new Map([
+  [drawRetries, drawBroad],
+  [drawRestarts, drawChased],
+]);
+
 /** Draws the scenario of a seed. `faults`: names of the nemesis' faults to choose from. */
-export function drawScenario(seed: number, faults: readonly string[]): Scenario {
+export function drawScenario(seed: number, faults: readonly string[], isBuiltIn = true): Scenario {
   // The other kinds need the chase fault.
   if (!faults.includes('chase')) return drawBroad(seed, faults);
-  return pick(draws(seed, 'swarm.kind')(), KINDS)(seed, faults);
+  const kind = pick(draws(seed, 'swarm.kind')(), KINDS);
+  return (isBuiltIn ? kind : (FOR_USER_NODES.get(kind) ?? kind))(seed, faults);
 }
 
 /** In one seed out of four, most nodes stay as learners when they lose their vote, and most spares become learners. */

@@ -4,8 +4,8 @@ import type { ClockOptions, DiskOptions, NetworkOptions, ProcessOptions } from '
 
 export interface Scenario {
   readonly seed: number;
-  /** 'broad' is drawn from the full range of scenarios; aimed.ts describes the others. */
-  readonly kind: 'broad' | 'chased' | 'gentle' | 'lagging' | 'installs' | 'changes';
+  /** 'broad' is drawn from the full range of scenarios; aimed.ts and forgetting.ts describe the others. */
+  readonly kind: 'broad' | 'chased' | 'gentle' | 'lagging' | 'installs' | 'changes' | 'retries' | 'restarts';
   /** The trial's virtual duration, as a fraction of the usual one. */
   readonly timeShare: number;
   /** If set, faults start as soon as the nodes do, and clients start after this delay. If null, faults wait until clients are served. */

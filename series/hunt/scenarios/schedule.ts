@@ -13,11 +13,11 @@ import type { Scenario } from './scenario.ts';
 const CHASE_ENDS_AT = 0.75;
 const OTHERS_END_AT = 0.85;
 
-/** Schedules faults at the frequency of the scenario. Aimed scenarios, except the gentle ones, also get one long chase. */
+/** Schedules faults at the frequency of the scenario. In an aimed scenario, the chase is a single long one. */
 export function scheduleOf({ seed, faults, founders, spares, pace, kind }: Scenario, timeMs: number): ScheduledFault[] {
   const nodes = nodeNames(founders + spares);
   const windowNs = timeMs * 1_000_000;
-  const chased = kind !== 'broad' && kind !== 'gentle';
+  const chased = kind !== 'broad' && faults.includes('chase');
   const byClock = faults.filter((name) => !chased || name !== 'chase');
   const kinds = byClock.flatMap((name) => (name === hostedPower.name ? hostedPower : (FAULTS.get(name) ?? [])));
   const schedule = drawSchedule(seed, kinds, nodes, chased ? Math.floor(windowNs * OTHERS_END_AT) : windowNs, pace);

@@ -21,6 +21,7 @@ export function drawLimits({ seed, clients, kind }: Scenario, padding: Padding |
     // The slow networks of broad scenarios would commit too little for their clients.
     ...(kind !== 'broad' && some(least, 'swarm.least limits', 50_000)),
     ...some(small, 'swarm.limits', 100_000),
+    ...(kind === 'retries' && { sessionsMax: small.sessionsMax }),
     ...(padding?.keyLength === 0 && some({ commandBytesMax: COMMAND_BYTES }, 'swarm.command limit', 500_000)),
   };
 }
