@@ -55,7 +55,8 @@ describe('ordeal cluster', () => {
     const script = 'put a 1\npartition follower\nput a 2\nget a via last\n';
     const { code, err } = await start(folder, '--nodes', '3', '--bug', 'follower-read').end(script);
     expect(code, err).toBe(1);
-    expect(err).toMatch(/stale read/i);
+    // The follower may be cut off before it has applied the first write.
+    expect(err).toMatch(/VIOLATION {2}(Stale read|Acknowledged write not found)/);
     expect(readFileSync(join(folder, /report {2}(.*)/.exec(err)?.[1] ?? ''), 'utf8')).toContain('get a via last');
     const again = await ordealInProcess(folder, 'run', '--spec-of', 'latest');
     expect(again).toMatchObject({ code: 64, err: expect.stringContaining('by hand') });
