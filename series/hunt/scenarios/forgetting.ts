@@ -35,17 +35,21 @@ export function drawRestarts(seed: number, faults: readonly string[]): Scenario 
     clients: 8,
     ratePerSecond: 600,
     faults: [],
+    replica: { ...drawn.replica, snapshotChunkBytes: 64_000 },
     network: {
       ...drawn.network,
       duplicatePpm: 1_000_000,
       veryLatePpm: between(draw(0), 200_000, 500_000),
       veryLateNs: { min: 2 * MS, max: 3 * electionNs },
     },
+    // Recovery also meets what the previous recovery has left.
+    disk: { ...drawn.disk, keptSectorPpm: 500_000, tornSectorPpm: 300_000 },
     process: {
       ...drawn.process,
       startNs: atOnce,
       downNs: atOnce,
       downMax: 1,
+      crashAtDiskPpm: pick(draw(2), [0, 100_000]),
       crashAtEventPpm: pick(draw(1), [2_000, 5_000]),
     },
   };

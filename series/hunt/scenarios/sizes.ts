@@ -27,7 +27,9 @@ export function drawLimits({ seed, clients, kind }: Scenario, padding: Padding |
 }
 
 /** In one seed out of five, some entries exceed a sector, a message, the snapshot threshold or the log's buffer. */
-export function drawPadding({ seed, replica }: Scenario): Padding | undefined {
+export function drawPadding({ seed, replica, kind }: Scenario): Padding | undefined {
+  // Only a write of several sectors can be torn in its middle.
+  if (kind === 'restarts') return { keyLength: 600, bytesMax: 0 };
   const draw = draws(seed, 'swarm.padding');
   if (!chance(draw(0), 200_000)) return undefined;
   // A snapshot with long keys would take too long to send in small chunks.
