@@ -15,6 +15,7 @@ import type { RaftView } from '../raft/raft.ts';
 import type { Entry } from '../raft/ready.ts';
 import type { ClientRequest, ClientResponse } from '../replica/client-protocol.ts';
 import type { RaftProtocol } from '../replica/host.ts';
+import { AT_BOUNDS, asksOneOf, BEYOND_BOUNDS } from './fixed-bounds.ts';
 import type { Invariant, Shared } from './invariant.ts';
 import type { Observed } from './observed.ts';
 
@@ -45,6 +46,7 @@ export function limitsKept(shared: Shared, _history: CommittedHistory, core: Cor
         // A session is closed only to make room for another, so the table stays full.
         return (replica?.backlog().sessions ?? 0) >= limits.sessionsMax;
       case 'bad-request':
+        if (asksOneOf(AT_BOUNDS, request)) return false;
         // Only a command that its session has already passed is refused with an unknown outcome.
         if (request.kind === 'command' && !definite)
           return replica?.inspect().machine.hasApplied(request.session, request.sequence) ?? true;
@@ -82,6 +84,10 @@ export function limitsKept(shared: Shared, _history: CommittedHistory, core: Cor
         check(node, view.lastIndex - view.commit, limits.uncommittedMax, 'uncommitted entries');
     },
     responded(node, { request }, response) {
+      if (response.ok && asksOneOf(BEYOND_BOUNDS, request))
+        shared.broken('limit kept', `${node.id} accepted a command beyond its bounds`, [node.id], {
+          request: request.id,
+        });
       if (response.ok)
         check(
           node,
