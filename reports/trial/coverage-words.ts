@@ -34,8 +34,6 @@ export function notCovered(coverage: Coverage, nodes: number, model: string): st
   const needsLeader = nodes > 1 && traits.needsLeader && coverage.sparedRoles === undefined;
   const gaps: readonly (readonly [applies: boolean, text: string])[] = [
     [silentNodes.length > 0, neverAnswered(silentNodes)],
-    [skippedOperations.length > 0, `the client has no method for the workload's ${skippedOperations.join(', ')}`],
-    [uncalledMethods.length > 0, `never called: ${uncalledMethods.join(', ')}`],
     [clientRestarts > 0, `the client program crashed or hung, and was restarted ${plural(clientRestarts, 'time')}`],
     [sparedRoles.length > 0, `no fault hit ${sparedRoles.join(', ')}`],
     [unconnected.length > 0 && coverage.peersConnected === true, neverConnected(unconnected)],
@@ -45,6 +43,8 @@ export function notCovered(coverage: Coverage, nodes: number, model: string): st
     [hasState && coverage.peersConnected === false, 'no peer connected'],
     [nodes > 1 && coverage.leaderChanges === 0, 'the leader never changed'],
     [needsLeader && coverage.leaderChanges === null, 'no node reported a leader, so no fault was aimed at one'],
+    [skippedOperations.length > 0, `the client has no method for the workload's ${skippedOperations.join(', ')}`],
+    [uncalledMethods.length > 0, `never called: ${uncalledMethods.join(', ')}`],
     [hasState && coverage.restarts === 0, 'no node restarted'],
     [hasState && !coverage.unsyncedDropped, 'unsynced data was not dropped'],
     [traits.finalReads !== 'none' && coverage.keysRead === 0, 'nothing was read at the end'],

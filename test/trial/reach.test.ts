@@ -78,5 +78,5 @@ it('most operations failing is a gap', () => {
 });
 
 it('echo has no leader, state or final read to miss', async () => {
-  expect(await gapsOf('none', { workload: 'echo' })).toBe('pass: ');
+  expect(await gapsOf('none', { workload: 'echo' })).toBe('pass: never called: read, write');
 });
