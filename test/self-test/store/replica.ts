@@ -37,7 +37,8 @@ export class Replica {
     machine.after(START_MS, () => {
       this.#isStarting = false;
     });
-    if (thisCase.faults?.length !== 0) this.#tick(machine.nowMs());
+    // Without heartbeats, nodes that forward nothing would not be a cluster at all.
+    if (thisCase.faults?.length !== 0 || has('only-primary-serves')) this.#tick(machine.nowMs());
   }
 
   feel(fault: Fault): void {
