@@ -35,6 +35,9 @@ export const fileOf = ({ description }: Case): string => `./${STORE}.${descripti
 export const workloadNameOf = ({ description, workload }: Case): string =>
   (description === 'maelstrom' ? MAELSTROM_NAMES[workload] : undefined) ?? workload;
 
+/** A simulated store answers so quickly that a short trial needs a higher rate for its operations to overlap. */
+const rateOf = ({ world, patience }: Attempt): number => LOAD.ratePerSecond * (world === 'simulator' ? patience : 1);
+
 const timeMsOf = ({ faults, patience }: Attempt): number => (faults?.length === 0 ? 500 : 2000) * patience;
 
 /** The settings that differ from Ordeal's defaults, as keys of the configuration. */
@@ -61,7 +64,7 @@ export function configOf(attempt: Attempt): object | null {
 function nightOf(attempt: Attempt): object {
   const { nodes, trials, patience } = attempt;
   const [world, faults, time] = [attempt.world ?? undefined, attempt.faults ?? ['pause'], `${timeMsOf(attempt)}ms`];
-  const load = { clients: LOAD.clients, rate: LOAD.ratePerSecond, opTimeout: `${LOAD.operationTimeoutMs}ms` };
+  const load = { clients: LOAD.clients, rate: rateOf(attempt), opTimeout: `${LOAD.operationTimeoutMs}ms` };
   // A night hunts until its budget ends, so only some have a hunt.
   const hunts = trials === 3 && attempt.description !== 'maelstrom';
   return {
@@ -75,7 +78,15 @@ function nightOf(attempt: Attempt): object {
 export function specOf(attempt: Attempt): object {
   const { seed, nodes, world, faults } = attempt;
   const times = { timeMs: timeMsOf(attempt), recoveryMs: recoveryMsOf(attempt) };
-  return { seed, nodes, world: world ?? undefined, faults: faults ?? undefined, ...times, ...LOAD };
+  return {
+    seed,
+    nodes,
+    world: world ?? undefined,
+    faults: faults ?? undefined,
+    ...times,
+    ...LOAD,
+    ratePerSecond: rateOf(attempt),
+  };
 }
 
 export function wordsOf(attempt: Attempt): string[] {
@@ -98,7 +109,7 @@ function commandOf(attempt: Attempt): string[] {
   const trial = { seed, nodes, faults, time: `${timeMsOf(attempt)}ms` };
   const recoveryMs = recoveryMsOf(attempt);
   const recovery = { 'recovery-time': recoveryMs && `${recoveryMs}ms` };
-  const load = { clients: LOAD.clients, rate: LOAD.ratePerSecond };
+  const load = { clients: LOAD.clients, rate: rateOf(attempt) };
   switch (command) {
     case 'run':
       return ['run', ...flags({ ...trial, world, ...recovery, ...load, 'op-timeout': `${LOAD.operationTimeoutMs}ms` })];

@@ -26,7 +26,7 @@ export interface Tried {
 }
 
 /** A short trial may rightly be vacuous, and one on a busy machine unknown. Like a user, we then allow more time and seeds. */
-const PATIENCE = [1, 2, 4];
+const PATIENCE = [1, 2, 3, 4, 5];
 const SEED_STEP = 101;
 
 const drawing = (seed: number) => ({ seed, numRuns: 1, unbiased: true });
