@@ -46,7 +46,8 @@ export function runSeeds(hunt: Hunt, hunters: Hunters, limits: HuntLimits): Prom
     isHopeless: () => isFirstPart && beganBroken(hunt, firstSeed ?? from, tally),
     ...limits,
     // A failure on processes may not recur, so there is no point in waiting for a lower seed.
-    inOrder: repeats && !keepGoing,
+    // Nor should one slow batch on a queue hold up the count of a hunt that keeps going.
+    inOrder: repeats && (!keepGoing || hunters.seedsPerJob === 1),
     endsAt: (trial) => trial.outcome === 'violation' && !keepGoing && endsAt(trial),
   });
 }

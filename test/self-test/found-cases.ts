@@ -30,6 +30,15 @@ export const FOUND_CASES: { readonly [what: string]: Partial<Case> } = {
   'a model whose state is a Map': { ...SIMULATED, model: 'map', quirks: ['slow'] },
   'a model that returns null for "impossible"': { ...SIMULATED, mistake: 'model-returns-null', quirks: ['slow'] },
   'a text written to the disk': { ...SIMULATED, mistake: 'disk-gets-text' },
+  'a hunt that gives up, on one thread and on three': {
+    ...SIMULATED,
+    command: 'hunt',
+    trials: 3,
+    invariant: 'error',
+    breaksInvariant: true,
+    switches: ['json', 'keep-going'],
+    otherSpelling: { ...PLAIN_SPELLING, threads: 3 },
+  },
   'a night that cannot check the invariants': { command: 'nightly', invariant: 'and', faults: [] },
   'a night of a Maelstrom node': { command: 'nightly', description: 'maelstrom', flaws: ['invents'] },
 };
