@@ -44,6 +44,8 @@ export interface HuntFlags extends ProjectFlags, OutputFlags {
 }
 
 export interface HuntResult extends HuntParts {
+  /** A node's find did not repeat, so it may come from state that the trials share. */
+  readonly isUnrepeatable?: boolean;
   readonly tally: Tally;
   /** The hunt's work, without storing and shrinking. */
   readonly effort: Effort;
@@ -81,6 +83,8 @@ export function describeParts({ main, onProcesses, unsimulated }: HuntParts): st
   return `${lines.map(oneLine).join('\n')}\n`;
 }
 
+const outcomeOf = ({ isUnrepeatable, tally }: HuntResult) => (isUnrepeatable ? 'broken' : tally.outcome);
+
 const indented = (line: string): string => `  ${line}`;
 
 /** Formats the progress line. It shows only counts, so that nobody mistakes it for a verdict. */
@@ -110,7 +114,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
   const { tally, main, finds, kept } = result;
   const real = result.onProcesses ?? main;
   const totals = `${describeTotals(result)}${tally.interrupted ? ', interrupted' : ''}`;
-  const lines = [withTested(`${tally.outcome.toUpperCase()}  ${totals}.`, testedSystem(main.hunted))];
+  const lines = [withTested(`${outcomeOf(result).toUpperCase()}  ${totals}.`, testedSystem(main.hunted))];
   if (tally.outcome === 'vacuous' && tally.outcomes.pass > 0)
     lines.push(
       `  untested ${tally.untested.join(', ')}: took effect in no trial that passed; hunt longer, or choose the faults with --faults`,
@@ -275,7 +279,7 @@ export function summaryOfAll(
 export function asJson(result: HuntResult, flags: HuntFlags): object {
   const { main, tally, effort, finds, spoiled, kept } = result;
   const last = result.onProcesses ?? main;
-  const { outcome } = tally;
+  const outcome = outcomeOf(result);
   // On processes, the marks are the workloads and faults of passes.
   const reached = [...tally.tested, ['machine overloaded', tally.overloaded] as const].filter(([, seeds]) => seeds > 0);
   const marks =

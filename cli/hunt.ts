@@ -194,7 +194,16 @@ async function huntOne(parts: HuntParts, hunting: Omit<Hunting, 'senders'>): Pro
     const isResumed = senders.some((sender) => sender.isResumed);
     const { kept, error } = await keep({ finds, spoiled }, flags, { parts, tally, runner, signal, cutoff, isResumed });
     const next = rememberEnd(flags, parts.main.bugs, tally);
-    const result = { ...parts, tally, effort, finds, spoiled, kept, next };
+    const result = {
+      ...parts,
+      tally,
+      effort,
+      finds,
+      spoiled,
+      kept,
+      next,
+      isUnrepeatable: error instanceof NotRepeatable,
+    };
     if (flags.json) printJson(asJson(result, flags));
     else print(isAll(flags.bug) ? asRow(result, flags) : asText(result, flags));
     if (error instanceof NotRepeatable) throw error;

@@ -18,6 +18,16 @@ const behaved = ({ truth }: Run): boolean => !truth.notes.has('misbehaved') && !
 const isSound = ({ mistake, invariant }: Case): boolean =>
   mistake === null && [null, 'text', 'and'].includes(invariant);
 
+/**
+ * A simulated trial that does not repeat is broken for `repro`. So it is for the hunt of a `defineNode`, where the usual
+ * cause is a user's mistake: state that all trials share.
+ */
+function failsToRepeat({ command, description, world, flawedTrial }: Case): boolean {
+  if (flawedTrial === null) return false;
+  if (command.startsWith('repro')) return world === 'simulator';
+  return ['hunt', 'nightly'].includes(command) && description === 'defineNode' && world !== 'processes';
+}
+
 export const shouldPass = (run: Run): boolean => run.attempt.flaws.length === 0 && isSound(run.attempt) && behaved(run);
 
 export const PROPERTIES = {
@@ -32,9 +42,7 @@ export const PROPERTIES = {
   },
 
   'a contradiction among answers is a violation'({ attempt, truth, exitCode }) {
-    // `repro` documents exit code 4 for a simulated trial that does not repeat.
-    const cannotRepeat = attempt.world === 'simulator' && attempt.flawedTrial !== null;
-    if (attempt.command.startsWith('repro') && cannotRepeat && exitCode === EXIT.broken) return null;
+    if (failsToRepeat(attempt) && exitCode === EXIT.broken) return null;
     // A loss from a g-set shows only in final reads, which another flaw may prevent.
     const trial = truth.trials.find(({ contradiction, workload }) => contradiction !== null && workload !== 'g-set');
     if (trial === undefined || !isSound(attempt) || exitCode === EXIT.violation || exitCode === EXIT.pass) return null;
@@ -90,6 +98,11 @@ export const PROPERTIES = {
       ? untestedIn(run).filter((name) => !new RegExp(`\\b${name}s?\\b`).test(caveatsIn(run)))
       : [];
     return unnamed.length === 0 ? null : `the pass does not mention ${unnamed.join(', ')}`;
+  },
+
+  'the headline agrees with the exit code'({ exitCode, out }) {
+    const outcome = /^(PASS|VIOLATION|UNKNOWN|VACUOUS|BROKEN) {2}/.exec(out)?.[1]?.toLowerCase();
+    return outcome === undefined || Reflect.get(EXIT, outcome) === exitCode ? null : `it says ${outcome}`;
   },
 
   'the headline names the system'({ attempt, exitCode, out }) {
