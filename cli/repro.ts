@@ -179,6 +179,12 @@ async function repro(
     );
     return exitCodeOf('broken');
   }
+  // The reruns of a mended store may never reach the mistake. Another workload explains why the record does not fit.
+  const changed = changes.map(({ of }) => of);
+  if (judged.modelFailure !== undefined && changed.includes('model') && !changed.includes('workload')) {
+    complain(`the changed model fails on the record of ${trial.id}: ${judged.modelFailure}. Nothing was run.`);
+    return exitCodeOf('broken');
+  }
   const spec = storedSpec(trial);
   const warning = otherVersion(trial);
   if (warning !== null) complain(warning);

@@ -18,6 +18,8 @@ export interface Rejudged {
   /** The stored outcome and the new one. If the verdicts differ in a detail, both texts include it. */
   readonly recorded: string;
   readonly now: string;
+  /** Why the model fails on a history that was judged before. */
+  readonly modelFailure?: string | undefined;
 }
 
 /** A check that took longer than this may have run out of time while minimizing its core. */
@@ -56,9 +58,12 @@ export async function rejudge(store: Store, trial: TrialRow & Defined, exact?: b
   const unhurried = [stored, verdict].every(({ statistics }) => statistics.ms < UNHURRIED_MS);
   const sameCode = isThisCode(trial.provenance);
   const other = differenceOf(stored, verdict, either, exact ?? (sameCode && unhurried));
+  const hasModelFailed =
+    verdict.outcome === 'broken' && recorded !== 'unknown' && !hasReason(verdict, 'answer-malformed');
+  const failure = hasModelFailed && { modelFailure: verdict.reasons[0] };
   return other === null
-    ? { agrees: true, recorded, now }
-    : { agrees: false, recorded: `${recorded} (${other.recorded})`, now: `${now} (${other.now})` };
+    ? { agrees: true, recorded, now, ...failure }
+    : { agrees: false, recorded: `${recorded} (${other.recorded})`, now: `${now} (${other.now})`, ...failure };
 }
 
 /** Describes the first difference between two verdicts whose outcomes agree. Returns null if there is none. */
