@@ -1,11 +1,12 @@
+import { once } from 'node:events';
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
-import { afterAll } from 'vitest';
 import { scratchDirectory } from '../history/scratch.ts';
 
-const listener = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
-afterAll(() => void listener.close());
+// Several test files may share this process, so none of them closes the listener.
+const listener = createServer((socket) => socket.destroy()).unref();
+await once(listener.listen(0, '127.0.0.1'), 'listening');
 
 /** Returns a project whose store misbehaves in one trial, counted from 1. */
 export function lapsingProject(lapse: 'none' | 'wrong' | 'outage', inTrial = 1): string {
