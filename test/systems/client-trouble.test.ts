@@ -82,6 +82,12 @@ it.each<[string, Partial<System>, string, RegExp]>([
     /try restart\(\) by hand/,
   ],
   [
+    'a node that goes down for good after a restart that worked',
+    { client: () => (node.isUp ? client() : never()), afterHealing: () => Object.assign(node, { isUp: false }) },
+    'violation',
+    /n1 accepts no connection/,
+  ],
+  [
     'that client(), if ready() hangs too',
     { ...hangsLater, ready: () => !node.wasKilled || never() },
     'violation',
