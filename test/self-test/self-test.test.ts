@@ -6,7 +6,6 @@ import { fitted } from './draw-case.ts';
 import { FOUND_CASES } from './found-cases.ts';
 import { caseOfSeed, describeFailures, shrink, type Tried, tryCase } from './search.ts';
 
-/** With the found cases, about a minute. */
 const SEEDS = 10;
 const FIRST_SEED = 1000 * Number(process.env.ORDEAL_TEST_SEED ?? 1);
 const SHRINK_BUDGET_MS = 30_000;
