@@ -33,7 +33,7 @@ export class Comebacks {
 
   #look(): void {
     for (const [{ subject, closedAt }, signs] of this.#awaited)
-      if (signs.some(({ workedAt }) => workedAt > closedAt)) this.#seen.add(subject.hook);
+      if (signs.some(({ workedAt }) => workedAt >= closedAt)) this.#seen.add(subject.hook);
     for (const watch of this.#awaited.keys()) if (this.#seen.has(watch.subject.hook)) this.#awaited.delete(watch);
   }
 }

@@ -83,13 +83,18 @@ export class HookWitness implements Witness {
   }
 
   neverUndone(done: (hook: Hook | null) => void): void {
+    void this.lookForComebacks().then(() => done(this.#comebacks.neverSeen()));
+  }
+
+  /** Probes what the faults have silenced. A node that is back may fail again before any client reaches it. */
+  async lookForComebacks(): Promise<void> {
     const probed = this.#comebacks.awaitedSigns().filter((sign) => sign instanceof ProbedSign);
     const askAgain = async (sign: ProbedSign): Promise<void> => {
       await sign.answer;
       this.#signs.ask(sign);
       await sign.answer;
     };
-    void Promise.all(probed.map(askAgain)).then(() => done(this.#comebacks.neverSeen()));
+    await Promise.all(probed.map(askAgain));
   }
 
   /** Calls a hook that begins a fault on a node or on links. `call` must not reject. */

@@ -143,6 +143,7 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
         if (isOver) return;
         stopWaiting = waitUntilReady(this.#node(id), this.#system, this.#startMs, {
           ready: () => {
+            void this.witness.lookForComebacks();
             started({ served: true, failed });
             this.#become(id, 'running');
             if (wasDown) this.#event(id, 'serving');
