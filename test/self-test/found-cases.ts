@@ -40,7 +40,11 @@ export const FOUND_CASES: { readonly [what: string]: Partial<Case> } = {
     otherSpelling: { ...PLAIN_SPELLING, threads: 3 },
   },
   'a find that does not repeat': { ...SIMULATED, command: 'hunt', flaws: ['invents'], flawedTrial: 2 },
-  'a model that fails only on the old record': { description: 'hooks', command: 'repro', mistake: 'model-returns-null' },
+  'a model that fails only on the old record': {
+    description: 'hooks',
+    command: 'repro',
+    mistake: 'model-returns-null',
+  },
   'a night that cannot check the invariants': { command: 'nightly', invariant: 'and', faults: [] },
   'a night of a Maelstrom node': { command: 'nightly', description: 'maelstrom', flaws: ['invents'] },
 };
