@@ -1,4 +1,4 @@
-/** Generated cases that have exposed a wrong verdict, reduced to the fields that matter. */
+/** A case for each wrong verdict that Ordeal once gave, with only the fields that matter. */
 
 import { type Case, PLAIN_SPELLING, SETTINGS } from './case.ts';
 
@@ -27,6 +27,7 @@ export const FOUND_CASES: { readonly [what: string]: Partial<Case> } = {
     flaws: ['refuses-everything'],
   },
   'a hook that does nothing': { description: 'hooks', mistake: 'hooks-do-nothing' },
+  'a restart hook that does nothing': { description: 'hooks', mistake: 'hooks-never-heal', faults: ['kill'] },
   'a model whose state is a Map': { ...SIMULATED, model: 'map', quirks: ['slow'] },
   'a model that returns null for "impossible"': { ...SIMULATED, mistake: 'model-returns-null', quirks: ['slow'] },
   'a text written to the disk': { ...SIMULATED, mistake: 'disk-gets-text' },
@@ -45,6 +46,6 @@ export const FOUND_CASES: { readonly [what: string]: Partial<Case> } = {
     command: 'repro',
     mistake: 'model-returns-null',
   },
-  'a night that cannot check the invariants': { command: 'nightly', invariant: 'and', faults: [] },
+  'a night that cannot check the invariants': { command: 'nightly', invariant: 'and', faults: [], offersDelete: true },
   'a night of a Maelstrom node': { command: 'nightly', description: 'maelstrom', flaws: ['invents'] },
 };

@@ -1,7 +1,7 @@
 /** The questions that Ordeal can put to a running cluster by itself. None of them sends data to a port. */
 
 import { isResponse } from '../../runtime/user-answers.ts';
-import { acceptsConnections, knock } from '../processes/supervisor/readiness.ts';
+import { knock, tryToConnect } from '../processes/supervisor/readiness.ts';
 import { allLinks, type Hook, type NodeId } from '../world.ts';
 
 export const PROBE_TIMEOUT_MS = 2000;
@@ -88,18 +88,21 @@ function portProbes({ id, host, port }: RemoteNode): Probe[] {
     speaksFirst ||= reaction === 'data';
     return reaction === 'data' || reaction === 'end';
   };
+  // A proxy for a dead node may accept and then reset. Whether `connect` notices that is a race, so ask for more.
+  let hasReset = false;
+  const accepts = async (): Promise<boolean> => {
+    if (hasReset) return (await knock(host, port)) !== 'error';
+    const result = await tryToConnect(host, port);
+    hasReset = result === 'ECONNRESET';
+    return result === 'connect';
+  };
   const sparingly = (ask: () => Promise<boolean>) => () => {
     // Finds out whether the server speaks first.
     if (++connections === GREETINGS_MAX / 2) void reacts();
     return speaksFirst && connections > GREETINGS_MAX ? null : ask();
   };
   return [
-    {
-      node: id,
-      portFor: 'kill',
-      words: `${id} accepted no connection`,
-      ask: sparingly(() => acceptsConnections(host, port)),
-    },
+    { node: id, portFor: 'kill', words: `${id} accepted no connection`, ask: sparingly(accepts) },
     { node: id, portFor: 'pause', words: `${id} did not react on its port`, ask: sparingly(reacts) },
   ];
 }

@@ -16,7 +16,7 @@ const START_MS = 30_000;
 const QUIET_START_MS = 2000;
 
 /** Connects and hangs up. Resolves to "connect", "timeout" or an error code. */
-function probe(host: string, port: number): Promise<string | undefined> {
+export function tryToConnect(host: string, port: number): Promise<string | undefined> {
   const socket = net.connect({ host, port, timeout: CHECK_TIMEOUT_MS });
   return new Promise<string | undefined>((resolve) => {
     for (const event of ['connect', 'timeout']) socket.on(event, () => resolve(event));
@@ -25,12 +25,12 @@ function probe(host: string, port: number): Promise<string | undefined> {
 }
 
 export async function acceptsConnections(host: string, port: number): Promise<boolean> {
-  return (await probe(host, port)) === 'connect';
+  return (await tryToConnect(host, port)) === 'connect';
 }
 
 /** Whether the host actively refuses connections to the port. A timeout does not count as a refusal. */
 export async function refusesConnections(host: string, port: number): Promise<boolean> {
-  return (await probe(host, port)) === 'ECONNREFUSED';
+  return (await tryToConnect(host, port)) === 'ECONNREFUSED';
 }
 
 /**
