@@ -308,7 +308,7 @@ export function asJson(result: HuntResult, flags: HuntFlags): object {
     purposes: Object.fromEntries(tally.purposes),
     vacuous: Object.fromEntries([...tally.vacuous.values()].map(({ text, trials }) => [text, trials])),
     ...omissionsOf(main, tally),
-    silentNodes: tally.silentNodes ?? [],
+    silentNodes: tally.gaps.shared.silentNodes ?? [],
     peersConnected: tally.peersConnected ?? null,
     interrupted: tally.interrupted,
     firstFind: [...tally.finds.values()][0] ?? null,

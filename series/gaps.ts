@@ -1,28 +1,26 @@
 /** Adds up the gaps of a series: what none of its passes covered, and what any of them took on trust. */
 
+import { describeGaps, inBoth, kindOfGap, type SharedGaps } from '../reports/shared-gaps.ts';
 import type { TrialSummary } from './summary.ts';
-
-/** Gaps that differ only in their figures are shown once. */
-const withoutFigures = (text: string): string => text.replace(/\b\d[\d,.]*/g, '');
 
 export class Gaps {
   /** The client's methods. */
   readonly offered = new Set<string>();
   readonly #succeeded = new Set<string>();
   readonly #allowed = new Map<string, { readonly text: string; readonly passes: number }>();
-  #uncovered: readonly string[] | undefined;
+  #uncovered: SharedGaps | undefined;
   #passes = 0;
 
-  add({ outcome, methods, gaps }: TrialSummary): void {
+  add({ outcome, methods, gaps, silentNodes, uncalledMethods }: TrialSummary): void {
     for (const name of methods?.offered ?? []) this.offered.add(name);
     if (outcome !== 'pass') return;
     this.#passes++;
     for (const name of methods?.succeeded ?? []) this.#succeeded.add(name);
     const { uncovered = [], allowed = [] } = gaps ?? {};
-    const kinds = uncovered.map(withoutFigures);
-    this.#uncovered = (this.#uncovered ?? uncovered).filter((text) => kinds.includes(withoutFigures(text)));
+    const own = { silentNodes, uncalledMethods, gaps: uncovered };
+    this.#uncovered = inBoth(this.#uncovered ?? own, own);
     for (const text of allowed) {
-      const kind = withoutFigures(text);
+      const kind = kindOfGap(text);
       this.#allowed.set(kind, { text, passes: 1 + (this.#allowed.get(kind)?.passes ?? 0) });
     }
   }
@@ -32,10 +30,14 @@ export class Gaps {
     return [...this.offered].filter((name) => !this.#succeeded.has(name));
   }
 
-  get sentences(): string[] {
+  get shared(): SharedGaps {
     const allowed = [...this.#allowed.values()].map(({ text, passes }) =>
       passes < this.#passes ? `${text} (in ${passes} of ${this.#passes} passes)` : text,
     );
-    return [...allowed.sort(), ...(this.#uncovered ?? [])];
+    return { ...this.#uncovered, gaps: [...allowed.sort(), ...(this.#uncovered?.gaps ?? [])] };
+  }
+
+  get sentences(): string[] {
+    return describeGaps(this.shared);
   }
 }

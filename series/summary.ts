@@ -65,6 +65,8 @@ export interface TrialSummary {
   readonly gaps?: { readonly uncovered: readonly string[]; readonly allowed: readonly string[] } | undefined;
   /** The nodes through which no operation succeeded. Only on processes. */
   readonly silentNodes?: readonly string[] | undefined;
+  /** The methods of a user's client that no operation called. */
+  readonly uncalledMethods?: readonly string[] | undefined;
   /** A trial on processes that failed and is in no store comes whole, as a bundle in base64. */
   readonly bundle?: string | undefined;
   /** Present if the trial is in the user's store. */
@@ -124,6 +126,7 @@ export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
     tested: [spec.workload, ...new Set(faults.filter(({ bit }) => bit).flatMap(namesOf))],
     peersConnected: verdict.coverage?.peersConnected ?? undefined,
     silentNodes: traitsOf(spec).startsCalm ? verdict.coverage?.silentNodes : undefined,
+    uncalledMethods: verdict.coverage?.uncalledMethods,
     gaps: gapsOf(spec, verdict),
     doubt: traitsOf(spec).hasRealTime ? doubtOf(verdict) : undefined,
   };

@@ -58,8 +58,6 @@ export class Tally {
   gaveUp = false;
   /** Whether a node reached another in any trial. Undefined if no trial could tell. */
   peersConnected: boolean | undefined;
-  /** The nodes through which no operation succeeded in any trial that passed. Undefined until one has. */
-  silentNodes: readonly string[] | undefined;
   /** The violations, each with the work that it took to find it. */
   readonly finds = new Map<TrialSummary, Effort>();
   /** The trials that were broken or undecided. */
@@ -126,8 +124,6 @@ export class Tally {
     this.virtualNs += trial.virtualNs;
     if (trial.overloaded) this.overloaded++;
     this.peersConnected ||= trial.peersConnected ?? this.peersConnected;
-    const { silentNodes = [] } = trial;
-    if (outcome === 'pass') this.silentNodes = silentNodes.filter((node) => this.silentNodes?.includes(node) ?? true);
     const { repeats = null } = this.#options;
     if (isEvidence(trial, repeats)) this.counted++;
     if (sameOracle(trial.oracle, repeats)) this.same++;

@@ -94,7 +94,9 @@ export const nightItemSchema = z.strictObject({
   /** The result, in one sentence. */
   sentence: text,
   /** What a trial or a hunt that passed has not covered. */
-  gaps: z.array(z.string()).optional(),
+  gaps: z.array(z.string()).readonly().optional(),
+  silentNodes: z.array(name).readonly().optional(),
+  uncalledMethods: z.array(name).readonly().optional(),
   fingerprint: fingerprintSchema.nullable(),
   /** The trial's id in the store that recorded it. */
   trial: name.nullable(),

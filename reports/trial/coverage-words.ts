@@ -44,7 +44,7 @@ export function notCovered(coverage: Coverage, nodes: number, model: string): st
     [nodes > 1 && coverage.leaderChanges === 0, 'the leader never changed'],
     [needsLeader && coverage.leaderChanges === null, 'no node reported a leader, so no fault was aimed at one'],
     [skippedOperations.length > 0, `the client has no method for the workload's ${skippedOperations.join(', ')}`],
-    [uncalledMethods.length > 0, `never called: ${uncalledMethods.join(', ')}`],
+    [uncalledMethods.length > 0, neverCalled(uncalledMethods)],
     [hasState && coverage.restarts === 0, 'no node restarted'],
     [hasState && !coverage.unsyncedDropped, 'unsynced data was not dropped'],
     [traits.finalReads !== 'none' && coverage.keysRead === 0, 'nothing was read at the end'],
@@ -58,6 +58,8 @@ export const NO_PEER_CONNECTED =
 
 export const neverAnswered = (nodes: readonly string[]): string =>
   `${listed(nodes)} never answered a client with success while the workload ran`;
+
+export const neverCalled = (methods: readonly string[]): string => `never called: ${methods.join(', ')}`;
 
 export const neverConnected = (nodes: readonly string[]): string =>
   `${listed(nodes)} exchanged nothing with any other node`;

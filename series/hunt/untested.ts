@@ -1,7 +1,7 @@
 /** What a system offered, or a user asked for, and a hunt has not put to the test. */
 
 import { groupBy } from '../../history/lists.ts';
-import { neverAnswered } from '../../reports/trial/coverage-words.ts';
+import { describeGaps } from '../../reports/shared-gaps.ts';
 import { oneLine } from '../../runtime/visible.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
 import { namedSystem, systemOf } from '../../trial/spec/definitions.ts';
@@ -36,7 +36,7 @@ export function omissionsOf(hunt: Hunt, tally: Tally): Omissions {
     untested: untestedIn(hunt, tally),
     leftOut: Object.fromEntries(reasons.filter(([name]) => !tally.tested.has(name))),
     untestedMethods: tally.gaps.untestedMethods.filter((name) => offered.has(name)),
-    gaps: [...(tally.silentNodes?.length ? [neverAnswered(tally.silentNodes)] : []), ...tally.gaps.sentences],
+    gaps: describeGaps({ ...tally.gaps.shared, uncalledMethods: [] }),
   };
 }
 

@@ -82,7 +82,7 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
   const own = {
     ...bareResult(item, outcome, describeHunt(parts, tally, finds.length, bad)),
     fingerprint: reason === undefined ? null : fingerprintOfReason(outcome, reason, item.system),
-    gaps: tally.gaps.sentences,
+    ...tally.gaps.shared,
     trial: shown?.trial ?? null,
     report: shown?.report ?? null,
     again: huntCommandOf(parts.main, item.seed, mainSeeds),

@@ -61,5 +61,5 @@ async function doTrial(item: TrialItem, doing: ItemContext): Promise<ItemResult>
   const single = singleTrial();
   const { stored } = await runner.record(item.spec, { ...single, store, signal, onEvent });
   const result = resultOfTrial({ ...item, again: runCommandOf(item.spec) }, stored, doing);
-  return { ...result, gaps: single.tally.gaps.sentences };
+  return { ...result, ...single.tally.gaps.shared };
 }

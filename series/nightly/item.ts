@@ -4,6 +4,7 @@ import type { Reason } from '../../history/reasons/reason.ts';
 import { type Fingerprint, type Measures, NOTHING_MEASURED } from '../../history/store/night-records.ts';
 import type { Store } from '../../history/store/store.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
+import type { SharedGaps } from '../../reports/shared-gaps.ts';
 import type { Defined } from '../../trial/spec/definitions.ts';
 import { runCommandOf } from '../../trial/spec/fields.ts';
 import type { Hunt } from '../hunt/hunt.ts';
@@ -40,12 +41,11 @@ export interface ItemContext extends ItemOptions, Defined {
 }
 
 /** An item's result. A hunt also returns an extra result for each failure, with its own `id`. */
-export interface ItemResult {
+export interface ItemResult extends SharedGaps {
   readonly id: string;
   readonly title: string;
   readonly outcome: TrialOutcome;
   readonly sentence: string;
-  readonly gaps?: string[] | undefined;
   readonly fingerprint: Fingerprint | null;
   readonly trial: string | null;
   readonly seed: number | null;

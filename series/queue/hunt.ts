@@ -75,6 +75,7 @@ const summarySchema = z.object({
   overloaded: z.boolean().optional(),
   peersConnected: z.boolean().optional(),
   silentNodes: z.array(name).optional(),
+  uncalledMethods: z.array(name).optional(),
   bundle: z.string().optional(),
 });
 

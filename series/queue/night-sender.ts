@@ -27,6 +27,8 @@ const resultSchema = z.object({
     title: true,
     sentence: true,
     gaps: true,
+    silentNodes: true,
+    uncalledMethods: true,
     fingerprint: true,
     seed: true,
     again: true,

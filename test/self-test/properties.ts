@@ -126,7 +126,7 @@ function untestedIn({ attempt, truth }: Run): string[] {
   ];
   return [
     ...workloads,
-    ...(command === 'hunt' && attempt.offersDelete && !wasDeleted ? ['delete'] : []),
+    ...(attempt.offersDelete && !wasDeleted ? ['delete'] : []),
     ...(command === 'hunt' && faults === null ? offeredFaults.filter((fault) => !wasFelt(truth, fault)) : []),
     ...(invariant !== null && !truth.notes.has('invariant consulted') ? ['invariant'] : []),
   ];

@@ -72,7 +72,7 @@ it('seeds go first to what no passing trial has tested', async () => {
 });
 
 it('only a node that served in no trial is a gap of the hunt', async () => {
-  expect((await huntFor(null, 2)).tally.silentNodes).toEqual(['n3']);
+  expect((await huntFor(null, 2)).tally.gaps.shared.silentNodes).toEqual(['n3']);
 });
 
 it('every seed of a range runs once', async () => {
