@@ -12,6 +12,7 @@ const node = vi.hoisted(() => ({ isUp: true, wasKilled: false }));
 vi.mock('../../world/processes/supervisor/readiness.ts', async (original) => ({
   ...(await original<object>()),
   acceptsConnections: async () => node.isUp,
+  tryToConnect: async () => (node.isUp ? 'connect' : 'ECONNREFUSED'),
   knock: async () => (node.isUp ? 'end' : 'error'),
   refusesConnections: async () => false,
 }));
