@@ -11,9 +11,10 @@ export class Gaps {
   #uncovered: SharedGaps | undefined;
   #passes = 0;
 
-  add({ outcome, methods, gaps, silentNodes, uncalledMethods }: TrialSummary): void {
+  /** A rerun may count as a pass although it is vacuous by itself; see evidence.ts. */
+  add({ methods, gaps, silentNodes, uncalledMethods }: TrialSummary, countsAsPass: boolean): void {
     for (const name of methods?.offered ?? []) this.offered.add(name);
-    if (outcome !== 'pass') return;
+    if (!countsAsPass) return;
     this.#passes++;
     for (const name of methods?.succeeded ?? []) this.#succeeded.add(name);
     const { uncovered = [], allowed = [] } = gaps ?? {};

@@ -133,7 +133,7 @@ export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
 }
 
 function gapsOf({ nodes }: CompleteSpec, { outcome, coverage, model }: Verdict): TrialSummary['gaps'] {
-  if (outcome !== 'pass' || coverage === undefined) return undefined;
+  if ((outcome !== 'pass' && outcome !== 'vacuous') || coverage === undefined) return undefined;
   // A series adds up silent nodes, methods and connections by itself.
   const rest = {
     ...coverage,

@@ -115,7 +115,6 @@ export class Tally {
   #count(trial: TrialSummary): void {
     const { outcome, reasons } = trial;
     this.trials++;
-    this.gaps.add(trial);
     this.highestSeed = Math.max(this.highestSeed, trial.seed);
     if (traitsOf(trial).hasRealTime) this.onProcesses++;
     this.outcomes[outcome]++;
@@ -125,7 +124,9 @@ export class Tally {
     if (trial.overloaded) this.overloaded++;
     this.peersConnected ||= trial.peersConnected ?? this.peersConnected;
     const { repeats = null } = this.#options;
-    if (isEvidence(trial, repeats)) this.counted++;
+    const counts = isEvidence(trial, repeats);
+    if (counts) this.counted++;
+    this.gaps.add(trial, outcome === 'pass' || (outcome === 'vacuous' && counts));
     if (sameOracle(trial.oracle, repeats)) this.same++;
     for (const [name, times] of Object.entries(trial.marks)) {
       const sum = this.marks.get(name) ?? { times: 0, seeds: 0 };
