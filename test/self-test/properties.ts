@@ -1,6 +1,7 @@
 /** What must hold of every command. A property returns what is wrong, or null. None of them knows of a particular bug. */
 
 import { isDeepStrictEqual } from 'node:util';
+import type { FaultRecord } from '../../history/trial-records.ts';
 import { type Case, FAULTS, LABELS, type Mistake, offeredWorkloads, STORE } from './case.ts';
 import { wasFelt } from './oracle/truth.ts';
 import { EXIT, type Run } from './run-case.ts';
@@ -83,12 +84,15 @@ export const PROPERTIES = {
 
   'a fault that took effect was felt'(run) {
     const { attempt, truth, stored } = run;
-    const unfelt = passed(run) ? attempt.faults?.find((fault) => !wasFelt(truth, fault)) : undefined;
+    const cutShort = stored.flatMap(({ faults }) => pausesEndedByKill(faults));
+    const isUnfelt = (fault: string): boolean => !wasFelt(truth, fault) && !cutShort.some(({ kind }) => kind === fault);
+    const unfelt = passed(run) ? attempt.faults?.find(isUnfelt) : undefined;
     if (unfelt !== undefined) return `${unfelt} was asked for, and no node felt it`;
     // A trial that ends early may not restart or resume its nodes, which then cannot write down what they felt.
     const claimed = stored
       .flatMap(({ outcome, faults }) => (outcome === 'pass' ? faults : []))
       .filter(({ kind, bit }) => bit && FAULTS.some((fault) => fault === kind))
+      .filter((fault) => !cutShort.includes(fault))
       .find(({ kind, targets }) => !wasFelt(truth, kind, kind === 'partition' ? undefined : targets));
     return claimed === undefined ? null : `${claimed.kind} of ${claimed.targets.join(', ')} was not felt`;
   },
@@ -114,6 +118,19 @@ export const PROPERTIES = {
       : `it lacks "${STORE}"`;
   },
 } satisfies { readonly [name: string]: (run: Run) => string | null };
+
+/** A node writes down a pause when it resumes, which it never does if it is killed first. */
+function pausesEndedByKill(faults: readonly FaultRecord[]): FaultRecord[] {
+  const isKilledIn = ({ startedAt, endedAt }: FaultRecord, node: string): boolean =>
+    faults.some(
+      (other) =>
+        other.kind === 'kill' &&
+        other.targets.includes(node) &&
+        other.startedAt >= startedAt &&
+        other.startedAt <= (endedAt ?? Infinity),
+    );
+  return faults.filter((fault) => fault.kind === 'pause' && fault.targets.every((node) => isKilledIn(fault, node)));
+}
 
 function untestedIn({ attempt, truth }: Run): string[] {
   const { command, description, faults, invariant, nodes } = attempt;
