@@ -110,6 +110,11 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
     title: 'Clients that got no answer',
     meaning: 'A node must answer every request, even if it steps down as leader. Otherwise clients wait in vain.',
   },
+  'ignored message': {
+    title: 'Node that ignored a peer',
+    meaning:
+      'A node must reply to the requests of its peers, and stop when it is told of its removal. Otherwise reads, elections and snapshots wait for timeouts.',
+  },
   'higher term followed': {
     title: 'Node that ignored a newer term',
     meaning:
@@ -270,6 +275,11 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
     title: 'Committed entry that did not stay',
     meaning:
       'A committed entry must never change, and must have the same index on every node. Otherwise nodes apply different commands, and their answers differ.',
+  },
+  'time to catch up': {
+    title: 'New voter that had no time to catch up',
+    meaning:
+      'A leader must wait until new voters have nearly all of its log. Otherwise the cluster stalls until they do, or cannot grow.',
   },
   'stuck change': {
     title: 'Change of members or leader that never ends',

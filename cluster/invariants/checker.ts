@@ -36,9 +36,11 @@ import { logReasons } from './log-reasons.ts';
 import { memberReasons } from './member-reasons.ts';
 import { membershipFromLog } from './membership-from-log.ts';
 import { monotonicity } from './monotonicity.ts';
+import { newVoters } from './new-voters.ts';
 import { nextSteps } from './next-steps.ts';
 import { type InspectableReplica, Observed } from './observed.ts';
 import { oneVote } from './one-vote.ts';
+import { peerDuties } from './peer-duties.ts';
 import { readReasons } from './read-reasons.ts';
 import { snapshotEqualsReplay } from './snapshot-equals-replay.ts';
 import { snapshotPosition } from './snapshot-position.ts';
@@ -79,6 +81,8 @@ export const REASONS: readonly MakeInvariant[] = [
   nextSteps,
   stepDownReasons,
   limitsKept,
+  newVoters,
+  peerDuties,
 ];
 const ALL = [...STATES, ...REASONS, draining];
 /** What must hold even where stale reads are allowed. */

@@ -96,6 +96,11 @@ const QUEUES: readonly Omit<TransientState, 'invariant'>[] = [
       raft.waitingReads > 0 && raft.waitingReads === raft.leaderReads && isSettledLeader(view),
   },
   {
+    what: 'lets a read wait for an entry that it has applied',
+    timeouts: 0,
+    occurrence: ({ view, backlog }) => backlog.awaitedIndex <= view.applied,
+  },
+  {
     what: 'leaves messages or finished reads in its outbox',
     timeouts: 0,
     occurrence: ({ backlog }) => backlog.raft.outbox > 0,

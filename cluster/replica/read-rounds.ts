@@ -51,6 +51,11 @@ export class ReadRounds {
     return this.#pending;
   }
 
+  /** The lowest index that a confirmed read waits for; Infinity if none waits. */
+  get awaitedIndex(): number {
+    return Math.min(...this.#confirmed.map(({ index }) => index));
+  }
+
   add(to: Requester, command: KvCommand): void {
     this.#waiting.push({ to, command });
     this.#pending++;

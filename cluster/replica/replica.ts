@@ -63,6 +63,8 @@ export interface Backlog extends Pick<ReplicaView, 'pending'> {
   readonly sessions: number;
   /** The oldest read of a follower that waits for the next batch. */
   readonly unbatchedRead: object | undefined;
+  /** The lowest index that a confirmed read waits for. */
+  readonly awaitedIndex: number;
   /** Whether a write, a message or a committed entry waits for the disk. */
   readonly awaitsDisk: boolean;
 }
@@ -199,6 +201,7 @@ export class Replica {
       pending: this.#commands.pending + this.#reads.pending,
       sessions: this.#machine.sessionCount,
       unbatchedRead: this.#forwardedReads[0],
+      awaitedIndex: this.#reads.awaitedIndex,
       awaitsDisk: this.#wal.busy || this.#snapshots.busy || this.#held.length > 0 || this.#unapplied.length > 0,
     };
   }

@@ -149,7 +149,14 @@ export class Doctored implements InspectableReplica {
   }
 
   backlog(): Backlog {
-    return { raft: this.raftBacklog, pending: this.pending, sessions: 0, unbatchedRead: undefined, awaitsDisk: false };
+    return {
+      raft: this.raftBacklog,
+      pending: this.pending,
+      sessions: 0,
+      unbatchedRead: undefined,
+      awaitedIndex: Infinity,
+      awaitsDisk: false,
+    };
   }
 
   /** Puts entries and hard state on disk and waits until they are durable. */

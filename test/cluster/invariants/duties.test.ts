@@ -1,0 +1,62 @@
+/** Lapses that cost only time, which no history shows. */
+
+import { expect, it } from 'vitest';
+import { newVoters } from '../../../cluster/invariants/new-voters.ts';
+import { peerDuties } from '../../../cluster/invariants/peer-duties.ts';
+import { DEFAULT_TIMING } from '../../../cluster/replica/options.ts';
+import { command, doctoredWorld, frame, MEMBERS } from './doctored.ts';
+
+const TIMEOUT_NS = DEFAULT_TIMING.tickNs * DEFAULT_TIMING.electionTicks;
+
+it.each(['pre-vote', 'read', 'snapshot'])('a %s needs a reply', (type) => {
+  const { a, b, c, later, broken } = doctoredWorld([peerDuties]);
+  b.handle = (from) => b.host.send(from, frame(`${type}-reply`, 1));
+  a.host.send(b.id, frame(type, 1));
+  later();
+  expect(broken()).toEqual([]);
+  a.host.send(c.id, frame(type, 1));
+  later();
+  expect(broken()[0]).toBe('ignored message');
+});
+
+it.each([
+  [1, undefined],
+  [3, 'ignored message'],
+])('a node with two entries that survives its removal in entry %i breaks %s', (index, invariant) => {
+  const { a, b, later, broken } = doctoredWorld([peerDuties]);
+  b.entries = [command(1, 1), command(2, 1)];
+  a.host.send(b.id, frame('removed', 1, { index, indexTerm: 1 }));
+  later();
+  expect(broken()[0]).toBe(invariant);
+});
+
+function waitingForLearner() {
+  const doctored = doctoredWorld([newVoters]);
+  const membership = { voters: ['n1', 'n2'], outgoing: null, learners: ['n3'] };
+  Object.assign(doctored.a, { role: 'leader', membership, membershipIndex: 1 });
+  Object.assign(doctored.a.raftBacklog, { catchUp: { voters: MEMBERS.voters, learners: [], ticks: 0 } });
+  doctored.later();
+  return doctored;
+}
+
+it.each([
+  [0, ['time to catch up']],
+  [1, []],
+])('promoting a learner that has %i of 1 entries breaks %j', (match, expected) => {
+  const { a, later, broken } = waitingForLearner();
+  a.progress.set('n3', { match, next: 2 });
+  Object.assign(a, { membership: MEMBERS, membershipIndex: 2 });
+  later();
+  expect(broken()).toEqual(expected);
+});
+
+it.each([
+  [20, ['time to catch up']],
+  [30, []],
+])('giving up on a learner after %i election timeouts breaks %j', (timeouts, expected) => {
+  const { a, world, later, broken } = waitingForLearner();
+  world.run(world.now + timeouts * TIMEOUT_NS);
+  Object.assign(a.raftBacklog, { catchUp: null });
+  later();
+  expect(broken()).toEqual(expected);
+});
