@@ -7,11 +7,6 @@
 
 import type { Host } from './host.ts';
 
-/** A batch of this size shows that many clients are active. Fewer would only lose time by lingering. */
-const LARGE_BATCH = 8;
-/** Time for the clients that were just answered to send their next requests. */
-const LINGER_NS = 1_000_000;
-
 export interface LeaderLoad {
   /** Commands that wait for the next batch. */
   readonly queued: number;
@@ -27,8 +22,6 @@ export class BatchTimer {
   /** Timers can't be cancelled, so those of earlier batches are ignored. */
   #batch = 0;
   #shortestWaitNs = Number.POSITIVE_INFINITY;
-  #size = 0;
-  #previousSize = 0;
 
   constructor(host: Pick<Host, 'after'>, waitMaxNs: number, begin: () => void) {
     this.#host = host;
@@ -38,7 +31,6 @@ export class BatchTimer {
 
   /** Call after each event while work waits. `load` is null unless this node leads. */
   arm(load: LeaderLoad | null): void {
-    this.#size = load?.queued ?? 0;
     const waitNs = load === null ? 0 : this.#waitNs(load);
     if (waitNs >= this.#shortestWaitNs) return;
     this.#shortestWaitNs = waitNs;
@@ -48,14 +40,12 @@ export class BatchTimer {
       if (batch !== this.#batch) return;
       this.#batch++;
       this.#shortestWaitNs = Number.POSITIVE_INFINITY;
-      this.#previousSize = this.#size;
       this.#begin();
     });
   }
 
   #waitNs({ queued, inFlight, isSyncing }: LeaderLoad): number {
     // Batches are pipelined, but a small one behind a large one first gets time to grow.
-    if (isSyncing || queued < inFlight) return this.#waitMaxNs;
-    return Math.max(queued, this.#previousSize) >= LARGE_BATCH ? Math.min(LINGER_NS, this.#waitMaxNs) : 0;
+    return isSyncing || queued < inFlight ? this.#waitMaxNs : 0;
   }
 }
