@@ -56,7 +56,7 @@ export function limitsKept(shared: Shared, _history: CommittedHistory, core: Cor
           core.nodes.map(({ id }) => id),
         );
       default:
-        return true;
+        return ['not-leader', 'lost-leadership', 'busy', 'unavailable'].includes(error);
     }
   };
 

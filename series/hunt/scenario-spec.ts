@@ -5,7 +5,7 @@ import { possibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodeNames, parseSpec } from '../../trial/spec/spec.ts';
 import type { Hunted } from './hunted.ts';
-import { drawBatching, drawLearners, drawScenario } from './scenarios/draw-scenario.ts';
+import { drawBatching, drawLearners, drawScenario, drawsStrayRequests } from './scenarios/draw-scenario.ts';
 import { effective, forUserNode } from './scenarios/fitting.ts';
 import { scheduleOf } from './scenarios/schedule.ts';
 import { drawLimits, drawPadding } from './scenarios/sizes.ts';
@@ -69,6 +69,7 @@ export function scenarioSpec(seed: number, options: ScenarioOptions): CompleteSp
       replica: { ...replica, limits: drawLimits(drawn, padding) },
       ...(padding && { padding }),
       ...(learners && { learners }),
+      ...(isBuiltIn && drawsStrayRequests(seed) && { strayRequests: true }),
       network,
       disk,
       process,

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { AID_OF, BUGS, findBug, rulesFor } from '../../cluster/bugs/catalogue.ts';
-import { Client, type CommandOutcome } from '../../cluster/client.ts';
+import { Client, type ClientOptions, type CommandOutcome } from '../../cluster/client.ts';
 import { InvariantChecker, WITHOUT_READS } from '../../cluster/invariants/checker.ts';
 import { createReplica } from '../../cluster/node.ts';
 import { RAFT_MARKS } from '../../cluster/raft/marks.ts';
@@ -23,6 +23,7 @@ import type { Answer, Canary, ClientIdentity, Connection, RunningSystem, TrialSy
 import { operate, RAFT_OPERATIONS } from './operations.ts';
 import { padded } from './padding.ts';
 import type { Padding, RaftSettings } from './settings.ts';
+import { withStrays } from './stray-requests.ts';
 
 type Tuning = NonNullable<RaftSettings['simulation']>['replica'];
 
@@ -106,6 +107,7 @@ export class RaftCluster implements RunningSystem {
   readonly #keepsLeader: boolean;
   readonly #jitter;
   readonly #padding: Padding | undefined;
+  readonly #sendsStrays: boolean;
   #requestId = 0;
   /** Each client's latest request ID. */
   readonly #lastRequests: number[] = [];
@@ -123,6 +125,7 @@ export class RaftCluster implements RunningSystem {
     this.#keepsLeader = keepsLeader;
     this.#jitter = draws(seed, 'client.jitter');
     this.#padding = simulation?.padding;
+    this.#sendsStrays = simulation?.strayRequests ?? false;
     const learners = world.nodes.filter((node) => simulation?.learners?.includes(node));
     this.operator = {
       abilities: ORDER_ABILITIES,
@@ -144,9 +147,16 @@ export class RaftCluster implements RunningSystem {
     return client < 0 ? null : client;
   }
 
+  #worldOfClient(): ClientOptions['world'] {
+    const { world } = this;
+    if (!this.#sendsStrays) return world;
+    const request = withStrays(world, draws(this.#seed, 'client.strays'), () => ++this.#requestId);
+    return { nodes: world.nodes, clock: world.clock, request };
+  }
+
   connect({ client, process, home, route }: ClientIdentity): Connection {
     const session = new Client({
-      world: this.world,
+      world: this.#worldOfClient(),
       route,
       home,
       keepsLeader: this.#keepsLeader,

@@ -33,6 +33,7 @@ const simulationSchema = z.strictObject({
   padding: paddingSchema.optional(),
   /** A membership change makes these nodes learners, unless it makes them voters. */
   learners: z.array(z.string()).optional(),
+  strayRequests: z.boolean().optional(),
   network: networkSchema,
   disk: diskSchema,
   process: processSchema,

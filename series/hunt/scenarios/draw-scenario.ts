@@ -64,6 +64,8 @@ export function drawLearners(seed: number, nodes: readonly string[]): string[] |
   return chance(draw(0), 250_000) ? nodes.filter((_, at) => chance(draw(1, at), 750_000)) : undefined;
 }
 
+export const drawsStrayRequests = (seed: number): boolean => chance(draws(seed, 'swarm.strays')(0), 100_000);
+
 /** Real processes run with both. Without them, batches are smaller and followers serve more reads. */
 export function drawBatching(seed: number): { readonly batching?: true; readonly clientsKeepLeader?: true } {
   const draw = draws(seed, 'swarm.batching');
