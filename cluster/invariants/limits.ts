@@ -46,10 +46,10 @@ export function limitsKept(shared: Shared, _history: CommittedHistory, core: Cor
         // A session is closed only to make room for another, so the table stays full.
         return (replica?.backlog().sessions ?? 0) >= limits.sessionsMax;
       case 'bad-request':
-        if (asksOneOf(AT_BOUNDS, request)) return false;
         // Only a command that its session has already passed is refused with an unknown outcome.
         if (request.kind === 'command' && !definite)
           return replica?.inspect().machine.hasApplied(request.session, request.sequence) ?? true;
+        if (asksOneOf(AT_BOUNDS, request)) return false;
         return !isValidOrder(
           request,
           view,

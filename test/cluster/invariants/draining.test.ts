@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { draining } from '../../../cluster/invariants/draining.ts';
+import { AT_BOUNDS } from '../../../cluster/invariants/fixed-bounds.ts';
 import { limitsKept } from '../../../cluster/invariants/limits.ts';
 import { DEFAULT_LIMITS, DEFAULT_TIMING } from '../../../cluster/replica/options.ts';
 import { SECOND } from '../../world/simulator/stand-in.ts';
@@ -53,4 +54,17 @@ it.each(['overloaded', 'too-large', 'bad-session'] as const)('an idle node may n
   world.request('n1', READ, SECOND, () => {});
   later();
   expect(broken()).toEqual(['justified error']);
+});
+
+it.each([
+  ['may be refused as a late copy', false, []],
+  ['may not be refused as invalid', true, ['justified error']],
+])('a command at its bounds %s', (_, definite, expected) => {
+  const { a, world, later, broken } = doctoredWorld([limitsKept]);
+  a.onRequest = (connection, { id }) =>
+    a.host.respond(connection, { id, ok: false, error: 'bad-request', definite, message: '', leader: null });
+  for (const command of AT_BOUNDS.slice(0, 1))
+    world.request('n1', { kind: 'command', id: 1, session: 1, sequence: 1, command }, SECOND, () => {});
+  later();
+  expect(broken()).toEqual(expected);
 });
