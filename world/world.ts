@@ -227,7 +227,7 @@ export interface Witness {
   effectOf(hook: Hook, nodes: readonly NodeId[], since: number, done: Done<Effect>): void;
   /** The nodes that have served a client since the last fault began or ended. */
   serving(): readonly NodeId[];
-  /** A hook that has silenced nodes, none of which was seen to come back; null if there is none. Ask after healing. */
+  /** A hook that may have silenced nodes, none of which was seen to come back, or null. Ask after healing. */
   neverUndone(done: (hook: Hook | null) => void): void;
 }
 

@@ -2,13 +2,16 @@
 
 import type { Hook, NodeId } from '../world.ts';
 import type { Sign } from './sign.ts';
-import type { Watch } from './watch.ts';
+import { LATE_MS, type Watch } from './watch.ts';
 
 export class Comebacks {
   readonly #awaited = new Map<Watch, readonly Sign[]>();
   readonly #seen = new Set<Hook>();
 
-  /** Notes that a fault is about to be undone. Any of the signs will show that it was. */
+  /**
+   * Notes that a fault is about to be undone. If it was proved, any of the signs will show that its hook heals. An
+   * unproved fault may have acted all the same, so it stays in doubt until all of the signs are there.
+   */
   expect(watch: Watch, signs: readonly Sign[]): void {
     this.#awaited.set(watch, signs);
   }
@@ -32,8 +35,13 @@ export class Comebacks {
   }
 
   #look(): void {
-    for (const [{ subject, closedAt }, signs] of this.#awaited)
-      if (signs.some(({ workedAt }) => workedAt >= closedAt)) this.#seen.add(subject.hook);
+    for (const [watch, signs] of this.#awaited) {
+      const { subject, proof, returnedAt, closedAt } = watch;
+      if (proof === null) {
+        const overAt = Math.max(closedAt, returnedAt + LATE_MS);
+        if (signs.every(({ workedAt }) => workedAt >= overAt)) this.#awaited.delete(watch);
+      } else if (signs.some(({ workedAt }) => workedAt >= closedAt)) this.#seen.add(subject.hook);
+    }
     for (const watch of this.#awaited.keys()) if (this.#seen.has(watch.subject.hook)) this.#awaited.delete(watch);
   }
 }

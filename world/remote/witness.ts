@@ -124,12 +124,20 @@ export class HookWitness implements Witness {
 
   close(watch: Watch): void {
     watch.close(this.#signs.now());
-    if (watch.proof === null) return;
-    const { sign } = watch.proof;
+    this.#comebacks.expect(watch, this.#signsOfComeback(watch));
+  }
+
+  #signsOfComeback({ proof, subject }: Watch): Sign[] {
+    // A leader that was replaced does not lead again.
+    if (proof === null)
+      return subject.signs.filter(
+        (sign) => sign.successes > 0 && !(sign instanceof ProbedSign && sign.probe.isOfLeader),
+      );
+    const { sign } = proof;
     // A store may serve although a link is still cut.
     const isOfLink = sign instanceof ProbedSign && sign.probe.to !== undefined;
     const { operations, writes } = this.#signs.ofClients(sign.node);
-    this.#comebacks.expect(watch, isOfLink ? [sign] : [sign, watch.subject.hook === 'cut' ? writes : operations]);
+    return isOfLink ? [sign] : [sign, subject.hook === 'cut' ? writes : operations];
   }
 
   /** Also ends all waits, so that no heal is left undone. */

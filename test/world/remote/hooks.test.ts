@@ -123,6 +123,21 @@ it.each([
   expect((await trialOf({ ...flawed.system, reaches: flawed.reaches }, fields)).outcome).toBe('violation');
 });
 
+it('hooks that never heal get no store accused, also if faults hide each other or act late', () =>
+  fc.assert(
+    fc.asyncProperty(stores, fc.shuffledSubarray([...KINDS], { minLength: 2 }), async (quirks, faults) => {
+      const { system } = store(quirks);
+      const cut: System['cut'] = (links) => links.length > 0 && system.cut?.(links);
+      const definitions = withSystem(BUILT_IN, 'memory', system, '.');
+      const planned = parseSpec({ system: 'memory', definitions, seed: 1, faults }).schedule;
+      const schedule = faults.map((kind) => ({ ...planned.find((one) => one.kind === kind), at: 1e9 }));
+      const fields = { faults, schedule, startMs: 2000, recoveryMs: 2000 };
+      const { outcome } = await trialOf({ ...system, resume() {}, restart() {}, cut }, fields);
+      expect(outcome).not.toBe('violation');
+    }),
+    RUNS,
+  ));
+
 it('a chase counts only if a hook works', async () => {
   const idle = { ...store().system, ...EMPTY.kill, ...EMPTY.pause, ...EMPTY.partition };
   expect((await trialOf(idle, { faults: ['chase'] })).proved).toEqual([]);
