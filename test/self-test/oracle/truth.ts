@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Workload } from '../case.ts';
-import { type Answer, entriesIn, JOURNAL, NOTES, type Note } from '../store/journal.ts';
+import { type Answer, entriesIn, JOURNAL, NOTES, type Note, TRIAL_ZERO } from '../store/journal.ts';
 import { type Proofs, proofsIn, workloadIn } from './proofs.ts';
 
 export interface TrialTruth extends Proofs {
@@ -27,7 +27,7 @@ export function readTruth(folder: string): Truth {
     .map((name) => {
       const answers = entriesIn<Answer>(textOf(name));
       return {
-        number: Number(name),
+        number: Number(name) - TRIAL_ZERO,
         workload: workloadIn(answers),
         answers: answers.length,
         operations: new Set(answers.map(({ f }) => f)),

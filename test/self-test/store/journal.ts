@@ -10,6 +10,8 @@ const fs: typeof import('node:fs') = createRequire(import.meta.url)('node:fs');
 export const JOURNAL = 'journal';
 export const NOTES = 'notes';
 const COUNTER = 'counter';
+/** Gives the numbers of all trials one width. A longer one takes more memory, which changes a simulated program's timing. */
+export const TRIAL_ZERO = 100_000;
 
 export interface Request extends Invocation {
   /** The connection that sent it. A `defineNode` node is not told. */
@@ -42,10 +44,10 @@ export function note(text: Note): void {
   noted.add(text);
 }
 
-/** Numbers the trials from 1, across all processes. The work is the same each time, so that a simulation repeats. */
+/** Numbers the trials across all processes. The work is the same each time, so that a simulation repeats. */
 export function claimTrialNumber(): number {
   fs.appendFileSync(fileOf(COUNTER), '.');
-  for (let number = fs.statSync(fileOf(COUNTER)).size; ; number++) {
+  for (let number = TRIAL_ZERO + fs.statSync(fileOf(COUNTER)).size; ; number++) {
     try {
       fs.writeFileSync(fileOf(number), '', { flag: 'wx' });
       return number;

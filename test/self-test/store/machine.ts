@@ -13,8 +13,7 @@ export type Content =
 
 export type LogEntry =
   | { readonly started: true }
-  /** Of fixed width, because the size of a write is part of a simulation's trace. */
-  | { readonly trial: string }
+  | { readonly trial: number }
   /** `times` is how often the store really applied the change. */
   | { readonly id: string; readonly change: Request; readonly times: number };
 

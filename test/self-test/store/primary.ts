@@ -3,7 +3,7 @@
 import type { Json } from '../../../history/operation.ts';
 import type { Flaw } from '../case.ts';
 import { apply, GARBAGE, showsData, withInvented, workloadOf } from './data-types.ts';
-import { claimTrialNumber, note, type Request, recordAnswer } from './journal.ts';
+import { claimTrialNumber, note, type Request, recordAnswer, TRIAL_ZERO } from './journal.ts';
 import type { Log, Reply } from './machine.ts';
 import { thisCase } from './this-case.ts';
 
@@ -28,7 +28,7 @@ export class Primary {
   constructor(log: Log) {
     this.#log = log;
     for (const entry of log.recovered) {
-      if ('trial' in entry) this.#trial = Number(entry.trial);
+      if ('trial' in entry) this.#trial = entry.trial;
       if (!('change' in entry)) continue;
       this.#executed.add(entry.id);
       this.#change(entry.change, entry.times);
@@ -66,7 +66,7 @@ export class Primary {
   #trialNumber(): number {
     if (this.#trial === undefined) {
       this.#trial = claimTrialNumber();
-      this.#log.append({ trial: String(this.#trial).padStart(6, '0') });
+      this.#log.append({ trial: this.#trial });
     }
     return this.#trial;
   }
@@ -104,7 +104,8 @@ export class Primary {
   /** Whether the store has this flaw now. The caller acts on it, so it goes into the journal. */
   #misbehaves(flaw: Flaw): boolean {
     const { flaws, flawedTrial } = thisCase;
-    const has = flaws.includes(flaw) && (flawedTrial ?? this.#trial) === this.#trial && !this.#isSpared;
+    const isFlawedTrial = flawedTrial === null || this.#trial === TRIAL_ZERO + flawedTrial;
+    const has = flaws.includes(flaw) && isFlawedTrial && !this.#isSpared;
     if (has) note('misbehaved');
     return has;
   }
