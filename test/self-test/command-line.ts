@@ -35,8 +35,9 @@ export const fileOf = ({ description }: Case): string => `./${STORE}.${descripti
 export const workloadNameOf = ({ description, workload }: Case): string =>
   (description === 'maelstrom' ? MAELSTROM_NAMES[workload] : undefined) ?? workload;
 
-/** A simulated store answers so quickly that a short trial needs a higher rate for its operations to overlap. */
-const rateOf = ({ world, patience }: Attempt): number => LOAD.ratePerSecond * (world === 'simulator' ? patience : 1);
+/** A quick store needs a higher rate for its operations to overlap. Processes get it late, as it may overload them. */
+const rateOf = ({ world, patience }: Attempt): number =>
+  LOAD.ratePerSecond * (world === 'simulator' ? patience : Math.max(1, patience - 2));
 
 const timeMsOf = ({ faults, patience }: Attempt): number => (faults?.length === 0 ? 500 : 2000) * patience;
 
