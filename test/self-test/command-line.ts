@@ -35,7 +35,7 @@ export const fileOf = ({ description }: Case): string => `./${STORE}.${descripti
 export const workloadNameOf = ({ description, workload }: Case): string =>
   (description === 'maelstrom' ? MAELSTROM_NAMES[workload] : undefined) ?? workload;
 
-/** A quick store needs a higher rate for its operations to overlap. Processes get it late, as it may overload them. */
+/** Retries raise the rate so that operations overlap. On processes only the last two do, to avoid overload. */
 const rateOf = ({ world, patience }: Attempt): number =>
   LOAD.ratePerSecond * (world === 'simulator' ? patience : Math.max(1, patience - 2));
 

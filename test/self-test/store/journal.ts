@@ -10,7 +10,7 @@ const fs: typeof import('node:fs') = createRequire(import.meta.url)('node:fs');
 export const JOURNAL = 'journal';
 export const NOTES = 'notes';
 const COUNTER = 'counter';
-/** Gives the numbers of all trials one width. A longer one takes more memory, which changes a simulated program's timing. */
+/** Keeps trial numbers at six digits, because one more digit can change a simulated program's timing. */
 export const TRIAL_ZERO = 100_000;
 
 export interface Request extends Invocation {
