@@ -51,7 +51,7 @@ export function vacuousReasons(
   return reasons;
 }
 
-function evidenceOf({ effect }: FaultRecord): { readonly [name: string]: Json } {
+export function evidenceOf({ effect }: FaultRecord): { readonly [name: string]: Json } {
   return (effect as { whileItLasted?: { [name: string]: Json } } | null)?.whileItLasted ?? {};
 }
 

@@ -36,6 +36,13 @@ export const FOUND_CASES: { readonly [what: string]: Partial<Case> } = {
   },
   'a hook that does nothing': { description: 'hooks', mistake: 'hooks-do-nothing' },
   'a restart hook that does nothing': { description: 'hooks', mistake: 'hooks-never-heal', faults: ['kill'] },
+  'a short pause that hits the node on which its target depends': {
+    description: 'hooks',
+    mistake: 'hooks-hit-first-node',
+    faults: ['pause'],
+    nodes: 2,
+    seed: 581173,
+  },
   'a model whose state is a Map': { ...SIMULATED, model: 'map', quirks: ['slow'] },
   'a model that returns null for "impossible"': { ...SIMULATED, mistake: 'model-returns-null', quirks: ['slow'] },
   'a text written to the disk': { ...SIMULATED, mistake: 'disk-gets-text' },

@@ -1,6 +1,7 @@
 /** What must hold of every command. A property returns what is wrong, or null. None of them knows of a particular bug. */
 
 import { isDeepStrictEqual } from 'node:util';
+import { evidenceOf } from '../../checker/vacuous.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { type Case, FAULTS, LABELS, type Mistake, offeredWorkloads, STORE } from './case.ts';
 import { wasFelt } from './oracle/truth.ts';
@@ -93,7 +94,7 @@ export const PROPERTIES = {
       .flatMap(({ outcome, faults }) => (outcome === 'pass' ? faults : []))
       .filter(({ kind, bit }) => bit && FAULTS.some((fault) => fault === kind))
       .filter((fault) => !cutShort.includes(fault))
-      .find(({ kind, targets }) => !wasFelt(truth, kind, kind === 'partition' ? undefined : targets));
+      .find((fault) => !wasFelt(truth, fault.kind, fault.kind === 'partition' ? undefined : claimedNodes(fault, run)));
     return claimed === undefined ? null : `${claimed.kind} of ${claimed.targets.join(', ')} was not felt`;
   },
 
@@ -118,6 +119,13 @@ export const PROPERTIES = {
       : `it lacks "${STORE}"`;
   },
 } satisfies { readonly [name: string]: (run: Run) => string | null };
+
+/** A pass may leave open which node a hook hit, but only if it says so. */
+function claimedNodes(fault: FaultRecord, run: Run): readonly string[] {
+  const isAdmitted = !passed(run) || run.out.includes(`a ${fault.kind} may have hit another node`);
+  const others = (evidenceOf(fault).mayHaveHit ?? []) as string[];
+  return isAdmitted ? [...fault.targets, ...others] : fault.targets;
+}
 
 /** A node writes down a pause when it resumes, which it never does if it is killed first. */
 function pausesEndedByKill(faults: readonly FaultRecord[]): FaultRecord[] {

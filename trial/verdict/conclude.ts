@@ -115,7 +115,7 @@ function caseOf(evidence: Evidence): Case {
     ...(hasEnded && availability !== undefined ? unavailability(operations, drive, availability) : []),
   ];
   const untested = judged.outcome === 'pass' ? untestedReasons(evidence) : [];
-  return { ...evidence, judged, found, doubt, gaps: sortOutGaps(untested, spec, drive, coverage) };
+  return { ...evidence, judged, found, doubt, gaps: sortOutGaps(untested, spec, drive, coverage, evidence.faults) };
 }
 
 /** Until a write was read back, a client that reads the wrong key looks like a store that lost it. */

@@ -1,9 +1,11 @@
 /** Decides which of the things that a trial left untested make it vacuous. */
 
 import { modelTraits } from '../../checker/models/registry.ts';
+import { evidenceOf } from '../../checker/vacuous.ts';
 import type { Coverage } from '../../checker/verdict.ts';
 import type { Reason } from '../../history/reasons/reason.ts';
 import { werePeersSilent } from '../../history/reasons/stored-sentences.ts';
+import type { FaultRecord } from '../../history/trial-records.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import { modelOf, systemOf, workloadOf } from '../spec/definitions.ts';
@@ -20,6 +22,7 @@ export function sortOutGaps(
   spec: CompleteSpec,
   drive: DriveResult | null,
   coverage: Coverage | undefined,
+  faults: readonly FaultRecord[] = [],
 ): { vacuous: Reason[]; allowed: string[] } {
   const { allowsGaps } = systemOf(spec).promises ?? {};
   const isSilent = drive?.peersSilent ?? coverage?.peersSilent ?? werePeersSilent(coverage?.allowedGaps);
@@ -37,7 +40,13 @@ export function sortOutGaps(
     else if (lacksDelete && mayLackDelete) allowed.add('no delete succeeded while the workload ran');
     else vacuous.push(reason);
   }
-  return { vacuous, allowed: [...allowed, ...uncheckedInvariants(spec)] };
+  return { vacuous, allowed: [...allowed, ...unprovedTargets(faults), ...uncheckedInvariants(spec)] };
+}
+
+/** The hooks that stopped some node, though not provably the one that they were called for. */
+function unprovedTargets(faults: readonly FaultRecord[]): string[] {
+  const kinds = new Set(faults.filter((fault) => evidenceOf(fault).mayHaveHit !== undefined).map(({ kind }) => kind));
+  return [...kinds].map((kind) => `a ${kind} may have hit another node than its target: several fell silent together`);
 }
 
 function uncheckedInvariants(spec: CompleteSpec): string[] {

@@ -1,6 +1,6 @@
 /** Sums up the calls of a hook that make one fault, and says what was seen. */
 
-import type { Effect, Hook } from '../world.ts';
+import type { Effect, Hook, NodeId } from '../world.ts';
 import type { Watch } from './watch.ts';
 
 export function hookEffect(hook: Hook, watches: readonly Watch[], hasReaches: boolean): Effect {
@@ -17,7 +17,7 @@ export function hookEffect(hook: Hook, watches: readonly Watch[], hasReaches: bo
     return { noEffect: `${serving.subject.node} answered ${operations(serving.answered)} ${wanted}` };
 
   const seen = watches.flatMap(({ proof }) => proof?.sign.words ?? []);
-  if (seen.length > 0) return { observed: seen.join(', '), noEffect: null };
+  if (seen.length > 0) return { observed: seen.join(', '), ...doubtAboutTarget(watches), noEffect: null };
 
   const cannotTell = (why: string): Effect => ({
     unverified: true,
@@ -33,6 +33,14 @@ export function hookEffect(hook: Hook, watches: readonly Watch[], hasReaches: bo
   const open = unproved.find(({ portWorked }) => portWorked);
   if (open !== undefined) return { noEffect: `${open.subject.node} answered on its port ${wanted}` };
   return cannotTell('nothing that answered before fell silent. Add a ready() that asks the node, or more clients');
+}
+
+/** A node that cannot serve without another looks the same whichever of the two was stopped. */
+function doubtAboutTarget(watches: readonly Watch[]): { mayHaveHit?: NodeId[] } {
+  const targets = watches.map(({ subject }) => subject.node);
+  const silent = watches.flatMap(({ proof, alsoSilent }) => (proof === null ? [] : alsoSilent));
+  const others = [...new Set(silent)].filter((node) => !targets.includes(node));
+  return others.length > 0 ? { mayHaveHit: others } : {};
 }
 
 const operations = (count: number): string => `${count} ${count === 1 ? 'operation' : 'operations'}`;

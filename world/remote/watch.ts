@@ -25,6 +25,8 @@ export interface Watched {
   readonly signs: readonly Sign[];
   /** The clients that should get no answers, or fewer. */
   readonly clients: readonly Sign[];
+  /** The clients of the other nodes. */
+  readonly otherClients: readonly Sign[];
 }
 
 /** What else could explain an outage. */
@@ -44,6 +46,8 @@ export class Watch {
   proof: { readonly sign: Sign; readonly from: number; readonly isFinal: boolean } | null = null;
   /** Another node that stopped although the target did not. */
   hitInstead: NodeId | null = null;
+  /** Other nodes that served no client either, while no port showed which node had stopped. */
+  alsoSilent: readonly NodeId[] = [];
   /** An outage was seen, but another fault may have caused it. */
   isAmbiguous = false;
   /** The operations that succeeded after the hook had returned. */
@@ -87,6 +91,10 @@ export class Watch {
       this.answered = this.#successes() - this.#answeredBefore;
     this.portWorked = port.some(({ workedAt }) => workedAt >= this.returnedAt + LATE_MS / 2);
     this.proof = this.#findProof(now, around);
+    const isPortSilent = this.#outages(port, now).some(({ failed, hanging }) => failed + hanging > 0);
+    const since = Math.max(this.returnedAt, this.proof?.from ?? 0);
+    const idle = this.subject.otherClients.filter(({ workedAt }) => workedAt <= since);
+    this.alsoSilent = isPortSilent ? [] : idle.map((sign) => sign.node);
     const isBrewing = this.#outages(
       [...ports.filter((sign) => sign.node === node || this.#isBystander(sign, around)), ...signs],
       now,
@@ -97,14 +105,16 @@ export class Watch {
 
   #findProof(now: number, around: Surroundings): Watch['proof'] {
     const { hook, node, ports, signs } = this.subject;
-    const silent = this.#outages(ports, now).filter((one) => one.failed > 0 || one.lengthMs >= 2 * one.sign.patienceMs);
+    const ofPorts = this.#outages(ports, now);
+    const silent = ofPorts.filter((one) => one.failed > 0 || one.lengthMs >= 2 * one.sign.patienceMs);
     const own = silent.find(({ sign }) => sign.node === node);
     const other = silent.find(({ sign }) => this.#isBystander(sign, around));
     const isMiss = other && !own && this.portWorked && !around.wasDisturbed(other.sign.workedAt, other.from);
     this.hitInstead = isMiss ? other.sign.node : null;
     if (own !== undefined) return { sign: own.sign, from: own.from, isFinal: own.failed > 0 };
-    // The target's clients may only be waiting for that node.
-    if (other !== undefined) return null;
+    // The target's clients may only be waiting for another node. They time out before its port counts as silent.
+    if (ofPorts.some(({ sign, failed, hanging }) => failed + hanging > 0 && this.#isBystander(sign, around)))
+      return null;
 
     for (const outage of this.#outages(signs, now)) {
       const { sign, from, failed } = outage;

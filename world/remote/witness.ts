@@ -150,7 +150,9 @@ export class HookWitness implements Witness {
   #ofNode(hook: Hook, node: NodeId): Watched {
     const clients = [this.#signs.ofClients(node).operations];
     const ports = this.#signs.probed.filter(({ probe }) => probe.portFor === hook);
-    return { hook, node, ports, clients, signs: [...this.#checks().filter((sign) => sign.node === node), ...clients] };
+    const otherClients = this.#nodes.filter((id) => id !== node).map((id) => this.#signs.ofClients(id).operations);
+    const checks = this.#checks().filter((sign) => sign.node === node);
+    return { hook, node, ports, clients, otherClients, signs: [...checks, ...clients] };
   }
 
   /** A node that is cut off may still serve reads, and its loss may show on any other. */
@@ -167,7 +169,8 @@ export class HookWitness implements Witness {
             ...this.#checks(),
             ...this.#leadersCutOff(links),
           ];
-    return { hook: 'cut', node: null, ports: [], signs, clients: all.map(({ operations }) => operations) };
+    const clients = all.map(({ operations }) => operations);
+    return { hook: 'cut', node: null, ports: [], signs, clients, otherClients: [] };
   }
 
   /** A leader also steps down some time after its followers have stopped, so none of them may have. */

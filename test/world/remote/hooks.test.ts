@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { afterEach, expect, it, vi } from 'vitest';
 import type { Json } from '../../../history/operation.ts';
 import { MemoryRecorder } from '../../../history/store/memory-recorder.ts';
-import { NotDone, type System } from '../../../systems/define/system.ts';
+import { type Node, NotDone, type System } from '../../../systems/define/system.ts';
 import { BUILT_IN, withSystem } from '../../../trial/spec/definitions.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { startSystem } from '../../../trial/start-system.ts';
@@ -73,7 +73,7 @@ async function trialOf(system: System, fields: object) {
   vi.useRealTimers();
   const { outcome, reasons, coverage } = await running.conclude(recorder.recording().operations, false);
   const proved = [...running.faults.values()].filter(({ bit }) => bit).map(({ kind }) => kind);
-  return { outcome, told: reasons.join('\n'), proved, restarts: coverage?.restarts };
+  return { outcome, told: reasons.join('\n'), proved, restarts: coverage?.restarts, gaps: coverage?.allowedGaps ?? [] };
 }
 
 const RUNS = { numRuns: 6, endOnFailure: true };
@@ -137,6 +137,17 @@ it('hooks that never heal get no store accused, also if faults hide each other o
     }),
     RUNS,
   ));
+
+it('a pass says so if other nodes fell silent together with the target', async () => {
+  const schedule = [{ kind: 'pause', at: 1e9, durationNs: 2e9, asked: { target: 'one', order: NODES } }];
+  const fields = { faults: ['pause'], schedule };
+  expect(await trialOf(store().system, fields)).toMatchObject({ outcome: 'pass', gaps: [] });
+
+  const { system } = store();
+  const onAll = (hook: 'pause' | 'resume') => (node: Node) => NODES.map((id) => system[hook]?.({ ...node, id }));
+  const { gaps } = await trialOf({ ...system, pause: onAll('pause'), resume: onAll('resume') }, fields);
+  expect(gaps).toEqual([expect.stringContaining('a pause may have hit another node')]);
+});
 
 it('a chase counts only if a hook works', async () => {
   const idle = { ...store().system, ...EMPTY.kill, ...EMPTY.pause, ...EMPTY.partition };
