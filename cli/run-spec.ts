@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { openStore } from '../history/store/store.ts';
 import { messageOf } from '../runtime/user-answers.ts';
+import { rerunSpec } from '../series/repeat/rerun-spec.ts';
 import { InputError } from '../trial/input-error.ts';
 import { isSameName } from '../trial/project/names.ts';
 import type { Network } from '../trial/project/network.ts';
@@ -76,6 +77,8 @@ async function recordedBase(reference: string, flags: SpecFlags): Promise<Base> 
     const fields: Fields = { ...(trial.spec as Fields), definitions: trial.definitions };
     if (!isSameName('system', trial.system ?? '', recorded.system ?? ''))
       return { fields: withKnownOptions(fields, flags), network: flags.network, isOtherSystem: true };
+    const { world = trial.world } = givenFields(flags);
+    if (fields.schedule && world === trial.world) fields.schedule = rerunSpec(store, trial).schedule;
     return { fields, network: flags.network ?? (trial.provenance.network === 'namespaces' ? 'namespaces' : undefined) };
   } finally {
     store.close();

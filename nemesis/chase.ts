@@ -50,6 +50,7 @@ export const chase: Fault = {
   summary: 'the current leader is cut off, killed or paused at a critical moment; the previous leader recovers',
   needs: ['links', 'kill', 'pause'],
   asked: schema,
+  followsCluster: true,
   draw: (draw: Draw, which, nodes) => ({
     order: shuffled(draw, which, nodes),
     lookNs: pick(draw(which, 100, 0), [MS / 5, MS / 5, MS]),

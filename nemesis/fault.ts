@@ -69,6 +69,8 @@ export interface Fault {
   draw(draw: Draw, which: number, nodes: readonly NodeId[]): Json;
   /** Changes drawn parameters so that they take the leader away. Only faults that can force a failover have it, and only they get long. */
   readonly atLeader?: { readonly [parameter: string]: string };
+  /** It finds its nodes while it runs, from the cluster's state. A rerun cannot choose them beforehand. */
+  readonly followsCluster?: boolean;
   /** `done` receives null if there is no target (for example, every node is already down). */
   begin(context: NemesisContext, asked: Json, done: (active: ActiveFault | null) => void): void;
 }

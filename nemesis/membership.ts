@@ -22,6 +22,7 @@ export const membership: Fault = {
   summary: 'members are removed, added or replaced by joint consensus; the membership is restored afterwards',
   needs: ['membership'],
   asked: schema,
+  followsCluster: true,
   draw: (draw: Draw, which, nodes) => ({
     size: nodes.length <= 3 ? Math.max(1, nodes.length - 1) : pick(draw(which, 0), sizesOf(nodes.length)),
     order: shuffled(draw, which, nodes),

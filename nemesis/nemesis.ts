@@ -1,9 +1,10 @@
-import type { Json } from '../history/operation.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import { allLinks, CLEAR_LINK, type NodeId, type NodeState } from '../world/world.ts';
 import { setSteady } from './clock.ts';
+import { mustRepeat } from './differences.ts';
 import { afterFailover, type ChangedAt } from './failover.ts';
 import type { ActiveFault, NemesisContext } from './fault.ts';
+import { currentLeaders, RerunAim } from './recorded.ts';
 import { begunRecord, withEffect } from './records.ts';
 import { FAULTS } from './registry.ts';
 import type { ScheduledFault } from './schedule.ts';
@@ -22,6 +23,8 @@ export interface Nemesis {
   active(): readonly string[];
   /** How long the schedule has stood still, waiting for failovers. */
   heldNs(): number;
+  /** Whether a rerun has yet to finish a fault that it must repeat. */
+  isBehindRecord(): boolean;
   /** Stops starting faults, heals the active ones, restores every node and link, then calls `done`. */
   healAll(done: () => void): void;
 }
@@ -51,6 +54,9 @@ export function startNemesis(
   const cancels: (() => void)[] = [];
   const hold = { totalNs: 0, since: null as number | null, isBrief: false };
   const heldNs = (): number => hold.totalNs + (hold.since === null ? 0 : world.clock.now() - hold.since);
+
+  const aim = new RerunAim(context);
+  const toRepeat = new Set(schedule.filter(mustRepeat));
 
   const mayLead = (node: NodeId): boolean => context.operator.mayLead?.(node) ?? true;
 
@@ -90,8 +96,9 @@ export function startNemesis(
     }
     underWay++;
     const startedAt = world.clock.now();
-    const base = { index, kind: kind.kind ?? planned.kind, startedAt, asked: planned.asked as Json };
-    witnessed(kind, world.witness)(context, planned.asked as Json, (fault) => {
+    const leaders = currentLeaders(context);
+    aim.begin(witnessed(kind, world.witness), planned, startedAt - firstTriedAt, (fault, asked) => {
+      const base = { index, kind: kind.kind ?? planned.kind, startedAt, asked };
       const triedNs = world.clock.now() - firstTriedAt;
       if (fault === null && triedNs < Math.max(PATIENCE_NS, planned.durationNs) && stopping === null) {
         cancels.push(world.clock.after(RETRY_NS, () => begin(planned, index, firstTriedAt)));
@@ -107,7 +114,7 @@ export function startNemesis(
         });
         resumeAfter(index);
       } else {
-        const record = begunRecord(base, fault);
+        const record = begunRecord(base, { ...fault, facts: { ...fault.facts, leaders } });
         observer.fault(record);
         fault.watch?.((soFar) => observer.faultActed?.(withEffect(record, fault, soFar)));
         inForce.set(index, { record, fault });
@@ -141,8 +148,9 @@ export function startNemesis(
   };
 
   const resumeAfter = (index: number): void => {
-    const planned = schedule[index];
-    if (planned?.until === undefined || stopping !== null) return;
+    const planned = schedule[index] as ScheduledFault;
+    toRepeat.delete(planned);
+    if (planned.until === undefined || stopping !== null) return;
     hold.totalNs = heldNs();
     hold.since = null;
     planFrom(index + 1, planned.at);
@@ -152,6 +160,7 @@ export function startNemesis(
 
   return {
     heldNs,
+    isBehindRecord: () => toRepeat.size > 0,
     active: () => [...inForce.values()].map(({ fault }) => fault.summary),
     healAll(done) {
       for (const cancel of cancels) cancel();

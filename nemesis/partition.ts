@@ -45,7 +45,9 @@ export const partition: Fault = {
     const sight = inGroup(context, order);
     const inScope = order.filter((node) => sight.scope?.includes(node) ?? true);
     const known = membersFirst(inScope, currentMembers(sight));
-    const arranged = shape.startsWith('leader') ? leaderFirst(known, likelyLeader(sight)) : known;
+    const leader = shape.startsWith('leader') ? likelyLeader(sight) : null;
+    const first = context.pinned ?? (leader === null ? [] : [leader]);
+    const arranged = [...first, ...known.filter((node) => !first.includes(node))];
     const told = { targets: isolated(shape, arranged), summary: describe(shape, arranged) };
     block(context, blockedLinks(shape, arranged), mode, told, done);
   },
@@ -80,10 +82,6 @@ export function block(
 function membersFirst(order: readonly NodeId[], members: readonly NodeId[]): readonly NodeId[] {
   const isMember = (node: NodeId): boolean => members.includes(node);
   return [...order.filter(isMember), ...order.filter((node) => !isMember(node))];
-}
-
-function leaderFirst(order: readonly NodeId[], leader: NodeId | null): readonly NodeId[] {
-  return leader === null ? order : [leader, ...order.filter((node) => node !== leader)];
 }
 
 /** The size of the partition's smaller side, which takes the first nodes of `order`. */

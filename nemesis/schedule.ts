@@ -11,6 +11,19 @@ import { between, chance, draws } from '../seed/draw.ts';
 import type { NodeId } from '../world/world.ts';
 import type { Fault } from './fault.ts';
 
+const recordedSchema = z.object({
+  /** The nodes that it hit. Empty for a fault that follows the cluster. */
+  nodes: z.array(z.string()),
+  /** The nodes that led when it began. Missing if the system reports no leaders. */
+  leaders: z.array(z.string()).optional(),
+  /** It had no effect, or never began. */
+  idle: z.boolean().optional(),
+  /** It began after the failure had shown. */
+  afterFailure: z.boolean().optional(),
+});
+
+export type Recorded = z.infer<typeof recordedSchema>;
+
 export const scheduledFaultSchema = z.object({
   /** The fault's name, as for `--faults`. */
   kind: z.string(),
@@ -22,6 +35,8 @@ export const scheduledFaultSchema = z.object({
   asked: z.json(),
   /** Ends the fault once another node leads and has taken writes, at the latest after its duration. The schedule stands still meanwhile. */
   until: z.literal('failover').optional(),
+  /** In a rerun: whom the fault hit in the recorded trial. This overrides the target in `asked`. */
+  recorded: recordedSchema.optional(),
 });
 
 export type ScheduledFault = z.infer<typeof scheduledFaultSchema>;

@@ -13,6 +13,8 @@ export interface Sight {
   readonly busiestNode?: (() => NodeId | null) | undefined;
   /** The nodes among which "leader" and "minority" are meant. Default: all. */
   readonly scope?: readonly NodeId[];
+  /** In a rerun: the fault must hit exactly these nodes, or wait. */
+  readonly pinned?: readonly NodeId[] | undefined;
 }
 
 /** Narrows the scope to the group of the first node in `order`, if the nodes have several leaders by design. */
@@ -63,11 +65,11 @@ export const likelyLeader = (sight: Sight): NodeId | null => currentLeader(sight
  * a likely leader, 'leader' means any one node.
  */
 export function resolveTargets(whole: Sight, asked: Target, states: readonly NodeState[] = ['running']): NodeId[] {
+  const canHit = (node: NodeId): boolean => asked.order.includes(node) && states.includes(whole.world.view(node).state);
+  if (whole.pinned !== undefined) return whole.pinned.every(canHit) ? [...whole.pinned] : [];
   const sight = asked.target === 'all' ? whole : inGroup(whole, asked.order);
   const members = currentMembers(sight);
-  const eligible = asked.order.filter(
-    (node) => members.includes(node) && states.includes(sight.world.view(node).state),
-  );
+  const eligible = asked.order.filter((node) => members.includes(node) && canHit(node));
   const majority = Math.floor(members.length / 2) + 1;
   switch (asked.target) {
     case 'one':

@@ -17,6 +17,7 @@ export const transfer: Fault = {
   summary: 'leadership is handed over on request',
   needs: ['transfer'],
   asked: schema,
+  followsCluster: true,
   draw: (draw: Draw, which, nodes) => ({ order: shuffled(draw, which, nodes) }),
   begin(context, asked, done) {
     const { order } = schema.parse(asked);

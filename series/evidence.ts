@@ -17,15 +17,18 @@ const STAND_INS: { readonly [kind: string]: readonly string[] } = {
 };
 const succeededInAnotherPhase: Excuse = ({ methods }, { data: { name } }) =>
   methods?.succeeded.some((method) => method === name || STAND_INS[String(name)]?.includes(method)) ?? false;
+const wasIdleBefore: Excuse = ({ idleBefore }, { data: { name } }) => idleBefore?.includes(String(name)) ?? false;
 
 /**
  * The rerun of a failure may be too small to pass, and still show that the failure is gone. These are the reasons for
  * which it may be vacuous: if its clients ran freely, and if shrinking has picked their operations. A store that has
- * stopped serving is never excused, nor is a fault without effect.
+ * stopped serving is never excused. A fault without effect is excused only if the failure occurred without its effect.
  */
 const EXCUSES: { readonly [code in ReasonCode]?: { readonly free?: Excuse; readonly picked: Excuse } } = {
   'few-overlapped': { free: () => true, picked: () => true },
   'few-succeeded': { free: mostSucceeded, picked: anySucceeded },
+  'fault-never-happened': { free: wasIdleBefore, picked: wasIdleBefore },
+  'fault-without-effect': { free: wasIdleBefore, picked: wasIdleBefore },
   'no-operations': { picked: () => true },
   'kind-never-succeeded': { picked: succeededInAnotherPhase },
 };
@@ -33,7 +36,9 @@ const EXCUSES: { readonly [code in ReasonCode]?: { readonly free?: Excuse; reado
 /** `repeats` is set if the trial repeats a failure, to the check that found it. */
 export function isEvidence(trial: TrialSummary, repeats: Oracle | null): boolean {
   const { outcome, reasons, hasPickedOperations } = trial;
-  if (outcome === 'pass' || outcome === 'violation') return true;
+  if (outcome === 'violation') return true;
+  if (repeats !== null && trial.differences !== undefined) return false;
+  if (outcome === 'pass') return true;
   if (outcome !== 'vacuous' || repeats === null) return false;
   const clients = hasPickedOperations ? 'picked' : 'free';
   return reasons.every((reason) => EXCUSES[reason.code as ReasonCode]?.[clients]?.(trial, reason));

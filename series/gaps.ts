@@ -12,7 +12,7 @@ export class Gaps {
   #passes = 0;
 
   /** A rerun may count as a pass although it is vacuous by itself; see evidence.ts. */
-  add({ methods, gaps, silentNodes, uncalledMethods }: TrialSummary, countsAsPass: boolean): void {
+  add({ methods, gaps, silentNodes, uncalledMethods, idleBefore, tested }: TrialSummary, countsAsPass: boolean): void {
     for (const name of methods?.offered ?? []) this.offered.add(name);
     if (!countsAsPass) return;
     this.#passes++;
@@ -20,7 +20,8 @@ export class Gaps {
     const { uncovered = [], allowed = [] } = gaps ?? {};
     const own = { silentNodes, uncalledMethods, gaps: uncovered };
     this.#uncovered = inBoth(this.#uncovered ?? own, own);
-    for (const text of allowed) {
+    const idle = idleBefore?.filter((name) => !tested.includes(name)) ?? [];
+    for (const text of [...allowed, ...idle.map((name) => `${name} had no effect, as in the recorded trial`)]) {
       const kind = kindOfGap(text);
       this.#allowed.set(kind, { text, passes: 1 + (this.#allowed.get(kind)?.passes ?? 0) });
     }

@@ -5,6 +5,7 @@ import { namesOfFault } from '../history/fault-names.ts';
 import { hasReason, type Reason, reasonsOf } from '../history/reasons/reason.ts';
 import type { FaultRecord, TrialOutcome } from '../history/trial-records.ts';
 import { faultsOfChase } from '../nemesis/chase.ts';
+import { differencesOf, idleInRecord } from '../nemesis/differences.ts';
 import { notCovered } from '../reports/trial/coverage-words.ts';
 import { oneLine } from '../runtime/visible.ts';
 import type { ClientMethods } from '../trial/client-methods.ts';
@@ -56,6 +57,10 @@ export interface TrialSummary {
   readonly marks: { readonly [name: string]: number };
   /** The workload, and the kinds of fault that took effect. */
   readonly tested: readonly string[];
+  /** Set if the faults of a rerun differed from those of the recorded trial: a sentence for each. */
+  readonly differences?: readonly string[] | undefined;
+  /** In a rerun: the kinds of faults that had no effect in the recorded trial. */
+  readonly idleBefore?: readonly string[] | undefined;
   /** Set if the trial found nothing that load could not explain. `killed`: by SIGKILL, as when memory runs out. */
   readonly doubt?: 'late' | 'crashed' | 'killed' | undefined;
   readonly overloaded?: boolean | undefined;
@@ -108,13 +113,17 @@ export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
     ...namesOfFault(fault),
     ...(isMadeOfOthers ? faultsOfChase(fault) : []),
   ];
+  const differences = differencesOf(spec, faults);
+  const idleBefore = idleInRecord(spec.schedule);
   return {
+    ...(differences.length > 0 && { differences }),
+    ...(idleBefore.length > 0 && { idleBefore }),
     seed: spec.seed,
     world: spec.world,
     outcome,
     oracle: oracleOf(verdict),
     shape: anomalies[0]?.shape ?? null,
-    summary: anomalies[0]?.argument[0]?.text ?? verdict.reasons.slice(0, 3).join('; '),
+    summary: sentenceOf(verdict, differences),
     reasons: reasonsOf(verdict),
     operations: statistics.operations,
     ok: statistics.ok,
@@ -130,6 +139,13 @@ export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
     gaps: gapsOf(spec, verdict),
     doubt: traitsOf(spec).hasRealTime ? doubtOf(verdict) : undefined,
   };
+}
+
+function sentenceOf({ outcome, anomalies: [first], reasons }: Verdict, differences: readonly string[]): string {
+  // The argument for a stall begins with its premises.
+  if (first?.violation === 'liveness' && typeof first.facts.summary === 'string') return first.facts.summary;
+  const isClean = outcome === 'pass' || outcome === 'vacuous';
+  return first?.argument[0]?.text ?? [...(isClean ? differences : []), ...reasons].slice(0, 3).join('; ');
 }
 
 function gapsOf({ nodes }: CompleteSpec, { outcome, coverage, model }: Verdict): TrialSummary['gaps'] {

@@ -126,7 +126,7 @@ export class Tally {
     const { repeats = null } = this.#options;
     const counts = isEvidence(trial, repeats);
     if (counts) this.counted++;
-    this.gaps.add(trial, outcome === 'pass' || (outcome === 'vacuous' && counts));
+    this.gaps.add(trial, counts && outcome !== 'violation');
     if (sameOracle(trial.oracle, repeats)) this.same++;
     for (const [name, times] of Object.entries(trial.marks)) {
       const sum = this.marks.get(name) ?? { times: 0, seeds: 0 };
@@ -136,7 +136,10 @@ export class Tally {
       this.#effective.add(name);
       if (outcome === 'pass') countUp(this.tested, name);
     }
-    for (const { code, data } of reasons) if (IDLE_FAULT.includes(code)) this.idle.add(String(data.name));
+    for (const { code, data } of reasons) {
+      const name = String(data.name);
+      if (IDLE_FAULT.includes(code) && !trial.idleBefore?.includes(name)) this.idle.add(name);
+    }
     if (outcome === 'vacuous') {
       const { code = '', data, text = '' } = reasons[0] ?? {};
       const cause = this.vacuous.get(`${code} ${data?.name}`) ?? { text: text.slice(0, 300), trials: 0 };

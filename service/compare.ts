@@ -45,7 +45,7 @@ export async function compare(trialService: TrialService, a: string, b: string):
     a: left,
     b: right,
     spec: differences(withoutSchedule(left.trial.spec), withoutSchedule(right.trial.spec)),
-    sameSchedule: JSON.stringify(scheduleOf(left.trial.spec)) === JSON.stringify(scheduleOf(right.trial.spec)),
+    sameSchedule: scheduleOf(left.trial.spec) === scheduleOf(right.trial.spec),
     measures: measures(left, right),
     marks: marks(left.trial, right.trial),
   };
@@ -115,8 +115,10 @@ function shown(value: Json): string {
   return text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}…` : text;
 }
 
-function scheduleOf(spec: Json): Json {
-  return isRecord(spec) ? (spec.schedule ?? null) : null;
+/** The schedule as text, without what a rerun adds to it. */
+function scheduleOf(spec: Json): string {
+  const schedule = isRecord(spec) ? (spec.schedule ?? null) : null;
+  return JSON.stringify(schedule, (name, value) => (name === 'recorded' ? undefined : value));
 }
 
 function withoutSchedule(spec: Json): Json {

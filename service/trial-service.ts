@@ -7,6 +7,7 @@ import { StoreError } from '../history/store/store-error.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import type { TrialListing } from '../history/store/trial-listing.ts';
 import type { HeadedSentence } from '../reports/trial/sentence/sentence.ts';
+import { rerunSpec } from '../series/repeat/rerun-spec.ts';
 import { isByHand } from '../trial/by-hand/record.ts';
 import type { JudgeNames } from '../trial/imported/history-reading.ts';
 import { isImportedHistory } from '../trial/imported/history-source.ts';
@@ -111,14 +112,19 @@ export class TrialService {
     });
   }
 
-  /** Queues a new trial with the same spec. */
+  /** Queues a new trial with the same spec, whose faults hit the same nodes. */
   startAgain(id: string): Job {
     const trial = this.trial(id);
     if (isImportedHistory(trial) || trial.spec === null)
       throw new Problem(409, 'not-ours', `trial ${id} is an imported history: it can be judged, but not rerun`);
     if (isByHand(trial))
       throw new Problem(409, 'not-ours', `trial ${id} was typed by hand: it can be judged, but not rerun`);
-    return this.start(trial.spec, false, 'record');
+    const { store, offers, definitions } = this.parts;
+    // This refuses a trial whose system the service does not offer.
+    const { spec } = resolveRequest(trial.spec, offers, definitions, 'record');
+    acceptSpec(spec, offers, definitions);
+    const { schedule } = rerunSpec(store, { ...trial, spec: spec as TrialRow['spec'], definitions });
+    return this.start({ ...(trial.spec as object), schedule }, false, 'record');
   }
 
   /** Judges or rejudges a trial's record and writes its report. */

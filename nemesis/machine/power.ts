@@ -41,7 +41,9 @@ export const power: Fault = {
   begin(context, asked, done) {
     const { holdNs, tearSeed, ...target } = schema.parse(asked);
     const { world } = context;
-    const running = resolveTargets(context, target, ['running', 'paused']);
+    // A total outage does not wait for the nodes that are down.
+    const sight = target.target === 'all' ? { ...context, pinned: undefined } : context;
+    const running = resolveTargets(sight, target, ['running', 'paused']);
     if (running.length === 0) return done(null);
     const hit = targetHit(context, target, running);
     // A killed node's unsynced data is still in its machine's memory.

@@ -43,7 +43,10 @@ export function beginBetween(
   else if (others !== CLIENTS && cut)
     block(context, bothWays(nodes, rest), cut.mode, { targets: nodes, summary: sides }, done);
   else if (others !== CLIENTS)
-    fault.begin(context, { ...(asked as object), links: bothWays(nodes, rest) as unknown as Json }, done);
+    fault.begin(context, { ...(asked as object), links: bothWays(nodes, rest) as unknown as Json }, (active) =>
+      // Its targets are both ends of the links.
+      done(active && { ...active, facts: { chosen: nodes } }),
+    );
   else if (cut) done(troubleClients(context, nodes, { kind: 'partition', sharePpm: 1e6 }, sides));
   else {
     const delayMs = Math.ceil(delaySchema.parse(asked).parameters.delayNs / 1e6);

@@ -34,10 +34,10 @@ export function chanceToShow({ same, tries }: KnownRate, runs: number): number {
   return 1 - hidden;
 }
 
-export function triesFor(rate: KnownRate | null): number {
+export function triesFor(rate: KnownRate | null, confidence = CONFIDENCE): number {
   if (rate === null) return PROCESS_TRIES;
   let tries = TRIES_MIN;
-  while (tries < TRIES_MAX && chanceToShow(rate, tries) < CONFIDENCE) tries++;
+  while (tries < TRIES_MAX && chanceToShow(rate, tries) < confidence) tries++;
   return tries;
 }
 

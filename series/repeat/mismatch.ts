@@ -2,7 +2,10 @@
 
 import { hasReason } from '../../history/reasons/reason.ts';
 import type { Store } from '../../history/store/store.ts';
+import type { TrialOutcome } from '../../history/trial-records.ts';
 import type { LoadedTrial } from '../../trial/project/recorded.ts';
+import { systemOf } from '../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { storedVerdict } from '../../trial/stored.ts';
 import { describeOracle, type Oracle, sameOracle } from '../../trial/verdict/oracle.ts';
 import { differingOperation } from '../../trial/verdict/rejudge.ts';
@@ -31,6 +34,15 @@ export function mismatchOf(store: Store, rerun: Repetition, given: Circumstances
   if (!rerun.sameTrace) return isUnrepeatable(rerun, given) ? UNREPEATABLE : null;
   if (mayHaveChanged(given)) return null;
   return changedRecord(store, rerun, given) ?? changedVerdict(rerun, given);
+}
+
+/**
+ * A mismatch makes the command broken, as in a hunt: the usual cause is state that a node's trials share, and that can
+ * look like a violation. Programs share none, so what their clients saw stands.
+ */
+export function outcomeDespite(mismatch: string | null, outcome: TrialOutcome, spec: CompleteSpec): TrialOutcome {
+  const stands = outcome === 'violation' && mismatch === UNREPEATABLE && systemOf(spec).runsPrograms;
+  return mismatch === null || stands ? outcome : 'broken';
 }
 
 function isUnrepeatable({ nearby, trials }: Repetition, given: Circumstances): boolean {

@@ -139,11 +139,13 @@ export function keepRate(
 ): ReproCount | null {
   const first = trials.find(({ stored }) => stored !== undefined)?.stored;
   if (traitsOf(trial).repeats || without.length > 0 || first === undefined || tries === 0) return null;
+  // Failures count whatever their faults were. Leaving out only the clean runs that differed would raise the rate.
+  const differing = trials.filter(({ outcome, differences }) => outcome === 'pass' && differences !== undefined);
   const count: ReproCount = {
     at: Date.now(),
     commit: testedCommit(store.getTrial(first.id).provenance),
     oracle: oracle === null ? null : describeOracle(oracle),
-    tries,
+    tries: oracle !== null && same > 0 ? tries + differing.length : tries,
     same,
     other,
   };

@@ -9,6 +9,7 @@
 
 import { MS, SECOND } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
+import { asPlanned } from '../../nemesis/recorded.ts';
 import type { ScheduledFault } from '../../nemesis/schedule.ts';
 import { below, between, draws, pick } from '../../seed/draw.ts';
 import { TUNING } from '../../systems/raft/raft.ts';
@@ -69,7 +70,7 @@ export function planReplay(
 ): ReplayPlan {
   const { beganAtNs } = moments;
   const happened = new Map(faults.map((fault) => [fault.index, fault]));
-  const schedule = spec.schedule.map((planned, index) => {
+  const schedule = spec.schedule.map(asPlanned).map((planned, index) => {
     const seen = happened.get(index);
     if (seen === undefined) return planned;
     const at = Math.max(0, seen.startedAt - beganAtNs);

@@ -3,10 +3,10 @@
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { watchBusiestNode } from '../../nemesis/busiest-node.ts';
-import { HookRetries } from '../../nemesis/hook-retries.ts';
 import { LinkTable } from '../../nemesis/links.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
 import { type Nemesis, startNemesis } from '../../nemesis/nemesis.ts';
+import { Retries } from '../../nemesis/retries.ts';
 import { currentLeader } from '../../nemesis/targets.ts';
 import { onlyReads } from '../../workload/operation-kinds.ts';
 import { traitsOf } from '../../world/traits.ts';
@@ -21,6 +21,8 @@ const OVERLOAD_PAUSE_NS = 50 * MS;
 /** A client that answers without any I/O would otherwise keep all timers from firing, those of the faults and of the end too. */
 const OPERATIONS_PER_TURN_MAX = 32;
 const OVERTIME_STEP_NS = 100 * MS;
+/** A rerun with slower failovers than its record goes on for at most this long, to finish the recorded faults. */
+const CATCH_UP_MAX_NS = 60_000 * MS;
 const LOOK_FOR_LEADER_NS = 50 * MS;
 /** Operations of each client in the burst after a fault begins or heals, or the leader changes. */
 const BURST_AT_CHANGE = 4;
@@ -32,7 +34,7 @@ export class FaultsPhase {
   nemesis: Nemesis | null = null;
   readonly #trial: Trial;
   #pacing!: Pacing;
-  #retries!: HookRetries;
+  #retries!: Retries;
   readonly #readers: Readers;
   /** The operations that each client should run, as sorted sequence numbers. Null means all operations. */
   readonly #chosen: readonly (readonly number[])[] | null;
@@ -62,13 +64,14 @@ export class FaultsPhase {
         lostNodes: this.lostNodes,
         busiestNode: this.#guessesLeader() ? watchBusiestNode(world, () => this.#end === null) : undefined,
       };
-      this.#retries = new HookRetries(context, spec.schedule, this);
+      const faults = faultsOf(systemOf(spec), spec.world);
+      this.#retries = new Retries(context, spec.schedule, faults, this);
       this.nemesis = startNemesis(
         context,
         spec.schedule,
         { fault: (record) => this.record(record), faultActed: (record) => recorder.fault(record) },
         clients.changedAt,
-        faultsOf(systemOf(spec), spec.world),
+        faults,
       );
       this.#pacing = new Pacing(spec, world.clock);
       const timeUp = (): void => this.#stopAfterOvertime(0);
@@ -104,7 +107,8 @@ export class FaultsPhase {
   #stopAfterOvertime(spentNs: number): void {
     const { spec, system } = this.#trial;
     const owedNs = Math.min((this.nemesis?.heldNs() ?? 0) - (spec.timeMs * MS) / 2, (spec.overtimeMs ?? 0) * MS);
-    if (this.#end === null || spentNs >= owedNs) this.#retries.run(() => this.stop());
+    const catchesUp = this.nemesis?.isBehindRecord() && spentNs < CATCH_UP_MAX_NS;
+    if (this.#end === null || (spentNs >= owedNs && !catchesUp)) this.#retries.run(() => this.stop());
     else system.world.clock.after(OVERTIME_STEP_NS, () => this.#stopAfterOvertime(spentNs + OVERTIME_STEP_NS));
   }
 

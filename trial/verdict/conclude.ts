@@ -7,6 +7,7 @@ import type { Anomaly, AnomalyShape, Clue, Coverage, Misunderstanding, Verdict }
 import type { Json, Operation } from '../../history/operation.ts';
 import { because, hasReason, type Reason, reasoned, reasonsOf } from '../../history/reasons/reason.ts';
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
+import { differencesOf } from '../../nemesis/differences.ts';
 import { NO_PEER_CONNECTED, neverConnected } from '../../reports/trial/coverage-words.ts';
 import { listed, percent, shortened } from '../../reports/wording.ts';
 import { oneLine } from '../../runtime/visible.ts';
@@ -115,7 +116,9 @@ function caseOf(evidence: Evidence): Case {
     ...(hasEnded && availability !== undefined ? unavailability(operations, drive, availability) : []),
   ];
   const untested = judged.outcome === 'pass' ? untestedReasons(evidence) : [];
-  return { ...evidence, judged, found, doubt, gaps: sortOutGaps(untested, spec, drive, coverage, evidence.faults) };
+  const { vacuous, allowed } = sortOutGaps(untested, spec, drive, coverage, evidence.faults);
+  const differences = differencesOf(spec, evidence.faults).map((text) => `unlike in the recorded trial, ${text}`);
+  return { ...evidence, judged, found, doubt, gaps: { vacuous, allowed: [...differences, ...allowed] } };
 }
 
 /** Until a write was read back, a client that reads the wrong key looks like a store that lost it. */

@@ -1,6 +1,7 @@
 /** Smaller versions of a trial on processes. Each list has the most promising first. */
 
 import { MS } from '../../../history/time-units.ts';
+import { asPlanned } from '../../../nemesis/recorded.ts';
 import { aimedName, type ScheduledFault } from '../../../nemesis/schedule.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
@@ -51,7 +52,7 @@ function singles(spec: CompleteSpec, faults: readonly ScheduledFault[]): Schedul
   const { hasStatus, failoverMs = 0, roles } = systemOf(spec);
   const likeliest = faults.slice(0, SINGLES_MAX);
   const onePerKind = faults.filter((fault, at) => faults.map(aimedName).indexOf(aimedName(fault)) === at);
-  const aimed = onePerKind.flatMap((fault): ScheduledFault[] => {
+  const aimed = onePerKind.map(asPlanned).flatMap((fault): ScheduledFault[] => {
     const atLeader = faultsOf(systemOf(spec), spec.world).get(fault.kind)?.atLeader;
     // A fault that hit all nodes is tried on each role.
     if (roles !== undefined && atLeader !== undefined && !aimedName(fault).includes(':'))

@@ -171,7 +171,8 @@ class Reruns {
     const { runner, oracle, onProgress, tally = new Tally() } = this.#options;
     const trial = await runner.run(runs.spec, { purpose: 'shrinking', tally, signal, rank });
     if (trial === null || signal.aborted) return;
-    if (!isEvidence(trial, oracle)) {
+    // A candidate that often misses its targets is a poor one, so those runs count against it.
+    if (!isEvidence({ ...trial, differences: undefined }, oracle)) {
       this.problem = trial.summary;
       runs.wasted++;
       return;

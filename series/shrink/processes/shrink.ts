@@ -3,12 +3,14 @@
 import { saveReproCount } from '../../../history/store/repro-counts.ts';
 import type { Store } from '../../../history/store/store.ts';
 import type { TrialRow } from '../../../history/store/stored-trial.ts';
+import { testedCommit } from '../../../trial/provenance.ts';
 import type { Defined } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { storedSpec, storedVerdict } from '../../../trial/stored.ts';
+import { storedVerdict } from '../../../trial/stored.ts';
 import { writeReport } from '../../../trial/trial-report.ts';
 import { describeOracle, oracleOfAnomaly, sameOracle } from '../../../trial/verdict/oracle.ts';
 import { type KeptTrial, keepBundle } from '../../keep.ts';
+import { rerunSpec } from '../../repeat/rerun-spec.ts';
 import { sizeOf, type TrialSize } from '../shrink.ts';
 import { scenarioWords } from './scenario-words.ts';
 import { type SearchOptions, type SearchResult, searchSmaller } from './search.ts';
@@ -33,7 +35,7 @@ export async function shrinkByRerunning(
   original: TrialRow & Defined,
   options: SearchOptions,
 ): Promise<Rerun> {
-  const spec = storedSpec(original);
+  const spec = rerunSpec(store, original);
   const anomalies = storedVerdict(original).anomalies.filter((one) => sameOracle(oracleOfAnomaly(one), options.oracle));
   const operations = [...store.readOperations(original.id)];
   const suspects = suspectsOf(spec.schedule, store.readFaults(original.id), anomalies, operations);
@@ -44,10 +46,8 @@ export async function shrinkByRerunning(
   const trial = keepBundle(store, smallest.bundle, spec, (id) => {
     scenario = scenarioWords(smallest, control, store.readFaults(id));
     store.addProvenance(id, { scenario, shrunkFrom: original.id });
-    const { commit } = store.getTrial(id).provenance;
-    const code = { commit: typeof commit === 'string' ? commit : null };
     saveReproCount(store.directory, id, {
-      ...code,
+      commit: testedCommit(store.getTrial(id).provenance),
       at: Date.now(),
       oracle: describeOracle(options.oracle),
       tries,
