@@ -22,6 +22,9 @@ Exit codes: 0 pass, 1 violation, 2 unknown, 3 vacuous (nothing was put to the te
 
 The manual begins at docs/README.md, in the clone or in node_modules/ordeal.`;
 
+/** `git bisect run` would take a lower code for a bad commit. */
+const EXIT_STOPS_BISECT = 128;
+
 /** Runs this process's command line; returns the exit code. */
 export async function start(): Promise<number> {
   const argv = process.argv.slice(2);
@@ -40,8 +43,9 @@ export async function main(argv: readonly string[]): Promise<number> {
     return code;
   } catch (error) {
     // Commander has already printed the usage error.
-    if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : EXIT_USAGE;
-    return tellFailure(error);
+    if (error instanceof CommanderError && error.exitCode === 0) return 0;
+    const failure = error instanceof CommanderError ? EXIT_USAGE : tellFailure(error);
+    return argv.includes('--bisect') ? EXIT_STOPS_BISECT : failure;
   }
 }
 

@@ -3,12 +3,14 @@
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
 import { systemOfTrial, withTested } from '../reports/tested-system.ts';
+import { plural } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { nameOf, purposeOf } from '../series/purposes.ts';
 import { chanceToShow, describeCertainty, type KnownRate } from '../series/repeat/certainty.ts';
 import type { Repetition } from '../series/repeat/repeat.ts';
 import type { TrialSummary } from '../series/summary.ts';
+import type { ProjectFlags } from '../trial/project/project.ts';
 import { describeRate, wilsonInterval } from '../trial/repro-rate.ts';
 import { traitsOf } from '../world/traits.ts';
 import { storeWords } from './flags.ts';
@@ -32,8 +34,9 @@ export interface Repeated {
   /** The outcome of all runs, and those among them that failed, whatever they ran for. */
   readonly outcome: TrialOutcome;
   readonly failures: readonly TrialSummary[];
-  /** The directory of the store. */
-  readonly store: string;
+  /** Why a simulated rerun does not match its record, although it should. */
+  readonly mismatch: string | null;
+  readonly flags: ProjectFlags & { readonly store: string };
 }
 
 /** The run that makes the outcome worse than that of the unchanged reruns. */
@@ -44,8 +47,21 @@ function otherFailure({ outcome, failures, rows: [first] }: Repeated): TrialSumm
 const gapsOf = ({ outcome, rows: [first] }: Repeated): string[] =>
   outcome === 'pass' ? (first?.tally.gaps.sentences ?? []) : [];
 
-const againOf = ({ stored }: TrialSummary, { trial, store }: Repeated): string =>
-  ordealCommand('repro', stored?.id ?? trial.id, ...storeWords(store));
+const againOf = ({ stored }: TrialSummary, { trial, flags }: Repeated): string =>
+  ordealCommand('repro', stored?.id ?? trial.id, ...storeWords(flags.store));
+
+/** The command that runs the trial on processes, if this machine cannot simulate its program. */
+function onProcesses({ trial, failures, flags }: Repeated): string | null {
+  if (!failures.some(({ reasons }) => reasons.some(({ code }) => code === 'simulator-unavailable'))) return null;
+  const named = (['config', 'system', 'node', 'workload', 'model'] as const).flatMap((name) =>
+    flags[name] === undefined ? [] : [`--${name}`, flags[name]],
+  );
+  return ordealCommand('run', '--spec-of', trial.id, ...named, '--world', 'processes', ...storeWords(flags.store));
+}
+
+/** How the faults of each run differed from the record. A broken run has a better explanation. */
+const differencesIn = ({ trials }: Repetition): (readonly string[])[] =>
+  trials.flatMap(({ outcome, differences }) => (differences && outcome !== 'broken' ? [differences] : []));
 
 /** How many runs on processes were free of the failure, if all were. */
 function cleanRuns({ trial, wanted, rows: [first] }: Repeated): number {
@@ -85,8 +101,10 @@ export function asText(repeated: Repeated): string {
   const reruns = asRecorded === undefined ? wanted : headline(asRecorded, repeated);
   const worse = otherFailure(repeated);
   const found = worse === undefined ? reruns : `${worse.outcome} in a ${nameOf(worse)}; reruns: ${reruns}`;
+  const isMismatch = repeated.mismatch !== null && repeated.outcome === 'broken';
+  const verdict = isMismatch ? `BROKEN: the rerun does not match the record; reruns: ${reruns}` : found;
   const lines = [
-    withTested(`${trial.id}: ${found}.`, systemOfTrial(trial)),
+    withTested(`${trial.id}: ${verdict}.`, systemOfTrial(trial)),
     `  history   the old record, judged again: ${now}, ${judged.agrees ? 'the same as before' : 'by a changed model'}`,
   ];
   for (const row of rows) {
@@ -101,6 +119,12 @@ export function asText(repeated: Repeated): string {
     lines.push(
       `  ${what.padEnd(rows.length === 1 ? 9 : 22)} ${row.tries === 0 ? 'no usable run' : `${wanted}: ${result}`}${other}${broken}${vacuous}`,
     );
+    const differing = differencesIn(row);
+    const [example] = differing.flat();
+    if (example !== undefined)
+      lines.push(
+        `  faults    differed in ${differing.length} of ${plural(row.trials.length, 'run')}: ${oneLine(example)}`,
+      );
   }
   const clean = cleanRuns(repeated);
   if (clean > 0) lines.push(`  how sure  ${describeCertainty(rate, clean)}`);
@@ -121,11 +145,14 @@ export function asText(repeated: Repeated): string {
   const last =
     asRecorded?.trials.findLast((run) => run.outcome === outcome) ??
     asRecorded?.tally.spoiled[0] ??
+    asRecorded?.trials.findLast((run) => run.differences !== undefined) ??
     asRecorded?.trials.at(-1);
   if (last !== undefined && outcome !== 'pass' && (outcome !== 'violation' || last.shape === 'crash'))
     lines.push(`  why       seed ${last.seed}: ${oneLine(last.summary)}`);
   if (worse === undefined && last?.stored?.reportPath)
     lines.push(`  report    ${last.stored.reportPath}, of the last such run`);
+  const instead = onProcesses(repeated);
+  if (instead !== null) lines.push(`  instead   ${instead}`);
   if (page !== null) lines.push(`  kept      the rate is stored with the trial and shown in its report: ${page}`);
   return `${lines.join('\n')}\n`;
 }
@@ -158,6 +185,7 @@ export function asJson(repeated: Repeated): object {
       other: row.other,
       broken: row.broken,
       inconclusive: row.inconclusive,
+      differences: differencesIn(row),
       interval: wilsonInterval(row.same, row.tries),
       sameTrace: row.sameTrace,
       nearby: row.nearby,

@@ -1,21 +1,22 @@
 /** `ordeal repro`: judge a recorded trial again, then run it again. */
 
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf, WORST_FIRST, worstOf } from '../history/outcome.ts';
 import { changeOf } from '../history/store/changed-history.ts';
 import type { Store } from '../history/store/store.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { type KnownRate, knownRate, triesFor } from '../series/repeat/certainty.ts';
 import { bundlesOfNight, rateInNight } from '../series/repeat/downloaded-night.ts';
-import { mayHaveChanged, mismatchOf } from '../series/repeat/mismatch.ts';
+import { mayHaveChanged, mismatchOf, outcomeDespite } from '../series/repeat/mismatch.ts';
 import { keepRate, otherVersion, type Repetition, repeat } from '../series/repeat/repeat.ts';
+import { rerunSpec } from '../series/repeat/rerun-spec.ts';
 import { subjectOf } from '../series/repeat/resolve-input.ts';
 import { checkFile } from '../series/shrink/shrink-history.ts';
 import { Tally } from '../series/tally.ts';
 import { isImportedHistory } from '../trial/imported/history-source.ts';
 import { InputError, unknownName } from '../trial/input-error.ts';
 import { networkFor } from '../trial/project/network.ts';
-import { loadTarget, networkOf, openProject, type ProjectFlags, targetsOf } from '../trial/project/project.ts';
+import { loadTarget, networkOf, openProject, targetsOf } from '../trial/project/project.ts';
 import { type LoadedTrial, loadTrial } from '../trial/project/recorded.ts';
 import { PROCESS_TRIES } from '../trial/repro-rate.ts';
 import { integerFlag, listFlag } from '../trial/spec/flag-values.ts';
@@ -26,18 +27,18 @@ import { rejudge } from '../trial/verdict/rejudge.ts';
 import { judgeAsStored } from '../trial/verdict/stored-judging.ts';
 import { traitsOf } from '../world/traits.ts';
 import { checkedFileJson } from './check-json.ts';
-import { type OutputFlags, threadsFlag, withOutputFlags } from './flags.ts';
+import { threadsFlag, withOutputFlags } from './flags.ts';
 import { interruptible } from './interruptible.ts';
 import { expectOption, judgingFor } from './judge-flags.ts';
 import { runInNetwork } from './network.ts';
 import { complain, print, printJson, say } from './print.ts';
 import { withRerunFlags } from './project-flags.ts';
+import { type BisectFlags, reproForBisect } from './repro-bisect.ts';
 import { asJson, asText, NO_FAILURE } from './repro-output.ts';
 import { openStoreFor, trialIn } from './store-for.ts';
 
-interface ReproFlags extends ProjectFlags, OutputFlags {
-  readonly tries?: number;
-  readonly threads?: number;
+interface ReproFlags extends BisectFlags {
+  readonly bisect?: boolean;
   readonly without?: string[];
 }
 
@@ -50,10 +51,11 @@ Examples:
   ordeal repro ~/Downloads/ordeal-nightly    each violation of a night, against this copy of the project
   ordeal repro spec.json                     a spec: run once, then compared with that run
   ordeal repro history.edn                   a history: judged again, there is nothing to run
+  git bisect run npx ordeal repro failure.ordeal --bisect
 
 The exit code is 1 if any run shows a violation, and otherwise 0. It is 4 if the record was modified, its verdict
-has changed, or a simulated trial did not repeat with the same code. Runs that prove nothing are replaced, up to the
-same number; if too few remain, it is 3.`;
+has changed, or a simulated trial did not repeat with the same code. Runs that prove nothing, or whose faults differed
+from the record, are replaced, up to the same number; if too few remain, it is 3.`;
 
 export function reproCommand(finished: (exitCode: number) => void): Command {
   const command = withRerunFlags(new Command('repro'))
@@ -72,6 +74,12 @@ export function reproCommand(finished: (exitCode: number) => void): Command {
       listFlag,
     )
     .option('--threads <n>', 'the most runs at once (default: 1)', threadsFlag)
+    .addOption(
+      new Option('--bisect', 'for "git bisect run": exit with 0 if good, 1 if bad, 125 to skip, 128 to stop').conflicts(
+        'without',
+      ),
+    )
+    .option('--build <command>', 'with --bisect: a shell command to run first; if it fails, the commit is skipped')
     .addOption(expectOption());
   return withOutputFlags(command)
     .addHelpText('after', EXAMPLES)
@@ -79,6 +87,10 @@ export function reproCommand(finished: (exitCode: number) => void): Command {
 }
 
 async function reproAll(reference: string, flags: ReproFlags): Promise<number> {
+  const { tries = 1 } = flags;
+  if (tries < 1 || tries > 10_000) throw new InputError('--tries: give 1 to 10000');
+  if (flags.bisect) return reproForBisect(reference, flags);
+  if (flags.build !== undefined) throw new InputError('--build needs --bisect');
   const bundles = bundlesOfNight(reference);
   if (bundles === null) return reproSubject(reference, flags);
   const { config } = openProject(flags.config);
@@ -185,12 +197,12 @@ async function repro(
     complain(`the changed model fails on the record of ${trial.id}: ${judged.modelFailure}. Nothing was run.`);
     return exitCodeOf('broken');
   }
-  const spec = storedSpec(trial);
+  // If the baseline of a corpus entry did not fail, its faults are not those of the failure.
+  const spec = oracle !== null && trial.outcome !== 'violation' ? storedSpec(trial) : rerunSpec(store, trial);
   const warning = otherVersion(trial);
   if (warning !== null) complain(warning);
   const exact = traitsOf(spec).repeats;
   const tries = flags.tries ?? (exact ? 1 : triesFor(oracle && rate));
-  if (tries < 1 || tries > 10_000) throw new InputError('--tries: give 1 to 10000');
   const kinds = [...new Set(spec.schedule.map(({ kind }) => kind))];
   if (flags.without !== undefined && kinds.length === 0)
     complain('this trial has no faults: there is nothing to leave out');
@@ -239,14 +251,14 @@ async function repro(
   const wanted = oracle === null ? NO_FAILURE : describeOracle(oracle);
   // Only the unchanged reruns can show that a failure is gone, but any run can show one.
   const failures = [...tally.finds.keys(), ...tally.spoiled];
-  const outcome = worstOf([first?.tally.outcome ?? 'unknown', ...failures.map((one) => one.outcome)]);
-  const repeated = { trial, wanted, judged, warning, rate, rows, page, outcome, failures, store: flags.store };
+  const ofRuns = worstOf([first?.tally.outcome ?? 'unknown', ...failures.map((one) => one.outcome)]);
+  const isCutShort = interrupted && ofRuns !== 'violation';
+  const mismatch =
+    first === undefined || isCutShort ? null : mismatchOf(store, first, { trial, changes, oracle, probe, interrupted });
+  const outcome = outcomeDespite(mismatch, ofRuns, spec);
+  const repeated = { trial, wanted, judged, warning, rate, rows, page, outcome, failures, mismatch, flags };
   if (flags.json) printJson(asJson(repeated));
   else print(asText(repeated));
-  if (interrupted && outcome !== 'violation') return EXIT_INTERRUPTED;
-  const mismatch =
-    first === undefined ? null : mismatchOf(store, first, { trial, changes, oracle, probe, interrupted });
-  if (mismatch === null) return exitCodeOf(outcome);
-  say(`ordeal: ${mismatch}\n`);
-  return exitCodeOf('broken');
+  if (mismatch !== null) say(`ordeal: ${mismatch}\n`);
+  return isCutShort ? EXIT_INTERRUPTED : exitCodeOf(outcome);
 }

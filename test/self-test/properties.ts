@@ -21,12 +21,12 @@ const isSound = ({ mistake, invariant }: Case): boolean =>
   mistake === null && [null, 'text', 'and'].includes(invariant);
 
 /**
- * A simulated trial that does not repeat is broken for `repro`. So it is for the hunt of a `defineNode`, where the usual
+ * A simulated trial of a `defineNode` that does not repeat is broken for `repro` and for a hunt, because the usual
  * cause is a user's mistake: state that all trials share.
  */
 function failsToRepeat({ command, description, world, flawedTrial }: Case): boolean {
   if (flawedTrial === null) return false;
-  if (command.startsWith('repro')) return world === 'simulator';
+  if (command.startsWith('repro')) return description === 'defineNode' && world === 'simulator';
   return ['hunt', 'nightly'].includes(command) && description === 'defineNode' && world !== 'processes';
 }
 
@@ -87,7 +87,9 @@ export const PROPERTIES = {
     const { attempt, truth, stored } = run;
     const cutShort = stored.flatMap(({ faults }) => pausesEndedByKill(faults));
     const isUnfelt = (fault: string): boolean => !wasFelt(truth, fault) && !cutShort.some(({ kind }) => kind === fault);
-    const unfelt = passed(run) ? attempt.faults?.find(isUnfelt) : undefined;
+    // A rerun does not need a fault that its failure did not have, but must say so.
+    const needed = attempt.faults?.filter((fault) => !run.out.includes(`${fault} had no effect, as in the recorded`));
+    const unfelt = passed(run) ? needed?.find(isUnfelt) : undefined;
     if (unfelt !== undefined) return `${unfelt} was asked for, and no node felt it`;
     // A trial that ends early may not restart or resume its nodes, which then cannot write down what they felt.
     const claimed = stored
@@ -108,6 +110,11 @@ export const PROPERTIES = {
   'the headline agrees with the exit code'({ exitCode, out }) {
     const outcome = /^(PASS|VIOLATION|UNKNOWN|VACUOUS|BROKEN) {2}/.exec(out)?.[1]?.toLowerCase();
     return outcome === undefined || Reflect.get(EXIT, outcome) === exitCode ? null : `it says ${outcome}`;
+  },
+
+  'a rerun that is headed as a violation exits as one'({ attempt, exitCode, out }) {
+    const isHeaded = attempt.command.startsWith('repro') && /^\S+: (a different )?violation/.test(out);
+    return isHeaded && exitCode !== EXIT.violation ? 'it says violation' : null;
   },
 
   'the headline names the system'({ attempt, exitCode, out }) {
