@@ -53,7 +53,7 @@ export function packBundle(store: Store, id: string): Buffer {
   const packed = inScratch((directory) => {
     const alone = openStore(directory, 'write');
     try {
-      copyTrial(store, store.getTrial(id), alone);
+      copyTrial(store, withoutPaths(store.getTrial(id)), alone);
     } finally {
       alone.close();
     }
@@ -142,7 +142,7 @@ export function copyTrial(from: Store, trial: TrialRow, to: Store): string {
   for (const event of from.readNodeEvents(trial.id)) batch.nodeEvents.push(event);
   for (const line of from.readLogLines(trial.id)) batch.logLines.push(line);
   for (const message of from.readMessages(trial.id)) batch.messages.push(message);
-  const id = to.createTrial(trial);
+  const id = to.createTrial(trial, trial.id);
   to.writeBatch(id, batch);
   const lines = from.readSourceLines(trial.id);
   if (lines !== null) to.writeSourceLines(id, lines);

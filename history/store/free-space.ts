@@ -3,7 +3,7 @@
 import type { Database } from 'better-sqlite3';
 import { liveState, type Row, WRITER_COLUMNS } from './stored-rows.ts';
 
-const STEP_PAGES = 4000;
+const STEP_PAGES = 1000;
 /** A store from an earlier version first needs a full VACUUM, which blocks other writers. Skip stores larger than this. */
 const REWRITTEN_BYTES_MAX = 2 ** 30;
 /** Emptying the log blocks other writers while it waits for readers, so it does not wait long. */
@@ -15,7 +15,7 @@ export function allowFreeing(db: Database): void {
 }
 
 /** Best effort: later trials reuse any space that is not freed. */
-export function freeSpace(db: Database): void {
+export function freeSpace(db: Database, giveWay: () => void): void {
   try {
     if (numberOf(db, 'auto_vacuum') === 0) {
       if (numberOf(db, 'page_count') * numberOf(db, 'page_size') > REWRITTEN_BYTES_MAX || isRecorded(db)) return;
@@ -23,6 +23,7 @@ export function freeSpace(db: Database): void {
       db.exec('VACUUM');
     }
     for (let left = numberOf(db, 'freelist_count'); left > 0; ) {
+      giveWay();
       db.exec(`PRAGMA incremental_vacuum(${STEP_PAGES})`);
       const now = numberOf(db, 'freelist_count');
       if (now >= left) break;

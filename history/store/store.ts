@@ -30,6 +30,7 @@ import {
   withDetail,
 } from './stored-rows.ts';
 import type { NewTrial, TrialEnd, TrialRow } from './stored-trial.ts';
+import { takingTurns } from './taking-turns.ts';
 import { ownIdentity } from './writer-identity.ts';
 
 export const STORE_FILE = 'ordeal.sqlite';
@@ -108,15 +109,15 @@ export class Store {
     this.#db = openDatabase(this.file, mode);
   }
 
-  /** Registers a trial as running, written by this process, and returns its id. */
-  createTrial(trial: NewTrial): string {
+  /** Registers a trial as running, written by this process, and returns its id. A copy keeps `formerId` if it can. */
+  createTrial(trial: NewTrial, formerId = ''): string {
     const stem = trialIdStem(trial);
     const writer = ownIdentity();
     return this.#guard(() =>
       this.#db
         .transaction(() => {
           const taken = this.#db.prepare('SELECT 1 FROM trials WHERE id = ?');
-          let id = stem;
+          let id = formerId.replace(/-\d+$/, '') === stem ? formerId : stem;
           for (let n = 2; taken.get(id) !== undefined; n++) id = `${stem}-${n}`;
           this.#db
             .prepare(
@@ -339,8 +340,12 @@ export class Store {
       for (const table of ROW_TABLES) this.#db.prepare(`DELETE FROM ${table} WHERE trial = ?`).run(number);
       return true;
     });
-    const deleted = this.#guard(() => ids.filter((id) => remove.immediate(id)));
-    if (deleted.length > 0) freeSpace(this.#db);
+    const giveWay = takingTurns();
+    const deleted = ids.filter((id) => {
+      giveWay();
+      return this.#guard(() => remove.immediate(id));
+    });
+    if (deleted.length > 0) freeSpace(this.#db, giveWay);
     return deleted;
   }
 

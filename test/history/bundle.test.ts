@@ -1,13 +1,25 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { isBundle, readBundle, writeBundle } from '../../history/bundle/bundle.ts';
+import { isBundle, packBundle, readBundle, writeBundle } from '../../history/bundle/bundle.ts';
 import { openStore } from '../../history/store/store.ts';
 import { runTrial } from '../../trial/run.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import { newTrial } from './sample.ts';
 import { scratchDirectory } from './scratch.ts';
 
 describe('a bundle', () => {
+  it('keeps the number that tells its trial from another of the same minute', () => {
+    const [here, there] = [openStore(scratchDirectory(), 'write'), openStore(scratchDirectory(), 'write')];
+    const trial = newTrial();
+    const [first, second] = [here.createTrial(trial), here.createTrial(trial)];
+    here.saveVerdict(second, 'pass', {});
+    expect(readBundle({ name: 'bundle', bytes: packBundle(here, second) }, there)).toBe(`${first}-2`);
+    expect(there.createTrial(trial, '..')).toBe(first);
+    here.close();
+    there.close();
+  });
+
   it('copies a complete trial to another store only once, and detects every kind of damage', async () => {
     const here = openStore(scratchDirectory(), 'write');
     const there = openStore(scratchDirectory(), 'write');

@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import BetterSqlite from 'better-sqlite3';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { openStore, type Store } from '../../history/store/store.ts';
 import { newTrial } from './sample.ts';
 import { scratchDirectory } from './scratch.ts';
@@ -46,6 +46,24 @@ describe('a trial that is deleted', () => {
     store.deleteTrial(large);
     expect(sizeOf(store)).toBeLessThan(before / 5);
     expect(store.countOperations(kept)).toBe(100);
+    store.close();
+  });
+
+  it('leaves other writers pauses that are longer than their wait between two tries', () => {
+    const store = openStore(scratchDirectory(), 'write');
+    const ids = [1, 2, 3].map(() => finish(store, trialOf(store, 1000)));
+    const other = new BetterSqlite(store.file, { timeout: 0 });
+    const trialsAtPauses: number[] = [];
+    let now = 0;
+    onTestFinished(() => void vi.restoreAllMocks());
+    vi.spyOn(performance, 'now').mockImplementation(() => (now += 500));
+    vi.spyOn(Atomics, 'wait').mockImplementation((_cells, _index, _value, ms = 0) => {
+      if (ms > 100) trialsAtPauses.push(other.prepare('UPDATE trials SET heartbeat_at = 1').run().changes);
+      return 'timed-out';
+    });
+    store.deleteTrials(ids);
+    expect(trialsAtPauses).toEqual([3, 2, 1, 0]);
+    other.close();
     store.close();
   });
 
