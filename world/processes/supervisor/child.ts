@@ -3,6 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
 import type { LogLevel } from '../../host.ts';
+import { cutLogLine, LOG_LINE_CHARS_MAX, LogLimit } from '../../log-limit.ts';
 import { isErrorLine, lastWords } from './last-words.ts';
 import { OutputFile } from './output-file.ts';
 import { crashSummary } from './stack-trace.ts';
@@ -10,9 +11,6 @@ import { crashSummary } from './stack-trace.ts';
 const LAST_LINES = 20;
 /** A stack trace can be far longer than the last lines. */
 const KEPT_LINES = 1000;
-const LINE_CHARS_MAX = 2000;
-/** Maximum lines forwarded per second; the rest are counted and dropped. */
-const LINES_PER_SECOND_MAX = 500;
 /** Limit on a program's unread input; beyond it, further lines are refused. */
 const UNREAD_BYTES_MAX = 16 * 1024 * 1024;
 /** How long to wait for an exited process's pipes to drain. The wait is generous, so that a stalled parent loses no output. */
@@ -53,7 +51,9 @@ export interface ChildEnd {
 export interface ChildOptions extends Program {
   /** The file that keeps the child's full output. */
   readonly outputFile?: string;
-  line(level: LogLevel, text: string): void;
+  /** Default: one of its own. */
+  readonly logLimit?: LogLimit;
+  readonly line: (level: LogLevel, text: string) => void;
   /** Called once, after `ended` and after all output has arrived. If the process failed to start, the output is the error. */
   gone(end: ChildEnd): void;
 }
@@ -63,14 +63,13 @@ export class Child {
   readonly #options: ChildOptions;
   readonly #last: string[] = [];
   #firstError: string | undefined;
-  #lines = 0;
-  #suppressed = 0;
-  #second = 0;
+  readonly #limit: LogLimit;
   #ended = false;
   #gone = false;
 
   constructor(options: ChildOptions) {
     this.#options = options;
+    this.#limit = options.logLimit ?? new LogLimit();
     const [program = '', ...words] = options.command;
     const file = options.outputFile === undefined ? null : new OutputFile(options.outputFile);
     const log = (line: string): void => {
@@ -165,19 +164,13 @@ export class Child {
 
   #line(text: string, otherwise: LogLevel): void {
     const [, level, rest] = /^\[(debug|info|warn|error)\] (.*)$/.exec(text) ?? [];
-    const shown = (rest ?? text).slice(0, LINE_CHARS_MAX);
+    const shown = cutLogLine(rest ?? text);
     if (this.#last.length >= KEPT_LINES) this.#last.shift();
     this.#last.push(shown);
     if (this.#firstError === undefined && isErrorLine(text)) this.#firstError = shown;
     const second = Math.floor(performance.now() / 1000);
-    if (second !== this.#second) {
-      if (this.#suppressed > 0) this.#options.line('warn', `${this.#suppressed} more lines were left out`);
-      this.#second = second;
-      this.#lines = 0;
-      this.#suppressed = 0;
-    }
-    if (++this.#lines > LINES_PER_SECOND_MAX) this.#suppressed++;
-    else this.#options.line(this.#options.channel ? ((level as LogLevel | undefined) ?? otherwise) : 'info', shown);
+    const known = this.#options.channel ? ((level as LogLevel | undefined) ?? otherwise) : 'info';
+    this.#limit.pass(second, known, shown, this.#options.line);
   }
 }
 
@@ -188,7 +181,7 @@ function environment(): NodeJS.ProcessEnv {
 }
 
 /** Cuts a stream of output into lines. A line that never ends is passed on in pieces. */
-function eachLine(output: Readable | null, line: (text: string) => void, charsMax = LINE_CHARS_MAX): void {
+function eachLine(output: Readable | null, line: (text: string) => void, charsMax = LOG_LINE_CHARS_MAX): void {
   let rest = '';
   output?.setEncoding('utf8');
   output?.on('data', (chunk: string) => {

@@ -11,6 +11,7 @@ import type { NodeEvent } from '../../../history/trial-records.ts';
 import { inNamespace } from '../../../runtime/private-network.ts';
 import { withoutSecrets } from '../../../runtime/secrets.ts';
 import { shellWord } from '../../../runtime/shell-word.ts';
+import { LogLimit } from '../../log-limit.ts';
 import { nodeEvent } from '../../node-event.ts';
 import type { BitChoice, Evidence, NodeId, NodeState } from '../../world.ts';
 import { flipBitOnDisk } from '../flip-bit.ts';
@@ -23,6 +24,7 @@ import { howItEnded, lastLines, lastWords, quoteOutput } from './last-words.ts';
 import { family, hasEnded, killFamily, MARKER, processState, signalFamily, startedWith } from './process-family.ts';
 import { callsAnother, waitUntilReady } from './readiness.ts';
 import { foreignPort } from './sockets.ts';
+import { unbuffered } from './unbuffered.ts';
 
 /** How long a signal may take to show in the state of a process. */
 const SIGNAL_TIMEOUT_NS = 10_000_000_000;
@@ -51,6 +53,7 @@ export class Supervisor {
   lastFailure: Reason | null = null;
   readonly #system: NodeCommands;
   readonly #site: Site;
+  readonly #logLimit = new LogLimit();
   readonly #marker: string;
   readonly #ports: readonly string[];
   #life: Life | null = null;
@@ -203,12 +206,17 @@ export class Supervisor {
     const { id, directory } = this.place;
     const namespace = addresses.nodes[id]?.namespace;
     if (program.command.length === 0) throw new Error('its command is empty');
+    const logsToStdout = program.talk === undefined && program.channel === undefined;
     const child: Child = new Child({
       ...program,
       command: [...(namespace === undefined ? [] : inNamespace(namespace)), ...program.command],
-      environment: { ...program.environment, [MARKER]: this.#marker },
+      environment: {
+        ...(logsToStdout ? unbuffered(program.environment) : program.environment),
+        [MARKER]: this.#marker,
+      },
       directory: program.directory ?? directory,
       outputFile: `${directory}${life.children.length === 0 ? '' : `.${life.children.length + 1}`}.log`,
+      logLimit: this.#logLimit,
       line: (level, text) => observer.logLine({ at: clock.now(), node: id, level, text }),
       ended: () => {
         program.ended?.();
