@@ -4,7 +4,7 @@ import { Command } from 'commander';
 import { changeOf } from '../history/store/changed-history.ts';
 import { openStore, type Store } from '../history/store/store.ts';
 import { originalOf, type TrialRow } from '../history/store/stored-trial.ts';
-import { systemOfTrial, withTested } from '../reports/tested-system.ts';
+import { systemLabel, systemOfTrial, withTested } from '../reports/tested-system.ts';
 import { duration } from '../reports/times.ts';
 import { periodsOf } from '../reports/trial/faults/periods.ts';
 import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
@@ -69,7 +69,7 @@ function row(store: Store, trial: TrialRow): string {
   const cells = [
     (trial.outcome ?? trial.state).padEnd(10),
     trial.id.padEnd(44),
-    (trial.system ?? '').padEnd(16),
+    (systemLabel(trial.system, trial.provenance.systemName) ?? '').padEnd(16),
     (trial.world ?? '').padEnd(10),
     (trial.durationNs === null || trial.workload === null ? '' : duration(trial.durationNs)).padStart(8),
     ` ${listedTitle(store, trial) ?? ''}`,

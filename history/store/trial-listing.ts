@@ -22,6 +22,8 @@ export interface TrialLine
   readonly bugs: readonly string[];
   /** The name of the trial that it was shrunk from. */
   readonly shrunkFrom: string | null;
+  /** What a system from a file calls itself. */
+  readonly systemName: string | null;
 }
 
 /** Each field narrows the list. `bug` is the name of a planted bug, "none" or "any". Times are milliseconds since 1970. */
@@ -30,6 +32,7 @@ export interface TrialFilter {
   readonly state?: TrialState | undefined;
   /** A report's title, in upper or lower case. */
   readonly anomaly?: string | undefined;
+  /** A system's name or its file. */
   readonly system?: string | undefined;
   readonly world?: string | undefined;
   readonly workload?: string | undefined;
@@ -53,11 +56,12 @@ export interface TrialPage {
   readonly newer: number;
 }
 
-const INDEX = 'trials_listing_2';
+const INDEX = 'trials_listing_3';
+const NAME = "CASE WHEN json_valid(provenance) THEN json_extract(provenance, '$.systemName') END";
 const BUGS = "json_extract(spec, '$.bugs')";
 /** An index may not name the table in its expressions. */
 const ORIGINAL = ORIGINAL_OF.replaceAll('trials.', '');
-const COLUMNS = `number, id, state, outcome, system, world, workload, seed, started_at, duration_ns, ${BUGS}, anomaly, ${ORIGINAL}`;
+const COLUMNS = `number, id, state, outcome, system, world, workload, seed, started_at, duration_ns, ${BUGS}, anomaly, ${ORIGINAL}, ${NAME}`;
 const LISTED = `FROM trials INDEXED BY ${INDEX}`;
 /** The maximum number of operations scanned for one page. */
 const SCAN_MAX = 50_000;
@@ -65,6 +69,7 @@ const SCAN_MAX = 50_000;
 /** Creates the indexes if they are missing. Needs a writable connection. */
 export function indexTrials(db: Database): void {
   db.exec(`DROP INDEX IF EXISTS trials_listing;
+           DROP INDEX IF EXISTS trials_listing_2;
            CREATE INDEX IF NOT EXISTS ${INDEX} ON trials (${COLUMNS});
            CREATE INDEX IF NOT EXISTS trials_by_original ON trials (${ORIGINAL})`);
 }
@@ -115,6 +120,18 @@ export class TrialListing {
   valuesOf(column: 'system' | 'anomaly'): string[] {
     const sql = `SELECT DISTINCT ${column} ${LISTED} WHERE ${column} IS NOT NULL ORDER BY 1`;
     return this.#db.prepare(sql).pluck().all() as string[];
+  }
+
+  /** What a system from a file called itself in its newest trial. */
+  nameOfSystem(system: string | null): string | null {
+    return this.#lines({ sql: 'WHERE system = ?', values: [system] }, 1)[0]?.systemName ?? null;
+  }
+
+  /** The file of the system with this name. Anything else is returned as it is. */
+  systemNamed(name: string | undefined): string | undefined {
+    if (name === undefined) return undefined;
+    const sql = `SELECT system ${LISTED} WHERE @name IN (system, ${NAME}) ORDER BY system <> @name, number DESC LIMIT 1`;
+    return (this.#db.prepare(sql).pluck().get({ name }) as string | undefined) ?? name;
   }
 
   /** How many trials there are of each outcome; those without a verdict count as "none". */
@@ -219,6 +236,7 @@ export class TrialListing {
       bugs: Array.isArray(bugs) ? bugs.map(String) : [],
       anomaly: row[11] as string | null,
       shrunkFrom: typeof row[12] === 'string' ? row[12] : null,
+      systemName: typeof row[13] === 'string' ? row[13] : null,
     };
   }
 
@@ -255,7 +273,7 @@ function conditions(filter: TrialFilter): Condition {
   if (filter.state === 'finished') where = and(where, "state = 'finished'");
   else if (filter.state !== undefined) where = and(where, "state IN ('running', 'unfinished')");
   if (filter.anomaly !== undefined) where = and(where, 'anomaly = ? COLLATE NOCASE', filter.anomaly);
-  if (filter.system !== undefined) where = and(where, 'system = ?', filter.system);
+  if (filter.system !== undefined) where = and(where, `? IN (system, ${NAME})`, filter.system);
   if (filter.world !== undefined) where = and(where, 'world = ?', filter.world);
   if (filter.workload !== undefined) where = and(where, 'workload = ?', filter.workload);
   if (filter.bug === 'none') where = and(where, `coalesce(${BUGS}, '[]') = '[]'`);

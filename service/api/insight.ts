@@ -131,7 +131,8 @@ export function insightRoutes(trialService: TrialService): AnyRoute[] {
           }),
         },
       },
-      handle({ query: { system } }) {
+      handle({ query }) {
+        const system = trialService.parts.listing.systemNamed(query.system);
         const chosen = nights.all().filter((night) => system === undefined || systemsOf(night).includes(system));
         return { status: 200, json: { trends: trendsOf(chosen) } };
       },
@@ -151,9 +152,10 @@ export function insightRoutes(trialService: TrialService): AnyRoute[] {
       },
       handle({ query }) {
         const all = standingsOf(trialService);
+        const system = trialService.parts.listing.systemNamed(query.system);
         return {
           status: 200,
-          json: { ...standingJson(standingOf(all, query.system)), systems: all.map(standingJson) },
+          json: { ...standingJson(standingOf(all, system)), systems: all.map(standingJson) },
         };
       },
     }),
@@ -169,7 +171,8 @@ export function insightRoutes(trialService: TrialService): AnyRoute[] {
         // Other sites may embed the badge; that reveals nothing but the image.
         response.set({ 'Cache-Control': 'no-cache, max-age=0', 'Cross-Origin-Resource-Policy': 'cross-origin' });
         response.type('image/svg+xml');
-        response.send(badge(standingOf(standingsOf(trialService), query.system), Date.now()));
+        const system = trialService.parts.listing.systemNamed(query.system);
+        response.send(badge(standingOf(standingsOf(trialService), system), Date.now()));
         return null;
       },
     }),

@@ -34,6 +34,7 @@ export const trialLineSchema = z
     anomaly: z.string().nullable().meta({ description: "The title of a violation's report." }),
     shrunkFrom: z.string().nullable().meta({ description: 'The trial that this one was shrunk from.' }),
     system: z.string().nullable(),
+    systemName: z.string().nullable().meta({ description: 'What a system from a file calls itself.' }),
     world: z.string().nullable(),
     workload: z.string().nullable(),
     seed: z.number().int().nullable(),

@@ -19,7 +19,7 @@ import {
   untestedSince,
 } from '../../reports/nightly/trends.ts';
 import { folded, paragraph, section, table } from '../../reports/parts.ts';
-import { testedSystem, withTested } from '../../reports/tested-system.ts';
+import { systemLabel, testedSystem, withTested } from '../../reports/tested-system.ts';
 import { capital, count, plural, shortened } from '../../reports/wording.ts';
 import { ageOf } from '../badge.ts';
 import { type Standing, standingOf, standingsOf } from '../standing.ts';
@@ -70,12 +70,17 @@ function standing(
       anomaly === null ? 'Latest' : `${anomaly} in the latest`,
       ' trial without a planted bug: ',
       trialLink(name),
-      withTested(`, ${ago}.`, system && testedSystem({ system })),
+      withTested(`, ${ago}.`, system && testedSystem({ system, name: listing.nameOfSystem(system) })),
     ];
     return verdict(title);
   }
   const commit = night.commit === null ? null : html`, commit <code>${night.commit}</code>`;
-  const note = [nightLink(night.id), ` ended ${ago}`, system === null ? null : `, system ${system}`, commit];
+  const note = [
+    nightLink(night.id),
+    ` ended ${ago}`,
+    system === null ? null : `, system ${systemLabel(system, listing.nameOfSystem(system))}`,
+    commit,
+  ];
   return verdict(headlineOfNight(night), [canaryWarning(night), paragraph(note, 'note')]);
 }
 
@@ -87,7 +92,7 @@ function systemTable(standings: readonly Standing[], listing: TrialListing): Mar
   };
   const rows = standings.map(({ system, what, outcome: of, at, name }) => [
     outcome(of, ''),
-    system ?? '–',
+    systemLabel(system, listing.nameOfSystem(system)) ?? '–',
     name === null ? '–' : tested(what, name),
     at === null ? '–' : ageOf(Date.now() - at),
   ]);

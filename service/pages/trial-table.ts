@@ -3,6 +3,7 @@
 import type { TrialLine, TrialListing } from '../../history/store/trial-listing.ts';
 import { html, type Markup } from '../../reports/escape.ts';
 import { table } from '../../reports/parts.ts';
+import { systemLabel } from '../../reports/tested-system.ts';
 import { duration } from '../../reports/times.ts';
 import { outcome, trialLink, when } from './layout.ts';
 
@@ -29,7 +30,7 @@ export function trialTable(listing: TrialListing, trials: readonly TrialLine[], 
       outcome(trial.outcome, trial.state),
       trial.anomaly === null ? '–' : html`<b>${trial.anomaly}</b>`,
       [trialLink(trial.id), shrunkLinks(listing, trial)],
-      trial.system ?? '–',
+      systemLabel(trial.system, trial.systemName) ?? '–',
       trial.world ?? '–',
       trial.workload ?? '–',
       trial.bugs.join(', ') || '–',

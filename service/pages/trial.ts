@@ -3,7 +3,7 @@
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { html, type Markup } from '../../reports/escape.ts';
 import { facts, folded, list, paragraph } from '../../reports/parts.ts';
-import { systemOfTrial, withTested } from '../../reports/tested-system.ts';
+import { systemLabel, systemOfTrial, withTested } from '../../reports/tested-system.ts';
 import { duration } from '../../reports/times.ts';
 import { shortened } from '../../reports/wording.ts';
 import { isByHand } from '../../trial/by-hand/record.ts';
@@ -56,7 +56,9 @@ ${spec(row)}`;
 function head(row: TrialRow, bugs: readonly string[], sentence: string | null, failure: string | null): Markup {
   const source = historySourceOf(row);
   const timeless = source?.notation?.traits?.timeless === true;
-  const what = [row.system, row.world, row.workload].filter((part) => part !== null).join(' · ');
+  const what = [systemLabel(row.system, row.provenance.systemName), row.world, row.workload]
+    .filter((part) => part !== null)
+    .join(' · ');
   const told =
     sentence ??
     (row.state === 'running'

@@ -6,6 +6,7 @@ import { html, type Markup } from '../../escape.ts';
 import { field, textField } from '../../json-field.ts';
 import { outcomeBadge } from '../../outcome-badge.ts';
 import { facts, folded, paragraph } from '../../parts.ts';
+import { systemLabel } from '../../tested-system.ts';
 import { duration, hasTimeUnit } from '../../times.ts';
 import { capital, count, listed, plural, shortened } from '../../wording.ts';
 import { NO_PEER_CONNECTED } from '../coverage-words.ts';
@@ -70,7 +71,7 @@ function settings(data: TrialData): Markup | null {
   const planted = plantedBugs(trial.spec);
   const program = trial.system === 'maelstrom' ? textField(field(trial.spec, 'options'), 'node') : null;
   const what = [
-    shortened(program ?? trial.system ?? trial.id, 80),
+    shortened(program ?? systemLabel(trial.system, trial.provenance.systemName) ?? trial.id, 80),
     trial.nodes.length > 0 && plural(trial.nodes.length, 'node'),
     trial.world,
     field(trial.spec, 'byHand') === true ? 'typed by hand' : trial.workload,
