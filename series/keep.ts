@@ -1,10 +1,12 @@
 /** Takes a trial that ran in a scratch store, or on another machine, into the user's store. */
 
 import { readBundle } from '../history/bundle/bundle.ts';
+import { nodeFilesOf } from '../history/store/node-files.ts';
 import type { Store } from '../history/store/store.ts';
 import type { Defined, Named } from '../trial/spec/definitions.ts';
 import { storedFilesOf } from '../trial/spec/user-files.ts';
 import { writeReport } from '../trial/trial-report.ts';
+import { takeFiles } from './held-files.ts';
 
 export interface KeptTrial {
   readonly id: string;
@@ -22,6 +24,7 @@ export function keepBundle(
   // A bundle has no paths. This process has loaded the same files, at the user's request.
   const files = storedFilesOf({ ...(store.getTrial(id).spec as Named), definitions });
   if (files.length > 0) store.addProvenance(id, { files });
+  takeFiles(bundle, nodeFilesOf(store.directory, id));
   annotate(id);
   return { id, reportPath: writeReport(store, id).reportPath };
 }

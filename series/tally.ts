@@ -31,7 +31,7 @@ export interface Effort {
 }
 
 /** A long hunt may fail thousands of times in the same way. */
-const BUNDLES_PER_SHAPE_MAX = 5;
+export const BUNDLES_PER_SHAPE_MAX = 5;
 const IDLE_FAULT = ['fault-without-effect', 'fault-never-happened'];
 
 export class Tally {

@@ -161,7 +161,7 @@ export interface StartPlan {
   readonly founders: readonly NodeId[];
   /** The initial members plus the spare nodes. */
   readonly nodes: readonly NodeId[];
-  /** The directory for the nodes' files. Empty in the simulator. */
+  /** The directory for the nodes' files. Empty for a simulated trial that is not recorded. */
   readonly directory: string;
   /** For hosted nodes on processes: see `HostedPlan`. */
   readonly home?: string;

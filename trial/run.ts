@@ -1,12 +1,12 @@
 /** Runs one trial, stores its verdict and writes its report. */
 
 import { mkdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Verdict } from '../checker/verdict.ts';
 import type { Json } from '../history/operation.ts';
 import { because, type Reason, reasoned, reasonFor, reasonsOf } from '../history/reasons/reason.ts';
 import { emptyBatch } from '../history/store/batch.ts';
 import { MemoryRecorder } from '../history/store/memory-recorder.ts';
+import { nodeFilesOf } from '../history/store/node-files.ts';
 import { type Recorder, startRecorder } from '../history/store/recorder.ts';
 import type { Store } from '../history/store/store.ts';
 import { hasPrivateNetwork } from '../runtime/private-network.ts';
@@ -15,8 +15,10 @@ import type { HandDriver } from './by-hand/driver.ts';
 import { type ClientMethods, clientMethods } from './client-methods.ts';
 import { keepMessages } from './keep-messages.ts';
 import { projectCommit, provenance } from './provenance.ts';
+import { RelativePaths } from './relative-paths.ts';
 import { simulateTrial } from './simulate.ts';
 import { systemOf } from './spec/definitions.ts';
+import { isFileName } from './spec/file-name.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { nodesOf } from './spec/spec.ts';
 import { storedFilesOf } from './spec/user-files.ts';
@@ -65,7 +67,7 @@ type Ended = Pick<TrialResult, 'verdict' | 'traceHash' | 'durationNs' | 'recordi
 export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise<TrialResult> {
   const { store } = options;
   const files = storedFilesOf(spec);
-  const { roles, hasClientProgram, syncsWithFsync } = systemOf(spec);
+  const { name, roles, hasClientProgram, syncsWithFsync } = systemOf(spec);
   const id = store.createTrial({
     spec: spec as unknown as Json,
     seed: spec.seed,
@@ -77,6 +79,7 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
     provenance: {
       ...provenance(),
       ...(files.length > 0 && { files, projectCommit: projectCommit() }),
+      ...(isFileName(spec.system) && { systemName: name }),
       ...(hasPrivateNetwork() && { network: 'namespaces' }),
       ...(roles && { roles: Object.fromEntries(roles.map(({ name, nodes }) => [name, nodes])) }),
       ...(hasClientProgram && { client: 'program' }),
@@ -91,7 +94,7 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
   } catch (error) {
     if (error instanceof Error && error.name === 'InputError') {
       store.deleteTrial(id);
-      rmSync(join(store.directory, 'nodes', id), { recursive: true, force: true });
+      rmSync(nodeFilesOf(store.directory, id), { recursive: true, force: true });
     }
     throw error;
   }
@@ -99,18 +102,26 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
   store.saveVerdict(id, verdict.outcome, verdict);
   store.finishTrial(id, { durationNs, outcome: verdict.outcome, traceHash, marks });
   ended.tidyUp?.();
+  if (verdict.outcome === 'pass') rmSync(nodeFilesOf(store.directory, id), { recursive: true, force: true });
   const report = options.report === false ? { reportPath: null, reportError: null } : writeReport(store, id);
   const interrupted = options.signal?.aborted ?? false;
   return { id, verdict, ...report, interrupted, traceHash, durationNs, recordingNs, marks, methods };
 }
 
 async function simulate(spec: CompleteSpec, id: string, options: RunOptions): Promise<Ended> {
-  const { verdict, batch, traceHash, marks, virtualNs, recording } = await simulateTrial(spec, options);
-  options.store.writeBatch(id, batch());
+  const nodeFiles = nodeFilesOf(options.store.directory, id);
+  const { verdict, batch, traceHash, marks, virtualNs, recording } = await simulateTrial(spec, {
+    ...options,
+    nodeFiles,
+  });
+  const paths = new RelativePaths(spec, nodeFiles);
+  const record = batch();
+  const logLines = record.logLines.map((line) => ({ ...line, text: paths.inText(line.text) }));
+  options.store.writeBatch(id, { ...record, logLines, nodeEvents: paths.inData(record.nodeEvents) });
   const isChecked = verdict.outcome === 'violation' && systemOf(spec).runsPrograms;
   const checked = isChecked ? await repeated(spec, verdict, traceHash, options.signal) : verdict;
   const methods = clientMethods(systemOf(spec).operations, recording.operations);
-  return { verdict: checked, traceHash, marks, methods, durationNs: virtualNs, recordingNs: 0 };
+  return { verdict: paths.inData(checked), traceHash, marks, methods, durationNs: virtualNs, recordingNs: 0 };
 }
 
 /** Runs a program's failure again before it is called repeatable. If it differs, what the clients saw still stands. */
@@ -137,8 +148,9 @@ async function perform(spec: CompleteSpec, id: string, options: RunOptions): Pro
   const onError = (error: Error): void => running.observer.failure(unwritten(error), null);
   const memory = options.storesOnlyFailure ? new MemoryRecorder() : null;
   const recorder: Recorder = memory ?? startRecorder(store.file, id, { onError });
-  const running = new TrialRun(spec, recorder);
-  const nodeDirectory = join(store.directory, 'nodes', id);
+  const nodeDirectory = nodeFilesOf(store.directory, id);
+  const paths = new RelativePaths(spec, nodeDirectory);
+  const running = new TrialRun(spec, paths.inRecorder(recorder));
   let run: SystemRun | null = null;
   let durationNs = 0;
   try {
@@ -161,13 +173,12 @@ async function perform(spec: CompleteSpec, id: string, options: RunOptions): Pro
   }
   options.onStopped?.();
   const operations = memory?.recording().operations ?? [...store.readOperations(id)];
-  const verdict = await running.conclude(operations, options.signal?.aborted ?? false);
+  const verdict = paths.inData(await running.conclude(operations, options.signal?.aborted ?? false));
   const isKept = memory === null || !['pass', 'vacuous'].includes(verdict.outcome);
   if (memory !== null)
     store.writeBatch(id, isKept ? memory.batch() : { ...emptyBatch(), faults: [...running.faults.values()] });
   const tidyUp = (): void => {
     if (isKept) keepMessages(store, id, nodeDirectory, operations, verdict);
-    if (verdict.outcome === 'pass') rmSync(nodeDirectory, { recursive: true, force: true });
   };
   const methods = clientMethods(run?.system.operations, operations);
   return { verdict, traceHash: null, marks: {}, methods, durationNs, recordingNs: recorder.busyNs, tidyUp };

@@ -29,6 +29,8 @@ export interface SimulateOptions extends DriveOptions {
   readonly trace?: (event: TraceEvent) => void;
   /** Keep messages, logs and node events for a report. Like `trace`, this does not affect the trial. Default: true. */
   readonly details?: boolean;
+  /** Where ordinary programs leave their files at the end. */
+  readonly nodeFiles?: string;
 }
 
 export interface Simulated {
@@ -113,7 +115,7 @@ async function simulateOnce(spec: CompleteSpec, options: SimulateOptions, guard:
   const running = new TrialRun(spec, recorder);
   let run: SystemRun | null = null;
   try {
-    run = await startSystem(spec, '', running.observer, {
+    run = await startSystem(spec, options.nodeFiles ?? '', running.observer, {
       recordMessages: options.details !== false,
       invariants: spec.check.invariants,
       guard,

@@ -4,7 +4,7 @@ import { judge } from '../checker/judge.ts';
 import type { Anomaly, Clue, Verdict } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
 import { type Reason, ReasonError, reasonFor } from '../history/reasons/reason.ts';
-import type { Recorder } from '../history/store/recorder.ts';
+import type { TrialRecorder } from '../history/store/recorder.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import { field } from '../reports/json-field.ts';
 import type { SystemObserver, SystemRun } from '../systems/running-system.ts';
@@ -37,7 +37,7 @@ const PROGRESS_EVERY_MS = 250;
 /** Observes a world. Forwards events to the recorder, and keeps the evidence that decides the outcome. */
 export class TrialRun {
   readonly spec: CompleteSpec;
-  readonly recorder: Recorder;
+  readonly recorder: TrialRecorder;
   readonly faults = new Map<number, FaultRecord>();
   readonly failures: Failure[] = [];
   readonly anomalies: Anomaly[] = [];
@@ -53,7 +53,7 @@ export class TrialRun {
   #now: () => number = () => 0;
   #operationOf: (client: number) => number | null = () => null;
 
-  constructor(spec: CompleteSpec, recorder: Recorder) {
+  constructor(spec: CompleteSpec, recorder: TrialRecorder) {
     this.spec = spec;
     this.recorder = recorder;
     this.workload = workloadOf(spec);

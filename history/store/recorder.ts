@@ -53,6 +53,9 @@ export interface Recorder {
   close(): Promise<void>;
 }
 
+/** What a running trial needs of a recorder. */
+export type TrialRecorder = Omit<Recorder, 'error' | 'busyNs' | 'operations' | 'flush' | 'close'>;
+
 export interface RecorderOptions {
   readonly onError?: (error: Error) => void;
   readonly flushEveryMs?: number;

@@ -3,6 +3,7 @@
 import { rmSync } from 'node:fs';
 import { lstat, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { nodeFilesOf } from './node-files.ts';
 import { STORE_FILE, type Store } from './store.ts';
 
 /** Deletes trials with their reports and node files. Returns the names of those that were in the store. */
@@ -10,7 +11,7 @@ export function discardTrials(store: Store, ids: readonly string[]): string[] {
   const deleted = store.deleteTrials(ids);
   for (const id of deleted) {
     rmSync(join(store.directory, 'reports', `${id}.html`), { force: true });
-    rmSync(join(store.directory, 'nodes', id), { recursive: true, force: true });
+    rmSync(nodeFilesOf(store.directory, id), { recursive: true, force: true });
   }
   return deleted;
 }
@@ -29,7 +30,7 @@ export async function storeBytes(directory: string, running: readonly string[]):
 }
 
 /** Files may vanish while they are counted. */
-async function bytesOf(folder: string, names: readonly string[]): Promise<number> {
+export async function bytesOf(folder: string, names: readonly string[]): Promise<number> {
   let bytes = 0;
   for (const name of names) {
     const path = join(folder, name);

@@ -74,15 +74,19 @@ async function listMethods(spec: CompleteSpec, directory: string): Promise<Trial
 serveTasks<ChildTask, TrialEvent, ChildResult>(
   async (task, signal, tell) => {
     const { directory, isScratch } = task;
+    let trial: TrialSummary | undefined;
     try {
       if (isScratch) mkdirSync(directory);
       const spec = { ...task.spec, definitions: await definitionsOf(task.files) };
-      return await (task.onlyStart ? listMethods(spec, directory) : run(spec, task, signal, tell));
+      trial = await (task.onlyStart ? listMethods(spec, directory) : run(spec, task, signal, tell));
+      return trial;
     } catch (error) {
       if (error instanceof InputError && !isScratch) return { refusal: error.message };
       return withoutVerdict(task.spec, 'broken', reasonFor(error));
     } finally {
-      if (isScratch) rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
+      // A parent that is still there first takes the files of a failure.
+      const isWanted = trial?.bundle !== undefined && process.connected;
+      if (isScratch && !isWanted) rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
     }
   },
   CLEAN_UP_MS,

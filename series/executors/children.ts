@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packBundle } from '../../history/bundle/bundle.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
+import { nodeFilesOf } from '../../history/store/node-files.ts';
 import { openStore, type Store } from '../../history/store/store.ts';
 import { Child } from '../../runtime/child.ts';
 import { hasPrivateNetwork } from '../../runtime/private-network.ts';
@@ -18,6 +19,7 @@ import { filesOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { endAsBroken, reasonForDeath } from '../fatal-end.ts';
+import { dropFilesOf, holdFiles } from '../held-files.ts';
 import { type TrialEvent, type TrialSummary, withoutVerdict } from '../summary.ts';
 import type { ChildResult, ChildTask } from './child-main.ts';
 import type { RunSettings } from './stored-run.ts';
@@ -40,6 +42,7 @@ export class Children {
   readonly #trials = new Map<TrialChild, number>();
   readonly #showsOutput: boolean;
   #idle: TrialChild[] = [];
+  #isClosed = false;
 
   constructor(showsOutput: boolean) {
     this.#showsOutput = showsOutput;
@@ -47,10 +50,29 @@ export class Children {
 
   /** A trial whose process crashes or hangs is broken. Throws InputError if a trial for the store cannot begin. */
   async run(spec: CompleteSpec, limitMs: number, options: ChildRun): Promise<TrialSummary> {
+    if (options.store !== undefined) return this.#runIn(options.store.directory, spec, limitMs, options);
+    const scratch = join(tmpdir(), `ordeal-trial-${randomBytes(6).toString('hex')}`);
+    let id = '';
+    const onEvent = (event: TrialEvent): void => {
+      if ('began' in event) id = event.began;
+      options.onEvent?.(event);
+    };
+    try {
+      const trial = await this.#runIn(scratch, spec, limitMs, { ...options, onEvent });
+      // A failure counts even if its files cannot be held.
+      if (trial.bundle !== undefined)
+        await holdFiles(this, nodeFilesOf(scratch, id), trial.bundle, trial.shape ?? trial.outcome).catch(() => {});
+      return trial;
+    } finally {
+      if (this.#isClosed) dropFilesOf(this);
+      await rm(scratch, { recursive: true, force: true, maxRetries: 5 }).catch(() => {});
+    }
+  }
+
+  async #runIn(directory: string, spec: CompleteSpec, limitMs: number, options: ChildRun): Promise<TrialSummary> {
     const { store, signal, onlyStart = false, onEvent = () => {}, failFast, warnsEarly, origin } = options;
     this.#idle = this.#idle.filter(({ isAlive }) => isAlive);
     const child = this.#idle.pop() ?? this.#start();
-    const directory = store?.directory ?? join(tmpdir(), `ordeal-trial-${randomBytes(6).toString('hex')}`);
     const settings = { failFast, warnsEarly, ...(origin && { origin }) };
     const task = { spec, files: filesOf(spec), settings, directory, isScratch: store === undefined, onlyStart };
     const stop = (): void => child.stop();
@@ -79,18 +101,16 @@ export class Children {
       return isOverdue ? { ...end.result, summary: `the trial was stopped: ${why}` } : end.result;
     }
     const reason = end.wasKilled ? because('item-hung', { why }) : reasonForDeath(end.how, end.words.slice(-1500));
-    try {
-      // A simulated trial records nothing before its end, and an interrupted one is left for `ordeal report` to judge.
-      if (id === undefined || signal?.aborted || traitsOf(spec).isSelfContained)
-        return withoutVerdict(spec, 'broken', reason);
-      return store === undefined ? bundledAsBroken(directory, id, reason) : endAsBroken(store, id, reason);
-    } finally {
-      if (store === undefined) await rm(directory, { recursive: true, force: true, maxRetries: 5 }).catch(() => {});
-    }
+    // A simulated trial records nothing before its end, and an interrupted one is left for `ordeal report` to judge.
+    if (id === undefined || signal?.aborted || traitsOf(spec).isSelfContained)
+      return withoutVerdict(spec, 'broken', reason);
+    return store === undefined ? bundledAsBroken(directory, id, reason) : endAsBroken(store, id, reason);
   }
 
   async close(): Promise<void> {
+    this.#isClosed = true;
     await Promise.all([...this.#trials.keys()].map((child) => child.close()));
+    dropFilesOf(this);
   }
 
   #start(): TrialChild {

@@ -76,7 +76,7 @@ export async function startSimulated(
     simulated: simulatedRun(world),
     async stop() {
       world.stop();
-      site.close();
+      site.close(plan.directory);
     },
   };
 }

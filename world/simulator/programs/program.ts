@@ -4,6 +4,7 @@ import { StringDecoder } from 'node:string_decoder';
 import { reasonFor } from '../../../history/reasons/reason.ts';
 import { SECOND } from '../../../history/time-units.ts';
 import { draws } from '../../../seed/draw.ts';
+import { cutLogLine } from '../../log-limit.ts';
 import type { Life } from '../node.ts';
 import { type Step, SupervisorError } from './bridge.ts';
 import { type Ending, endingOf } from './ending.ts';
@@ -22,9 +23,8 @@ const WALL_ORIGIN_MS = Date.UTC(2025, 0, 1);
 /** Runtimes write a wait without end as one of years, which is more nanoseconds than a number holds exactly. */
 const NEVER_NS = 1_000_000 * SECOND;
 const KEPT_LINES = 1000;
-const LOG_CHARS_MAX = 2000;
-/** In a second of virtual time. Further lines of the log are left out; more output than this is a flood. */
-const PER_SECOND_MAX = { logLines: 500, lines: 20_000, bytes: 128 * 1024 * 1024 };
+/** In a second of virtual time. More output than this is a flood. */
+const PER_SECOND_MAX = { lines: 20_000, bytes: 128 * 1024 * 1024 };
 
 export class SimulatedProgram {
   /** Its latest lines of standard error. */
@@ -42,7 +42,7 @@ export class SimulatedProgram {
   /** On the node's steady clock: when the program must run next, and when the earliest timer for that fires. */
   #dueAt = 0;
   #timerAt = Number.POSITIVE_INFINITY;
-  #used = { second: 0, logLines: 0, lines: 0, bytes: 0 };
+  #used = { second: 0, lines: 0, bytes: 0 };
 
   constructor(site: ProgramSite, life: Life, command: readonly string[], seed: number, listener: ProgramListener) {
     this.#site = site;
@@ -91,7 +91,7 @@ export class SimulatedProgram {
     if (step === null) return;
     const now = this.#steadyNow();
     const second = Math.floor(now / SECOND);
-    if (second !== this.#used.second) this.#used = { second, logLines: 0, lines: 0, bytes: 0 };
+    if (second !== this.#used.second) this.#used = { second, lines: 0, bytes: 0 };
     const isOver = step.outcome !== 'waiting';
     // The listener may cause another request, so the buffers are read first.
     const lines = step.outcome === 'floods' ? [] : this.#output.take(step.output, isOver);
@@ -133,11 +133,10 @@ export class SimulatedProgram {
 
   #log(line: string): void {
     if (line.startsWith('Picked up JAVA_TOOL_OPTIONS')) return;
-    const text = line.slice(0, LOG_CHARS_MAX);
+    const text = cutLogLine(line.replaceAll(`${this.#site.supervisor.folder}/`, 'nodes/'));
     if (this.logged.push(text) > 2 * KEPT_LINES) this.logged.splice(0, KEPT_LINES);
-    const count = ++this.#used.logLines;
-    if (count <= PER_SECOND_MAX.logLines) this.#life.log('info', text);
-    else if (count === PER_SECOND_MAX.logLines + 1) this.#life.log('warn', 'further lines of this second are left out');
+    const limit = this.#site.logLimitOf(this.#life.node.index);
+    limit.pass(this.#used.second, 'info', text, (level, passed) => this.#life.log(level, passed));
   }
 
   #end(step: Pick<Step, 'outcome' | 'detail'>): void {

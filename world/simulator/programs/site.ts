@@ -3,7 +3,9 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { because, ReasonError } from '../../../history/reasons/reason.ts';
+import { copyNodeFiles } from '../../../history/store/node-files.ts';
 import { messageOf } from '../../../runtime/user-answers.ts';
+import { LogLimit } from '../../log-limit.ts';
 import { Supervisor } from './bridge.ts';
 
 /** Variables that depend on how Ordeal was started. They would move what a program has in memory, and so could change its course. */
@@ -20,6 +22,7 @@ export class ProgramSite {
   readonly supervisor: Supervisor;
   readonly environment = environmentOfPrograms();
   readonly #directories = new Map<number, string>();
+  readonly #logLimits: LogLimit[] = [];
 
   private constructor(supervisor: Supervisor) {
     this.supervisor = supervisor;
@@ -40,10 +43,17 @@ export class ProgramSite {
     return directory;
   }
 
-  close(): void {
+  logLimitOf(slot: number): LogLimit {
+    this.#logLimits[slot] ??= new LogLimit();
+    return this.#logLimits[slot];
+  }
+
+  /** The nodes' directories are copied to `nodes/` in `keepIn`, unless that is "". */
+  close(keepIn = ''): void {
     try {
       for (const [slot, directory] of this.#directories) {
         this.supervisor.kill(slot);
+        if (keepIn !== '') copyNodeFiles(directory, path.join(keepIn, 'nodes', path.basename(directory)));
         fs.rmSync(directory, { recursive: true, force: true });
       }
       this.supervisor.giveBack();

@@ -1,0 +1,78 @@
+/**
+ * Keeps the folders of this machine out of a trial's record, which others read elsewhere. Ordeal gives programs absolute
+ * paths, and they come back in commands, log lines, errors and stack traces.
+ */
+
+import { existsSync, realpathSync } from 'node:fs';
+import { homedir } from 'node:os';
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { TrialRecorder } from '../history/store/recorder.ts';
+import { ordealDirectory } from '../runtime/compiled.ts';
+import { wordsOf } from '../systems/maelstrom/node-programs.ts';
+import { projectRoot } from './project/root.ts';
+import { filesOf, type Named } from './spec/definitions.ts';
+
+/** A path where it begins: not in the middle of a word, of another path or of a web address. */
+const PATH_START = String.raw`(?:file://|(?<![\w./~-]))`;
+
+export class RelativePaths {
+  /** Each folder, and what is written in its place. */
+  readonly #spellings = new Map<string, string>();
+  readonly #pattern: RegExp;
+
+  /** The user's files are spelled from the project's root, and the nodes' files from `nodeFiles`. */
+  constructor(spec: Named, nodeFiles: string, root = projectRoot()) {
+    const files = filesOf(spec).flatMap((file) => (file.role === 'node' ? wordsOf(file.path) : file.path));
+    this.#add(homedir(), '~/');
+    this.#add(ordealDirectory(), 'ordeal/');
+    for (const folder of files.filter(path.isAbsolute).map(path.dirname))
+      if (path.relative(root, folder).startsWith('..')) this.#add(folder, `…/${path.basename(folder)}/`);
+    this.#add(root, './');
+    this.#add(nodeFiles, '');
+    const folders = [...this.#spellings.keys()].sort((a, b) => b.length - a.length).map(literally);
+    this.#pattern = new RegExp(String.raw`${PATH_START}(${folders.join('|')})/([^\s/"'\`:,;()<>[\]]*)`, 'g');
+  }
+
+  inText(text: string): string {
+    if (!text.includes('/')) return text;
+    return text
+      .replaceAll(`${process.execPath} `, 'node ')
+      .replace(this.#pattern, (whole, folder: string, name: string) =>
+        isPath(folder, name) ? `${this.#spellings.get(folder)}${name}` : whole,
+      );
+  }
+
+  inData<T>(data: T): T {
+    const json = JSON.stringify(data);
+    if (![process.execPath, ...this.#spellings.keys()].some((folder) => json.includes(folder))) return data;
+    return JSON.parse(json, (_, value) => (typeof value === 'string' ? this.inText(value) : value));
+  }
+
+  /** The keys and values of operations are left as they are. */
+  inRecorder(recorder: TrialRecorder): TrialRecorder {
+    return {
+      invoke: (invocation) => recorder.invoke(invocation),
+      complete: (index, end) => recorder.complete(index, end.error ? { ...end, error: this.inText(end.error) } : end),
+      fault: (fault) => recorder.fault(this.inData(fault)),
+      nodeEvent: (event) => recorder.nodeEvent(this.inData(event)),
+      logLine: (line) => recorder.logLine({ ...line, text: this.inText(line.text) }),
+      message: (message) => recorder.message(message),
+      get overloaded() {
+        return recorder.overloaded;
+      },
+    };
+  }
+
+  #add(folder: string, spelling: string): void {
+    const forms = [path.resolve(folder), ...(existsSync(folder) ? [realpathSync(folder)] : [])];
+    for (const form of [...forms, ...forms.map((one) => pathToFileURL(one).pathname)])
+      if (form !== path.sep) this.#spellings.set(form, spelling);
+  }
+}
+
+/** A folder at the top may be named by chance: with a project in /app, "GET /app/k1" is no path. */
+const isPath = (folder: string, name: string): boolean =>
+  path.dirname(folder) !== path.sep || existsSync(path.join(folder, name));
+
+const literally = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
