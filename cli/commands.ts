@@ -52,6 +52,10 @@ const GROUPS: { readonly [group: string]: { readonly [name: string]: Row } } = {
   },
   Investigate: {
     show: ['list the stored trials, or print one', async () => (await import('./show.ts')).showCommand],
+    logs: [
+      "print the nodes' logs, merged with faults and operations",
+      async () => (await import('./logs.ts')).logsCommand,
+    ],
     report: ["write a trial's report again", async () => (await import('./report.ts')).reportCommand],
     shrink: ['make a failing trial or history smaller', async () => (await import('./shrink.ts')).shrinkCommand],
     repro: [

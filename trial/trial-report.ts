@@ -70,6 +70,7 @@ export function trialData(store: Store, id: string, bundle: string | null = null
     messageTotal: total,
     ...(bundle === null && remedyFor(head.verdict, head.trial.spec, [id, ...storeFlag(store)])),
     logs: store.readLogLines(id),
+    logCommand: ordealCommand('logs', ...(bundle === null ? [id, ...storeFlag(store)] : [bundle])),
     repeat: repeatCommands(store, id, bundle),
     repeatIn: `the folder that contains ${bundle === null ? filesNeeded(store, trial) : 'reports/ and bundles/'}`,
     ...(bundle === null ? {} : { repeatNote: WITHOUT_NPX }),

@@ -95,6 +95,11 @@ export function verifyBundle(file: string): void {
   withBundle(file, () => {});
 }
 
+/** Opens a bundle as a store of one trial. Its file is deleted at once, and stays readable. Throws StoreError. */
+export function openBundle(file: string): Store {
+  return withBundle(file, ({ directory }) => openStore(directory, 'read'));
+}
+
 /** Unpacks a bundle into a temporary store, verifies it, and runs `work` on its trial. */
 function withBundle<T>(source: BundleSource, work: (alone: Store, trial: TrialRow) => T): T {
   const file = typeof source === 'string' ? source : source.name;
@@ -177,6 +182,12 @@ function inScratch<T>(work: (directory: string) => T): T {
   try {
     return work(directory);
   } finally {
-    rmSync(directory, { recursive: true, force: true });
+    const remove = (): void => rmSync(directory, { recursive: true, force: true });
+    try {
+      remove();
+    } catch {
+      // Windows does not delete a file that is still open.
+      process.once('exit', remove);
+    }
   }
 }

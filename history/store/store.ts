@@ -21,6 +21,7 @@ import { asStoreError, StoreError } from './store-error.ts';
 import {
   faultOf,
   liveState,
+  OPERATION_COLUMNS,
   ORIGINAL_OF,
   RECORD_COLUMNS,
   type Row,
@@ -31,6 +32,7 @@ import {
 } from './stored-rows.ts';
 import type { NewTrial, TrialEnd, TrialRow } from './stored-trial.ts';
 import { takingTurns } from './taking-turns.ts';
+import { type RecordsInTimeOrder, recordsInTimeOrder } from './time-order.ts';
 import { ownIdentity } from './writer-identity.ts';
 
 export const STORE_FILE = 'ordeal.sqlite';
@@ -208,10 +210,7 @@ export class Store {
   *readOperations(id: string, from = 0): IterableIterator<Operation> {
     const number = this.#number(id);
     const rows = this.#db
-      .prepare(
-        `SELECT position, process, f, key, value, outcome, result, error, invoked_at, completed_at, node
-         FROM operations WHERE trial = ? AND position >= ? ORDER BY position`,
-      )
+      .prepare(`SELECT ${OPERATION_COLUMNS} FROM operations WHERE trial = ? AND position >= ? ORDER BY position`)
       .raw()
       .iterate(number, from);
     for (const row of rows) yield rowOperation(row as unknown[]);
@@ -231,6 +230,11 @@ export class Store {
 
   readLogLines(id: string): LogLine[] {
     return this.#rows<LogLine>('log_lines', id);
+  }
+
+  /** Do not write to the store while one of the iterators is open. */
+  readInTimeOrder(id: string, fromNs: number, toNs: number): RecordsInTimeOrder {
+    return recordsInTimeOrder(this.#db, this.#number(id), fromNs, toNs);
   }
 
   readMessages(id: string): MessageRecord[] {

@@ -64,6 +64,9 @@ export const RECORD_COLUMNS = {
   messages: 'id, source AS "from", target AS "to", type, term, sent_at AS sentAt, arrived_at AS arrivedAt, detail',
 } as const;
 
+/** In the order that `rowOperation` expects. */
+export const OPERATION_COLUMNS = 'position, process, f, key, value, outcome, result, error, invoked_at, completed_at, node';
+
 export function faultOf(row: Row): FaultRecord {
   const { targets, asked, effect, bit } = row;
   const decoded = { targets: parsed(targets), asked: parsed(asked), effect: parsed(effect), bit: bit === 1 };

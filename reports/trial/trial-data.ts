@@ -57,6 +57,8 @@ export interface TrialData {
   /** The total number of recorded messages. Set when `messages` holds only those that the page shows. */
   readonly messageTotal?: number;
   readonly logs: readonly LogLine[];
+  /** Prints the whole log. Absent if the reader has neither the store nor a bundle. */
+  readonly logCommand?: string | undefined;
   /** Interesting states and how often they were reached. */
   readonly marks: { readonly [name: string]: number };
   readonly repeat: readonly RepeatCommand[];

@@ -1,0 +1,99 @@
+/** `ordeal logs`: print what the nodes logged, with the faults and operations, in order of time. */
+
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { isBundle, openBundle } from '../history/bundle/bundle.ts';
+import { openStore } from '../history/store/store.ts';
+import { ENTRY_KINDS, type EntryKind } from '../reports/log/entries.ts';
+import { bundlesOfNight, hintForBundle } from '../series/repeat/downloaded-night.ts';
+import { InputError, unknownName } from '../trial/input-error.ts';
+import { type LogQuery, readTrialLog, type TrialLog, USUAL_KINDS } from '../trial/log/read.ts';
+import { durationFlag, listFlag } from '../trial/spec/flag-values.ts';
+import { DEFAULT_STORE } from './flags.ts';
+import { complain } from './print.ts';
+
+interface LogsFlags {
+  readonly store: string;
+  readonly on?: readonly string[];
+  readonly node?: readonly string[];
+  readonly key?: readonly string[];
+  readonly from?: number;
+  readonly to?: number;
+  readonly kind?: readonly EntryKind[];
+  readonly messages?: boolean;
+}
+
+const EXAMPLES = `
+Examples:
+  ordeal logs latest --key k31                 what happened to one key
+  ordeal logs latest --on n2 --kind log        only what n2 wrote
+  ordeal logs failure.ordeal --from 4s --to 4.5s --messages`;
+
+export function logsCommand(finished: (exitCode: number) => void): Command {
+  // People will try it, although in other commands it names a program.
+  const nodeAlias = new Option('--node <nodes>').argParser(listFlag).conflicts('on').hideHelp();
+  return new Command('logs')
+    .description("print the nodes' logs of a trial, merged with its faults and operations in order of time")
+    .argument('<trial>', 'name of a trial, a unique part of it, "latest", or a bundle')
+    .option('--on <nodes>', 'only what happened on these nodes, and the faults', listFlag)
+    .addOption(nodeAlias)
+    .option('--key <keys>', 'only operations and lines that name these keys, and the faults and restarts', listFlag)
+    .option('--from <time>', 'begin at this time of the trial, such as 4.2s', timeFlag)
+    .option('--to <time>', 'end at this time', timeFlag)
+    .option('--kind <kinds>', `only these kinds of line: ${ENTRY_KINDS.join(', ')}`, kindsFlag)
+    .option('--messages', 'add the recorded messages between nodes')
+    .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
+    .addHelpText('after', EXAMPLES)
+    .action(async (reference: string, flags: LogsFlags) => {
+      const query = queryOf(flags);
+      const bundle = bundleAt(reference);
+      const store = bundle === null ? openStore(flags.store, 'read') : openBundle(bundle);
+      try {
+        await printLog(readTrialLog(store, store.getTrial(bundle === null ? reference : 'latest'), query));
+      } finally {
+        store.close();
+      }
+      finished(0);
+    });
+}
+
+async function printLog({ text, hint }: TrialLog): Promise<void> {
+  let isEmpty = true;
+  for (const piece of text) {
+    isEmpty = false;
+    if (!process.stdout.write(piece)) await once(process.stdout, 'drain');
+  }
+  if (isEmpty) complain('no line matches');
+  if (hint !== null) complain(hint);
+}
+
+function queryOf(flags: LogsFlags): LogQuery {
+  const { on = flags.node, key, from = -Infinity, to = Infinity, kind = USUAL_KINDS, messages } = flags;
+  if (from > to) throw new InputError('--from is later than --to');
+  // The output rounds times to microseconds.
+  return { nodes: on, keys: key, fromNs: from - 500, toNs: to + 500, kinds: messages ? [...kind, 'message'] : kind };
+}
+
+/** Null for the name of a trial, which has no dot or slash. A night's folder stands for its only violation. */
+function bundleAt(reference: string): string | null {
+  const ofNight = bundlesOfNight(reference) ?? [];
+  if (ofNight.length > 1) throw new InputError(`this night has several violations; give one of ${ofNight.join(', ')}`);
+  const [file = reference] = ofNight;
+  if (!isBundle(file) && !/[./]/.test(file)) return null;
+  if (!existsSync(file)) throw new InputError(`${file}: there is no such file${hintForBundle(file)}`);
+  return file;
+}
+
+/** In nanoseconds. A bare number means seconds, so that a time can be copied from the output. */
+function timeFlag(text: string): number {
+  return /^\d+(\.\d+)?s?$/.test(text) ? Math.round(Number.parseFloat(text) * 1e9) : durationFlag(text) * 1e6;
+}
+
+function kindsFlag(text: string, before?: readonly EntryKind[]): EntryKind[] {
+  return listFlag(text, before).map((name) => {
+    const kind = ENTRY_KINDS.find((one) => one === name);
+    if (kind === undefined) throw new InvalidArgumentError(`${unknownName('kind', name, ENTRY_KINDS)}.`);
+    return kind;
+  });
+}

@@ -1,0 +1,19 @@
+import { appendFileSync, writeFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { makeDirectory } from '../../history/store/directory.ts';
+import type { Store } from '../../history/store/store.ts';
+import { oneLine } from '../../runtime/visible.ts';
+import { unwritable } from '../write-file.ts';
+import { readTrialLog } from './read.ts';
+
+/** Writes what `ordeal logs` prints to a file, creating its folder if needed. */
+export function writeTrialLog(store: Store, id: string, file: string): void {
+  const { text, hint } = readTrialLog(store, store.getTrial(id));
+  try {
+    makeDirectory(dirname(resolve(file)));
+    writeFileSync(file, hint === null ? '' : `${oneLine(hint)}\n`);
+    for (const piece of text) appendFileSync(file, piece);
+  } catch (error) {
+    throw unwritable(file, error, 'choose another folder');
+  }
+}
