@@ -137,7 +137,7 @@ function describeNode(model: Model, node: string, at: number): Described {
   );
   const facts: Fact[] = [
     ['at', moment(at, model.scale)],
-    ['state', roleWords(state) || (state === null ? 'not started yet' : 'starting')],
+    ['state', roleWords(state) || (state === null ? 'not started yet' : 'running')],
     ['committed', known && `up to entry ${known.commitIndex}, as reported ${duration(at - known.at)} earlier`],
     ['applied', typeof known?.appliedIndex === 'number' && `up to entry ${known.appliedIndex}`],
     ['clock', offset !== 0 && `${duration(Math.abs(offset))} ${offset > 0 ? 'ahead' : 'behind'}`],

@@ -7,6 +7,7 @@ import { duration } from '../times.ts';
 import { showsNoEffect } from '../trial/faults/words.ts';
 import { nodeStateAt, offsetOf, roleWords } from '../trial/nodes/timeline.ts';
 import { shadeFaults } from './fault-bands.ts';
+import { labelsOf } from './fault-labels.ts';
 import type { Layout, Row } from './layout.ts';
 import type { Model } from './model.ts';
 import { drawHaloed, drawText, FONT, FONT_BOLD, fitted, type Pen, widthOf } from './pen.ts';
@@ -31,13 +32,13 @@ export function drawFaultShadows(pen: Pen, layout: Layout): void {
 export function drawFaultRow(pen: Pen, row: Row & { readonly kind: 'faults' }): void {
   const { context, model, state, palette } = pen;
   const bands = [...model.bands.entries()].filter(([, { kind }]) => kind === row.fault);
-  for (const [i, [band, fault]] of bands.entries()) {
+  const y = row.y + 2;
+  const height = row.height - 5;
+  for (const [band, fault] of bands) {
     const end = fault.endedAt ?? model.end;
     if (fault.startedAt > state.to || end < state.from) continue;
     const x = Math.max(pen.left - 2, pen.x(fault.startedAt));
     const width = Math.max(3, Math.min(pen.width + 2, pen.x(end)) - x);
-    const y = row.y + 2;
-    const height = row.height - 5;
     context.fillStyle = showsNoEffect(fault) ? pen.idlePattern : palette['fault-soft'];
     context.fillRect(x, y, width, height);
     const selected =
@@ -49,10 +50,16 @@ export function drawFaultRow(pen: Pen, row: Row & { readonly kind: 'faults' }): 
     context.setLineDash(showsNoEffect(fault) ? [4, 3] : []);
     context.strokeRect(x + 0.5, y + 0.5, width - 1, height - 1);
     context.setLineDash([]);
+  }
+  const inView = bands.map(([, fault]) => fault).filter(({ startedAt, endedAt }) => startedAt <= state.to && (endedAt ?? model.end) >= state.from);
+  const labels = labelsOf(inView);
+  for (const [i, fault] of labels.entries()) {
+    const x = Math.max(pen.left - 2, pen.x(fault.startedAt));
+    const width = Math.min(pen.width + 2, pen.x(fault.endedAt ?? model.end)) - x;
     context.font = FONT;
     context.fillStyle = showsNoEffect(fault) ? palette.ink : palette['fault-ink'];
     // The next band is drawn over this one if they overlap.
-    const room = Math.min(width, pen.x(bands[i + 1]?.[1].startedAt ?? Number.POSITIVE_INFINITY) - x) - 10;
+    const room = Math.min(width, pen.x(labels[i + 1]?.startedAt ?? Number.POSITIVE_INFINITY) - x) - 10;
     const text = fitted(context, showsNoEffect(fault) ? `${fault.words} (no effect shown)` : fault.words, room);
     if (showsNoEffect(fault)) drawPlate(pen, text, x + 5, y + height / 2 + 4);
     drawText(context, text, x + 5, y + height / 2 + 4);
@@ -73,7 +80,7 @@ export function drawNodeRow(pen: Pen, row: Row & { readonly kind: 'node' }): voi
   const y = row.y + row.height / 2 - BAR / 2;
   const height = BAR;
   const spans = model.spans.get(row.node) ?? [];
-  // In a system that reports roles, a node without a role is still starting.
+  // In a system that reports roles, a node without a role has not reported one yet.
   const tells = spans.some(({ role }) => role !== null);
   for (let i = countLeading(spans, (one) => one.to < state.from); i < spans.length; i++) {
     const span = spans[i];
@@ -103,7 +110,7 @@ export function drawNodeRow(pen: Pen, row: Row & { readonly kind: 'node' }): voi
       context.fillRect(x, y, 1, height);
     }
     context.font = leader ? FONT_BOLD : FONT;
-    const words = roleWords(span, true) || (tells ? 'starting' : '');
+    const words = roleWords(span, true) || (tells ? 'running' : '');
     context.fillStyle = leader && !span.paused ? palette['leader-ink'] : palette.ink;
     const text = fitted(context, words, width - 10);
     if (span.paused || !span.up) drawPlate(pen, text, x + 5, y + 12);

@@ -8,6 +8,7 @@ import { Details } from './details.ts';
 import { wireDownloads } from './downloads.ts';
 import { element, place } from './element.ts';
 import { listenToKeys } from './keys.ts';
+import { LogView } from './log.ts';
 import { type Model, modelOf } from './model.ts';
 import { operationsTable } from './table.ts';
 import { Timeline } from './timeline.ts';
@@ -42,13 +43,17 @@ async function start(): Promise<void> {
   if (model.page.operations.length > 0) operationsTable(place('operations-root'), model, view);
   const charts = document.getElementById('charts-root');
   if (charts !== null) chartsOf(charts, model, view);
+  const log = document.getElementById('log-root');
+  if (log !== null) new LogView(log, model.page);
   const readAddress = (hash: string): void => {
     if (view.readAddress(hash)) place('timeline').scrollIntoView({ block: 'start' });
   };
   addEventListener('hashchange', ({ newURL }) => {
     // Use the event's URL, because the page may already have overwritten location.hash.
-    readAddress(new URL(newURL).hash);
-    timeline.focus();
+    const { hash } = new URL(newURL);
+    readAddress(hash);
+    if (hash === '#log') document.getElementById('log-search')?.focus();
+    else timeline.focus();
   });
   readAddress(location.hash);
   document.documentElement.dataset.ready = String(Math.round(performance.now()));

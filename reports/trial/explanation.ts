@@ -20,8 +20,8 @@ import {
   withoutMiddle,
 } from '../wording.ts';
 import { type Core, coreOf } from './core/selection.ts';
+import { nodeOutput } from './log/quote.ts';
 import { nodesThen } from './nodes/at-anomaly.ts';
-import { nodeOutput } from './nodes/output.ts';
 import { whereWords } from './nodes/timeline.ts';
 import { anomaliesInOrder } from './primary-anomaly.ts';
 import { toldKind } from './sentence/anomaly-sentence.ts';

@@ -18,6 +18,8 @@ import { head } from './first-screen/head.ts';
 import { picturesOf } from './first-screen/proof.ts';
 import { unproved } from './first-screen/unproved.ts';
 import { glance, hasRates } from './glance.ts';
+import { selectLogs } from './log/choice.ts';
+import { logSection } from './log/section.ts';
 import { messageDiagram } from './messages/diagram.ts';
 import { clocksOf } from './page-data/clocks.ts';
 import { packOperations } from './page-data/columns.ts';
@@ -26,7 +28,6 @@ import { sampleOf } from './page-data/sample.ts';
 import {
   OPERATIONS_MAX,
   SAMPLE_MAX,
-  selectLogs,
   selectMessages,
   selectNodeEvents,
   selectOperations,
@@ -56,10 +57,14 @@ export function renderReport(data: TrialData): string {
   const [picture = null, ...pictures] = anomaly === undefined ? [] : picturesOf(context, anomaly);
   // A trial that broke before its clients began has nothing to draw or count.
   const hasRecord = data.operations.length > 0 || anomaly !== undefined;
+  const whole = hasRecord ? recordOf(data, series) : null;
+  const log = logSection(data, whole?.logs.length ?? 0);
+  const written = (diagram?.markup.length ?? 0) + (log?.markup.length ?? 0);
   const record = [
     anomaly === undefined ? null : [explanation(context, anomaly, pictures), diagram],
     atAGlance(data, series),
     interactive(data, hasRates(data)),
+    log,
     anomaly === undefined ? diagram : null,
     coverage(data, series),
     otherAnomalies(context),
@@ -71,10 +76,10 @@ export function renderReport(data: TrialData): string {
 ${head(data)}
 ${picture === null ? unproved(data) : html`<section class="proof" aria-label="The proof">${picture}</section>`}
 ${commands(data)}
-${hasRecord ? record : null}
+${hasRecord ? record : log}
 ${provenance(data, hasRecord ? downloads(data) : null)}
 </main>
-${hasRecord ? packed(data, series, PACKED_CHARACTERS_MAX - (diagram?.markup.length ?? 0)) : null}`;
+${whole && packed(data, whole, PACKED_CHARACTERS_MAX - written)}`;
   return staticPage(title, pageStyle('timeline', 'proof', 'diagram'), body, pageScript());
 }
 
@@ -99,8 +104,7 @@ function interactive({ trial, operations }: TrialData, charted: boolean): Markup
  * Embeds the record and the operations for the page's script, each deflated and in base64. If they exceed their size budget, the
  * operations are sampled, never truncated.
  */
-function packed(data: TrialData, series: Series, charactersMax: number): Markup {
-  const whole = recordOf(data, series);
+function packed(data: TrialData, whole: PageRecord, charactersMax: number): Markup {
   let max = data.operations.length <= OPERATIONS_MAX ? OPERATIONS_MAX : SAMPLE_MAX;
   for (;;) {
     const selected = selectOperations(data, max);
@@ -128,6 +132,7 @@ function recordOf(data: TrialData, series: Series): PageRecord {
     trial: {
       id: data.trial.id,
       outcome: data.trial.outcome,
+      system: data.trial.system,
       nodes: data.trial.nodes,
       durationNs: data.trial.durationNs,
       timeless: data.timeless === true,

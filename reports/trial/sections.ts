@@ -76,6 +76,9 @@ const ORIGINS: { readonly [name: string]: string } = {
   node: 'Node.js',
 };
 
+/** A file's path is of the machine that ran the trial. */
+const withoutPath = (name: string, value: unknown): unknown => (name === 'path' ? undefined : value);
+
 /** Shows where the report came from, and offers the history and the spec for download. */
 export function provenance(data: TrialData, downloads: Markup | null): Markup | null {
   const { trial } = data;
@@ -90,7 +93,7 @@ export function provenance(data: TrialData, downloads: Markup | null): Markup | 
   const origin = recorded.map(
     ([name, value]): Fact => [
       ORIGINS[name] ?? name,
-      shortened(typeof value === 'string' ? value : JSON.stringify(value), 300),
+      shortened(typeof value === 'string' ? value : JSON.stringify(value, withoutPath), 300),
     ],
   );
   const spec = trial.spec === null ? null : html`<pre tabindex="0">${JSON.stringify(trial.spec, null, 2)}</pre>`;

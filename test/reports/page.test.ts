@@ -342,6 +342,24 @@ describe('the page in a browser', () => {
     await page.context().close();
   });
 
+  test('searches the log, and shows the lines around a hit', async () => {
+    const { page, troubles } = await open('staleRead');
+    const rows = (): Promise<string[]> => page.locator('#log-root pre > span').allTextContents();
+    await page.fill('#log-search', 'NO HEARTBEAT');
+    const hits = await rows();
+    expect(hits).not.toEqual([]);
+    for (const hit of hits) expect(hit).toContain('no heartbeat');
+    await page.locator('#log-root pre a').first().click();
+    expect(await page.locator('#log-root .chosen').textContent()).toBe(hits[0]);
+    expect((await rows()).join('')).toMatch(/fault +partition/);
+    await page.selectOption('#log-node', 'n2');
+    await page.check('#log-operations');
+    expect((await rows()).join('')).toMatch(/n2 +client +client \d+ calls/);
+    for (const row of await rows()) expect(row).toMatch(/^ *[\d.]+ +(n2|-) /);
+    expect(troubles).toEqual([]);
+    await page.context().close();
+  });
+
   test('tells lost, late and duplicated messages apart, and filters them by kind and node', async () => {
     const sent = [...(written.get('staleRead') as TrialData).messages].sort((a, b) => a.sentAt - b.sentAt);
     const lost = sent.findIndex((one) => one.arrivedAt === null);

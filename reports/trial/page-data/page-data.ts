@@ -24,6 +24,7 @@ export interface PageRecord {
   readonly trial: {
     readonly id: string;
     readonly outcome: string;
+    readonly system: string | null;
     readonly nodes: readonly string[];
     readonly durationNs: number;
     /** Whether times are event positions instead of nanoseconds. */

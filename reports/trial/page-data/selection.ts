@@ -3,7 +3,7 @@
 import type { Verdict } from '../../../checker/verdict.ts';
 import { byKey } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
-import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
+import type { FaultRecord, MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
 import type { TrialData } from '../trial-data.ts';
 import { modelOfEachKey } from './judged.ts';
 import type { PageSample } from './page-data.ts';
@@ -13,7 +13,6 @@ export const OPERATIONS_MAX = 100_000;
 /** Of a longer history it includes this many. A sample gains little from being larger, and the page opens later. */
 export const SAMPLE_MAX = 60_000;
 export const MESSAGES_MAX = 12_000;
-export const LOGS_MAX = 6_000;
 export const NODE_EVENTS_MAX = 20_000;
 /** Everything this close to an anomaly is kept. */
 export const NEAR_NS = 2e9;
@@ -120,13 +119,6 @@ export function selectMessages(data: TrialData): Selected<MessageRecord> {
   };
 }
 
-/** Prefers warnings and errors, then the lines nearest to an anomaly. */
-export function selectLogs(data: TrialData): Selected<LogLine> {
-  const near = nearness(data);
-  const grave = (line: LogLine): number => (line.level === 'error' || line.level === 'warn' ? 0 : 1e18);
-  return { shown: nearest(data.logs, LOGS_MAX, (line) => grave(line) + near(line.at)), total: data.logs.length };
-}
-
 /** If there are too many events, first drops those with no visible change, such as a repeated status. */
 export function selectNodeEvents(data: TrialData): Selected<NodeEvent> {
   const near = nearness(data);
@@ -150,7 +142,8 @@ export function momentsOf(verdict: Verdict, faults: readonly FaultRecord[], dura
   return moments.length === 0 ? [durationNs / 2] : moments;
 }
 
-function nearness({ verdict, faults, trial }: TrialData): (at: number) => number {
+/** The distance of a time from the nearest of `momentsOf`. */
+export function nearness({ verdict, faults, trial }: TrialData): (at: number) => number {
   const moments = momentsOf(verdict, faults, trial.durationNs);
   return (at) => {
     let least = Number.POSITIVE_INFINITY;

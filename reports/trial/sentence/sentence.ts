@@ -7,6 +7,7 @@ import { identityOf } from '../../../history/reasons/identity.ts';
 import { hasReason, type Reason, reasonsOf } from '../../../history/reasons/reason.ts';
 import { moment } from '../../times.ts';
 import { asClients, capital, count, keyName, listed, plural, shortened } from '../../wording.ts';
+import { exceptionSentences } from '../log/exceptions.ts';
 import { lossOf, lostIn } from '../loss/loss.ts';
 import { countSentence } from '../loss/words.ts';
 import { anomaliesInOrder } from '../primary-anomaly.ts';
@@ -135,13 +136,14 @@ export function headline(data: TrialData): Account {
   return { fact: capital(fact), more: [...more, ...besides(data, first)] };
 }
 
-/** What else the trial shows, beside its first anomaly: lost writes, and broken rules of Raft. */
+/** What else the trial shows, beside its first anomaly: lost writes, broken rules of Raft, and exceptions. */
 function besides(data: TrialData, first: Anomaly): string[] {
   const isUntold =
     first.violation === 'linearizability' && data.verdict.keys.length > 0 && lossOf(data, first) === null;
   const lost = isUntold ? [...lostIn(data).found].filter(({ f }) => ['write', 'put', 'cas'].includes(f)) : [];
   const [write] = lost;
   const clues = (data.verdict.clues ?? []).map(({ text, at }) => `At ${moment(at)}, ${text}.`);
+  clues.push(...exceptionSentences(data, first));
   return write === undefined ? clues : [countSentence({ write, count: lost.length, isExact: false }), ...clues];
 }
 

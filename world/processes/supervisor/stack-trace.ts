@@ -1,4 +1,4 @@
-/** Finds the error and the frames of the user's own code in the stack trace that ends a program's output. */
+/** Finds the error and the frames of the user's own code in the stack traces of a program's output. */
 
 interface Language {
   /** The line with which a trace begins. */
@@ -18,7 +18,8 @@ const PYTHON: Language = {
   begins: /^Traceback \(most recent call last\):/,
   frame: /^ {2}File "(?<file>.+)", line (?<line>\d+)(?:, in (?<name>.+))?/,
   foreign: /\/lib(?:64)?\/(?:python|pypy)|-packages\/|"<frozen/,
-  error: (trace) => trace.slice(1).find((line) => /^\S/.test(line)),
+  // Another thread may log in between.
+  error: ([, ...rest]) => rest.find((line) => THROWN.test(line)) ?? rest.find((line) => /^\S/.test(line)),
   isInnermostLast: true,
 };
 const NODE: Language = {
@@ -32,7 +33,7 @@ const JAVA: Language = {
   foreign: /at (?:javax?|jdk|sun|kotlinx?|scala|clojure|com\.fasterxml|com\.google)\./,
 };
 const GO: Language = {
-  begins: /^(?:panic|fatal error): /,
+  begins: /^(?:panic|fatal error): | http: panic serving /,
   frame: /^\t(?<file>\S.*\.(?:go|s)):(?<line>\d+)/,
   // Unlike the paths of modules, those of the standard library have no dot in their first part.
   foreign: /\/pkg\/mod\/|\/vendor\/|\/(?:go|golang|go-?[\d.]+|libexec)\/src\/[^./]+\/|^\t(?:runtime|internal|sync)\//,
@@ -68,6 +69,16 @@ export function crashSummary(output: readonly string[]): string | null {
   const start = lines.findLastIndex((line) => language?.begins.test(line));
   if (language === undefined || start < 0) return null;
   const trace = lines.slice(start);
+  const places = ownPlaces(language, trace).slice(0, FRAMES_MAX);
+  if (places.length === 0) return null;
+  const error = language.error?.(trace) ?? trace[0];
+  const last = trace.at(-1) as string;
+  const isTold = last === error || TRAILER.test(last) || language.frame.test(last);
+  return `it says: ${error}; at ${places.join(', called from ')}${isTold ? '' : `; its last line: ${last}`}`;
+}
+
+/** The frames of the user's own code, innermost first. */
+function ownPlaces(language: Language, trace: readonly string[]): string[] {
   // Go goes on with the goroutines that did not fail.
   const others = trace.flatMap((line, at) => (/^goroutine \d/.test(line) ? at : []))[1];
   const places = trace.slice(0, others).flatMap((text) => {
@@ -75,13 +86,45 @@ export function crashSummary(output: readonly string[]): string | null {
     if (file === undefined || language.foreign.test(text)) return [];
     return `${file.split('/').at(-1)}:${line}${name === undefined ? '' : ` in ${name}`}`;
   });
-  if (places.length === 0) return null;
-  const [innermost, ...callers] = [...new Set(language.isInnermostLast ? places.reverse() : places)].slice(
-    0,
-    FRAMES_MAX,
-  );
-  const error = language.error?.(trace) ?? trace[0];
-  const last = trace.at(-1) as string;
-  const isTold = last === error || TRAILER.test(last) || language.frame.test(last);
-  return `it says: ${error}; at ${[innermost, ...callers].join(', called from ')}${isTold ? '' : `; its last line: ${last}`}`;
+  return [...new Set(language.isInnermostLast ? places.reverse() : places)];
+}
+
+export interface StackTrace {
+  /** The positions of its first line, and of the line after its last. */
+  readonly from: number;
+  readonly to: number;
+  readonly error: string;
+  /** The innermost frame of the user's own code. */
+  readonly place: string | undefined;
+}
+
+/** Source lines, the names of functions and other threads' output stand between frames. */
+const LINES_BETWEEN_FRAMES_MAX = 5;
+
+/** All traces in one program's output, including those that it outlived. */
+export function stackTracesIn(output: readonly string[]): StackTrace[] {
+  const traces: StackTrace[] = [];
+  for (let at = 0; at < output.length; ) {
+    let trace: StackTrace | null = null;
+    for (const language of LANGUAGES) trace ??= traceAt(language, output, at);
+    if (trace !== null) traces.push(trace);
+    at = trace?.to ?? at + 1;
+  }
+  return traces;
+}
+
+function traceAt(language: Language, output: readonly string[], from: number): StackTrace | null {
+  const first = output[from] as string;
+  if (!language.begins.test(first)) return null;
+  let [lastFrame, end] = [-1, from];
+  for (; end < output.length && end <= Math.max(from, lastFrame) + LINES_BETWEEN_FRAMES_MAX + 1; end++) {
+    const line = output[end] as string;
+    if (end > from && language.begins.test(line)) break;
+    if (language.frame.test(line)) lastFrame = end;
+  }
+  if (lastFrame < 0) return null;
+  const lines = output.slice(from, end);
+  const error = language.error?.(lines) ?? first;
+  const to = Math.max(lastFrame, from + lines.indexOf(error)) + 1;
+  return { from, to, error, place: ownPlaces(language, lines)[0] };
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { crashSummary } from '../../../../world/processes/supervisor/stack-trace.ts';
+import { crashSummary, stackTracesIn } from '../../../../world/processes/supervisor/stack-trace.ts';
 
 const NODE = 'Error: gone\n    at open (node:fs:573:18)\n    at load (file:///app/a.mjs:2:28)\n\nNode.js v20.20.2';
 
@@ -28,6 +28,9 @@ describe("a crash's summary", () => {
     ],
   ])("keeps the user's own frames: %#", (output, expected) => {
     expect(crashSummary(output.split('\n'))).toBe(`it says: ${expected}`);
+    const outlived = ['Error: no trace', ...output.split('\n'), ...Array(20).fill('serving')];
+    const found = stackTracesIn([...outlived, ...outlived]).map(({ error, place }) => `${error}; at ${place}`);
+    expect(found).toEqual(Array(2).fill(expected.split(', called from')[0]));
   });
 
   it('ignores a trace that the program outlived', () => {
