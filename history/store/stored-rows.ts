@@ -65,7 +65,8 @@ export const RECORD_COLUMNS = {
 } as const;
 
 /** In the order that `rowOperation` expects. */
-export const OPERATION_COLUMNS = 'position, process, f, key, value, outcome, result, error, invoked_at, completed_at, node';
+export const OPERATION_COLUMNS =
+  'position, process, f, key, value, outcome, result, error, invoked_at, completed_at, node';
 
 export function faultOf(row: Row): FaultRecord {
   const { targets, asked, effect, bit } = row;

@@ -51,7 +51,9 @@ export function drawFaultRow(pen: Pen, row: Row & { readonly kind: 'faults' }): 
     context.strokeRect(x + 0.5, y + 0.5, width - 1, height - 1);
     context.setLineDash([]);
   }
-  const inView = bands.map(([, fault]) => fault).filter(({ startedAt, endedAt }) => startedAt <= state.to && (endedAt ?? model.end) >= state.from);
+  const inView = bands
+    .map(([, fault]) => fault)
+    .filter(({ startedAt, endedAt }) => startedAt <= state.to && (endedAt ?? model.end) >= state.from);
   const labels = labelsOf(inView);
   for (const [i, fault] of labels.entries()) {
     const x = Math.max(pen.left - 2, pen.x(fault.startedAt));

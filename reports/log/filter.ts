@@ -29,7 +29,11 @@ export const keysAsSent = (keys: readonly string[], system: string | null): read
   system === 'maelstrom' ? keys.map((key) => key.replace(/^k(?=\d+$)/, '')) : keys;
 
 /** A key's story includes the faults, the nodes' events and their first lines after each start. */
-export function* filtered(entries: Iterable<LogEntry>, { nodes, keys, kinds }: LogFilter, system: string | null): Generator<LogEntry> {
+export function* filtered(
+  entries: Iterable<LogEntry>,
+  { nodes, keys, kinds }: LogFilter,
+  system: string | null,
+): Generator<LogEntry> {
   const namesKey = naming(keysAsSent(keys ?? [], system));
   const startLinesLeft = new Map<string | null, number>();
   const concernsKey = ({ kind, node, text, keys: own, isStart }: LogEntry): boolean => {

@@ -24,7 +24,9 @@ const { id } = await runTrial(spec, { store, report: false });
 const logs = (...words: readonly string[]) => ordealInProcess(folder, 'logs', ...words);
 async function rowsOf(...flags: readonly string[]) {
   const lines = (await logs(id, ...flags)).out.trimEnd().split('\n');
-  return lines.map((line) => line.trim().split(/ +/)).map(([at, node, kind, ...words]) => ({ at: Number(at), node, kind, words }));
+  return lines
+    .map((line) => line.trim().split(/ +/))
+    .map(([at, node, kind, ...words]) => ({ at: Number(at), node, kind, words }));
 }
 
 it('prints each log line, call, answer and message once, in order of time', async () => {

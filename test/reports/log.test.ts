@@ -20,9 +20,17 @@ const [node, at] = [first.node!, first.invokedAt];
 const line = (at: number, text: string, from = node): LogLine => ({ at, node: from, level: 'info', text });
 const many = (length: number, text: (n: number) => string) => Array.from({ length }, (_, n) => line(at + n, text(n)));
 const textsOf = (lines: readonly LogLine[]): string[] => lines.map(({ text }) => text);
-const start = (at: number): NodeEvent => ({ ...data.nodeEvents[0]!, at, node, kind: 'started', detail: { commands: [] } });
+const start = (at: number): NodeEvent => ({
+  ...data.nodeEvents[0]!,
+  at,
+  node,
+  kind: 'started',
+  detail: { commands: [] },
+});
 const trace = (at: number, error: string): LogLine[] =>
-  ['Traceback (most recent call last):', '  File "/app/a.py", line 9, in serve', 'alive', error].map((text) => line(at, text));
+  ['Traceback (most recent call last):', '  File "/app/a.py", line 9, in serve', 'alive', error].map((text) =>
+    line(at, text),
+  );
 const logging = (...logs: (LogLine | LogLine[])[]): TrialData => ({
   ...data,
   nodeEvents: [start(0), start(2e9)],
@@ -31,13 +39,29 @@ const logging = (...logs: (LogLine | LogLine[])[]): TrialData => ({
 const TELLING = [line(1e9, `stored ${anomaly.key}`), line(2e9, 'starts with 19 keys'), ...trace(3e9, 'KeyError: 3')];
 
 it('an anomaly is shown with nearby log lines from the nodes involved', () => {
-  const logs = [line(at - 5e9, 'long before'), line(at, 'acknowledged'), line(at, 'somebody else', 'n99'), ...many(50, () => 'chatter')];
-  expect(textsOf(quotedLines({ ...data, nodeEvents: [], logs }, anomaly))).toEqual(['acknowledged', ...Array(11).fill('chatter')]);
+  const logs = [
+    line(at - 5e9, 'long before'),
+    line(at, 'acknowledged'),
+    line(at, 'somebody else', 'n99'),
+    ...many(50, () => 'chatter'),
+  ];
+  expect(textsOf(quotedLines({ ...data, nodeEvents: [], logs }, anomaly))).toEqual([
+    'acknowledged',
+    ...Array(11).fill('chatter'),
+  ]);
 });
 
 it('quotes the key, restarts and stack traces, however far away, in place of lines about other keys', () => {
   const other = data.operations.find(({ key }) => key !== anomaly.key)!.key;
-  expect(quotedLines(logging(TELLING, many(50, () => `stored ${other}`)), anomaly)).toEqual(TELLING);
+  expect(
+    quotedLines(
+      logging(
+        TELLING,
+        many(50, () => `stored ${other}`),
+      ),
+      anomaly,
+    ),
+  ).toEqual(TELLING);
 });
 
 it('a key is named only by a whole word', () => {
@@ -61,7 +85,12 @@ function sentenceOf(logged: TrialData, fields: Partial<Anomaly>): string {
 }
 
 it('a stall quotes the exception that came once, before those that are routine or preceded a restart', () => {
-  const logged = logging(trace(1e9, 'OldError'), trace(3e9, 'OSError: 1'), trace(4e9, 'OSError: 2'), trace(5e9, 'KeyError: 3'));
+  const logged = logging(
+    trace(1e9, 'OldError'),
+    trace(3e9, 'OSError: 1'),
+    trace(4e9, 'OSError: 2'),
+    trace(5e9, 'KeyError: 3'),
+  );
   expect(sentenceOf(logged, { violation: 'liveness', shape: 'no-progress', facts: { summary: 'stuck' } })).toMatch(
     /At 5.000 s, n\d logged “KeyError: 3” \(a.py:9 in serve\)\. At 3.000 s, .*OSError: 1.*, 2 times in all\.$/,
   );
@@ -85,7 +114,15 @@ it('mentions buffering only for a program that logged nothing', () => {
 });
 
 it('the timeline gives the overlapping bands of one kill one label', () => {
-  const band = (index: number, target: string, endedAt: number) => ({ ...data.faults[0]!, index, kind: 'kill', targets: [target], startedAt: index, endedAt, words: `kill of ${target}` });
+  const band = (index: number, target: string, endedAt: number) => ({
+    ...data.faults[0]!,
+    index,
+    kind: 'kill',
+    targets: [target],
+    startedAt: index,
+    endedAt,
+    words: `kill of ${target}`,
+  });
   expect(labelsOf([band(0, 'n2', 9), band(0, 'n1', 5), band(1, 'n3', 7)])).toMatchObject([
     { words: 'kill of n1 and n2', endedAt: 9 },
     { words: 'kill of n3' },

@@ -26,14 +26,17 @@ export function linesAround(
   moments.push(...clues.map((clue) => clue.at));
   const named = [...operations.map(({ node }) => node), ...nodesIn(facts.nodes), ...nodesIn(facts.detail)];
   named.push(...leaders, ...clues.flatMap((clue) => clue.nodes));
-  const away = (line: LogLine): number => moments.reduce((least, one) => Math.min(least, Math.abs(line.at - one)), Infinity);
+  const away = (line: LogLine): number =>
+    moments.reduce((least, one) => Math.min(least, Math.abs(line.at - one)), Infinity);
   // With roles, the cause is often behind the node that answered.
   const { roles, client } = data.trial.provenance;
   const others = new Set([
     ...(roles === undefined ? [] : data.trial.nodes),
     ...(client === undefined ? [] : ['client']),
   ]);
-  const near = data.logs.filter((line) => (others.has(line.node) || named.includes(line.node)) && away(line) <= AROUND_NS && isWanted(line));
+  const near = data.logs.filter(
+    (line) => (others.has(line.node) || named.includes(line.node)) && away(line) <= AROUND_NS && isWanted(line),
+  );
   const byNode = groupBy(near, ({ node }) => node);
   return [...byNode.values()].flatMap((lines) => nearest(lines, Math.ceil(max / byNode.size), away));
 }
