@@ -2,8 +2,8 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { groupBy } from '../../../history/lists.ts';
+import { stackTracesIn } from '../../../history/stack-trace.ts';
 import type { LogLine } from '../../../history/trial-records.ts';
-import { stackTracesIn } from '../../../world/processes/supervisor/stack-trace.ts';
 import { field, textField } from '../../json-field.ts';
 import { withoutColours } from '../../log/filter.ts';
 import { moment } from '../../times.ts';

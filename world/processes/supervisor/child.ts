@@ -2,11 +2,11 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
+import { crashSummary } from '../../../history/stack-trace.ts';
 import type { LogLevel } from '../../host.ts';
 import { cutLogLine, LOG_LINE_CHARS_MAX, LogLimit } from '../../log-limit.ts';
 import { isErrorLine, lastWords } from './last-words.ts';
 import { OutputFile } from './output-file.ts';
-import { crashSummary } from './stack-trace.ts';
 
 const LAST_LINES = 20;
 /** A stack trace can be far longer than the last lines. */

@@ -2,8 +2,8 @@
 
 import { constants } from 'node:os';
 import { because, type Reason } from '../../../history/reasons/reason.ts';
+import { crashSummary } from '../../../history/stack-trace.ts';
 import { howItEnded, lastLines, lastWords, quoteOutput } from '../../processes/supervisor/last-words.ts';
-import { crashSummary } from '../../processes/supervisor/stack-trace.ts';
 import type { Step } from './bridge.ts';
 import { nameOfCall } from './build.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { crashSummary, stackTracesIn } from '../../../../world/processes/supervisor/stack-trace.ts';
+import { crashSummary, stackTracesIn } from '../../history/stack-trace.ts';
 
 const NODE = 'Error: gone\n    at open (node:fs:573:18)\n    at load (file:///app/a.mjs:2:28)\n\nNode.js v20.20.2';
 

@@ -119,7 +119,9 @@ function traceAt(language: Language, output: readonly string[], from: number): S
   let [lastFrame, end] = [-1, from];
   for (; end < output.length && end <= Math.max(from, lastFrame) + LINES_BETWEEN_FRAMES_MAX + 1; end++) {
     const line = output[end] as string;
-    if (end > from && language.begins.test(line)) break;
+    // The last line of a trace in Python looks like the first of one in Node.js.
+    const rivals = lastFrame < 0 ? LANGUAGES : [language];
+    if (end > from && rivals.some(({ begins }) => begins.test(line))) break;
     if (language.frame.test(line)) lastFrame = end;
   }
   if (lastFrame < 0) return null;
