@@ -161,7 +161,12 @@ const askedToWrite = ({ f, value }: Operation): Value =>
 
 function ofReplaced(part: Part, { read, newer, source, settled }: Replaced): Found {
   const proof = withWriters(part, [source, settled, newer, read]);
-  const facts = { ...(source === undefined ? {} : { write: source.id }), staleByNs: read.call - endOf(newer) };
+  const facts = {
+    ...(source && { write: source.id }),
+    // If the write was still open when `newer` began, only an earlier read shows which value is the older one.
+    ...(source && settled && !isBefore(source, newer) && { firstSeenBy: settled.id }),
+    staleByNs: read.call - endOf(newer),
+  };
   if (writtenBy(newer, part.initial) === undefined)
     return found('newer-then-older', { read: read.id, newer: newer.id }, facts, proof);
   if (writtenBy(read, part.initial) !== undefined)

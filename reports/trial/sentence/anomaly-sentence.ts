@@ -111,10 +111,21 @@ function told(context: SentenceContext, scale: TimeScale, detail: Detail): reado
   const { summary } = anomaly.facts;
   const facts =
     typeof summary === 'string' ? { ...anomaly.facts, summary: asClients(summary, data.notation) } : anomaly.facts;
-  if (isTold) return [(detail === 'full' ? sentence : headline)(phrases, facts), faultsAt(context)];
+  if (isTold) {
+    const fact = (detail === 'full' ? sentence : headline)(phrases, facts);
+    return [fact + firstSeen(context, scale, detail), faultsAt(context)];
+  }
   if (anomaly.shape === 'judged' && anomaly.core.length === 0) return [String(facts.summary), ''];
   const during = faultClause(periods, anomaly.at);
   return [noOrder(context, scale, detail), during && `The anomaly appears at ${moment(anomaly.at, scale)}${during}.`];
+}
+
+/** Names the read that shows a value to be the older one, where the times of the writes do not. */
+function firstSeen(context: SentenceContext, scale: TimeScale, detail: Detail): string {
+  const read = context.byIndex.get(Number(context.anomaly.facts.firstSeenBy ?? -1));
+  if (read === undefined) return '';
+  const { name, hadAnswered } = phrasesOf(context, scale, read, detail);
+  return `. Before both, ${name} ${hadAnswered}, and the value that it saw had been written only once`;
 }
 
 /** An anomaly of the system has a time but no operations. */
