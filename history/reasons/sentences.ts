@@ -124,7 +124,9 @@ export const SENTENCES = {
   // Too little was tested
   'no-operations': () => 'no operation was recorded',
   'few-succeeded': ({ ok, operations, needed }: Numbers<'ok' | 'operations'> & Texts<'needed'>) =>
-    `only ${ok} of ${operations} operations succeeded (at least ${needed} are needed)`,
+    ok === operations
+      ? `only ${ok} ${ok === 1 ? 'operation' : 'operations'} ran (at least ${needed} must succeed)`
+      : `only ${ok} of ${operations} operations succeeded (at least ${needed} are needed)`,
   'few-overlapped': ({ pairs, needed }: Numbers<'pairs' | 'needed'>) =>
     pairs === 0
       ? `no two operations on one key overlapped (at least ${needed} pairs are needed)`
