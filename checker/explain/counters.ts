@@ -10,6 +10,7 @@ export function counterAnomaly({ calls, initial }: Part, core: readonly Call[]):
     const { output } = answer;
     if (typeof output !== 'number') continue;
     let [least, most] = boundsOf(calls, answer, Number(initial));
+    const leastByAdds = least;
     // Without decrements, the count cannot fall below a value that was read earlier.
     const seen = core
       .filter((one) => isBefore(one, answer) && typeof one.output === 'number')
@@ -19,11 +20,15 @@ export function counterAnomaly({ calls, initial }: Part, core: readonly Call[]):
       (one) => one !== answer && one.input.amount !== undefined && one.call <= endOf(answer),
     );
     const proof = [...counted, answer];
-    if (output < least) return found('lost-increment', { read: answer.id }, { least }, proof);
+    const earlier = core.find((one) => least > leastByAdds && isBefore(one, answer) && one.output === least);
+    if (output < least) return found('lost-increment', { read: answer.id }, { least, ...shownBy(earlier) }, proof);
     if (output > most) return found('count-too-high', { read: answer.id }, { most }, proof);
   }
   return null;
 }
+
+/** The fact that names the earlier answer on which a bound rests. */
+const shownBy = (earlier: Call | undefined) => earlier && { shownBy: earlier.id };
 
 /** The lowest and highest count that an operation may return, given the count at the start or at an earlier read. */
 function boundsOf(calls: readonly Call[], answer: Call, count: number, earlier?: Call): [number, number] {
@@ -50,6 +55,7 @@ export function recounted({ calls, initial }: Part, timeline: Timeline<unknown, 
   const [answer, earlier] = reads.toReversed();
   if (answer === undefined || (earlier !== undefined && !isBefore(earlier, answer))) return null;
   const [least, most] = boundsOf(calls, answer, Number(earlier?.output ?? initial), earlier);
-  if (Number(answer.output) < least) return found('lost-increment', { read: answer.id }, { least }, reads);
-  return Number(answer.output) > most ? found('count-too-high', { read: answer.id }, { most }, reads) : null;
+  const roles = { read: answer.id };
+  if (Number(answer.output) < least) return found('lost-increment', roles, { least, ...shownBy(earlier) }, reads);
+  return Number(answer.output) > most ? found('count-too-high', roles, { most, ...shownBy(earlier) }, reads) : null;
 }

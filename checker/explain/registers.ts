@@ -197,15 +197,18 @@ export function refusedCas({ initial, calls }: Part, core: readonly Call[]): Fou
   const refused = core.find(({ input, output }) => input.f === 'cas' && output === false);
   if (refused === undefined || core.some(({ input }) => input.f === 'txn')) return null;
   const expected = identity(refused.input.expected ?? null);
-  const isThere = (call: Call): boolean => identity(writtenBy(call, initial) ?? seenBy(call) ?? null) === expected;
+  const isThere = (call: Call): boolean => {
+    const left = [writtenBy(call, initial), seenBy(call)].find((value) => value !== undefined);
+    return left !== undefined && identity(left) === expected;
+  };
   const shownBy = core.filter((one) => isBefore(one, refused) && isThere(one)).at(-1);
   if (shownBy === undefined) return core.length === 1 ? found('refused-cas', { read: refused.id }) : null;
   const mayReplace = calls.some(
     (one) =>
       one.call <= endOf(refused) &&
       !isBefore(one, shownBy) &&
-      one.output !== false &&
-      identity(writtenBy(one, initial) ?? refused.input.expected ?? null) !== expected,
+      writtenBy(one, initial) !== undefined &&
+      !isThere(one),
   );
-  return mayReplace ? null : found('refused-cas', { read: refused.id }, { other: shownBy.id });
+  return mayReplace ? null : found('refused-cas', { read: refused.id }, { other: shownBy.id, shownBy: shownBy.id });
 }

@@ -9,7 +9,7 @@ import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { ended, type Json, type Operation } from '../../../history/operation.ts';
 import { duration, gap, moment, stretch, type TimeScale } from '../../times.ts';
-import { asClients, count, inWords, keyName, keyWords, listed, plural, shortened, value } from '../../wording.ts';
+import { asClients, count, inWords, isRead, keyName, keyWords, listed, plural, shortened, value } from '../../wording.ts';
 import { periodsOf } from '../faults/periods.ts';
 import { faultClause, faultSentence, showsNoEffect } from '../faults/words.ts';
 import { lossOf } from '../loss/loss.ts';
@@ -113,19 +113,22 @@ function told(context: SentenceContext, scale: TimeScale, detail: Detail): reado
     typeof summary === 'string' ? { ...anomaly.facts, summary: asClients(summary, data.notation) } : anomaly.facts;
   if (isTold) {
     const fact = (detail === 'full' ? sentence : headline)(phrases, facts);
-    return [fact + firstSeen(context, scale, detail), faultsAt(context)];
+    return [fact + premise(context, scale, detail), faultsAt(context)];
   }
   if (anomaly.shape === 'judged' && anomaly.core.length === 0) return [String(facts.summary), ''];
   const during = faultClause(periods, anomaly.at);
   return [noOrder(context, scale, detail), during && `The anomaly appears at ${moment(anomaly.at, scale)}${during}.`];
 }
 
-/** Names the read that shows a value to be the older one, where the times of the writes do not. */
-function firstSeen(context: SentenceContext, scale: TimeScale, detail: Detail): string {
-  const read = context.byIndex.get(Number(context.anomaly.facts.firstSeenBy ?? -1));
-  if (read === undefined) return '';
-  const { name, hadAnswered } = phrasesOf(context, scale, read, detail);
-  return `. Before both, ${name} ${hadAnswered}, and the value that it saw had been written only once`;
+/** Names the earlier operation without which those of the sentence would be legal. Empty if none is needed. */
+function premise(context: SentenceContext, scale: TimeScale, detail: Detail): string {
+  const { firstSeenBy, shownBy } = context.anomaly.facts;
+  const earlier = context.byIndex.get(Number(firstSeenBy ?? shownBy ?? -1));
+  if (earlier === undefined) return '';
+  const { name, hadAnswered } = phrasesOf(context, scale, earlier, detail);
+  if (firstSeenBy !== undefined)
+    return `. Before both, ${name} ${hadAnswered}, and the value that it saw had been written only once`;
+  return `. Before it began, ${name} ${isRead(earlier) ? hadAnswered : 'had been acknowledged'}`;
 }
 
 /** An anomaly of the system has a time but no operations. */
