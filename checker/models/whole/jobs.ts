@@ -37,7 +37,7 @@ function findInJobs(operations: readonly Operation[], { expect, checkTime }: Fin
     checkTime();
     const wrong = [
       ...unexpected(read, elementsOf(read), byJob),
-      ...(submitted ? doneTooOften(read, submitted, byJob) : []),
+      ...(submitted ? doneTooOften(read, reads, submitted, byJob) : []),
     ];
     if (wrong.length > 0) return wrong.slice(0, 1);
   }
@@ -69,14 +69,17 @@ function counted(jobs: readonly Json[]): Map<Json, number> {
 
 function doneTooOften(
   read: Operation,
+  reads: readonly Operation[],
   submitted: ReadonlyMap<Json, number>,
   byJob: ReadonlyMap<Json, Operation>,
 ): Finding[] {
-  const surplus = [...counted(elementsOf(read))].filter(([job, times]) => times > (submitted.get(job) ?? Infinity));
-  const [job = null, times = 0] = surplus[0] ?? [];
+  const surplusIn = (one: Operation) =>
+    [...counted(elementsOf(one))].filter(([job, times]) => times > (submitted.get(job) ?? Infinity));
+  const [job = null, times = 0] = surplusIn(read)[0] ?? [];
   const submit = byJob.get(job);
   if (submit === undefined) return [];
-  const facts = { job: shown(submit.value), times, more: surplus.length - 1 };
+  const repeated = new Map([read, ...lastOfEachNode(reads)].flatMap(surplusIn));
+  const facts = { job: shown(submit.value), times, more: repeated.size - 1 };
   const kind = found('job-done-twice', { read: read.index, submit: submit.index }, facts);
   return [{ text: `Job ${facts.job} was done ${times} times.`, operations: [submit, read], found: kind }];
 }
