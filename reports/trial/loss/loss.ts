@@ -119,7 +119,12 @@ function faultAfter(data: TrialData, write: Operation, read: Operation | null): 
   const next = periods.filter(
     ({ startedAt }) => startedAt >= ended(write) && startedAt < (read === null ? Infinity : ended(read)),
   );
-  const stops = next.filter(({ kind }) => kind === 'kill' || kind === 'power');
+  const isStop = ({ kind }: FaultPeriod): boolean => kind === 'kill' || kind === 'power';
+  const stops = next.filter(isStop);
   const cuts = faultsDuring(periods, write.invokedAt, ended(write)).filter(({ kind }) => kind === 'partition');
-  return cuts[0] ?? stops.find(({ targets }) => targets.includes(write.node ?? '')) ?? stops[0] ?? next[0] ?? null;
+  const own = stops.find(({ targets }) => targets.includes(write.node ?? ''));
+  // A worker can take a job and die before the submit is acknowledged.
+  const meanwhile = faultsDuring(periods, write.invokedAt, ended(write)).findLast(isStop);
+  const atOnce = meanwhile !== undefined && meanwhile.startedAt >= write.invokedAt ? meanwhile : undefined;
+  return cuts[0] ?? own ?? atOnce ?? stops[0] ?? (write.f === 'submit' ? meanwhile : undefined) ?? next[0] ?? null;
 }

@@ -29,7 +29,8 @@ const STOPPED: { readonly [kind: string]: string } = { power: 'lost power', kill
 /** How the node that acknowledged the write stopped afterwards: "lost power 24 ms later". Null if it did not. */
 export function stopAfter({ write, fault }: Loss): string | null {
   const how = fault?.targets.includes(write.node ?? '') ? STOPPED[fault.kind] : undefined;
-  return fault === null || how === undefined ? null : `${how} ${duration(fault.startedAt - ended(write))} later`;
+  if (fault === null || how === undefined || fault.startedAt < ended(write)) return null;
+  return `${how} ${duration(fault.startedAt - ended(write))} later`;
 }
 
 /** "n1 acknowledged the write of 23 to k5, lost power 24 ms later, and returned 9 after its restart" */
