@@ -4,6 +4,7 @@ import { waitedSentence } from '../../../checker/absence.ts';
 import { exampleSentence, isCauseUnseen, lostSentence } from '../../../checker/explain/isolation-words.ts';
 import type { Kind, Told } from '../../../checker/explain/kind.ts';
 import { KINDS, kindOf } from '../../../checker/explain/kinds.ts';
+import { identity } from '../../../checker/explain/part.ts';
 import { SYSTEM_KINDS } from '../../../checker/explain/system-kinds.ts';
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
@@ -52,6 +53,7 @@ export function accountOf(data: TrialData, anomaly: Anomaly, detail: Detail): Ac
   const [fact, faults] = told(context, scaleFor(data, anomaly), detail);
   const notes = [
     waitedSentence(anomaly) ?? '',
+    mayBeLost(context) ? MAY_BE_LOST : '',
     data.trial.provenance.client === 'program' && reliesOnFail(data, anomaly) ? CHECK_FAIL : '',
   ];
   const loss = lossOf(data, anomaly);
@@ -72,6 +74,17 @@ export function accountOf(data: TrialData, anomaly: Anomaly, detail: Detail): Ac
     `${story}${places(context)}. ${countSentence(loss)}`,
     stopAfter(loss) === null ? lossCircumstance(loss) || faults : '',
   );
+}
+
+const MAY_BE_LOST = 'What is missing may be lost: the trial stopped before the final reads that would show it.';
+
+/** Whether a read of a set missed an add, and the trial stopped before any later read had the element. */
+function mayBeLost({ data, anomaly: { shape, facts, at }, byIndex, byKey }: SentenceContext): boolean {
+  const add = byIndex.get(Number(facts.overwrittenBy ?? -1));
+  if (shape !== 'stale-read' || add?.f !== 'add' || data.verdict.judging?.cutShort !== true) return false;
+  const hasIt = ({ result }: Operation): boolean =>
+    Array.isArray(result) && result.some((one) => identity(one) === identity(add.value));
+  return !(byKey.get(add.key) ?? []).some((one) => one.invokedAt > at && hasIt(one));
 }
 
 const CHECK_FAIL =
