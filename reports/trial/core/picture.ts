@@ -5,7 +5,8 @@ import type { Operation } from '../../../history/operation.ts';
 import { html, type Markup, trusted } from '../../escape.ts';
 import { gap, moment, SECONDS, stretch, type TimeScale } from '../../times.ts';
 import { client, label, letter, plural, shortened } from '../../wording.ts';
-import { bandsDuring, type FaultPeriod } from '../faults/periods.ts';
+import { faultsToDraw } from '../faults/drawn.ts';
+import type { FaultPeriod } from '../faults/periods.ts';
 import { attendance, type NodeSpan, tellingRole } from '../nodes/timeline.ts';
 import { tellApart } from '../sentence/long-values.ts';
 import { scaleFor } from '../sentence/precision.ts';
@@ -22,7 +23,6 @@ const RIGHT = 40;
 const NAME_MAX = 12;
 const ROW = 56;
 const BAND = 22;
-const BANDS_MAX = 3;
 const AXIS = 34;
 /** Space between the last row's labels and the axis, with and without labels for axis breaks. */
 const CUT_ROOM = 22;
@@ -54,8 +54,8 @@ export function corePicture(
   const mapping = timeMapping(operations, LEFT, width);
   const from = mapping.stretches[0]?.from ?? operations[0]?.invokedAt ?? 0;
   const to = mapping.stretches.at(-1)?.to ?? from;
-  const faults = bandsDuring(data, from, to).slice(0, BANDS_MAX);
-  const top = 8 + faults.length * BAND;
+  const { faults, note } = faultsToDraw(data, anomaly, from, to);
+  const top = 8 + (faults.length + Number(note !== null)) * BAND;
   const rowTop = (operation: Operation): number => top + clients.indexOf(operation.process) * ROW;
   const bottom = top + clients.length * ROW + (mapping.stretches.some(({ cut }) => cut) ? CUT_ROOM : AXIS_ROOM);
   const height = bottom + AXIS;
@@ -79,7 +79,7 @@ export function corePicture(
  aria-label="${who} between ${moment(from, scale)} and ${moment(to, scale)}" xmlns="http://www.w3.org/2000/svg">
 ${DEFINITIONS}
 ${rows}
-${faults.map((fault, i) => faultBand(fault, i, mapping.x, [from, to], bottom, scale))}
+${faults.map((fault, i) => faultBand(fault, i, mapping.x, [from, to], bottom, scale))}${note && html`<text class="fault-name" x="${PLOT_LEFT + 6}" y="${top - 12}">${note}</text>`}
 ${axis(mapping, from, top, bottom, scale)}
 ${arrows.map(arrowPath)}
 ${labelled(operations, bars, anomaly, spans, mapping, arrows, bottom, scale, linked)}
@@ -120,8 +120,8 @@ export function faultBand(
   scale = SECONDS,
 ): Markup {
   const { startedAt, endedAt, words } = fault;
-  const x = startedAt <= from ? PLOT_LEFT : xOf(startedAt);
-  const end = endedAt === null || endedAt >= to ? PLOT_RIGHT : xOf(endedAt);
+  const x = startedAt <= from ? PLOT_LEFT : startedAt > to ? PLOT_RIGHT : xOf(startedAt);
+  const end = endedAt === null || endedAt >= to ? PLOT_RIGHT : endedAt < from ? PLOT_LEFT : xOf(endedAt);
   const y = 4 + lane * BAND;
   const arrows = (text: string): string =>
     `${startedAt < from ? '← ' : ''}${text}${endedAt === null || endedAt > to ? ' →' : ''}`;

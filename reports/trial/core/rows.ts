@@ -3,7 +3,7 @@
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { html, type Markup } from '../../escape.ts';
 import { client, letter } from '../../wording.ts';
-import { bandsDuring } from '../faults/periods.ts';
+import { faultsToDraw } from '../faults/drawn.ts';
 import type { Context } from '../sentence/context.ts';
 import { scaleFor } from '../sentence/precision.ts';
 import { block, faultBlock, faultStrip, strip, strips } from '../strips.ts';
@@ -13,7 +13,6 @@ import { type Core, labelAmong } from './selection.ts';
 
 /** The pixels that the mapping assumes, and the share of them that stays free on each side. */
 const [WIDTH, MARGIN] = [400, 0.02];
-const FAULTS_MAX = 3;
 
 export function coreRows({ data, spans }: Context, anomaly: Anomaly, { operations }: Core): Markup {
   const mapping = timeMapping(operations, MARGIN * WIDTH, (1 - 2 * MARGIN) * WIDTH);
@@ -21,7 +20,7 @@ export function coreRows({ data, spans }: Context, anomaly: Anomaly, { operation
   const to = mapping.stretches.at(-1)?.to ?? from;
   const x = (at: number): number => (at < from ? 0 : at > to ? 100 : (100 * mapping.x(at)) / WIDTH);
   const scale = scaleFor(data, anomaly);
-  const faults = bandsDuring(data, from, to).slice(0, FAULTS_MAX);
+  const { faults, note } = faultsToDraw(data, anomaly, from, to);
   const rows = operations.map((operation, at) => {
     const { index, invokedAt, completedAt, outcome } = operation;
     const kind = index === anomaly.culprit ? 'culprit' : completedAt === null ? 'info' : outcome;
@@ -31,5 +30,9 @@ export function coreRows({ data, spans }: Context, anomaly: Anomaly, { operation
     const bar = block(kind, x(invokedAt), completedAt === null || outcome === 'info' ? 100 : x(completedAt));
     return strip(words, [faults.map((fault) => faultBlock('fault-ground', fault, x)), bar], 12);
   });
-  return strips('The operations in order of time', [faults.map((fault) => faultStrip(fault, x, scale)), rows]);
+  return strips('The operations in order of time', [
+    faults.map((fault) => faultStrip(fault, x, scale)),
+    note && html`<small>${note}</small>`,
+    rows,
+  ]);
 }

@@ -71,11 +71,11 @@ export function faultSentence(
 }
 
 /** The faults active in from..to, or else the last that ended. Faults without effect give way to one that had an effect, however long ago. */
-function faultsToName(
-  faults: readonly FaultRecord[],
+export function faultsToName<Fault extends FaultRecord>(
+  faults: readonly Fault[],
   from: number,
   to: number,
-): { readonly active: readonly FaultRecord[]; readonly last?: FaultRecord } {
+): { readonly active: readonly Fault[]; readonly last?: Fault } {
   const active = faultsDuring(faults, from, to);
   const effective = active.filter((fault) => !showsNoEffect(fault));
   if (effective.length > 0) return { active: effective };

@@ -9,7 +9,8 @@ import { field } from '../../json-field.ts';
 import { moment } from '../../times.ts';
 import { shortened } from '../../wording.ts';
 import { faultBand } from '../core/picture.ts';
-import { bandsDuring, periodsOf } from '../faults/periods.ts';
+import { faultsToDraw } from '../faults/drawn.ts';
+import { periodsOf } from '../faults/periods.ts';
 import { axisStrip, block, faultStrip, placingOf, strip, strips } from '../strips.ts';
 import type { TrialData } from '../trial-data.ts';
 import { type NodeSpan, nodeStateAt, roleWords } from './timeline.ts';
@@ -46,7 +47,7 @@ function sceneOf(data: TrialData, anomaly: Anomaly, spans: Spans) {
   // If the trial ended at the anomaly, some room after it shows the states that the nodes had just reached.
   const to = Math.max(from + 1, Math.min(at + AROUND_NS, Math.max(end, at + (at - from) * AFTER)));
   const nodes = [...new Set([...data.trial.nodes, ...spans.keys()])].slice(0, NODES_MAX);
-  const faults = last.length > 0 ? last : bandsDuring(data, from, to).slice(0, BANDS_MAX);
+  const faults = last.length > 0 ? last : faultsToDraw(data, anomaly, from, to).faults;
   const concerned = [named, field(detail ?? null, 'node')].flat();
   const spansOf = (node: string) =>
     (spans.get(node) ?? [])
