@@ -51,7 +51,7 @@ export function nodesThen(
     // The facts above refer to the time of the answer, so also show what state the node was in by then.
     const after = node === culprit?.node && answeredAt !== null ? roleWords(nodeStateAt(spans, node, answeredAt)) : '';
     const became = after === '' || after === roleWords(state) ? '' : `; at the answer ${after}`;
-    const role = roleWords(state) || (state === null ? 'not known' : 'starting');
+    const role = roleWords(state) || (state === null ? 'not known' : 'running');
     return html`<span class="node-then${deed === '' ? '' : ' concerned'}"><b>${node}</b> ${role}${became}${deed}</span> `;
   };
   const parted = sidesAt(data, at);

@@ -103,7 +103,7 @@ function lookOf({ up, paused, role }: NodeSpan): string {
 
 function bar(span: NodeSpan, x: number, end: number, y: number): Markup {
   const width = Math.max(1, end - x);
-  const words = roleWords(span) || 'starting';
+  const words = roleWords(span) || 'running';
   const text = words.length * CHARACTER + 10 <= width ? words : roleWords(span, true) || words;
   const name =
     text.length * CHARACTER + 10 <= width ? html`<text x="${(x + 6).toFixed(1)}" y="${y + 13}">${text}</text>` : null;
