@@ -3,7 +3,7 @@
 import { type CounterInput, type CounterOutput, plus } from '../porcupine-ts/src/counters/amounts.ts';
 import { outOfBounds } from '../porcupine-ts/src/counters/bounds.ts';
 import type { Timeline } from '../porcupine-ts/src/timeline.ts';
-import { type Call, endOf, type Found, found, isBefore, type Part } from './part.ts';
+import { type Call, endOf, type Found, found, isBefore, type Part, withPremises } from './part.ts';
 
 export function counterAnomaly({ calls, initial }: Part, core: readonly Call[]): Found | null {
   for (const answer of [...core].reverse()) {
@@ -20,15 +20,12 @@ export function counterAnomaly({ calls, initial }: Part, core: readonly Call[]):
       (one) => one !== answer && one.input.amount !== undefined && one.call <= endOf(answer),
     );
     const proof = [...counted, answer];
-    const earlier = core.find((one) => least > leastByAdds && isBefore(one, answer) && one.output === least);
-    if (output < least) return found('lost-increment', { read: answer.id }, { least, ...shownBy(earlier) }, proof);
+    const earlier = core.filter((one) => least > leastByAdds && isBefore(one, answer) && one.output === least);
+    if (output < least) return withPremises(found('lost-increment', { read: answer.id }, { least }, proof), earlier);
     if (output > most) return found('count-too-high', { read: answer.id }, { most }, proof);
   }
   return null;
 }
-
-/** The fact that names the earlier answer on which a bound rests. */
-const shownBy = (earlier: Call | undefined) => earlier && { shownBy: earlier.id };
 
 /** The lowest and highest count that an operation may return, given the count at the start or at an earlier read. */
 function boundsOf(calls: readonly Call[], answer: Call, count: number, earlier?: Call): [number, number] {
@@ -56,6 +53,6 @@ export function recounted({ calls, initial }: Part, timeline: Timeline<unknown, 
   if (answer === undefined || (earlier !== undefined && !isBefore(earlier, answer))) return null;
   const [least, most] = boundsOf(calls, answer, Number(earlier?.output ?? initial), earlier);
   const roles = { read: answer.id };
-  if (Number(answer.output) < least) return found('lost-increment', roles, { least, ...shownBy(earlier) }, reads);
-  return Number(answer.output) > most ? found('count-too-high', roles, { most, ...shownBy(earlier) }, reads) : null;
+  if (Number(answer.output) < least) return withPremises(found('lost-increment', roles, { least }, reads), reads);
+  return Number(answer.output) > most ? withPremises(found('count-too-high', roles, { most }, reads), reads) : null;
 }

@@ -11,7 +11,7 @@ import type { Value } from '../porcupine-ts/src/model.ts';
 import type { Violation } from '../porcupine-ts/src/outcome.ts';
 import type { Anomaly } from '../verdict.ts';
 import { KINDS } from './kinds.ts';
-import { type Call, type Found, type Part, shown } from './part.ts';
+import { type Call, type Found, type Part, premisesIn, shown } from './part.ts';
 import { type CheckedModel, searchBriefly, smallCore, tryEveryOrder } from './proof.ts';
 
 export interface Rejected {
@@ -98,7 +98,7 @@ function anomalyOf({ key, operations, historyModel }: Rejected, violation: Viola
   const { core, about, startsFrom, confirmedBy, minimal, longest, stuckAt } = violation;
   // Failed and later operations are not part of the proof, but the sentence mentions them.
   const roles = kind === null ? [] : KINDS[kind.kind].roles.map((role) => Number(kind.facts[role]));
-  const drawn = new Set([...core, ...roles]);
+  const drawn = new Set([...core, ...roles, ...premisesIn(kind?.facts ?? {})]);
   // If only one operation could come next, it is the culprit.
   const [blocked, another] = longest[0]?.blocked ?? [];
   const isOnlyOne = blocked !== undefined && another === undefined;

@@ -1,7 +1,7 @@
 /** Classifies a confirmed core of lock, semaphore or id operations by which requests were granted and which were refused. */
 
 import { push } from '../../history/lists.ts';
-import { type Call, endOf, type Found, found, type Part } from './part.ts';
+import { type Call, endOf, type Found, found, type Part, withPremises } from './part.ts';
 
 /** Finds two grants whose owners had no release that could have come between them. Refusals near them would only obscure that. */
 export function* twoHolders({ calls, isOver }: Part): Iterable<Found> {
@@ -20,7 +20,13 @@ export function* twoHolders({ calls, isOver }: Part): Iterable<Found> {
   }
 }
 
-export function lockAnomaly({ calls }: Part, core: readonly Call[]): Found | null {
+/** An answer of a lock has no value that points to an earlier request, so the sentence names the whole core. */
+export function lockAnomaly(part: Part, core: readonly Call[]): Found | null {
+  const anomaly = classify(part, core);
+  return anomaly && withPremises(anomaly, core);
+}
+
+function classify({ calls }: Part, core: readonly Call[]): Found | null {
   const refused = core.filter(({ output }) => output === false);
   const [wrongly] = refused;
   if (wrongly !== undefined) return refused.length === 1 ? found('wrongly-refused', { read: wrongly.id }) : null;

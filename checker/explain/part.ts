@@ -60,6 +60,18 @@ export function found<Name extends KindName>(
   return { kind, answer, facts: { ...roles, ...facts }, ...(proof === undefined ? {} : { proof }) };
 }
 
+/**
+ * Adds the operations without which those of the sentence would be legal, so that the sentence names them too. The
+ * write of a value that a named operation saw need not be among them.
+ */
+export function withPremises(anomaly: Found, operations: readonly { readonly id: number }[]): Found {
+  const named = KINDS[anomaly.kind].roles.map((role) => anomaly.facts[role]);
+  const premises = [...new Set(operations.map(({ id }) => id))].filter((id) => !named.includes(id));
+  return premises.length === 0 ? anomaly : { ...anomaly, facts: { ...anomaly.facts, premises } };
+}
+
+export const premisesIn = ({ premises }: Facts): number[] => (Array.isArray(premises) ? premises.map(Number) : []);
+
 /** The operation's return time; infinite if it never returned. */
 export const endOf = (call: Call): number => call.return ?? Number.POSITIVE_INFINITY;
 

@@ -2,7 +2,7 @@
 
 import type { Value } from '../porcupine-ts/src/model.ts';
 import { precedes } from '../porcupine-ts/src/models/queues.ts';
-import { type Call, endOf, type Found, found, identity, isBefore, type Part } from './part.ts';
+import { type Call, endOf, type Found, found, identity, isBefore, type Part, withPremises } from './part.ts';
 
 /** Whether the element of one put must come out before that of another. */
 type Order = (put: Call, other: Call) => boolean;
@@ -30,10 +30,13 @@ export function queueAnomaly(part: Part, core: readonly Call[], comesFirst: Orde
     const [first] = puts;
     if (first !== undefined && !puts.some((put) => put.call <= endOf(answer)))
       return found('added-later', { ...roles, other: first.id });
-    const takes = answers.filter((one) => identity(one.output ?? null) === identity(value) && one.input.f === 'take');
+    const takes = answers
+      .filter((one) => identity(one.output ?? null) === identity(value) && one.input.f === 'take')
+      // A peek may see an element until a take of it has ended.
+      .filter((take) => answer.input.f === 'take' || isBefore(take, answer));
     const other = takes.find((one) => one !== answer);
     if (other !== undefined && takes.length + Number(!takes.includes(answer)) > puts.length)
-      return found('taken-twice', { ...roles, other: other.id }, { times: puts.length });
+      return withPremises(found('taken-twice', { ...roles, other: other.id }, { times: puts.length }), takes);
   }
   return passedOver(part, core, answers, comesFirst);
 }

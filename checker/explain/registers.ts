@@ -6,7 +6,7 @@
 import type { Operation } from '../../history/operation.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import type { Timeline } from '../porcupine-ts/src/timeline.ts';
-import { type Call, endOf, type Found, found, identity, isBefore, type Part } from './part.ts';
+import { type Call, endOf, type Found, found, identity, isBefore, type Part, withPremises } from './part.ts';
 
 /** Proofs that need more operations than this are left to the search for a small core. */
 const PROOF_MAX = 8;
@@ -69,8 +69,12 @@ export function* registerAnomalies(part: Part, timeline: Events): Generator<Foun
     yield found('double-cas', { first: firstCas.id, second: secondCas.id }, {}, proof);
     break;
   }
-  for (const one of replaced) yield ofReplaced(part, one);
+  for (const one of replaced) yield withPremises(ofReplaced(part, one), firstReadOf(one));
 }
+
+/** If the write was still open when `newer` began, only an earlier read shows which value is the older one. */
+const firstReadOf = ({ source, settled, newer }: Replaced): Call[] =>
+  source && settled && !isBefore(source, newer) ? [settled] : [];
 
 function scan({ calls, initial }: Part, { events, slots }: Events) {
   const values = new Map<Value, Uses>();
@@ -161,12 +165,7 @@ const askedToWrite = ({ f, value }: Operation): Value =>
 
 function ofReplaced(part: Part, { read, newer, source, settled }: Replaced): Found {
   const proof = withWriters(part, [source, settled, newer, read]);
-  const facts = {
-    ...(source && { write: source.id }),
-    // If the write was still open when `newer` began, only an earlier read shows which value is the older one.
-    ...(source && settled && !isBefore(source, newer) && { firstSeenBy: settled.id }),
-    staleByNs: read.call - endOf(newer),
-  };
+  const facts = { ...(source === undefined ? {} : { write: source.id }), staleByNs: read.call - endOf(newer) };
   if (writtenBy(newer, part.initial) === undefined)
     return found('newer-then-older', { read: read.id, newer: newer.id }, facts, proof);
   if (writtenBy(read, part.initial) !== undefined)
@@ -205,10 +204,7 @@ export function refusedCas({ initial, calls }: Part, core: readonly Call[]): Fou
   if (shownBy === undefined) return core.length === 1 ? found('refused-cas', { read: refused.id }) : null;
   const mayReplace = calls.some(
     (one) =>
-      one.call <= endOf(refused) &&
-      !isBefore(one, shownBy) &&
-      writtenBy(one, initial) !== undefined &&
-      !isThere(one),
+      one.call <= endOf(refused) && !isBefore(one, shownBy) && writtenBy(one, initial) !== undefined && !isThere(one),
   );
-  return mayReplace ? null : found('refused-cas', { read: refused.id }, { other: shownBy.id, shownBy: shownBy.id });
+  return mayReplace ? null : withPremises(found('refused-cas', { read: refused.id }, { other: shownBy.id }), [shownBy]);
 }

@@ -4,7 +4,7 @@
  */
 
 import type { Value } from '../porcupine-ts/src/model.ts';
-import { type Call, endOf, type Found, found, identity, isBefore, type Part, shown } from './part.ts';
+import { type Call, endOf, type Found, found, identity, isBefore, type Part, shown, withPremises } from './part.ts';
 
 const listOf = ({ input, output }: Call): readonly Value[] | null =>
   input.f === 'read' && Array.isArray(output) ? (output as readonly Value[]) : null;
@@ -107,5 +107,13 @@ export function setAnomaly(part: Part, core: readonly Call[]): Found | null {
       if (seen !== undefined && !isThere) return found('seen-then-gone', { ...roles, other: seen.id }, facts);
     }
   const [a, b] = core.filter((call) => listOf(call) !== null);
-  return a === undefined || b === undefined ? null : found('contradicting-reads', { read: b.id, other: a.id });
+  if (a === undefined || b === undefined || !hasMore(a, b) || !hasMore(b, a)) return null;
+  const others = core.filter(({ input, output }) => input.f !== 'add' || typeof output === 'boolean');
+  return withPremises(found('contradicting-reads', { read: b.id, other: a.id }), others);
+}
+
+/** Whether one read lists an element that the other lacks. */
+function hasMore(read: Call, other: Call): boolean {
+  const listed = new Set(listOf(other)?.map(identity));
+  return (listOf(read) ?? []).some((element) => !listed.has(identity(element)));
 }

@@ -4,7 +4,7 @@
  */
 
 import type { Value } from '../porcupine-ts/src/model.ts';
-import { type Call, endOf, type Found, found, isBefore, type Part } from './part.ts';
+import { type Call, endOf, type Found, found, isBefore, type Part, withPremises } from './part.ts';
 
 interface Piece {
   readonly text: string;
@@ -188,7 +188,8 @@ function repeated(texts: Texts, sight: Sight, seenSince: Map<Piece, Sight>): Fou
       continue;
     const puts = [first.since, sight.since].flatMap((one) => one ?? []);
     const wholes = puts.flatMap(({ id }) => texts.pieceOf.get(id) ?? []);
-    return found('appended-twice', roles, facts, about(texts, [first, sight], [piece, ...wholes], [...puts, writer]));
+    const proof = about(texts, [first, sight], [piece, ...wholes], [...puts, writer]);
+    return withPremises(found('appended-twice', roles, facts, proof), [first.call]);
   }
   return null;
 }

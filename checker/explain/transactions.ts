@@ -6,7 +6,18 @@
  */
 
 import type { Value } from '../porcupine-ts/src/model.ts';
-import { type Call, endOf, type Found, found, type Input, identity, isBefore, type Part, shown } from './part.ts';
+import {
+  type Call,
+  endOf,
+  type Found,
+  found,
+  type Input,
+  identity,
+  isBefore,
+  type Part,
+  shown,
+  withPremises,
+} from './part.ts';
 
 interface Transaction {
   readonly call: Call;
@@ -149,7 +160,13 @@ function circle(part: Part, core: readonly Transaction[]): Found | null {
     return back === null ? [] : [[edge, ...back]];
   });
   const [shortest] = circles.sort((a, b) => a.length - b.length);
-  return shortest === undefined ? null : named(shortest);
+  if (shortest === undefined) return null;
+  // Transactions outside the cycle may be what orders its writes.
+  const premises = core.filter((one) => one.reads.size > 0 || !readings.some(({ writer }) => writer === one));
+  return withPremises(
+    named(shortest),
+    premises.map(({ call }) => call),
+  );
 }
 
 /** Finds a shortest path between two transactions. */

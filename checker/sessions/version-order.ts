@@ -7,7 +7,7 @@
 import { mention } from '../../history/notation.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { PromiseOfKey } from '../expectations.ts';
-import { found, shown } from '../explain/part.ts';
+import { found, shown, withPremises } from '../explain/part.ts';
 import { componentsOf, graphOf } from '../isolation/src/graph.ts';
 import type { Finding } from '../models/own-model.ts';
 import { INITIAL, type Versions } from './versions.ts';
@@ -119,7 +119,8 @@ function cycleIn(constraints: readonly Constraint[], head: readonly number[]): C
   return cycle.reverse();
 }
 
-function findingOf(promise: PromiseOfKey, cycle: readonly Constraint[], { values, writers }: Versions): Finding {
+function findingOf(promise: PromiseOfKey, cycle: readonly Constraint[], versions: Versions): Finding {
+  const { values, writers } = versions;
   // Blame the read that goes furthest back by the order in which the writes began.
   const setback = ([a, b]: Constraint): number => a.version - b.version - (b.verb === 'read' ? 0 : 2 * values.length);
   const [earlier, later] = cycle.reduce((worst, one) => (setback(one) > setback(worst) ? one : worst));
@@ -138,17 +139,29 @@ function findingOf(promise: PromiseOfKey, cycle: readonly Constraint[], { values
         : '';
   const text = `No order of the values allows this${why}.`;
   const shownWriters = cycle.flat().flatMap(({ version }) => writers[version] ?? []);
+  const anomaly = found(
+    KIND[later.verb === 'read' ? promise : 'sequential'],
+    { read: later.operation.index, earlier: earlier.operation.index },
+    {
+      before: shown(values[earlier.version] ?? null),
+      ...(later.version !== earlier.version && { after: shown(values[later.version] ?? null) }),
+    },
+  );
   return {
     text,
     operations: [...shownWriters, ...cycle.flat().map(({ operation }) => operation), later.operation],
     argument: [...argument, { text, operations: [] }],
-    found: found(
-      KIND[later.verb === 'read' ? promise : 'sequential'],
-      { read: later.operation.index, earlier: earlier.operation.index },
-      {
-        before: shown(values[earlier.version] ?? null),
-        ...(later.version !== earlier.version && { after: shown(values[later.version] ?? null) }),
-      },
-    ),
+    found: withPremises(anomaly, premisesOf(cycle.flat(), versions)),
   };
+}
+
+/** The operations of a cycle, except the writes that its reads refer to. */
+function premisesOf(touches: readonly Touch[], { writers, seenBy }: Versions): { id: number }[] {
+  const referred = new Set(touches.filter(({ verb }) => verb === 'read').map(({ version }) => writers[version]));
+  const premises = new Set(
+    touches.filter(({ verb, operation }) => verb === 'read' || !referred.has(operation)).map((one) => one.operation),
+  );
+  // A write of unknown outcome counts only with a read that saw it.
+  for (const one of premises) if (!referred.has(one)) premises.add(seenBy.get(one) ?? one);
+  return [...premises].map(({ index }) => ({ id: index }));
 }
