@@ -3,6 +3,7 @@
 import { type Content, html, type Markup } from '../escape.ts';
 import { moment, SECONDS, stretch, type TimeScale } from '../times.ts';
 import { capital } from '../wording.ts';
+import type { DrawnFaults } from './faults/drawn.ts';
 import type { FaultPeriod } from './faults/periods.ts';
 
 /** Maps a time to a percentage of the width. */
@@ -53,7 +54,11 @@ export function faultBlock(style: string, { startedAt, endedAt }: FaultPeriod, x
   return block(style, x(startedAt), endedAt === null ? 100 : x(endedAt));
 }
 
-export function faultStrip(period: FaultPeriod, x: Placing, scale = SECONDS): Markup {
+export function faultStrips({ faults, note }: DrawnFaults, x: Placing, scale = SECONDS): Content {
+  return [faults.map((fault) => faultStrip(fault, x, scale)), note && html`<small>${note}</small>`];
+}
+
+function faultStrip(period: FaultPeriod, x: Placing, scale = SECONDS): Markup {
   const label = html`<span class="of-fault">${capital(period.words)}</span> <small>${periodTimes(period, scale)}</small>`;
   return strip(label, faultBlock('fault-band', period, x));
 }

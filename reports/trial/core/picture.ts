@@ -5,7 +5,7 @@ import type { Operation } from '../../../history/operation.ts';
 import { html, type Markup, trusted } from '../../escape.ts';
 import { gap, moment, SECONDS, stretch, type TimeScale } from '../../times.ts';
 import { client, label, letter, plural, shortened } from '../../wording.ts';
-import { faultsToDraw } from '../faults/drawn.ts';
+import { type DrawnFaults, faultsToDraw } from '../faults/drawn.ts';
 import type { FaultPeriod } from '../faults/periods.ts';
 import { attendance, type NodeSpan, tellingRole } from '../nodes/timeline.ts';
 import { tellApart } from '../sentence/long-values.ts';
@@ -54,8 +54,8 @@ export function corePicture(
   const mapping = timeMapping(operations, LEFT, width);
   const from = mapping.stretches[0]?.from ?? operations[0]?.invokedAt ?? 0;
   const to = mapping.stretches.at(-1)?.to ?? from;
-  const { faults, note } = faultsToDraw(data, anomaly, from, to);
-  const top = 8 + (faults.length + Number(note !== null)) * BAND;
+  const faults = faultsToDraw(data, anomaly, from, to);
+  const top = 8 + heightOfBands(faults);
   const rowTop = (operation: Operation): number => top + clients.indexOf(operation.process) * ROW;
   const bottom = top + clients.length * ROW + (mapping.stretches.some(({ cut }) => cut) ? CUT_ROOM : AXIS_ROOM);
   const height = bottom + AXIS;
@@ -79,7 +79,7 @@ export function corePicture(
  aria-label="${who} between ${moment(from, scale)} and ${moment(to, scale)}" xmlns="http://www.w3.org/2000/svg">
 ${DEFINITIONS}
 ${rows}
-${faults.map((fault, i) => faultBand(fault, i, mapping.x, [from, to], bottom, scale))}${note && html`<text class="fault-name" x="${PLOT_LEFT + 6}" y="${top - 12}">${note}</text>`}
+${faultBands(faults, mapping.x, [from, to], bottom, scale)}
 ${axis(mapping, from, top, bottom, scale)}
 ${arrows.map(arrowPath)}
 ${labelled(operations, bars, anomaly, spans, mapping, arrows, bottom, scale, linked)}
@@ -110,8 +110,22 @@ function fixed(pixels: number): string {
   return String(Math.round(pixels * 10) / 10);
 }
 
+export const heightOfBands = ({ faults, note }: DrawnFaults): number => (faults.length + Number(note !== null)) * BAND;
+
+export function faultBands(
+  { faults, note }: DrawnFaults,
+  xOf: (at: number) => number,
+  time: readonly [number, number],
+  bottom: number,
+  scale = SECONDS,
+): Markup {
+  const bands = faults.map((fault, lane) => faultBand(fault, lane, xOf, time, bottom, scale));
+  const y = 16 + faults.length * BAND;
+  return html`${bands}${note && html`<text class="fault-name" x="${PLOT_LEFT + 6}" y="${y}">${note}</text>`}`;
+}
+
 /** Draws a fault as a band, labelled with its name and times. Adds an arrow if the fault extends beyond from..to. */
-export function faultBand(
+function faultBand(
   fault: FaultPeriod,
   lane: number,
   xOf: (at: number) => number,
@@ -133,7 +147,8 @@ export function faultBand(
   const area = (style: string, height: number): Markup =>
     html`<rect class="${style}" x="${fixed(x)}" y="${y}" width="${fixed(Math.max(end - x, 3))}" height="${height}"/>`;
   const name = html`<text class="fault-name" x="${fixed(start)}" y="${y + 12.5}">${text}</text>`;
-  return html`<g class="fault">${area('fault-ground', bottom - y)}${area('fault-band', BAND - 5)}${name}</g>`;
+  const ground = startedAt > to || (endedAt ?? to) < from ? null : area('fault-ground', bottom - y);
+  return html`<g class="fault">${ground}${area('fault-band', BAND - 5)}${name}</g>`;
 }
 
 interface CutText extends Box {

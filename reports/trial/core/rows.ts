@@ -6,7 +6,7 @@ import { client, letter } from '../../wording.ts';
 import { faultsToDraw } from '../faults/drawn.ts';
 import type { Context } from '../sentence/context.ts';
 import { scaleFor } from '../sentence/precision.ts';
-import { block, faultBlock, faultStrip, strip, strips } from '../strips.ts';
+import { block, faultBlock, faultStrips, strip, strips } from '../strips.ts';
 import { timeMapping } from './layout.ts';
 import { nodeLabel, timesOf } from './picture.ts';
 import { type Core, labelAmong } from './selection.ts';
@@ -20,7 +20,7 @@ export function coreRows({ data, spans }: Context, anomaly: Anomaly, { operation
   const to = mapping.stretches.at(-1)?.to ?? from;
   const x = (at: number): number => (at < from ? 0 : at > to ? 100 : (100 * mapping.x(at)) / WIDTH);
   const scale = scaleFor(data, anomaly);
-  const { faults, note } = faultsToDraw(data, anomaly, from, to);
+  const drawn = faultsToDraw(data, anomaly, from, to);
   const rows = operations.map((operation, at) => {
     const { index, invokedAt, completedAt, outcome } = operation;
     const kind = index === anomaly.culprit ? 'culprit' : completedAt === null ? 'info' : outcome;
@@ -28,11 +28,7 @@ export function coreRows({ data, spans }: Context, anomaly: Anomaly, { operation
     const words = html`<a class="letter ${kind}" href="#op=${index}">${letter(at)}</a>
 <b>${labelAmong(operation, operations)}</b> <small>${about.filter(Boolean).join(', ')}</small>`;
     const bar = block(kind, x(invokedAt), completedAt === null || outcome === 'info' ? 100 : x(completedAt));
-    return strip(words, [faults.map((fault) => faultBlock('fault-ground', fault, x)), bar], 12);
+    return strip(words, [drawn.faults.map((fault) => faultBlock('fault-ground', fault, x)), bar], 12);
   });
-  return strips('The operations in order of time', [
-    faults.map((fault) => faultStrip(fault, x, scale)),
-    note && html`<small>${note}</small>`,
-    rows,
-  ]);
+  return strips('The operations in order of time', [faultStrips(drawn, x, scale), rows]);
 }

@@ -1,13 +1,11 @@
 /** Chooses the faults that a picture of an anomaly shows: all that its sentence names, then the nearest. */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { ended } from '../../../history/operation.ts';
 import { plural } from '../../wording.ts';
-import { lossOf } from '../loss/loss.ts';
-import { sentenceContext, witnessesOf } from '../sentence/context.ts';
+import { accountOf } from '../sentence/anomaly-sentence.ts';
 import type { TrialData } from '../trial-data.ts';
-import { bandsDuring, type FaultPeriod, periodsOf } from './periods.ts';
-import { faultsToName, showsNoEffect } from './words.ts';
+import { bandsDuring, type FaultPeriod } from './periods.ts';
+import { showsNoEffect } from './words.ts';
 
 /** Faults that the sentence does not name are added up to this total. */
 const BANDS = 3;
@@ -21,7 +19,8 @@ export interface DrawnFaults {
 
 export function faultsToDraw(data: TrialData, anomaly: Anomaly, from: number, to: number): DrawnFaults {
   const bands = bandsDuring(data, from, to);
-  const drawn = new Set(namedFaults(data, anomaly).map((one) => bands.find((band) => covers(band, one)) ?? one));
+  const named = accountOf(data, anomaly, 'brief').faults;
+  const drawn = new Set(named.map((one) => bands.find((band) => covers(band, one)) ?? one));
   const distance = ({ startedAt, endedAt }: FaultPeriod): number =>
     Math.max(0, startedAt - anomaly.at, anomaly.at - (endedAt ?? Infinity));
   const nearest = bands.toSorted(
@@ -37,14 +36,3 @@ export function faultsToDraw(data: TrialData, anomaly: Anomaly, from: number, to
 
 const covers = (band: FaultPeriod, { index, strike, targets }: FaultPeriod): boolean =>
   band.index === index && band.strike === strike && targets.every((node) => band.targets.includes(node));
-
-function namedFaults(data: TrialData, anomaly: Anomaly): readonly FaultPeriod[] {
-  const ofLoss = lossOf(data, anomaly)?.fault;
-  if (ofLoss) return [ofLoss];
-  const periods = periodsOf(data);
-  const seen = witnessesOf(sentenceContext(data, anomaly))?.seen;
-  const at = Number(anomaly.facts.sinceNs ?? anomaly.at);
-  const { active, last } = faultsToName(periods, seen?.invokedAt ?? at, seen ? ended(seen) : at);
-  const latest = last ?? periods.findLast((one) => !showsNoEffect(one) && one.startedAt <= anomaly.at);
-  return active.length > 0 || latest === undefined ? active : [latest];
-}

@@ -5,11 +5,14 @@ import type { Json } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { field, textField } from '../../json-field.ts';
 import { duration } from '../../times.ts';
-import { capital, listed, shortened } from '../../wording.ts';
+import { capital, listed, plural, shortened } from '../../wording.ts';
 import { inOrder } from '../nodes/timeline.ts';
 
 /** A fault that healed at most this long ago is still mentioned. */
 const RECENT_NS = 2e9;
+
+/** Further active faults are only counted. */
+const NAMED_MAX = 2;
 
 /** The shapes of partitions whose summary is a clause, not a list of sides. */
 const SIDELESS: readonly Json[] = ['ring', 'one-way-in', 'one-way-out'];
@@ -70,8 +73,14 @@ export function faultSentence(
   return `The ${faultWords(last)} had ended ${duration(to - endOf(last))} before ${what} ${over}.`;
 }
 
+/** The faults that `faultClause` and `faultSentence` name for this time. */
+export function namedFaults<Fault extends FaultRecord>(faults: readonly Fault[], from: number, to = from): Fault[] {
+  const { active, last } = faultsToName(faults, from, to);
+  return last === undefined ? sharingAName(active).slice(0, NAMED_MAX).flat() : [last];
+}
+
 /** The faults active in from..to, or else the last that ended. Faults without effect give way to one that had an effect, however long ago. */
-export function faultsToName<Fault extends FaultRecord>(
+function faultsToName<Fault extends FaultRecord>(
   faults: readonly Fault[],
   from: number,
   to: number,
@@ -87,19 +96,22 @@ export function faultsToName<Fault extends FaultRecord>(
 
 const endOf = ({ endedAt }: FaultRecord): number => endedAt ?? Number.POSITIVE_INFINITY;
 
+/** Groups the periods of one kill, whose nodes come back at different times. */
+function sharingAName<Fault extends FaultRecord>(periods: readonly Fault[]): Fault[][] {
+  return [...groupBy(periods, ({ index, kind }) => `${index} ${kind}`).values()].flatMap((group) =>
+    group[0]?.kind === 'partition' ? group.map((one) => [one]) : [group],
+  );
+}
+
 /** Lists faults, e.g. "the kill of n1, the pause of n2 and 1 other fault". */
 function activeWords(periods: readonly FaultRecord[]): string {
-  // The nodes of one kill come back at different times.
-  const shown = [...groupBy(periods, ({ index, kind }) => `${index} ${kind}`).values()].flatMap(
-    ([first, ...others]) => {
-      if (first === undefined || others.length === 0 || first.kind === 'partition') return [first ?? [], others].flat();
-      const together = { ...first, targets: [...new Set([first, ...others].flatMap(({ targets }) => targets))] };
-      return { ...together, words: wordsOf(together) };
-    },
-  );
-  const words = shown
-    .slice(0, 2)
-    .map((fault) => `the ${faultWords(fault)}${showsNoEffect(fault) ? ' (which shows no effect)' : ''}`);
-  if (shown.length > 2) words.push(`${shown.length - 2} other ${shown.length === 3 ? 'fault' : 'faults'}`);
+  const groups = sharingAName(periods);
+  const words = groups.slice(0, NAMED_MAX).map((group) => {
+    const first = group[0] as FaultRecord;
+    const targets = [...new Set(group.flatMap((one) => one.targets))];
+    const name = group.length === 1 ? faultWords(first) : wordsOf({ ...first, targets });
+    return `the ${name}${showsNoEffect(first) ? ' (which shows no effect)' : ''}`;
+  });
+  if (groups.length > NAMED_MAX) words.push(plural(groups.length - NAMED_MAX, 'other fault'));
   return listed(words);
 }

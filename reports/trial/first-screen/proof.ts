@@ -9,6 +9,7 @@ import { isCut, orderArrows } from '../core/layout.ts';
 import { corePicture } from '../core/picture.ts';
 import { coreRows } from '../core/rows.ts';
 import { type Core, coreOf } from '../core/selection.ts';
+import { cycleFaults } from '../cycle/faults.ts';
 import { graphOf } from '../cycle/graph.ts';
 import { cyclePicture } from '../cycle/picture.ts';
 import { lossOf } from '../loss/loss.ts';
@@ -29,7 +30,7 @@ export function picturesOf(context: Context, anomaly: Anomaly): Markup[] {
   const pictures =
     anomaly.core.length === 0
       ? [raftFigure(context, anomaly), nodesFigure(context, anomaly)]
-      : [loss && figure(lossPicture(context.data, loss)), coreFigure(context, anomaly)];
+      : [loss && figure(lossPicture(context.data, anomaly, loss)), coreFigure(context, anomaly)];
   return pictures.filter((picture) => picture !== null);
 }
 
@@ -48,7 +49,8 @@ function cycleFigure(context: Context, anomaly: Anomaly): Markup | null {
   const aside =
     isCycle && graph.boxes.length > graph.arrows.length ? ' Those without arrows show the order of the writes.' : '';
   const caption = `Each box is a transaction.${isCycle ? ' Each must have run before the one that its arrow points to, which is impossible in a circle.' : ''}${aside}`;
-  return figure(either(cyclePicture(graph, 'row'), cyclePicture(graph, 'column')), caption);
+  const cycle = either(cyclePicture(graph, 'row'), cyclePicture(graph, 'column'));
+  return figure([cycle, cycleFaults(context, anomaly)], caption);
 }
 
 function raftFigure(context: Context, anomaly: Anomaly): Markup | null {

@@ -1,8 +1,9 @@
 /** Decides whether an anomaly shows data that was acknowledged and never came back, and gathers all such data of the trial. */
 
+import { identity } from '../../../checker/explain/part.ts';
 import { modelTraits } from '../../../checker/models/registry.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { ended, type Operation } from '../../../history/operation.ts';
+import { ended, type Json, type Operation } from '../../../history/operation.ts';
 import { changesState } from '../../../history/operation-names.ts';
 import { isRead } from '../../wording.ts';
 import { type FaultPeriod, periodsOf } from '../faults/periods.ts';
@@ -24,7 +25,7 @@ export interface Loss {
   /** False if more may be lost: in a register, a later write hides the loss of an earlier one. */
   readonly isExact: boolean;
   readonly isOfRegister: boolean;
-  /** The first stop of a node after the write, or else the fault during which it was acknowledged. */
+  /** The partition during which the write was acknowledged, or else the stop or other fault that came next. */
   readonly fault: FaultPeriod | null;
 }
 
@@ -41,6 +42,20 @@ export function lossOf(data: TrialData, anomaly: Anomaly): Loss | null {
   losses.set(data, known);
   if (!known.has(anomaly)) known.set(anomaly, findLoss(sentenceContext(data, anomaly)));
   return known.get(anomaly) ?? null;
+}
+
+/** Whether a read of a set or list missed an element, and the record ends before any later read shows its fate. */
+export function mayBeLost(data: TrialData, { shape, facts, at }: Anomaly): boolean {
+  if (shape !== 'stale-read' || data.verdict.judging?.cutShort !== true) return false;
+  // The checker calls an append missing only if no later read has it.
+  if (facts.missing !== undefined) return true;
+  const { byIndex, byKey } = lookupOf(data);
+  const add = byIndex.get(Number(facts.overwrittenBy ?? -1));
+  if (add?.f !== 'add') return false;
+  const isElement = (one: Json): boolean => identity(one) === identity(add.value);
+  const hasIt = ({ f, value, result }: Operation): boolean =>
+    Array.isArray(result) ? result.some(isElement) : f === 'contains' && result === true && isElement(value);
+  return !(byKey.get(add.key) ?? []).some((one) => one.invokedAt > at && hasIt(one));
 }
 
 /** Whether the operation stored something that a loss can take away. */
@@ -121,10 +136,13 @@ function faultAfter(data: TrialData, write: Operation, read: Operation | null): 
   );
   const isStop = ({ kind }: FaultPeriod): boolean => kind === 'kill' || kind === 'power';
   const stops = next.filter(isStop);
-  const cuts = faultsDuring(periods, write.invokedAt, ended(write)).filter(({ kind }) => kind === 'partition');
-  const own = stops.find(({ targets }) => targets.includes(write.node ?? ''));
-  // A worker can take a job and die before the submit is acknowledged.
-  const meanwhile = faultsDuring(periods, write.invokedAt, ended(write)).findLast(isStop);
-  const atOnce = meanwhile !== undefined && meanwhile.startedAt >= write.invokedAt ? meanwhile : undefined;
-  return cuts[0] ?? own ?? atOnce ?? stops[0] ?? (write.f === 'submit' ? meanwhile : undefined) ?? next[0] ?? null;
+  const active = faultsDuring(periods, write.invokedAt, ended(write));
+  const cuts = active.filter(({ kind }) => kind === 'partition');
+  if (write.f === 'submit') {
+    // A job can go to any worker, also to one that died just before the submit was acknowledged.
+    const distance = ({ startedAt }: FaultPeriod): number => Math.abs(startedAt - ended(write));
+    const [nearest] = [...cuts, ...active.filter(isStop), ...stops].sort((a, b) => distance(a) - distance(b));
+    return nearest ?? next[0] ?? null;
+  }
+  return cuts[0] ?? stops.find(({ targets }) => targets.includes(write.node ?? '')) ?? stops[0] ?? next[0] ?? null;
 }

@@ -1,17 +1,17 @@
 /** Draws a loss: what was acknowledged over time, the fault, and what was left. */
 
+import type { Anomaly } from '../../../checker/verdict.ts';
 import { ended, type Operation } from '../../../history/operation.ts';
 import { html, type Markup } from '../../escape.ts';
 import { gap, moment, scaleOf } from '../../times.ts';
 import { asked, count, keyWords, label, shortened } from '../../wording.ts';
-import { bandsDuring } from '../faults/periods.ts';
-import { showsNoEffect } from '../faults/words.ts';
+import { faultsToDraw } from '../faults/drawn.ts';
 import { cutToDifference } from '../sentence/long-values.ts';
 import {
   axisStrip,
   block,
   faultBlock,
-  faultStrip,
+  faultStrips,
   type Placing,
   placingOf,
   stackedBars,
@@ -24,18 +24,14 @@ import { nounOf } from './words.ts';
 
 const BINS = 60;
 const HEIGHT = 96;
-const FAULTS_MAX = 3;
 
-export function lossPicture(data: TrialData, loss: Loss): Markup {
-  const { write, read, fault } = loss;
+export function lossPicture(data: TrialData, anomaly: Anomaly, loss: Loss): Markup {
+  const { write, read } = loss;
   const [from, to] = windowOf(loss, data.trial.durationNs);
   const x = placingOf(from, to);
   const scale = scaleOf(data.trial.durationNs, data);
-  const near = bandsDuring(data, from, to).filter((one) => one.index !== fault?.index && !showsNoEffect(one));
-  const faults = [...(fault === null ? [] : [fault]), ...near]
-    .slice(0, FAULTS_MAX)
-    .sort((a, b) => a.startedAt - b.startedAt);
-  const shade = faults.map((one) => faultBlock('fault-ground', one, x));
+  const drawn = faultsToDraw(data, anomaly, from, to);
+  const shade = drawn.faults.map((one) => faultBlock('fault-ground', one, x));
   const shown = data.operations.filter((one) => isAcknowledged(one) && ended(one) >= from && ended(one) <= to);
   const lost = shown.filter((one) => loss.lost.has(one)).length;
   const legend = html`<b>Acknowledged ${nounOf(loss)}s</b> <small>per ${gap((to - from) / BINS, scale)}</small>
@@ -57,7 +53,7 @@ export function lossPicture(data: TrialData, loss: Loss): Markup {
     return one.f === 'txn' ? 'a later transaction read the list without it' : `${asked(one)}, without it`;
   };
   return strips('What was acknowledged, and what was lost', [
-    faults.map((one) => faultStrip(one, x, scale)),
+    faultStrips(drawn, x, scale),
     strip(legend, [shade, bars(shown, loss, x)], HEIGHT),
     example(write, 'One of the lost', asked, 'lost'),
     read === null ? null : example(read, 'What was left', found, 'found'),

@@ -21,7 +21,8 @@ export const nounOf = ({ write }: Pick<Loss, 'write'>): string => NOUNS[write.f]
 export function countSentence(loss: Pick<Loss, 'write' | 'count' | 'isExact'>): string {
   const many = `${loss.isExact ? '' : 'at least '}${plural(loss.count, `acknowledged ${nounOf(loss)}`)}`;
   if (loss.write.f === 'txn') return `Appends of ${many} were lost.`;
-  return `${capital(many)} ${loss.count === 1 ? 'was' : 'were'} lost.`;
+  const fate = loss.write.f === 'submit' ? 'lost or still waiting for a retry' : 'lost';
+  return `${capital(many)} ${loss.count === 1 ? 'was' : 'were'} ${fate}.`;
 }
 
 const STOPPED: { readonly [kind: string]: string } = { power: 'lost power', kill: 'was killed' };

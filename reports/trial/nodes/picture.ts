@@ -8,10 +8,10 @@ import { html, type Markup } from '../../escape.ts';
 import { field } from '../../json-field.ts';
 import { moment } from '../../times.ts';
 import { shortened } from '../../wording.ts';
-import { faultBand } from '../core/picture.ts';
+import { faultBands, heightOfBands } from '../core/picture.ts';
 import { faultsToDraw } from '../faults/drawn.ts';
 import { periodsOf } from '../faults/periods.ts';
-import { axisStrip, block, faultStrip, placingOf, strip, strips } from '../strips.ts';
+import { axisStrip, block, faultStrips, placingOf, strip, strips } from '../strips.ts';
 import type { TrialData } from '../trial-data.ts';
 import { type NodeSpan, nodeStateAt, roleWords } from './timeline.ts';
 
@@ -20,8 +20,7 @@ const LEFT = 92;
 const RIGHT = 20;
 const ROW = 30;
 const BAR = 18;
-const BAND = 22;
-const BANDS_MAX = 3;
+const LAST_FAULTS = 3;
 const AXIS = 30;
 const NODES_MAX = 16;
 /** Time shown before and after the moment. */
@@ -40,14 +39,14 @@ function sceneOf(data: TrialData, anomaly: Anomaly, spans: Spans) {
     typeof healedAt === 'number'
       ? periodsOf(data)
           .filter(({ bit }) => bit)
-          .slice(-BANDS_MAX)
+          .slice(-LAST_FAULTS)
       : [];
   const from = Math.max(0, Math.min(at, last[0]?.startedAt ?? at) - AROUND_NS);
   const end = Math.max(data.trial.durationNs, at);
   // If the trial ended at the anomaly, some room after it shows the states that the nodes had just reached.
   const to = Math.max(from + 1, Math.min(at + AROUND_NS, Math.max(end, at + (at - from) * AFTER)));
   const nodes = [...new Set([...data.trial.nodes, ...spans.keys()])].slice(0, NODES_MAX);
-  const faults = last.length > 0 ? last : faultsToDraw(data, anomaly, from, to).faults;
+  const faults = faultsToDraw(data, anomaly, from, to);
   const concerned = [named, field(detail ?? null, 'node')].flat();
   const spansOf = (node: string) =>
     (spans.get(node) ?? [])
@@ -61,11 +60,13 @@ export function nodeRows(data: TrialData, anomaly: Anomaly, spans: Spans): Marku
   const { at, from, to, nodes, faults, concerned, spansOf } = sceneOf(data, anomaly, spans);
   const x = placingOf(from, to);
   const rows = nodes.map((node) => {
-    const words = html`<b class="${concerned.includes(node) ? 'grave' : ''}">${shortened(node, 24)}</b> <small>${roleWords(nodeStateAt(spans, node, at)) || 'not ready'}</small>`;
+    const state = nodeStateAt(spans, node, at);
+    const name = html`<b class="${concerned.includes(node) ? 'grave' : ''}">${shortened(node, 24)}</b>`;
+    const words = html`${name} <small>${roleWords(state) || (state === null ? 'not known' : 'running')}</small>`;
     const bars = spansOf(node).map((span) => block(lookOf(span), x(span.from), x(span.to)));
     return strip(words, [bars, block('lost', x(at), x(at))], 12);
   });
-  return strips('The nodes over time', [faults.map((fault) => faultStrip(fault, x)), rows, axisStrip(from, to)]);
+  return strips('The nodes over time', [faultStrips(faults, x), rows, axisStrip(from, to)]);
 }
 
 /** Draws roles and terms from a second before the anomaly to a second after. Returns null if no node state was recorded. */
@@ -73,7 +74,7 @@ export function nodesPicture(data: TrialData, anomaly: Anomaly, spans: Spans): M
   if (spans.size === 0) return null;
   const { at, from, to, nodes, faults, concerned, spansOf } = sceneOf(data, anomaly, spans);
   const x = (time: number): number => LEFT + ((time - from) / (to - from)) * (WIDTH - LEFT - RIGHT);
-  const top = 6 + faults.length * BAND;
+  const top = 6 + heightOfBands(faults);
   const bottom = top + nodes.length * ROW;
   const height = bottom + AXIS;
   const here = x(at);
@@ -86,7 +87,7 @@ export function nodesPicture(data: TrialData, anomaly: Anomaly, spans: Spans): M
   });
   return html`<svg class="core nodes" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" height="${height}" role="img"
  aria-label="Roles and terms of ${nodes.length} nodes between ${moment(from)} and ${moment(to)}" xmlns="http://www.w3.org/2000/svg">
-${faults.map((fault, i) => faultBand(fault, i, x, [from, to], bottom))}
+${faultBands(faults, x, [from, to], bottom)}
 ${rows}
 <line class="axis" x1="${LEFT}" x2="${WIDTH - RIGHT}" y1="${bottom + 4.5}" y2="${bottom + 4.5}"/>
 <path class="moment" d="M${here.toFixed(1)} ${top} V${bottom + 8}"/>

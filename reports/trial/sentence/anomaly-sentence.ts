@@ -4,22 +4,31 @@ import { waitedSentence } from '../../../checker/absence.ts';
 import { exampleSentence, isCauseUnseen, lostSentence } from '../../../checker/explain/isolation-words.ts';
 import type { Kind, Told } from '../../../checker/explain/kind.ts';
 import { KINDS, kindOf } from '../../../checker/explain/kinds.ts';
-import { identity } from '../../../checker/explain/part.ts';
 import { SYSTEM_KINDS } from '../../../checker/explain/system-kinds.ts';
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { ended, type Json, type Operation } from '../../../history/operation.ts';
 import { duration, gap, moment, stretch, type TimeScale } from '../../times.ts';
-import { asClients, count, inWords, isRead, keyName, keyWords, listed, plural, shortened, value } from '../../wording.ts';
-import { periodsOf } from '../faults/periods.ts';
-import { faultClause, faultSentence, showsNoEffect } from '../faults/words.ts';
-import { lossOf } from '../loss/loss.ts';
+import { asClients, count, inWords, keyName, keyWords, plural, shortened, value } from '../../wording.ts';
+import { type FaultPeriod, periodsOf } from '../faults/periods.ts';
+import { faultClause } from '../faults/words.ts';
+import { lossOf, mayBeLost } from '../loss/loss.ts';
 import { countSentence, lossCircumstance, lossStory, stopAfter } from '../loss/words.ts';
 import type { TrialData } from '../trial-data.ts';
+import {
+  type Circumstance,
+  faultsAt,
+  faultsOfAnswer,
+  faultsOver,
+  lastFaults,
+  latestFault,
+  NO_CIRCUMSTANCE,
+} from './circumstances.ts';
 import { coreOperations, isElement, keysTogether, type SentenceContext, sentenceContext } from './context.ts';
 import { cutToDifference } from './long-values.ts';
-import { type Detail, faultsAt, phrasesOf } from './phrases.ts';
+import { type Detail, phrasesOf } from './phrases.ts';
 import { scaleFor } from './precision.ts';
+import { backAndForth, premisesOf, premisesOfLoss, premiseWords } from './premises.ts';
 import { acknowledgedBefore, isWrong, type StaleAnswer, staleAnswerOf } from './stale-answer.ts';
 
 /** Whole sentences, except that the first has no capital. */
@@ -29,6 +38,16 @@ export interface Account {
   /** The faults around it, and whatever else the reader needs. */
   readonly more: readonly string[];
 }
+
+export interface AnomalyAccount extends Account {
+  /** The faults that the sentences name. */
+  readonly faults: readonly FaultPeriod[];
+}
+
+const STALE_OR_LOST = {
+  title: 'Stale read or loss',
+  meaning: 'A read must see every element that was acknowledged before the read began. This one lacks an element.',
+};
 
 const LOST_WRITE = {
   title: 'Acknowledged write lost',
@@ -44,48 +63,44 @@ export function anomalyTitle(data: TrialData, anomaly: Anomaly): string {
 
 /** The checker's kind, unless the whole record shows that what one read missed is lost. */
 export function toldKind(data: TrialData, anomaly: Anomaly): Pick<Kind, 'title' | 'meaning'> {
+  if (mayBeLost(data, anomaly)) return STALE_OR_LOST;
   const loss = lossOf(data, anomaly);
   return loss?.isOfRegister ? LOST_WRITE : loss?.write.f === 'add' ? KINDS['lost-element'] : kindOf(anomaly);
 }
 
-export function accountOf(data: TrialData, anomaly: Anomaly, detail: Detail): Account {
+export function accountOf(data: TrialData, anomaly: Anomaly, detail: Detail): AnomalyAccount {
   const context = sentenceContext(data, anomaly);
-  const [fact, faults] = told(context, scaleFor(data, anomaly), detail);
+  const scale = scaleFor(data, anomaly);
+  const [fact, near] = told(context, scale, detail);
   const notes = [
     waitedSentence(anomaly) ?? '',
-    mayBeLost(context) ? MAY_BE_LOST : '',
+    mayBeLost(data, anomaly) ? MAY_BE_LOST : '',
     data.trial.provenance.client === 'program' && reliesOnFail(data, anomaly) ? CHECK_FAIL : '',
   ];
   const loss = lossOf(data, anomaly);
-  const account = (first: string, ...more: string[]): Account => ({
+  const account = (first: string, { text, faults }: Circumstance, count = ''): AnomalyAccount => ({
     fact: first,
-    more: [...more, ...notes].filter(Boolean),
+    more: [count, text, ...notes].filter(Boolean),
+    faults,
   });
-  if (loss === null) return account(`${fact}.`, faults || (detail === 'brief' ? withoutFault(context) : ''));
-  if (detail === 'full')
-    return account(`${fact}.`, loss.count > 1 ? countSentence(loss) : '', lossCircumstance(loss) || faults);
+  if (loss === null)
+    return account(`${fact}.`, near.text === '' && detail === 'brief' ? latestFault(data, anomaly.at) : near);
+  const ofLoss = loss.fault === null ? near : { text: lossCircumstance(loss), faults: [loss.fault] };
+  if (detail === 'full') return account(`${fact}.`, ofLoss, loss.count > 1 ? countSentence(loss) : '');
   const { missing, of } = anomaly.facts;
   const shown = (one: Operation): Operation => cutToDifference(one, [loss.write, loss.read ?? loss.write]);
   const story = lossStory(
     { ...loss, write: shown(loss.write), read: loss.read && shown(loss.read) },
     missing === undefined ? undefined : `the append of ${shortened(String(missing))} to ${keyWords(String(of))}`,
   );
+  const premises = premiseWords(context, scale, detail, premisesOfLoss(context, loss));
   return account(
-    `${story}${places(context)}. ${countSentence(loss)}`,
-    stopAfter(loss) === null ? lossCircumstance(loss) || faults : '',
+    `${story}${places(context)}${premises}. ${countSentence(loss)}`,
+    stopAfter(loss) === null ? ofLoss : { ...ofLoss, text: '' },
   );
 }
 
 const MAY_BE_LOST = 'What is missing may be lost: the trial stopped before the final reads that would show it.';
-
-/** Whether a read of a set missed an add, and the trial stopped before any later read had the element. */
-function mayBeLost({ data, anomaly: { shape, facts, at }, byIndex, byKey }: SentenceContext): boolean {
-  const add = byIndex.get(Number(facts.overwrittenBy ?? -1));
-  if (shape !== 'stale-read' || add?.f !== 'add' || data.verdict.judging?.cutShort !== true) return false;
-  const hasIt = ({ result }: Operation): boolean =>
-    Array.isArray(result) && result.some((one) => identity(one) === identity(add.value));
-  return !(byKey.get(add.key) ?? []).some((one) => one.invokedAt > at && hasIt(one));
-}
 
 const CHECK_FAIL =
   'The client program answered "fail", which means that the operation surely did not happen. If it may have, the program must answer "unknown" (docs/reference/client-protocol.md, "Replies").';
@@ -98,22 +113,18 @@ function reliesOnFail({ operations }: TrialData, { shape, core }: Anomaly): bool
 }
 
 /** The fact without a full stop, and a sentence about the faults. */
-function told(context: SentenceContext, scale: TimeScale, detail: Detail): readonly [fact: string, faults: string] {
+function told(context: SentenceContext, scale: TimeScale, detail: Detail): readonly [string, Circumstance] {
   const { anomaly, data, byIndex } = context;
   const { roles, sentence, headline = sentence } = kindOf(anomaly);
-  const periods = periodsOf(data);
   const stale = staleAnswerOf(data, anomaly);
   if (stale !== null) {
     const during = [stale.read?.invokedAt ?? anomaly.at, anomaly.at] as const;
-    return [staleAnswer(context, stale, scale, detail), faultSentence(periods, during, 'the read', 'was answered')];
+    return [staleAnswer(context, stale, scale, detail), faultsOver(data, during, 'the read')];
   }
   const seen = ofTransactions(context, (ns) => gap(ns, scale), detail);
   if (seen !== null) {
     const during = [byIndex.get(anomaly.culprit ?? -1)?.invokedAt ?? anomaly.at, anomaly.at] as const;
-    return [
-      `${asClients(seen, data.notation)}${places(context)}`,
-      faultSentence(periods, during, 'the transaction', 'was answered'),
-    ];
+    return [`${asClients(seen, data.notation)}${places(context)}`, faultsOver(data, during, 'the transaction')];
   }
   if (roles.length === 0 && anomaly.shape in SYSTEM_KINDS) return ofSystem(context, detail);
   const operations = roles.map((role) => [role, byIndex.get(Number(anomaly.facts[role] ?? -1))] as const);
@@ -126,64 +137,31 @@ function told(context: SentenceContext, scale: TimeScale, detail: Detail): reado
     typeof summary === 'string' ? { ...anomaly.facts, summary: asClients(summary, data.notation) } : anomaly.facts;
   if (isTold) {
     const fact = (detail === 'full' ? sentence : headline)(phrases, facts);
-    return [fact + premise(context, scale, detail), faultsAt(context)];
+    const premises = premiseWords(context, scale, detail, premisesOf(context));
+    return [backAndForth(context, scale, detail) ?? fact + premises, faultsOfAnswer(context)];
   }
-  if (anomaly.shape === 'judged' && anomaly.core.length === 0) return [String(facts.summary), ''];
-  const during = faultClause(periods, anomaly.at);
-  return [noOrder(context, scale, detail), during && `The anomaly appears at ${moment(anomaly.at, scale)}${during}.`];
-}
-
-/** Names the earlier operation without which those of the sentence would be legal. Empty if none is needed. */
-function premise(context: SentenceContext, scale: TimeScale, detail: Detail): string {
-  const { firstSeenBy, shownBy } = context.anomaly.facts;
-  const earlier = context.byIndex.get(Number(firstSeenBy ?? shownBy ?? -1));
-  if (earlier === undefined) return '';
-  const { name, hadAnswered } = phrasesOf(context, scale, earlier, detail);
-  if (firstSeenBy !== undefined)
-    return `. Before both, ${name} ${hadAnswered}, and the value that it saw had been written only once`;
-  return `. Before it began, ${name} ${isRead(earlier) ? hadAnswered : 'had been acknowledged'}`;
+  if (anomaly.shape === 'judged' && anomaly.core.length === 0) return [String(facts.summary), NO_CIRCUMSTANCE];
+  const opening = `The anomaly appears at ${moment(anomaly.at, scale)}`;
+  return [noOrder(context, scale, detail), faultsAt(data, anomaly.at, opening)];
 }
 
 /** An anomaly of the system has a time but no operations. */
-function ofSystem({ anomaly, data }: SentenceContext, detail: Detail): readonly [string, string] {
+function ofSystem({ anomaly, data }: SentenceContext, detail: Detail): readonly [string, Circumstance] {
   const fact = shortened(kindOf(anomaly).sentence({}, anomaly.facts), 300);
   const { healedAt, waitedNs, withinNs, sinceNs } = anomaly.facts;
   const at = typeof sinceNs === 'number' ? sinceNs : anomaly.at;
   const after = (ns: Json | undefined, since: string): string =>
     typeof ns === 'number' ? ` within ${duration(ns)} after ${since}` : `, at ${moment(at)}`;
-  const periods = periodsOf(data);
-  if (typeof healedAt === 'number') {
-    const last = periods
-      .filter(({ bit }) => bit)
-      .slice(-LAST_FAULTS)
-      .map(({ words }) => `the ${words}`);
-    const before =
-      detail === 'full' || last.length === 0
-        ? ''
-        : `The last ${last.length === 1 ? 'fault was' : 'faults were'} ${listed(last)}.`;
-    return [
-      fact + after(waitedNs, detail === 'full' ? `healing had ended at ${moment(healedAt)}` : 'the faults'),
-      before,
-    ];
-  }
-  const during = faultClause(periods, at);
-  if (detail === 'full') return [fact + after(withinNs, moment(at)) + during, ''];
-  return [
-    typeof withinNs === 'number' ? fact + after(withinNs, moment(at)) : fact,
-    during === '' ? '' : `This was at ${moment(at)}${during}.`,
-  ];
+  if (typeof healedAt === 'number')
+    return detail === 'full'
+      ? [fact + after(waitedNs, `healing had ended at ${moment(healedAt)}`), NO_CIRCUMSTANCE]
+      : [fact + after(waitedNs, 'the faults'), lastFaults(data)];
+  const near = faultsAt(data, at, `This was at ${moment(at)}`);
+  const timed = fact + after(withinNs, moment(at));
+  if (detail === 'full') return [timed + faultClause(periodsOf(data), at), { ...near, text: '' }];
+  return [typeof withinNs === 'number' ? timed : fact, near];
 }
 
-/** For an anomaly that no fault was near. */
-function withoutFault({ data, anomaly: { at } }: SentenceContext): string {
-  if (data.trial.world === null) return '';
-  const last = periodsOf(data).findLast((one) => !showsNoEffect(one) && one.startedAt <= at);
-  if (last === undefined)
-    return `This was at ${moment(at)}, ${data.faults.length === 0 ? 'without any fault' : 'before any fault had taken effect'}.`;
-  return `This was at ${moment(at)}. The latest fault was the ${last.words}, at ${moment(last.startedAt)}.`;
-}
-
-const LAST_FAULTS = 2;
 const PLACES_MAX = 6;
 /** A headline leaves a longer account of a cycle to the picture. */
 const CYCLE_CHARACTERS_MAX = 200;

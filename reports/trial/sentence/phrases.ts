@@ -4,8 +4,6 @@ import type { Aside, Told } from '../../../checker/explain/kind.ts';
 import { ABSENT, ended, type Operation } from '../../../history/operation.ts';
 import { gap, moment, shownBetween, stretch, type TimeScale } from '../../times.ts';
 import { asked, client, isRead, keyWords, shortened, value, verb } from '../../wording.ts';
-import { periodsOf } from '../faults/periods.ts';
-import { faultSentence } from '../faults/words.ts';
 import { whereWords } from '../nodes/timeline.ts';
 import { coreOperations, type SentenceContext, witnessesOf } from './context.ts';
 import { cutToDifference } from './long-values.ts';
@@ -80,15 +78,4 @@ function when(operation: Operation, scale: TimeScale): string {
   const { invokedAt } = operation;
   if (ended(operation) === invokedAt) return `at ${moment(invokedAt, scale)}`;
   return `from ${stretch(invokedAt, ended(operation), scale)}`;
-}
-
-/** Returns a sentence that names the faults that were active during the impossible operation. */
-export function faultsAt(context: SentenceContext): string {
-  const { seen, other } = witnessesOf(context) ?? {};
-  if (seen === undefined) return '';
-  const isAlike = other != null && other.f === seen.f;
-  const later = other != null && other.invokedAt > seen.invokedAt ? 'the earlier' : 'the later';
-  const whose = !isAlike ? 'the' : other.process === seen.process ? later : `${client(seen, context.data.notation)}'s`;
-  const over = seen.outcome === 'ok' ? 'was answered' : 'was over';
-  return faultSentence(periodsOf(context.data), [seen.invokedAt, ended(seen)], `${whose} ${verb(seen.f)}`, over);
 }

@@ -1,0 +1,68 @@
+/** Words for an anomaly's premises: the operations without which the others of its sentence would be legal. */
+
+import { premisesIn } from '../../../checker/explain/part.ts';
+import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
+import { ended, type Operation } from '../../../history/operation.ts';
+import type { TimeScale } from '../../times.ts';
+import { isRead, listed, plural, value } from '../../wording.ts';
+import type { Loss } from '../loss/loss.ts';
+import { type SentenceContext, witnessesOf } from './context.ts';
+import { type Detail, type Phrases, phrasesOf } from './phrases.ts';
+
+/** Further premises are counted, and left to the picture. */
+const NAMED_MAX = 3;
+
+export const premisesOf = ({ anomaly, byIndex }: SentenceContext): Operation[] =>
+  premisesIn(anomaly.facts).flatMap((index) => byIndex.get(index) ?? []);
+
+/** The story of a loss names a write and a read. If that write overlaps the older one, others show their order. */
+export function premisesOfLoss(context: SentenceContext, { write }: Loss): Operation[] {
+  const older = context.byIndex.get(Number(context.anomaly.facts.write ?? -1));
+  if (older !== undefined && isOverBefore(older, write)) return [];
+  return [...premisesOf(context), witnessesOf(context)?.other ?? write].filter((one) => one !== write);
+}
+
+/** Continues a sentence that has no full stop yet: ". Earlier, client 3's read returned 5". Empty without premises. */
+export function premiseWords(
+  context: SentenceContext,
+  scale: TimeScale,
+  detail: Detail,
+  premises: readonly Operation[],
+): string {
+  const witnesses = witnessesOf(context);
+  if (premises.length === 0 || witnesses === null) return '';
+  const { seen, other } = witnesses;
+  const isEarlier = premises.every((one) => isOverBefore(one, seen) && isOverBefore(one, other ?? seen));
+  const named = premises
+    .toSorted((a, b) => a.invokedAt - b.invokedAt)
+    .slice(0, NAMED_MAX)
+    .map((one) => withOutcome(phrasesOf(context, scale, one, detail)));
+  const more = premises.length - named.length;
+  const rest = more === 0 ? '' : `; the proof has ${plural(more, 'more operation')}`;
+  return `. ${isEarlier ? 'Earlier' : 'Also'}, ${listed(named)}${rest}`;
+}
+
+/** Three reads of overlapping writes, of which any one may be the wrong one. Null for other anomalies. */
+export function backAndForth(context: SentenceContext, scale: TimeScale, detail: Detail): string | null {
+  const { shape, facts } = context.anomaly;
+  if (shape !== 'newer-then-older' || facts.write === undefined) return null;
+  const { seen, other } = witnessesOf(context) ?? {};
+  const [first, second, third] = [premisesOf(context)[0], other, seen].map((one) =>
+    one != null && isRead(one) ? phrasesOf(context, scale, one, detail) : null,
+  );
+  if (!first || !second || !third || first.operation.result === null) return null;
+  const [from, to] = [first, second].map(({ operation }) => value(operation.result));
+  const reads = [first, second, third].map((read) => read.answered()).join(', then ');
+  return `the value went from ${from} to ${to} and back, but ${from} had been written only once: ${reads}`;
+}
+
+const isOverBefore = (one: Operation, other: Operation): boolean =>
+  one.outcome !== 'info' && ended(one) < other.invokedAt;
+
+function withOutcome({ operation, call, answered }: Phrases): string {
+  const { f, outcome, result } = operation;
+  if (outcome === 'info') return `${call} may have taken effect`;
+  if (isRead(operation) || f === 'contains') return answered();
+  if (isObservedMismatch(operation) || result === false) return `${call} was refused`;
+  return f === 'txn' || result === null || result === true ? `${call} succeeded` : answered();
+}
