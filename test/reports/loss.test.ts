@@ -5,11 +5,12 @@ import type { Operation } from '../../history/operation.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { lossOf, lostIn } from '../../reports/trial/loss/loss.ts';
 import { anomaliesInOrder } from '../../reports/trial/primary-anomaly.ts';
-import { anomalyTitle, headline } from '../../reports/trial/sentence/sentence.ts';
+import { anomalyTitle, headline, verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
 import { draws } from '../../seed/draw.ts';
 import { fault, MS } from './cluster-model.ts';
 import { judged } from './fixtures.ts';
+import { type Call, oneEachSecond } from './small-trial.ts';
 
 const [OPERATIONS, SYNCED, CRASH] = [240, 100, 130];
 const KEYS = ['a', 'b', 'c'];
@@ -127,4 +128,26 @@ it.each([
     return data.verdict.anomalies.map((anomaly) => lossOf(data, anomaly)?.count ?? 0);
   };
   expect([await lossVia('n2'), await lossVia('n2', 'n2'), await lossVia('n1')]).toEqual([[0], [0], [1]]);
+});
+
+it.each([4999, 5050, 5101])('names the kill nearest to the submit of a job that was never done (%i ms)', async (at) => {
+  const data = await oneEachSecond({ model: 'jobs' }, ['submit', 1], ['submit', 2], ['read', null, [2]]);
+  const faults = [
+    fault(0, 'kill', ['worker1'], at, 5500, '', null),
+    fault(1, 'disk', ['n1'], 5600, 5700, '', null),
+    fault(2, 'kill', ['worker2'], 6500, 6600, '', null),
+  ];
+  const { fact, more } = headline({ ...data, faults });
+  expect(fact).toContain('1 acknowledged job was lost or still waiting for a retry');
+  expect(more[0]).toMatch(/the kill of worker1\.$/);
+});
+
+it.each<[string, Call, (list: number[]) => Call]>([
+  ['set', ['add', 1], (list) => ['read', null, list]],
+  ['list-append', ['txn', [['append', 'x', 1]]], (list) => ['txn', [['r', 'x', list]]]],
+])('without final reads, says that an element may be lost unless it came back (%s)', async (model, add, read) => {
+  const told = async (last: number[]) =>
+    verdictSentence(await oneEachSecond({ model, cutShort: true }, add, read([]), read(last)));
+  expect(await told([])).toMatch(/^Stale read or loss: .* may be lost/);
+  expect(await told([1])).toMatch(/^Stale read: (?!.*lost)/);
 });
