@@ -27,10 +27,13 @@ export function faultsToDraw(data: TrialData, anomaly: Anomaly, from: number, to
     (a, b) => Number(showsNoEffect(a)) - Number(showsNoEffect(b)) || distance(a) - distance(b),
   );
   for (const band of nearest) if (drawn.size < BANDS) drawn.add(band);
-  const omitted = bands.filter((band) => !drawn.has(band)).length;
+  const omitted = bands.filter((band) => !drawn.has(band));
+  // The note would take as much room as one band.
+  const [only, another] = omitted;
+  if (only !== undefined && another === undefined) drawn.add(only);
   return {
     faults: [...drawn].sort((a, b) => a.startedAt - b.startedAt),
-    note: omitted === 0 ? null : `Not drawn: ${plural(omitted, 'other fault')} in this time`,
+    note: another === undefined ? null : `Not drawn: ${plural(omitted.length, 'other fault')} in this time`,
   };
 }
 
