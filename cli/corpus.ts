@@ -4,6 +4,7 @@ import { Command, Option } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
 import { openStore, type Store } from '../history/store/store.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
+import { describeGaps } from '../reports/shared-gaps.ts';
 import { testedSystem, withTested } from '../reports/tested-system.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
@@ -118,7 +119,8 @@ async function run(flags: RunFlags): Promise<number> {
   const { node, ...files } = allowedByRole(flags);
   const definitions = await loadTarget(respelled(files, '.'), respelled({ node }, '.'));
   const chosen = { config: flags.config, system: flags.only, set: flags.set, definitions };
-  const { entries, notes } = await loadCorpus(directory, chosen, allowFlagOf);
+  const { entries, unloadable, notes } = await loadCorpus(directory, chosen, allowFlagOf);
+  if (unloadable[0] !== undefined) throw new InputError(unloadable[0].problem);
   const specs = entries.map(({ spec }) => spec);
   const exitCode = await runInNetwork(networkFor(specs, project.config.network));
   if (exitCode !== null) return exitCode;
@@ -147,7 +149,8 @@ async function run(flags: RunFlags): Promise<number> {
 }
 
 function asText({ name, spec }: CorpusEntry, checked: CheckedEntry, flags: RunFlags): string {
-  const { outcome, sentence, gaps = [], trial } = checked;
+  const { outcome, sentence, trial } = checked;
+  const gaps = describeGaps(checked.gaps ?? {});
   const verdict = outcome === 'pass' ? `as expected  ${oneLine(name)}: ${sentence}` : `WRONG  ${oneLine(sentence)}`;
   const lines = [withTested(verdict.replace(/\.?$/, '.'), testedSystem(spec)), ...gapLines('gaps    ', gaps)];
   if (trial?.reportPath) lines.push(`  report  ${trial.reportPath}`);
@@ -156,6 +159,7 @@ function asText({ name, spec }: CorpusEntry, checked: CheckedEntry, flags: RunFl
 }
 
 function asJson({ name, spec: { system } }: CorpusEntry, checked: CheckedEntry): object {
-  const { outcome, isMissed: missed = false, sentence, gaps = [], trial } = checked;
+  const { outcome, isMissed: missed = false, sentence, trial } = checked;
+  const gaps = describeGaps(checked.gaps ?? {});
   return { name, system, outcome, missed, sentence, gaps, trial: trial?.id ?? null, report: trial?.reportPath ?? null };
 }

@@ -99,7 +99,8 @@ async function nightly(flags: NightlyFlags): Promise<number> {
   const exitCode = await runInNetwork(config.network, flags.queue);
   if (exitCode !== null) return exitCode;
   for (const note of notes) complain(note);
-  const whole = planNight(config, { date: flags.seedOf ?? today(), bugs: flags.bug ?? [], regressions });
+  const date = flags.seedOf ?? today();
+  const whole = planNight(config, { date, bugs: flags.bug ?? [], regressions, shards: flags.shard?.count });
   if (config.hunt.share !== 0 && !whole.items.some(({ kind }) => kind === 'hunt'))
     complain('this night has no hunt, because its share of the budget is too short for a trial: raise --budget');
   const shard = flags.shard ?? null;

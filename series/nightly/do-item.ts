@@ -1,17 +1,16 @@
 /** Runs one item of a plan and returns its results, whether it passed or failed. */
 
-import { because, reasonFor } from '../../history/reasons/reason.ts';
+import { reasonFor } from '../../history/reasons/reason.ts';
 import { openStore, type Store } from '../../history/store/store.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { runCommandOf } from '../../trial/spec/fields.ts';
-import { checkEntry } from '../repeat/check-entry.ts';
 import { singleTrial } from '../runner.ts';
 import type { TrialEvent } from '../summary.ts';
 import { doCanary } from './do-canary.ts';
+import { doCorpus } from './do-corpus.ts';
 import { doHunt } from './do-hunt.ts';
-import { fingerprintOfReason } from './fingerprint.ts';
-import { bareResult, failedResult, type ItemContext, type ItemResult } from './item.ts';
-import type { CorpusItem, PlanItem, TrialItem } from './plan-item.ts';
+import { failedResult, type ItemContext, type ItemResult } from './item.ts';
+import type { PlanItem, TrialItem } from './plan-item.ts';
 import { resultOfTrial } from './trial-result.ts';
 
 /** Never rejects. Trials run in the runner's threads and processes, so none can take the night down. */
@@ -38,19 +37,6 @@ export async function doItem(item: PlanItem, options: Omit<ItemContext, 'store'>
   } finally {
     store?.close();
   }
-}
-
-async function doCorpus(item: CorpusItem, doing: ItemContext): Promise<ItemResult> {
-  const { regression } = item;
-  const { outcome, sentence, trial } = await checkEntry(regression, { ...doing, store: () => doing.store });
-  if (trial !== null) {
-    const result = resultOfTrial({ ...item, again: null }, trial, doing);
-    return { ...result, sentence: `${sentence.slice(0, 1000)}. ${result.sentence}` };
-  }
-  const reason = because('corpus-regressed', { name: regression.name, problem: sentence });
-  const fingerprint =
-    outcome === 'pass' || doing.signal.aborted ? null : fingerprintOfReason(outcome, reason, item.system);
-  return { ...bareResult(item, outcome, sentence), fingerprint, again: 'npx ordeal corpus run' };
 }
 
 async function doTrial(item: TrialItem, doing: ItemContext): Promise<ItemResult> {

@@ -55,6 +55,7 @@ export async function loadNight(flags: ProjectFlags & { readonly budget?: number
   const only = keeps('system', written, given) ? undefined : target.system;
   const {
     entries = [],
+    unloadable = [],
     notes = [],
     definitions = loaded,
   } = hasCorpus ? await loadCorpus(directory, { config: flags.config, system: only, definitions: loaded }) : {};
@@ -65,7 +66,7 @@ export async function loadNight(flags: ProjectFlags & { readonly budget?: number
   return {
     file,
     config: { ...config, definitions, network },
-    regressions: entries.map((entry) => ({ directory, entry })),
+    regressions: [...entries, ...unloadable].map((entry) => ({ directory, entry })),
     notes: [...replaced.map(({ name }) => `--workload replaces the workloads of the matrix "${name}"`), ...notes],
   };
 }

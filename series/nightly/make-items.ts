@@ -1,10 +1,7 @@
 /** Turns each part of the configuration into items of a plan. */
 
 import { createHash } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { NIGHT_ITEMS_MAX } from '../../history/store/night-records.ts';
-import { ordealDirectory } from '../../runtime/compiled.ts';
 import { below, draws, shuffled } from '../../seed/draw.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { InputError } from '../../trial/input-error.ts';
@@ -22,15 +19,13 @@ import { longestMs } from '../../trial/spec/time-limit.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { usualWorld } from '../hunt/processes/plan.ts';
 import { hostedWorkloads } from '../hunt/workloads.ts';
-import { CORPUS_DIRECTORY, readCorpus } from '../repeat/corpus.ts';
 import { type Cell, configuredSpec, estimateOf } from './matrix.ts';
-import type { CanaryItem, CorpusItem, HuntItem, Regression, TrialItem } from './plan-item.ts';
+import type { CanaryItem, HuntItem, TrialItem } from './plan-item.ts';
 
-const CORPUS_ESTIMATE_MS = 1500;
 const SIMULATED_CANARY_ESTIMATE_MS = 5000;
 const CANARY_TRIAL_MS = 8000;
 /** How far a trial may exceed its estimate before it counts as hung. */
-const SLACK_MS = 120_000;
+export const SLACK_MS = 120_000;
 const CANARY_TRIES = { inVirtualTime: 200, plantedBug: 3, system: 10 } as const;
 /** Keeps seeds short enough to type, like those of `ordeal run`. */
 const SEEDS = 1_000_000_000;
@@ -39,7 +34,7 @@ export const hashOf = (value: unknown): string =>
   createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 12);
 
 /** What the hunt and the default canaries test: the project's system, or else the one that the matrices test. */
-function mainTarget(config: Config): Target {
+export function mainTarget(config: Config): Target {
   const { matrices } = config;
   const matrix =
     matrices.find((one) => keeps('system', config, one)) ?? (config.system === undefined ? matrices[0] : undefined);
@@ -50,32 +45,6 @@ function mainTarget(config: Config): Target {
   const isOfMatrix = matrix.workloads.some((name) => keeps('workload', { workload }, { workload: name }));
   return resolveEntry(config, { ...matrix, workload, ...(!isOfMatrix && { model: undefined, expect: undefined }) })
     .target;
-}
-
-export function corpusItems(config: Config, own: readonly Regression[]): CorpusItem[] {
-  const shipped = join(ordealDirectory(), CORPUS_DIRECTORY);
-  const { system = DEFAULT_SYSTEM } = mainTarget(config);
-  const applicable = (config.corpus === 'default' && existsSync(shipped) ? readCorpus(shipped) : [])
-    .filter(({ name, spec }) => spec.system === system && !own.some(({ entry }) => entry.name === name))
-    .map((entry) => ({ directory: shipped, entry }));
-  const items = [...own, ...applicable].map(({ directory, entry }): CorpusItem => {
-    const { name, spec, tries = 1 } = entry;
-    const { hasRealTime } = traitsOf(spec);
-    return {
-      id: `corpus/${name}`,
-      kind: 'corpus',
-      system: spec.system,
-      check: hashOf(name),
-      title: spec.bugs.length === 0 ? `stays mended: ${name}` : `is still found: ${name}`,
-      seed: spec.seed,
-      directory,
-      entry: name,
-      regression: entry,
-      estimateMs: hasRealTime ? tries * estimateOf(spec) : CORPUS_ESTIMATE_MS,
-      limitMs: SLACK_MS + tries * (hasRealTime ? longestMs(spec) : estimateOf(spec)),
-    };
-  });
-  return withoutTwins(items, 'regression');
 }
 
 export function canaryItems(config: Config, day: number): CanaryItem[] {
@@ -142,7 +111,7 @@ export function trialItems(given: readonly Cell[], day: number, room: number) {
   const starved = all.find(({ matrix }) => !cells.some((cell) => cell.matrix === matrix));
   if (starved !== undefined)
     throw new InputError(
-      `the budget leaves no time for a single trial of the matrix "${starved.matrix.name}" after regressions, canaries and the hunt ` +
+      `the budget leaves no time for a single trial of the matrix "${starved.matrix.name}" after canaries and the hunt ` +
         `(${Math.ceil((starved.estimateMs - room) / 1000)} s short): raise --budget, or shorten the time in the matrices`,
     );
   const order = draws(day, 'nightly.order');
@@ -243,7 +212,7 @@ export function huntItems(config: Config, day: number, bugs: readonly string[], 
 }
 
 /** Throws InputError for duplicate IDs, whose results would be indistinguishable. */
-function withoutTwins<T extends { readonly id: string }>(items: readonly T[], what: string): T[] {
+export function withoutTwins<T extends { readonly id: string }>(items: readonly T[], what: string): T[] {
   const seen = new Set<string>();
   for (const { id } of items) {
     if (seen.has(id))

@@ -6,7 +6,7 @@ import type { Named } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import type { Hunted } from '../hunt/hunted.ts';
-import type { CorpusEntry } from '../repeat/corpus.ts';
+import type { CorpusEntry, Tries, UnloadableEntry } from '../repeat/corpus.ts';
 
 /** One planned item. `estimateMs` is the time budgeted for it; after `limitMs` it is considered hung and is stopped. */
 export type PlanItem = CorpusItem | CanaryItem | TrialItem | HuntItem;
@@ -27,12 +27,16 @@ export interface CorpusItem extends Planned {
   readonly kind: 'corpus';
   readonly directory: string;
   readonly entry: string;
-  readonly regression: CorpusEntry;
+  /** Its place in the whole corpus, which decides its shard. */
+  readonly position: number;
+  readonly regression: CorpusEntry | (UnloadableEntry & { readonly spec: Named });
+  /** Set if only these tries run tonight. */
+  readonly part?: Tries;
 }
 
 export interface Regression {
   readonly directory: string;
-  readonly entry: CorpusEntry;
+  readonly entry: CorpusEntry | UnloadableEntry;
 }
 
 export interface CanaryItem extends Planned {

@@ -3,10 +3,11 @@ import { InputError } from '../../trial/input-error.ts';
 import type { Config } from '../../trial/project/config.ts';
 import { BUILT_IN, type Definitions } from '../../trial/spec/definitions.ts';
 import { huntShareOf, matricesOf } from './defaults.ts';
-import { canaryItems, corpusItems, hashOf, huntItems, trialItems } from './make-items.ts';
+import { canaryItems, hashOf, huntItems, trialItems } from './make-items.ts';
 import { cellsOf } from './matrix.ts';
 import type { PlanItem, Regression } from './plan-item.ts';
 import { testedBy } from './plan-item.ts';
+import { oneTrialMs, regressionItems, regressionRoomMs } from './regression-items.ts';
 
 export interface Shard {
   /** One-based. */
@@ -23,29 +24,36 @@ export interface Plan {
   readonly definitions: Definitions;
   /** A hash of the fields above, as twelve hexadecimal digits. */
   readonly hash: string;
-  /** The combinations that the budget has no room for on this date. */
+  /** The regressions and combinations that the budget has no room for on this date. */
   readonly unplanned: readonly string[];
 }
+
+export interface PlanOptions {
+  readonly date: string;
+  readonly bugs: readonly string[];
+  readonly regressions?: readonly Regression[];
+  /** How many shards will divide the plan. */
+  readonly shards?: number | undefined;
+}
+
+const totalMs = (items: readonly PlanItem[]): number => items.reduce((sum, { estimateMs }) => sum + estimateMs, 0);
 
 /** The shards start hunting this many seeds apart, so that their ranges never overlap. */
 const SHARD_STRIDE = 100_000_000;
 
 /** Plans a night whose files are loaded. Throws InputError for an invalid matrix, or a budget too small for any trial. */
-export function planNight(
-  config: Config,
-  {
-    date,
-    bugs,
-    regressions = [],
-  }: { readonly date: string; readonly bugs: readonly string[]; readonly regressions?: readonly Regression[] },
-): Plan {
+export function planNight(config: Config, { date, bugs, regressions = [], shards = 1 }: PlanOptions): Plan {
   const day = Number(date.replaceAll('-', ''));
   const budgetMs = config.budget;
-  const first = [...corpusItems(config, regressions), ...canaryItems(config, day)];
-  const spent = first.reduce((sum, { estimateMs }) => sum + estimateMs, 0);
+  const canaries = canaryItems(config, day);
   const cells = matricesOf(config).flatMap((matrix) => cellsOf(config, matrix, bugs));
-  const share = huntShareOf(config, cells, spent);
-  const room = budgetMs * (1 - share) - spent;
+  const roomMs = regressionRoomMs(config, cells, shards * totalMs(canaries));
+  const corpus = regressionItems(config, regressions, { date, roomMs, shards });
+  const first = [...corpus.items, ...canaries];
+  const share = huntShareOf(config, cells, totalMs(first));
+  const beforeHuntMs = budgetMs * (1 - share) - totalMs(canaries);
+  // Regressions take their time from the trials, down to the last one, and then from the hunt.
+  const room = Math.max(beforeHuntMs - totalMs(corpus.items), Math.min(beforeHuntMs, oneTrialMs(cells)));
   const { items: trials, unplanned } = trialItems(cells, day, room);
   const items: PlanItem[] = [...first, ...trials];
   if (share > 0) items.push(...huntItems(config, day, bugs, share));
@@ -56,7 +64,7 @@ export function planNight(
     budgetMs,
     bugs,
     items,
-    unplanned,
+    unplanned: [...corpus.waiting, ...unplanned],
     definitions: config.definitions ?? BUILT_IN,
     hash: hashOf([date, budgetMs, bugs, items.map(withoutPaths)]),
   };
@@ -67,15 +75,17 @@ export function planNight(
  * to hunt. It runs every canary, because its pass means nothing unless its own checkers work.
  */
 export function shardOf(plan: Plan, { index, count }: Shard): Plan {
-  const turns = { corpus: 0, trial: 0 };
+  let trials = 0;
   const items = plan.items.flatMap((item): PlanItem[] => {
     switch (item.kind) {
       case 'canary':
         return [item];
       case 'hunt':
         return [{ ...item, seed: item.seed + (index - 1) * SHARD_STRIDE }];
+      case 'corpus':
+        return item.position % count === index - 1 ? [item] : [];
       default:
-        return turns[item.kind]++ % count === index - 1 ? [item] : [];
+        return trials++ % count === index - 1 ? [item] : [];
     }
   });
   return { ...plan, items };
@@ -108,5 +118,6 @@ export function unrun(item: PlanItem, shard: Shard | null): NightItem {
 
 /** Drops paths, so that the hash does not depend on the repository's location. */
 function withoutPaths(item: PlanItem): object {
-  return item.kind === 'corpus' ? { ...item, directory: undefined } : item;
+  if (item.kind !== 'corpus') return item;
+  return { ...item, directory: undefined, regression: { ...item.regression, problem: undefined } };
 }

@@ -3,6 +3,7 @@
 import type { Store } from '../../history/store/store.ts';
 import { discardTrials } from '../../history/store/store-files.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
+import type { SharedGaps } from '../../reports/shared-gaps.ts';
 import { plural } from '../../reports/wording.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
@@ -12,7 +13,7 @@ import type { Runner } from '../runner.ts';
 import { runSeries } from '../series.ts';
 import type { StoredTrial, TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
-import type { CorpusEntry } from './corpus.ts';
+import type { CorpusEntry, Tries } from './corpus.ts';
 import { NEARBY_SEEDS, nearbyFailure } from './nearby-failure.ts';
 import { untilCounted } from './repeat.ts';
 
@@ -22,7 +23,7 @@ export interface CheckedEntry {
   readonly isMissed?: boolean;
   readonly sentence: string;
   /** What the runs that passed have not covered. */
-  readonly gaps?: readonly string[];
+  readonly gaps?: SharedGaps;
   /** The stored run that went wrong, if there is one. */
   readonly trial: StoredTrial | null;
 }
@@ -32,6 +33,8 @@ export interface CheckOptions {
   /** Called only if a run has to be stored. */
   readonly store: () => Store;
   readonly signal?: AbortSignal;
+  /** Default: all tries. */
+  readonly part?: Tries | undefined;
 }
 
 export async function checkEntry(entry: CorpusEntry, options: CheckOptions): Promise<CheckedEntry> {
@@ -51,14 +54,15 @@ export async function checkEntry(entry: CorpusEntry, options: CheckOptions): Pro
       `: no seed from ${spec.seed} to ${spec.seed + NEARBY_SEEDS - 1} fails by ${describeOracle(oracle)} or an invariant`,
     );
   }
-  const { tally, bad } = await (repeats ? simulated : onProcesses)(entry, options);
+  const { part = { from: 0, count: entry.tries ?? 1 } } = options;
+  const { tally, bad } = await (repeats ? simulated : onProcesses)(entry, part, options);
   const { outcome } = tally;
   const trial = bad?.stored ?? null;
   if (bad?.oracle == null) {
     if (tally.interrupted) return interrupted;
     const runs = plural(tally.counted, repeats ? 'seed' : 'run');
     if (outcome === 'pass' && isPlanted) return missed(` in ${runs}`);
-    if (outcome === 'pass') return { ...told('pass', `not seen in ${runs}`), gaps: tally.gaps.sentences };
+    if (outcome === 'pass') return { ...told('pass', `not seen in ${runs}`), gaps: tally.gaps.shared };
     const few = outcome === 'vacuous' ? `${tally.counted} of ${plural(tally.trials, 'run')} proved something: ` : '';
     return { outcome, sentence: `${name} could not be checked: ${few}${bad?.summary ?? outcome}`, trial };
   }
@@ -75,9 +79,9 @@ export async function checkEntry(entry: CorpusEntry, options: CheckOptions): Pro
 const isBad = ({ outcome }: TrialSummary): boolean => outcome !== 'pass' && outcome !== 'vacuous';
 
 /** Any change to the code may shift a seed's events. So further tries use the next seeds, with the operations that shrinking removed. */
-async function simulated({ spec, oracle, tries = 1 }: CorpusEntry, { runner, store, signal }: CheckOptions) {
+async function simulated({ spec, oracle }: CorpusEntry, part: Tries, { runner, store, signal }: CheckOptions) {
   const variant = (seed: number): CompleteSpec => (seed === spec.seed ? spec : { ...spec, seed, operations: null });
-  const variants = Array.from({ length: tries }, (_, at) => variant(spec.seed + at));
+  const variants = Array.from({ length: part.count }, (_, at) => variant(spec.seed + part.from + at));
   const tally = new Tally({ repeats: oracle });
   const executor = runner.executor(spec.world, { purpose: 'repeat' });
   await runSeries(variants, executor, { tally, signal, endsAt: isBad, inOrder: true });
@@ -92,11 +96,11 @@ async function simulated({ spec, oracle, tries = 1 }: CorpusEntry, { runner, sto
 }
 
 /** Keeps only the run that explains the outcome. */
-async function onProcesses({ spec, oracle, tries = 1 }: CorpusEntry, { runner, store, signal }: CheckOptions) {
-  const tally = new Tally({ needed: tries, repeats: oracle });
+async function onProcesses({ spec, oracle }: CorpusEntry, { count }: Tries, { runner, store, signal }: CheckOptions) {
+  const tally = new Tally({ needed: count, repeats: oracle });
   const runs: TrialSummary[] = [];
   const executor = runner.executor(spec.world, { purpose: 'repeat', store: store(), failFast: true });
-  await runSeries(untilCounted(spec, tally, tries), executor, {
+  await runSeries(untilCounted(spec, tally, count), executor, {
     tally,
     signal,
     endsAt: isBad,

@@ -1,7 +1,7 @@
 /** The corpus: shrunk failures, kept as specs in the repository. Each is a regression test. */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { basename, join, relative, resolve } from 'node:path';
 import { z } from 'zod';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { plural } from '../../reports/wording.ts';
@@ -33,10 +33,31 @@ const entrySchema = z.strictObject({
   note: z.string(),
   /** How many runs or seeds must be free of the failure. Default: 1. */
   tries: z.number().int().min(1).max(TRIES_MAX).optional(),
+  /** The wall time of one try, as measured when the entry was added. */
+  runMs: z.number().int().min(1).optional(),
   spec: z.looseObject({ system: z.string().default(DEFAULT_SYSTEM) }),
 });
 
 export type CorpusEntry = Omit<z.output<typeof entrySchema>, 'spec'> & { readonly spec: CompleteSpec };
+
+export interface UnloadableEntry {
+  /** The name of its file. */
+  readonly name: string;
+  readonly problem: string;
+}
+
+/** Some of an entry's tries, which are numbered from 0. */
+export interface Tries {
+  readonly from: number;
+  readonly count: number;
+}
+
+export interface LoadedCorpus {
+  readonly entries: readonly CorpusEntry[];
+  readonly unloadable: readonly UnloadableEntry[];
+  readonly notes: readonly string[];
+  readonly definitions: Definitions;
+}
 
 /** The project's corpus, as a path from the working directory. */
 export function corpusOf({ root, config: { corpus } }: Project): string {
@@ -51,29 +72,29 @@ export function readCorpus(directory: string): CorpusEntry[] {
 }
 
 /** Reads a project's entries and loads their files. `system` selects entries; the other flags only allow files and set options. */
-export async function loadCorpus(
-  directory: string,
-  flags: ProjectFlags,
-  flagOf?: FlagOf,
-): Promise<{ entries: CorpusEntry[]; notes: string[]; definitions: Definitions }> {
+export async function loadCorpus(directory: string, flags: ProjectFlags, flagOf?: FlagOf): Promise<LoadedCorpus> {
   const given = respelled(flags, '.');
   let definitions = await loadTarget(given);
-  const files = filesIn(directory);
+  const files = filesIn(directory).map((file) => relative('.', file));
   const entries: CorpusEntry[] = [];
+  const unloadable: UnloadableEntry[] = [];
   for (const file of files) {
-    const entry = readEntry(file);
-    if (entry.spec.system !== (given.system ?? entry.spec.system)) continue;
+    let entry: z.output<typeof entrySchema> | undefined;
     try {
+      entry = readEntry(file);
+      if (entry.spec.system !== (given.system ?? entry.spec.system)) continue;
       const spec = parseSpec(await loadSpec(entry.spec, { config: flags.config, set: flags.set, definitions }, flagOf));
       definitions = spec.definitions;
       entries.push({ ...entry, spec });
     } catch (error) {
-      throw new InputError(`${file} cannot be run: ${describe(error)}`);
+      const problem = entry === undefined ? describe(error) : `${file} cannot be run: ${describe(error)}`;
+      unloadable.push({ name: basename(file), problem });
     }
   }
-  const others = files.length - entries.length;
+  const others = files.length - entries.length - unloadable.length;
   return {
     entries,
+    unloadable,
     definitions,
     notes: others === 0 ? [] : [`left out: ${plural(others, 'regression')} of other systems than ${given.system}`],
   };
