@@ -8,7 +8,9 @@ import { describeGaps } from '../reports/shared-gaps.ts';
 import { testedSystem, withTested } from '../reports/tested-system.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
-import { describeCertainty, knownRate } from '../series/repeat/certainty.ts';
+import { loadNight } from '../series/nightly/load-night.ts';
+import { warningOfLength } from '../series/nightly/plan.ts';
+import type { KnownRate } from '../series/repeat/certainty.ts';
 import { type CheckedEntry, checkEntry } from '../series/repeat/check-entry.ts';
 import {
   addToCorpus,
@@ -17,7 +19,9 @@ import {
   corpusOf,
   entryOf,
   loadCorpus,
+  newEntryFile,
 } from '../series/repeat/corpus.ts';
+import { measureEntry } from '../series/repeat/measure-entry.ts';
 import { subjectOf } from '../series/repeat/resolve-input.ts';
 import { InputError } from '../trial/input-error.ts';
 import { networkFor } from '../trial/project/network.ts';
@@ -27,7 +31,7 @@ import { CONFIG_FILE } from '../trial/project/root.ts';
 import { settingFlag } from '../trial/spec/flag-values.ts';
 import { traitsOf } from '../world/traits.ts';
 import { type AllowFlags, allowedByRole, allowFlagOf, allowOption } from './allow-flags.ts';
-import { DEFAULT_STORE, positiveFlag, storeWords } from './flags.ts';
+import { DEFAULT_STORE, positiveDurationFlag, positiveFlag, storeWords } from './flags.ts';
 import { gapLines } from './gap-lines.ts';
 import { interruptible } from './interruptible.ts';
 import { runInNetwork } from './network.ts';
@@ -46,6 +50,7 @@ interface AddFlags extends CorpusFlags, Target {
   readonly name?: string;
   readonly note: string;
   readonly tries?: number;
+  readonly budget: number;
 }
 
 interface RunFlags extends CorpusFlags, AllowFlags, Pick<Target, 'set'> {
@@ -55,11 +60,12 @@ interface RunFlags extends CorpusFlags, AllowFlags, Pick<Target, 'set'> {
 
 export function corpusCommand(finished: (exitCode: number) => void): Command {
   const adding = withPlaces(withRerunFlags(new Command('add')))
-    .description('save a failing trial as a regression (shrink it first)')
+    .description('save a failing trial as a regression (shrink it first), and measure how often it fails')
     .argument('<trial>', 'name of a trial, "latest", or a bundle')
     .option('--name <name>', 'name of the entry (default: its bug and the check that failed)')
     .addOption(new Option('--note <text>', 'a note to store with the entry').default('', 'none'))
-    .option('--tries <n>', 'runs in which it must not fail (default: from its failure rate)', positiveFlag)
+    .option('--tries <n>', 'runs in which it must not fail (default: from its measured failure rate)', positiveFlag)
+    .addOption(new Option('--budget <duration>', 'time limit for measuring').argParser(positiveDurationFlag).default(120_000, '2m'))
     .action(async (reference: string, flags: AddFlags) => finished(await add(reference, flags)));
   const running = withPlaces(withEntryFlags(new Command('run')))
     .description('run every entry: fixed bugs must stay fixed, planted bugs must still be found')
@@ -103,13 +109,39 @@ async function add(reference: string, flags: AddFlags): Promise<number> {
     // A shrunk history cannot run, but the trial that it was cut from can.
     const { historyOf } = named.provenance;
     const { trial } = await loadTrial(store, typeof historyOf === 'string' ? store.getTrial(historyOf) : named, flags);
-    const rate = knownRate(store, trial);
-    const entry = entryOf(trial, rate, flags);
-    print(`${oneLine(addToCorpus(flags.corpus ?? corpusOf(openProject(flags.config)), entry))}\n`);
-    if (!traitsOf(trial).repeats) say(`${describeCertainty(rate, entry.tries ?? 1)}\n`);
-    return 0;
+    const entry = entryOf(store, trial, flags);
+    return (await runInNetwork(flags.tries === undefined && trial.provenance.network)) ?? (await keep(entry, flags));
   } finally {
     store.close();
+  }
+}
+
+async function keep(given: CorpusEntry, flags: AddFlags): Promise<number> {
+  const directory = flags.corpus ?? corpusOf(openProject(flags.config));
+  const file = newEntryFile(directory, given.name);
+  const every = traitsOf(given.spec).repeats ? 50 : 1;
+  const onRun = ({ same, tries }: KnownRate): void => {
+    if (tries % every === 0) say(`measuring: ${same} of ${tries} failed\n`);
+  };
+  return interruptible({ max: 1, showsOutput: true }, async (runner, signal) => {
+    const { entry, notes } = await measureEntry(given, { runner, signal, budgetMs: flags.budget, onRun });
+    if (signal.aborted) return EXIT_INTERRUPTED;
+    addToCorpus(directory, entry);
+    print(`${oneLine(file)}\n`);
+    for (const note of notes) say(`${oneLine(note)}\n`);
+    await warnOfLength(entry, flags);
+    return 0;
+  });
+}
+
+async function warnOfLength(entry: CorpusEntry, { config }: AddFlags): Promise<void> {
+  try {
+    const night = await loadNight({ config });
+    const warning = night.file === null ? null : warningOfLength(night.config, entry);
+    if (warning !== null) complain(warning);
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    complain(`cannot tell whether the entry fits a night: ${error.message}`);
   }
 }
 

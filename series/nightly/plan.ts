@@ -7,7 +7,8 @@ import { canaryItems, hashOf, huntItems, trialItems } from './make-items.ts';
 import { cellsOf } from './matrix.ts';
 import type { PlanItem, Regression } from './plan-item.ts';
 import { testedBy } from './plan-item.ts';
-import { oneTrialMs, regressionItems, regressionRoomMs } from './regression-items.ts';
+import { demandOf, oneTrialMs, regressionItems, regressionRoomMs } from './regression-items.ts';
+import { turnsOf } from './turns.ts';
 
 export interface Shard {
   /** One-based. */
@@ -68,6 +69,18 @@ export function planNight(config: Config, { date, bugs, regressions = [], shards
     definitions: config.definitions ?? BUILT_IN,
     hash: hashOf([date, budgetMs, bugs, items.map(withoutPaths)]),
   };
+}
+
+/** A warning if a new regression does not fit one of the project's nights, and otherwise null. Throws InputError. */
+export function warningOfLength(config: Config, entry: Regression['entry']): string | null {
+  const cells = matricesOf(config).flatMap((matrix) => cellsOf(config, matrix, []));
+  const roomMs = regressionRoomMs(config, cells, totalMs(canaryItems(config, 0)));
+  const demand = demandOf(entry);
+  const nights = turnsOf([demand], roomMs).length;
+  if (nights === 1) return null;
+  const room = `a night has ${Math.floor(roomMs / 1000)} s for regressions`;
+  const result = nights === 0 ? 'no night will run it' : `its tries are spread over at least ${nights} nights`;
+  return `${room} and a try needs ${Math.ceil(demand.runMs / 100) / 10} s, so ${result}: raise the night's budget`;
 }
 
 /**

@@ -10,6 +10,7 @@ import { type Named, systemOf } from '../../trial/spec/definitions.ts';
 import { longestMs } from '../../trial/spec/time-limit.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { CORPUS_DIRECTORY, type CorpusEntry, readCorpus, type Tries } from '../repeat/corpus.ts';
+import { fittedSpec } from '../repeat/fit-entry.ts';
 import { hashOf, mainTarget, SLACK_MS, withoutTwins } from './make-items.ts';
 import { type Cell, estimateOf } from './matrix.ts';
 import type { CorpusItem, Regression } from './plan-item.ts';
@@ -83,9 +84,12 @@ export function demandOf(entry: Regression['entry']): Demand {
   return spec.bugs.length > 0 ? { tries: 1, runMs: tries * runMsOf(entry) } : { tries, runMs: runMsOf(entry) };
 }
 
-function runMsOf({ spec, runMs, tries = 1 }: CorpusEntry): number {
+function runMsOf(entry: CorpusEntry): number {
+  const { runMs, tries = 1 } = entry;
+  const spec = fittedSpec(entry);
   const { hasRealTime } = traitsOf(spec);
-  if (runMs !== undefined) return Math.ceil(runMs * (hasRealTime ? MARGIN.realTime : MARGIN.simulated));
+  const margin = hasRealTime ? MARGIN.realTime : MARGIN.simulated;
+  if (runMs !== undefined) return Math.ceil((runMs * margin * spec.timeMs) / entry.spec.timeMs);
   if (hasRealTime) return estimateOf(spec);
   return systemOf(spec).runsPrograms ? PROGRAM_RUN_MS : Math.ceil(HOSTED_ENTRY_MS / tries);
 }
@@ -111,7 +115,7 @@ function itemOf(
     const { system = DEFAULT_SYSTEM } = tested;
     return { ...common, system, seed: null, regression: { ...entry, spec: tested }, limitMs: SLACK_MS };
   }
-  const { spec } = entry;
+  const spec = fittedSpec(entry);
   return {
     ...common,
     ...(spec.bugs.length > 0 && { title: `is still found: ${name}` }),

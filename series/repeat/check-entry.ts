@@ -9,11 +9,13 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { isEvidence } from '../evidence.ts';
+import { seedsFirst } from '../purposes.ts';
 import type { Runner } from '../runner.ts';
 import { runSeries } from '../series.ts';
 import type { StoredTrial, TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
 import type { CorpusEntry, Tries } from './corpus.ts';
+import { failoverMsOf, fittedSpec, formerFailoverMs, neighbourOf } from './fit-entry.ts';
 import { NEARBY_SEEDS, nearbyFailure } from './nearby-failure.ts';
 import { untilCounted } from './repeat.ts';
 
@@ -55,14 +57,15 @@ export async function checkEntry(entry: CorpusEntry, options: CheckOptions): Pro
     );
   }
   const { part = { from: 0, count: entry.tries ?? 1 } } = options;
-  const { tally, bad } = await (repeats ? simulated : onProcesses)(entry, part, options);
+  const { tally, bad, fitted } = await (repeats ? simulated : onProcesses)(entry, part, options);
   const { outcome } = tally;
   const trial = bad?.stored ?? null;
   if (bad?.oracle == null) {
     if (tally.interrupted) return interrupted;
     const runs = plural(tally.counted, repeats ? 'seed' : 'run');
     if (outcome === 'pass' && isPlanted) return missed(` in ${runs}`);
-    if (outcome === 'pass') return { ...told('pass', `not seen in ${runs}`), gaps: tally.gaps.shared };
+    const pace = fitted === spec ? '' : `, with its times scaled by ${(fitted.timeMs / spec.timeMs).toFixed(2)}`;
+    if (outcome === 'pass') return { ...told('pass', `not seen in ${runs}${pace}`), gaps: tally.gaps.shared };
     const few = outcome === 'vacuous' ? `${tally.counted} of ${plural(tally.trials, 'run')} proved something: ` : '';
     return { outcome, sentence: `${name} could not be checked: ${few}${bad?.summary ?? outcome}`, trial };
   }
@@ -78,36 +81,41 @@ export async function checkEntry(entry: CorpusEntry, options: CheckOptions): Pro
 
 const isBad = ({ outcome }: TrialSummary): boolean => outcome !== 'pass' && outcome !== 'vacuous';
 
-/** Any change to the code may shift a seed's events. So further tries use the next seeds, with the operations that shrinking removed. */
-async function simulated({ spec, oracle }: CorpusEntry, part: Tries, { runner, store, signal }: CheckOptions) {
-  const variant = (seed: number): CompleteSpec => (seed === spec.seed ? spec : { ...spec, seed, operations: null });
-  const variants = Array.from({ length: part.count }, (_, at) => variant(spec.seed + part.from + at));
+/** The first try is the recorded trial itself. The others hunt near it, at the pace of today's program. */
+async function simulated(entry: CorpusEntry, { from, count }: Tries, { runner, store, signal }: CheckOptions) {
+  const { spec, oracle } = entry;
   const tally = new Tally({ repeats: oracle });
+  const mayFit = from + count > 1 && formerFailoverMs(entry) !== undefined;
+  const fitted = mayFit ? fittedSpec(entry, await failoverMsOf(spec, runner, { tally, signal })) : spec;
+  const variant = (n: number): CompleteSpec => (n === 0 ? spec : neighbourOf(fitted, n));
+  const variants = Array.from({ length: count }, (_, at) => variant(from + at));
   const executor = runner.executor(spec.world, { purpose: 'repeat' });
   await runSeries(variants, executor, { tally, signal, endsAt: isBad, inOrder: true });
-  const [find] = tally.finds.keys();
-  if (find === undefined && tally.outcome !== 'vacuous') return { tally, bad: tally.spoiled[0] };
-  const shown = variant(find?.seed ?? spec.seed);
+  const [find] = [...tally.finds.keys()].sort(seedsFirst);
+  if (find === undefined && tally.outcome !== 'vacuous') return { tally, fitted, bad: tally.spoiled[0] };
+  const shown = find?.spec ?? variant(from);
   const recorded = await runner.record(shown, { purpose: 'recording', tally, store: store() });
-  if (find === undefined || recorded.outcome === 'violation') return { tally, bad: recorded };
+  if (find === undefined || recorded.outcome === 'violation') return { tally, fitted, bad: recorded };
   // The program did not repeat itself. What the clients saw stands without its record.
   discardTrials(store(), [recorded.stored.id]);
-  return { tally, bad: find };
+  return { tally, fitted, bad: find };
 }
 
 /** Keeps only the run that explains the outcome. */
-async function onProcesses({ spec, oracle }: CorpusEntry, { count }: Tries, { runner, store, signal }: CheckOptions) {
+async function onProcesses(entry: CorpusEntry, { count }: Tries, { runner, store, signal }: CheckOptions) {
+  const { spec, oracle } = entry;
+  const fitted = fittedSpec(entry);
   const tally = new Tally({ needed: count, repeats: oracle });
   const runs: TrialSummary[] = [];
   const executor = runner.executor(spec.world, { purpose: 'repeat', store: store(), failFast: true });
-  await runSeries(untilCounted(spec, tally, count), executor, {
+  await runSeries(untilCounted(fitted, tally, count), executor, {
     tally,
     signal,
     endsAt: isBad,
     onTrial: (run) => runs.push(run),
   });
-  const bad = runs.findLast((run) => run.outcome === tally.outcome && (isBad(run) || !isEvidence(run, oracle)));
+  const bad = runs.findLast((run) => tally.outcome === 'vacuous' ? !isEvidence(run, oracle) : isBad(run) && run.outcome === tally.outcome);
   for (const { stored } of runs)
     if (stored !== undefined && stored !== bad?.stored) discardTrials(store(), [stored.id]);
-  return { tally, bad };
+  return { tally, fitted, bad };
 }

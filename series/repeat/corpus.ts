@@ -3,22 +3,23 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
 import { z } from 'zod';
+import type { Store } from '../../history/store/store.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { plural } from '../../reports/wording.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { InputError } from '../../trial/input-error.ts';
-import { loadTarget, type Project, type ProjectFlags, respelled } from '../../trial/project/project.ts';
+import { loadTarget, openProject, type Project, type ProjectFlags, respelled } from '../../trial/project/project.ts';
 import { type FlagOf, loadSpec } from '../../trial/project/recorded.ts';
 import { testedCommit } from '../../trial/provenance.ts';
-import type { Definitions } from '../../trial/spec/definitions.ts';
+import { type Definitions, namedSystem } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { storedSpec, storedVerdict } from '../../trial/stored.ts';
+import { storedVerdict } from '../../trial/stored.ts';
 import { oracleOf, oracleSchema } from '../../trial/verdict/oracle.ts';
 import { writeWhole } from '../../trial/write-file.ts';
-import { traitsOf } from '../../world/traits.ts';
-import { type KnownRate, triesFor } from './certainty.ts';
-import { NEARBY_SEEDS } from './nearby-failure.ts';
+import { knownRate } from './certainty.ts';
+import { movedSystem } from './moved-system.ts';
+import { rerunSpec } from './rerun-spec.ts';
 
 export const CORPUS_DIRECTORY = 'test/corpus';
 
@@ -33,6 +34,12 @@ const entrySchema = z.strictObject({
   note: z.string(),
   /** How many runs or seeds must be free of the failure. Default: 1. */
   tries: z.number().int().min(1).max(TRIES_MAX).optional(),
+  /** How often a try failed while the bug was in. */
+  rate: z.strictObject({ same: z.number().int().min(0), tries: z.number().int().min(1) }).optional(),
+  /** The system's failover time when the entry was added. If it changes, the scenario's times follow. */
+  failoverMs: z.number().positive().optional(),
+  /** The name that the system gives itself, by which it is found if its file moves. */
+  systemName: z.string().optional(),
   /** The wall time of one try, as measured when the entry was added. */
   runMs: z.number().int().min(1).optional(),
   spec: z.looseObject({ system: z.string().default(DEFAULT_SYSTEM) }),
@@ -78,12 +85,18 @@ export async function loadCorpus(directory: string, flags: ProjectFlags, flagOf?
   const files = filesIn(directory).map((file) => relative('.', file));
   const entries: CorpusEntry[] = [];
   const unloadable: UnloadableEntry[] = [];
+  const project = openProject(flags.config);
+  const notes = new Set<string>();
   for (const file of files) {
     let entry: z.output<typeof entrySchema> | undefined;
     try {
       entry = readEntry(file);
-      if (entry.spec.system !== (given.system ?? entry.spec.system)) continue;
-      const spec = parseSpec(await loadSpec(entry.spec, { config: flags.config, set: flags.set, definitions }, flagOf));
+      const { system: written } = entry.spec;
+      const system = (await movedSystem({ file: written, name: entry.systemName }, project, definitions)) ?? written;
+      if (system !== (given.system ?? system)) continue;
+      if (system !== written) notes.add(`${written} holds no system any more, so its regressions run on ${system}`);
+      const allowed = { config: flags.config, set: flags.set, definitions };
+      const spec = parseSpec(await loadSpec({ ...entry.spec, system }, allowed, flagOf));
       definitions = spec.definitions;
       entries.push({ ...entry, spec });
     } catch (error) {
@@ -92,12 +105,8 @@ export async function loadCorpus(directory: string, flags: ProjectFlags, flagOf?
     }
   }
   const others = files.length - entries.length - unloadable.length;
-  return {
-    entries,
-    unloadable,
-    definitions,
-    notes: others === 0 ? [] : [`left out: ${plural(others, 'regression')} of other systems than ${given.system}`],
-  };
+  if (others > 0) notes.add(`left out: ${plural(others, 'regression')} of other systems than ${given.system}`);
+  return { entries, unloadable, definitions, notes: [...notes] };
 }
 
 function filesIn(directory: string): string[] {
@@ -125,25 +134,31 @@ function describe(error: unknown): string {
   return (error instanceof Error ? error.message : String(error)).replaceAll(/\s*\n\s*/g, ' ');
 }
 
-/** Writes a new entry and returns its file. Throws InputError if the name is invalid or taken. */
-export function addToCorpus(directory: string, entry: CorpusEntry): string {
-  if (!/^[a-z0-9][a-z0-9-]{0,60}$/.test(entry.name))
-    throw new InputError(`"${entry.name}" is not a valid entry name: use lowercase letters, digits and dashes`);
-  const file = join(directory, `${entry.name}.json`);
+/** Throws InputError if the name is invalid or taken. */
+export function newEntryFile(directory: string, name: string): string {
+  if (!/^[a-z0-9][a-z0-9-]{0,60}$/.test(name))
+    throw new InputError(`"${name}" is not a valid entry name: use lowercase letters, digits and dashes`);
+  const file = join(directory, `${name}.json`);
   if (existsSync(file)) throw new InputError(`${file} already exists: choose another name with --name`);
-  writeWhole(file, `${JSON.stringify(entry, null, 2)}\n`, 'give --corpus another folder');
   return file;
 }
 
-/** The entry for a failed trial whose files are loaded. Throws InputError. */
+/** Writes a new entry and returns its file. Throws InputError. */
+export function addToCorpus(directory: string, { spec, ...entry }: CorpusEntry): string {
+  const file = newEntryFile(directory, entry.name);
+  writeWhole(file, `${JSON.stringify({ ...entry, spec }, null, 2)}\n`, 'give --corpus another folder');
+  return file;
+}
+
+/** The entry for a failed trial whose files are loaded, not yet measured. Throws InputError. */
 export function entryOf(
+  store: Store,
   trial: TrialRow,
-  rate: KnownRate | null,
   given: { readonly name?: string; readonly note: string; readonly tries?: number },
 ): CorpusEntry {
   const oracle = oracleOf(storedVerdict(trial));
   if (oracle === null) throw new InputError(`trial ${trial.id} shows no violation`);
-  const spec = storedSpec(trial);
+  const spec = rerunSpec(store, trial);
   const words = [...spec.bugs, oracle.invariant ?? oracle.violation, ...(spec.bugs.length === 0 ? [spec.seed] : [])];
   const {
     name = words
@@ -152,8 +167,10 @@ export function entryOf(
       .replace(/[^a-z0-9]+/g, '-')
       .slice(0, 60),
     note,
+    tries,
   } = given;
-  const { tries = traitsOf(spec).repeats ? NEARBY_SEEDS : triesFor(rate) } = given;
-  if (tries > TRIES_MAX) throw new InputError(`--tries: give 1 to ${TRIES_MAX}`);
-  return { name, oracle, commit: testedCommit(trial.provenance), note, tries, spec };
+  if ((tries ?? 1) > TRIES_MAX) throw new InputError(`--tries: give 1 to ${TRIES_MAX}`);
+  const commit = testedCommit(trial.provenance);
+  const rate = knownRate(store, trial) ?? undefined;
+  return { name, oracle, commit, note, tries, rate, systemName: namedSystem(spec).name, spec };
 }

@@ -1,0 +1,43 @@
+import { renameSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { expect, it } from 'vitest';
+import { CHECKOUT, edit, FLAW, FLAWED_NODE, nightIn, projectWith, read, shellIn } from './projects.ts';
+
+const CONFIG = `system: ./node.js
+matrices: [{ world: simulator, workloads: [register], faults: [[]], time: 1s, seeds: 1 }]
+hunt: { share: 0 }`;
+
+it('a regression is measured, follows its system to another file, and runs beside a damaged one', async () => {
+  const root = projectWith({ 'node.js': FLAWED_NODE, 'ordeal.yaml': CONFIG });
+  const ordeal = shellIn(root);
+  await ordeal('run --world simulator --seed 1 --faults none --time 1s', 1);
+  expect(await ordeal('corpus add latest --name hidden', 0)).toContain('99 % of the time');
+  const entry = JSON.parse(read(root, 'test/corpus/hidden.json'));
+  expect(entry).toMatchObject({ tries: 30, rate: { same: 10 }, runMs: expect.any(Number) });
+
+  renameSync(path.join(root, 'node.js'), path.join(root, 'moved.js'));
+  edit(root, 'ordeal.yaml', 'node.js', 'moved.js');
+  expect(await ordeal('corpus run', 1)).toContain('its regressions run on ./moved.js');
+
+  edit(root, 'moved.js', FLAW, '');
+  edit(root, 'test/corpus/hidden.json', '"tries": 30', '"tries": 3');
+  writeFileSync(path.join(root, 'test/corpus/damaged.json'), '{');
+  writeFileSync(path.join(root, 'test/corpus/other.json'), JSON.stringify({ ...entry, systemName: 'other' }));
+  await ordeal('nightly --seed-of 2026-11-20', 4);
+  expect(nightIn(root).items).toMatchObject([
+    { id: 'corpus/hidden', outcome: 'pass', gaps: expect.any(Array) },
+    { id: 'corpus/damaged.json', outcome: 'broken' },
+    { id: 'corpus/other.json', outcome: 'broken' },
+    { kind: 'trial', outcome: 'pass' },
+  ]);
+  expect(await ordeal('corpus add latest --system moved.js --budget 100ms', 0)).toContain('it may guard nothing');
+});
+
+it('an entry without the name of its system follows it out of the configuration', async () => {
+  const root = projectWith({
+    'store.yaml': read(CHECKOUT, 'test/format-4/data/ordeal.yaml'),
+    'test/corpus/entry.json': read(CHECKOUT, 'test/format-4/data/corpus/drops-writes.json'),
+    'ordeal.yaml': 'system: ./store.yaml',
+  });
+  expect(await shellIn(root)('nightly --dry-run', 0)).toContain('corpus/drops-writes');
+});

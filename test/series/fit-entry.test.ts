@@ -1,0 +1,56 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { programSpec, usualTimeMs } from '../../series/hunt/programs/scenario.ts';
+import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
+import { fittedSpec, formerFailoverMs, neighbourOf } from '../../series/repeat/fit-entry.ts';
+import { BUILT_IN, withProgram } from '../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
+
+const seeds = fc.nat(1_000_000);
+const timeouts = fc.integer({ min: 100, max: 1000 });
+
+function drawnFor(seed: number, electionMs: number): CompleteSpec {
+  const definitions = withProgram(BUILT_IN, './raft', ['/bin/true']);
+  const plan = { workload: 'lin-kv', sizes: [3], faults: ['partition', 'pause'], electionMs, leftOut: {} };
+  return programSpec(seed, { system: 'maelstrom', options: { node: './raft' }, definitions }, plan, usualTimeMs(plan));
+}
+
+const chaseOf = ({ schedule }: CompleteSpec) => schedule.find(({ kind }) => kind === 'chase');
+
+it('a scenario that is fitted to another election timeout has the times that a hunt would draw for it', () => {
+  const timesOf = (spec: CompleteSpec): number[] => [
+    spec.timeMs,
+    chaseOf(spec)?.durationNs,
+    Object(chaseOf(spec)?.asked).hops[0].patienceNs,
+    spec.simulation?.network.latencyNs.max,
+    spec.simulation?.network.troubledUntilNs,
+    spec.simulation?.process.downNs.max,
+  ];
+  fc.assert(
+    fc.property(seeds, timeouts, timeouts, (seed, before, now) => {
+      const spec = drawnFor(seed, before);
+      fc.pre(chaseOf(spec) !== undefined);
+      expect(formerFailoverMs({ spec })).toBe(before);
+      const drawn = timesOf(drawnFor(seed, now));
+      for (const [at, time] of timesOf(parseSpec(fittedSpec({ spec }, now))).entries())
+        expect((time || 1) / (drawn[at] || 1)).toBeCloseTo(1, 2);
+    }),
+  );
+});
+
+it('every neighbour is a valid spec', () => {
+  fc.assert(
+    fc.property(seeds, timeouts, fc.nat(1000), (seed, ms, n) => {
+      for (const spec of [drawnFor(seed, ms), scenarioSpec(seed, { bugs: [], timeMs: ms })])
+        expect(parseSpec(neighbourOf(spec, n)).seed).toBe(seed + n);
+    }),
+  );
+});
+
+it('on processes, faults grow with the failover time that the system states, and never shrink', () => {
+  const spec = parseSpec({ seed: 1, system: 'etcd', faults: ['kill'] });
+  const lengths = ({ timeMs, schedule }: CompleteSpec) => [timeMs, ...schedule.map(({ durationNs }) => durationNs)];
+  expect(lengths(fittedSpec({ spec, failoverMs: 500 }))).toEqual(lengths(spec).map((length) => 2 * length));
+  expect(fittedSpec({ spec, failoverMs: 2000 })).toBe(spec);
+});
