@@ -65,7 +65,11 @@ export function corpusCommand(finished: (exitCode: number) => void): Command {
     .option('--name <name>', 'name of the entry (default: its bug and the check that failed)')
     .addOption(new Option('--note <text>', 'a note to store with the entry').default('', 'none'))
     .option('--tries <n>', 'runs in which it must not fail (default: from its measured failure rate)', positiveFlag)
-    .addOption(new Option('--budget <duration>', 'time limit for measuring').argParser(positiveDurationFlag).default(120_000, '2m'))
+    .addOption(
+      new Option('--budget <duration>', 'time limit for measuring')
+        .argParser(positiveDurationFlag)
+        .default(120_000, '2m'),
+    )
     .action(async (reference: string, flags: AddFlags) => finished(await add(reference, flags)));
   const running = withPlaces(withEntryFlags(new Command('run')))
     .description('run every entry: fixed bugs must stay fixed, planted bugs must still be found')

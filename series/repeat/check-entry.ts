@@ -114,7 +114,9 @@ async function onProcesses(entry: CorpusEntry, { count }: Tries, { runner, store
     endsAt: isBad,
     onTrial: (run) => runs.push(run),
   });
-  const bad = runs.findLast((run) => tally.outcome === 'vacuous' ? !isEvidence(run, oracle) : isBad(run) && run.outcome === tally.outcome);
+  const bad = runs.findLast((run) =>
+    tally.outcome === 'vacuous' ? !isEvidence(run, oracle) : isBad(run) && run.outcome === tally.outcome,
+  );
   for (const { stored } of runs)
     if (stored !== undefined && stored !== bad?.stored) discardTrials(store(), [stored.id]);
   return { tally, fitted, bad };

@@ -65,7 +65,8 @@ async function runTries({ spec, oracle, rate }: CorpusEntry, { runner, signal, b
   const soFar = (): KnownRate => ({ same: tally.outcomes.violation, tries: repeats ? tally.trials : tally.counted });
   const isFixed = (): boolean => rate !== undefined && soFar().same === 0 && tally.counted >= triesToGuard(rate, false);
   function* specs() {
-    for (let n = 1; n <= runs && soFar().same < failures && !isFixed(); n++) yield repeats ? neighbourOf(spec, n) : spec;
+    for (let n = 1; n <= runs && soFar().same < failures && !isFixed(); n++)
+      yield repeats ? neighbourOf(spec, n) : spec;
   }
   const executor = runner.executor(spec.world, { purpose: 'repeat' }, () => 1);
   await runSeries(specs(), executor, {
