@@ -8,7 +8,7 @@ import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { defaultRecoveryMs } from '../../trial/spec/timing.ts';
 import { traitsOf } from '../../world/traits.ts';
-import { planProgramHunt } from '../hunt/programs/plan.ts';
+import { PROBES_MS, probeSpec } from '../hunt/programs/plan.ts';
 import type { Runner } from '../runner.ts';
 import type { SeriesOptions } from '../series.ts';
 import type { CorpusEntry } from './corpus.ts';
@@ -19,8 +19,16 @@ type Paced = Pick<CorpusEntry, 'spec' | 'failoverMs'>;
 const FACTOR_MAX = 20;
 /** A hunt's chase looks at the nodes this often in one election timeout. */
 const LOOKS_PER_ELECTION = 400;
-/** A probe sees only one election, and no other timer at all. So tries take these multiples of the times in turn. */
-const STRETCHES = [1, 1, 1.5, 1, 0.75, 2];
+/** Election timeouts are random, often up to twice their minimum, so one probe says little. */
+const PROBES = 8;
+const ELECTIONS_PER_PROBE = 8;
+/** A smaller change of their mean may be chance. */
+const NOISE = 0.1;
+/**
+ * Tries take these multiples of the times in turn, because no probe sees the program's other timers. Most are longer:
+ * shrinking leaves just enough time for the events of one seed.
+ */
+const STRETCHES = [1.75, 1, 1.5, 1.25, 2, 0.75];
 
 const isProbed = (spec: CompleteSpec): boolean => traitsOf(spec).repeats && systemOf(spec).runsPrograms === true;
 
@@ -28,9 +36,26 @@ const isProbed = (spec: CompleteSpec): boolean => traitsOf(spec).repeats && syst
 export async function failoverMsOf(spec: CompleteSpec, runner: Runner, { tally, signal }: SeriesOptions) {
   if (!isProbed(spec)) return systemOf(spec).failoverMs || undefined;
   const { system, options, workload, model, expect, check, nodes, definitions, startMs, recoveryMs } = spec;
-  const hunted = { system, options, workload, model, expect, check, nodes, definitions, faults: [] };
-  const { plan } = await planProgramHunt(hunted, runner, { tally, startMs, recoveryMs, ...(signal && { signal }) });
-  return plan.electionMs ?? undefined;
+  const tested = { system, options, workload, model, expect, check, nodes, definitions, startMs, recoveryMs };
+  const probe = async (seed: number, timeMs: number) => {
+    const seeded = { ...tested, seed, world: spec.world };
+    const trial = await runner.run(probeSpec(seeded, timeMs), { purpose: 'probe', tally, signal, withCourse: true });
+    return { ok: trial?.ok, elections: trial?.course?.elections };
+  };
+  for (const timeMs of PROBES_MS) {
+    const { ok, elections } = await probe(0, timeMs);
+    // The nodes serve, and are not known to be a Raft.
+    if (elections === undefined && ok !== 0) break;
+    if (!elections?.timeoutNs) continue;
+    const timeouts = [elections.timeoutNs];
+    const enoughMs = Math.max(Math.min(...PROBES_MS), Math.ceil((ELECTIONS_PER_PROBE * elections.timeoutNs) / MS));
+    for (let seed = 1; seed < PROBES; seed++) {
+      const timeoutNs = (await probe(seed, enoughMs)).elections?.timeoutNs;
+      if (timeoutNs) timeouts.push(timeoutNs);
+    }
+    return Math.ceil(timeouts.reduce((sum, ns) => sum + ns) / timeouts.length / MS);
+  }
+  return undefined;
 }
 
 /** The failover time that the entry was made for. If it states none, the chase that a hunt drew for it tells. */
@@ -44,7 +69,7 @@ export function formerFailoverMs({ spec, failoverMs }: Paced): number | undefine
 export function fittedSpec(entry: Paced, failoverMs = systemOf(entry.spec).failoverMs): CompleteSpec {
   const { spec } = entry;
   const formerMs = formerFailoverMs(entry);
-  if (!formerMs || !failoverMs || formerMs === failoverMs) return spec;
+  if (!formerMs || !failoverMs || Math.abs(failoverMs / formerMs - 1) < NOISE) return spec;
   const factor = Math.max(1 / FACTOR_MAX, Math.min(FACTOR_MAX, failoverMs / formerMs));
   if (isProbed(spec)) return atPace(spec, factor);
   // Nodes start and answer no faster for a shorter timeout, so shorter faults might have no effect.

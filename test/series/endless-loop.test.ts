@@ -26,7 +26,7 @@ describe('a node that loops forever', () => {
     const first = await ordeal(`${SIMULATED} --json`);
     const { trial, ...told } = JSON.parse(first.out);
     expect(told).toMatchObject({ outcome: 'violation', seed: 5, sentence: expect.stringMatching(FINDING) });
-    await ordeal(`corpus add ${trial} --directory regressions`);
+    await ordeal(`corpus add ${trial} --tries 30 --directory regressions`);
     const lines = [
       'hunt --seeds 1 --threads 1 --no-shrink',
       `repro ${trial}`,

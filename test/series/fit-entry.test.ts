@@ -30,7 +30,7 @@ it('a scenario that is fitted to another election timeout has the times that a h
   fc.assert(
     fc.property(seeds, timeouts, timeouts, (seed, before, now) => {
       const spec = drawnFor(seed, before);
-      fc.pre(chaseOf(spec) !== undefined);
+      fc.pre(chaseOf(spec) !== undefined && Math.abs(now / before - 1) > 0.1);
       expect(formerFailoverMs({ spec })).toBe(before);
       const drawn = timesOf(drawnFor(seed, now));
       for (const [at, time] of timesOf(parseSpec(fittedSpec({ spec }, now))).entries())

@@ -26,7 +26,7 @@ export interface Probed {
 }
 
 /** A short trial is enough for most. Maelstrom's own Raft waits 2 to 4 s for its leader. */
-const PROBES_MS = [1500, 15_000];
+export const PROBES_MS = [1500, 15_000];
 const PROBE_OPERATIONS = 30;
 
 /** Throws InputError. */
@@ -83,7 +83,7 @@ export async function planProgramHunt(hunted: Hunted, runner: Runner, options: P
 const withoutAdvice = ({ text }: Reason): string => text.replace(/; try --world processes$/, '');
 
 /** Pauses the leader for the second half, so that its followers show how long they wait for it. */
-function probeSpec(tested: Hunted & { readonly nodes: number }, timeMs: number) {
+export function probeSpec(tested: Hunted & { readonly nodes: number }, timeMs: number) {
   const calm = parseSpec({
     ...tested,
     timeMs,
