@@ -18,7 +18,9 @@ import { storedVerdict } from '../../trial/stored.ts';
 import { oracleOf, oracleSchema } from '../../trial/verdict/oracle.ts';
 import { writeWhole } from '../../trial/write-file.ts';
 import { knownRate } from './certainty.ts';
+import { usualSeeds } from './fit-entry.ts';
 import { movedSystem } from './moved-system.ts';
+import { NEARBY_SEEDS } from './nearby-failure.ts';
 import { rerunSpec } from './rerun-spec.ts';
 
 export const CORPUS_DIRECTORY = 'test/corpus';
@@ -98,7 +100,9 @@ export async function loadCorpus(directory: string, flags: ProjectFlags, flagOf?
       const allowed = { config: flags.config, set: flags.set, definitions };
       const spec = parseSpec(await loadSpec({ ...entry.spec, system }, allowed, flagOf));
       definitions = spec.definitions;
-      entries.push({ ...entry, spec });
+      // Earlier versions, which stored no name of the system, gave every simulated entry this number unmeasured.
+      const hasOldDefault = entry.systemName === undefined && entry.tries === NEARBY_SEEDS;
+      entries.push({ ...entry, spec, ...(hasOldDefault && { tries: usualSeeds(spec) }) });
     } catch (error) {
       const problem = entry === undefined ? describe(error) : `${file} cannot be run: ${describe(error)}`;
       unloadable.push({ name: basename(file), problem });

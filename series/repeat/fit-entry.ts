@@ -12,10 +12,13 @@ import { PROBES_MS, probeSpec } from '../hunt/programs/plan.ts';
 import type { Runner } from '../runner.ts';
 import type { SeriesOptions } from '../series.ts';
 import type { CorpusEntry } from './corpus.ts';
+import { NEARBY_SEEDS } from './nearby-failure.ts';
 import { atPace, stretched } from './scaled-spec.ts';
 
 type Paced = Pick<CorpusEntry, 'spec' | 'failoverMs'>;
 
+/** Enough to show a failure rate of 5 % in 99 of 100 checks. */
+const PROGRAM_SEEDS = 100;
 const FACTOR_MAX = 20;
 /** A hunt's chase looks at the nodes this often in one election timeout. */
 const LOOKS_PER_ELECTION = 400;
@@ -31,6 +34,9 @@ const NOISE = 0.1;
 const STRETCHES = [1.75, 1, 1.5, 1.25, 2, 0.75];
 
 const isProbed = (spec: CompleteSpec): boolean => traitsOf(spec).repeats && systemOf(spec).runsPrograms === true;
+
+/** The fewest tries of a simulated entry. A program's failure rate may drop with any build, even of the same source. */
+export const usualSeeds = (spec: CompleteSpec): number => (isProbed(spec) ? PROGRAM_SEEDS : NEARBY_SEEDS);
 
 /** The time that the system needs to replace a leader: probed for simulated programs, and otherwise as it states. */
 export async function failoverMsOf(spec: CompleteSpec, runner: Runner, { tally, signal }: SeriesOptions) {

@@ -1,14 +1,14 @@
 /** Measures how often a new regression fails and how long it takes, and chooses its number of tries from that. */
 
 import { plural } from '../../reports/wording.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
 import { runSeries } from '../series.ts';
 import { Tally } from '../tally.ts';
 import { chanceToShow, describeCertainty, type KnownRate, triesFor } from './certainty.ts';
 import type { CorpusEntry } from './corpus.ts';
-import { failoverMsOf, neighbourOf } from './fit-entry.ts';
-import { NEARBY_SEEDS } from './nearby-failure.ts';
+import { failoverMsOf, neighbourOf, usualSeeds } from './fit-entry.ts';
 
 /** A regression runs unattended, and its rate drifts as the code changes. So it must be surer than `repro`. */
 const CONFIDENCE = 0.99;
@@ -36,7 +36,7 @@ export interface MeasuredEntry {
 export async function measureEntry(given: CorpusEntry, options: MeasureOptions): Promise<MeasuredEntry> {
   const { spec, rate: earlier = null } = given;
   const { repeats } = traitsOf(spec);
-  const usualTries = repeats ? NEARBY_SEEDS : triesFor(earlier);
+  const usualTries = repeats ? usualSeeds(spec) : triesFor(earlier);
   const failoverMs = await failoverMsOf(spec, options.runner, { tally: new Tally(), signal: options.signal });
   if (given.tries !== undefined || (repeats && spec.bugs.length > 0)) {
     const { tries = usualTries } = given;
@@ -45,7 +45,7 @@ export async function measureEntry(given: CorpusEntry, options: MeasureOptions):
   const { tally, measured } = await runTries(given, options);
   const runMs = tally.counted === 0 ? undefined : Math.ceil(tally.effort.wallMs / measured.tries);
   const rate = measured.same > 0 ? measured : earlier;
-  const tries = rate === null ? usualTries : triesToGuard(rate, repeats);
+  const tries = rate === null ? usualTries : triesToGuard(rate, spec);
   const none = `it failed in none of ${plural(measured.tries, repeats ? 'nearby scenario' : 'run')} now`;
   const advice = 'so it may guard nothing: add it while the bug is in, with a longer --budget, or before shrinking';
   const notes = [
@@ -63,7 +63,7 @@ async function runTries({ spec, oracle, rate }: CorpusEntry, { runner, signal, b
   const tally = new Tally({ repeats: oracle });
   // On processes, a check replaces the runs that prove nothing.
   const soFar = (): KnownRate => ({ same: tally.outcomes.violation, tries: repeats ? tally.trials : tally.counted });
-  const isFixed = (): boolean => rate !== undefined && soFar().same === 0 && tally.counted >= triesToGuard(rate, false);
+  const isFixed = (): boolean => rate !== undefined && soFar().same === 0 && tally.counted >= triesToGuard(rate, spec);
   function* specs() {
     for (let n = 1; n <= runs && soFar().same < failures && !isFixed(); n++)
       yield repeats ? neighbourOf(spec, n) : spec;
@@ -79,9 +79,10 @@ async function runTries({ spec, oracle, rate }: CorpusEntry, { runner, signal, b
   return { tally, measured: soFar() };
 }
 
-function triesToGuard(rate: KnownRate, repeats: boolean): number {
+function triesToGuard(rate: KnownRate, spec: CompleteSpec): number {
+  const { repeats } = traitsOf(spec);
   const { triesMax } = repeats ? LIMITS.simulated : LIMITS.realTime;
-  let tries = repeats ? NEARBY_SEEDS : triesFor(rate);
+  let tries = repeats ? usualSeeds(spec) : triesFor(rate);
   while (tries < triesMax && chanceToShow(rate, tries) < CONFIDENCE) tries++;
   return tries;
 }
