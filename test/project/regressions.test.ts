@@ -20,6 +20,7 @@ it('a regression is measured, follows its system to another file, and runs besid
   expect(await ordeal('corpus run', 1)).toContain('its regressions run on ./moved.js');
 
   edit(root, 'moved.js', FLAW, '');
+  expect(await ordeal('corpus add latest --corpus late --budget 100ms', 0)).toContain('it may guard nothing');
   edit(root, 'test/corpus/hidden.json', '"tries": 30', '"tries": 3');
   writeFileSync(path.join(root, 'test/corpus/damaged.json'), '{');
   writeFileSync(path.join(root, 'test/corpus/other.json'), JSON.stringify({ ...entry, systemName: 'other' }));
@@ -30,7 +31,6 @@ it('a regression is measured, follows its system to another file, and runs besid
     { id: 'corpus/other.json', outcome: 'broken' },
     { kind: 'trial', outcome: 'pass' },
   ]);
-  expect(await ordeal('corpus add latest --system moved.js --budget 100ms', 0)).toContain('it may guard nothing');
 });
 
 it('an entry without the name of its system follows it out of the configuration', async () => {

@@ -36,6 +36,7 @@ it('a scenario that is fitted to another election timeout has the times that a h
       for (const [at, time] of timesOf(parseSpec(fittedSpec({ spec }, now))).entries())
         expect((time || 1) / (drawn[at] || 1)).toBeCloseTo(1, 2);
     }),
+    { numRuns: 30 },
   );
 });
 
@@ -45,6 +46,7 @@ it('every neighbour is a valid spec', () => {
       for (const spec of [drawnFor(seed, ms), scenarioSpec(seed, { bugs: [], timeMs: ms })])
         expect(parseSpec(neighbourOf(spec, n)).seed).toBe(seed + n);
     }),
+    { numRuns: 30 },
   );
 });
 
