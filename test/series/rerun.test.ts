@@ -11,13 +11,15 @@ import { summaryOf, type TrialSummary, withoutVerdict } from '../../series/summa
 import { Tally } from '../../series/tally.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { parseSpec } from '../../trial/spec/spec.ts';
+import { scratchDirectory } from '../history/scratch.ts';
+import { addFile, ownSpec } from '../own-definitions.ts';
+import { writeSolo } from './solo-node.ts';
 
 const SEEDS = Array.from({ length: 12 }, (_, at) => 100 * Number(process.env.ORDEAL_TEST_SEED ?? 1) + at);
 const order = ['n1', 'n2', 'n3'];
 
 const specOf = (fields: object): CompleteSpec =>
-  parseSpec({ seed: 1, world: 'simulator', nodes: 3, timeMs: 4000, ratePerSecond: 100, ...fields });
+  ownSpec({ seed: 1, world: 'simulator', nodes: 3, timeMs: 4000, ratePerSecond: 100, ...fields });
 
 const fault = (kind: string, atMs: number, lengthMs: number, asked: object, recorded?: object) => ({
   kind,
@@ -142,10 +144,8 @@ describe('another seed', () => {
 });
 
 it('the summary of a stall says what did not work', async () => {
-  const schedule = [fault('kill', 900, 5000, { target: 'all' })];
-  const spec = specOf({ schedule, timeMs: 1000, recoveryMs: 100 });
-  const ran = await simulateTrial(spec);
-  expect(ran.verdict.anomalies).toMatchObject([
-    { violation: 'liveness', facts: { summary: summaryOf(spec, ran).summary } },
-  ]);
+  const system = writeSolo(scratchDirectory(), "if (asked > 50) return reply.notDone('disk full');");
+  await addFile('system', system);
+  const { summary } = await run(specOf({ system, faults: [], recoveryMs: 1000 }));
+  expect(summary).toMatch(/^no \w+ succeeded through n1.*disk full/);
 });
