@@ -6,7 +6,6 @@
 import { namesOfFault } from '../history/fault-names.ts';
 import { MS } from '../history/time-units.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
-import { traitsOf } from '../world/traits.ts';
 import type { Fault, NemesisContext } from './fault.ts';
 import { type Nemesis, startNemesis } from './nemesis.ts';
 import type { ScheduledFault } from './schedule.ts';
@@ -82,8 +81,6 @@ export class Retries {
   }
 
   #due(): ScheduledFault | undefined {
-    // In the simulator another seed costs little, and a stored spec must keep its trace.
-    if (traitsOf({ world: this.#context.world.kind }).repeats) return undefined;
     return this.#schedule.find(
       ({ kind }, index) => !this.#settled.has(kind) && (this.#usesHook(kind) || this.#wasMasked(index)),
     );

@@ -65,7 +65,8 @@ export class FaultsPhase {
         busiestNode: this.#guessesLeader() ? watchBusiestNode(world, () => this.#end === null) : undefined,
       };
       const faults = faultsOf(systemOf(spec), spec.world);
-      this.#retries = new Retries(context, spec.schedule, faults, this);
+      // In the simulator another seed costs little, and a stored spec must keep its trace.
+      this.#retries = new Retries(context, traitsOf(spec).repeats ? [] : spec.schedule, faults, this);
       this.nemesis = startNemesis(
         context,
         spec.schedule,
