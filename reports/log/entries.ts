@@ -87,17 +87,22 @@ export function faultEntries(periods: readonly PageFault[]): LogEntry[] {
   return inTimeOrder(entries);
 }
 
-/** Leaves out a status that repeats the node's role and term. */
+/** Leaves out a status or a clock that has not changed. */
 export function nodeEntries(events: readonly NodeEvent[]): LogEntry[] {
   const statuses = new Map<string, string>();
+  const offsets = new Map<string, number>();
   return inTimeOrder(events).flatMap((event): LogEntry[] => {
     const { at, node, kind, role } = event;
     const text = eventWords(event);
     if (kind === 'status' && (role === null || statuses.get(node) === text)) return [];
+    if (kind === 'clock' && (offsets.get(node) ?? 0) === clockOffset(event)) return [];
     if (kind === 'status' || kind === 'started') statuses.set(node, text);
+    if (kind === 'clock') offsets.set(node, clockOffset(event));
     return [{ at, kind: 'node', node, text, isStart: kind === 'started' }];
   });
 }
+
+const clockOffset = (event: NodeEvent): number => Math.round(offsetOf(event) ?? 0);
 
 function eventWords(event: NodeEvent): string {
   const { kind, role, term, detail } = event;
@@ -110,8 +115,10 @@ function eventWords(event: NodeEvent): string {
       return typeof how === 'string' ? `exited (${how})` : 'exited';
     }
     case 'clock': {
-      const offset = Math.round(offsetOf(event) ?? 0);
-      return offset === 0 ? 'clock set' : `clock is ${duration(Math.abs(offset))} ${offset > 0 ? 'ahead' : 'behind'}`;
+      const offset = clockOffset(event);
+      return offset === 0
+        ? 'clock is on time'
+        : `clock is ${duration(Math.abs(offset))} ${offset > 0 ? 'ahead' : 'behind'}`;
     }
     default:
       return kind;

@@ -35,6 +35,9 @@ export function* filtered(
   system: string | null,
 ): Generator<LogEntry> {
   const namesKey = naming(keysAsSent(keys ?? [], system));
+  // Once a node writes about k7, it is at its usual work, which is no part of the story of k3.
+  const withoutNumbers = (text: string): string => withoutColours(text).replace(/\d+/g, '#');
+  const namesKeyLikeIt = naming((keys ?? []).filter((key) => /\D/.test(key)).map(withoutNumbers));
   const startLinesLeft = new Map<string | null, number>();
   const concernsKey = ({ kind, node, text, keys: own, isStart }: LogEntry): boolean => {
     if (isStart) startLinesLeft.set(node, LINES_AFTER_START);
@@ -42,7 +45,7 @@ export function* filtered(
     if (kind !== 'log') return kind !== 'message' || namesKey(text);
     const left = startLinesLeft.get(node) ?? 0;
     startLinesLeft.set(node, left - 1);
-    return left > 0 || namesKey(text);
+    return namesKey(text) || (left > 0 && !namesKeyLikeIt(withoutNumbers(text)));
   };
   for (const entry of entries) {
     const { kind, node, from } = entry;

@@ -3,9 +3,12 @@ import { field } from '../json-field.ts';
 import { inOrder } from '../trial/nodes/timeline.ts';
 import { listed } from '../wording.ts';
 
-/** A hint for the nodes whose programs Ordeal started and never heard. Null if there are none. */
+/** A hint for the nodes whose programs Ordeal started and never heard. Hosted nodes do not buffer. */
 export function bufferingHint(events: readonly NodeEvent[], heard: ReadonlySet<string>): string | null {
-  const started = events.filter(({ kind, detail }) => kind === 'started' && field(detail, 'commands') !== null);
+  const started = events.filter(
+    ({ kind, detail }) =>
+      kind === 'started' && field(detail, 'commands') !== null && field(detail, 'isHosted') !== true,
+  );
   const silent = inOrder([...new Set(started.map(({ node }) => node))]).filter((node) => !heard.has(node));
   if (silent.length === 0) return null;
   return (

@@ -73,11 +73,11 @@ it("tells a key's story in an unfinished trial, with escapes as text and a hint 
   const batch = emptyBatch();
   for (const node of ['n1', 'n2'])
     batch.nodeEvents.push({ ...store.readNodeEvents(id)[0]!, at: 0, node, kind: 'started', detail: { commands: [] } });
-  for (const text of ['one', 'two', 'three', 'four', 'k31', 'k3 \u001b[2J\r\n$& more'])
+  for (const text of ['one', 'k7', 'three', 'four', 'k31', 'k3 \u001b[2J\r\n$& more'])
     batch.logLines.push({ at: 1e9, node: 'n1', level: 'info', text });
   store.writeBatch(unfinished, batch);
   const { out, err } = await logs(unfinished, '--key', 'k3', '--kind', 'log');
-  const texts = ['one', 'two', 'three', 'k3 \\u001b[2J\\u000d', '$& more'];
+  const texts = ['one', 'three', 'k3 \\u001b[2J\\u000d', '$& more'];
   expect(out).toBe(texts.map((text) => `  1.000000  n1  log      ${text}\n`).join(''));
   expect(err).toContain('n2 logged nothing');
 });

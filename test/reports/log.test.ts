@@ -110,6 +110,8 @@ it('markup and terminal escapes in a log stay text', () => {
 
 it('mentions buffering only for a program that logged nothing', () => {
   expect(logSection(logging(), 0)?.markup).toContain(`${node} logged nothing. A program that buffers`);
+  const hosted = { ...start(0), detail: { commands: [], isHosted: true } };
+  expect(logSection({ ...logging(), nodeEvents: [hosted] }, 0)).toBeNull();
   expect(logSection(logging(TELLING), 6)?.markup).not.toContain('logged nothing');
 });
 

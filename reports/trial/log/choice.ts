@@ -75,11 +75,13 @@ export function selectLogs(data: TrialData): Selected<LogLine> {
   const near = nearness(data);
   const some = (lines: readonly LogLine[]): LogLine[] => nearest(lines, KEPT.forEachReason, ({ at }) => near(at));
   const traces = exceptionsIn(data).slice(0, KEPT.exceptions);
+  const topic = anomaly && topicOf(data, anomaly);
+  const ofKey = topic === undefined ? [] : linesOfKey(data, topic, KEPT.forEachReason);
   const preferred = [
-    anomaly === undefined ? [] : quotedLines(data, anomaly),
+    topic === undefined ? [] : linesOfKey({ ...data, logs: ofKey }, topic, QUOTED.ofKey),
     some(traces.flatMap(({ lines }) => lines)),
     some(linesAfterRestarts(data, Infinity).map(({ line }) => line)),
-    anomaly === undefined ? [] : linesOfKey(data, topicOf(data, anomaly), KEPT.forEachReason),
+    ofKey,
     some(logs.filter(({ level }) => level === 'warn' || level === 'error')),
   ].map((lines) => new Set(lines));
   const rank = (line: LogLine): number => {

@@ -1,6 +1,7 @@
 /** Quotes the nodes' logs beside an anomaly, between its operations and the faults. They often name the cause. */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { traitsOf } from '../../../world/traits.ts';
 import { html, type Markup } from '../../escape.ts';
 import {
   answerEntry,
@@ -20,6 +21,7 @@ import { quotedLines, topicOf } from './choice.ts';
 
 const FAULTS_MAX = 12;
 const TEXT_CHARS_MAX = 400;
+const LATE_LINES = 'A line has the time at which Ordeal read it, so it may stand after an answer that it preceded.';
 
 /** Null if there is nothing to quote. */
 export function nodeOutput(data: TrialData, anomaly: Anomaly): Markup | null {
@@ -37,6 +39,7 @@ export function nodeOutput(data: TrialData, anomaly: Anomaly): Markup | null {
   return html`<details class="core-table"${open}><summary>What ${listed(nodes)} logged</summary>
 ${entryBlock([...nearest(faults, FAULTS_MAX, distance), ...told])}
 <p class="note">${count(lines.length)} of ${plural(data.logs.length, 'log line')}${which}; times are in seconds.
+${traitsOf(data.trial).hasRealTime ? LATE_LINES : null}
 <a href="#log">Search the log</a></p></details>`;
 }
 

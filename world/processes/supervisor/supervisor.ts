@@ -95,10 +95,12 @@ export class Supervisor {
       place.firstStart = this.#isEmpty;
       this.#isEmpty = false;
       const commands: string[] = [];
+      let isHosted = false;
       try {
         fs.mkdirSync(place.directory, { recursive: true });
         for (const program of this.#system.start(place)) {
           commands.push(withoutSecrets(program.command.map(shellWord).join(' ')));
+          isHosted ||= program.channel !== undefined;
           this.#run(life, program);
         }
       } catch (error) {
@@ -111,6 +113,7 @@ export class Supervisor {
           starts: this.#starts,
           firstStart: place.firstStart,
           commands,
+          ...(isHosted && { isHosted }),
           log: `${place.directory}.log`,
         },
         life.startedAt,
