@@ -3,14 +3,16 @@
 import { resolve } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
 import { openNights } from '../history/store/nights.ts';
+import { DEFAULT_OUT } from '../reports/nightly/commit-range.ts';
+import { MEMORY_NIGHTS } from '../reports/nightly/failure-history.ts';
 import { exitCodeOfNight } from '../reports/nightly/outcome.ts';
-import { MEMORY_NIGHTS } from '../reports/nightly/trends.ts';
-import { copyShardFiles, mergeShards, readShards } from '../series/nightly/merge.ts';
+import { copyShardFiles, mergeShards, readShards, withStoredViolations } from '../series/nightly/merge.ts';
 import { prepareOut } from '../series/nightly/out-directory.ts';
 import { startPublisher } from '../series/nightly/publisher.ts';
 import { InputError } from '../trial/input-error.ts';
 import { DEFAULT_STORE } from './flags.ts';
-import { DEFAULT_OUT, report, today } from './nightly.ts';
+import { today } from './nightly.ts';
+import { report, withSummary } from './nightly-output.ts';
 
 interface MergeFlags {
   readonly out: string;
@@ -36,23 +38,29 @@ export function mergeCommand(finished: (exitCode: number) => void): Command {
     .option('--shards <n>', 'expected number of shards; reports a broken night even if all are missing', countFlag)
     .option('--json', 'print the result as one JSON object')
     .addHelpText('after', EXAMPLES)
-    .action((directories: string[], flags: MergeFlags) => {
+    .action(async (directories: string[], flags: MergeFlags) => {
       if (directories.some((directory) => resolve(directory) === resolve(flags.out)))
         throw new InputError(`--out ${flags.out} is one of the directories to be joined: give another one`);
-      const shards = readShards(directories, flags.shards ?? null);
-      prepareOut(flags.out);
-      const memory = openNights(flags.store, 'write');
-      try {
-        const night = mergeShards(shards, (date) => memory.freshId(date), today());
-        copyShardFiles(shards, flags.out);
-        const earlier = memory.list();
-        const page = startPublisher({ out: flags.out, earlier, nights: MEMORY_NIGHTS, memory }).ended(night);
-        report(page, flags);
-        finished(exitCodeOfNight(night));
-      } finally {
-        memory.close();
-      }
+      finished(await withSummary(flags.out, (onPrepared) => merge(directories, flags, onPrepared)));
     });
+}
+
+function merge(directories: readonly string[], flags: MergeFlags, onPrepared: () => void): number {
+  const shards = readShards(directories, flags.shards ?? null);
+  prepareOut(flags.out);
+  onPrepared();
+  const memory = openNights(flags.store, 'write');
+  try {
+    const merged = mergeShards(shards, (date) => memory.freshId(date), today());
+    copyShardFiles(shards, flags.out);
+    const night = withStoredViolations(merged, flags);
+    const earlier = memory.list();
+    const page = startPublisher({ out: flags.out, earlier, nights: MEMORY_NIGHTS, memory }).ended(night);
+    report(page, flags);
+    return exitCodeOfNight(night);
+  } finally {
+    memory.close();
+  }
 }
 
 function countFlag(text: string): number {

@@ -1,22 +1,17 @@
 /** `ordeal nightly`: what CI runs every night. */
 
-import { appendFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { openNights } from '../history/store/nights.ts';
 import { openStore } from '../history/store/store.ts';
-import { annotationsOf } from '../reports/nightly/annotations.ts';
-import { gapsOfNight } from '../reports/nightly/gaps.ts';
-import type { NightPage } from '../reports/nightly/night-page.ts';
-import { againFrom, exitCodeOfNight, outcomeOfNight, sentenceOfNight } from '../reports/nightly/outcome.ts';
-import { renderSummary } from '../reports/nightly/summary.ts';
-import { headlineOfNight, systemsOf } from '../reports/nightly/systems.ts';
-import { describeMemory } from '../reports/nightly/trends.ts';
+import { DEFAULT_OUT } from '../reports/nightly/commit-range.ts';
+import { NO_HUNT } from '../reports/nightly/gaps.ts';
+import { exitCodeOfNight } from '../reports/nightly/outcome.ts';
 import { oneLine } from '../runtime/visible.ts';
+import { recallFailures } from '../series/nightly/failures/memory.ts';
 import { loadNight } from '../series/nightly/load-night.ts';
 import { runNight } from '../series/nightly/night.ts';
 import { prepareOut } from '../series/nightly/out-directory.ts';
-import { type Plan, planNight, type Shard, shardOf } from '../series/nightly/plan.ts';
+import { planNight, type Shard, shardOf } from '../series/nightly/plan.ts';
 import { startPublisher } from '../series/nightly/publisher.ts';
 import { forgetPasses } from '../series/nightly/retention.ts';
 import type { QueuedNight } from '../series/queue/night-sender.ts';
@@ -27,8 +22,8 @@ import { durationFlag, listFlag } from '../trial/spec/flag-values.ts';
 import { requireEquipment } from '../trial/spec/possible-faults.ts';
 import { onEnding } from './ending.ts';
 import { DEFAULT_STORE } from './flags.ts';
-import { gapLines } from './gap-lines.ts';
 import { runInNetwork } from './network.ts';
+import { describePlan, report, withSummary } from './nightly-output.ts';
 import { complain, print, printJson, say as sayAloud } from './print.ts';
 import { configOption } from './project-flags.ts';
 
@@ -49,7 +44,6 @@ interface NightlyFlags {
   readonly quiet?: boolean;
 }
 
-export const DEFAULT_OUT = 'ordeal-nightly';
 const PROGRESS_EVERY_MS = 5000;
 
 const EXAMPLES = `
@@ -91,18 +85,22 @@ export function nightlyCommand(finished: (exitCode: number) => void): Command {
     .option('--json', 'print the result as one JSON object')
     .option('--quiet', 'no progress on standard error')
     .addHelpText('after', EXAMPLES)
-    .action(async (flags: NightlyFlags) => finished(await nightly(flags)));
+    .action(async (flags: NightlyFlags) => {
+      const run = (onPrepared?: () => void): Promise<number> => nightly(flags, onPrepared);
+      finished(await (flags.dryRun ? run() : withSummary(flags.out, run)));
+    });
 }
 
-async function nightly(flags: NightlyFlags): Promise<number> {
+async function nightly(flags: NightlyFlags, onPrepared?: () => void): Promise<number> {
   const { file, config, regressions, notes } = await loadNight(flags);
   const exitCode = await runInNetwork(config.network, flags.queue);
   if (exitCode !== null) return exitCode;
   for (const note of notes) complain(note);
   const date = flags.seedOf ?? today();
   const whole = planNight(config, { date, bugs: flags.bug ?? [], regressions, shards: flags.shard?.count });
-  if (config.hunt.share !== 0 && !whole.items.some(({ kind }) => kind === 'hunt'))
-    complain('this night has no hunt, because its share of the budget is too short for a trial: raise --budget');
+  const hasHunt = whole.items.some(({ kind }) => kind === 'hunt');
+  const noHunt = hasHunt ? undefined : config.hunt.share === 0 ? 'off' : 'no-time';
+  if (noHunt === 'no-time') complain(NO_HUNT[noHunt]);
   const shard = flags.shard ?? null;
   const plan = shard === null ? whole : shardOf(whole, shard);
   if (flags.dryRun) {
@@ -112,6 +110,7 @@ async function nightly(flags: NightlyFlags): Promise<number> {
   }
   for (const item of plan.items) if (item.kind === 'trial') requireEquipment(item.spec);
   prepareOut(flags.out);
+  onPrepared?.();
   const say = (text: string): void => {
     if (!flags.quiet) sayAloud(text);
   };
@@ -142,8 +141,10 @@ async function nightly(flags: NightlyFlags): Promise<number> {
       id: memory.freshId(plan.date),
       remote: queued,
       shard,
+      noHunt,
       config: file,
       own: withoutUndefined({ system: flags.system, node: flags.node, workload: flags.workload }),
+      memory: recallFailures(whole, { config, earlier, shard, today: today() }),
       places: { store: flags.store, out: flags.out },
       signal: interrupt.signal,
       onChange: (state) => {
@@ -172,71 +173,6 @@ async function nightly(flags: NightlyFlags): Promise<number> {
     stopListening();
     memory.close();
   }
-}
-
-/** Prints a finished night. On GitHub Actions, also writes annotations and the step summary. */
-export function report(page: NightPage, flags: { readonly out: string; readonly json?: boolean }): void {
-  const { night } = page;
-  const outcome = outcomeOfNight(night);
-  if (flags.json) {
-    const { id, date, plan, commit } = night;
-    const failures = page.failures.map(({ fingerprint, memory }) => ({ ...fingerprint, new: memory.seenOn === 0 }));
-    const exitCode = exitCodeOfNight(night);
-    const sentence = sentenceOfNight(night);
-    printJson({
-      night: id,
-      date,
-      plan,
-      commit,
-      systems: systemsOf(night),
-      outcome,
-      exitCode,
-      sentence,
-      failures,
-      gaps: gapsOfNight(night),
-      out: flags.out,
-    });
-  } else print(asText(page, flags.out));
-  if (process.env.GITHUB_ACTIONS === 'true')
-    for (const line of annotationsOf(page)) (flags.json ? sayAloud : print)(`${line}\n`);
-  const summary = process.env.GITHUB_STEP_SUMMARY;
-  if (summary === undefined || summary === '') return;
-  try {
-    appendFileSync(summary, renderSummary(page));
-  } catch (error) {
-    complain(`cannot write to GITHUB_STEP_SUMMARY (${(error as NodeJS.ErrnoException).code})`);
-  }
-}
-
-function asText({ night, failures, gone, untested }: NightPage, out: string): string {
-  const lines = [`${outcomeOfNight(night).toUpperCase()}  ${headlineOfNight(night)}`];
-  for (const { fingerprint, items, memory } of failures) {
-    lines.push(`  ${oneLine(fingerprint.title)} [${fingerprint.id}], ${describeMemory(memory)}`);
-    const [first] = items;
-    if (first === undefined) continue;
-    lines.push(
-      `    ${oneLine(`${first.id}: ${first.sentence}`)}${items.length === 1 ? '' : ` (and ${items.length - 1} more)`}`,
-    );
-    const again = againFrom(out, first);
-    if (again !== null) lines.push(`    again    ${oneLine(again)}`);
-  }
-  for (const { fingerprint, last } of gone) lines.push(`  gone since ${last}: ${oneLine(fingerprint.title)}`);
-  for (const { fingerprint, last } of untested)
-    lines.push(`  failed on ${last}, not tested again: ${oneLine(fingerprint.title)}`);
-  lines.push(...gapLines('gaps     ', gapsOfNight(night)));
-  lines.push(`  results  ${oneLine(join(out, 'index.html'))}`);
-  return `${lines.join('\n')}\n`;
-}
-
-function describePlan(plan: Plan, shard: Shard | null): string {
-  const part = shard === null ? '' : `, shard ${shard.index} of ${shard.count}`;
-  const bugs = plan.bugs.length === 0 ? '' : `, with the bug ${plan.bugs.join(' and ')} planted everywhere`;
-  const minutes = (plan.budgetMs / (shard?.count ?? 1) / 60_000).toFixed(1).replace(/\.0$/, '');
-  const lines = plan.items.map(({ id, system, estimateMs }) => {
-    const about = estimateMs === 0 ? 'what remains' : `${(estimateMs / 1000).toFixed(0)} s`;
-    return `  ${oneLine(id).padEnd(64)} ${about.padStart(12)}  ${oneLine(system)}`;
-  });
-  return `plan ${plan.hash} of ${plan.date}${part}: ${plan.items.length} items in at most ${minutes} min${bugs}\n${lines.join('\n')}\n`;
 }
 
 function forget(directory: string, config: Config, nights: Parameters<typeof forgetPasses>[1]): void {

@@ -22,6 +22,11 @@ jobs:
       - uses: actions/setup-node@v7
         with: { node-version: 24, cache: npm }
       - run: npm ci
+      - uses: actions/cache/restore@v6   # the failures to replay
+        with:
+          path: ordeal-data/ordeal.sqlite*
+          key: ordeal-data-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: ordeal-data-
       - env: { SHARD: '${{ matrix.shard }}/4', DATE: '${{ needs.date.outputs.today }}' }
         run: exec ./node_modules/.bin/ordeal nightly --budget 2h --shard "$SHARD" --seed-of "$DATE" --out out
       - if: always()

@@ -3,7 +3,7 @@
 import type { Night } from '../history/store/night-records.ts';
 import { type NightLog, openNights } from '../history/store/nights.ts';
 import type { TrialFilter } from '../history/store/trial-listing.ts';
-import { outcomeOfSystem, systemsOf } from '../reports/nightly/systems.ts';
+import { outcomeOfSystem, systemCalled, systemsOf } from '../reports/nightly/systems.ts';
 import { Problem } from './problem.ts';
 
 /** Number of nights shown in trends and lists. */
@@ -61,8 +61,9 @@ export function nightsMatching(
     [' (', ': '].some((next) => title.toLowerCase().startsWith(anomaly?.toLowerCase() + next));
   return nights.filter(
     (night) =>
-      (system === undefined || systemsOf(night).includes(system)) &&
-      (outcome === undefined || outcomeOfSystem(night, system ?? null) === outcome) &&
+      (system === undefined || systemsOf(night).includes(systemCalled(night, system))) &&
+      (outcome === undefined ||
+        outcomeOfSystem(night, system === undefined ? null : systemCalled(night, system)) === outcome) &&
       (anomaly === undefined || night.items.some(({ fingerprint }) => isAnomaly(fingerprint?.title))),
   );
 }

@@ -72,7 +72,7 @@ export const NOTHING_MEASURED: Measures = {
   faultsBit: 0,
 };
 
-export const NIGHT_ITEM_KINDS = ['corpus', 'canary', 'trial', 'hunt'] as const;
+export const NIGHT_ITEM_KINDS = ['replay', 'corpus', 'canary', 'trial', 'hunt'] as const;
 export type NightItemKind = (typeof NIGHT_ITEM_KINDS)[number];
 
 export const nightItemSchema = z.strictObject({
@@ -80,6 +80,8 @@ export const nightItemSchema = z.strictObject({
   id: name,
   kind: z.enum(NIGHT_ITEM_KINDS),
   system: text.optional(),
+  /** What the system's file calls it. */
+  systemName: z.string().optional(),
   /** The program, if the system is `maelstrom`. */
   node: z.string().optional(),
   /** A hash of what the item tests, without its seed. */
@@ -97,12 +99,23 @@ export const nightItemSchema = z.strictObject({
   gaps: z.array(z.string()).readonly().optional(),
   silentNodes: z.array(name).readonly().optional(),
   uncalledMethods: z.array(name).readonly().optional(),
+  /** The workloads, and the faults that took effect. */
+  tested: z.array(z.string()).readonly().optional(),
+  /** The failure that the item belongs to. */
   fingerprint: fingerprintSchema.nullable(),
+  /** What that failure looked like here, if it is a violation. */
+  symptoms: z.array(fingerprintSchema).readonly().optional(),
+  /** A violation that the configuration expects does not fail the night. */
+  isExpected: z.boolean().optional(),
   /** The trial's id in the store that recorded it. */
   trial: name.nullable(),
   seed: count.nullable(),
   report: file.nullable(),
   bundle: file.nullable(),
+  /** A failure's merged log, the folder of its nodes' files, and its report before it was shrunk. */
+  log: file.optional(),
+  nodeFiles: file.optional(),
+  original: file.optional(),
   /** The command that reruns the item; null if there is nothing to rerun. */
   again: text.nullable(),
   /** Milliseconds since 1970. */
@@ -120,6 +133,21 @@ function withFailedHunts(items: NightItem[]): NightItem[] {
   return items.map((item) => (isMistaken(item) ? { ...item, outcome: 'violation' } : item));
 }
 
+/** What came of running an open failure's trial again. A run that failed is an item too. */
+const replaySchema = z.strictObject({
+  /** The id of its fingerprint. */
+  failure: name,
+  /** This night's runs that had the failure's faults, and passed. */
+  cleanRuns: count,
+  /** With those of earlier nights, they are enough. */
+  isGone: z.boolean(),
+  sentence: text,
+});
+export type Replay = z.output<typeof replaySchema>;
+
+const expectedSchema = z.strictObject({ failure: name, reason: text, until: calendarDate, hasExpired: z.boolean() });
+export type ExpectedFailure = z.output<typeof expectedSchema>;
+
 export const nightSchema = z.strictObject({
   format: z.literal('ordeal-night 1'),
   /** The night's date, such as "2026-11-21". A second night on that date in the same store gets "2026-11-21-2". */
@@ -131,8 +159,10 @@ export const nightSchema = z.strictObject({
   /** Hash of the whole night's plan: shards with the same one belong together. */
   plan: z.string().regex(/^[0-9a-f]{12}$/),
   version: text,
-  /** The project's commit; outside a repository, Ordeal's. */
+  /** The project's commit; null outside a repository, where earlier versions stored Ordeal's. */
   commit: text.nullable(),
+  /** The project's folder in its repository, unless that is the top. */
+  folder: text.optional(),
   host: text,
   /** Bugs planted in every item except the canaries. */
   bugs: z.array(name).max(20),
@@ -145,6 +175,12 @@ export const nightSchema = z.strictObject({
   workload: text.optional(),
   /** The combinations that the budget had no room for. */
   unplanned: z.array(text).max(NIGHT_ITEMS_MAX).optional(),
+  /** Why the plan has no hunt. */
+  noHunt: z.enum(['off', 'no-time']).optional(),
+  /** For each system, the faults that it and the machine allow. */
+  possibleFaults: z.record(z.string(), z.array(z.string())).optional(),
+  replays: z.array(replaySchema).optional(),
+  expected: z.array(expectedSchema).readonly().optional(),
   startedAt: count,
   /** Null while the night is running, and stays null if it was killed. */
   endedAt: count.nullable(),

@@ -1,7 +1,8 @@
 /** A night's failures as GitHub annotations: one workflow command per line. */
 
+import { describeExpected } from './expected.ts';
 import type { NightPage } from './night-page.ts';
-import { outcomeOfItem, outcomeOfNight } from './outcome.ts';
+import { effectOnNight, outcomeOfNight } from './outcome.ts';
 import { headlineOfNight } from './systems.ts';
 import { describeMemory } from './trends.ts';
 
@@ -16,16 +17,17 @@ const MESSAGE_CHARS_MAX = 1500;
 export function annotationsOf(page: NightPage): string[] {
   const { night, failures } = page;
   const outcome = outcomeOfNight(night);
-  if (outcome === 'pass' && !night.interrupted) return [];
-  const errors = [command('error', `Ordeal: ${outcome}`, headlineOfNight(night))];
+  const isGreen = outcome === 'pass' && !night.interrupted;
+  const errors = isGreen ? [] : [command('error', `Ordeal: ${outcome}`, headlineOfNight(night))];
   const warnings: string[] = [];
-  for (const { fingerprint, items, memory } of failures) {
+  for (const { fingerprint, items, memory, expected } of failures) {
     const [first] = items;
     if (first === undefined) continue;
-    const serious = ['violation', 'broken'].includes(outcomeOfItem(first));
+    const serious = ['violation', 'broken'].includes(effectOnNight(first));
     const more = items.length === 1 ? '' : ` (and ${items.length - 1} more like it)`;
     const again = first.again === null ? '' : `\nAgain: ${first.again}`;
-    const text = `${first.id}: ${first.sentence}${more}\n${describeMemory(memory)}${again}`;
+    const note = expected === null ? '' : `; ${describeExpected(expected)}`;
+    const text = `${first.id}: ${first.sentence}${more}\n${describeMemory(memory)}${note}${again}`;
     (serious ? errors : warnings).push(command(serious ? 'error' : 'warning', fingerprint.title, text));
   }
   return [...limited(errors, 'error'), ...limited(warnings, 'warning')];

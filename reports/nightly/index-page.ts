@@ -13,6 +13,7 @@ import { testedInNight } from './systems.ts';
 
 const IN_FOLDER: NightLinks = {
   report: ({ report }) => report && encodeURI(report),
+  file: encodeURI,
   // index-script.js completes the bundle's path.
   again: ({ again, bundle, id }) =>
     again === null ? null : html`<span data-bundle="${bundle ?? ''}">${command(again, `repeat ${id}`)}</span>`,

@@ -9,6 +9,7 @@ import { escapeText } from '../escape.ts';
 import { headlineOfNight, testedInNight } from './systems.ts';
 
 const SUITES: { readonly [kind in NightItemKind]: string } = {
+  replay: 'replays of earlier failures',
   corpus: 'regression corpus',
   canary: 'canaries',
   trial: 'trials',
@@ -31,9 +32,10 @@ export function renderJUnit(night: Night): string {
 }
 
 function suite(night: Night, kind: NightItemKind, items: readonly NightItem[]): string[] {
+  const skipped = String(items.filter(({ isExpected }) => isExpected).length);
   const timestamp = new Date(night.startedAt).toISOString().slice(0, 19);
   return [
-    `<testsuite${attributes({ name: SUITES[kind], ...countsOf(items), skipped: '0', timestamp, hostname: night.host })}>`,
+    `<testsuite${attributes({ name: SUITES[kind], ...countsOf(items), skipped, timestamp, hostname: night.host })}>`,
     '<properties>',
     ...Object.entries({
       date: night.date,
@@ -56,6 +58,8 @@ function testcase(item: NightItem): string[] {
     time: seconds(item.wallMs ?? 0),
   })}`;
   const element = elementOf(item);
+  if (item.isExpected)
+    return [`${open}>`, `<skipped>${escapeText(`expected violation: ${item.sentence}`)}</skipped>`, '</testcase>'];
   if (element === null) return [`${open}/>`];
   const type = item.outcome ?? 'not-run';
   const body = [
@@ -71,7 +75,8 @@ function testcase(item: NightItem): string[] {
   ];
 }
 
-function elementOf({ outcome }: NightItem): 'failure' | 'error' | null {
+function elementOf({ outcome, isExpected }: NightItem): 'failure' | 'error' | null {
+  if (isExpected) return null;
   switch (outcome) {
     case 'pass':
       return null;

@@ -5,11 +5,12 @@ import type { Night, NightItem } from '../../history/store/night-records.ts';
 import { type Content, html, type Markup } from '../escape.ts';
 import { outcomeBadge } from '../outcome-badge.ts';
 import { command, facts, folded, list, paragraph, section, table } from '../parts.ts';
-import { withTested } from '../tested-system.ts';
+import { systemLabel, withTested } from '../tested-system.ts';
 import { duration } from '../times.ts';
 import { capital, count, plural, shortened } from '../wording.ts';
 import { canaryWarning } from './canary-warning.ts';
-import { gapsOfNight } from './gaps.ts';
+import { bisectCommand, describeRange, HOW_TO_BISECT } from './commit-range.ts';
+import { describeExpected, unusedExpectations } from './expected.ts';
 import type { NightPage } from './night-page.ts';
 import {
   exitCodeOfNight,
@@ -28,6 +29,8 @@ import { describeMemory, failureTitle, type GoneFailure, type NightFailure } fro
 export interface NightLinks {
   /** The address of an item's report. */
   report(item: NightItem): string | null;
+  /** The address of a file among the night's results. */
+  file?(path: string): string;
   /** How to run a failed item again. */
   again(item: NightItem): Markup | null;
   /** The address of a night's page. */
@@ -40,6 +43,7 @@ const ROWS_MAX = 3000;
 const ITEMS_MAX = 200;
 
 const KINDS = [
+  { kind: 'replay', id: 'replays', title: 'Replays that failed', note: 'The trials of earlier failures, run again.' },
   {
     kind: 'canary',
     id: 'canaries',
@@ -58,53 +62,74 @@ const KINDS = [
 
 export function nightBody(page: NightPage, links: NightLinks): Markup {
   const { night } = page;
-  return html`${head(night)}
+  return html`${head(page)}
 ${failures(page, links)}
 ${notRun(night)}
 ${earlierFailures(page)}
-${section('Not covered', list(gapsOfNight(night).map(capital)))}
+${section('Expected, but not seen', list(unusedExpectations(night)))}
 ${trends(page, links)}
 ${KINDS.map((kind) => itemTable(night, kind, links))}
 ${about(night)}`;
 }
 
-function head(night: Night): Markup {
+function head({ night, gaps }: NightPage): Markup {
   const outcome = outcomeOfNight(night);
   const state = night.interrupted ? 'interrupted' : night.endedAt === null ? 'not ended' : null;
+  const names = systemsOf(night).map((one) =>
+    systemLabel(one, night.items.findLast(({ system }) => system === one)?.systemName),
+  );
   const tested = facts(
     [
-      ['System', shortened(systemsOf(night).join(', '), 200) || 'none'],
+      ['System', shortened(names.join(', '), 200) || 'none'],
       ['Commit', night.commit && shortened(night.commit, 20)],
       ['Planted in every trial', night.bugs.join(', ')],
     ],
     'facts',
   );
+  const notCovered = gaps.length === 0 ? null : html`<div class="not-covered"><b>Not covered</b>${list(gaps)}</div>`;
   const [result, ...extent] = sentencesOfNight(night);
   return html`<header class="verdict ${outcome}">
 <div class="verdict-line">${outcomeBadge(outcome)}${state && html`<span class="shape">${state}</span>`}<span class="brand">Ordeal nightly</span></div>
 <h1>${withTested(result, testedInNight(night))}</h1>
-${paragraph(extent, 'circumstances')}${canaryWarning(night)}${tested}
+${paragraph(extent, 'circumstances')}${notCovered}${canaryWarning(night)}${tested}
 </header>`;
 }
 
-function failures({ failures: all }: NightPage, links: NightLinks): Markup | null {
+function failures({ night, failures: all }: NightPage, links: NightLinks): Markup | null {
   if (all.length === 0) return null;
   const where = folded('Where to run these commands', paragraph(WHERE_TO_REPEAT));
-  return section('What failed', [all.map((one) => failure(one, links)), where], 'failures');
+  return section('What failed', [all.map((one) => failure(night, one, links)), where], 'failures');
 }
 
-function failure({ fingerprint, items, memory }: NightFailure, links: NightLinks): Markup {
+function failure(night: Night, one: NightFailure, links: NightLinks): Markup {
+  const { fingerprint, items, memory, expected, aliases } = one;
   const { id, outcome } = fingerprint;
   const [first = null, ...others] = items
     .slice(0, ITEMS_MAX)
     .map((item) => [
       paragraph([nameOf(item, links.report(item)), ': ', shortened(item.sentence, 700)]),
+      filesOf(item, links),
       links.again(item),
     ]);
   return html`<article class="failure ${outcome}" id="failure-${id}">
 <h3>${capital(failureTitle(fingerprint))}${memory.seenOn === 0 ? html` <span class="fresh">new</span>` : null}</h3>
 <p class="note">${outcomeBadge(outcome)} <span>${describeMemory(memory)}</span> <code>${id}</code></p>
-${first}${folded(`${count(items.length - 1)} more with this failure`, list(others))}</article>`;
+${expected && paragraph(html`<b>${capital(describeExpected(expected))}</b>`)}
+${aliases.length === 0 ? null : paragraph(`Also seen as: ${aliases.join('; ')}`, 'note')}
+${first}${commits(night, one)}${folded(`${count(items.length - 1)} more with this failure`, list(others))}</article>`;
+}
+
+function filesOf({ log, nodeFiles, original }: NightItem, { file }: NightLinks): Markup | null {
+  const named = Object.entries({ 'Whole log': log, 'Nodes’ files': nodeFiles, 'Report before shrinking': original });
+  const links = named.map(([name, path]) => (path && file ? html`<a href="${file(path)}">${name}</a>` : null));
+  return paragraph(links, 'note');
+}
+
+function commits(night: Night, one: NightFailure): Content {
+  if (one.range === null) return null;
+  const bisect = bisectCommand(night, one);
+  const search = bisect && [command(bisect, `bisect ${one.fingerprint.id}`), paragraph(HOW_TO_BISECT, 'note')];
+  return [paragraph(`It ${describeRange(one.range)}.${bisect === null ? '' : ' To find the commit:'}`), search];
 }
 
 /** Planned items that did not run, each with its reason. */
@@ -117,10 +142,13 @@ export function notRun({ items }: Pick<Night, 'items'>, max = ITEMS_MAX): Markup
 }
 
 export function earlierFailures({ untested, gone }: Pick<NightPage, 'untested' | 'gone'>): Content {
-  const line = ({ fingerprint, last, seenOn }: GoneFailure): Markup =>
-    html`${shortened(failureTitle(fingerprint), 300)}: seen on ${plural(seenOn, 'night')}, most recently on ${last} <code>${fingerprint.id}</code>`;
+  const line = ({ fingerprint, last, seenOn, replay }: GoneFailure): Content => [
+    `${shortened(failureTitle(fingerprint), 300)}: seen on ${plural(seenOn, 'night')}, most recently on ${last} `,
+    html`<code>${fingerprint.id}</code>`,
+    replay === undefined ? null : html`<br>${capital(replay)}.`,
+  ];
   return [
-    section('Failed earlier, not tested again', list(untested.map(line))),
+    section('Failed earlier, still open', list(untested.map(line))),
     section('No longer failing', list(gone.map(line))),
   ];
 }

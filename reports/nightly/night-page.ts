@@ -1,12 +1,13 @@
 /** The data behind a night's pages: the night itself, compared with earlier nights. */
 
 import type { Night } from '../../history/store/night-records.ts';
+import { MEMORY_NIGHTS } from './failure-history.ts';
+import { gapsOfNight } from './gaps.ts';
 import { nightsLike } from './systems.ts';
 import {
   failuresOf,
   type GoneFailure,
   goneSince,
-  MEMORY_NIGHTS,
   markOf,
   type NightFailure,
   type NightMark,
@@ -24,6 +25,7 @@ export interface NightPage {
   readonly gone: readonly GoneFailure[];
   /** Earlier violations that may still be there. */
   readonly untested: readonly GoneFailure[];
+  readonly gaps: readonly string[];
   /** The strip and each trend end with this night. */
   readonly strip: readonly NightMark[];
   readonly trends: readonly Trend[];
@@ -39,6 +41,7 @@ export function nightPage(night: Night, earlier: readonly Night[], nights = MEMO
     failures: failuresOf(night, earlier, nights),
     gone: goneSince(night, earlier, nights),
     untested: untestedSince(night, earlier, nights),
+    gaps: gapsOfNight(night, others),
     strip: [...others, night].map(markOf),
     trends: trendsOf([...others, night]),
   };

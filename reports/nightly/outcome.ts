@@ -12,9 +12,12 @@ export function outcomeOfItem({ outcome, kind }: NightItem): TrialOutcome {
   return outcome ?? (kind === 'canary' ? 'broken' : 'unknown');
 }
 
+/** What an item adds to its night's outcome. */
+export const effectOnNight = (item: NightItem): TrialOutcome => (item.isExpected ? 'pass' : outcomeOfItem(item));
+
 /** Returns the worst outcome of any item. A night that has neither trials nor a hunt cannot pass. */
 export function outcomeOfNight({ items }: Night): TrialOutcome {
-  const outcomes = items.map(outcomeOfItem);
+  const outcomes = items.map(effectOnNight);
   if (!items.some(({ kind }) => kind === 'trial' || kind === 'hunt')) outcomes.push('vacuous');
   return worstOf(outcomes);
 }
@@ -24,7 +27,7 @@ export function exitCodeOfNight(night: Night): number {
 }
 
 /** The items to count. A hunt that failed through its finds is left out, because each find is an item of its own. */
-export function countedItems(items: readonly NightItem[]): NightItem[] {
+export function countedItems<T extends Pick<NightItem, 'id' | 'outcome' | 'fingerprint'>>(items: readonly T[]): T[] {
   return items.filter(
     ({ id, outcome, fingerprint }) => id !== 'hunt' || outcome !== 'violation' || fingerprint !== null,
   );
@@ -52,9 +55,11 @@ export function sentencesOfNight(night: Night): readonly [result: string, ...ext
   const which = `Night of ${night.date}${part}`;
   if (items.length === 0) return [`${which}: there was nothing to run.`];
   const missed = items.filter((item) => item.kind === 'canary' && item.outcome === 'broken').length;
+  const expected = countedItems(items).filter(({ isExpected }) => isExpected).length;
   const found = [
-    ...(tally.violation > 0 ? [plural(tally.violation, 'violation')] : []),
-    ...(missed > 0 ? [`${plural(missed, 'expected failure')} not caught, so don’t trust a pass`] : []),
+    ...(tally.violation > expected ? [plural(tally.violation - expected, 'violation')] : []),
+    ...(expected > 0 ? [plural(expected, 'expected violation')] : []),
+    ...(missed > 0 ? [`${missed === 1 ? '1 canary' : `${missed} canaries`} not caught, so don’t trust a pass`] : []),
     ...(tally.broken > missed ? [`${tally.broken - missed} broken`] : []),
     ...(tally.unknown > 0 ? [`${tally.unknown} undecided`] : []),
     ...(tally.vacuous > 0 ? [`${tally.vacuous} inconclusive`] : []),
@@ -64,10 +69,21 @@ export function sentencesOfNight(night: Night): readonly [result: string, ...ext
   const state = night.interrupted ? 'Interrupted: ' : night.endedAt === null ? 'Still running: ' : '';
   const left = items.filter(({ outcome }) => outcome === null);
   const { unplanned = [] } = night;
-  const noRoom = unplanned.length === 0 ? '' : ` The budget had no room for ${someOf(unplanned)}.`;
-  if (left.length === 0) return [`${which}: ${result}.`, `${state}${plural(items.length, 'check')} ran.${noRoom}`];
+  const notes = [
+    ...(unplanned.length === 0 ? [] : [`The budget had no room for ${someOf(unplanned)}.`]),
+    ...stillOpen(night),
+  ]
+    .map((note) => ` ${note}`)
+    .join('');
+  if (left.length === 0) return [`${which}: ${result}.`, `${state}${plural(items.length, 'check')} ran.${notes}`];
   const ran = `${count(items.length - left.length)} of ${plural(items.length, 'check')} ran`;
-  return [`${which}: ${result}.`, `${state}${ran}; not run: ${someOf(left.map(({ id }) => id))}.${noRoom}`];
+  return [`${which}: ${result}.`, `${state}${ran}; not run: ${someOf(left.map(({ id }) => id))}.${notes}`];
+}
+
+function stillOpen({ replays = [], items }: Night): string[] {
+  const seen = new Set(items.map(({ fingerprint }) => fingerprint?.id));
+  const open = replays.filter(({ failure, isGone }) => !isGone && !seen.has(failure)).length;
+  return open === 0 ? [] : [`${plural(open, 'earlier failure')} may still be there.`];
 }
 
 function someOf(ids: readonly string[]): string {

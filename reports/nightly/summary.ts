@@ -1,12 +1,13 @@
 /** Writes a short Markdown summary of a night for CI. It covers new and known failures, canaries and trends. */
 
-import type { Fingerprint, NightItem } from '../../history/store/night-records.ts';
+import { type Fingerprint, NIGHT_ITEM_KINDS, type Night, type NightItem } from '../../history/store/night-records.ts';
 import { visible } from '../../runtime/visible.ts';
 import { escapeMarkdown } from '../escape.ts';
 import { duration } from '../times.ts';
-import { plural, shortened } from '../wording.ts';
+import { capital, plural, shortened } from '../wording.ts';
 import { CANARY_SETTING, NO_CANARY } from './canary-warning.ts';
-import { gapsOfNight } from './gaps.ts';
+import { bisectCommand, describeRange, HOW_TO_BISECT } from './commit-range.ts';
+import { describeExpected, unusedExpectations } from './expected.ts';
 import type { NightPage } from './night-page.ts';
 import {
   countedItems,
@@ -19,7 +20,7 @@ import {
   WHERE_TO_REPEAT,
 } from './outcome.ts';
 import { systemsOf, testedInNight } from './systems.ts';
-import { describeMemory, type Trend, trendValue } from './trends.ts';
+import { describeMemory, type NightFailure, type Trend, trendValue } from './trends.ts';
 
 /** GitHub allows summaries of up to 1 MiB, but nobody reads that much. */
 const SUMMARY_CHARS_MAX = 60_000;
@@ -28,20 +29,28 @@ const ITEMS_OF_FAILURE_MAX = 5;
 const NOT_RUN_MAX = 20;
 const TREND_POINTS = 8;
 
+export const SUMMARY_HEAD = '## Ordeal: ';
+
+/** The summary of a night that was refused, or that an error ended. */
+export function renderProblem(problem: string): string {
+  return `${SUMMARY_HEAD}NO VERDICT\n\nThe night could not be completed: ${codeSpan(shortened(problem, 3000))}\n`;
+}
+
 export function renderSummary(page: NightPage): string {
   const { night } = page;
   const outcome = outcomeOfNight(night);
   const state = night.interrupted ? ' (interrupted)' : night.endedAt === null ? ' so far' : '';
   const tested = testedInNight(night);
   const parts = [
-    `## Ordeal: ${outcome.toUpperCase()}${state}${tested === null ? '' : ` · ${escapeMarkdown(tested)}`}`,
+    `${SUMMARY_HEAD}${outcome.toUpperCase()}${state}${tested === null ? '' : ` · ${escapeMarkdown(tested)}`}`,
     escapeMarkdown(sentenceOfNight(night)),
     tallyTable(page),
+    quotedList('Not covered', page.gaps),
     failures(page),
-    earlierFailures('Failed earlier, not tested again', page.untested),
+    earlierFailures('Failed earlier, still open', page.untested),
     earlierFailures('No longer failing', page.gone),
+    quotedList('Expected, but not seen', unusedExpectations(night)),
     notRun(page),
-    notCovered(page),
     canaries(page),
     trends(page),
     foot(page),
@@ -53,7 +62,7 @@ export function renderSummary(page: NightPage): string {
 }
 
 function tallyTable({ night }: NightPage): string {
-  const rows = (['corpus', 'canary', 'trial', 'hunt'] as const).flatMap((kind) => {
+  const rows = NIGHT_ITEM_KINDS.flatMap((kind) => {
     const items = countedItems(night.items).filter((item) => item.kind === kind);
     if (items.length === 0) return [];
     const tally = tallyOf(items);
@@ -70,21 +79,35 @@ function tallyTable({ night }: NightPage): string {
   ].join('\n');
 }
 
-function failures({ failures: all }: NightPage): string {
+function failures({ night, failures: all }: NightPage): string {
   if (all.length === 0) return '';
   const lines = ['### What failed'];
-  for (const { fingerprint, items, memory } of all.slice(0, FAILURES_MAX)) {
+  for (const failure of all.slice(0, FAILURES_MAX)) {
+    const { fingerprint, items, memory } = failure;
     lines.push(
       '',
       `#### ${titleOf(fingerprint)}`,
       `${fingerprint.outcome} · ${describeMemory(memory).replace(/^new/, '**new**')} · \`${fingerprint.id}\``,
       '',
+      ...background(night, failure).flatMap((paragraph) => [paragraph, '']),
       ...items.slice(0, ITEMS_OF_FAILURE_MAX).flatMap(itemLines),
     );
     if (items.length > ITEMS_OF_FAILURE_MAX) lines.push(`* and ${items.length - ITEMS_OF_FAILURE_MAX} more`);
   }
   if (all.length > FAILURES_MAX) lines.push('', `… and ${all.length - FAILURES_MAX} more failures.`);
-  return [...lines, '', WHERE_TO_REPEAT].join('\n');
+  const bisects = all.some((failure) => bisectCommand(night, failure) !== null);
+  return [...lines, '', WHERE_TO_REPEAT, ...(bisects ? [HOW_TO_BISECT] : [])].join('\n');
+}
+
+function background(night: Night, failure: NightFailure): string[] {
+  const { expected, aliases, range } = failure;
+  const bisect = bisectCommand(night, failure);
+  return [
+    expected && `**${escapeMarkdown(capital(describeExpected(expected)))}**`,
+    aliases.length === 0 ? null : `Also seen as ${aliases.map(codeSpan).join(', ')}.`,
+    range && `It ${escapeMarkdown(describeRange(range))}.${bisect === null ? '' : ' To find the commit:'}`,
+    bisect && `    ${visible(bisect.replace(/\s+/g, ' '))}`,
+  ].filter((paragraph) => paragraph !== null);
 }
 
 /** A title with a code quotes a message. */
@@ -100,7 +123,8 @@ function codeSpan(text: string): string {
 }
 
 function itemLines(item: NightItem): string[] {
-  const report = item.report === null ? '' : ` (\`${visible(item.report)}\`)`;
+  const files = [item.report, item.log, item.nodeFiles].flatMap((file) => (file ? `\`${visible(file)}\`` : []));
+  const report = files.length === 0 ? '' : ` (${files.join(', ')})`;
   const lines = [`* **${escapeMarkdown(item.id)}**${report}: ${codeSpan(shortened(item.sentence, 500))}`];
   if (item.again !== null) lines.push('', `      ${visible(item.again.replace(/\s+/g, ' '))}`, '');
   return lines;
@@ -111,8 +135,9 @@ function earlierFailures(title: string, all: NightPage['gone']): string {
   const lines = all
     .slice(-FAILURES_MAX)
     .map(
-      ({ fingerprint, last, seenOn }) =>
-        `* ${titleOf(fingerprint)}: last seen on ${last} (failed on ${plural(seenOn, 'night')})`,
+      ({ fingerprint, last, seenOn, replay }) =>
+        `* ${titleOf(fingerprint)}: last seen on ${last} (failed on ${plural(seenOn, 'night')})` +
+        (replay === undefined ? '' : `; ${codeSpan(replay)}`),
     );
   return [`### ${title}`, '', ...lines].join('\n');
 }
@@ -127,9 +152,8 @@ function notRun({ night }: NightPage): string {
   return ['### Not run', '', ...lines].join('\n');
 }
 
-function notCovered({ night }: NightPage): string {
-  const lines = gapsOfNight(night).map((gap) => `* ${codeSpan(gap)}`);
-  return lines.length === 0 ? '' : ['### Not covered', '', ...lines].join('\n');
+function quotedList(title: string, texts: readonly string[]): string {
+  return texts.length === 0 ? '' : [`### ${title}`, '', ...texts.map((text) => `* ${codeSpan(text)}`)].join('\n');
 }
 
 function canaries({ night }: NightPage): string {

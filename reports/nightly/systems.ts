@@ -5,7 +5,7 @@ import type { Night, NightItem } from '../../history/store/night-records.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { testedSystem, withTested } from '../tested-system.ts';
 import { listed, shortened } from '../wording.ts';
-import { outcomeOfItem, outcomeOfNight, sentenceOfNight } from './outcome.ts';
+import { effectOnNight, outcomeOfNight, sentenceOfNight } from './outcome.ts';
 
 /** Records of earlier versions name an item's system only in its fingerprint or command, and not at all for the default system. */
 export function systemOfItem(night: Night, { id, system, fingerprint, again }: NightItem): string | null {
@@ -21,11 +21,17 @@ export function systemsOf(night: Night): string[] {
   return [...new Set(testsOf(night).flatMap((item) => systemOfItem(night, item) ?? []))];
 }
 
+/** The system that a name stands for: its file's `name`, or the name itself. */
+export const systemCalled = ({ items }: Night, name: string): string =>
+  items.find(({ systemName }) => systemName === name)?.system ?? name;
+
 /** The systems of a night as a headline names them; null if it tested none. */
 export function testedInNight(night: Night): string | null {
   const names = testsOf(night).flatMap((item) => {
     const system = systemOfItem(night, item);
-    return system === null ? [] : testedSystem({ system, options: { node: item.node ?? night.node } });
+    return system === null
+      ? []
+      : testedSystem({ system, name: item.systemName, options: { node: item.node ?? night.node } });
   });
   return names.length === 0 ? null : shortened(listed([...new Set(names)]), 200);
 }
@@ -37,7 +43,7 @@ export function outcomeOfSystem(night: Night, system: string | null): TrialOutco
   if (system === null) return outcomeOfNight(night);
   const others: readonly unknown[] = systemsOf(night).filter((name) => name !== system);
   const items = night.items.filter((item) => item.kind === 'canary' || !others.includes(systemOfItem(night, item)));
-  return worstOf(items.map(outcomeOfItem));
+  return worstOf(items.map(effectOnNight));
 }
 
 /** The nights that tested one of the same systems. */

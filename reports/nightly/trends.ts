@@ -1,16 +1,14 @@
 /** Compares a night with earlier ones: new failures, failures that stopped, and trends. Pure functions over stored nights. */
 
-import { push } from '../../history/lists.ts';
 import { WORST_FIRST } from '../../history/outcome.ts';
-import type { Fingerprint, Night, NightItem } from '../../history/store/night-records.ts';
+import type { ExpectedFailure, Fingerprint, Night, NightItem } from '../../history/store/night-records.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { duration } from '../times.ts';
 import { count, percent } from '../wording.ts';
+import { type CommitRange, commitRangeOf } from './commit-range.ts';
+import { type FailureHistory, failureHistories, MEMORY_NIGHTS, symptomsSeen } from './failure-history.ts';
 import { countedItems, outcomeOfNight } from './outcome.ts';
-import { isSameCheck, systemOfItem } from './systems.ts';
-
-/** Default number of earlier nights to compare with. */
-export const MEMORY_NIGHTS = 14;
+import { systemOfItem } from './systems.ts';
 
 /** All of a night's items that failed with the same fingerprint. */
 export interface NightFailure {
@@ -18,6 +16,11 @@ export interface NightFailure {
   /** In the order of the plan. */
   readonly items: readonly NightItem[];
   readonly memory: Memory;
+  /** The titles of its other symptoms. */
+  readonly aliases: readonly string[];
+  readonly range: CommitRange | null;
+  /** Its entry in the configuration, which may have expired. */
+  readonly expected: ExpectedFailure | null;
 }
 
 export interface Memory {
@@ -34,64 +37,81 @@ export interface GoneFailure {
   readonly fingerprint: Fingerprint;
   readonly seenOn: number;
   readonly last: string;
+  /** What came of this night's replay, if there was one. */
+  readonly replay?: string | undefined;
 }
 
 /** Groups a night's failures by fingerprint, violations first. Looks each one up in `earlier`, which must be oldest first. */
 export function failuresOf(night: Night, earlier: readonly Night[], nights = MEMORY_NIGHTS): NightFailure[] {
-  const groups = new Map<string, NightItem[]>();
-  for (const item of night.items) if (item.fingerprint !== null) push(groups, item.fingerprint.id, item);
-  const failures = [...groups.values()].map((items): NightFailure => {
-    const fingerprint = items[0]?.fingerprint as Fingerprint;
-    const remembered = before(night, earlier, nights, systemOfItem(night, items[0] as NightItem));
-    const having = remembered.filter((other) => has(other, fingerprint.id));
+  const all = [...before(night, earlier, null), night];
+  const present = failureHistories(all, nights).filter(({ last }) => last.night === night);
+  const failures = present.map((history): NightFailure => {
+    const { fingerprint, last } = history;
+    const others = symptomsSeen(history).filter(
+      ({ id, title }) => id !== fingerprint.id && title !== fingerprint.title,
+    );
+    const expected = night.expected?.find(({ failure }) => failure === fingerprint.id) ?? null;
     return {
       fingerprint,
-      items,
-      memory: {
-        nights: remembered.length,
-        seenOn: having.length,
-        first: having[0]?.date ?? null,
-        last: having.at(-1)?.date ?? null,
-      },
+      items: last.items,
+      memory: memoryOf(history, before(night, earlier, history.system), nights),
+      aliases: [...new Set(others.map(({ title }) => title))],
+      range: commitRangeOf(history, all),
+      expected: fingerprint.outcome === 'violation' ? expected : null,
     };
   });
-  return failures.sort(
-    (a, b) => WORST_FIRST.indexOf(a.fingerprint.outcome) - WORST_FIRST.indexOf(b.fingerprint.outcome),
+  // What fails the night comes before what was expected.
+  const rank = ({ fingerprint, items }: NightFailure): number =>
+    WORST_FIRST.indexOf(items.every(({ isExpected }) => isExpected) ? 'pass' : fingerprint.outcome);
+  const position = ({ items }: NightFailure): number => night.items.indexOf(items[0] as NightItem);
+  return failures.sort((a, b) => rank(a) - rank(b) || position(a) - position(b));
+}
+
+function memoryOf({ fingerprint, sightings }: FailureHistory, earlier: readonly Night[], nights: number): Memory {
+  // Replays keep a rare failure open for longer than the usual number of nights.
+  const previous = sightings.at(-2)?.night;
+  const isReplayed = earlier
+    .slice(-nights)
+    .some(({ replays }) => replays?.some((one) => one.failure === fingerprint.id));
+  const reach = previous !== undefined && isReplayed ? earlier.length - earlier.indexOf(previous) : 0;
+  const remembered = earlier.slice(-Math.max(nights, reach));
+  const having = remembered.filter((other) => has(other, fingerprint.id));
+  const [first = null, last = null] = [having[0]?.date, having.at(-1)?.date];
+  return { nights: remembered.length, seenOn: having.length, first, last };
+}
+
+/** Earlier failures that are gone. Returns nothing for an incomplete night, which might still have found them. */
+export function goneSince(night: Night, earlier: readonly Night[], nights = MEMORY_NIGHTS): GoneFailure[] {
+  return isComplete(night) ? absentFrom(night, earlier, nights, ({ isGone }) => isGone) : [];
+}
+
+/** Earlier violations that this night has not seen, and that no replay has shown to be gone. */
+export function untestedSince(night: Night, earlier: readonly Night[], nights = MEMORY_NIGHTS): GoneFailure[] {
+  if (night.endedAt === null) return [];
+  return absentFrom(
+    night,
+    earlier,
+    nights,
+    ({ isGone, fingerprint }) => !isGone && fingerprint.outcome === 'violation',
   );
 }
 
-/** Earlier failures whose check has run again. Returns nothing for an incomplete night, which cannot show that a failure is gone. */
-export function goneSince(night: Night, earlier: readonly Night[], nights = MEMORY_NIGHTS): GoneFailure[] {
-  return isComplete(night) ? absentFrom(night, earlier, nights).gone : [];
-}
-
-/** Earlier violations of this night's systems whose check has not reached a verdict since. */
-export function untestedSince(night: Night, earlier: readonly Night[], nights = MEMORY_NIGHTS): GoneFailure[] {
-  const { untested } = absentFrom(night, earlier, nights);
-  return untested.filter(({ fingerprint }) => night.endedAt !== null && fingerprint.outcome === 'violation');
-}
-
-/** Sorts the earlier failures that did not recur this night. */
-function absentFrom(night: Night, earlier: readonly Night[], nights: number) {
-  const absent = { gone: [] as GoneFailure[], untested: [] as GoneFailure[] };
-  for (const system of new Set(night.items.map((item) => systemOfItem(night, item)))) {
-    const remembered = before(night, earlier, nights, system);
-    const itemsOf = (one: Night) => one.items.filter((item) => systemOfItem(one, item) === system);
-    const fingerprints = remembered.flatMap(itemsOf).flatMap(({ fingerprint }) => fingerprint ?? []);
-    for (const [id, fingerprint] of new Map(fingerprints.map((one) => [one.id, one]))) {
-      if (has(night, id)) continue;
-      const having = remembered.filter((other) => has(other, id));
-      const last = having.at(-1) as Night;
-      const finders = last.items.filter((item) => item.fingerprint?.id === id);
-      const since = [...remembered.slice(remembered.indexOf(last) + 1), night].flatMap(itemsOf);
-      const ranAgain = since.some(
-        (item) =>
-          (item.outcome === 'pass' || item.outcome === 'violation') && finders.some((one) => isSameCheck(one, item)),
-      );
-      absent[ranAgain ? 'gone' : 'untested'].push({ fingerprint, seenOn: having.length, last: last.date });
-    }
-  }
-  return absent;
+/** The earlier failures of this night's systems that did not recur. */
+function absentFrom(
+  night: Night,
+  earlier: readonly Night[],
+  nights: number,
+  isWanted: (history: FailureHistory) => boolean,
+): GoneFailure[] {
+  const systems = new Set(night.items.map((item) => systemOfItem(night, item)));
+  return failureHistories([...before(night, earlier, null), night], nights)
+    .filter((history) => history.last.night !== night && systems.has(history.system) && isWanted(history))
+    .map(({ fingerprint, sightings, last }) => ({
+      fingerprint,
+      seenOn: sightings.length,
+      last: last.night.date,
+      replay: night.replays?.find(({ failure }) => failure === fingerprint.id)?.sentence,
+    }));
 }
 
 /** A fingerprint's title without the outcome, which is shown separately. */
@@ -115,12 +135,11 @@ function has(night: Night, fingerprint: string): boolean {
   return night.items.some((item) => item.fingerprint?.id === fingerprint);
 }
 
-/** The last nights before this one in which the system ran. */
-function before(night: Night, earlier: readonly Night[], nights: number, system: string | null): readonly Night[] {
+/** The nights before this one in which the system ran; all of them for null. */
+function before(night: Night, earlier: readonly Night[], system: string | null): readonly Night[] {
   return earlier
     .filter((other) => other.id !== night.id && other.startedAt <= night.startedAt)
-    .filter((other) => system === null || other.items.some((item) => systemOfItem(other, item) === system))
-    .slice(-nights);
+    .filter((other) => system === null || other.items.some((item) => systemOfItem(other, item) === system));
 }
 
 /** A night in the strip of outcomes. */

@@ -56,6 +56,8 @@ export interface KeepOptions {
   readonly runner: Runner;
   /** Wall time for shrinking each failure; 0 disables shrinking. */
   readonly shrinkMs: number;
+  /** Default: the first failure of each check is shrunk. */
+  readonly shouldShrink?: (kept: KeptFind) => boolean;
   /** Stops shrinking and keeps the smallest trial so far. */
   readonly signal: AbortSignal;
   /** Once this is aborted, only the first failure may still run again to be recorded. */
@@ -79,6 +81,7 @@ export async function keepFinds(
   finds: readonly TrialSummary[],
   options: KeepOptions,
 ): Promise<{ readonly kept: readonly KeptFind[]; readonly error: Error | null }> {
+  const { shouldShrink = () => true } = options;
   const kept: KeptFind[] = [];
   const errors: Error[] = [];
   const note = (error: unknown): null => {
@@ -95,7 +98,7 @@ export async function keepFinds(
   }
   kept.unshift(...seeds);
   for (const [at, whole] of (seeds.length > 0 ? seeds : kept).entries())
-    if (kept.findIndex(({ find }) => sameOracle(find.oracle, whole.find.oracle)) === at)
+    if (kept.findIndex(({ find }) => sameOracle(find.oracle, whole.find.oracle)) === at && shouldShrink(whole))
       kept[at] = { ...whole, small: await shrinkFind(whole, options).catch(note) };
   return { kept, error: errors[0] ?? null };
 }

@@ -4,6 +4,8 @@ import { reasonFor } from '../../history/reasons/reason.ts';
 import { openStore, type Store } from '../../history/store/store.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { runCommandOf } from '../../trial/spec/fields.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { withAnotherSeed } from '../another-seed.ts';
 import { singleTrial } from '../runner.ts';
 import type { TrialEvent } from '../summary.ts';
 import { doCanary } from './do-canary.ts';
@@ -45,7 +47,10 @@ async function doTrial(item: TrialItem, doing: ItemContext): Promise<ItemResult>
     if ('progress' in event) onProgress(`${(event.progress.elapsedNs / 1e9).toFixed(0)} s, ${event.progress.ok} ok`);
   };
   const single = singleTrial();
-  const { stored } = await runner.record(item.spec, { ...single, store, signal, onEvent });
-  const result = resultOfTrial({ ...item, again: runCommandOf(item.spec) }, stored, doing);
-  return { ...result, ...single.tally.gaps.shared };
+  const run = (spec: CompleteSpec) => runner.record(spec, { ...single, store, signal, onEvent });
+  const hasTime = (): boolean => !signal.aborted && single.tally.effort.wallMs + item.estimateMs < doing.limitMs;
+  const { spec, trial, note } = await withAnotherSeed(item.spec, run, hasTime);
+  const result = resultOfTrial({ ...item, again: runCommandOf(spec) }, trial.stored, doing);
+  const sentence = `${result.sentence} ${note.slice(0, 1000)}`.trim();
+  return { ...result, ...single.tally.gaps.shared, sentence, tested: trial.tested };
 }

@@ -7,6 +7,7 @@
 
 import { currentKind, kindOf } from '../../checker/explain/kinds.ts';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
+import { groupBy } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import { failureId, identityOf } from '../../history/reasons/identity.ts';
 import { hasReason, type Reason, reasonFor, reasonsOf } from '../../history/reasons/reason.ts';
@@ -16,15 +17,20 @@ import type { Fingerprint } from '../../history/store/night-records.ts';
 import type { Store } from '../../history/store/store.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
+import { systemLabel } from '../../reports/tested-system.ts';
+import { anomaliesInOrder } from '../../reports/trial/primary-anomaly.ts';
+import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { shortened } from '../../reports/wording.ts';
 import { asVerdict } from '../../trial/stored.ts';
-import { listedTitle } from '../../trial/trial-report.ts';
+import { listedTitle, titleOf } from '../../trial/trial-report.ts';
 
 const MESSAGE_CHARS_MAX = 160;
 
 export interface FingerprintContext {
   /** The system's name, such as "raft"; null for an imported history. */
   readonly system: string | null;
+  /** What the system's file calls it, for the title. */
+  readonly systemName?: unknown;
   /** Finds an operation by its index; used for anomalies without a specific shape. */
   readonly operation?: (index: number) => Operation | undefined;
   /** The title of a violation's report. Default: that of the anomaly's kind. */
@@ -39,7 +45,8 @@ export function fingerprintOfTrial(store: Store, trial: TrialRow): Fingerprint |
     const [found] = store.readOperations(trial.id, index);
     return found;
   };
-  return fingerprintOf(verdict, { system: trial.system, operation, title: listedTitle(store, trial) });
+  const { systemName } = trial.provenance;
+  return fingerprintOf(verdict, { system: trial.system, systemName, operation, title: listedTitle(store, trial) });
 }
 
 /** Fingerprints a verdict by its first anomaly, or by its first reason if it has no anomaly. Returns null for a pass. */
@@ -50,30 +57,64 @@ export function fingerprintOf(verdict: Verdict, context: FingerprintContext): Fi
   return fingerprintOfReason(verdict.outcome, reasonsOf(verdict)[0] ?? reasonFor(''), context.system);
 }
 
+/** The different fingerprints of a violation's anomalies. The one that its report opens with comes first. */
+export function symptomsOf(data: TrialData): Fingerprint[] {
+  const byIndex = new Map(data.operations.map((operation) => [operation.index, operation]));
+  const { system, outcome, provenance } = data.trial;
+  const context = { system, systemName: provenance.systemName, operation: (index: number) => byIndex.get(index) };
+  const [opening] = outcome === 'violation' ? anomaliesInOrder(data) : [];
+  if (opening === undefined) return [];
+  const titled = ofAnomaly(opening, { ...context, title: titleOf(data) });
+  const all = data.verdict.anomalies.map((anomaly) => ofAnomaly(anomaly, context));
+  // Among anomalies that are alike, the verdict's order decides, as in `fingerprintOf`.
+  const alike = idsAlike(titled.id, system);
+  const { id } = all.find((one) => alike.includes(one.id)) ?? titled;
+  return distinctSymptoms([{ ...titled, id }, ...all]);
+}
+
+export function distinctSymptoms(symptoms: readonly Fingerprint[]): Fingerprint[] {
+  return [...groupBy(symptoms, ({ id }) => id).values()].flatMap((same) => same.slice(0, 1));
+}
+
+/**
+ * Anomalies that differ only by chance: by whether a key had a value before the write that a read missed, and by
+ * whether the writes overlapped on whose order reads disagree.
+ */
+const ALIKE = [
+  ['stale-read', 'nil-after-write'],
+  ['newer-then-older', 'no-order read write', 'no-order read write?', 'no-order read write write?'],
+];
+
+/** The ids of all fingerprints that are like this one. It needs no trial, so it works for any id that was stored. */
+export function idsAlike(id: string, system: string | null): string[] {
+  const idOf = (parts: string): string => failureId('violation', system, ['linearizability', ...parts.split(' ')]);
+  return ALIKE.map((group) => group.map(idOf)).find((ids) => ids.includes(id)) ?? [id];
+}
+
 /** The fingerprint of an outcome without an anomaly, such as a harness failure or a missed canary. */
 export function fingerprintOfReason(outcome: TrialOutcome, reason: Reason, system: string | null): Fingerprint {
-  return { ...made(outcome, system, identityOf(reason), withMessage(outcome, reason)), code: reason.code };
+  return { ...made(outcome, { system }, identityOf(reason), withMessage(outcome, reason)), code: reason.code };
 }
 
 function ofAnomaly(anomaly: Anomaly, context: FingerprintContext): Fingerprint {
-  const { system, operation } = context;
+  const { operation } = context;
   const { violation, facts } = anomaly;
   const shape = currentKind(anomaly.shape);
   const title = context.title ?? kindOf(anomaly).title;
   switch (shape) {
     case 'invariant':
-      return made('violation', system, [violation, String(facts.invariant)], title);
+      return made('violation', context, [violation, String(facts.invariant)], title);
     case 'crash': {
       const reason = reasonSchema.safeParse(facts.codedReason).data ?? storedReason(String(facts.reason ?? ''));
       return {
-        ...made('violation', system, [violation, ...identityOf(reason)], withMessage(title, reason)),
+        ...made('violation', context, [violation, ...identityOf(reason)], withMessage(title, reason)),
         code: reason.code,
       };
     }
     case 'no-order':
-      return made('violation', system, [violation, shape, ...kindsOf(anomaly.core, operation)], title);
+      return made('violation', context, [violation, shape, ...kindsOf(anomaly.core, operation)], title);
     default:
-      return made('violation', system, [violation, shape], title);
+      return made('violation', context, [violation, shape], title);
   }
 }
 
@@ -91,7 +132,12 @@ function kindsOf(core: readonly number[], operation: FingerprintContext['operati
   return [...new Set(kinds)].sort();
 }
 
-function made(outcome: TrialOutcome, system: string | null, parts: readonly string[], title: string): Fingerprint {
-  const suffix = system === null ? '' : ` (${system})`;
+function made(
+  outcome: TrialOutcome,
+  { system, systemName }: FingerprintContext,
+  parts: readonly string[],
+  title: string,
+): Fingerprint {
+  const suffix = system === null ? '' : ` (${systemLabel(system, systemName)})`;
   return { id: failureId(outcome, system, parts), outcome, title: `${title}${suffix}` };
 }

@@ -1,7 +1,12 @@
 /** What a running item of a night is given, and what it returns. */
 
 import type { Reason } from '../../history/reasons/reason.ts';
-import { type Fingerprint, type Measures, NOTHING_MEASURED } from '../../history/store/night-records.ts';
+import {
+  type Fingerprint,
+  type Measures,
+  type NightItem,
+  NOTHING_MEASURED,
+} from '../../history/store/night-records.ts';
 import type { Store } from '../../history/store/store.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import type { SharedGaps } from '../../reports/shared-gaps.ts';
@@ -10,6 +15,7 @@ import { runCommandOf } from '../../trial/spec/fields.ts';
 import type { Hunt } from '../hunt/hunt.ts';
 import type { Hunters } from '../hunt/hunters.ts';
 import type { Runner } from '../runner.ts';
+import type { KnownFailures } from './failures/known-failures.ts';
 import { fingerprintOfReason } from './fingerprint.ts';
 import type { PlanItem } from './plan-item.ts';
 
@@ -29,6 +35,8 @@ export interface ItemOptions {
   readonly budgetMs: number;
   /** After this much wall time, the item is stopped. */
   readonly limitMs: number;
+  /** Tells a hunt which finds are not new. */
+  readonly known?: KnownFailures;
   readonly onProgress: (text: string) => void;
   readonly signal: AbortSignal;
 }
@@ -41,7 +49,9 @@ export interface ItemContext extends ItemOptions, Defined {
 }
 
 /** An item's result. A hunt also returns an extra result for each failure, with its own `id`. */
-export interface ItemResult extends SharedGaps {
+export interface ItemResult
+  extends SharedGaps,
+    Pick<NightItem, 'symptoms' | 'isExpected' | 'tested' | 'log' | 'nodeFiles' | 'original'> {
   readonly id: string;
   readonly title: string;
   readonly outcome: TrialOutcome;

@@ -6,12 +6,24 @@
 import { cpSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { readBundle } from '../../history/bundle/bundle.ts';
 import { because } from '../../history/reasons/reason.ts';
-import { type Night, type NightItem, NOTHING_MEASURED, nightSchema } from '../../history/store/night-records.ts';
+import {
+  NIGHT_ITEM_KINDS,
+  type Night,
+  type NightItem,
+  NOTHING_MEASURED,
+  nightSchema,
+} from '../../history/store/night-records.ts';
+import { openStore } from '../../history/store/store.ts';
+import { StoreError } from '../../history/store/store-error.ts';
+import { bestExamples } from '../../reports/nightly/failure-history.ts';
 import { againFrom } from '../../reports/nightly/outcome.ts';
 import { ordealVersion } from '../../runtime/compiled.ts';
 import { InputError } from '../../trial/input-error.ts';
+import { refuseInvalidVerdict } from '../../trial/stored.ts';
 import { fingerprintOfReason } from './fingerprint.ts';
+import type { Places } from './item.ts';
 import { INDEX_FROM_REPORT, RESULT_FILE, readResult } from './out-directory.ts';
 
 const RESULT_BYTES_MAX = 200_000_000;
@@ -97,7 +109,6 @@ export function mergeShards(
     if (shard.night.endedAt === null) items.push(brokenShard(index, count, 'did not come to its end: it was killed'));
     else if (shard.night.interrupted) items.push(brokenShard(index, count, 'was interrupted'));
   }
-  const kinds = ['corpus', 'canary', 'trial', 'hunt'];
   const nights = shards.map(({ night }) => night);
   return {
     ...base,
@@ -109,7 +120,8 @@ export function mergeShards(
     startedAt: Math.min(base.startedAt, ...nights.map(({ startedAt }) => startedAt)),
     endedAt: Math.max(base.startedAt, ...nights.map(({ startedAt, endedAt }) => endedAt ?? startedAt)),
     interrupted: false,
-    items: items.sort((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind)),
+    replays: nights.flatMap(({ replays = [] }) => replays),
+    items: items.sort((a, b) => NIGHT_ITEM_KINDS.indexOf(a.kind) - NIGHT_ITEM_KINDS.indexOf(b.kind)),
   };
 }
 
@@ -144,6 +156,25 @@ export function copyShardFiles({ results }: Shards, out: string): void {
   }
 }
 
+/** Takes one trial of each violation into the store, for the next night to replay. Its name there may differ. */
+export function withStoredViolations(night: Night, places: Places): Night {
+  if (night.bugs.length > 0) return night;
+  const stored = new Map<NightItem, string>();
+  const store = openStore(places.store, 'write');
+  for (const item of bestExamples(night.items)) {
+    const isKept = [...stored.keys()].some(({ fingerprint }) => fingerprint?.id === item.fingerprint?.id);
+    if (item.outcome !== 'violation' || item.bundle === null || isKept) continue;
+    try {
+      stored.set(item, readBundle(join(places.out, item.bundle), store, refuseInvalidVerdict));
+    } catch (error) {
+      // The violation stands without its bundle. The next night says that it has no trial to replay.
+      if (!(error instanceof StoreError)) throw error;
+    }
+  }
+  store.close();
+  return { ...night, items: night.items.map((item) => ({ ...item, trial: stored.get(item) ?? item.trial })) };
+}
+
 /** The merged index is two folders further up than the shard's was. */
 function linkToMergedIndex(reports: string): void {
   for (const entry of readdirSync(reports, { withFileTypes: true })) {
@@ -162,7 +193,10 @@ function moved(item: NightItem, index: number): NightItem {
   const place = (file: string | null): string | null => (file === null ? null : `${placeOf(index)}/${file}`);
   const bundle = place(item.bundle);
   const again = againFrom(placeOf(index), item);
-  return { ...item, shard: index, report: place(item.report), bundle, again };
+  const [log, nodeFiles, original] = [item.log, item.nodeFiles, item.original].map(
+    (file) => file && `${placeOf(index)}/${file}`,
+  );
+  return { ...item, log, nodeFiles, original, shard: index, report: place(item.report), bundle, again };
 }
 
 function brokenShard(index: number, count: number, problem: string): NightItem {

@@ -1,24 +1,36 @@
 /**
- * Runs a night's planned items within the budget: in sequence on this machine, or on a queue. The night continues even if an item
- * crashes. Results are written as they arrive, so they survive if the night itself is killed.
+ * Replays the open failures, and then runs a night's planned items within the budget: in sequence on this machine, or
+ * on a queue. The night continues even if an item crashes. Results are written as they arrive, so they survive if the
+ * night itself is killed.
  */
 
+import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
+import path from 'node:path';
 import { NIGHT_ITEMS_MAX, type Night, type NightItem } from '../../history/store/night-records.ts';
+import { openStore } from '../../history/store/store.ts';
+import type { FailureHistory } from '../../reports/nightly/failure-history.ts';
+import { countedItems } from '../../reports/nightly/outcome.ts';
 import { ordealVersion } from '../../runtime/compiled.ts';
-import { projectCommit, provenance } from '../../trial/provenance.ts';
+import { foldersUp, projectRoot } from '../../trial/project/root.ts';
+import { projectCommit } from '../../trial/provenance.ts';
+import { GRACE_MS } from '../hunt/budget.ts';
 import { type Runner, withRunner } from '../runner.ts';
 import { doItem } from './do-item.ts';
+import { KnownFailures } from './failures/known-failures.ts';
+import { type FailureMemory, NO_MEMORY } from './failures/memory.ts';
+import { type Replayed, replay } from './failures/replay.ts';
 import type { ItemOptions, ItemResult, Places } from './item.ts';
 import { type Plan, type Shard, unrun } from './plan.ts';
 import type { PlanItem } from './plan-item.ts';
+import { possibleFaultsOf } from './possible-faults.ts';
 
 /** Runs items on other machines. An item must begin within its `budgetMs`. If nobody runs it, the result is a sentence that says why. */
-export interface Remote {
+export interface Remote extends Pick<Runner, 'inTurn'> {
   run(item: PlanItem, options: ItemOptions): Promise<readonly ItemResult[] | string>;
 }
 
-export interface NightOptions {
+export interface NightOptions extends Pick<Night, 'noHunt'> {
   readonly remote?: Remote | undefined;
   readonly id: string;
   /** The shard to run, or null for the whole night. `plan` holds only this shard's items. */
@@ -27,26 +39,33 @@ export interface NightOptions {
   readonly config: string | null;
   /** Overrides the systems named in the configuration. */
   readonly own?: Pick<Night, 'system' | 'node' | 'workload'>;
+  readonly memory?: FailureMemory;
   readonly places: Places;
   readonly signal: AbortSignal;
   /** Called after every change, and a last time when the night ends. */
   readonly onChange: (night: Night) => void;
-  readonly onProgress: (item: NightItem, text: string) => void;
+  readonly onProgress: (item: Pick<NightItem, 'id'>, text: string) => void;
 }
 
 /** An item may run this far past the end of the budget before it is stopped. */
 const OVERTIME_MS = 15_000;
 /** A hunt does not start with less time than this. */
 const HUNT_MS_MIN = 1000;
+const REPLAY_SHARE_MAX = 0.5;
 const SENTENCE_CHARS_MAX = 3000;
 
 /** Runs a plan and resolves with the night's record, even if items failed. */
 export async function runNight(plan: Plan, options: NightOptions): Promise<Night> {
-  const { shard, signal, onChange } = options;
+  const { shard, signal, onChange, memory = NO_MEMORY } = options;
+  const known = new KnownFailures(memory.histories, memory.expected);
+  const failedReplays: NightItem[] = [];
   const budgetMs = Math.round(plan.budgetMs / (shard?.count ?? 1));
   const deadline = performance.now() + budgetMs;
-  const items = new Map<string, NightItem>(plan.items.map((item) => [item.id, unrun(item, shard)]));
-  const commit = projectCommit() ?? provenance().commit;
+  const waiting = (item: PlanItem): NightItem => ({
+    ...unrun(item, shard),
+    systemName: plan.definitions.systems.get(item.system)?.name,
+  });
+  const items = new Map<string, NightItem>(plan.items.map((item) => [item.id, waiting(item)]));
   let night: Night = {
     format: 'ordeal-night 1',
     id: options.id,
@@ -54,20 +73,24 @@ export async function runNight(plan: Plan, options: NightOptions): Promise<Night
     shard,
     plan: plan.hash,
     version: ordealVersion(),
-    commit,
+    commit: projectCommit(),
+    ...folderInRepository(),
     host: hostname(),
     bugs: [...plan.bugs],
     budgetMs,
     config: options.config,
     ...options.own,
     ...(plan.unplanned.length > 0 && { unplanned: plan.unplanned.slice(0, NIGHT_ITEMS_MAX) }),
+    noHunt: options.noHunt,
+    possibleFaults: possibleFaultsOf(plan),
+    ...(memory.expected.length > 0 && { expected: memory.expected }),
     startedAt: Date.now(),
     endedAt: null,
     interrupted: false,
     items: [],
   };
   const publish = (change: Partial<Night> = {}): void => {
-    night = { ...night, ...change, items: [...items.values()] };
+    night = { ...night, ...change, items: [...failedReplays, ...items.values()] };
     onChange(night);
   };
   const set = (id: string, change: Partial<NightItem>): void => {
@@ -87,24 +110,52 @@ export async function runNight(plan: Plan, options: NightOptions): Promise<Night
       return {
         places: { ...options.places, date: plan.date },
         signal,
-        onProgress: (text) => options.onProgress(items.get(id) as NightItem, text),
+        known,
+        onProgress: (text) => options.onProgress({ id }, text),
       };
     },
     end(planned, results, wallMs) {
-      for (const result of results) {
-        if (!items.has(result.id)) items.set(result.id, { ...unrun(planned, shard), startedAt: Date.now() });
+      for (const result of withExpectedHunt(results.map((one) => known.identify(one, planned.system)))) {
+        if (!items.has(result.id)) items.set(result.id, { ...waiting(planned), startedAt: Date.now() });
         set(result.id, { wallMs: result.id === planned.id ? wallMs : null, ...result, state: 'done' });
       }
       publish();
     },
+    replayed({ fingerprint: { id }, system }, { violation, ...replayed }, wallMs) {
+      if (replayed.isGone) known.markGone(id);
+      if (violation !== undefined && system !== null) {
+        const { systemName, node, check } = violation.finder;
+        const result = known.identify(violation.result, system, violation.isSame ? id : undefined);
+        const ran = { shard: shard?.index ?? null, startedAt: Date.now() - wallMs, wallMs };
+        failedReplays.push({ ...result, ...ran, kind: 'replay', state: 'done', system, systemName, node, check });
+      }
+      publish({ replays: [...(night.replays ?? []), { failure: id, ...replayed }] });
+    },
   };
 
   publish();
+  if (memory.open.length > 0)
+    await withRunner({}, (runner) =>
+      runReplays(plan, running, { ...options, ...memory, runner, commit: night.commit }),
+    );
   await (options.remote
     ? runRemotely(plan, running, signal, options.remote)
     : withRunner({}, (runner) => runHere(plan, running, signal, runner)));
   publish({ endedAt: Date.now(), interrupted: signal.aborted });
   return night;
+}
+
+function folderInRepository(): Pick<Night, 'folder'> {
+  const root = projectRoot();
+  const top = foldersUp(root).find((folder) => existsSync(path.join(folder, '.git'))) ?? root;
+  return top === root ? {} : { folder: path.relative(top, root) };
+}
+
+/** A hunt fails through its finds, so its violation is expected if all of theirs are. */
+function withExpectedHunt(results: readonly ItemResult[]): readonly ItemResult[] {
+  const finds = countedItems(results);
+  const isExpected = finds.length > 0 && finds.every((find) => find.isExpected);
+  return isExpected ? results.map((result) => ({ ...result, isExpected })) : results;
 }
 
 /** A night's clock, and the changes to its record. */
@@ -116,10 +167,40 @@ interface Running {
   skip(item: PlanItem, reason: string): void;
   begin(item: PlanItem): Omit<ItemOptions, 'budgetMs' | 'limitMs'>;
   end(item: PlanItem, results: readonly ItemResult[], wallMs: number): void;
+  replayed(failure: FailureHistory, replayed: Replayed, wallMs: number): void;
 }
 
 const isSpare = (item: PlanItem): boolean => item.kind === 'trial' && item.isSpare;
 const INTERRUPTED = 'the night was interrupted before this item started';
+
+/**
+ * Replays are no part of the plan, which must be the same on machines with other stores. They take their time from
+ * spare trials and from half of the hunt, so that they never keep a planned item from running.
+ */
+async function runReplays(
+  { items, definitions, date }: Plan,
+  night: Running,
+  options: NightOptions & FailureMemory & Pick<Night, 'commit'> & { readonly runner: Runner },
+): Promise<void> {
+  const { open, runner, remote, places, signal } = options;
+  if (remote !== undefined) runner.inTurn = remote.inTurn;
+  const plannedMs = items.reduce((sum, item) => sum + (isSpare(item) ? 0 : item.estimateMs), 0);
+  // Nobody knows yet how many workers will share the planned items.
+  const neededMs = remote === undefined ? plannedMs : Math.min(plannedMs, night.leftMs() / 2);
+  const marginMs = Math.max(night.huntMs / 2, GRACE_MS);
+  const reservedMs = Math.max(neededMs + marginMs, night.leftMs() * (1 - REPLAY_SHARE_MAX));
+  const store = openStore(places.store, 'write');
+  const context = { ...options, store, definitions, config: options.config ?? undefined, places: { ...places, date } };
+  for (const [at, failure] of open.entries()) {
+    if (signal.aborted) break;
+    const left = night.leftMs();
+    const limitMs = left - reservedMs;
+    const onProgress = (text: string): void => options.onProgress({ id: `replay/${failure.fingerprint.id}` }, text);
+    const replayed = await replay(failure, { ...context, onProgress, limitMs, budgetMs: limitMs / (open.length - at) });
+    night.replayed(failure, replayed, Math.round(left - night.leftMs()));
+  }
+  store.close();
+}
 
 async function runHere(
   { items, definitions }: Plan,

@@ -3,11 +3,14 @@
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeDirectory } from '../../history/store/directory.ts';
+import type { Night } from '../../history/store/night-records.ts';
+import { bisectCommand } from '../../reports/nightly/commit-range.ts';
 import { renderIndex } from '../../reports/nightly/index-page.ts';
 import { renderJUnit } from '../../reports/nightly/junit.ts';
 import type { NightPage } from '../../reports/nightly/night-page.ts';
 import { exitCodeOfNight, outcomeOfNight, sentenceOfNight } from '../../reports/nightly/outcome.ts';
-import { renderSummary } from '../../reports/nightly/summary.ts';
+import { renderSummary, SUMMARY_HEAD } from '../../reports/nightly/summary.ts';
+import type { NightFailure } from '../../reports/nightly/trends.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { unwritable } from '../../trial/write-file.ts';
 
@@ -22,7 +25,7 @@ export function prepareOut(directory: string): void {
     makeDirectory(directory);
     const names = readdirSync(directory);
     const strange = names.find((name) => !WRITTEN.includes(name) && !name.endsWith('.tmp'));
-    if (strange !== undefined && !existsSync(join(directory, RESULT_FILE)))
+    if (strange !== undefined && !holdsNight(directory))
       throw new InputError(
         `${directory} contains files that are not nightly output (${strange}): give --out an empty or a new directory`,
       );
@@ -33,19 +36,42 @@ export function prepareOut(directory: string): void {
   }
 }
 
+function holdsNight(directory: string): boolean {
+  if (existsSync(join(directory, RESULT_FILE))) return true;
+  const summary = join(directory, 'summary.md');
+  return existsSync(summary) && readFileSync(summary, 'utf8').startsWith(SUMMARY_HEAD);
+}
+
+/** For a night that could not end. Unless it `hasResults`, those in the directory are an earlier night's, and go. */
+export function writeOnlySummary(directory: string, summary: string, hasResults: boolean): void {
+  if (!hasResults) prepareOut(directory);
+  writeFileSync(join(directory, 'summary.md'), summary);
+}
+
+/** `out`: where the reader has the night's results. */
+export function failureJson(night: Night, failure: NightFailure, out?: string) {
+  const { fingerprint, memory, items, expected, range } = failure;
+  const bisect = bisectCommand(night, failure, out);
+  return {
+    ...fingerprint,
+    new: memory.seenOn === 0,
+    memory,
+    expected,
+    range,
+    bisect,
+    items: items.map(({ id }) => id),
+  };
+}
+
 /** Writes the JUnit file, summary, page and result, each atomically. The result comes last, as it signals that the others exist. */
 export function writeNight(directory: string, page: NightPage): void {
-  const { night, failures, gone, untested } = page;
+  const { night, failures, gone, untested, gaps } = page;
   const result = {
     outcome: outcomeOfNight(night),
     exitCode: exitCodeOfNight(night),
     sentence: sentenceOfNight(night),
-    failures: failures.map(({ fingerprint, memory, items }) => ({
-      ...fingerprint,
-      new: memory.seenOn === 0,
-      memory,
-      items: items.map(({ id }) => id),
-    })),
+    failures: failures.map((failure) => failureJson(night, failure)),
+    gaps,
     gone,
     untested,
     night,

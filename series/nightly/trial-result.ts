@@ -13,12 +13,13 @@ import { ordealCommand, shellWord } from '../../runtime/shell-word.ts';
 import { openProject, targetsOf } from '../../trial/project/project.ts';
 import { type Defined, filesOf } from '../../trial/spec/definitions.ts';
 import { storedVerdict } from '../../trial/stored.ts';
-import { titleOf, trialData } from '../../trial/trial-report.ts';
+import { trialData } from '../../trial/trial-report.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { Hunted } from '../hunt/hunted.ts';
 import type { KeptTrial } from '../keep.ts';
-import { fingerprintOf } from './fingerprint.ts';
+import { fingerprintOf, symptomsOf } from './fingerprint.ts';
 import type { ItemResult, Places } from './item.ts';
+import { keepNodeOutput } from './node-output.ts';
 import { INDEX_FROM_REPORT } from './out-directory.ts';
 
 const SENTENCE_CHARS_MAX = 2000;
@@ -42,17 +43,15 @@ export function resultOfTrial(
   const bundle = failed ? bundleOf(store, trial.id, places, file) : null;
   const data = trialData(store, trial.id, bundle);
   const files = unlistedFiles({ ...(data.trial.spec as Hunted), definitions });
-  const byIndex = new Map(data.operations.map((operation) => [operation.index, operation]));
+  const symptoms = symptomsOf(data);
   return {
     id,
     title,
     outcome: verdict.outcome,
     sentence: verdictSentence(data).slice(0, SENTENCE_CHARS_MAX),
-    fingerprint: fingerprintOf(verdict, {
-      system: data.trial.system,
-      operation: (index) => byIndex.get(index),
-      title: titleOf(data),
-    }),
+    fingerprint: symptoms[0] ?? fingerprintOf(verdict, { system: data.trial.system }),
+    ...(symptoms.length > 0 && { symptoms }),
+    ...(failed && keepNodeOutput(store, trial.id, places.out, `reports/${file}`)),
     trial: trial.id,
     seed: data.trial.seed,
     report:
@@ -79,7 +78,7 @@ function bundleOf(store: Store, id: string, places: Places, file: string): strin
 /** Shows a command that runs the trial from scratch. It is needed if there is no usable bundle, since downloads have no store. */
 function withoutStore(data: TrialData, command: string | null): TrialData {
   const repeat = command === null ? [] : [{ name: 'repro', command, expect: null } as const];
-  return { ...data, repeat, repeatIn: 'the project in which the night ran' };
+  return { ...data, repeat, logCommand: undefined, repeatIn: 'the project in which the night ran' };
 }
 
 /** A bundle may not load files, so its commands name those that the configuration does not. */
@@ -95,7 +94,7 @@ function withFiles(data: TrialData, files: readonly string[]): TrialData {
   return {
     ...data,
     repeat,
-    repeatNote: 'That folder must be inside a copy of your project, whose code is then tested.',
+    repeatNote: 'If that folder is outside your project, type it in the project and give the path to the bundle.',
   };
 }
 
@@ -104,6 +103,7 @@ function reportOf(data: TrialData, { out, date }: Places, file: string): string 
   // The store's other reports are not in this folder.
   const related = [
     { text: date === undefined ? 'All results of this night' : `Night of ${date}`, href: INDEX_FROM_REPORT },
+    ...(data.trial.outcome === 'pass' ? [] : [{ text: 'The whole log', href: `${file}/log.txt` }]),
     ...(data.related ?? []).map(({ text }) => ({ text, href: null })),
   ];
   const target = join(out, 'reports', `${file}.html`);

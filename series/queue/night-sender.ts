@@ -27,6 +27,7 @@ const resultSchema = z.object({
     title: true,
     sentence: true,
     gaps: true,
+    tested: true,
     silentNodes: true,
     uncalledMethods: true,
     fingerprint: true,
@@ -60,6 +61,7 @@ export async function queueNight(
     onProgress(`${sender.status}; ${(counts.trials / seconds).toFixed(1)} trials/s, ${left}`);
   }, PROGRESS_EVERY_MS);
   return {
+    inTurn: sender.inTurn,
     close(isFinished) {
       clearInterval(timer);
       return sender.close(isFinished);
@@ -90,8 +92,8 @@ function broughtHome(item: PlanItem, sent: unknown, places: Places, definitions:
   const store = openStore(places.store, 'write');
   try {
     const kept = keepBundle(store, packed, { definitions });
-    const { trial, report, bundle, again } = resultOfTrial(result, kept, { store, places, definitions });
-    return { ...result, trial, report, bundle, again };
+    const { sentence: _, ...here } = resultOfTrial(result, kept, { store, places, definitions });
+    return { ...result, ...here, outcome: result.outcome, fingerprint: result.fingerprint };
   } finally {
     store.close();
   }

@@ -4,6 +4,7 @@ import type { Night, NightItem } from '../../history/store/night-records.ts';
 import type { TrialListing } from '../../history/store/trial-listing.ts';
 import { type Content, html, type Markup, scriptJson } from '../../reports/escape.ts';
 import { canaryWarning } from '../../reports/nightly/canary-warning.ts';
+import { describeExpected } from '../../reports/nightly/expected.ts';
 import { earlierFailures, notRun } from '../../reports/nightly/night-body.ts';
 import { countedItems } from '../../reports/nightly/outcome.ts';
 import { nightStrip } from '../../reports/nightly/strip.ts';
@@ -120,7 +121,10 @@ function attention(listing: TrialListing, current: readonly Night[], nights: rea
   };
   const rows = current
     .flatMap((night) => failuresOf(night, nights))
-    .map(({ fingerprint, items, memory }) => row(capital(failureTitle(fingerprint)), items, describeMemory(memory)));
+    .map(({ fingerprint, items, memory, expected }) => {
+      const note = expected === null ? '' : `; ${describeExpected(expected)}`;
+      return row(capital(failureTitle(fingerprint)), items, describeMemory(memory) + note);
+    });
   // List interrupted items too. They have no fingerprint, but they keep the night from passing.
   for (const item of current.flatMap(({ items }) => countedItems(items)))
     if (item.fingerprint === null && item.outcome !== null && item.outcome !== 'pass')

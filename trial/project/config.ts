@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { MODEL_NAMES } from '../../checker/models/registry.ts';
 import { VIOLATION_KINDS } from '../../checker/verdict-schema.ts';
-import { MEMORY_NIGHTS } from '../../reports/nightly/trends.ts';
+import { MEMORY_NIGHTS } from '../../reports/nightly/failure-history.ts';
 import { checkedDescription } from '../../systems/define/described/checked.ts';
 import { SYSTEMS } from '../../systems/registry.ts';
 import { WORKLOADS } from '../../workload/registry.ts';
@@ -151,6 +151,20 @@ export const canarySchema = oneCanarySchema
   .meta({ oneOf: [{ required: ['bug'] }, { anyOf: ['system', 'node', 'set'].map((key) => ({ required: [key] })) }] })
   .transform(({ expect: _violation, ...canary }) => canary);
 
+const FAILURE_ID = 'give the twelve characters that a night shows with the failure, in quotes';
+
+const expectedFailureSchema = z.strictObject({
+  failure: z
+    .string(FAILURE_ID)
+    .regex(/^[0-9a-f]{12}$/, FAILURE_ID)
+    .describe('The id that a night shows with the violation, in quotes.'),
+  reason: z.string().trim().min(1).max(500).describe('Why it is not fixed yet, or where it is tracked.'),
+  until: z
+    .string()
+    .refine((text) => z.iso.date().safeParse(text).success, 'is not a date: write for example 2027-01-31')
+    .describe('The last day on which it is expected, in UTC, such as `2027-01-31`.'),
+});
+
 export const configSchema = z.strictObject({
   $schema: z.string().optional().describe('The path of `ordeal.schema.json`, for editors. Ordeal ignores it.'),
   ...target,
@@ -210,10 +224,22 @@ export const configSchema = z.strictObject({
         .max(50)
         .optional()
         .describe('The faults to choose from. Default: for a named system, those of its matrices.'),
-      finds: z.number().int().min(1).max(50).default(3).describe('Stops the hunt after this many failures.'),
+      finds: z
+        .number()
+        .int()
+        .min(1)
+        .max(50)
+        .default(3)
+        .describe('Stops the hunt after this many failures. Known ones do not count.'),
     })
     .prefault({})
     .describe('The hunt with random trials that ends a night.'),
+  expectedFailures: z
+    .array(expectedFailureSchema)
+    .max(100)
+    .refine((all) => new Set(all.map(({ failure }) => failure)).size === all.length, 'names a failure twice')
+    .default([])
+    .describe('Known violations that are shown, but do not fail the night.'),
   memory: z
     .strictObject({
       nights: z.number().int().min(1).max(365).default(MEMORY_NIGHTS).describe('How many past nights to compare with.'),

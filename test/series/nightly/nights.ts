@@ -61,3 +61,8 @@ export function night(day: number, items: readonly NightItem[], change: Partial<
     ...change,
   };
 }
+
+/** The part of a night in which the replay of an item's failure passed. */
+export function replayed({ fingerprint }: NightItem, isGone = true): Pick<Night, 'replays'> {
+  return { replays: [{ failure: fingerprint?.id ?? '', cleanRuns: 1, isGone, sentence: 'its replay passed' }] };
+}

@@ -8,7 +8,7 @@ import { renderJUnit } from '../../../reports/nightly/junit.ts';
 import { nightPage } from '../../../reports/nightly/night-page.ts';
 import { exitCodeOfNight, outcomeOfNight, sentenceOfNight } from '../../../reports/nightly/outcome.ts';
 import { renderSummary } from '../../../reports/nightly/summary.ts';
-import { failing, item, night } from './nights.ts';
+import { failing, item, night, replayed } from './nights.ts';
 
 const HOSTILE = '<b>&"\'</b> ]]> `x` | **y** \u0000\u001b[31m\u202e ::error::%0A\n::warning::z\r\n</script>';
 const canary = item({ id: 'canary/simulator/no-dedupe', kind: 'canary', sentence: 'caught' });
@@ -63,7 +63,7 @@ describe('the outcome of a night', () => {
       'Night of 2026-11-01: 1 violation, 1 broken, 1 undecided and 1 inconclusive. 7 of 8 checks ran; not run: trial/later.',
     );
     expect(sentenceOfNight(night(1, [failing('broken', 'missed', { kind: 'canary' })]))).toMatch(
-      /1 expected failure not caught, so don’t trust a pass\. 1 check ran\.$/,
+      /1 canary not caught, so don’t trust a pass\. 1 check ran\.$/,
     );
     expect(sentenceOfNight(night(1, [hunt]))).toMatch(/no inconsistency found in/);
   });
@@ -117,7 +117,14 @@ describe('the summary', () => {
   it('marks failures as new, seen or gone', () => {
     const earlier = [night(1, [failing('violation', 'old')]), night(2, [failing('violation', 'stale read')])];
     const text = renderSummary(
-      nightPage(night(3, [hunt, canary, failing('violation', 'stale read'), failing('broken', 'fresh')]), earlier),
+      nightPage(
+        night(
+          3,
+          [hunt, canary, failing('violation', 'stale read'), failing('broken', 'fresh')],
+          replayed(failing('violation', 'old')),
+        ),
+        earlier,
+      ),
     );
     expect(text).toContain('seen on 1 of the last 2 nights');
     expect(text).toContain('**new**: not seen on the last 2 nights');

@@ -8,7 +8,7 @@ import {
   trendsOf,
   untestedSince,
 } from '../../../reports/nightly/trends.ts';
-import { failing, item, night } from './nights.ts';
+import { failing, item, night, replayed } from './nights.ts';
 
 const stale = failing('violation', 'stale read');
 const crash = failing('broken', 'the network ended');
@@ -37,21 +37,33 @@ describe('the comparison with earlier nights', () => {
     expect(failure?.items.map(({ id }) => id)).toEqual(['trial/register/kill/s1', 'trial/other']);
   });
 
-  it('reports a failure as gone only if what found it has run again', () => {
-    const earlier = [night(1, [{ ...stale, check: 'a' }])];
+  it('reports a violation as gone only after its replay, and another failure if what found it has run again', () => {
+    const earlier = [
+      night(
+        1,
+        [stale, crash].map((one) => ({ ...one, check: 'a' })),
+      ),
+    ];
     for (const other of [item({ system: 'etcd' }), item({ check: 'b' }), item({ id: 'trial/set/kill/s1' }), crash])
       expect(goneSince(night(2, [other]), earlier)).toEqual([]);
-    expect(untestedSince(night(2, [item({ check: 'b' })]), earlier)).toMatchObject([{ last: '2026-11-01' }]);
-    expect(goneSince(night(2, [item({ check: 'a' })]), earlier)).toHaveLength(1);
+    const again = night(2, [item({ check: 'a' })]);
+    expect(untestedSince(again, earlier)).toMatchObject([{ last: '2026-11-01', fingerprint: stale.fingerprint }]);
+    expect(goneSince(again, earlier)).toMatchObject([{ fingerprint: crash.fingerprint }]);
+    expect(goneSince({ ...again, ...replayed(stale) }, earlier)).toHaveLength(2);
   });
 
   it('reports failures as gone only if the night finished', () => {
     const earlier = [night(1, [stale]), night(2, [stale, crash]), night(3, [crash])];
-    const gone = goneSince(night(4, [crash, good]), earlier);
-    expect(gone).toEqual([{ fingerprint: stale.fingerprint, seenOn: 2, last: '2026-11-02' }]);
-    expect(goneSince(night(4, [good], { interrupted: true }), earlier)).toEqual([]);
-    expect(goneSince(night(4, [good], { endedAt: null }), earlier)).toEqual([]);
-    expect(goneSince(night(4, [item({ state: 'not-run', outcome: null })]), earlier)).toEqual([]);
+    const tonight = night(4, [crash, good], replayed(stale));
+    expect(goneSince(tonight, earlier)).toMatchObject([
+      { fingerprint: stale.fingerprint, seenOn: 2, last: '2026-11-02' },
+    ]);
+    for (const change of [
+      { interrupted: true },
+      { endedAt: null },
+      { items: [item({ state: 'not-run', outcome: null })] },
+    ])
+      expect(goneSince({ ...tonight, ...change }, earlier)).toEqual([]);
   });
 });
 

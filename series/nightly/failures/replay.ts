@@ -1,0 +1,158 @@
+/**
+ * Runs the trial of an open failure again. Nothing else can show that the failure is gone. Only a violation changes the
+ * night's outcome: a replay that proves nothing leaves the failure open, and says why.
+ */
+
+import { reasonFor } from '../../../history/reasons/reason.ts';
+import type { NightItem, Replay } from '../../../history/store/night-records.ts';
+import { saveReproCount } from '../../../history/store/repro-counts.ts';
+import type { Store } from '../../../history/store/store.ts';
+import { discardTrials } from '../../../history/store/store-files.ts';
+import type { TrialRow } from '../../../history/store/stored-trial.ts';
+import { bestExamples, type FailureHistory, isSameCommit } from '../../../reports/nightly/failure-history.ts';
+import { isSameCheck } from '../../../reports/nightly/systems.ts';
+import { plural, shortened } from '../../../reports/wording.ts';
+import { abortAfter } from '../../../runtime/abort-after.ts';
+import { loadTrial } from '../../../trial/project/recorded.ts';
+import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { storedVerdict } from '../../../trial/stored.ts';
+import { describeOracle, oracleOf, sameOracle } from '../../../trial/verdict/oracle.ts';
+import { traitsOf } from '../../../world/traits.ts';
+import { isEvidence } from '../../evidence.ts';
+import { describeCertainty, type KnownRate, knownRate, triesFor } from '../../repeat/certainty.ts';
+import { type Repetition, repeat } from '../../repeat/repeat.ts';
+import { rerunSpec } from '../../repeat/rerun-spec.ts';
+import type { ItemContext, ItemResult } from '../item.ts';
+import { resultOfTrial } from '../trial-result.ts';
+import type { FailureMemory } from './memory.ts';
+
+/** `budgetMs` is this failure's share of the time. A run that has begun may take until `limitMs`. */
+export interface ReplayContext extends ItemContext, Pick<FailureMemory, 'isStillTested'> {
+  readonly commit: string | null;
+  readonly config: string | undefined;
+}
+
+export interface Replayed extends Omit<Replay, 'failure'> {
+  /** `finder` is the earlier item whose trial ran. `isSame`: it failed the same check as then. */
+  readonly violation?: { readonly result: ItemResult; readonly finder: NightItem; readonly isSame: boolean };
+}
+
+interface Example {
+  readonly finder: NightItem;
+  readonly trial: TrialRow;
+  readonly spec: CompleteSpec;
+}
+
+/** The runner allows fewer on a busy machine. */
+const AT_ONCE_MAX = 3;
+const RUNS_WITHOUT_RATE = 10;
+const CAUSE_CHARS_MAX = 500;
+const NO_TIME = 'the budget left too little time';
+
+const stillOpen = (sentence: string, cleanRuns = 0): Replayed => ({ isGone: false, cleanRuns, sentence });
+
+/** Never rejects. */
+export async function replay(failure: FailureHistory, context: ReplayContext): Promise<Replayed> {
+  try {
+    const example = await exampleOf(failure, context);
+    if (typeof example === 'string') return stillOpen(`not replayed: ${example}`);
+    const leastMs = traitsOf(example.spec).hasRealTime ? example.spec.timeMs : 0;
+    if (context.limitMs <= leastMs) return stillOpen(`not replayed: ${NO_TIME}`);
+    return await replayExample(failure, example, context);
+  } catch (error) {
+    return stillOpen(`not replayed: ${shortened(reasonFor(error).text, CAUSE_CHARS_MAX)}`);
+  }
+}
+
+/** The best trial of the latest night that has one, or why there is none. */
+async function exampleOf({ sightings }: FailureHistory, context: ReplayContext): Promise<Example | string> {
+  const { store, config, definitions } = context;
+  const stored = new Set(store.listAges().flatMap(({ id, outcome }) => (outcome === 'violation' ? id : [])));
+  let problem = 'its trial is not in the store';
+  for (const finder of sightings.toReversed().flatMap(({ items }) => bestExamples(items))) {
+    if (finder.trial === null || !stored.has(finder.trial)) continue;
+    const { trial } = await loadTrial(store, store.getTrial(finder.trial), { config, definitions });
+    const spec = rerunSpec(store, trial);
+    if (context.isStillTested(finder, spec)) return { finder, trial, spec };
+    problem = 'the configuration no longer has its options, workload, promise or faults';
+  }
+  return problem;
+}
+
+async function replayExample(failure: FailureHistory, example: Example, context: ReplayContext): Promise<Replayed> {
+  const { store, commit } = context;
+  const { repeats } = traitsOf(example.spec);
+  const oracle = oracleOf(storedVerdict(example.trial));
+  const rate = rateOf(failure, example, store);
+  const [before, needed] = repeats ? [0, 1] : [failure.cleanRuns.changed, runsNeeded(rate)];
+  const { trials, tally, tries } = await rerun(example, Math.max(1, needed - before), context);
+  const failed = trials.find(({ outcome }) => outcome === 'violation');
+  const others = trials.flatMap((run) => (run === failed ? [] : (run.stored?.id ?? [])));
+  discardTrials(store, others);
+
+  if (failed?.stored !== undefined) {
+    const isSame = sameOracle(failed.oracle, oracle);
+    if (isSame && oracle !== null && !repeats) {
+      // The next night replays this run, and `repro` gets its bundle, so it inherits the rate.
+      const runs = { same: rate.same + tally.same, tries: rate.tries + before + tries, other: 0 };
+      saveReproCount(store.directory, failed.stored.id, {
+        ...runs,
+        at: Date.now(),
+        commit,
+        oracle: describeOracle(oracle),
+      });
+    }
+    const names = { id: `replay/${failure.fingerprint.id}`, title: `replay of ${example.finder.id}`, again: null };
+    const result = { ...resultOfTrial(names, failed.stored, context), tested: failed.tested };
+    const sentence = isSame ? 'its replay failed' : 'its replay failed another check';
+    return { ...stillOpen(sentence), violation: { result, finder: example.finder, isSame } };
+  }
+
+  // In the simulator, the seeds near the recorded one must all have run.
+  const clean = repeats ? Number(tally.outcome === 'pass') : tries;
+  const unproved = tally.spoiled[0] ?? trials.find((run) => !isEvidence(run, oracle));
+  const cause = tally.interrupted || unproved === undefined ? NO_TIME : shortened(unproved.summary, CAUSE_CHARS_MAX);
+  if (clean === 0) return stillOpen(`its replay proved nothing: ${cause}`);
+  if (isSameCommit(failure.last.night.commit, commit))
+    return stillOpen('its replay passed, but the commit is still the one that failed', clean);
+  const total = before + clean;
+  if (total < needed) return stillOpen(`its replay has passed ${total} of the ${needed} runs needed: ${cause}`, clean);
+  const proof = repeats ? 'in the simulator' : `${plural(total, 'time')}; ${describeProof(rate, total)}`;
+  return { isGone: true, cleanRuns: clean, sentence: `its replay passed ${proof}` };
+}
+
+/** A single failure is no rate: its trial was chosen because it failed. */
+const runsNeeded = (rate: KnownRate): number => Math.max(triesFor(rate), rate.same > 1 ? 0 : RUNS_WITHOUT_RATE);
+
+const describeProof = (rate: KnownRate, runs: number): string =>
+  rate.same > 1 ? describeCertainty(rate, runs) : 'no rerun had ever failed, so a rare bug may still be there';
+
+/** If no rerun has failed yet, the other seeds of the same combination show how rare the failure is. */
+function rateOf({ last, cleanRuns }: FailureHistory, { finder, trial }: Example, store: Store): KnownRate {
+  const alike = (item: NightItem): boolean => item !== finder && item.kind === 'trial' && isSameCheck(item, finder);
+  const failed = 1 + last.items.filter(alike).length;
+  const passed = last.night.items.filter((item) => alike(item) && item.outcome === 'pass').length;
+  const { same, tries } = knownRate(store, trial) ?? { same: failed, tries: failed + passed };
+  return { same, tries: tries + cleanRuns.unchanged };
+}
+
+/** Ends at the first run that fails, or that ends after the failure's share of the time. */
+function rerun({ trial, spec }: Example, tries: number, context: ReplayContext): Promise<Repetition> {
+  const { store, runner, budgetMs, limitMs, signal } = context;
+  const [began, outOfTime] = [performance.now(), new AbortController()];
+  let runs = 0;
+  return repeat(store, spec, oracleOf(storedVerdict(trial)), {
+    runner,
+    tries,
+    enough: 1,
+    atOnce: AT_ONCE_MAX,
+    without: [],
+    of: trial.id,
+    traceHash: trial.traceHash,
+    signal: abortAfter(limitMs, signal, outOfTime.signal),
+    onTry() {
+      context.onProgress(plural(++runs, 'run'));
+      if (!traitsOf(spec).repeats && performance.now() - began > budgetMs) outOfTime.abort();
+    },
+  });
+}

@@ -1,0 +1,65 @@
+/** Puts a failed trial's log and its nodes' files among a night's results, for a reader who has no store. */
+
+import { copyFileSync, existsSync, lstatSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { NightItem } from '../../history/store/night-records.ts';
+import { nodeFilesOf } from '../../history/store/node-files.ts';
+import type { Store } from '../../history/store/store.ts';
+import { writeTrialLog } from '../../trial/log/write.ts';
+
+/** For each trial. A bad night has dozens that fail. */
+const MEGABYTES_MAX = 10;
+/** GitHub refuses a whole artifact for one of these in a name. */
+const UNFIT_IN_NAME = /[":<>|*?\r\n]/g;
+
+/** `folder` and the result are relative to `out`. */
+export function keepNodeOutput(
+  store: Store,
+  id: string,
+  out: string,
+  folder: string,
+): Pick<NightItem, 'log' | 'nodeFiles'> {
+  const [log, nodeFiles] = [`${folder}/log.txt`, `${folder}/nodes`];
+  writeTrialLog(store, id, join(out, log));
+  copySmallestFiles(nodeFilesOf(store.directory, id), join(out, nodeFiles));
+  return existsSync(join(out, nodeFiles)) ? { log, nodeFiles } : { log };
+}
+
+/** Copies as many files as fit, and lists the others. Leaves out links, which an upload would follow. */
+export function copySmallestFiles(from: string, to: string): void {
+  if (!existsSync(from)) return;
+  const files: { name: string; bytes: number }[] = [];
+  const leftOut: string[] = [];
+  // A server that runs as another user may have left files that we cannot read.
+  const attempt = (name: string, work: () => void): void => {
+    try {
+      work();
+    } catch (error) {
+      leftOut.push(`${name}: ${(error as NodeJS.ErrnoException).code}`);
+    }
+  };
+  const visit = (name: string): void =>
+    attempt(name, () => {
+      const entry = lstatSync(join(from, name));
+      if (entry.isDirectory()) for (const child of readdirSync(join(from, name))) visit(join(name, child));
+      else if (entry.isFile()) files.push({ name, bytes: entry.size });
+      else leftOut.push(`${name}: not a regular file`);
+    });
+  visit('.');
+  if (files.length + leftOut.length > 0) mkdirSync(to, { recursive: true });
+  let total = 0;
+  for (const { name, bytes } of files.sort((a, b) => a.bytes - b.bytes)) {
+    total += bytes;
+    const target = join(
+      to,
+      name.replace(UNFIT_IN_NAME, (character) => `%${Buffer.from(character).toString('hex')}`),
+    );
+    if (total > MEGABYTES_MAX * 1e6) leftOut.push(`${name}: ${bytes} bytes, and a trial may keep ${MEGABYTES_MAX} MB`);
+    else
+      attempt(name, () => {
+        mkdirSync(dirname(target), { recursive: true });
+        copyFileSync(join(from, name), target);
+      });
+  }
+  if (leftOut.length > 0) writeFileSync(join(to, 'left-out.txt'), `${leftOut.join('\n')}\n`);
+}

@@ -1,0 +1,140 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { failureId } from '../../../history/reasons/identity.ts';
+import type { Fingerprint, Night } from '../../../history/store/night-records.ts';
+import { bisectCommand } from '../../../reports/nightly/commit-range.ts';
+import { failureHistories } from '../../../reports/nightly/failure-history.ts';
+import { nightPage } from '../../../reports/nightly/night-page.ts';
+import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
+import { recallFailures } from '../../../series/nightly/failures/memory.ts';
+import type { ItemResult } from '../../../series/nightly/item.ts';
+import { planNight } from '../../../series/nightly/plan.ts';
+import type { TrialItem } from '../../../series/nightly/plan-item.ts';
+import { parseConfig } from '../../../trial/project/config-file.ts';
+import { item, night, replayed } from './nights.ts';
+
+const symptom = (...parts: string[]): Fingerprint => ({
+  id: failureId('violation', 'raft', ['linearizability', ...parts]),
+  outcome: 'violation',
+  title: `${parts[0]} (raft)`,
+});
+const [stale, older, invented] = [symptom('stale-read'), symptom('newer-then-older'), symptom('never-written')];
+const someSymptoms = fc.shuffledSubarray([stale, older, invented, symptom('double-cas')], { minLength: 1 });
+
+const showing = (...symptoms: Fingerprint[]) =>
+  ({ ...item(), outcome: 'violation', wallMs: 1, fingerprint: symptoms[0] ?? null, symptoms }) satisfies ItemResult;
+
+describe('a failure', () => {
+  it('is new once and never gone while its replays fail, whatever they show', () => {
+    fc.assert(
+      fc.property(fc.array(someSymptoms, { minLength: 2, maxLength: 4 }), (days) => {
+        const nights: Night[] = [];
+        for (const [day, symptoms] of days.entries()) {
+          const histories = failureHistories(nights);
+          const known = new KnownFailures(histories);
+          const first = known.identify(showing(...symptoms), 'raft', histories[0]?.fingerprint.id);
+          const again = days
+            .slice(0, day + 1)
+            .flat()
+            .map((one) => known.identify(showing(one), 'raft'));
+          const tonight = night(day + 1, [first, ...again].map(item));
+          expect(nightPage(tonight, nights)).toMatchObject({ failures: [{ memory: { seenOn: day } }], gone: [] });
+          nights.push(tonight);
+        }
+      }),
+    );
+  });
+
+  it('is gone exactly if a replay has said so since it was last seen', () => {
+    const days = {
+      fails: (day: number) => night(day, [showing(stale)]),
+      missed: (day: number) => night(day, [item()]),
+      tooFewRuns: (day: number) => night(day, [item()], replayed(showing(stale), false)),
+      cleared: (day: number) => night(day, [item()], replayed(showing(stale))),
+      failsAfterReplay: (day: number) => night(day, [showing(stale)], replayed(showing(stale))),
+    };
+    const kind = fc.constantFrom(...(Object.keys(days) as (keyof typeof days)[]));
+    fc.assert(
+      fc.property(fc.array(kind, { maxLength: 10 }), (kinds) => {
+        const nights = [days.fails(1), ...kinds.map((name, at) => days[name](at + 2))];
+        const { gone, untested } = nightPage(days.missed(20), nights);
+        const isGone = kinds.lastIndexOf('cleared') > kinds.findLastIndex((name) => name.startsWith('fails'));
+        expect([gone.length, untested.length]).toEqual(isGone ? [1, 0] : [0, 1]);
+      }),
+    );
+  });
+
+  it('that an earlier version stored is recognised in anomalies that differ only by chance', () => {
+    const stored = [symptom('nil-after-write'), older].map((fingerprint) =>
+      item({ outcome: 'violation', fingerprint }),
+    );
+    const known = new KnownFailures(failureHistories([night(1, stored)]));
+    const today = [stale, symptom('no-order', 'read', 'write'), invented];
+    expect(today.map((one) => known.isKnown([one], 'raft'))).toEqual([true, true, false]);
+    expect(known.identify(showing(stale), 'raft').fingerprint).toEqual(stored[0]?.fingerprint);
+  });
+
+  it('that is expected hides no other symptom, not even in its replay, and nothing once it has expired', () => {
+    fc.assert(
+      fc.property(someSymptoms, fc.boolean(), fc.boolean(), (symptoms, isReplay, hasExpired) => {
+        const entry = { failure: stale.id, reason: 'later', until: '2026-11-30', hasExpired };
+        const known = new KnownFailures(failureHistories([night(1, [showing(stale, older)])]), [entry]);
+        const { isExpected = false } = known.identify(showing(...symptoms), 'raft', isReplay ? stale.id : undefined);
+        expect(isExpected).toBe(!hasExpired && symptoms.every((one) => one === stale || one === older));
+      }),
+    );
+  });
+});
+
+describe('the memory of a night', () => {
+  function recall(matrix: string, today = '2026-11-30') {
+    const entry = `{ failure: "${stale.id}", reason: later, until: 2026-11-30 }`;
+    const text = `matrices: [{ system: etcd, seeds: 1, ${matrix} }]\nexpectedFailures: [${entry}]`;
+    const config = parseConfig(text, 'a test');
+    const plan = planNight(config, { date: '2026-11-01', bugs: [] });
+    const trial = plan.items.find(({ kind }) => kind === 'trial') as TrialItem;
+    return { ...recallFailures(plan, { config, earlier: [], shard: null, today }), trial };
+  }
+
+  it('lets an expectation expire after its last day, whatever the date of the plan', () => {
+    expect(['2026-11-30', '2026-12-01'].map((day) => recall('', day).expected[0]?.hasExpired)).toEqual([false, true]);
+  });
+
+  it('replays nothing with an option or a fault that the configuration has given up', () => {
+    const unsafe = 'set: { reads: serializable }';
+    const { check, spec } = recall(`faults: [[kill]], ${unsafe}`).trial;
+    const today = [`faults: [[kill, pause]], ${unsafe}`, `faults: [[pause]], ${unsafe}`, 'faults: [[kill]]'];
+    expect(today.map((matrix) => recall(matrix).isStillTested(item({ check }), spec))).toEqual([true, false, false]);
+  });
+});
+
+describe('the commits of a failure', () => {
+  const failed = { ...showing(stale), bundle: 'bundles/a.ordeal', again: 'npx ordeal repro bundles/a.ordeal' };
+  const commandAfter = (...nights: Night[]) => {
+    const page = nightPage(night(9, [failed], { commit: 'ff' }), nights);
+    return page.failures.map((failure) => bisectCommand(page.night, failure))[0];
+  };
+  const green = night(1, [item()], { commit: 'aa' });
+
+  it('skip nights that did not run its check, or that missed it at a commit which failed later', () => {
+    const other = night(2, [item({ id: 'trial/set/none/s1' })], { commit: 'bb' });
+    expect(commandAfter(green, other, night(3, [item()], { commit: 'cc' }), night(4, [failed], { commit: 'cc' }))).toBe(
+      'git bisect start cc aa && git bisect run npx ordeal repro ordeal-nightly/bundles/a.ordeal --bisect',
+    );
+  });
+
+  it('begin anew when it comes back', () => {
+    const fixed = night(3, [item()], { commit: 'cc', ...replayed(failed) });
+    expect(commandAfter(green, night(2, [failed], { commit: 'bb' }), fixed)).toContain('start ff cc');
+  });
+
+  it('give no command for uncommitted code', () => {
+    for (const commit of [null, 'aa-dirty']) expect(commandAfter({ ...green, commit })).toBeNull();
+  });
+});
+
+it('a night says since when a node is silent', () => {
+  const silent = [item({ gaps: [], silentNodes: ['n3'] })];
+  const { gaps } = nightPage(night(3, silent), [night(1, [item({ gaps: [] })]), night(2, silent)]);
+  expect(gaps).toEqual([expect.stringContaining('n3 never answered'), 'n3 fell silent after the night of 2026-11-01']);
+});
