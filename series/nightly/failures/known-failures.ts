@@ -3,10 +3,11 @@
  * the trial that first showed it, of its shrunk trial, and of its replays.
  */
 
-import type { ExpectedFailure, Fingerprint } from '../../../history/store/night-records.ts';
+import type { ExpectedFailure, Fingerprint, NightItem } from '../../../history/store/night-records.ts';
 import { type FailureHistory, symptomsSeen } from '../../../reports/nightly/failure-history.ts';
 import { idsAlike } from '../fingerprint.ts';
-import type { ItemResult } from '../item.ts';
+
+type Identity = Pick<NightItem, 'fingerprint' | 'symptoms' | 'isExpected'>;
 
 interface Failure {
   readonly id: string;
@@ -49,7 +50,7 @@ export class KnownFailures {
   }
 
   /** Gives a violation its failure's fingerprint. `replayOf`: the failure whose trial failed its check again. */
-  identify(result: ItemResult, system: string, replayOf?: string): ItemResult {
+  identify<Result extends Identity>(result: Result, system: string, replayOf?: string): Result {
     const { symptoms = [] } = result;
     const leading = this.#leading(symptoms, system);
     if (leading === undefined) return result;
