@@ -12,7 +12,7 @@ const configOf = (...matrices: string[]) => `system: ./my-node.js\nmatrices: [${
 
 const BUGS: Record<string, readonly [right: string, wrong: string]> = {
   hides: ['done(values.get', `done(host.nodes.length === 3 && ${FLAW}values.get`],
-  invents: ['?.ok(result)', '?.ok(result && host.nodes.length === 2 && asked > 20 ? -1 : result)'],
+  invents: ['value);\n        done', 'host.nodes.length === 2 && written.size > 30 ? -1 : value);\n        done'],
 };
 
 it('in a week of nights each bug is new once, known while it lasts and gone after its fix, and git finds it', () => {
