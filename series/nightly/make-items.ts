@@ -111,8 +111,9 @@ export function trialItems(given: readonly Cell[], day: number, room: number) {
   const starved = all.find(({ matrix }) => !cells.some((cell) => cell.matrix === matrix));
   if (starved !== undefined)
     throw new InputError(
-      `the budget leaves no time for a single trial of the matrix "${starved.matrix.name}" after canaries and the hunt ` +
-        `(${Math.ceil((starved.estimateMs - room) / 1000)} s short): raise --budget, or shorten the time in the matrices`,
+      `the budget leaves no time for a single trial of the matrix "${starved.matrix.name}" ` +
+        `after canaries and the hunt (${Math.ceil((starved.estimateMs - room) / 1000)} s short): ` +
+        'raise --budget, or shorten the time in the matrices',
     );
   const order = draws(day, 'nightly.order');
   const items: TrialItem[] = [];

@@ -22,10 +22,12 @@ export function turnsOf<T extends Demand>(demands: readonly T[], roomMs: number)
     turn.leftMs -= part.count * demand.runMs;
     return true;
   };
-  for (const demand of demands)
-    for (const part of partsOf(demand, roomMs))
-      if (!turns.some((turn) => takes(turn, demand, part)))
-        turns.push({ leftMs: roomMs - part.count * demand.runMs, taken: new Map([[demand, part]]) });
+  const parts = demands.flatMap((demand) => partsOf(demand, roomMs).map((part) => ({ demand, part })));
+  // Long demands alternate, so that none waits for all nights of another.
+  parts.sort((a, b) => a.part.from / a.demand.tries - b.part.from / b.demand.tries);
+  for (const { demand, part } of parts)
+    if (!turns.some((turn) => takes(turn, demand, part)))
+      turns.push({ leftMs: roomMs - part.count * demand.runMs, taken: new Map([[demand, part]]) });
   // What fits beside another's turn need not wait.
   for (const turn of turns) for (const demand of demands) takes(turn, demand, { from: 0, count: demand.tries });
   return turns.map(({ taken }) => taken);

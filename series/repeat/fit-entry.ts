@@ -11,11 +11,14 @@ import { traitsOf } from '../../world/traits.ts';
 import { PROBES_MS, probeSpec } from '../hunt/programs/plan.ts';
 import type { Runner } from '../runner.ts';
 import type { SeriesOptions } from '../series.ts';
-import type { CorpusEntry } from './corpus.ts';
 import { NEARBY_SEEDS } from './nearby-failure.ts';
 import { atPace, stretched } from './scaled-spec.ts';
 
-type Paced = Pick<CorpusEntry, 'spec' | 'failoverMs'>;
+/** A scenario, and the failover time that it was made for. */
+interface Paced {
+  readonly spec: CompleteSpec;
+  readonly failoverMs?: number | undefined;
+}
 
 /** Enough to show a failure rate of 5 % in 99 of 100 checks. */
 const PROGRAM_SEEDS = 100;

@@ -35,6 +35,11 @@ it('a cycle of nights runs every try that fits a night, and no night exceeds its
   );
 });
 
+it('two long entries alternate', () => {
+  const both = ['a', 'b'].map((name) => ({ name, tries: 3, runMs: 1000 }));
+  expect(turnsOf(both, 1000).flatMap((turn) => [...turn.keys()])).toEqual([...both, ...both, ...both]);
+});
+
 it.each([1, 7])('a job that runs every %i days reaches every turn', (step) => {
   for (const turns of range(30, 1).map((length) => range(length)))
     expect(new Set(range(turns.length + 1).map((at) => turnOn(dateOf(at * step), turns)))).toEqual(new Set(turns));
