@@ -56,7 +56,13 @@ export const FOUND_CASES: { readonly [what: string]: Partial<Case> } = {
     otherSpelling: { ...PLAIN_SPELLING, threads: 3 },
   },
   'a find that does not repeat': { ...SIMULATED, command: 'hunt', flaws: ['invents'], flawedTrial: 2 },
-  'a baseline that does not repeat': { ...SIMULATED, command: 'repro-spec', flaws: ['invents'], flawedTrial: 2 },
+  'a baseline that does not repeat': {
+    ...SIMULATED,
+    command: 'repro-spec',
+    flaws: ['invents'],
+    description: 'maelstrom',
+    flawedTrial: 3,
+  },
   'a model that fails only on the old record': {
     description: 'hooks',
     command: 'repro',
