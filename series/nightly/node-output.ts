@@ -1,16 +1,20 @@
 /** Puts a failed trial's log and its nodes' files among a night's results, for a reader who has no store. */
 
-import { copyFileSync, existsSync, lstatSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { isUtf8 } from 'node:buffer';
+import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { NightItem } from '../../history/store/night-records.ts';
 import { nodeFilesOf } from '../../history/store/node-files.ts';
 import type { Store } from '../../history/store/store.ts';
+import { learnSecrets, withoutSecrets } from '../../runtime/secrets.ts';
 import { writeTrialLog } from '../../trial/log/write.ts';
 
 /** For each trial. A bad night has dozens that fail. */
 const MEGABYTES_MAX = 10;
 /** GitHub refuses a whole artifact for one of these in a name. */
 const UNFIT_IN_NAME = /[":<>|*?\r\n]/g;
+/** Ordeal's copies of the programs' output. The log has the same lines, without secrets and absolute paths. */
+const RAW_OUTPUT = /^(nodes\/)?[^/]+\.log$/;
 
 /** `folder` and the result are relative to `out`. */
 export function keepNodeOutput(
@@ -28,6 +32,7 @@ export function keepNodeOutput(
 /** Copies as many files as fit, and lists the others. Leaves out links, which an upload would follow. */
 export function copySmallestFiles(from: string, to: string): void {
   if (!existsSync(from)) return;
+  learnSecrets(process.env);
   const files: { name: string; bytes: number }[] = [];
   const leftOut: string[] = [];
   // A server that runs as another user may have left files that we cannot read.
@@ -40,6 +45,7 @@ export function copySmallestFiles(from: string, to: string): void {
   };
   const visit = (name: string): void =>
     attempt(name, () => {
+      if (RAW_OUTPUT.test(name)) return;
       const entry = lstatSync(join(from, name));
       if (entry.isDirectory()) for (const child of readdirSync(join(from, name))) visit(join(name, child));
       else if (entry.isFile()) files.push({ name, bytes: entry.size });
@@ -58,7 +64,8 @@ export function copySmallestFiles(from: string, to: string): void {
     else
       attempt(name, () => {
         mkdirSync(dirname(target), { recursive: true });
-        copyFileSync(join(from, name), target);
+        const content = readFileSync(join(from, name));
+        writeFileSync(target, isUtf8(content) ? withoutSecrets(content.toString()) : content);
       });
   }
   if (leftOut.length > 0) writeFileSync(join(to, 'left-out.txt'), `${leftOut.join('\n')}\n`);

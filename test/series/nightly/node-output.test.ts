@@ -14,3 +14,13 @@ it('the nodes’ files among a night’s results can be uploaded, and say what i
   expect(readdirSync(join(to, 'n1'))).toEqual(['peer%3a7000']);
   expect(readFileSync(join(to, 'left-out.txt'), 'utf8')).toMatch(/n1\/link.*\nn1\/huge/);
 });
+
+it('the nodes’ files among a night’s results give away no password', () => {
+  const [from, to] = [scratchDirectory(), scratchDirectory()];
+  mkdirSync(join(from, 'nodes/n1'), { recursive: true });
+  for (const name of ['client.log', 'nodes/n1.log', 'nodes/n1/own.log'])
+    writeFileSync(join(from, name), 'joining redis://admin:hunter2@n2');
+  copySmallestFiles(from, to);
+  expect(readdirSync(to, { recursive: true })).toEqual(['nodes', 'nodes/n1', 'nodes/n1/own.log']);
+  expect(readFileSync(join(to, 'nodes/n1/own.log'), 'utf8')).toBe('joining redis://admin:***@n2');
+});
