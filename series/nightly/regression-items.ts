@@ -7,10 +7,11 @@ import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { Config } from '../../trial/project/config.ts';
 import { specFieldsOf } from '../../trial/project/project.ts';
 import { type Named, systemOf } from '../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { longestMs } from '../../trial/spec/time-limit.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { CORPUS_DIRECTORY, type CorpusEntry, readCorpus, type Tries } from '../repeat/corpus.ts';
-import { fittedSpec } from '../repeat/fit-entry.ts';
+import { fittedSpec, tryOnProcesses } from '../repeat/fit-entry.ts';
 import { hashOf, mainTarget, SLACK_MS, withoutTwins } from './make-items.ts';
 import { type Cell, estimateOf } from './matrix.ts';
 import type { CorpusItem, Regression } from './plan-item.ts';
@@ -84,12 +85,19 @@ export function demandOf(entry: Regression['entry']): Demand {
   return spec.bugs.length > 0 ? { tries: 1, runMs: tries * runMsOf(entry) } : { tries, runMs: runMsOf(entry) };
 }
 
+/** One for each try, as far as they are known without a probe. */
+function specsOf(entry: CorpusEntry): CompleteSpec[] {
+  const spec = fittedSpec(entry);
+  return Array.from({ length: entry.tries ?? 1 }, (_, n) => tryOnProcesses(spec, entry, n));
+}
+
 function runMsOf(entry: CorpusEntry): number {
   const { runMs, tries = 1 } = entry;
   const spec = fittedSpec(entry);
   const { hasRealTime } = traitsOf(spec);
   const margin = hasRealTime ? MARGIN.realTime : MARGIN.simulated;
-  if (runMs !== undefined) return Math.ceil((runMs * margin * spec.timeMs) / entry.spec.timeMs);
+  const meanTimeMs = specsOf(entry).reduce((sum, { timeMs }) => sum + timeMs, 0) / tries;
+  if (runMs !== undefined) return Math.ceil((runMs * margin * meanTimeMs) / entry.spec.timeMs);
   if (hasRealTime) return estimateOf(spec);
   return systemOf(spec).runsPrograms ? PROGRAM_RUN_MS : Math.ceil(HOSTED_ENTRY_MS / tries);
 }
@@ -115,7 +123,8 @@ function itemOf(
     const { system = DEFAULT_SYSTEM } = tested;
     return { ...common, system, seed: null, regression: { ...entry, spec: tested }, limitMs: SLACK_MS };
   }
-  const spec = fittedSpec(entry);
+  const { spec } = entry;
+  const limitOf = traitsOf(spec).hasRealTime ? longestMs : estimateOf;
   return {
     ...common,
     ...(spec.bugs.length > 0 && { title: `is still found: ${name}` }),
@@ -123,6 +132,6 @@ function itemOf(
     system: spec.system,
     seed: spec.seed,
     regression: entry,
-    limitMs: SLACK_MS + (entry.tries ?? 1) * (traitsOf(spec).hasRealTime ? longestMs(spec) : estimateOf(spec)),
+    limitMs: SLACK_MS + specsOf(entry).reduce((sum, one) => sum + limitOf(one), 0),
   };
 }

@@ -15,7 +15,7 @@ import { runSeries } from '../series.ts';
 import type { StoredTrial, TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
 import type { CorpusEntry, Tries } from './corpus.ts';
-import { failoverMsOf, fittedSpec, formerFailoverMs, neighbourOf } from './fit-entry.ts';
+import { failoverMsOf, fittedSpec, formerFailoverMs, neighbourOf, tryOnProcesses } from './fit-entry.ts';
 import { NEARBY_SEEDS, nearbyFailure } from './nearby-failure.ts';
 import { untilCounted } from './repeat.ts';
 
@@ -102,13 +102,19 @@ async function simulated(entry: CorpusEntry, { from, count }: Tries, { runner, s
 }
 
 /** Keeps only the run that explains the outcome. */
-async function onProcesses(entry: CorpusEntry, { count }: Tries, { runner, store, signal }: CheckOptions) {
+async function onProcesses(entry: CorpusEntry, { from, count }: Tries, { runner, store, signal }: CheckOptions) {
   const { spec, oracle } = entry;
   const fitted = fittedSpec(entry);
   const tally = new Tally({ needed: count, repeats: oracle });
   const runs: TrialSummary[] = [];
   const executor = runner.executor(spec.world, { purpose: 'repeat', store: store(), failFast: true });
-  await runSeries(untilCounted(fitted, tally, count), executor, {
+  function* specs() {
+    let run = 0;
+    // A try that proves nothing is replaced by the recorded scenario.
+    for (const usual of untilCounted(fitted, tally, count))
+      yield run < count ? tryOnProcesses(fitted, entry, from + run++) : usual;
+  }
+  await runSeries(specs(), executor, {
     tally,
     signal,
     endsAt: isBad,

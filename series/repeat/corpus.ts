@@ -36,6 +36,8 @@ const entrySchema = z.strictObject({
   note: z.string(),
   /** How many runs or seeds must be free of the failure. Default: 1. */
   tries: z.number().int().min(1).max(TRIES_MAX).optional(),
+  /** On processes: how many of the tries, the last ones, hunt near the scenario. */
+  nearbyTries: z.number().int().min(0).optional(),
   /** How often a try failed while the bug was in. */
   rate: z.strictObject({ same: z.number().int().min(0), tries: z.number().int().min(1) }).optional(),
   /** The system's failover time when the entry was added. If it changes, the scenario's times follow. */

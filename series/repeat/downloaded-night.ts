@@ -20,7 +20,7 @@ export function bundlesOfNight(folder: string): string[] | null {
   const bundles = night.items.flatMap(({ outcome, fingerprint, bundle }) =>
     outcome === 'violation' && bundle !== null ? [[fingerprint?.id, path.join(folder, bundle)] as const] : [],
   );
-  if (bundles.length === 0) throw new InputError(`the night in ${folder} has no violation to repeat`);
+  if (bundles.length === 0) throw new InputError(`the night in ${folder} has no violation`);
   // The last one wins, because the hunt runs last and shrinks what it finds.
   return [...new Map(bundles).values()];
 }

@@ -20,6 +20,11 @@ interface Paced {
   readonly failoverMs?: number | undefined;
 }
 
+interface Tried {
+  readonly tries?: number | undefined;
+  readonly nearbyTries?: number | undefined;
+}
+
 /** Enough to show a failure rate of 5 % in 99 of 100 checks. */
 const PROGRAM_SEEDS = 100;
 const FACTOR_MAX = 20;
@@ -35,6 +40,9 @@ const NOISE = 0.1;
  * shrinking leaves just enough time for the events of one seed.
  */
 const STRETCHES = [1.75, 1, 1.5, 1.25, 2, 0.75];
+
+/** On processes no timer can be probed, and a shorter fault might have no effect. */
+export const STRETCHES_ON_PROCESSES = [1.5, 2];
 
 const isProbed = (spec: CompleteSpec): boolean => traitsOf(spec).repeats && systemOf(spec).runsPrograms === true;
 
@@ -89,4 +97,12 @@ export function fittedSpec(entry: Paced, failoverMs = systemOf(entry.spec).failo
 /** The n-th simulated scenario near a spec. Other events may need the operations that shrinking removed. */
 export function neighbourOf(spec: CompleteSpec, n: number): CompleteSpec {
   return { ...stretched(spec, STRETCHES[n % STRETCHES.length] ?? 1), seed: spec.seed + n, operations: null };
+}
+
+/** The n-th try of an entry on processes. Those near the scenario hit the same nodes, with other operations and times. */
+export function tryOnProcesses(spec: CompleteSpec, { tries = 1, nearbyTries = 0 }: Tried, n: number): CompleteSpec {
+  const nearby = n - Math.max(1, tries - nearbyTries);
+  if (nearby < 0) return spec;
+  const factor = STRETCHES_ON_PROCESSES[nearby % STRETCHES_ON_PROCESSES.length] ?? 1;
+  return { ...stretched(spec, factor), seed: spec.seed + nearby + 1 };
 }

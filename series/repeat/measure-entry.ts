@@ -8,7 +8,7 @@ import { runSeries } from '../series.ts';
 import { Tally } from '../tally.ts';
 import { chanceToShow, describeCertainty, type KnownRate, triesFor } from './certainty.ts';
 import type { CorpusEntry } from './corpus.ts';
-import { failoverMsOf, neighbourOf, usualSeeds } from './fit-entry.ts';
+import { failoverMsOf, neighbourOf, STRETCHES_ON_PROCESSES, usualSeeds } from './fit-entry.ts';
 
 /** A regression runs unattended, and its rate drifts as the code changes. So it must be surer than `repro`. */
 const CONFIDENCE = 0.99;
@@ -53,7 +53,10 @@ export async function measureEntry(given: CorpusEntry, options: MeasureOptions):
     ...(measured.same > 0 ? [] : [rate === null ? `${none}, ${advice}` : `${none}, as expected after a fix`]),
     describeCertainty(rate, tries),
   ];
-  return { entry: { ...given, tries, rate: rate ?? undefined, runMs, failoverMs }, notes };
+  const nearbyTries = STRETCHES_ON_PROCESSES.length;
+  if (!repeats) notes.push(`${nearbyTries} more runs hunt near its scenario, in case the store's timing changes`);
+  const counts = repeats ? { tries } : { tries: tries + nearbyTries, nearbyTries };
+  return { entry: { ...given, ...counts, rate: rate ?? undefined, runMs, failoverMs }, notes };
 }
 
 /** Runs what a check of the entry would run, one at a time. Any violation counts, because any fails the check. */

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { programSpec, usualTimeMs } from '../../series/hunt/programs/scenario.ts';
 import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
-import { fittedSpec, formerFailoverMs, neighbourOf } from '../../series/repeat/fit-entry.ts';
+import { fittedSpec, formerFailoverMs, neighbourOf, tryOnProcesses } from '../../series/repeat/fit-entry.ts';
 import { BUILT_IN, withProgram } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -55,4 +55,15 @@ it('on processes, faults grow with the failover time that the system states, and
   const lengths = ({ timeMs, schedule }: CompleteSpec) => [timeMs, ...schedule.map(({ durationNs }) => durationNs)];
   expect(lengths(fittedSpec({ spec, failoverMs: 500 }))).toEqual(lengths(spec).map((length) => 2 * length));
   expect(fittedSpec({ spec, failoverMs: 2000 })).toBe(spec);
+});
+
+it('on processes, the last tries hit the recorded nodes for longer', () => {
+  const [asked, recorded] = [{ target: 'one', order: ['n1', 'n2', 'n3'] }, { nodes: ['n2'] }];
+  const schedule = [{ kind: 'pause', at: 1e9, durationNs: 1e9, asked, recorded }];
+  const spec = parseSpec({ seed: 1, nodes: 3, timeMs: 3000, schedule });
+  const tries = [0, 1, 2, 3].map((n) => parseSpec(tryOnProcesses(spec, { tries: 4, nearbyTries: 2 }, n)));
+  expect(tries.map(({ schedule }) => schedule[0])).toMatchObject(
+    [1e9, 1e9, 1.5e9, 2e9].map((durationNs) => ({ durationNs, recorded })),
+  );
+  expect(tryOnProcesses(spec, { tries: 1, nearbyTries: 2 }, 0)).toBe(spec);
 });
