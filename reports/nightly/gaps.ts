@@ -26,9 +26,9 @@ const itemsOf = (night: Night, system: string): NightItem[] =>
 
 /** The gaps that all passes of a system have in common. Null if it has no pass. */
 function sharedGaps(night: Night, system: string): SharedGaps | null {
-  // A regression covers one scenario, and closes no gap.
+  // A regression covers one scenario, and closes no gap. A hunt that failed has the gaps of its trials that passed.
   const passes: SharedGaps[] = itemsOf(night, system).filter(
-    ({ kind, outcome, gaps }) => kind !== 'corpus' && outcome === 'pass' && gaps !== undefined,
+    ({ kind, outcome, gaps }) => kind !== 'corpus' && gaps !== undefined && (outcome === 'pass' || gaps.length > 0),
   );
   return passes.length === 0 ? null : passes.reduce(inBoth);
 }

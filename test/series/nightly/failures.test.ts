@@ -138,3 +138,8 @@ it('a night says since when a node is silent', () => {
   const { gaps } = nightPage(night(3, silent), [night(1, [item({ gaps: [] })]), night(2, silent)]);
   expect(gaps).toEqual([expect.stringContaining('n3 never answered'), 'n3 fell silent after the night of 2026-11-01']);
 });
+
+it('a hunt that met an expected failure still has the gaps of its passes', () => {
+  const hunt = item({ id: 'hunt', kind: 'hunt', outcome: 'violation', isExpected: true, gaps: ['no node restarted'] });
+  expect(nightPage(night(1, [hunt]), []).gaps).toEqual(['no node restarted']);
+});
