@@ -93,7 +93,8 @@ describe('work on a queue', async () => {
       'hunt violation',
       'hunt violation',
     ]);
-    expect(readdirSync(join(home, 'ordeal-nightly/bundles'))).toHaveLength(2);
+    // The hunt's find is there before and after shrinking.
+    expect(readdirSync(join(home, 'ordeal-nightly/bundles'))).toHaveLength(3);
     expect(readdirSync(join(home, 'ordeal-data/reports'))).toContain(`${items[1]?.trial}.html`);
     expect(await redis.keys('*')).toEqual([]);
   });
