@@ -45,7 +45,7 @@ interface Example {
 
 /** The runner allows fewer on a busy machine. */
 const AT_ONCE_MAX = 3;
-const RUNS_WITHOUT_RATE = 10;
+const RUNS_MIN = { recurred: 5, seenOnce: 10 };
 const CAUSE_CHARS_MAX = 500;
 const NO_TIME = 'the budget left too little time';
 
@@ -121,8 +121,9 @@ async function replayExample(failure: FailureHistory, example: Example, context:
   return { isGone: true, cleanRuns: clean, sentence: `its replay passed ${proof}` };
 }
 
-/** A single failure is no rate: its trial was chosen because it failed. */
-const runsNeeded = (rate: KnownRate): number => Math.max(triesFor(rate), rate.same > 1 ? 0 : RUNS_WITHOUT_RATE);
+/** The rate errs on the high side, because it may count the trial that was chosen for having failed. */
+const runsNeeded = (rate: KnownRate): number =>
+  Math.max(triesFor(rate), rate.same > 1 ? RUNS_MIN.recurred : RUNS_MIN.seenOnce);
 
 const describeProof = (rate: KnownRate, runs: number): string =>
   rate.same > 1 ? describeCertainty(rate, runs) : 'no rerun had ever failed, so a rare bug may still be there';
