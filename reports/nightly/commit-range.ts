@@ -49,7 +49,7 @@ export function describeRange({ lastPassed, firstFailed }: CommitRange): string 
 export const HOW_TO_BISECT =
   `“git bisect” expects the night’s results in the project’s ${DEFAULT_OUT}/. ` +
   'If the store must be built, add --build COMMAND. End with “git bisect reset”. ' +
-  'If no commit turns out good, the night that passed may have missed the bug: start from an older commit.';
+  'If git says “both good and bad”, the night that passed had missed the bug: start from an older commit.';
 
 /** For a reader to whom the night's results are in `out`. Null without two commits and a bundle. */
 export function bisectCommand(
@@ -61,8 +61,9 @@ export function bisectCommand(
   const example = bestExamples(items).find(({ bundle, again }) => bundle !== null && again !== null);
   if (example === undefined || !commits.every(isCommit)) return null;
   const repro = `${againFrom(out, example)} --bisect`;
-  if (folder === undefined) return `git bisect start ${commits.join(' ')} && git bisect run ${repro}`;
   // Git bisects only at the top of the repository.
-  const bisect = `git -C ${folder.replace(/[^/]+/g, '..')} bisect`;
-  return `${bisect} start ${commits.join(' ')} && ${bisect} run sh -c 'cd "$0" && "$@"' ${shellWord(folder)} ${repro}`;
+  const git = folder === undefined ? 'git' : `git -C ${folder.replace(/[^/]+/g, '..')}`;
+  const step = folder === undefined ? repro : `sh -c 'cd "$0" && "$@"' ${shellWord(folder)} ${repro}`;
+  // Git would take the good commit on trust, but its night may have missed the bug. So it is the first to be tried.
+  return `${git} bisect start ${commits.join(' ')} && ${git} checkout -q ${commits[1]} && ${git} bisect run ${step}`;
 }

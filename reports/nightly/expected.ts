@@ -11,5 +11,8 @@ export function unusedExpectations({ expected = [], items, endedAt, shard }: Nig
   if (endedAt === null || shard !== null) return [];
   return expected
     .filter(({ failure }) => !items.some(({ fingerprint }) => fingerprint?.id === failure))
-    .map(({ failure, reason }) => `${failure} (${reason}); once it is fixed, remove it from "expectedFailures"`);
+    .map(
+      ({ failure, reason }) =>
+        `${failure} (${reason}); check its id in "expectedFailures", or remove it if it is fixed`,
+    );
 }

@@ -33,7 +33,12 @@ export const SUMMARY_HEAD = '## Ordeal: ';
 
 /** The summary of a night that was refused, or that an error ended. */
 export function renderProblem(problem: string): string {
-  return `${SUMMARY_HEAD}NO VERDICT\n\nThe night could not be completed: ${codeSpan(shortened(problem, 3000))}\n`;
+  const lines = problem
+    .split('\n')
+    .filter(Boolean)
+    .slice(0, 20)
+    .map((line) => codeSpan(shortened(line, 1000)));
+  return `${SUMMARY_HEAD}NO VERDICT\n\nThe night could not be completed: ${lines.join('\n\n')}\n`;
 }
 
 export function renderSummary(page: NightPage): string {

@@ -52,6 +52,10 @@ const OVERTIME_MS = 15_000;
 /** A hunt does not start with less time than this. */
 const HUNT_MS_MIN = 1000;
 const REPLAY_SHARE_MAX = 0.5;
+/** Within their share, replays get this much even if the plan fills the budget. */
+const REPLAY_MS_MIN = 30_000;
+/** The night runs at most this much longer to make up for replays and slow regressions. */
+const OWED_MS_MAX = 60_000;
 const SENTENCE_CHARS_MAX = 3000;
 
 /** Runs a plan and resolves with the night's record, even if items failed. */
@@ -61,6 +65,7 @@ export async function runNight(plan: Plan, options: NightOptions): Promise<Night
   const failedReplays: NightItem[] = [];
   const budgetMs = Math.round(plan.budgetMs / (shard?.count ?? 1));
   const deadline = performance.now() + budgetMs;
+  let owedMs = 0;
   const waiting = (item: PlanItem): NightItem => ({
     ...unrun(item, shard),
     systemName: plan.definitions.systems.get(item.system)?.name,
@@ -114,7 +119,14 @@ export async function runNight(plan: Plan, options: NightOptions): Promise<Night
         onProgress: (text) => options.onProgress({ id }, text),
       };
     },
+    leftMsFor(item) {
+      const left = running.leftMs();
+      const extended = left + Math.min(owedMs, OWED_MS_MAX);
+      if (item.kind === 'hunt') return Math.max(left, Math.min(extended, running.huntMs));
+      return isSpare(item) ? left : extended;
+    },
     end(planned, results, wallMs) {
+      if (planned.kind === 'corpus') owedMs += Math.max(0, wallMs - planned.estimateMs);
       for (const result of withExpectedHunt(results.map((one) => known.identify(one, planned.system)))) {
         if (!items.has(result.id)) items.set(result.id, { ...waiting(planned), startedAt: Date.now() });
         set(result.id, { wallMs: result.id === planned.id ? wallMs : null, ...result, state: 'done' });
@@ -122,6 +134,7 @@ export async function runNight(plan: Plan, options: NightOptions): Promise<Night
       publish();
     },
     replayed({ fingerprint: { id }, system }, { violation, ...replayed }, wallMs) {
+      owedMs += wallMs;
       if (replayed.isGone) known.markGone(id);
       if (violation !== undefined && system !== null) {
         const { systemName, node, check } = violation.finder;
@@ -161,6 +174,8 @@ function withExpectedHunt(results: readonly ItemResult[]): readonly ItemResult[]
 /** A night's clock, and the changes to its record. */
 interface Running {
   leftMs(): number;
+  /** The time left for an item. The plan allows for no replay or slow regression, so their time is made up for. */
+  leftMsFor(item: PlanItem): number;
   /** The time that spare trials must leave to the hunt. */
   readonly huntMs: number;
   drop(item: PlanItem): void;
@@ -175,7 +190,7 @@ const INTERRUPTED = 'the night was interrupted before this item started';
 
 /**
  * Replays are no part of the plan, which must be the same on machines with other stores. They take their time from
- * spare trials and from half of the hunt, so that they never keep a planned item from running.
+ * spare trials and from half of the hunt.
  */
 async function runReplays(
   { items, definitions, date }: Plan,
@@ -188,7 +203,8 @@ async function runReplays(
   // Nobody knows yet how many workers will share the planned items.
   const neededMs = remote === undefined ? plannedMs : Math.min(plannedMs, night.leftMs() / 2);
   const marginMs = Math.max(night.huntMs / 2, GRACE_MS);
-  const reservedMs = Math.max(neededMs + marginMs, night.leftMs() * (1 - REPLAY_SHARE_MAX));
+  const freeMs = Math.max(night.leftMs() - neededMs - marginMs, REPLAY_MS_MIN);
+  const reservedMs = night.leftMs() - Math.min(freeMs, night.leftMs() * REPLAY_SHARE_MAX);
   const store = openStore(places.store, 'write');
   const context = { ...options, store, definitions, config: options.config ?? undefined, places: { ...places, date } };
   for (const [at, failure] of open.entries()) {
@@ -211,7 +227,7 @@ async function runHere(
   /** How long each check took last time. */
   const tookMs = new Map<string, number>();
   for (const planned of items) {
-    const left = night.leftMs();
+    const [left, began] = [night.leftMsFor(planned), performance.now()];
     if (isSpare(planned) && left < night.huntMs + Math.max(planned.estimateMs, tookMs.get(planned.check) ?? 0)) {
       night.drop(planned);
       continue;
@@ -223,7 +239,7 @@ async function runHere(
     }
     const limitMs = Math.min(planned.limitMs, left + OVERTIME_MS);
     const results = await doItem(planned, { ...night.begin(planned), runner, definitions, budgetMs: left, limitMs });
-    const wallMs = Math.round(left - night.leftMs());
+    const wallMs = Math.round(performance.now() - began);
     tookMs.set(planned.check, wallMs);
     night.end(planned, results, wallMs);
   }
@@ -232,12 +248,12 @@ async function runHere(
 /** Hands out all items at once. Then all workers hunt for the rest of the budget. */
 async function runRemotely({ items }: Plan, night: Running, signal: AbortSignal, remote: Remote): Promise<void> {
   const run = async (planned: PlanItem): Promise<void> => {
-    const left = night.leftMs();
+    const [left, began] = [night.leftMsFor(planned), performance.now()];
     const budgetMs = isSpare(planned) ? left - night.huntMs - planned.estimateMs : left;
     const reason = signal.aborted ? INTERRUPTED : noTimeFor(planned, left);
     const done =
       reason ?? (await remote.run(planned, { ...night.begin(planned), budgetMs, limitMs: left + OVERTIME_MS }));
-    if (typeof done !== 'string') night.end(planned, done, Math.round(left - night.leftMs()));
+    if (typeof done !== 'string') night.end(planned, done, Math.round(performance.now() - began));
     else if (isSpare(planned) && night.huntMs > 0) night.drop(planned);
     else night.skip(planned, signal.aborted ? 'the night was interrupted' : done);
   };

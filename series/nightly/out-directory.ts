@@ -18,22 +18,28 @@ export const RESULT_FILE = 'result.json';
 export const INDEX_FROM_REPORT = '../index.html';
 /** Everything that a night writes. These entries are removed before the next night. */
 const WRITTEN = [RESULT_FILE, 'junit.xml', 'summary.md', 'index.html', 'reports', 'bundles', 'shards'];
+/** Where a night that cannot start puts the earlier results, so that nobody takes them for its own. */
+const PREVIOUS = 'previous-night';
 
 /** Creates the directory, or clears an earlier night's output. Throws InputError if it is not empty but holds no night's result. */
 export function prepareOut(directory: string): void {
   try {
-    makeDirectory(directory);
-    const names = readdirSync(directory);
-    const strange = names.find((name) => !WRITTEN.includes(name) && !name.endsWith('.tmp'));
-    if (strange !== undefined && !holdsNight(directory))
-      throw new InputError(
-        `${directory} contains files that are not nightly output (${strange}): give --out an empty or a new directory`,
-      );
+    claim(directory);
+    if (holdsNight(join(directory, PREVIOUS))) rmSync(join(directory, PREVIOUS), { recursive: true });
     for (const name of WRITTEN) rmSync(join(directory, name), { recursive: true, force: true });
   } catch (error) {
     if (error instanceof InputError) throw error;
     throw unwritable(directory, error, 'give --out another directory');
   }
+}
+
+function claim(directory: string): void {
+  makeDirectory(directory);
+  const strange = readdirSync(directory).find((name) => !WRITTEN.includes(name) && !name.endsWith('.tmp'));
+  if (strange !== undefined && !holdsNight(directory))
+    throw new InputError(
+      `${directory} contains files that are not nightly output (${strange}): give --out an empty or a new directory`,
+    );
 }
 
 function holdsNight(directory: string): boolean {
@@ -42,9 +48,14 @@ function holdsNight(directory: string): boolean {
   return existsSync(summary) && readFileSync(summary, 'utf8').startsWith(SUMMARY_HEAD);
 }
 
-/** For a night that could not end. Unless it `hasResults`, those in the directory are an earlier night's, and go. */
+/** For a night that could not end. Unless it `hasResults`, those in the directory are an earlier night's. */
 export function writeOnlySummary(directory: string, summary: string, hasResults: boolean): void {
-  if (!hasResults) prepareOut(directory);
+  claim(directory);
+  if (!hasResults && existsSync(join(directory, RESULT_FILE))) {
+    makeDirectory(join(directory, PREVIOUS));
+    for (const name of WRITTEN.filter((one) => existsSync(join(directory, one))))
+      renameSync(join(directory, name), join(directory, PREVIOUS, name));
+  }
   writeFileSync(join(directory, 'summary.md'), summary);
 }
 

@@ -119,7 +119,7 @@ describe('the commits of a failure', () => {
   it('skip nights that did not run its check, or that missed it at a commit which failed later', () => {
     const other = night(2, [item({ id: 'trial/set/none/s1' })], { commit: 'bb' });
     expect(commandAfter(green, other, night(3, [item()], { commit: 'cc' }), night(4, [failed], { commit: 'cc' }))).toBe(
-      'git bisect start cc aa && git bisect run npx ordeal repro ordeal-nightly/bundles/a.ordeal --bisect',
+      'git bisect start cc aa && git checkout -q aa && git bisect run npx ordeal repro ordeal-nightly/bundles/a.ordeal --bisect',
     );
   });
 
