@@ -13,6 +13,7 @@ import { drawWorkload, hostedWorkloads } from './workloads.ts';
 
 /** Timeouts pile up on a key that lives longer, and its check may then run out of time. */
 const OPERATIONS_PER_KEY = 60;
+const NO_CRASHES = { crashAtDiskPpm: 0, crashAtEventPpm: 0, crashInInstallPpm: 0 };
 
 export interface ScenarioOptions {
   readonly hunted?: Hunted;
@@ -41,6 +42,8 @@ export function scenarioSpec(seed: number, options: ScenarioOptions): CompleteSp
   // The commands of a user's workload may all exceed the limit that comes with padding.
   const padding = isBuiltIn && hostedWorkloads({}).includes(workload) ? drawPadding(drawn) : undefined;
   const learners = isBuiltIn && drawLearners(seed, nodeNames(drawn.founders + drawn.spares));
+  // A user who leaves out kills may have a node that does not promise to survive them.
+  const mayCrash = isBuiltIn || (hunted.faults ?? possible).some((name) => ['kill', 'chase'].includes(name));
   return parseSpec({
     ...hunted,
     workload,
@@ -72,7 +75,7 @@ export function scenarioSpec(seed: number, options: ScenarioOptions): CompleteSp
       ...(isBuiltIn && drawsStrayRequests(seed) && { strayRequests: true }),
       network,
       disk,
-      process,
+      process: mayCrash ? process : { ...process, ...NO_CRASHES },
       clock,
     },
   });
